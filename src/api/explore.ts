@@ -3,6 +3,7 @@
 import type { Failure } from '../failures/failure.ts';
 import { loadRegression, type Regression, regressionFilesOf } from '../failures/regressions.ts';
 import { Deadline } from '../harness/deadline.ts';
+import { incomplete, type Judgement, judgementOf, merge } from '../judge/index.ts';
 import type { Batch } from '../run/index.ts';
 import type { ExploredScenario } from '../search/explore.ts';
 import type { PlannedRun } from '../search/results.ts';
@@ -47,9 +48,7 @@ const optionNames: Readonly<Record<keyof ExploreOptions, true>> = {
 };
 
 /** The results do not depend on the number of workers. */
-export interface Exploration {
-  /** Whether every scenario had its expected result, and every run was made. */
-  readonly asExpected: boolean;
+export interface Exploration extends Judgement {
   /** Whether the signal, or the timeout of the vitest test, ended the exploration before all runs were made. */
   readonly isInterrupted: boolean;
   /** The runs and the verdict of each scenario with at least one run, in the given order. */
@@ -64,16 +63,11 @@ export interface Exploration {
   readonly summary: ExplorationSummary;
 }
 
-/** The plan of a scenario, with the state of each situation. */
+/** The plan of a scenario, with the verdict of each situation. */
 export interface ExploredPlan {
   readonly scenario: string;
-  readonly situations: readonly {
-    /** Such as `crashes-in-traffic/server`. */
-    readonly name: string;
-    readonly state: 'held' | 'failed' | 'known' | 'without effect' | 'undecided' | 'not run';
-    /** The kinds of its findings, such as `lost`. */
-    readonly findings: readonly string[];
-  }[];
+  /** A name is such as `crashes-in-traffic/server`. */
+  readonly situations: readonly (Judgement & { readonly name: string })[];
 }
 
 /**
@@ -82,7 +76,7 @@ export interface ExploredPlan {
  *
  * @throws InputError for a wrong scenario, protocol or option.
  * @example
- * const { asExpected, failures } = await explore('tutti.yaml', { seeds: 20 });
+ * const { verdict, failures } = await explore('tutti.yaml', { seeds: 20 });
  */
 export async function explore(
   scenarios: ScenarioSource | readonly ScenarioSource[],
@@ -143,14 +137,14 @@ function explorationOf(summary: ExplorationSummary): Exploration {
   const batches = summary.batches.map(({ batch }) => batch);
   const isInterrupted = ended === 'interrupted' || runsCutOff.length + runsNotStarted > 0;
   return {
-    // A scenario has no batch if none of its runs has a result.
-    asExpected: !isInterrupted && batches.length === testCases.length && batches.every(({ asExpected }) => asExpected),
+    // Unlike `--for`, the timeout of a test is no budget that the user has chosen.
+    ...merge(summary, { questions: ended === 'done' && isInterrupted ? [incomplete] : [] }),
     isInterrupted,
     batches,
     failures: summary.failures.map(({ file }) => file.recorded.failure),
     plans: summary.tables.map(({ testCase, situations }) => ({
       scenario: testCase.name,
-      situations: situations.map(({ name, state, findings }) => ({ name, state, findings })),
+      situations: situations.map((situation) => ({ name: situation.name, ...judgementOf(situation) })),
     })),
     runsWithoutResult: runsWithoutResult.map(({ testCase, seed, why }) => {
       return { scenario: testCases[testCase]?.name ?? '', seed, why };

@@ -47,12 +47,12 @@ export function loadFailure(file: string | URL): Failure {
 }
 
 /**
- * Repeats the run of a failure. `outcome` tells whether it fails in the same way. If it holds after a change of the
+ * Repeats the run of a failure. `isReproduced` tells whether it fails in the same way. If it holds after a change of the
  * code, eight variations decide whether the bug is fixed.
  *
  * @throws InputError if the protocol is missing, or scenario, protocol and recorded run no longer fit each other.
  * @example
- * const { outcome, result } = replay('failures/lost.json');
+ * const { verdict, isReproduced } = replay('failures/lost.json');
  */
 export function replay(failure: Failure | string | URL, options: FailureOptions = {}): Replay {
   rejectUnknownOptions('replay', options, { protocol: true });

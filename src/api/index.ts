@@ -18,12 +18,17 @@ export type {
   NodeCounts,
   VariationCounts,
 } from '../failures/failure.ts';
-export type { Replay, ReplayDivergence, ReplayOutcome, Variations } from '../failures/replay.ts';
+export type { Replay, ReplayDivergence, Variations } from '../failures/replay.ts';
 export type { ShrinkOptions, ShrinkProgress } from '../failures/shrink/index.ts';
 export type { ChangedEntry } from '../harness/fingerprint.ts';
 export type { ChosenProtocol as LoadedProtocol } from '../harness/prepare.ts';
+export type { BatchDimension } from '../judge/batch.ts';
+export type { UnmetExpectation } from '../judge/expectations.ts';
+export type { ReachedLimit } from '../judge/run.ts';
+export type { JudgedFinding, Judgement, OpenQuestion, Verdict, Waiver } from '../judge/verdict.ts';
 export type { Colors } from '../report/format.ts';
 export type { CounterexampleTextOptions } from '../report/index.ts';
+export type { Batch } from '../run/batch.ts';
 export type {
   Audit,
   Bounds,
@@ -38,12 +43,8 @@ export type {
   Stuck,
   StuckCause,
   TimelineStep,
-  UnmetExpectation,
-  Verdict,
 } from '../run/result.ts';
 export type { DescribedEvent, FirstDifference, NonDeterminism, SelfCheck } from '../run/self-check.ts';
-export type { Batch, BatchDimension } from '../run/verdict/batch.ts';
-export type { BatchProblem } from '../run/verdict/batch-problem.ts';
 export type { ScenarioError, SourceLocation } from '../scenario/errors.ts';
 export type { NodeOutput, ProgramUsage, RealUsage, RootCause } from '../simulator/diagnosis.ts';
 export type {

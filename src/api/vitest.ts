@@ -9,8 +9,9 @@ import { expect, type RunnerTestCase, TestRunner } from 'vitest';
 import { escapeOutput } from '../base/escape.ts';
 import { type Failure, failureFileName } from '../failures/failure.ts';
 import { Deadline } from '../harness/deadline.ts';
+import { withoutCoverageGaps } from '../judge/index.ts';
 import { colorsAt, explorationText, foundTexts, passText } from '../report/index.ts';
-import { isUndecided, type RunResult } from '../run/index.ts';
+import type { RunResult } from '../run/index.ts';
 import { summarize } from '../search/summary.ts';
 import type { Exploration } from './explore.ts';
 import { replay, shrink, writeFailureFile } from './failures.ts';
@@ -24,8 +25,8 @@ export interface HoldOptions {
   readonly shrinkRuns?: number;
   /** The folder for failure files, relative to the current one. Default: `failures`; `false` writes none. */
   readonly failureFolder?: string | false;
-  /** Accepts runs in which too little happened to mean anything, but none with an undecided confirmed message. */
-  readonly allowVacuous?: boolean;
+  /** Accepts runs that are `unknown` only because they have tested too little, as when a fault has missed. */
+  readonly allowCoverageGaps?: boolean;
 }
 
 export type RunOrExploration = Run | Exploration;
@@ -33,8 +34,8 @@ export type RunOrExploration = Run | Exploration;
 declare module 'vitest' {
   interface Matchers<T> {
     /**
-     * The run, or every run of the exploration, violates no guarantee. If too little happened to mean anything, both
-     * `toHold` and `not.toHold` fail. `not.toHold` writes no file.
+     * The run, or every run of the exploration, has the verdict `held`. If it is `unknown`, both `toHold` and
+     * `not.toHold` fail. `not.toHold` writes no file.
      *
      * Give the test a timeout of a minute: `it(name, test, 60_000)`. To run many seeds and shrink a failure takes
      * longer than the 5 seconds of vitest.
@@ -50,24 +51,22 @@ declare module 'vitest' {
 
 expect.extend({
   toHold(received: unknown, options: HoldOptions = {}) {
-    rejectUnknownOptions('toHold', options, { shrinkRuns: true, failureFolder: true, allowVacuous: true });
-    const { shrinkRuns = 300, failureFolder = 'failures', allowVacuous = false } = options;
+    rejectUnknownOptions('toHold', options, { shrinkRuns: true, failureFolder: true, allowCoverageGaps: true });
+    const { shrinkRuns = 300, failureFolder = 'failures', allowCoverageGaps = false } = options;
     if (!isRunOrExploration(received)) {
       throw new TypeError('toHold() needs the result of simulate(), or the awaited result of explore()');
     }
-    const verdict = verdictOf(received);
-    const runs = 'verdict' in received ? [received] : received.batches.flatMap((batch) => batch.runs);
-    const holds = verdict === 'held' || (verdict === 'vacuous' && allowVacuous && !runs.some(isUndecided));
-    const provesNothing = verdict === 'unknown' || verdict === 'cut-short' || (verdict === 'vacuous' && !holds);
-    if (holds && !this.isNot) reportPass(runs);
+    const { verdict } = allowCoverageGaps ? withoutCoverageGaps(received) : received;
+    const runs = isRun(received) ? [received] : received.batches.flatMap((batch) => batch.runs);
+    if (verdict === 'held' && !this.isNot) reportPass(runs);
+    const expectation = `expected ${this.isNot ? 'not ' : ''}to hold, but the verdict is ${verdict}`;
     return {
-      // A result that proves nothing fails with and without `not`.
-      pass: this.isNot ? holds || provesNothing : holds,
+      // With `not`, vitest fails the test if this is true.
+      pass: this.isNot ? verdict !== 'violated' : verdict === 'held',
       message: () => {
-        if (holds) return `expected not to hold, but it did\n\n${summaryOf(received)}`;
-        if (provesNothing)
-          return `expected ${this.isNot ? 'not ' : ''}to hold, but it proves nothing\n\n${summaryOf(received)}${timeoutNote(received)}`;
-        return `expected to hold, but it did not\n\n${failuresText(received, { shrinkRuns, failureFolder })}${timeoutNote(received)}`;
+        const text =
+          verdict === 'violated' ? failuresText(received, { shrinkRuns, failureFolder }) : summaryOf(received);
+        return `${expectation}\n\n${text}${verdict === 'held' ? '' : timeoutNote(received)}`;
       },
     };
   },
@@ -109,10 +108,9 @@ provideTimeLimit((): TimeLimit | undefined => {
 function timeoutNote(received: RunOrExploration): string {
   const limit = currentTimeLimit();
   if (limit === undefined) return '';
-  const isOutOfTime =
-    'verdict' in received
-      ? limit.deadline.hasPassed
-      : timeToExploreMs(limit) === 0 || (received.isInterrupted && received.summary.results.ended === 'done');
+  const isOutOfTime = isRun(received)
+    ? limit.deadline.hasPassed
+    : timeToExploreMs(limit) === 0 || (received.isInterrupted && received.summary.results.ended === 'done');
   if (!isOutOfTime) return '';
   const moreMs = Math.max(60_000, 2 * limit.timeoutMs);
   return `
@@ -123,29 +121,21 @@ for more time, write it(name, test, ${moreMs}), or set testTimeout in the config
 
 function isRunOrExploration(received: unknown): received is RunOrExploration {
   if (typeof received !== 'object' || received === null) return false;
-  return ('verdict' in received && 'failure' in received) || ('batches' in received && 'failures' in received);
+  return 'questions' in received && ('failure' in received || 'batches' in received);
 }
 
-/** The worst verdict of an exploration's batches. `unknown`: runs are missing, or differ when repeated. */
-function verdictOf(received: RunOrExploration): Run['verdict'] | 'unknown' {
-  if ('verdict' in received) return received.verdict;
-  const { batches, runsWithoutResult, isInterrupted } = received;
-  const verdicts = batches.map(({ verdict }) => verdict);
-  const failed = (['violated', 'stuck', 'cut-short'] as const).find((verdict) => verdicts.includes(verdict));
-  if (failed !== undefined) return failed;
-  const isDiverged = batches.some(({ problems }) => problems.some(({ kind }) => kind === 'diverged'));
-  if (isDiverged || isInterrupted || batches.length === 0 || runsWithoutResult.length > 0) return 'unknown';
-  return verdicts.includes('vacuous') ? 'vacuous' : 'held';
+function isRun(received: RunOrExploration): received is Run {
+  return 'failure' in received;
 }
 
 function summaryOf(received: RunOrExploration): string {
-  return 'verdict' in received ? runText(received) : reportText(received, false);
+  return isRun(received) ? runText(received) : reportText(received, false);
 }
 
 type FailureTextOptions = Required<Pick<HoldOptions, 'shrinkRuns' | 'failureFolder'>>;
 
 function failuresText(received: RunOrExploration, options: FailureTextOptions): string {
-  return 'verdict' in received ? failureText(received, options) : reportText(received, options.failureFolder);
+  return isRun(received) ? failureText(received, options) : reportText(received, options.failureFolder);
 }
 
 /** Writes the failure files, and returns what `tutti explore` prints. */

@@ -26,7 +26,7 @@ export interface GeneratedScenario {
 }
 
 /** One entry of a scenario's `situations`. */
-export interface NamedScript extends Pick<Script, 'operations' | 'faults'> {
+export interface NamedScript extends Pick<Script, 'operations' | 'faults' | 'specialMessages'> {
   readonly name: string;
   readonly hasCrowd?: boolean | undefined;
 }
@@ -142,8 +142,8 @@ export class Generator {
     const script = new Script({ ...parameters, limits: { ...scenario.limits, sizeBytes } });
     script.nowUs = startUs;
     situation.write(script, parameters);
-    const { operations, faults } = script;
-    return { name: situation.name, operations, faults, hasCrowd: situation.kind.hasCrowd };
+    const { operations, faults, specialMessages } = script;
+    return { name: situation.name, operations, faults, specialMessages, hasCrowd: situation.kind.hasCrowd };
   }
 
   /** The script of a situation that begins a run. It must meet clients that are connected. */

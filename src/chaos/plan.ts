@@ -2,7 +2,9 @@
  * The plan: all situations that apply to a system, breadth first, in groups that share a run. It depends only on the
  * scenario and the profile.
  */
+
 import { defined } from '../base/assert.ts';
+import type { Effect } from '../judge/index.ts';
 import type { GeneratedScenario, Generator, NamedScript } from './generator.ts';
 import { endOf } from './generator.ts';
 import type { TimedFault } from './script.ts';
@@ -80,15 +82,13 @@ export class Plan {
     return { ...this.#generator.scenarioOf(scripts, kinds), situations: situations.map(cellOf) };
   }
 
-  /** Whether each fault of the situation has struck, and traffic has met it. `counts` are by the name of the fault. */
-  hasHappened(name: string, counts: ReadonlyMap<string, number>): boolean {
-    const expected = this.#generator.scriptOf(this.#situation(name)).faults.map(evidenceOf);
-    const countOf = (evidence: string) => counts.get(evidence) ?? 0;
-    const struck = expected.map(([fault]) => fault);
-    return (
-      struck.every((fault) => countOf(fault) >= struck.filter((other) => other === fault).length) &&
-      expected.every(([, met]) => met === undefined || countOf(met) > 0)
-    );
+  /** Each fault of the situation must strike, and traffic must meet it. */
+  effectOf(name: string): Effect {
+    const { faults, specialMessages } = this.#generator.scriptOf(this.#situation(name));
+    const signs = faults.map(evidenceOf);
+    const struck = signs.map(([fault]) => fault);
+    const met = new Set(signs.flatMap(([, sign]) => sign ?? []));
+    return { faults: [...struck, ...met], specialMessages };
   }
 
   #situation(name: string): Situation {

@@ -90,6 +90,7 @@ function overlap(scripts: readonly NamedScript[]): NamedScript {
     name: scripts.map(({ name }) => name).join(' + '),
     operations: scripts.flatMap(({ operations }) => operations),
     faults: scripts.flatMap(({ faults }) => faults),
+    specialMessages: scripts.reduce((sum, { specialMessages }) => sum + specialMessages, 0),
   };
 }
 

@@ -94,6 +94,8 @@ const minFaultUs = 1_000;
 export class Script {
   readonly operations: TimedOperation[] = [];
   readonly faults: TimedFault[] = [];
+  /** How many messages have an alphabet of their own, or are larger than usual. */
+  specialMessages = 0;
   /** The time of the next entry. Only `wait`, `talk` and `outage` advance it. */
   nowUs = 0;
   readonly #options: ScriptOptions;
@@ -111,6 +113,8 @@ export class Script {
     const { messageUs, limits } = this.#options;
     const { count = 1, everyUs = messageUs, sizeBytes = this.#options.sizeBytes, alphabet } = series;
     const size = Math.max(limits.sizeBytes.min, Math.min(limits.sizeBytes.max, sizeBytes));
+    const isLarger = size > Math.max(this.#options.sizeBytes, limits.sizeBytes.min);
+    if (isLarger || alphabet !== undefined) this.specialMessages += count * senders.length;
     const repetition = count > 1 && { count, every: Math.ceil(everyUs) };
     for (const { client, room } of senders)
       this.operations.push({

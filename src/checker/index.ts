@@ -7,7 +7,7 @@ export { ClusterStatus, type StallReason } from './cluster/status.ts';
 export { causesOfKinds } from './messages/anomalies.ts';
 export type * from './messages/events.ts';
 export { excuseReasons, excuses } from './messages/excuses.ts';
-export { describeUndecided, type Ledger, type LedgerEntry, type LedgerState } from './messages/ledger.ts';
+export type { Ledger, LedgerEntry, LedgerState } from './messages/ledger.ts';
 export { MessageChecker } from './messages/message-checker.ts';
 export { minOutageUs, type Outage } from './messages/outages.ts';
 export type { Read } from './messages/reads.ts';

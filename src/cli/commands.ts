@@ -3,11 +3,11 @@
 import { Command, CommanderError } from 'commander';
 import { FileError } from '../files/file-error.ts';
 import { ignoreSandboxRejections } from '../harness/rejections.ts';
+import { ExitCode } from '../judge/exit-codes.ts';
 import { InputError } from '../scenario/errors.ts';
 import { nearest } from '../values/wording.ts';
 import { commanderError, fileProblem, reportBug, reportUsageErrors, toError } from './errors.ts';
 import { withExecWordsAsValues } from './exec-words.ts';
-import { ExitCode } from './exit-codes.ts';
 import type { CommandSetup } from './options.ts';
 import { processTerminal, type Terminal, version } from './terminal.ts';
 
@@ -128,7 +128,7 @@ export async function runCommandLine(words: readonly string[], terminal: Termina
   const ownWords = withExecWordsAsValues(words);
   const isJson = ownWords.includes('--json');
   let errorOutput = '';
-  let exitCode: ExitCode = ExitCode.asExpected;
+  let exitCode: ExitCode = ExitCode.ok;
   const program = createProgram()
     .exitOverride()
     .configureOutput({
@@ -150,7 +150,7 @@ export async function runCommandLine(words: readonly string[], terminal: Termina
     if (error instanceof InputError) return reportUsageErrors(error.errors, isJson, terminal);
     if (error instanceof FileError) return reportUsageErrors([fileProblem(error)], isJson, terminal);
     if (!(error instanceof CommanderError)) return reportBug(toError(error), isJson, terminal);
-    if (error.exitCode === 0) return ExitCode.asExpected;
+    if (error.exitCode === 0) return ExitCode.ok;
     if (error.code === 'commander.help' && !isJson) {
       terminal.log(errorOutput.trimEnd());
       return ExitCode.usage;

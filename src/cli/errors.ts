@@ -1,9 +1,9 @@
 import type { CommanderError } from 'commander';
 import { FileError } from '../files/file-error.ts';
+import { ExitCode } from '../judge/exit-codes.ts';
 import type { ErrorJson } from '../report/index.ts';
 import { errorAt, formatError, InputError, type ScenarioError } from '../scenario/errors.ts';
 import { didYouMean } from '../values/wording.ts';
-import { ExitCode } from './exit-codes.ts';
 import { type Terminal, toolVersion } from './terminal.ts';
 
 /** A mistake on the command line. `option` names the option or argument. */
@@ -59,7 +59,9 @@ export async function reportBug(error: Error, json: boolean, terminal: Terminal)
 /** With `--json`, errors are part of the one printed object. It has no batches of runs, because nothing has run. */
 async function printErrorJson(errors: readonly ScenarioError[], exitCode: ExitCode, terminal: Terminal): Promise<void> {
   const { reportOf } = await import('../report/index.ts');
-  const report = reportOf({ toolVersion, exitCode, interrupted: false, errors: errors.map(errorJson), batches: [] });
+  const { incomplete, merge } = await import('../judge/index.ts');
+  const outcome = { judgement: merge({ questions: [incomplete] }), exitCode, interrupted: false };
+  const report = reportOf({ toolVersion, ...outcome, errors: errors.map(errorJson), batches: [] });
   terminal.print(JSON.stringify(report, undefined, 2));
 }
 

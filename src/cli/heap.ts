@@ -6,8 +6,8 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { getHeapStatistics } from 'node:v8';
+import { ExitCode } from '../judge/exit-codes.ts';
 import { availableHeapMb } from '../search/workers/memory.ts';
-import { ExitCode } from './exit-codes.ts';
 
 const forwardedSignals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 

@@ -5,10 +5,10 @@
  */
 
 import { type Command, Option } from 'commander';
+import type { ExitCode } from '../judge/exit-codes.ts';
 import { optionFlag } from '../report/command.ts';
 import { InputError } from '../scenario/errors.ts';
 import { duration, type QuantityKind, readQuantity } from '../values/units.ts';
-import type { ExitCode } from './exit-codes.ts';
 import type { Terminal } from './terminal.ts';
 
 /** One option. Its flag comes from its key in the table: `keepGoing` is `--keep-going`. */

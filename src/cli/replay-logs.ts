@@ -1,12 +1,12 @@
 /** `tutti replay --logs`: executes a run once, and prints only its log. */
 import { InputError } from '../api/inputs.ts';
+import { ExitCode } from '../judge/exit-codes.ts';
 import { findingLogLines, type LogLine, logLineFormatter, logLines } from '../report/log-text.ts';
 import { machineNameOf, nodeNamesOf, type RunOptions, runWithDetails } from '../run/index.ts';
 import { type EventFilter, isUntil } from '../run/trace/event-list.ts';
 import { RunLog } from '../run/trace/run-log.ts';
 import type { TraceEntry } from '../simulator/index.ts';
 import { didYouMean } from '../values/wording.ts';
-import { ExitCode } from './exit-codes.ts';
 import { differenceText, listNames, openRun, type RunChoice } from './open-run.ts';
 import { allowOnly } from './options.ts';
 import { type Terminal, toolVersion } from './terminal.ts';
@@ -35,7 +35,7 @@ export function replayLogs(given: string, request: LogsRequest, until: Until, te
     terminal.log(`no output${typeof request.logs === 'string' ? ` of ${request.logs}` : ''}${hint}`);
   }
   if (failure !== undefined && isRecordedRun === false) terminal.log(differenceText(failure, prepared));
-  return ExitCode.asExpected;
+  return ExitCode.ok;
 }
 
 /** The faults of all nodes stay: the crash of a database explains the log of its client. */

@@ -2,11 +2,14 @@
  * Writes the reports of `run`, `explore` and `merge`: text or JSON to stdout, annotations for GitHub, and other reports
  * as files in the folder of the failure files. Also finds out which shard of the seeds this machine runs.
  */
+
 import { dirname } from 'node:path';
 import { InputError } from '../api/inputs.ts';
 import { failureText, prepareFailure } from '../failures/file.ts';
 import { appendText } from '../files/write.ts';
 import { isTrustedPath } from '../harness/trust.ts';
+import { type ExitCode, exitCodeOf } from '../judge/exit-codes.ts';
+import { outOfTime } from '../judge/index.ts';
 import {
   annotations,
   commandLine,
@@ -22,13 +25,13 @@ import {
   resultTable,
   runLine,
 } from '../report/index.ts';
+import { questionLines } from '../report/verdict.ts';
 import { nameOfRun } from '../run/index.ts';
 import { formatError } from '../scenario/index.ts';
 import { type ExplorationResults, type Shard, unsharded } from '../search/results.ts';
 import { blobLines, blobName } from '../search/shards.ts';
-import { type ExplorationSummary, savedFileNames, summarize } from '../search/summary.ts';
+import { type ExplorationSummary, isOutOfTime, savedFileNames, summarize } from '../search/summary.ts';
 import { bugReport, errorJson, fileProblem, pickOne, usageError } from './errors.ts';
-import { batchExitCode, ExitCode, mostSevere } from './exit-codes.ts';
 import { type OutputFolder, saveFailure } from './output-folder.ts';
 import { failureToDraw, type ReportedRun, reportPages } from './pictures.ts';
 import type { Terminal } from './terminal.ts';
@@ -94,7 +97,8 @@ function printExploration(exploration: ExplorationSummary, { terminal, output, s
     if (showsFailures) for (const text of foundTexts(exploration, options)) terminal.print(text);
     terminal.print(explorationText(exploration, options));
   }
-  if (isOutOfTime(results)) terminal.print('time ran out before each scenario had a result; raise --for');
+  if (isOutOfTime(results))
+    terminal.print(questionLines({ verdict: 'unknown', questions: [outOfTime] }, colors).join('\n'));
   if (results.ended === 'interrupted') terminal.print('interrupted while running seeds or shrinking failures');
   for (const error of results.errors) terminal.log(formatError(error));
 }
@@ -116,7 +120,12 @@ export function writeReports(
       out: output.path,
       unwritten: output.failedFiles,
     });
-  const exitCode = () => explorationExitCode(exploration, knownErrors.length + output.problems.length);
+  const exitCode = () =>
+    exitCodeOf(exploration, {
+      isInterrupted: results.ended === 'interrupted',
+      hasBug: results.bug !== undefined,
+      hasErrors: knownErrors.length + results.errors.length + output.problems.length > 0,
+    });
   writeFiles(exploration, request, () => reportChunks(report()), errors);
 
   const annotationLines = request.reporters.has('github') ? annotations(exploration, errors(), output.path) : [];
@@ -216,30 +225,6 @@ function appendSummary(path: string, text: string, terminal: Terminal): void {
   } catch (error) {
     terminal.log(formatError(fileProblem(error)));
   }
-}
-
-/** A scenario without any run has not passed. */
-function isOutOfTime({
-  isTimeLimited,
-  ended,
-  testCases,
-  runs,
-  runsWithoutResult,
-  errors,
-  bug,
-}: ExplorationResults): boolean {
-  if (!isTimeLimited || ended !== 'done' || errors.length > 0 || bug !== undefined) return false;
-  const finished = new Set([...runs, ...runsWithoutResult].map(({ testCase }) => testCase));
-  return testCases.some(({ isRegression }, index) => !isRegression && !finished.has(index));
-}
-
-function explorationExitCode({ results, batches }: ExplorationSummary, problems: number): ExitCode {
-  const { errors, bug, ended, runsWithoutResult } = results;
-  return mostSevere([
-    batchExitCode({ batches: batches.map(({ batch }) => batch), errors, bug }, ended === 'interrupted'),
-    problems > 0 ? ExitCode.usage : ExitCode.asExpected,
-    runsWithoutResult.length > 0 || isOutOfTime(results) ? ExitCode.vacuous : ExitCode.asExpected,
-  ]);
 }
 
 export interface ShardOption {

@@ -66,6 +66,7 @@ function runsOf(
       seed,
       planned: [name],
       cell: plan.entries.find((entry) => entry.name === name),
+      effect: plan.effectOf(name),
       generated: plan.scenarioOf([name]),
     }));
   }

@@ -7,8 +7,8 @@ import chalk from 'chalk';
 import { safeOutput, withTokens } from '../api/safe-output.ts';
 import { escapeControls, escapeLineBreaks } from '../base/escape.ts';
 import { Deadline } from '../harness/deadline.ts';
+import { ExitCode } from '../judge/exit-codes.ts';
 import { type Colors, colorsAt } from '../report/format.ts';
-import { ExitCode } from './exit-codes.ts';
 
 export { toolVersion, version } from '../installation/version.ts';
 

@@ -3,8 +3,8 @@ import { dirname } from 'node:path';
 import { type ExplainedFailure, failureFileName } from '../failures/failure.ts';
 import { needsVariations, type Replay, type TriedVariation, tryVariation, withVariations } from '../failures/replay.ts';
 import { variationCount } from '../failures/variations.ts';
+import { type ExitCode, exitCodeOfReplay } from '../judge/exit-codes.ts';
 import { formatError } from '../scenario/index.ts';
-import { ExitCode, mostSevere } from './exit-codes.ts';
 import { type PreparedFailure, withErrorsInFile } from './inputs.ts';
 import { watchInterruptsDuringRuns } from './interruptible-runs.ts';
 import { defaultFolder } from './options.ts';
@@ -24,7 +24,7 @@ export async function decideReplay(
   recorded: Replay,
   terminal: Terminal,
 ): Promise<DecidedReplay> {
-  if (!needsVariations(recorded)) return { replayed: recorded, saved: new Map(), exitCode: exitCodeOf(recorded) };
+  if (!needsVariations(recorded)) return { replayed: recorded, saved: new Map(), exitCode: exitCodeOfReplay(recorded) };
   const { file, failure, prepared } = opened;
   const tried = await tryVariations(opened, recorded, terminal);
   const replayed = withVariations(recorded, tried);
@@ -38,11 +38,8 @@ export async function decideReplay(
       output.pathOf(saveFailure(output, failureFileName(found.failure, prepared.system.name), found.failure)),
     );
   }
-  const exitCode = mostSevere([
-    exitCodeOf(replayed),
-    tried.length < variationCount ? ExitCode.interrupted : ExitCode.asExpected,
-    output.problems.length > 0 ? ExitCode.usage : ExitCode.asExpected,
-  ]);
+  const mishaps = { isInterrupted: tried.length < variationCount, hasErrors: output.problems.length > 0 };
+  const exitCode = exitCodeOfReplay(replayed, mishaps);
   return { replayed, saved, exitCode };
 }
 
@@ -61,11 +58,4 @@ async function tryVariations(opened: PreparedFailure, recorded: Replay, terminal
     interrupts.stop();
   }
   return tried;
-}
-
-function exitCodeOf({ outcome, isChanged, isFixed }: Replay): ExitCode {
-  if (outcome === 'holds' || isFixed) return ExitCode.asExpected;
-  if (outcome === 'proves-nothing') return ExitCode.vacuous;
-  const isOtherRun = outcome === 'not-reproduced' || (outcome === 'diverged' && !isChanged);
-  return isOtherRun ? ExitCode.diverged : ExitCode.notAsExpected;
 }

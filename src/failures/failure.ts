@@ -8,15 +8,13 @@ import type { Finding, Role, Violation } from '../contract/index.ts';
 import { fileHashes, folderListings } from '../harness/fingerprint.ts';
 import { type PreparedScenario, runOptionsOf, scenarioForSchedule } from '../harness/prepare.ts';
 import {
-  brokenRuleOf,
   type Execution,
   endsAtRealLimit,
   type FailureReport,
-  kindOfFinding,
+  kindsOfFindings,
   type RunOptions,
   type RunResult,
   runWithDetails,
-  signatureOf,
 } from '../run/index.ts';
 import { type Checkpoints, type DivergenceWindow, findDivergence, type Simulator } from '../simulator/index.ts';
 import { hashText, type Schedule, scheduleOfSeed } from '../simulator/random/index.ts';
@@ -159,7 +157,7 @@ export function failureOfRun(
   const struckFaults = struckFaultsOf(execution);
   const binaries = prepared.binaries();
   const folders = folder === undefined ? {} : folderListings(execution.filesRead, folder);
-  const [, ...otherKinds] = new Set(result.violations.map(kindOfFinding));
+  const [, ...otherKinds] = kindsOfFindings(result);
   const isTimeout = endsAtRealLimit(violation.signature);
   return {
     format: failureFormat,
@@ -251,23 +249,11 @@ export function failureOfSeed(
 
 /** Undefined if the run did not fail. */
 export function violationOf(result: RunResult, simulator: Simulator): FailureViolation | undefined {
-  const signature = signatureOf(result);
-  if (signature === undefined) return undefined;
   const [first] = result.violations;
-  if (first === undefined) {
-    const { reason, events, virtualUs } = result;
-    return {
-      property: brokenRuleOf(result).property,
-      signature,
-      ...(result.verdict === 'stuck' && { kind: 'stuck' }),
-      description: reason ?? result.verdict,
-      event: events,
-      atUs: virtualUs,
-      nodes: [],
-    };
-  }
+  if (first === undefined) return undefined;
   const {
     property,
+    check,
     description,
     event,
     atUs,
@@ -286,7 +272,7 @@ export function violationOf(result: RunResult, simulator: Simulator): FailureVio
   const role = spec?.role === 'server' ? spec.program.name : spec?.role;
   return {
     property,
-    signature,
+    signature: `${property}/${check}`,
     ...(kind !== undefined && { kind }),
     description,
     event,

@@ -4,11 +4,21 @@
  */
 
 import { defined } from '../base/assert.ts';
+import { itemAt } from '../base/lists.ts';
+import type { Violation } from '../contract/index.ts';
 import { type PreparedScenario, runOptionsOf, withPreferredViolationKind } from '../harness/prepare.ts';
+import {
+  awaitsVariations,
+  type Judgement,
+  judgeFix,
+  judgementOf,
+  kindOfFinding,
+  unwaivedKinds,
+  withUnexplainedDifference,
+} from '../judge/index.ts';
 import { type Execution, execute, type RunOptions } from '../run/execution.ts';
 import {
   failureReportOf,
-  isUndecided,
   joinTracers,
   type RunResult,
   runWithDetails,
@@ -17,7 +27,6 @@ import {
   withEachKindFirst,
 } from '../run/index.ts';
 import { stepOf } from '../run/trace/event-list.ts';
-import { withVerdictOfRecordedRun } from '../run/verdict/verdict.ts';
 import type { TraceEntry, Tracer } from '../simulator/index.ts';
 import { type Decisions, faultName, idOf, patternOf } from '../simulator/random/index.ts';
 import { causesIn, TraceRecorder, timelineOf } from '../timeline/causes.ts';
@@ -36,35 +45,25 @@ import {
   violationOf,
 } from './failure.ts';
 import {
+  asRecordedRun,
+  type CountedVariation,
   countsOf,
-  type Evidence,
-  evidenceOf,
+  hasRecordedFinding,
+  isRecorded,
   isWeakEvidence,
   keepsGoing,
   runVariation,
   variationCount,
 } from './variations.ts';
 
-/**
- * `reproduced`: the same violation in the same run. `diverged`: the same violation in a different run.
- * `not-reproduced`: no such violation. A regression `holds` (passes) or `fails`. Other binaries or `--set` give
- * another run, so with them the same violation counts as `reproduced`. `proves-nothing`: the run is vacuous, or a
- * new limit has cut it short, so it does not show whether the violation is gone. `not-fixed`: the recorded run holds,
- * but a variation has the finding.
- */
-export type ReplayOutcome =
-  | 'reproduced'
-  | 'diverged'
-  | 'not-reproduced'
-  | 'not-fixed'
-  | 'holds'
-  | 'fails'
-  | 'proves-nothing';
-
-export interface Replay extends Changes {
-  readonly outcome: ReplayOutcome;
-  /** Whether the finding is gone after a change, also from the variations, and no new one has come. */
-  readonly isFixed: boolean;
+/** `held`: the recorded finding is gone after a change, also from the variations, and no new one has come. */
+export interface Replay extends Changes, Judgement {
+  /** Whether the run has the recorded finding. Its variations do not count here. */
+  readonly hasRecordedFinding: boolean;
+  /** Whether it is also the recorded run. With other binaries or `--set`, the finding is enough. */
+  readonly isReproduced: boolean;
+  /** Whether neither the run nor a variation has the recorded finding. False for a regression, which any finding fails. */
+  readonly isOtherFinding: boolean;
   readonly failure: Failure;
   /** The result of the new run. If the recorded violation is among its violations, it comes first. */
   readonly result: RunResult;
@@ -85,7 +84,7 @@ export interface Variations extends VariationCounts {
   readonly tried: number;
   /** Whether too few are known to have failed before, so that they may also hold by luck. */
   readonly isWeak: boolean;
-  /** For the first variation that has proved nothing. */
+  /** For the first variation that is `unknown`. */
   readonly whyNotCounted: string | null;
   /** The first variation with the recorded kind of finding, and the first with a new kind. */
   readonly sameFinding: ExplainedFailure | undefined;
@@ -131,7 +130,7 @@ export function replay(
     checkpoints: checkpointOptions,
     recordDecisions: failure.schedule.overrides.length > 0,
   });
-  const judged = withVerdictOfRecordedRun(result, failure.schedule, execution.nemesis);
+  const judged = asRecordedRun({ result, execution }, failure, prepared);
   const reordered = withViolationFirst(judged, failure.violation.signature);
   const trace = recorder.traceOf(execution);
   const { sets } = prepared;
@@ -147,11 +146,17 @@ export function replay(
       : divergenceRangeOf(options, failure, { events: result.events, checkpoints });
   const isExact = isSameRun && violation?.event === failure.violation.event;
   const isOtherRun = changes.changedBinaries.length + sets.length > 0;
-  const evidence = evidenceOf(reordered, failure, prepared);
-  const outcome = outcomeOf(failure, evidence, isExact || isOtherRun || changes.isOtherArchitecture);
+  const hasFinding = hasRecordedFinding(result, failure);
+  const isReproduced = hasFinding && (isExact || isOtherRun || changes.isOtherArchitecture);
+  const isRegression = failure.expect === 'held';
+  const isExplained = hasFinding ? isReproduced || changes.isChanged : hasChange(failure, changes);
+  // A run that is `unknown` does not show that the finding is absent.
+  const differs = !isRegression && !isExplained && judged.verdict !== 'unknown';
   return {
-    outcome,
-    isFixed: outcome === 'not-reproduced' && hasChange(failure, changes) && evidence === 'gone',
+    ...judgementOf(differs ? withUnexplainedDifference(judged) : judged),
+    hasRecordedFinding: hasFinding,
+    isReproduced,
+    isOtherFinding: !isRegression && !hasFinding,
     variations: undefined,
     failure,
     result: { ...reordered, ...causesIn(trace, execution, options, reordered) },
@@ -165,21 +170,10 @@ export function replay(
   };
 }
 
-function outcomeOf({ expect }: Failure, evidence: Evidence, isExpectedRun: boolean): ReplayOutcome {
-  if (evidence === 'unproven') return 'proves-nothing';
-  if (expect === 'held') return evidence === 'gone' ? 'holds' : 'fails';
-  if (evidence !== 'same') return 'not-reproduced';
-  return isExpectedRun ? 'reproduced' : 'diverged';
-}
-
 /** Whether the recorded run has lost its finding after a change, so that variations must decide. */
 export function needsVariations(replayed: Replay): boolean {
-  const { outcome, isFixed, result, failure } = replayed;
-  if (outcome !== 'proves-nothing') return isFixed || outcome === 'holds';
-  // A shrunk run names its faults by exact events, which a change may remove. Its variations still have their faults.
-  return (
-    result.verdict === 'vacuous' && !isUndecided(result) && (failure.expect === 'held' || hasChange(failure, replayed))
-  );
+  const { failure } = replayed;
+  return awaitsVariations(replayed) && (failure.expect === 'held' || hasChange(failure, replayed));
 }
 
 /** Without a fingerprint, the code counts as changed. Another architecture may miss the finding without any change. */
@@ -189,11 +183,8 @@ function hasChange({ fingerprint }: Failure, changes: Changes): boolean {
 }
 
 /** The result of one variation. */
-export interface TriedVariation {
-  readonly evidence: Evidence;
-  /** Why it does not count. */
-  readonly reason: string | null;
-  /** Set for the evidence `same` and `new`. */
+export interface TriedVariation extends CountedVariation {
+  /** Set if it is violated: the recorded finding, or else a new one. */
   readonly found: ExplainedFailure | undefined;
 }
 
@@ -205,50 +196,44 @@ export function tryVariation(
   toolVersion: string,
 ): TriedVariation {
   const ran = runVariation(failure, prepared, nth);
-  const { evidence, result } = ran;
-  const reason = result.reason ?? 'another finding has ended the run';
-  if (evidence === 'gone' || evidence === 'unproven') return { evidence, reason, found: undefined };
-  const leading = withEachKindFirst(result).find((each) => evidenceOfFirst(each, failure, prepared) === evidence);
-  const failed = leading ?? result;
+  const { result } = ran;
+  const counted = { result: judgementOf(result), hasRecordedFinding: ran.hasRecordedFinding };
+  const [unwaivedKind] = unwaivedKinds(result);
+  if (unwaivedKind === undefined) return { ...counted, found: undefined };
+  const leads = (violation: Violation) =>
+    ran.hasRecordedFinding
+      ? isRecorded(violation, asFound(failure).violation)
+      : kindOfFinding(violation) === unwaivedKind;
+  const failed = withEachKindFirst(result).find(({ violations }) => leads(itemAt(violations, 0))) ?? result;
   const found = defined(
     failureOfRun(ran.prepared, ran.schedule, toolVersion, { ...ran, result: failed }),
     'the failure of a variation',
   );
-  return {
-    evidence,
-    reason,
-    found: { failure: found, report: failureReportOf({ ...failed, timeline: ran.timelineOf(failed) }) },
-  };
-}
-
-function evidenceOfFirst(result: RunResult, failure: Failure, prepared: PreparedScenario): Evidence {
-  return evidenceOf({ ...result, violations: result.violations.slice(0, 1) }, asFound(failure), prepared);
+  const report = failureReportOf({ ...failed, timeline: ran.timelineOf(failed) });
+  return { ...counted, found: { failure: found, report } };
 }
 
 /** Decides the replay. `tried` may have fewer than all variations, after an interrupt. */
 export function withVariations(replayed: Replay, tried: readonly TriedVariation[]): Replay {
   const { failure } = replayed;
-  const counts = countsOf(tried.map(({ evidence }) => evidence));
-  const firstOf = (wanted: Evidence) => tried.find(({ evidence }) => evidence === wanted);
-  const same = firstOf('same')?.found;
+  const counts = countsOf(tried);
+  const same = tried.find((variation) => variation.hasRecordedFinding)?.found;
   const variations: Variations = {
     ...counts,
     tried: tried.length,
     isWeak: isWeakEvidence(failure.variations, counts.counted),
-    whyNotCounted: firstOf('unproven')?.reason ?? null,
+    whyNotCounted: tried.find(({ result }) => result.verdict === 'unknown')?.result.questions[0]?.reason ?? null,
     // These counts were made with the bug, so they serve the next fix.
     sameFinding: same && { ...same, failure: { ...same.failure, variations: counts } },
-    newFinding: firstOf('new')?.found,
+    newFinding: tried.find((variation) => variation.found && !variation.hasRecordedFinding)?.found,
   };
-  const hasFailed = same !== undefined || variations.newFinding !== undefined;
-  const isRegression = failure.expect === 'held';
-  if (hasFailed) {
-    const outcome = isRegression ? 'fails' : same === undefined ? 'not-reproduced' : 'not-fixed';
-    return { ...replayed, variations, outcome, isFixed: false };
-  }
-  const isProven = tried.length === variationCount && (counts.counted > 0 || replayed.outcome === 'holds');
-  if (!isProven) return { ...replayed, variations, outcome: 'proves-nothing', isFixed: false };
-  return { ...replayed, variations, outcome: isRegression ? 'holds' : 'not-reproduced', isFixed: !isRegression };
+  const judgement = judgeFix({
+    recorded: replayed,
+    variations: tried.map(({ result }) => result),
+    isInterrupted: tried.length < variationCount,
+    isRegression: failure.expect === 'held',
+  });
+  return { ...replayed, ...judgement, variations, isOtherFinding: replayed.isOtherFinding && same === undefined };
 }
 
 /** For runs aborted because a handler did not return, which have no digest. The description names node and packet. */

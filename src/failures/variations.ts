@@ -4,7 +4,9 @@
  *
  * It varies the run as it was found. A shrunk run has only the one message that hit the race, and misses it after an edit.
  */
+
 import { isAbout } from '../chaos/index.ts';
+import type { Violation } from '../contract/index.ts';
 import { type Deadline, unlessAborted } from '../harness/deadline.ts';
 import {
   type ExecutedRun,
@@ -14,8 +16,8 @@ import {
   prepareWith,
   withPreferredViolationKind,
 } from '../harness/prepare.ts';
-import { kindsOfFindings, nameOfKind, type RunResult, signatureOf } from '../run/index.ts';
-import { withVerdictOfRecordedRun } from '../run/verdict/verdict.ts';
+import { type Judgement, judgeRecordedRun, kindOfFinding, nameOfKind, type Waiver } from '../judge/index.ts';
+import type { RunResult } from '../run/index.ts';
 import { classOfFault } from '../scenario/fault-catalogue.ts';
 import type { KnownFinding } from '../scenario/index.ts';
 import { isOfFault, type Schedule, seedOf } from '../simulator/random/index.ts';
@@ -24,22 +26,37 @@ import { asFound, type Failure, type FailureViolation, type VariationCounts } fr
 export const variationCount = 8;
 
 /**
- * `same`: the run has the recorded kind of finding. `new`: it has another one, which is neither recorded nor known.
- * `gone`: it shows that the recorded finding is absent. `unproven`: it shows nothing, as when a fault has missed.
+ * The result of a run of the failure, judged as a test of its fix. A finding has a waiver if the scenario knows it, or
+ * the recorded run had it too. `struckFaults` must happen again.
  */
-export type Evidence = 'same' | 'new' | 'gone' | 'unproven';
-
-export function evidenceOf(result: RunResult, failure: Failure, { scenario }: PreparedScenario): Evidence {
-  if (hasRecordedFinding(result, failure.violation)) return 'same';
-  if (result.verdict === 'held') return 'gone';
-  if (result.verdict === 'vacuous' || result.verdict === 'cut-short') return 'unproven';
-  const isOld = (kind: string) =>
-    scenario.known.some((entry) => entry.finding === nameOfKind(kind) && isAboutRun(entry, failure, result)) ||
-    (failure.expect === undefined && failure.otherKinds?.includes(kind) === true);
-  if (!kindsOfFindings(result).every(isOld)) return 'new';
-  // A failing run may end before all messages have had their time.
-  const isDecided = result.counts.excused.every(({ reason }) => reason !== 'unfinished' && reason !== 'stuck');
-  return isDecided && result.verdict === 'violated' ? 'gone' : 'unproven';
+export function asRecordedRun(
+  { result, execution }: Pick<ExecutedRun, 'result' | 'execution'>,
+  failure: Failure,
+  { scenario }: PreparedScenario,
+  struckFaults: readonly string[] = [],
+): RunResult {
+  const { schedule } = failure;
+  const { faultCounts, labels } = execution.nemesis;
+  const recordedKinds = result.violations.filter((each) => isRecorded(each, failure.violation)).map(kindOfFinding);
+  const waiverOf = (kind: string): Waiver | null => {
+    if (recordedKinds.includes(kind)) return null;
+    const names = (entry: KnownFinding) => entry.finding === nameOfKind(kind) && isAboutRun(entry, failure, result);
+    const entries = scenario.known.flatMap((entry, index) => (names(entry) ? index : []));
+    if (entries.length > 0) return { by: 'known', entries };
+    const wasRecorded = failure.expect === undefined && failure.otherKinds?.includes(kind) === true;
+    return wasRecorded ? { by: 'recorded' } : null;
+  };
+  const isShrunk = seedOf(schedule) === undefined;
+  const hasMessages = schedule.operations?.some(({ operation }) => operation.kind === 'broadcast') !== false;
+  const ofShrunk = hasMessages ? 'shrunk' : 'shrunk to probes';
+  const plannedFaults = schedule.faults?.length ?? (isShrunk ? 0 : faultCounts.length);
+  const judgement = judgeRecordedRun(result, {
+    schedule: isShrunk ? ofShrunk : 'seed',
+    lacksFaults: plannedFaults > 0 && faultCounts.every((count) => count === 0),
+    missedFault: labels.find((label, rule) => struckFaults.includes(label) && faultCounts[rule] === 0),
+    waiverOf,
+  });
+  return { ...result, ...judgement };
 }
 
 /** A run without situations has only classes of faults. */
@@ -49,10 +66,13 @@ function isAboutRun(entry: KnownFinding, { situations }: Failure, { faults }: Ru
   return entry.program === undefined && [...faults.keys()].some(isOfClass);
 }
 
-function hasRecordedFinding(result: RunResult, { signature, kind }: FailureViolation): boolean {
-  if (signatureOf(result) === signature) return true;
-  if (kind !== undefined) return kindsOfFindings(result).includes(kind);
-  return result.violations.some(({ property, check }) => `${property}/${check}` === signature);
+export function hasRecordedFinding({ violations }: Pick<RunResult, 'violations'>, { violation }: Failure): boolean {
+  return violations.some((each) => isRecorded(each, violation));
+}
+
+export function isRecorded({ kind, property, check }: Violation, recorded: FailureViolation): boolean {
+  const isSameKind = kind !== undefined && kind === recorded.kind;
+  return isSameKind || `${property}/${check}` === recorded.signature;
 }
 
 /** `nth` counts from 1. A failure of a variation has the same variations as the failure that it came from. */
@@ -63,7 +83,7 @@ export function variationSeed(failure: Failure, nth: number): string {
 
 export interface VariationRun extends ExecutedRun {
   readonly schedule: Schedule;
-  readonly evidence: Evidence;
+  readonly hasRecordedFinding: boolean;
 }
 
 /** `prepared` is the scenario of the failure, or any other with the same system. @throws SetupError */
@@ -88,8 +108,8 @@ export function runVariation(
     schedule,
     options,
   );
-  const result = withVerdictOfRecordedRun(ran.result, varied.schedule, ran.execution.nemesis, varied.struckFaults);
-  return { ...ran, result, schedule, evidence: evidenceOf(result, varied, own) };
+  const result = asRecordedRun(ran, varied, own, varied.struckFaults);
+  return { ...ran, result, schedule, hasRecordedFinding: hasRecordedFinding(result, varied) };
 }
 
 /** Whether a run of the failure continues after a violation. A known finding must not hide the recorded one. */
@@ -97,9 +117,16 @@ export function keepsGoing({ keepGoing }: Failure, { scenario }: PreparedScenari
   return keepGoing === true || scenario.known.length > 0;
 }
 
-export function countsOf(all: readonly Evidence[]): VariationCounts {
-  const failed = all.filter((evidence) => evidence === 'same').length;
-  return { counted: failed + all.filter((evidence) => evidence === 'gone').length, failed };
+/** One variation that has run. */
+export interface CountedVariation {
+  readonly result: Judgement;
+  readonly hasRecordedFinding: boolean;
+}
+
+export function countsOf(all: readonly CountedVariation[]): VariationCounts {
+  const failed = all.filter((variation) => variation.hasRecordedFinding).length;
+  const held = all.filter(({ result }) => result.verdict === 'held').length;
+  return { counted: failed + held, failed };
 }
 
 /**
@@ -114,14 +141,14 @@ export function withVariationCounts(
 ): Failure {
   // Without a digest, each run would last until a limit of real time.
   if (failure.variations !== undefined || failure.digest === undefined) return failure;
-  const all: Evidence[] = [];
+  const all: CountedVariation[] = [];
   for (let nth = 1; nth <= variationCount && !deadline?.hasPassed; nth++) {
     const poll = () => {
       onProgress?.(nth);
       deadline?.abortIfPassed();
     };
     const ran = unlessAborted(() => runVariation(failure, prepared, nth, { keepsTrace: false, onProgress: poll }));
-    if (ran !== undefined) all.push(ran.evidence);
+    if (ran !== undefined) all.push({ result: ran.result, hasRecordedFinding: ran.hasRecordedFinding });
   }
   if (all.length === 0) return failure;
   // `checkpoints` stay the last key of the failure file.

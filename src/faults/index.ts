@@ -34,7 +34,7 @@ export type FaultRule = FaultAction & {
   readonly timing: Timing;
   /** The situation from whose start `timing` counts. Undefined: from the start of the workload. */
   readonly situation?: string;
-  /** Minimum number of these faults; below it the run is vacuous. */
+  /** Minimum number of these faults; below it the run is unknown. */
   readonly atLeast: AtLeast | undefined;
 };
 

@@ -1,7 +1,8 @@
 /** Checks a recorded history of any system: the findings, the lines that show them, and the limits of the log. */
 
-import { describeUndecided, MessageChecker, type MessageCounts, type MessageFinding } from '../checker/index.ts';
+import { MessageChecker, type MessageCounts, type MessageFinding } from '../checker/index.ts';
 import { completeGuarantees, findContradiction, type Guarantees, type StatedGuarantees } from '../contract/index.ts';
+import { type Judgement, judgeLog } from '../judge/index.ts';
 import { errorAt } from '../scenario/errors.ts';
 import type { ScenarioError } from '../scenario/index.ts';
 import { beforeLog, eventsOf } from './events.ts';
@@ -33,10 +34,7 @@ export interface HistoryViolation extends Omit<MessageFinding, 'nodes' | 'seq'> 
   readonly lines: readonly EvidenceLine[];
 }
 
-export interface CheckResult {
-  readonly verdict: 'held' | 'violated' | 'vacuous';
-  /** Why the log proves nothing; null unless it is vacuous. */
-  readonly reason: string | null;
+export interface CheckResult extends Judgement {
   readonly guarantees: Guarantees;
   readonly nodes: number;
   readonly messages: number;
@@ -92,14 +90,11 @@ export function checkHistory(recording: Recording, options: CheckOptions): Check
     ...files.flatMap(({ name, cutOffLine }) => (cutOffLine === undefined ? [] : `${name}:${cutOffLine} is cut off`)),
   ];
   const { findings, counts, hasDelivered, persistence } = checker.verdict(whyUnfinished.length === 0);
-  // Of a room without any member, even a log that may lack lines has checked nothing.
-  const undecided = counts.ledger.undecidedConfirmed.find(
-    ({ reason }) => whyUnfinished.length === 0 && (isComplete || reason === 'no-receiver'),
-  );
-  const whyVacuous = hasDelivered ? undecided && describeUndecided(undecided) : describeSilence(recording);
+  const isFinished = whyUnfinished.length === 0;
+  const withoutDelivery = recording.countOf('delivered') > 0 ? 'echoes' : 'none';
+  const deliveries = hasDelivered ? 'some' : withoutDelivery;
   return {
-    verdict: findings.length > 0 ? 'violated' : whyVacuous === undefined ? 'held' : 'vacuous',
-    reason: findings.length > 0 ? null : (whyVacuous ?? null),
+    ...judgeLog({ violations: findings, ledger: counts.ledger, deliveries, isComplete, isFinished }),
     guarantees,
     nodes: recording.nodes.texts.length,
     messages: recording.messages.texts.length,
@@ -114,12 +109,6 @@ export function checkHistory(recording: Recording, options: CheckOptions): Check
       ),
     ],
   };
-}
-
-function describeSilence(recording: Recording): string {
-  return recording.countOf('delivered') > 0
-    ? 'senders got only their own messages, which may be local echoes'
-    : 'nothing was delivered';
 }
 
 /** Each option replaces one key. A logged key that contradicts the options takes its default. */

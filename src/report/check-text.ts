@@ -7,13 +7,11 @@ import type { CheckResult, HistoryViolation } from '../logs/check.ts';
 import { countsLines, findingHeadline, guaranteesText } from './finding.ts';
 import { type Colors, columnWidths, formatRow, pluralize } from './format.ts';
 import { section } from './sections.ts';
+import { questionLines, verdictText } from './verdict.ts';
 
 /** Lists each violation with the lines of the history files that prove it. There is no final newline. */
 export function checkText(checked: CheckResult, files: readonly string[], colors: Colors): string {
   const { verdict, nodes, messages, deliveries, violations, guarantees, counts, skippedChecks } = checked;
-  const [mark, paint] = { held: ['✓', colors.good], violated: ['✗', colors.bad], vacuous: ['?', colors.warn] }[
-    verdict
-  ] as [string, (text: string) => string];
   const name = files.length === 1 ? defined(files[0], 'the only file') : pluralize(files.length, 'file');
   const figures = [
     pluralize(nodes, 'node'),
@@ -21,8 +19,8 @@ export function checkText(checked: CheckResult, files: readonly string[], colors
     pluralize(deliveries, 'delivery', 'deliveries'),
   ];
   return [
-    `${paint(mark)}  ${paint(verdict)}  ${colors.strong(name)}  ${colors.faint(figures.join(', '))}`,
-    ...(checked.reason === null ? [] : [`  ${checked.reason}`]),
+    `${verdictText(verdict, colors)}  ${colors.strong(name)}  ${colors.faint(figures.join(', '))}`,
+    ...questionLines(checked, colors),
     ...violations.flatMap((violation) => violationLines(violation, guarantees, colors)),
     '',
     ...countsLines(counts).map((line) => `  ${line}`),

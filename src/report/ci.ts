@@ -3,16 +3,17 @@
  * one test case, with a batch of runs, and so is each situation of a plan.
  */
 
-import { nameOfRun } from '../run/index.ts';
+import { isUnwaived, type OpenQuestion, outOfTime, withoutCoverageGaps } from '../judge/index.ts';
 import type { PlanTable, TriedSituation } from '../search/plan-table.ts';
 import type { TestCase } from '../search/results.ts';
-import type { ExplorationSummary } from '../search/summary.ts';
+import { type ExplorationSummary, isOutOfTime, questionOfUnfinished } from '../search/summary.ts';
 import { commandLine, pathInFolder } from './command.ts';
 import { colorsAt, pluralize } from './format.ts';
 import type { ErrorJson } from './json-schema.ts';
 import { protocolLabel } from './run-text.ts';
 import { checkedText } from './sections.ts';
 import { extentText, type ResultTable, resultTable } from './table.ts';
+import { findingLabel, questionText, verdictStyles } from './verdict.ts';
 import { checkedSection, counterexampleSection, failureTitle, violationLines, withRemark } from './violation.ts';
 
 /** One GitHub Actions workflow command for each problem. `out` is the folder of failure files. */
@@ -41,7 +42,7 @@ export function jobSummary(exploration: ExplorationSummary, errors: readonly Err
   const { batches, results } = exploration;
   const problems = problemsOf(exploration, out);
   const rows = batches.map(({ testCase, batch }) => {
-    const mark = batch.asExpected ? '✅' : '❌';
+    const mark = cellMarks[verdictStyles[batch.verdict].color];
     const table = exploration.tables.find((each) => each.testCase === testCase);
     const cells = [
       mark,
@@ -138,8 +139,9 @@ interface JUnitCase {
 }
 
 /**
- * JUnit XML with a test case for each scenario over all its runs, and for each situation of its plan. A `failure` has everything that is not as
- * expected; an `error` is a seed without a result. `out` is the folder of failure files.
+ * JUnit XML with a test case for each scenario over all its runs, and for each situation of its plan. A scenario that is
+ * `violated` is a `failure`, and one that is `unknown` an `error`. A situation that is `unknown` is `skipped`, because
+ * its scenario says whether that matters. `out` is the folder of failure files.
  */
 export function junitText(exploration: ExplorationSummary, errors: readonly ErrorJson[], out: string): string {
   const { batches, results } = exploration;
@@ -159,7 +161,7 @@ export function junitText(exploration: ExplorationSummary, errors: readonly Erro
       cases.push({ name: testCase.name, classname: protocolLabel(testCase), wallMs: 0, problems: all });
   }
   for (const { file, message } of errors) {
-    const problem = noResult(message);
+    const problem = { kind: 'error', title: 'unknown', description: message, details: [] } as const;
     cases.push({ name: file, classname: 'tutti', wallMs: 0, problems: [problem] });
   }
   return documentOf(cases, results.timing.wallMs);
@@ -167,21 +169,22 @@ export function junitText(exploration: ExplorationSummary, errors: readonly Erro
 
 /** A shard leaves out the situations that it has not run, because they are those of other shards. */
 function situationCases({ testCase, situations }: PlanTable, isShard: boolean, out: string): readonly JUnitCase[] {
-  const caseOf = ({ name, state, findings, files, reason, wallMs }: TriedSituation): JUnitCase => {
+  const caseOf = ({ name, verdict, findings, questions, files, wallMs }: TriedSituation): JUnitCase => {
     const own = { name, classname: testCase.name, wallMs, problems: [] };
-    if (state === 'held' || (state === 'failed' && files.length === 0 && testCase.expect.kind !== 'held')) return own;
-    if (state === 'known') return { ...own, skipped: `known: ${findings.join(', ')}` };
-    if (state !== 'failed') return { ...own, skipped: reason === null ? state : `${state}: ${reason}` };
+    const labels = findings.filter((finding) => verdict !== 'violated' || isUnwaived(finding)).map(findingLabel);
+    const title = [...new Set(labels)].join(', ');
+    if (verdict === 'unknown') return { ...own, skipped: `unknown: ${questions.map(questionText).join('. ')}` };
+    if (verdict === 'held') return findings.length === 0 ? own : { ...own, skipped: title };
     const details = files.map((file) => replayLine(pathInFolder(out, file)));
-    const title = findings.join(', ');
     return { ...own, problems: [{ kind: 'failure', title, description: `${name} fails: ${title}`, details }] };
   };
-  return situations.filter(({ state }) => !isShard || state !== 'not run').map(caseOf);
+  return situations.filter(({ hasRun }) => hasRun || !isShard).map(caseOf);
 }
 
 function documentOf(cases: readonly JUnitCase[], wallMs: number): string {
-  const errors = cases.filter(({ problems }) => problems.some(hasNoResult)).length;
-  const failures = cases.filter(({ problems }) => problems.length > 0 && !problems.some(hasNoResult)).length;
+  const countOf = (kind: Problem['kind']) => cases.filter(({ problems }) => leadingOf(problems)?.kind === kind).length;
+  const errors = countOf('error');
+  const failures = countOf('failure');
   const skipped = cases.filter((each) => each.skipped !== undefined).length;
   const counts = `tests="${cases.length}" failures="${failures}" errors="${errors}"`;
   return [
@@ -197,20 +200,21 @@ function documentOf(cases: readonly JUnitCase[], wallMs: number): string {
 
 function caseLines({ name, classname, wallMs, problems, skipped }: JUnitCase): string[] {
   const head = `    <testcase name="${escapeXml(name)}" classname="${escapeXml(classname)}" time="${seconds(wallMs)}"`;
-  const first = problems.find(hasNoResult) ?? problems[0];
+  const first = leadingOf(problems);
   if (skipped !== undefined) return [`${head}>`, `      <skipped message="${escapeXml(skipped)}"/>`, '    </testcase>'];
   if (first === undefined) return [`${head}/>`];
   const element = first.kind;
+  const message = `${element === 'failure' ? 'violated' : 'unknown'}: ${first.description}`;
   const text = problems.map(({ title, description, details }) => [`${title}: ${description}`, ...details].join('\n'));
   return [
     `${head}>`,
-    `      <${element} message="${escapeXml(first.description)}" type="${escapeXml(first.title)}">${escapeXml(text.join('\n\n'))}</${element}>`,
+    `      <${element} message="${escapeXml(message)}" type="${escapeXml(first.title)}">${escapeXml(text.join('\n\n'))}</${element}>`,
     '    </testcase>',
   ];
 }
 
-function hasNoResult({ kind }: Problem): boolean {
-  return kind === 'error';
+function leadingOf(problems: readonly Problem[]): Problem | undefined {
+  return problems.find(({ kind }) => kind === 'failure') ?? problems[0];
 }
 
 function seconds(ms: number): string {
@@ -227,9 +231,9 @@ function escapeXml(text: string): string {
     .replace(/\r/g, '&#13;');
 }
 
-/** One thing that is not as expected. */
+/** A finding without a waiver, or an open question. */
 interface Problem {
-  /** A `failure` is an unexpected result, and an `error` left no result. */
+  /** A finding is a `failure`, and a question is an `error`. */
   readonly kind: 'failure' | 'error';
   readonly title: string;
   readonly description: string;
@@ -241,8 +245,8 @@ interface TestCaseProblem extends Problem {
   readonly testCase: TestCase;
 }
 
-function noResult(description: string): Problem {
-  return { kind: 'error', title: 'no result', description, details: [] };
+function problemOfQuestion({ reason, remedy }: OpenQuestion): Problem {
+  return { kind: 'error', title: 'unknown', description: reason, details: [remedy] };
 }
 
 const noColors = colorsAt(0);
@@ -271,22 +275,21 @@ function problemsOf(exploration: ExplorationSummary, out: string): readonly Test
         details: [failing, ...reportLines, ...replayLines],
       });
     }
-    // A failure ends its run early, which can make the batch vacuous too. So beside failures, report only divergence.
-    const rest = batch.problems.filter(({ kind }) => kind === 'diverged' || own.length === 0);
-    for (const { kind, description } of rest) {
-      // Each run without a result is reported below.
-      if (kind === 'unfinished') continue;
-      const title = { verdict: batch.verdict, vacuous: 'vacuous', diverged: 'self-check' }[kind];
-      const replayLines = testCase.isRegression ? [replayLine(testCase.file)] : [];
-      // The description of a batch has its reasons, but that of a single run has only the verdict.
-      const reasons = batch.runs.length === 1 ? batch.runs.flatMap(({ reason }) => reason ?? []) : [];
-      problems.push({ testCase, kind: 'failure', title, description, details: [...reasons, ...replayLines] });
+    const replayLines = testCase.isRegression ? [replayLine(testCase.file)] : [];
+    // A regression has no new file.
+    for (const finding of own.length === 0 ? batch.findings.filter(isUnwaived) : []) {
+      const { description } = finding;
+      problems.push({ testCase, kind: 'failure', title: findingLabel(finding), description, details: replayLines });
     }
+    // A finding can end its run early, and so leave gaps in coverage.
+    const { questions } = batch.verdict === 'violated' ? withoutCoverageGaps(batch) : batch;
+    for (const question of questions) problems.push({ testCase, ...problemOfQuestion(question) });
   }
-  for (const { testCase: index, why, ...run } of results.runsWithoutResult) {
-    const testCase = results.testCases[index];
-    if (testCase === undefined) continue;
-    problems.push({ testCase, ...noResult(`${nameOfRun(run)} has no result: ${why}`) });
+  for (const [index, testCase] of results.testCases.entries()) {
+    if (batches.some((each) => each.testCase === testCase)) continue;
+    const unfinished = results.runsWithoutResult.filter((run) => run.testCase === index).map(questionOfUnfinished);
+    const questions = unfinished.length === 0 && isOutOfTime(results) ? [outOfTime] : unfinished;
+    for (const question of questions) problems.push({ testCase, ...problemOfQuestion(question) });
   }
   return problems;
 }

@@ -1,9 +1,7 @@
-/**
- * The result of `tutti explore --exhaustive`, as text and as JSON. Its verdict is `held`, `open` (not completed) or
- * `vacuous`.
- */
+/** The result of `tutti explore --exhaustive`, as text and as JSON. */
 
 import type { Replay } from '../failures/replay.ts';
+import type { Judgement } from '../judge/index.ts';
 import type { SearchResult } from '../search/exhaustive/index.ts';
 import { type CommandCall, commandLine } from './command.ts';
 import { type Colors, formatCount, pluralize, shortDuration } from './format.ts';
@@ -11,8 +9,9 @@ import { counterexampleJson, reportOf } from './json.ts';
 import type { ErrorJson, Report } from './json-schema.ts';
 import { counterexampleText } from './run-text.ts';
 import { section } from './sections.ts';
+import { questionLines, verdictText } from './verdict.ts';
 
-export interface ExhaustiveReport {
+export interface ExhaustiveReport extends Judgement {
   readonly result: SearchResult;
   readonly scenario: string;
   readonly protocol: string;
@@ -28,25 +27,22 @@ export interface ExhaustiveReport {
 /** `command` repeats the search. */
 export function exhaustiveText(search: ExhaustiveReport, colors: Colors, command: CommandCall): string {
   const { result, scenario, found, notes, wallMs, workers } = search;
-  const { runs, states, hasMoreStates, workerDeaths } = result;
+  const { runs, states, hasMoreStates } = result;
   const { runsPerS, eventsPerS } = searchTiming(search);
   const protocolLabel = search.mutant === null ? search.protocol : `${search.protocol}+${search.mutant}`;
   const ofEach = runs.map((count, deviations) => `${formatCount(count)} with ${describeDeviations(deviations)}`);
   const by = workers === 0 ? 'in one thread' : `by ${pluralize(workers, 'worker')}`;
   const speed = `${formatCount(runsPerS)} runs and ${formatCount(eventsPerS)} events per second`;
-  const verdict = result.deliversNothing
-    ? colors.warn('vacuous')
-    : result.isComplete
-      ? colors.good('held')
-      : colors.warn('open');
+  const headline = [verdictText(search.verdict, colors), colors.strong(scenario), protocolLabel].join('  ');
   return [
     ...found.flatMap(({ replay, file }) => [counterexampleText(replay, { colors, file }), '']),
-    ...(found.length > 0 ? [] : [[verdict, colors.strong(scenario), protocolLabel].join('  '), '']),
+    headline,
+    ...questionLines(search, colors),
+    '',
     ...section('searched', [`${pluralize(totalRuns(result), 'run')}: ${ofEach.join(', ')}`], colors.strong),
     ...section('states', [`${hasMoreStates ? 'more than ' : ''}${formatCount(states)} distinct ones`], colors.strong),
     ...section('bound', describeBound(search), result.isComplete ? colors.strong : colors.warn),
     ...section('speed', [`${speed}, ${by}, in ${shortDuration(wallMs * 1000)}`], colors.strong),
-    ...section('no result', workerDeaths, colors.bad),
     ...section('note', notes, colors.warn),
     ...section('repeat', found.length > 0 ? [] : [commandLine(command)], colors.strong),
   ].join('\n');
@@ -62,6 +58,7 @@ export function exhaustiveJson(
   const testCase = { scenario, protocol, mutant };
   const report = reportOf({
     ...outcome,
+    judgement: search,
     interrupted: isInterrupted,
     batches: [],
     runs: found.map(({ replay }) => replay.result),
@@ -97,11 +94,10 @@ function searchTiming({ result, wallMs, workers }: ExhaustiveReport): NonNullabl
   };
 }
 
-function describeBound({ result, deviations, found }: ExhaustiveReport): readonly string[] {
-  if (result.deliversNothing && found.length === 0)
-    return ['the result means nothing: without deviations, no message is delivered'];
+function describeBound({ result, deviations, found, verdict }: ExhaustiveReport): readonly string[] {
   const bound = deviations === 0 ? 'no deviation' : `at most ${describeDeviations(deviations)}`;
-  if (result.isComplete) return [`completed: ${bound}${found.length === 0 ? ', and everything holds' : ''}`];
+  if (result.isComplete)
+    return [`completed: ${bound}${found.length === 0 && verdict === 'held' ? ', and everything holds' : ''}`];
   if (result.isInterrupted) return [`not completed (${bound}): interrupted`];
   if (result.workerDeaths.length > 0) return [`not completed (${bound}): a worker died`];
   const fewer = result.runs.length - 2;

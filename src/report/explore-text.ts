@@ -3,13 +3,12 @@
  * elements that these failures need, the result of each scenario, and last the tables with their advice.
  */
 
-import { defined } from '../base/assert.ts';
 import { nameOfRun, type RunIdentity, type RunResult } from '../run/index.ts';
 import type { RecordedFailure, RunWithoutResult, TestCase } from '../search/results.ts';
-import type { ExplorationSummary, FoundFailure } from '../search/summary.ts';
+import { type ExplorationSummary, type FoundFailure, questionOfUnfinished } from '../search/summary.ts';
 import { type CommandCall, commandLine, pathInFolder, repeatCall } from './command.ts';
 import { type Colors, pluralize } from './format.ts';
-import { batchesSummary, batchText, batchWidths, verdictLabel } from './run-text.ts';
+import { batchesSummary, batchText, batchWidths } from './run-text.ts';
 import { faultsSection, formatCounts, section, slowestLines, sumCounts, wrapItems } from './sections.ts';
 import { slownessLines } from './slowness.ts';
 import { extentText, resultTable, tableText } from './table.ts';
@@ -32,8 +31,6 @@ export function explorationText(exploration: ExplorationSummary, options: Explor
   const { colors, out, unwritten } = options;
   const batches = exploration.batches.map(({ batch }) => batch);
   const widths = batchWidths(batches.map((batch) => ({ ...batch, seeds: batch.runs.map(({ seed }) => seed) })));
-  const verdictWidths = batches.map((batch) => verdictLabel(batch).length);
-  for (const width of verdictWidths) widths[1] = Math.max(defined(widths[1], 'the column of verdicts'), width);
   const shown = failures.filter(({ isShown }) => isShown);
   const scenarios = exploration.batches.map(({ batch, testCase }) => {
     const own = tables.find((each) => each.testCase === testCase);
@@ -42,7 +39,13 @@ export function explorationText(exploration: ExplorationSummary, options: Explor
     const table = own && tableText(resultTable(own, out, unwritten), colors);
     const extent = own && extentText(own);
     const wallMs = batches.length === 1 ? results.timing.wallMs : undefined;
-    return { runs: batch.runs, text: batchText(batch, { colors, widths, detail, rerun, extent, wallMs }), table };
+    // The section `no result` says more about those runs.
+    const questions = batch.questions.filter(({ kind }) => kind !== 'no-result');
+    return {
+      runs: batch.runs,
+      text: batchText({ ...batch, questions }, { colors, widths, detail, rerun, extent, wallMs }),
+      table,
+    };
   });
   const plain = scenarios.filter(({ table }) => table === undefined);
   const plainRuns = plain.flatMap(({ runs }) => runs);
@@ -136,6 +139,7 @@ function summaryLines(
     ...slownessLines(spent === undefined ? [] : [spent]).map((line) => `  ${line}`),
     ...output.flatMap(({ node, lines }) => [`  last output of ${node}:`, ...lines.map((line) => `    ${line}`)]),
   ];
+  const remedies = new Set(runsWithoutResult.map((run) => questionOfUnfinished(run).remedy));
   return [
     ...(runsWithoutTable.length === 0 ? [] : faultsSection(runsWithoutTable, colors)),
     ...section('waits', slowestLines(runsWithoutTable), colors.strong),
@@ -153,7 +157,7 @@ function summaryLines(
       ],
       colors.warn,
     ),
-    ...section('no result', runsWithoutResult.flatMap(linesOfRun), colors.warn),
+    ...section('no result', [...runsWithoutResult.flatMap(linesOfRun), ...remedies], colors.warn),
   ];
 }
 

@@ -2,13 +2,31 @@
  * The schema of the report that `--json` prints. Commands print one such object even if they fail. Fields may be added;
  * renaming one or changing its meaning needs a new major version.
  */
+
 import { z } from 'zod';
 import { excuseReasons } from '../checker/index.ts';
 import { findingKinds, guaranteeValues } from '../contract/index.ts';
+import { questionKinds } from '../judge/index.ts';
 
 const countSchema = z.int().nonnegative();
 const countsSchema = z.record(z.string(), countSchema);
-const verdictSchema = z.enum(['held', 'violated', 'stuck', 'cut-short', 'vacuous']);
+const verdictSchema = z
+  .enum(['held', 'violated', 'unknown'])
+  .describe('violated if a finding has no waiver; else unknown if a question is open');
+const questionsSchema = z
+  .array(z.strictObject({ kind: z.enum(questionKinds), reason: z.string(), remedy: z.string() }))
+  .readonly();
+const waiverSchema = z.union([
+  z.strictObject({ by: z.enum(['expect', 'recorded']) }),
+  z.strictObject({ by: z.literal('known'), entries: z.array(countSchema).readonly().describe('indexes in `known`') }),
+]);
+const judgementFields = {
+  verdict: verdictSchema,
+  findings: z
+    .array(z.strictObject({ kind: z.string(), description: z.string(), waiver: waiverSchema.nullable() }))
+    .readonly(),
+  questions: questionsSchema,
+};
 const mutantSchema = z.string().nullable();
 const scenarioFields = { scenario: z.string(), protocol: z.string(), mutant: mutantSchema };
 const plannedSchema = z
@@ -62,29 +80,27 @@ const planSchema = z.strictObject({
       kind: z.string().describe('its row in the table'),
       program: z.string().nullable().describe('its column; null for the whole system'),
       group: countSchema.describe('the situations of one group share a run'),
-      state: z.enum(['held', 'failed', 'known', 'without effect', 'undecided', 'not run']),
-      findings: z.array(z.string()).readonly(),
-      reason: z.string().nullable().describe('why it is undecided, or that its failure is that of a shared run'),
+      hasRun: z.boolean(),
+      ...judgementFields,
+      refused: countSchema.describe('how many of its messages were refused'),
+      needsOthers: z.boolean().describe('it fails only after other situations'),
       files: z.array(z.string()).describe('failure files; the situations of one cell share them'),
     }),
   ),
   randomRuns: countSchema,
   randomFindings: z.array(
-    z.strictObject({ kind: z.string(), runs: countSchema, isKnown: z.boolean(), file: z.string().nullable() }),
+    z.strictObject({ kind: z.string(), runs: countSchema, isWaived: z.boolean(), file: z.string().nullable() }),
   ),
 });
 
 /** Only in reports of `run`, `explore` and `merge`. */
 const explorationFields = {
-  failures: z
-    .array(failureSchema)
-    .optional()
-    .describe('unexpected failures, one for each signature and set of needed faults; for run, the first of a scenario'),
+  failures: z.array(failureSchema).optional().describe('the findings without a waiver, with their files'),
   allowedExits: z
     .array(failureSchema)
     .optional()
     .describe('failing exits of programs that fail no run, with their files'),
-  plans: z.array(planSchema).optional().describe('under `chaos`: the state of each situation'),
+  plans: z.array(planSchema).optional().describe('under `chaos`: the verdict of each situation'),
   coverage: coverageSchema.optional(),
   runsWithoutResult: z
     .array(z.strictObject({ ...scenarioFields, seed: z.string(), planned: plannedSchema, why: z.string() }))
@@ -200,7 +216,7 @@ const runSchema = z.strictObject({
   protocol: z.string(),
   mutant: mutantSchema,
   seed: z.string(),
-  verdict: verdictSchema,
+  ...judgementFields,
   guarantees: z
     .strictObject({
       delivery: z.enum(guaranteeValues.delivery),
@@ -251,13 +267,6 @@ const runSchema = z.strictObject({
     })
     .nullable()
     .describe('null for a protocol, and for a run that ended before its audit'),
-  reason: z.string().nullable().describe('why the run is stuck, cut short or vacuous'),
-  asExpected: z.boolean().describe('whether this seed alone meets what the scenario expects'),
-  knownFindings: z
-    .array(countSchema)
-    .readonly()
-    .optional()
-    .describe('set if all its findings are known: their indexes in `known`'),
   violation: violationSchema.nullable().describe('the first violation'),
   otherViolations: z.array(violationSchema).describe('all other violations, in order'),
   failedChecks: z.array(z.string()).readonly().describe('the checks of messages that failed, also as a consequence'),
@@ -307,6 +316,7 @@ const runSchema = z.strictObject({
         name: z.string(),
         startUs: countSchema,
         faults: countsSchema,
+        refused: countSchema,
         slowestDeliveryUs: countSchema,
         hasRecovered: z.boolean().describe('whether probes got through after it'),
       }),
@@ -361,10 +371,7 @@ const scenarioResultSchema = z.strictObject({
   scenario: z.string(),
   protocol: z.string(),
   mutant: mutantSchema,
-  expected: z.string(),
-  verdict: verdictSchema,
-  asExpected: z.boolean(),
-  problems: z.array(z.string()).describe('what is not as expected, as sentences'),
+  ...judgementFields,
   selfChecks: z.array(selfCheckSchema).describe('one for each run that was repeated'),
 });
 
@@ -378,7 +385,8 @@ const errorSchema = z.strictObject({
 
 export const reportSchema = z.strictObject({
   toolVersion: z.string().describe('name and version'),
-  asExpected: z.boolean().describe('true exactly when the exit code is 0'),
+  verdict: verdictSchema,
+  questions: questionsSchema,
   exitCode: z.int(),
   interrupted: z.boolean(),
   errors: z.array(errorSchema).describe('mistakes that kept runs from starting'),

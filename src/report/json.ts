@@ -1,6 +1,8 @@
 /** Builds the report that `--json` prints. */
+
 import type { Violation } from '../contract/index.ts';
 import type { Counterexample } from '../failures/failure.ts';
+import { type Judgement, judgementOf } from '../judge/index.ts';
 import type { Batch, RunResult, SelfCheck } from '../run/index.ts';
 import type { RunWithoutResult } from '../search/results.ts';
 import type { ExplorationSummary, FoundFailure } from '../search/summary.ts';
@@ -9,6 +11,7 @@ import type { ErrorJson, Report, SelfCheckJson, ViolationJson } from './json-sch
 
 export function reportOf(outcome: {
   readonly toolVersion: string;
+  readonly judgement: Judgement;
   readonly exitCode: number;
   readonly interrupted: boolean;
   readonly errors: readonly ErrorJson[];
@@ -16,17 +19,17 @@ export function reportOf(outcome: {
   /** Besides those of the batches. */
   readonly runs?: readonly RunResult[] | undefined;
 }): Report {
-  const { toolVersion, exitCode, interrupted, errors, batches, runs = [] } = outcome;
+  const { toolVersion, judgement, exitCode, interrupted, errors, batches, runs = [] } = outcome;
   return {
     toolVersion,
-    asExpected: exitCode === 0,
+    verdict: judgement.verdict,
+    questions: judgement.questions,
     exitCode,
     interrupted,
     errors: [...errors],
     // `unit` is internal: whether each run has another seed, or loses power after another fsync.
-    scenarios: batches.map(({ runs: _, unit: __, problems, selfChecks, ...rest }) => ({
+    scenarios: batches.map(({ runs: _, unit: __, selfChecks, ...rest }) => ({
       ...rest,
-      problems: problems.map(({ description }) => description),
       selfChecks: selfChecks.map(selfCheckJson),
     })),
     runs: [...batches.flatMap((batch) => batch.runs), ...runs].map(runJson),
@@ -40,7 +43,7 @@ export function runLine(result: RunResult): string {
 
 function runJson(result: RunResult): Report['runs'][number] {
   // The fields that are named but not used are internal.
-  const { violations, crashes, undecidedCheck, unmet, endedEarly, usage, faultsBeforeTraffic, ...run } = result;
+  const { violations, crashes, limit, oversizedBytes, unmet, endedEarly, usage, faultsBeforeTraffic, ...run } = result;
   const [violation = null, ...otherViolations] = violations.map(violationJson);
   return {
     ...run,
@@ -141,6 +144,7 @@ export function explorationReport(exploration: ExplorationSummary, context: Repo
   };
   const report = reportOf({
     toolVersion,
+    judgement: exploration,
     exitCode,
     interrupted: ended === 'interrupted',
     errors,
@@ -152,17 +156,10 @@ export function explorationReport(exploration: ExplorationSummary, context: Repo
     ...(allowedExits.length > 0 && { allowedExits: allowedExits.map((exit) => failureJson(exit, context)) }),
     plans: exploration.tables.map(({ testCase, situations, randomRuns, randomFindings }) => ({
       scenario: testCase.name,
-      situations: situations.map(({ name, kind, program, group, state, findings, reason, files }) => {
-        return {
-          name,
-          kind,
-          program,
-          group,
-          state,
-          findings,
-          reason,
-          files: files.map((file) => pathInFolder(out, file)),
-        };
+      situations: situations.map((situation) => {
+        const { name, kind, program, group, hasRun, refused, needsOthers } = situation;
+        const files = situation.files.map((file) => pathInFolder(out, file));
+        return { name, kind, program, group, hasRun, ...judgementOf(situation), refused, needsOthers, files };
       }),
       randomRuns: randomRuns.length,
       randomFindings: randomFindings.map(({ file, ...finding }) => ({

@@ -1,4 +1,5 @@
 /** The log of a run as text, in the layout of `docker compose logs --timestamps`. */
+import { itemAt } from '../base/lists.ts';
 import { describeEvent, type NameOf, type RunResult, signatureOf, withEachKindFirst } from '../run/index.ts';
 import { printable } from '../run/trace/describe.ts';
 import { type LogEntry, printableLines } from '../run/trace/run-log.ts';
@@ -17,9 +18,8 @@ export interface LogLine {
 
 /** The first finding of a failed run. */
 export function findingLogLine(result: RunResult): LogLine {
-  const [violation] = result.violations;
-  const { event, atUs } = violation ?? { event: result.events, atUs: result.virtualUs };
-  const text = `${failureTitle(result)}: ${violation?.description ?? result.reason}`;
+  const { event, atUs, description } = itemAt(result.violations, 0);
+  const text = `${failureTitle(result)}: ${description}`;
   return { atUs, event, kind: 'violation', node: null, text: printable(text) };
 }
 

@@ -57,9 +57,9 @@ export class ExplorationProgress {
   }
 
   addResult(result: RunResult): void {
-    const { scenario, verdict, asExpected } = result;
+    const { scenario, verdict } = result;
     this.#runs++;
-    if (!asExpected && verdict !== 'held' && verdict !== 'vacuous') this.#failedRuns++;
+    if (verdict === 'violated') this.#failedRuns++;
     this.#last = `${scenario} ${nameOfRun(result)}`;
   }
 

@@ -2,13 +2,13 @@
 
 import type { ExplainedFailure, VariationCounts } from '../failures/failure.ts';
 import type { Replay } from '../failures/replay.ts';
-import { variationCount } from '../failures/variations.ts';
 import type { TimelineStep } from '../run/index.ts';
 import { describeSeed } from '../simulator/random/index.ts';
 import { commandLine } from './command.ts';
 import { type Colors, columnWidths, formatCount, formatRow, formatTimestamp, pluralize } from './format.ts';
 import { runTitle } from './run-text.ts';
 import { type ChangesSinceRecording, changesSinceRecordingSection, checkedLines, section } from './sections.ts';
+import { questionLines, verdictStyles } from './verdict.ts';
 import { checkedSection, counterexampleSection, countsSection, findingLines, violationLines } from './violation.ts';
 
 export interface ReplayTextOptions {
@@ -35,7 +35,11 @@ export function replayText(
   { colors, file, protocol, found, toolVersion, listing, saved, next }: ReplayTextOptions,
 ): string {
   const { failure, result, otherFindings, violation, sets: set } = replay;
-  const lines = [replayHeadline(replay, colors), ''];
+  const lines = [
+    replayHeadline(replay, colors),
+    ...(replay.verdict === 'unknown' ? questionLines(replay, colors) : []),
+    '',
+  ];
   if (violation !== undefined) {
     for (const one of [result, ...otherFindings])
       lines.push(...findingLines(listing === undefined ? one : { ...one, timeline: [] }, colors), '');
@@ -74,38 +78,29 @@ function timelineStepLines(listed: readonly TimelineStep[], colors: Colors): str
   });
 }
 
+/** What has become of the recorded finding. Empty if the open questions say it. */
 function describeOutcome(replay: Replay): string {
-  if (replay.isFixed) {
-    const { violation, failure, variations } = replay;
-    const weak = variations?.isWeak ? ', but the evidence is weak' : '';
-    return violation === undefined
-      ? `no longer fails${weak}`
-      : `no longer ${failure.violation.kind ?? 'crashed'}${weak}; other findings remain`;
-  }
-  const { outcome, failure, divergence, violation, result, sets, variations } = replay;
-  if (variations !== undefined && outcome !== 'holds') {
-    if (variations.sameFinding !== undefined) return 'not fixed: the recorded run holds, but a variation fails';
-    if (variations.newFinding !== undefined) return 'the recorded finding is gone, but a variation has a new one';
-    if (variations.tried < variationCount) return 'proved nothing, interrupted during the variations';
-    if (result.verdict !== 'vacuous') return 'proved nothing, no variation counts';
-  }
-  switch (outcome) {
-    case 'proves-nothing':
-      if (result.verdict !== 'vacuous' && result.verdict !== 'cut-short')
-        return 'proved nothing, another finding has ended the run';
-      return `proved nothing, the run is ${result.verdict === 'vacuous' ? 'vacuous' : 'cut short'}`;
-    case 'reproduced':
-      return sets.length > 0 ? 'still fails' : 'reproduced';
-    case 'holds':
-      return 'holds, as expected';
-    case 'fails':
-      return `fails${violation?.signature === failure.violation.signature ? ' again' : ''}, but should hold`;
-    case 'not-fixed':
-    case 'not-reproduced':
-      return `not reproduced${divergence === undefined ? '' : `, the run differs ${describeRange(divergence)}`}`;
-    case 'diverged':
-      return `reproduced, but the run differs${divergence === undefined ? '' : ` ${describeRange(divergence)}`}`;
-  }
+  const { verdict, failure, divergence, violation, variations, sets } = replay;
+  const isRegression = failure.expect === 'held';
+  const range = divergence === undefined ? '' : ` ${describeRange(divergence)}`;
+  if (verdict === 'held') return isRegression ? 'still fixed' : describeFix(replay);
+  if (variations?.sameFinding !== undefined) return 'not fixed: the recorded run holds, but a variation fails';
+  if (variations?.newFinding !== undefined) return 'the recorded finding is gone, but a variation has a new one';
+  if (verdict === 'unknown' && !hasDiverged(replay)) return '';
+  if (isRegression) return violation?.signature === failure.violation.signature ? 'fails again' : 'fails';
+  if (replay.isReproduced) return sets.length > 0 ? 'still fails' : 'reproduced';
+  if (replay.hasRecordedFinding) return `reproduced, but the run differs${range}`;
+  return range === '' ? 'not reproduced' : `not reproduced, the run differs${range}`;
+}
+
+function describeFix({ violation, failure, variations }: Replay): string {
+  const weak = variations?.isWeak ? ', but the evidence is weak' : '';
+  if (violation === undefined) return `no longer fails${weak}`;
+  return `no longer ${failure.violation.kind ?? 'crashed'}${weak}; other findings remain`;
+}
+
+function hasDiverged({ questions }: Replay): boolean {
+  return questions.some(({ kind }) => kind === 'diverged');
 }
 
 /** The runs are the same up to event `after`, and have diverged by event `by`. */
@@ -116,30 +111,21 @@ function describeRange({ after, by }: NonNullable<Replay['divergence']>): string
 }
 
 export function replayHeadline(replay: Replay, colors: Colors): string {
-  const [mark, colour] = markOf(replay, colors);
-  const words = [mark, describeOutcome(replay)].map((word) => colour(word));
-  return [...words, runTitle(replay.result, colors)].join('  ');
+  const { mark, color } = verdictStyles[replay.verdict];
+  const paint = isFixed(replay) && replay.variations?.isWeak ? colors.warn : colors[color];
+  const words = [mark, replay.verdict, describeOutcome(replay)].filter(Boolean);
+  return [...words.map((word) => paint(word)), runTitle(replay.result, colors)].join('  ');
 }
 
-function markOf(replay: Replay, colors: Colors) {
-  if (replay.outcome === 'proves-nothing') return ['?', colors.warn] as const;
-  if (replay.isFixed && replay.variations?.isWeak) return ['✓', colors.warn] as const;
-  return holds(replay) ? (['✓', colors.good] as const) : (['✗', colors.bad] as const);
+function isFixed({ verdict, failure }: Replay): boolean {
+  return verdict === 'held' && failure.expect === undefined;
 }
 
-function holds(replay: Replay): boolean {
-  return replay.outcome === 'holds' || replay.isFixed;
-}
-
-/** A run that holds, or that equals the recorded one, has no difference worth printing. */
+/** Only a run that was to equal the recorded one has a difference worth printing. A regression has no checkpoints. */
 function hasDifference(replay: Replay): boolean {
-  return (
-    replay.outcome !== 'reproduced' &&
-    !holds(replay) &&
-    replay.variations === undefined &&
-    replay.sets.length === 0 &&
-    !replay.isOtherArchitecture
-  );
+  const isOtherRun = replay.sets.length > 0 || replay.isOtherArchitecture || replay.failure.expect === 'held';
+  const isDecided = replay.isReproduced || replay.verdict === 'held' || replay.variations !== undefined;
+  return !isOtherRun && !isDecided;
 }
 
 function countsText({ failed, counted }: VariationCounts): string {
@@ -158,8 +144,8 @@ export function variationLines({ variations, failure }: Replay): string[] {
   ];
 }
 
-function weakLines({ variations, failure, isFixed, outcome }: Replay): string[] {
-  if (!variations?.isWeak || !(isFixed || outcome === 'holds')) return [];
+function weakLines({ variations, failure, verdict }: Replay): string[] {
+  if (!variations?.isWeak || verdict !== 'held') return [];
   return [
     failure.variations === undefined
       ? 'it is unknown how many failed before; `tutti shrink` records that while the bug is there'
@@ -168,21 +154,24 @@ function weakLines({ variations, failure, isFixed, outcome }: Replay): string[] 
   ];
 }
 
-function nextStepLines({ isFixed, violation, sets }: Replay, file: string): string[] {
-  if (!isFixed || violation !== undefined) return [];
+function nextStepLines(replay: Replay, file: string): string[] {
+  const { violation, sets } = replay;
+  if (!isFixed(replay) || violation !== undefined) return [];
   const keep = `keep it as a regression: ${commandLine({ command: 'keep', file })}`;
   return [sets.length > 0 ? `make the change in your scenario, and ${keep}` : keep];
 }
 
 /** The violation in the file, unless the replay reproduced it. */
-function recordedLines({ outcome, failure, violation, result, sets, variations }: Replay): string[] {
-  if (outcome === 'reproduced' && sets.length === 0) return [];
+function recordedLines(replay: Replay): string[] {
+  const { failure, violation, sets, variations } = replay;
+  const isRegression = failure.expect === 'held';
+  if (replay.isReproduced && !isRegression && sets.length === 0) return [];
   const { signature, description, event, atUs } = failure.violation;
   const isSameSignature = violation?.signature === signature;
   const lines = [`${signature} at ${formatTimestamp(atUs)}, event ${formatCount(event)}`, description];
-  if (outcome === 'proves-nothing' && result.reason !== null) return [...lines, `now ${result.reason}`];
-  if (variations !== undefined) return lines;
-  if (outcome !== 'not-reproduced')
+  const isOpen = replay.verdict === 'unknown' && !hasDiverged(replay);
+  if (isOpen || variations !== undefined) return lines;
+  if (replay.hasRecordedFinding || isRegression)
     return isSameSignature && violation.description === description ? lines.slice(0, 1) : lines;
   if (violation !== undefined) return [...lines, 'now there is another violation'];
   return [...lines, 'now there is no violation'];

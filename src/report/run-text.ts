@@ -1,20 +1,12 @@
 /**
- * Results of runs as text. A batch is one line. An unexpected result adds the violation and the command that repeats
+ * Results of runs as text. A batch is one line. A result that has not held adds the violation and the command that repeats
  * it. A single batch is printed with all details.
  */
 
 import type { Replay } from '../failures/replay.ts';
-import {
-  type Batch,
-  type BatchDimension,
-  batchProvesNothing,
-  isUndecided,
-  labelOfRun,
-  nameOfRun,
-  type RunResult,
-} from '../run/index.ts';
+import { type BatchDimension, isUnwaived, type Judgement, merge, withoutCoverageGaps } from '../judge/index.ts';
+import { type Batch, labelOfRun, nameOfRun, type RunResult, signatureOf } from '../run/index.ts';
 import { type CommandCall, commandLine } from './command.ts';
-import { findingTitle } from './finding.ts';
 import { type Colors, type Column, colorsAt, formatCount, formatRow, pluralize, shortDuration } from './format.ts';
 import {
   checkedLines,
@@ -25,6 +17,7 @@ import {
   remarkSections,
   section,
 } from './sections.ts';
+import { findingLabel, findingTexts, questionLines, verdictStyles } from './verdict.ts';
 import { checkedSection, counterexampleSection, countsSection, violationLines } from './violation.ts';
 
 export interface BatchTextOptions {
@@ -32,8 +25,8 @@ export interface BatchTextOptions {
   /** Column widths from {@link batchWidths}. */
   readonly widths: readonly number[];
   /**
-   * `title`: only the facts that a table of the runs lacks. `headline`: the result. `line`: also violations, if the
-   * result is unexpected. `full`: also what the runs exercised. `everything`: no list is shortened.
+   * `title`: only the facts that a table of the runs lacks. `headline`: the result. `line`: also violations without
+   * a waiver. `full`: also what the runs exercised. `everything`: no list is shortened.
    */
   readonly detail: 'title' | 'headline' | 'line' | 'full' | 'everything';
   /** Whether its findings have been printed already. Then only `everything` adds what the runs exercised. */
@@ -79,9 +72,9 @@ export function batchWidths(planned: readonly BatchOutline[]): number[] {
 /** One batch, without a final line end. */
 export function batchText(batch: Batch, options: BatchTextOptions): string {
   const { colors, detail, hasShownFailures = false } = options;
-  const { selfChecks, runs, asExpected } = batch;
+  const { selfChecks, runs, verdict } = batch;
   const only = runs.length === 1 ? runs[0] : undefined;
-  const showsFailure = detail === 'line' && !asExpected;
+  const showsFailure = detail === 'line' && verdict !== 'held';
   const full = detail === 'full' || detail === 'everything' || (showsFailure && only !== undefined);
   const lines = [batchHeadline(batch, options), ...beyondBudgetLines(batch, colors)];
   if (!full && detail !== 'title') {
@@ -90,13 +83,19 @@ export function batchText(batch: Batch, options: BatchTextOptions): string {
   }
   for (const warning of new Set(full ? [] : runs.flatMap(({ warnings }) => warnings)))
     lines.push(colors.warn(`   warning: ${warning}`));
-  // A table, or the report of a single failure, says more than "expected held".
-  const isObvious = detail === 'title' || (full && only !== undefined && batch.expected === 'held');
-  const problems = batch.problems.filter(({ kind }) => !isObvious || kind !== 'verdict');
-  for (const { description } of problems) lines.push(`  ${colors.bad(description)}`);
   const shownRuns = (full || showsFailure) && !hasShownFailures ? runsToShow(batch) : [];
+  // A table, or the report of a single failure, says more than a list of findings.
+  const isObvious = detail === 'title' || (full && only !== undefined);
+  if (!isObvious)
+    lines.push(...findingTexts(batch.findings.filter(isUnwaived)).map((text) => `  ${colors.bad(`✗ ${text}`)}`));
+  if (detail !== 'title') lines.push(...(shownRuns.length === 0 ? waivedLines : waivedLabels)(batch, colors));
+  lines.push(...questionLines(batch, colors));
   for (const run of shownRuns) {
-    lines.push('', ...(only ? [] : [`  ${colors.strong(nameOfRun(run))}`]), ...violationLines(run, colors));
+    lines.push(
+      '',
+      ...(only ? [] : [`  ${colors.strong(nameOfRun(run))}`]),
+      ...violationLines({ ...run, questions: [] }, colors),
+    );
   }
   const diverged = selfChecks.find(({ divergence }) => divergence !== undefined);
   if (full) {
@@ -110,11 +109,11 @@ export function batchText(batch: Batch, options: BatchTextOptions): string {
       ...section('digest', only ? [only.digest] : [], colors.strong),
     );
   }
-  const rerunnable = shownRuns.length > 0 ? shownRuns : full && !hasShownFailures ? runs.slice(0, 1) : [];
-  const reruns = rerunnable.map((run) => options.rerun(run));
-  const undecidedRun = asExpected ? undefined : runs.find(isUndecided);
-  if (undecidedRun !== undefined && !rerunnable.includes(undecidedRun)) reruns.push(options.rerun(undecidedRun));
+  const runInDoubt = runs.find((run) => verdict === 'unknown' && withoutCoverageGaps(run).verdict === 'unknown');
   const divergedRun = diverged && runs.find((run) => labelOfRun(run) === labelOfRun(diverged));
+  const notableRuns = [...new Set([...shownRuns, runInDoubt ?? []].flat())];
+  const needsExample = full && !hasShownFailures && notableRuns.length === 0 && divergedRun === undefined;
+  const reruns = (needsExample ? runs.slice(0, 1) : notableRuns).map((run) => options.rerun(run));
   if (divergedRun !== undefined) {
     // `tutti run` repeats only the first of several seeds.
     const { options: repeated, ...call } = options.rerun(divergedRun);
@@ -122,23 +121,33 @@ export function batchText(batch: Batch, options: BatchTextOptions): string {
     reruns.unshift({ ...call, options: { ...repeated, ...twice } });
   }
   lines.push(...section('repeat', reruns.map(commandLine), colors.strong));
-  if (shownRuns.length === 0) lines.push(...caughtLines(batch, colors));
   return lines.join('\n');
 }
 
-/** The last lines of a command: unexpected scenarios, and totals. */
+/** The last lines of a command: the scenarios that have not held, and totals. */
 export function batchesSummary(batches: readonly Batch[], wallMs: number, colors: Colors): string {
-  const unexpected = batches.filter(({ asExpected }) => !asExpected);
   const runs = batches.reduce((total, batch) => total + batch.runs.length, 0);
-  const good = `${pluralize(batches.length - unexpected.length, 'scenario')} as expected`;
   const figures = [
-    unexpected.length === 0 ? colors.good(good) : good,
-    ...(unexpected.length === 0 ? [] : [colors.bad(`${formatCount(unexpected.length)} not`)]),
+    verdictCounts(batches, colors),
     ...(runs === batches.length ? [] : [pluralize(runs, 'run')]),
     formatWallTime(wallMs),
   ];
-  const names = unexpected.map((batch) => `  ${colors.bad(markOf(batch))} ${batch.scenario}  ${protocolLabel(batch)}`);
+  const names = batches
+    .filter(({ verdict }) => verdict !== 'held')
+    .map((batch) => {
+      const { mark, color } = verdictStyles[batch.verdict];
+      return `  ${colors[color](mark)} ${batch.scenario}  ${protocolLabel(batch)}`;
+    });
   return [...names, figures.join(', ')].join('\n');
+}
+
+/** `5 scenarios: 4 held, 1 violated` */
+export function verdictCounts(batches: readonly Batch[], colors: Colors = noColors): string {
+  const counts = (['held', 'violated', 'unknown'] as const).flatMap((verdict) => {
+    const { length } = batches.filter((batch) => batch.verdict === verdict);
+    return length === 0 ? [] : colors[verdictStyles[verdict].color](`${formatCount(length)} ${verdict}`);
+  });
+  return [pluralize(batches.length, 'scenario'), counts.join(', ')].filter(Boolean).join(': ');
 }
 
 function selfCheckLines({ selfChecks }: Batch): string[] {
@@ -147,15 +156,15 @@ function selfCheckLines({ selfChecks }: Batch): string[] {
 }
 
 function batchHeadline(batch: Batch, { colors, widths, extent, wallMs }: BatchTextOptions): string {
-  const { asExpected, runs } = batch;
+  const { verdict, runs } = batch;
   const sum = (of: (run: RunResult) => number) => runs.reduce((total, run) => total + of(run), 0);
-  const colour = asExpected ? colors.good : batchProvesNothing(batch) ? colors.warn : colors.bad;
+  const { mark, color } = verdictStyles[verdict];
   const events = sum((run) => run.events);
   const deliveries = sum((run) => run.deliveries);
   const seeds = runs.map(labelOfRun);
   const row = [
-    markOf(batch),
-    verdictLabel(batch),
+    mark,
+    verdict,
     batch.scenario,
     protocolLabel(batch),
     extent ?? describeSeeds(seeds, batch.unit),
@@ -165,33 +174,17 @@ function batchHeadline(batch: Batch, { colors, widths, extent, wallMs }: BatchTe
   ];
   const figure: Column = { align: 'right', paint: colors.faint };
   const left: Column = { align: 'left' };
-  const coloured: Column = { align: 'left', paint: colour };
+  const coloured: Column = { align: 'left', paint: colors[color] };
   const name: Column = { align: 'left', paint: colors.strong };
   return formatRow(row, widths, [coloured, coloured, name, left, left, figure, figure, figure]);
 }
 
-export function verdictLabel({ asExpected, verdict, problems, runs }: Batch): string {
-  if (asExpected && runs.some(({ knownFindings }) => knownFindings !== undefined)) return 'known';
-  if (verdict === 'held' && problems.some(({ kind }) => kind === 'unfinished')) return 'unfinished';
-  return asExpected && verdict === 'violated' ? 'caught' : verdict;
-}
-
-function markOf({ asExpected, problems }: Batch): string {
-  if (asExpected) return '✓';
-  return batchProvesNothing({ problems }) ? '?' : '✗';
-}
-
-/** One run for each kind of violation. If the batch is unexpected, only unexpected runs count. */
-function runsToShow({ runs, asExpected }: Batch): readonly RunResult[] {
-  const unexpected = runs.filter(({ verdict, asExpected: expected }) => {
-    return asExpected ? verdict !== 'held' && verdict !== 'vacuous' : verdict !== 'held' && !expected;
-  });
+/** One run for each signature. Beside findings without a waiver, the others are left out. */
+function runsToShow({ runs, verdict }: Batch): readonly RunResult[] {
   const bySignature = new Map<string, RunResult>();
-  // Of all vacuous runs, an undecided one is the reason why the batch is no pass.
-  for (const run of [...unexpected.filter(isUndecided), ...unexpected]) {
-    const [violation] = run.violations;
-    const signature = violation === undefined ? run.verdict : `${violation.property}/${violation.check}`;
-    if (!bySignature.has(signature)) bySignature.set(signature, run);
+  for (const run of verdict === 'violated' ? runs.filter((each) => each.verdict === 'violated') : runs) {
+    const signature = signatureOf(run);
+    if (signature !== undefined && !bySignature.has(signature)) bySignature.set(signature, run);
   }
   return [...bySignature.values()].slice(0, maxRunsShown);
 }
@@ -205,11 +198,14 @@ function beyondBudgetLines({ protocol, runs }: Batch, colors: Colors): string[] 
   return [colors.warn(`   more faults than ${protocol} claims to survive${inRuns}: ${[...names].sort().join(', ')}`)];
 }
 
-/** The violation of a batch that expects one. */
-function caughtLines({ asExpected, runs }: Batch, colors: Colors): string[] {
-  const violation = runs.find((run) => run.violations.length > 0 && run.knownFindings === undefined)?.violations[0];
-  if (!asExpected || violation === undefined) return [];
-  return [colors.faint(`   ${findingTitle(violation)}: ${violation.description}`)];
+function waivedLines({ findings }: Judgement, colors: Colors): string[] {
+  return findingTexts(findings.filter((finding) => !isUnwaived(finding))).map((text) => colors.faint(`   ${text}`));
+}
+
+/** Above a report that describes the findings. */
+function waivedLabels({ findings }: Judgement, colors: Colors): string[] {
+  const labels = new Set(findings.filter((finding) => !isUnwaived(finding)).map(findingLabel));
+  return labels.size === 0 ? [] : [colors.faint(`   ${[...labels].join(', ')}`)];
 }
 
 /** The protocol, and its mutant if there is one: `rooms`, `rooms+ack-before-sync`. */
@@ -252,6 +248,7 @@ function formatWallTime(wallMs: number): string {
 export function runText(run: RunResult, colors: Colors = noColors): string {
   return [
     runHeadline(run, colors),
+    ...waivedLabels(run, colors),
     '',
     ...violationLines(run, colors),
     ...exercisedSections([run], colors, false),
@@ -263,10 +260,12 @@ export function runText(run: RunResult, colors: Colors = noColors): string {
 export function passText(runs: readonly RunResult[]): string {
   const scenarios = [...new Set(runs.map(({ scenario }) => scenario))];
   const deliveries = runs.reduce((total, run) => total + run.deliveries, 0);
-  const verdict = runs.some((run) => run.verdict === 'held') ? 'held' : 'vacuous';
+  const judgement = withoutCoverageGaps(merge(...runs));
+  const { verdict } = judgement;
   const title = scenarios.length > 3 ? pluralize(scenarios.length, 'scenario') : scenarios.join(', ');
   return [
     [verdict, title, pluralize(runs.length, 'run'), pluralize(deliveries, 'delivery', 'deliveries')].join('  '),
+    ...waivedLines(judgement, noColors),
     ...section('checked', checkedLines(runs), noColors.strong),
     ...faultsSection(runs, noColors),
     ...section('warning', [...new Set(runs.flatMap(({ warnings }) => warnings))], noColors.warn),
@@ -301,8 +300,5 @@ export function counterexampleText(
 const noColors = colorsAt(0);
 
 function runHeadline(run: RunResult, colors: Colors): string {
-  const { verdict } = run;
-  const colour =
-    verdict === 'held' ? colors.good : verdict === 'vacuous' || verdict === 'cut-short' ? colors.warn : colors.bad;
-  return `${colour(verdict)}  ${runTitle(run, colors)}`;
+  return `${colors[verdictStyles[run.verdict].color](run.verdict)}  ${runTitle(run, colors)}`;
 }

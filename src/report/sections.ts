@@ -164,12 +164,13 @@ export function wrapItems(items: readonly string[], separator = ',', columns = m
 
 /** The guarantees, the ledger, the anomalies that were excused, and for a pass whether persistence was exercised. */
 export function checkedLines(runs: readonly RunResult[]): string[] {
-  const isPass = runs.every(({ verdict }) => verdict === 'held' || verdict === 'vacuous');
+  const hasCleanRun = runs.some(({ violations }) => violations.length === 0);
+  const isPass = hasCleanRun && runs.every(({ verdict }) => verdict !== 'violated');
   return [
     ...guaranteesLines(runs),
     deadlineText(runs.flatMap(({ deliveryDeadlineUs }) => deliveryDeadlineUs ?? [])),
     // The report of a single failure has its own counts.
-    ...(isPass || runs.length > 1
+    ...(runs.length > 1 || hasCleanRun
       ? [
           ledgerText(runs.map(({ counts }) => counts.ledger)),
           ...excusedLines(runs.flatMap(({ counts }) => counts.excused)),

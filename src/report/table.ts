@@ -5,7 +5,10 @@
 
 import { defined } from '../base/assert.ts';
 import { escapeLineBreaks } from '../base/escape.ts';
-import { nameOfKind, type RunResult } from '../run/index.ts';
+import { itemAt } from '../base/lists.ts';
+import { getOrCreate } from '../base/maps.ts';
+import { isUnwaived, type Judgement, judgeCell, type Verdict, withoutCoverageGaps } from '../judge/index.ts';
+import type { RunResult } from '../run/index.ts';
 import type { PlanTable, TriedSituation } from '../search/plan-table.ts';
 import { triedLines } from './bounds.ts';
 import { type CommandCall, commandLine, pathInFolder } from './command.ts';
@@ -13,6 +16,7 @@ import { kindInWords } from './finding.ts';
 import { type Colors, columnWidths, formatCount, pluralize, shortDuration } from './format.ts';
 import { checkedLines, crashLines, section, slowestLines } from './sections.ts';
 import { slownessLines } from './slowness.ts';
+import { findingLabel } from './verdict.ts';
 
 export interface ResultTable {
   readonly title: string;
@@ -35,7 +39,7 @@ interface TableRow {
 interface TableCell {
   /** Empty if no such situation applies. */
   readonly text: string;
-  /** `warn`: known, undecided, or without effect. `faint`: not all has run. */
+  /** `warn`: unknown, or only waived findings. `faint`: not all has run. */
   readonly mark: 'good' | 'warn' | 'bad' | 'faint';
   /** The paths of failure files. */
   readonly files: readonly string[];
@@ -52,7 +56,7 @@ type KnownFinding = PlanTable['staleEntries'][number];
 
 const wholeSystem = 'all';
 const maxAdvice = 5;
-const maxWarnings = 4;
+const maxReasons = 4;
 
 /** `out` is the folder of failure files. `unwritten` are the names of those that could not be written. */
 export function resultTable(table: PlanTable, out: string, unwritten: ReadonlySet<string> = new Set()): ResultTable {
@@ -68,7 +72,7 @@ export function resultTable(table: PlanTable, out: string, unwritten: ReadonlySe
         pathsOf,
       ),
     );
-    return own.every(({ state }) => state === 'not run') ? [] : { name: kindInWords(kind), cells };
+    return own.every(({ hasRun }) => !hasRun) ? [] : { name: kindInWords(kind), cells };
   });
   const random = {
     name: 'random runs',
@@ -81,7 +85,9 @@ export function resultTable(table: PlanTable, out: string, unwritten: ReadonlySe
     facts: [
       { label: 'plan', lines: planLines(table) },
       { label: 'known', lines: testCase.known.filter((entry) => !staleEntries.includes(entry)).map(describeKnown) },
-      { label: 'warning', lines: [...warningLines(situations), ...staleEntries.map(staleLine)] },
+      { label: 'unknown', lines: unknownLines(situations) },
+      { label: 'refused', lines: refusedLines(table) },
+      { label: 'warning', lines: [...sharedRunLines(situations), ...staleEntries.map(staleLine)] },
       { label: 'crashed', lines: crashLines(runs) },
       { label: 'checked', lines: checkedLines(runs) },
       { label: 'waits', lines: [...slowestLines(runs), ...slowestWithoutFaults(situations)] },
@@ -94,33 +100,30 @@ export function resultTable(table: PlanTable, out: string, unwritten: ReadonlySe
 
 type PathsOf = (names: readonly string[]) => readonly string[];
 
-function countIn(situations: readonly TriedSituation[], state: TriedSituation['state']): number {
-  return situations.filter((situation) => situation.state === state).length;
+function withVerdict(situations: readonly TriedSituation[], verdict: Verdict): readonly TriedSituation[] {
+  return situations.filter((situation) => situation.hasRun && situation.verdict === verdict);
 }
 
-/** `✓`, `3/4` held, the kinds of findings, or the state of all. */
+/** `✓`, `3/4` held, the kinds of findings, or `unknown`. */
 function cellOf(situations: readonly TriedSituation[], pathsOf: PathsOf): TableCell {
   const { length } = situations;
   const files = pathsOf(situations.flatMap((situation) => situation.files));
-  const findingsIf = (wanted: TriedSituation['state']) =>
-    [...new Set(situations.flatMap(({ state, findings }) => (state === wanted ? findings : [])))]
-      .map(findingInWords)
-      .join(', ');
-  const held = countIn(situations, 'held');
-  const isComplete = countIn(situations, 'not run') === 0;
-  if (length === 0) return { text: '', mark: 'faint', files };
-  if (countIn(situations, 'failed') > 0) return { text: findingsIf('failed'), mark: 'bad', files };
-  if (countIn(situations, 'undecided') > 0) return { text: 'undecided', mark: 'warn', files };
-  if (countIn(situations, 'known') > 0) return { text: `known: ${findingsIf('known')}`, mark: 'warn', files };
+  const ran = situations.filter(({ hasRun }) => hasRun);
+  if (ran.length === 0) return { text: length === 0 ? '' : 'not run', mark: 'faint', files };
+  const held = withVerdict(ran, 'held').length;
+  const cell = judgeCell(ran);
+  const isInDoubt = cell.questions.some(({ kind }) => kind !== 'no-effect');
+  if (cell.verdict === 'violated') return { text: findingsText(cell), mark: 'bad', files };
+  if (isInDoubt || held === 0) return { text: 'unknown', mark: 'warn', files };
+  if (cell.findings.length > 0) return { text: findingsText(cell), mark: 'warn', files };
   if (held === length) return { text: length === 1 ? '✓' : `${held}/${length}`, mark: 'good', files };
-  if (held > 0) return { text: `${held}/${length}`, mark: isComplete ? 'warn' : 'faint', files };
-  return countIn(situations, 'without effect') > 0
-    ? { text: 'no effect', mark: 'warn', files }
-    : { text: 'not run', mark: 'faint', files };
+  return { text: `${held}/${length}`, mark: ran.length === length ? 'warn' : 'faint', files };
 }
 
-function findingInWords(kind: string): string {
-  return kindInWords(nameOfKind(kind));
+/** The findings without a waiver, or else the waived ones. */
+function findingsText({ findings }: Judgement): string {
+  const unwaived = findings.filter(isUnwaived);
+  return (unwaived.length > 0 ? unwaived : findings).map(findingLabel).join(', ');
 }
 
 /** `lost in power-loss of db` */
@@ -153,42 +156,78 @@ function acceptLines({ testCase, suggestedEntries }: PlanTable): string[] {
 function randomCellOf({ randomRuns, randomFindings }: PlanTable, pathsOf: PathsOf): TableCell {
   const files = pathsOf(randomFindings.flatMap(({ file }) => file ?? []));
   const held = randomRuns.filter(({ verdict }) => verdict === 'held').length;
-  const unknown = randomFindings.filter(({ isKnown }) => !isKnown);
-  const inWords = (findings: typeof randomFindings) => findings.map(({ kind }) => findingInWords(kind)).join(', ');
-  if (unknown.length > 0) return { text: inWords(unknown), mark: 'bad', files };
-  if (randomFindings.length > 0) return { text: `known: ${inWords(randomFindings)}`, mark: 'warn', files };
+  const cell = judgeCell(randomRuns.map(withoutCoverageGaps));
+  if (cell.verdict === 'violated') return { text: findingsText(cell), mark: 'bad', files };
+  if (cell.verdict === 'unknown') return { text: 'unknown', mark: 'warn', files };
+  if (cell.findings.length > 0) return { text: findingsText(cell), mark: 'warn', files };
   return { text: `${formatCount(held)}/${formatCount(randomRuns.length)}`, mark: held > 0 ? 'good' : 'warn', files };
 }
 
-/** Such as `41 of 58 situations, 3 random runs`. A situation counts only if it has held or failed. */
+/** Such as `41 of 58 situations, 3 random runs`. A situation counts only if it is not `unknown`. */
 export function extentText({ situations, size, randomRuns }: PlanTable): string {
-  const decided = countIn(situations, 'held') + countIn(situations, 'failed') + countIn(situations, 'known');
+  const decided = situations.filter(({ verdict }) => verdict !== 'unknown').length;
   const ofPlan = size === undefined ? 'no plan' : `${decided} of ${pluralize(size, 'situation')}`;
   return randomRuns.length === 0 ? ofPlan : `${ofPlan}, ${pluralize(randomRuns.length, 'random run')}`;
 }
 
 function planLines({ situations, runs, randomRuns }: PlanTable): string[] {
-  const states = (['held', 'failed', 'known', 'undecided', 'without effect', 'not run'] as const).flatMap((state) =>
-    countIn(situations, state) === 0 ? [] : `${countIn(situations, state)} ${state}`,
-  );
+  const held = withVerdict(situations, 'held');
+  const notRun = situations.filter(({ hasRun }) => !hasRun);
+  const waived = held.filter(({ findings }) => findings.length > 0);
+  const counts = [
+    [held.length, waived.length === 0 ? 'held' : `held (${waived.length} with waived findings)`],
+    [withVerdict(situations, 'violated').length, 'violated'],
+    [withVerdict(situations, 'unknown').length, 'unknown'],
+    [notRun.length, 'not run'],
+  ] as const;
+  const states = counts.flatMap(([count, words]) => (count === 0 ? [] : `${count} ${words}`));
   const planRuns = runs.filter(({ planned }) => planned.length > 0);
   const costOf = (list: readonly TriedSituation[]) => list.reduce((sum, { cost }) => sum + cost, 0);
-  const restCost = costOf(situations.filter(({ state }) => state === 'not run'));
+  const restCost = costOf(notRun);
   const msPerCost = planRuns.reduce((sum, { wallMs }) => sum + wallMs, 0) / Math.max(1, costOf(situations) - restCost);
   const rest = shortDuration(Number((Math.ceil((restCost * msPerCost) / 1_000) * 1_000_000).toPrecision(2)));
-  const canEstimate = restCost > 0 && countIn(situations, 'held') > 0;
+  const canEstimate = restCost > 0 && held.length > 0;
   return [
     `${states.join(', ')}, in ${pluralize(planRuns.length, 'run')}${randomRuns.length === 0 ? '; no random runs' : ''}`,
     ...(canEstimate ? [`the rest would take about ${rest} on one core`] : []),
   ];
 }
 
-function warningLines(situations: readonly TriedSituation[]): string[] {
-  const reasons = [...new Set(situations.flatMap(({ reason }) => reason ?? []))];
-  return reasons.slice(0, maxWarnings).map((reason) => {
-    const [first, ...others] = situations.filter((situation) => situation.reason === reason);
-    return `${first?.name}${others.length === 0 ? '' : ` and ${others.length} more`} ${first?.state}: ${reason}`;
-  });
+/** `hard-texts and 2 more` */
+function nameSituations([first, ...others]: readonly TriedSituation[]): string {
+  return others.length === 0 ? `${first?.name}` : `${first?.name} and ${others.length} more`;
+}
+
+/** Each reason with its situations, and then its remedy. */
+function unknownLines(situations: readonly TriedSituation[]): string[] {
+  const byReason = new Map<string, { readonly remedy: string; readonly own: TriedSituation[] }>();
+  for (const situation of withVerdict(situations, 'unknown')) {
+    const { reason, remedy } = itemAt(situation.questions, 0);
+    getOrCreate(byReason, reason, () => ({ remedy, own: [] as TriedSituation[] })).own.push(situation);
+  }
+  const lines = Array.from(byReason, ([reason, { remedy, own }]) => [
+    `${nameSituations(own)}: ${reason}`,
+    `  ${remedy}`,
+  ]);
+  const rest =
+    lines.length > maxReasons ? [`and ${pluralize(lines.length - maxReasons, 'more reason')}: see --json`] : [];
+  return [...lines.slice(0, maxReasons).flat(), ...rest];
+}
+
+function refusedLines({ situations, runs }: PlanTable): string[] {
+  const refused = runs.reduce((sum, { outcomes }) => sum + outcomes.refused, 0);
+  if (refused === 0) return [];
+  const sent = runs.reduce((sum, { broadcasts }) => sum + broadcasts, 0);
+  const own = situations.filter((situation) => situation.refused > 0).sort((one, other) => other.refused - one.refused);
+  const where = own.length === 0 ? '' : `, in ${nameSituations(own)}`;
+  return [`${formatCount(refused)} of ${pluralize(sent, 'message')}${where}`];
+}
+
+function sharedRunLines(situations: readonly TriedSituation[]): string[] {
+  const own = situations.filter(({ needsOthers }) => needsOthers);
+  return own.length === 0
+    ? []
+    : [`${nameSituations(own)}: fails only after other situations; repeat it with \`tutti replay\``];
 }
 
 function slowestWithoutFaults(situations: readonly TriedSituation[]): string[] {
@@ -205,27 +244,25 @@ function adviceOf({ testCase, runs, situations, size, randomRuns, weakerGuarante
     text,
     command: commandLine({ command, file: testCase.file, options: { ...options, set: testCase.sets } }),
   });
-  const failed = situations.filter(({ state }) => state === 'failed');
+  const failed = withVerdict(situations, 'violated');
   const calm = failed.find(({ hasFaults }) => !hasFaults);
-  const undecided = situations.find(({ state }) => state === 'undecided');
-  const vacuous = randomRuns.filter(({ verdict }) => verdict === 'vacuous');
+  const [unknown] = withVerdict(situations, 'unknown');
+  const unknownRuns = randomRuns.filter(({ verdict }) => verdict === 'unknown');
   const claims = Object.entries(weakerGuarantees ?? {}).map(([key, value]) => `\`${key}: ${value}\``);
   const slowness = slownessLines(runs);
-  const isGreen = runs.every(({ verdict, asExpected }) => asExpected || verdict === 'held' || verdict === 'vacuous');
-  const isComplete = situations.length - countIn(situations, 'not run') === size;
+  const isGreen = runs.every(({ verdict }) => verdict !== 'violated');
+  const isComplete = situations.filter(({ hasRun }) => hasRun).length === size;
   const advice = [
     calm !== undefined &&
       failed.some(({ hasFaults }) => hasFaults) && {
         text: `Fix "${kindInWords(calm.kind)}" first: it has no faults, and other rows may have the same cause.`,
       },
     claims.length > 0 && { text: `If these findings are by design, claim ${claims.join(' and ')} in \`guarantees\`.` },
-    undecided !== undefined && withCommand('To see an undecided situation:', 'run', { situation: undecided.name }),
-    vacuous[0] !== undefined &&
-      withCommand(
-        `${pluralize(vacuous.length, 'random run has', 'random runs have')} too little to check. See why:`,
-        'run',
-        { seed: vacuous[0].seed },
-      ),
+    unknown !== undefined && withCommand('To see an unknown situation:', 'run', { situation: unknown.name }),
+    unknownRuns[0] !== undefined &&
+      withCommand(`${pluralize(unknownRuns.length, 'random run is', 'random runs are')} unknown. See why:`, 'run', {
+        seed: unknownRuns[0].seed,
+      }),
     slowness.length > 0 && { text: `Slow: ${slowness.join('; ')}.` },
     isPowerLossHarmless(runs) && { text: 'Not tested: recovery from lost writes (no power loss hit unsynced data).' },
     isGreen &&
@@ -245,9 +282,10 @@ function adviceOf({ testCase, runs, situations, size, randomRuns, weakerGuarante
 /** Whether all runs with a power loss have held, and none of them lost or tore unsynced data. */
 function isPowerLossHarmless(runs: readonly RunResult[]): boolean {
   const hasPowerLoss = ({ faults }: RunResult) => faults.has('power-loss') || faults.has('posix-power-loss');
-  const own = runs.filter((run) => hasPowerLoss(run) && run.verdict !== 'vacuous');
+  const own = runs.filter((run) => hasPowerLoss(run) && run.verdict !== 'unknown');
   const damage = ['lost-sector', 'torn-sector', 'lost-directory-entry'];
-  const isHarmless = ({ faults, verdict }: RunResult) => verdict === 'held' && !damage.some((name) => faults.has(name));
+  const isHarmless = ({ faults, violations }: RunResult) =>
+    violations.length === 0 && !damage.some((name) => faults.has(name));
   return own.length > 0 && own.every(isHarmless);
 }
 

@@ -1,12 +1,14 @@
 /** A failure as text: the violation, its timeline, the state of the disks, and the shrunk counterexample. */
 
 import { escapeLineBreaks } from '../base/escape.ts';
+import { itemAt } from '../base/lists.ts';
 import type { Counterexample, Failure, NodeCounts } from '../failures/failure.ts';
-import type { CopiesBeforeLoss, FailureReport } from '../run/index.ts';
+import { type CopiesBeforeLoss, type FailureReport, leadsWithStuck } from '../run/index.ts';
 import { type CommandCall, commandLine } from './command.ts';
 import { countsLines, findingHeadline, findingTitle, guaranteesText } from './finding.ts';
 import { type Colors, formatCount, formatTimestamp, pluralize } from './format.ts';
 import { section, wrapItems } from './sections.ts';
+import { questionLines } from './verdict.ts';
 
 interface FindingOptions {
   /** The run, such as `chat, seed 7`. */
@@ -16,17 +18,17 @@ interface FindingOptions {
 
 /** The first finding of a failed run as one block: headline, timeline, and the command that repeats it. */
 export function findingLines(run: FailureReport, colors: Colors, { source, repeat }: FindingOptions = {}): string[] {
-  const [violation] = run.violations;
-  const headline =
-    violation === undefined
-      ? stuckHeadline(run, colors)
-      : findingHeadline({ ...violation, description: withRemark(violation.description, run) }, colors);
+  const violation = itemAt(run.violations, 0);
+  const description = withRemark(violation.description, run);
+  const headline = leadsWithStuck(run)
+    ? stuckHeadline(description, colors)
+    : findingHeadline({ ...violation, description }, colors);
   const [first, ...rest] = headline.split('\n');
   return [
     `  ${first}${source === undefined ? '' : `   ${colors.strong(escapeLineBreaks(source))}`}`,
     ...rest.map((line) => `    ${line}`),
     ...timelineLines(run, colors).map(escapeLineBreaks),
-    ...lastOutputLines(run, colors).map(escapeLineBreaks),
+    ...(leadsWithStuck(run) ? lastOutputLines(run, colors) : []).map(escapeLineBreaks),
     ...section('on disk', run.copiesBeforeLoss ? describeCopiesBeforeLoss(run.copiesBeforeLoss) : [], colors.warn),
     ...section('repeat', repeat === undefined ? [] : [commandLine(repeat)], colors.strong),
   ];
@@ -37,15 +39,15 @@ export function withRemark(description: string, { timeline }: Pick<FailureReport
   return [description, ...timeline.flatMap(({ remark }) => remark ?? [])].join('; ');
 }
 
-/** All findings of a run: the first as a block, the others by name, then the counts. For a vacuous run, the reason. */
+/** All findings of a run: the first as a block, the others by name, then the counts. Without one, its open questions. */
 export function violationLines(run: FailureReport, colors: Colors): string[] {
-  if (run.verdict === 'held') return [];
-  if (run.verdict === 'vacuous') return [`  ${colors.warn('? vacuous')}  ${run.reason}`];
+  if (run.violations.length === 0) return questionLines(run, colors);
   return [
     ...findingLines(run, colors),
     '',
     ...section('also', otherViolationLines(run.violations.slice(1)), colors.strong),
     ...countsSection(run, colors),
+    ...questionLines(run, colors),
   ];
 }
 
@@ -53,13 +55,11 @@ export function countsSection({ counts }: Pick<FailureReport, 'counts'>, colors:
   return section('messages', countsLines(counts), colors.strong);
 }
 
-/** The reason lists causes and symptoms, separated by semicolons. Each gets a line, as does each sentence. */
-function stuckHeadline({ verdict, reason, timeline }: FailureReport, colors: Colors): string {
-  const isStuck = verdict === 'stuck';
-  const title = isStuck ? '✗ stuck' : '? cut short';
-  const text = isStuck ? withRemark(`${reason}`, { timeline }) : `${reason}. This is a limit of tutti, not a finding.`;
-  const lines = text.split(/; |(?<=\.) (?=[A-Z])/);
-  return `${(isStuck ? colors.bad : colors.warn)(title)}  ${lines.join(`\n${' '.repeat(title.length)}`)}`;
+/** The description lists causes and symptoms, separated by semicolons. Each gets a line, as does each sentence. */
+function stuckHeadline(description: string, colors: Colors): string {
+  const title = '✗ stuck';
+  const lines = description.split(/; |(?<=\.) (?=[A-Z])/);
+  return `${colors.bad(title)}  ${lines.join(`\n${' '.repeat(title.length)}`)}`;
 }
 
 function lastOutputLines({ stuck }: FailureReport, colors: Colors): string[] {
@@ -69,9 +69,9 @@ function lastOutputLines({ stuck }: FailureReport, colors: Colors): string[] {
   ]);
 }
 
-/** The title of the first violation, such as `lost` or `not delivered to c2`. Without a violation, the verdict. */
-export function failureTitle({ violations: [violation], verdict }: FailureReport): string {
-  return violation === undefined ? verdict : findingTitle(violation);
+/** The title of the first violation, such as `lost` or `not delivered to c2`. */
+export function failureTitle({ violations }: FailureReport): string {
+  return findingTitle(itemAt(violations, 0));
 }
 
 export function checkedSection({ guarantees }: Pick<FailureReport, 'guarantees'>, colors: Colors): string[] {

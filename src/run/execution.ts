@@ -1,6 +1,6 @@
 /**
  * One execution of a run, from scenario and schedule to its end. This file builds the simulator and everything around
- * it. `run.ts` decides the verdict.
+ * it. `run.ts` collects its facts for the judge.
  */
 
 import type { Checker, HistoryEvent } from '../checker/index.ts';

@@ -1,19 +1,17 @@
-/** Runs a scenario to its verdict, and evaluates batches of runs. */
+/** Runs a scenario, and has the judge decide the verdict of a run or a batch. */
 
+export { type Batch, batchOf } from './batch.ts';
 export { type Execution, joinTracers, type Progress, type RunOptions } from './execution.ts';
 export { materializeExecution } from './materialize.ts';
 export {
   type Bounds,
-  brokenRuleOf,
   type CopiesBeforeLoss,
   endsAtRealLimit,
   type FailureReport,
   failureReportOf,
-  isFailed,
-  kindOfFinding,
   kindsOfFindings,
   labelOfRun,
-  nameOfKind,
+  leadsWithStuck,
   nameOfRun,
   type Percentiles,
   type RunIdentity,
@@ -23,7 +21,6 @@ export {
   type Stuck,
   signatureOf,
   type TimelineStep,
-  type UnmetExpectation,
   withEachKindFirst,
 } from './result.ts';
 export { rejectMisuse, run, runWithDetails } from './run.ts';
@@ -33,12 +30,3 @@ export { buildNodeLayout, ScheduleError, SetupError } from './setup/layout.ts';
 export { protocolSystem } from './setup/protocol-system.ts';
 export { topologyOf } from './setup/simulator-config.ts';
 export { describeAtNode, describeEvent, type NameOf } from './trace/describe.ts';
-export {
-  type Batch,
-  type BatchDimension,
-  evaluateBatch,
-  isFailure,
-  violatedPropertiesOf,
-} from './verdict/batch.ts';
-export { batchProvesNothing } from './verdict/batch-problem.ts';
-export { isUndecided } from './verdict/verdict.ts';

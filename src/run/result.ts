@@ -1,58 +1,11 @@
 /** The result of a run as plain data. */
+
 import { defined } from '../base/assert.ts';
 import { itemAt } from '../base/lists.ts';
 import type { MessageCounts, Persistence } from '../checker/index.ts';
 import type { Guarantees, MessageId, NodeId, Violation } from '../contract/index.ts';
+import { type Judgement, kindOfFinding, type ReachedLimit, type UnmetExpectation } from '../judge/index.ts';
 import type { NodeOutput, RealUsage, RootCause, SparedVolume } from '../simulator/index.ts';
-
-/** If several apply, the verdict is the first of `violated`, `cut-short`, `stuck` and `vacuous`. */
-export type Verdict = 'held' | 'violated' | 'stuck' | 'cut-short' | 'vacuous';
-
-/** Whether a run with this verdict has a failure to show and to replay. */
-export function isFailed(verdict: Verdict): boolean {
-  return verdict !== 'held' && verdict !== 'vacuous';
-}
-
-/**
- * Something that the scenario requires and this seed did not show.
- *
- * - `deliveries`: no message was delivered.
- * - `echoes`: every delivery may be a local echo.
- * - `undecided`: the ledger cannot decide about a confirmed message. `name` says which, and why.
- * - `persistence`: a server restarted, but nothing could show whether messages survived.
- * - `fault-rule`: an entry of the scenario's `faults` never happened.
- * - `fault-setting`: a fault of another section never happened, such as `network.loss`.
- * - `recorded-faults`: none of the faults of a failure file happened.
- * - `struck-fault`: a variation lacks a fault that the recorded run had.
- * - `trigger`: the event that ends a `hold` fault never happened.
- * - `sometimes`: a coverage point was never reached.
- * - `size`: the service has not answered a size that `chaos` tried. `name` says which.
- * - `refused`: too many messages were refused.
- * - `at-least`: a fault happened fewer than `wanted` times. `ofPpm` is the fraction of seeds that must reach that
- *   count, in parts per million.
- *
- * All kinds except `at-least` and `undecided` count over all seeds of the scenario together.
- */
-export interface UnmetExpectation {
-  readonly kind:
-    | 'deliveries'
-    | 'echoes'
-    | 'undecided'
-    | 'persistence'
-    | 'size'
-    | 'refused'
-    | 'sometimes'
-    | 'fault-rule'
-    | 'fault-setting'
-    | 'recorded-faults'
-    | 'struck-fault'
-    | 'trigger'
-    | 'at-least';
-  readonly name: string;
-  readonly found: number;
-  readonly wanted: number;
-  readonly ofPpm: number;
-}
 
 /** One event that led to a violation: a line of its timeline. */
 export interface TimelineStep {
@@ -102,7 +55,15 @@ export interface RunViolation extends Violation {
 /** The part of a result that the report of a failure needs. */
 export type FailureReport = Pick<
   RunResult,
-  'verdict' | 'reason' | 'stuck' | 'violations' | 'timeline' | 'copiesBeforeLoss' | 'counts' | 'guarantees' | 'faults'
+  | 'verdict'
+  | 'questions'
+  | 'stuck'
+  | 'violations'
+  | 'timeline'
+  | 'copiesBeforeLoss'
+  | 'counts'
+  | 'guarantees'
+  | 'faults'
 >;
 
 /** Moves the first finding of `leadingKind`, such as `not-delivered`, to the front. */
@@ -114,19 +75,14 @@ export function withViolationKindFirst(
   return leading === undefined ? findings : [leading, ...findings.filter((other) => other !== leading)];
 }
 
-/** Such as `lost`. Reports show one finding of each kind. Without a violation, the run is stuck. */
-export function kindOfFinding(violation: Violation | undefined): string {
-  return violation === undefined ? 'stuck' : (violation.kind ?? `${violation.property}/${violation.check}`);
+/** Whether the first finding is that the run has ended stuck. A single overdue message has the kind `stuck` too. */
+export function leadsWithStuck({ violations: [first], stuck }: Pick<RunResult, 'violations' | 'stuck'>): boolean {
+  return first?.kind === 'stuck' && first.check === stuck?.cause;
 }
 
-/** The word for a kind of finding in the table of a plan, and in `known`. A broken invariant has the name of its check. */
-export function nameOfKind(kind: string): string {
-  return kind === 'contract/threw' ? 'crashed' : kind.replace(/^.*\//, '');
-}
-
-/** Each kind once. Empty if the run has not failed. */
-export function kindsOfFindings({ verdict, violations }: Pick<RunResult, 'verdict' | 'violations'>): readonly string[] {
-  return verdict === 'violated' ? [...new Set(violations.map(kindOfFinding))] : isFailed(verdict) ? [verdict] : [];
+/** Each kind once, also those with a waiver. */
+export function kindsOfFindings({ violations }: Pick<RunResult, 'violations'>): readonly string[] {
+  return [...new Set(violations.map(kindOfFinding))];
 }
 
 /** One copy of a result for each kind of finding in it, with the first violation of that kind in front. */
@@ -141,8 +97,8 @@ export function withEachKindFirst(result: RunResult): readonly RunResult[] {
 }
 
 export function failureReportOf(result: RunResult): FailureReport {
-  const { verdict, reason, stuck, violations, timeline, copiesBeforeLoss, counts, guarantees, faults } = result;
-  return { verdict, reason, stuck, violations, timeline, copiesBeforeLoss, counts, guarantees, faults };
+  const { verdict, questions, stuck, violations, timeline, copiesBeforeLoss, counts, guarantees, faults } = result;
+  return { verdict, questions, stuck, violations, timeline, copiesBeforeLoss, counts, guarantees, faults };
 }
 
 export type StuckCause =
@@ -196,19 +152,20 @@ export interface SituationResult {
   /** By the name of the fault. */
   readonly faults: ReadonlyMap<string, number>;
   readonly slowestDeliveryUs: number;
+  /** How many of its messages were refused. */
+  readonly refused: number;
   /** Whether probes got through after it. */
   readonly hasRecovered: boolean;
 }
 
 /** The result of one run. Everything except each `wallMs` is a function of code, scenario and seed. */
-export interface RunResult {
+export interface RunResult extends Judgement {
   readonly scenario: string;
   readonly protocol: string;
   readonly mutant: string | null;
   readonly seed: string;
   /** The situations of the plan that the run was to try. Empty for any other run. */
   readonly planned: readonly string[];
-  readonly verdict: Verdict;
   readonly guarantees: Guarantees;
   /** The scenario's `deadlines.delivery`, if it is stated and was checked. */
   readonly deliveryDeadlineUs: number | null;
@@ -218,9 +175,11 @@ export interface RunResult {
   readonly persistence: Persistence;
   /** Null for a protocol, and for a run that ended before its audit. */
   readonly audit: Audit | null;
-  /** Why the run is stuck, cut short or vacuous; null otherwise. */
-  readonly reason: string | null;
-  /** Null if the run is not stuck, or one of the scenario's `limits` ended it. */
+  /** Null unless a limit has ended the run. */
+  readonly limit: ReachedLimit | null;
+  /** The size of a message that the service did not take. Null unless `chaos` has tried a size that is not claimed. */
+  readonly oversizedBytes: number | null;
+  /** Null unless the run has ended stuck. */
   readonly stuck: Stuck | null;
   /** Likely mistakes in the set-up, even if the run holds. */
   readonly warnings: readonly string[];
@@ -228,13 +187,7 @@ export interface RunResult {
    * The distinct errors with which programs crashed by themselves. `restart` started them again, so the run may hold.
    */
   readonly crashes: readonly { readonly program: string; readonly reason: string }[];
-  /** The guarantee (`property`) and its check that a stuck run left undecided. Counts as not met. */
-  readonly undecidedCheck: { readonly property: string; readonly check: string } | null;
-  /** Whether this run, taken alone, matches the scenario's `expect`. */
-  readonly asExpected: boolean;
-  /** Set by a search if the run has failed, and only with known findings: their indexes in the scenario's `known`. */
-  readonly knownFindings?: readonly number[];
-  /** Empty unless violated. In order of events, but one of `RunOptions.leadingKind` is first, and a fatal exit last. */
+  /** The details of the findings. Those of the checker come first, but one of `RunOptions.leadingKind` leads. */
   readonly violations: readonly RunViolation[];
   /** The checks of messages that the run violates. `violations` has only the first of each kind, and no consequences. */
   readonly failedChecks: readonly string[];
@@ -279,7 +232,7 @@ export interface RunResult {
   readonly skippedChecks: readonly string[];
   /** Remarks for the report that do not affect the verdict. */
   readonly notes: readonly string[];
-  /** The timeline of the first violation, or of a stuck run. */
+  /** The timeline of the first violation. */
   readonly timeline: readonly TimelineStep[];
   /** Only in a replay of a violation about a message, in a protocol with disk readers. */
   readonly copiesBeforeLoss: CopiesBeforeLoss | null;
@@ -375,25 +328,12 @@ function upperEdgeOf(bucket: number): number {
   return (16 + (bucket % 16) + 1) * 2 ** shift - 1;
 }
 
-/**
- * The kind of a failure, without nodes or times: the first violated property and check
- * (`persisted/accepted-lost`), the check that a stuck run leaves undecided, `cut-short/bound` at a limit of events
- * or virtual time, or `cut-short/resources`. Undefined for a run that did not fail.
- */
-export function signatureOf(result: RunEnd & Pick<RunResult, 'verdict'>): string | undefined {
-  if (!isFailed(result.verdict)) return undefined;
-  const { property, check } = brokenRuleOf(result);
-  return `${property}/${check}`;
+/** The property and check of the first finding, such as `persisted/accepted-lost`. Undefined without a finding. */
+export function signatureOf({ violations: [first] }: Pick<RunResult, 'violations'>): string | undefined {
+  return first && `${first.property}/${first.check}`;
 }
 
-/** The two parts of a failed run's signature. */
-export function brokenRuleOf({ violations, undecidedCheck, endedEarly }: RunEnd) {
-  return violations[0] ?? undecidedCheck ?? { property: 'cut-short', check: endedEarly ? 'resources' : 'bound' };
-}
-
-type RunEnd = Pick<RunResult, 'violations' | 'undecidedCheck'> & Partial<Pick<RunResult, 'endedEarly'>>;
-
-/** Whether real time or real memory may decide where a run with this signature ends. Its digest does not repeat. */
+/** Whether real time may decide where a run with this signature ends. Its digest does not repeat. */
 export function endsAtRealLimit(signature: string | undefined): boolean {
-  return signature === 'contract/limit-exceeded' || signature === 'cut-short/resources';
+  return signature === 'contract/limit-exceeded';
 }

@@ -1,13 +1,14 @@
 /** Runs a scenario with a system, and makes its result. */
 
+import { defined } from '../base/assert.ts';
 import { nameOfReceiver } from '../contract/guarantees.ts';
 import type { Violation } from '../contract/index.ts';
+import { judgeRun, kindOfFinding, type ReachedLimit } from '../judge/index.ts';
 import { clientNumber, formatDuration } from '../scenario/index.ts';
 import { describeSeed } from '../simulator/random/index.ts';
 import { type Execution, type ExecutionOptions, execute, isEarlyEnd, type RunOptions } from './execution.ts';
 import {
   type Histogram,
-  kindOfFinding,
   type Percentiles,
   type RunResult,
   type RunViolation,
@@ -17,8 +18,9 @@ import { SetupError } from './setup/layout.ts';
 import { judgeExits } from './verdict/allowed-exits.ts';
 import { auditOf } from './verdict/audit.ts';
 import { boundsOf } from './verdict/bounds.ts';
+import { findingsOf } from './verdict/findings.ts';
 import { findOversized } from './verdict/size-limit.ts';
-import { decideVerdict, unmetExpectations } from './verdict/verdict.ts';
+import { unmetExpectations } from './verdict/unmet.ts';
 
 /**
  * Executes one run, from scenario and schedule to its verdict. Synchronous, and a pure function of code, scenario and
@@ -52,27 +54,29 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
   const audit = auditOf(execution);
   // A delivery after a restart does not show that the claimed history has survived.
   const persistence = found.persistence === 'tested' && audit?.isHistoryUnchecked ? 'untestable' : found.persistence;
-  const limit = limitReached(execution);
-  const violations = completeViolations(found.violations, execution, options);
-  const stuck = phases.stuck?.reason;
-  const isUnexplained = violations.length === 0 && (limit ?? stuck) === undefined;
-  const oversized = isUnexplained ? findOversized(execution) : undefined;
+  const leadingExits = judgeExits(execution).allowed.filter((exit) => kindOfFinding(exit) === options.leadingKind);
+  const violations = [...findingsOf(execution, found.violations), ...leadingExits];
+  const oversized = findOversized(execution);
   const unmet = unmetExpectations(scenario, {
     deliveries,
     hasDelivered,
     broadcasts,
     isPersistenceUntestable: persistence === 'untestable' && violations.length === 0,
-    oversized,
-    undecided: isUnexplained ? counts.ledger.undecidedConfirmed[0] : undefined,
     refused: outcomes.refused,
     faults,
     sometimes: sometimesCounts,
     nemesis,
   });
-  // The check that a stuck run was still waiting for, such as that a message is accepted. It neither passed nor failed.
-  const undecidedCheck =
-    (limit === undefined && stuck !== undefined ? phases.stuck?.undecidedCheck : undefined) ?? null;
-  const decided = decideVerdict({ violations, limit, stuck, undecidedCheck, unmet, expect: scenario.expect });
+  const facts = {
+    violations: withViolationKindFirst(violations, options.leadingKind).map((each) => withMissedBy(each, execution)),
+    counts,
+    audit,
+    limit: limitReached(execution),
+    oversizedBytes: oversized?.sizeBytes ?? null,
+    unmet,
+    endedEarly: isEarlyEnd(end),
+  };
+  const judgement = judgeRun(facts, scenario.expect);
   const coveragePoints = system.sometimes ?? system.sometimesInSource ?? [];
   return {
     scenario: scenario.name,
@@ -80,16 +84,13 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     mutant: mutant ?? null,
     seed: describeSeed(schedule),
     planned: [],
-    ...decided,
+    ...judgement,
+    ...facts,
     guarantees: scenario.guarantees,
     deliveryDeadlineUs: scenario.deadlines.hasDeliveryDeadline ? scenario.deadlines.deliveryUs : null,
-    counts,
     persistence,
-    audit,
-    stuck: decided.verdict === 'stuck' ? (phases.stuck?.details ?? null) : null,
-    ...remarksOf(execution, decided.verdict),
-    undecidedCheck: decided.verdict === 'stuck' ? undecidedCheck : null,
-    violations: withViolationKindFirst(violations, options.leadingKind).map((each) => withMissedBy(each, execution)),
+    stuck: phases.stuck?.details ?? null,
+    ...remarksOf(execution, judgement.verdict === 'held' && violations.length === 0),
     failedChecks,
     digest: simulator.digest.hex(),
     events: simulator.events,
@@ -105,8 +106,6 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     faultsBeforeTraffic: phases.situations.faultsBeforeTraffic,
     sometimes: sometimesCounts,
     unreachedCoveragePoints: coveragePoints.filter((name) => !sometimesCounts.has(name)),
-    unmet,
-    endedEarly: isEarlyEnd(end),
     beyondBudget: replicas?.budget.exceededBy ?? [],
     latencyUs: quantilesOf(latenciesUs),
     reconnects: { count: reconnectTimes.count, ...quantilesOf(reconnectTimes.durationsUs) },
@@ -119,9 +118,9 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
   };
 }
 
-function remarksOf({ diagnosis }: Execution, verdict: RunResult['verdict']): Pick<RunResult, 'warnings' | 'crashes'> {
+function remarksOf({ diagnosis }: Execution, isFlawless: boolean): Pick<RunResult, 'warnings' | 'crashes'> {
   const { warnings, crashes } = diagnosis.remarks();
-  const brokenClient = verdict === 'held' ? undefined : diagnosis.findBrokenClient();
+  const brokenClient = isFlawless ? undefined : diagnosis.findBrokenClient();
   return { warnings: brokenClient === undefined ? warnings : [brokenClient.message, ...warnings], crashes };
 }
 
@@ -129,25 +128,6 @@ function withMissedBy(violation: Violation, { scenario, simulator }: Execution):
   if (violation.kind !== 'not-delivered') return violation;
   const node = simulator.nodes[violation.nodes[0] ?? 0];
   return { ...violation, missedBy: nameOfReceiver(scenario.guarantees, node?.name) };
-}
-
-/** Adds the exits of programs to the checker's findings. */
-function completeViolations(
-  found: readonly Violation[],
-  execution: Execution,
-  { leadingKind }: RunOptions,
-): readonly Violation[] {
-  const isCutShort = limitReached(execution) !== undefined;
-  const isStuck = execution.phases.stuck !== undefined;
-  const { fatal, allowed } = judgeExits(execution);
-  // The reason of a stuck run, and a violation of the contract, name an exit themselves.
-  const isExplained = isCutShort || isStuck || found.some(({ kind }) => kind === undefined);
-  return [
-    // That reason also says more than an overdue message.
-    ...found.filter(({ check }) => !isStuck || check !== 'overdue'),
-    ...(isExplained ? [] : fatal.slice(0, 1)),
-    ...allowed.filter((exit) => kindOfFinding(exit) === leadingKind),
-  ];
 }
 
 /**
@@ -177,7 +157,8 @@ function rejectBrokenClient({ verdict, violations, stuck, crashes }: RunResult, 
     crashes.length > 0 ||
     violations.some(({ kind }) => kind === undefined) ||
     ['crash-loop', 'exited', 'not-ready'].includes(stuck?.cause ?? '');
-  const mistake = verdict === 'held' || hasOtherCause ? undefined : execution.diagnosis.findBrokenClient();
+  const isFlawless = verdict === 'held' && violations.length === 0;
+  const mistake = isFlawless || hasOtherCause ? undefined : execution.diagnosis.findBrokenClient();
   if (mistake === undefined) return;
   const remedy = 'The run had no fault, so check the client, and the address and credentials that it uses';
   throw new SetupError(`${mistake.message}. ${remedy}`, mistake.path);
@@ -187,17 +168,21 @@ function quantilesOf(durations: Histogram): Percentiles {
   return { p50: durations.quantile(500_000), p99: durations.quantile(990_000), max: durations.max };
 }
 
-function limitReached({ end, simulator, scenario: { limits } }: Execution): string | undefined {
+function limitReached({ end, simulator, scenario: { limits } }: Execution): ReachedLimit | null {
   const { events, nowUs } = simulator;
-  if (end === 'resources') return simulator.exhaustedResource;
+  if (end === 'resources') return { key: null, description: defined(simulator.exhaustedResource, 'the resource') };
   if (end === 'event-timeout') {
-    return `event ${events} took more than ${limits.handlerMs} ms of processor time (limits.handler), but no handler was running: perhaps a property or a disk reader does not return`;
+    const slowEvent = `event ${events} took more than ${limits.handlerMs} ms of processor time`;
+    const cause = 'no handler was running: perhaps a property or a disk reader does not return';
+    return { key: 'handler', description: `${slowEvent}, but ${cause}` };
   }
   if (end === 'events') {
-    return `the limit of ${limits.events} events (limits.events) was reached at ${formatDuration(nowUs)} of virtual time; still to come are ${simulator.pending.join(', ')}`;
+    const reached = `the limit of ${limits.events} events was reached at ${formatDuration(nowUs)} of virtual time`;
+    return { key: 'events', description: `${reached}; still to come are ${simulator.pending.join(', ')}` };
   }
   if (end === 'virtual-time') {
-    return `the limit of ${formatDuration(limits.virtualUs)} of virtual time (limits.virtual) was reached after ${events} events`;
+    const reached = `the limit of ${formatDuration(limits.virtualUs)} of virtual time was reached`;
+    return { key: 'virtual', description: `${reached} after ${events} events` };
   }
-  return undefined;
+  return null;
 }

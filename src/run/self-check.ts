@@ -37,14 +37,14 @@ export interface FirstDifference {
   readonly second: DescribedEvent | null;
 }
 
-export type CheckedResult = Pick<RunResult, 'seed' | 'digest' | 'violations' | 'verdict' | 'endedEarly'>;
+export type CheckedResult = Pick<RunResult, 'seed' | 'digest' | 'violations' | 'limit' | 'endedEarly'>;
 
 /** Executes the run of this result again. Undefined for a run that is not repeated. */
 export function checkDeterminism(
   options: RunOptions,
-  { seed, digest, violations, verdict, endedEarly }: CheckedResult,
+  { seed, digest, violations, limit, endedEarly }: CheckedResult,
 ): SelfCheck | undefined {
-  if (violations.some(exceedsLimit) || (verdict === 'cut-short' && endedEarly)) return undefined;
+  if (violations.some(exceedsLimit) || (limit !== null && endedEarly)) return undefined;
   const repeated = digestOf(options, true);
   if (repeated === undefined) return undefined;
   if (repeated === digest) return { seed, divergence: undefined };

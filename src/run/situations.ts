@@ -86,7 +86,8 @@ export class Situations {
         ([fault, count]) => [fault, count - (faultsBefore.get(fault) ?? 0)] as const,
       );
       const faults = new Map(counts.filter(([, count]) => count > 0));
-      return { name, startUs, faults, slowestDeliveryUs, hasRecovered };
+      const refused = this.#countRefused(startUs, this.#begun[index + 1]?.startUs ?? Number.POSITIVE_INFINITY);
+      return { name, startUs, faults, refused, slowestDeliveryUs, hasRecovered };
     });
   }
 
@@ -100,6 +101,13 @@ export class Situations {
   start(onEnd: () => void): void {
     this.#onEnd = onEnd;
     this.#beginNext();
+  }
+
+  #countRefused(fromUs: number, untilUs: number): number {
+    const { messages } = this.#options.checker.messages;
+    const isRefused = ({ operation }: TimedOperation) =>
+      operation.kind === 'broadcast' && !operation.isProbe && messages.get(operation.message.id)?.outcome === 'refused';
+    return this.#operations.filter(({ atUs }) => fromUs <= atUs && atUs < untilUs).filter(isRefused).length;
   }
 
   #onTraffic(): void {

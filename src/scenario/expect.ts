@@ -8,10 +8,9 @@ import { keyword, list, mapOf, mapping, oneOf, text } from '../values/fields.ts'
 import { atLeastSchema } from '../values/timing.ts';
 import { quoteValue } from '../values/wording.ts';
 
-/** The expected verdict. */
+/** The findings that a scenario expects, and so waives. */
 export type Expectation =
   | { readonly kind: 'held' }
-  | { readonly kind: 'stuck' }
   /** `names` are kinds of findings, such as `lost`, and checked properties, such as `persisted`. */
   | { readonly kind: 'violated'; readonly names: readonly string[] };
 
@@ -22,9 +21,7 @@ export const sometimesSchema = list('names', text());
 const verdictWord: z.ZodType<Expectation> = keyword(
   ['held', ...findingKinds],
   ', or { violated: [persisted] }',
-).transform(
-  (kind): Expectation => (kind === 'held' || kind === 'stuck' ? { kind } : { kind: 'violated', names: [kind] }),
-);
+).transform((kind): Expectation => (kind === 'held' ? { kind } : { kind: 'violated', names: [kind] }));
 
 const violated: z.ZodType<Expectation> = mapping({
   violated: list('properties', text())
@@ -32,7 +29,7 @@ const violated: z.ZodType<Expectation> = mapping({
     .describe('Kinds of findings, or properties. At least one must be found, and no other.'),
 }).transform((input): Expectation => ({ kind: 'violated', names: input.violated }));
 
-/** `held`, `stuck`, a finding such as `lost`, or `{ violated: [duplicated, persisted] }`. */
+/** `held`, a finding such as `lost` or `stuck`, or `{ violated: [duplicated, persisted] }`. */
 export const expectSchema = oneOf<Expectation>([verdictWord, violated], (value) => {
   if (typeof value === 'object' && value !== null) return violated;
   return value === 'violated'

@@ -146,10 +146,10 @@ export const sections = {
   limits: limitsSchema.prefault({}).describe('Limits that end a run, and limits for chaos.'),
   sometimes: sometimesSchema
     .prefault([])
-    .describe('Rare events of the protocol that must happen, by name. Else the run is vacuous.'),
+    .describe('Rare events of the protocol that must happen, by name. Else the run is unknown.'),
   'at-least': atLeastsSchema
     .prefault({})
-    .describe('Minimum counts of faults, by name. Below them the run is vacuous. 0: the fault need not happen.'),
+    .describe('Minimum counts of faults, by name. Below them the run is unknown. 0: the fault need not happen.'),
   expect: expectSchema
     .prefault('held')
     .describe(

@@ -104,7 +104,7 @@ export const workloadSchema = mapping({
     .describe('Largest number of messages per read.'),
   refused: quantity(fraction)
     .prefault('10%')
-    .describe('Largest fraction of broadcasts that the protocol may refuse. Beyond it the run is vacuous.'),
+    .describe('Largest fraction of broadcasts that the protocol may refuse. Beyond it the run is unknown.'),
   membership: count(0, 1_000_000).prefault(0).describe('Number of joins and leaves, spread over the same time.'),
 }).transform((input) => ({
   broadcasts: input.broadcasts,

@@ -4,28 +4,27 @@
  * worker is faster.
  */
 
-import { isFailure, kindOfFinding, type RunResult, signatureOf, withEachKindFirst } from '../run/index.ts';
+import { itemAt } from '../base/lists.ts';
+import { kindOfFinding, unwaivedKinds } from '../judge/index.ts';
+import { type RunResult, withEachKindFirst } from '../run/index.ts';
 import { isAllowedExit } from '../run/verdict/allowed-exits.ts';
-import type { RecordedFailure, TestCase } from './results.ts';
+import type { RecordedFailure } from './results.ts';
 
-/** One copy of the result for each kind of finding in it, with that kind first. */
-export function resultsByFinding(result: RunResult): readonly RunResult[] {
+/** The kinds of the findings without a waiver. Each needs a failure file. */
+export function kindsToReport(result: RunResult): readonly string[] {
+  const kinds = unwaivedKinds(result);
   // The run of a mutant goes on after its one bug, and all later findings follow from that.
-  return result.mutant === null ? withEachKindFirst(result) : [result];
+  return result.mutant === null ? kinds : kinds.slice(0, 1);
 }
 
-/** The unexpected findings of a run, each as a result in which it comes first. A regression has its file already. */
-export function unexpectedResults(result: RunResult, { isRegression, expect }: TestCase): readonly RunResult[] {
-  if (isRegression || result.asExpected || signatureOf(result) === undefined || !isFailure(expect, result)) return [];
-  const byFinding = resultsByFinding(result);
-  if (byFinding.length === 1) return byFinding;
-  return byFinding.filter(({ violations }) =>
-    isFailure(expect, { ...result, violations: violations.filter(({ kind }) => kind === violations[0]?.kind) }),
-  );
+/** For each of `kindsToReport`, a copy of the result in which that kind comes first. */
+export function resultsToReport(result: RunResult): readonly RunResult[] {
+  const kinds = kindsToReport(result);
+  return kinds.length === 0 ? [] : withEachKindFirst(result).filter((each) => kinds.includes(leadingKindOf(each)));
 }
 
-export function kindOfFailed({ verdict, violations }: RunResult): string {
-  return verdict === 'cut-short' ? verdict : kindOfFinding(violations[0]);
+export function leadingKindOf({ violations }: RunResult): string {
+  return kindOfFinding(itemAt(violations, 0));
 }
 
 /** In order of test case and job. */

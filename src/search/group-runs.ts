@@ -4,112 +4,124 @@
  * 1. The group [a, b, c] fails in b.
  * 2. b runs alone. If it fails, its own short run is the failure.
  * 3. [a, c] run together. a has had no audit yet, and c has not begun.
- * 4. If neither run fails, b has failed, and keeps the group's run.
+ * 4. Each kind of finding that neither run has belongs to b, which keeps the group's run for it.
  *
- * A finding of the audit belongs to no one situation, so the group is split in halves. All this depends only on the
- * results of runs. A known finding of a part explains that kind of finding in the group's run, and no other kind.
+ * A finding of the audit belongs to no one situation, so the group is split in halves. A run in doubt is split like a
+ * failed one. All this depends only on the results of runs.
  */
 import { itemAt, lastOf } from '../base/lists.ts';
-import type { Plan } from '../chaos/index.ts';
-import { isFailed, isUndecided, type RunResult } from '../run/index.ts';
-import { kindOfFailed, resultsByFinding } from './failure-groups.ts';
+import {
+  type Effect,
+  isUnwaived,
+  type JudgedFinding,
+  type Judgement,
+  judgeSituation,
+  merge,
+  noResult,
+  type SituationFacts,
+  unwaivedKinds,
+  type Waiver,
+  waive,
+  withoutCoverageGaps,
+} from '../judge/index.ts';
+import type { RunResult } from '../run/index.ts';
 import type { JobId, SituationOutcome } from './results.ts';
 import type { Attempt } from './seed-loop.ts';
 
 export type Outcome = Omit<SituationOutcome, keyof JobId>;
 
 export interface GroupContext {
-  readonly plan: Pick<Plan, 'hasHappened'>;
-  /** Undefined if the search has ended. */
-  attempt(names: readonly string[]): Promise<Attempt | undefined>;
+  effectOf(name: string): Effect;
+  /** Undefined if the search has ended. `mustFinish`: the run also begins after the end of `--for`. */
+  attempt(names: readonly string[], mustFinish?: boolean): Promise<Attempt | undefined>;
+  /** Null unless the scenario knows this kind of finding in one of these situations. */
+  waiverOf(kind: string, names: readonly string[]): Waiver | null;
   /** Records these kinds of failures of the run as those of this situation. */
   blame(attempt: Attempt, name: string, kinds: readonly string[]): void;
-  /** Whether the scenario knows this kind of finding in one of these situations. */
-  isKnown(kind: string, names: readonly string[]): boolean;
-  /** The run has only known findings. */
-  accept(attempt: Attempt): void;
+  amend(attempt: Attempt, judgement: Judgement): void;
   settle(outcome: Outcome): void;
 }
 
-/** These expectations concern the scenario's own faults and coverage points, which need not occur in each run. */
-const ofWholeSearch = ['fault-rule', 'fault-setting', 'trigger', 'at-least', 'sometimes'];
-
-const sharedRunReason = 'the run has other situations too, so test a fix with the failure file';
-
-const untracedReason =
-  'its shared run has failed, and the search ended before it could test whether the finding is known';
-
-/** From good to bad. */
-const Trouble = { none: 0, undecided: 1, failed: 2 } as const;
-
-interface Decision {
-  /** The worst that a situation was blamed for. */
-  readonly trouble: number;
-  /** Whether one of these situations has had this kind of finding as a known one. */
-  explains(kind: string): boolean;
-  /** The situations that the end of the search has left without a run of their own. */
-  readonly notRun: readonly string[];
-}
-
-const noTrouble: Decision = { trouble: Trouble.none, explains: () => false, notRun: [] };
-
-/** `attempt` is the run of all `names`. */
+/** `attempt` is the run of all `names`. Returns the outcomes of the situations that the search has reached. */
 export async function decideGroup(
   names: readonly string[],
   attempt: Attempt | undefined,
   context: GroupContext,
-): Promise<Decision> {
-  if (attempt === undefined) return { ...noTrouble, notRun: names };
+): Promise<readonly Outcome[]> {
+  if (attempt === undefined) return [];
   const { result } = attempt;
-  const decide = async (part: readonly string[]) =>
-    part.length === 0 ? noTrouble : decideGroup(part, await context.attempt(part), context);
   if (result === undefined) {
-    for (const name of names) context.settle({ ...noOutcome(name), reason: attempt.why ?? null });
-    return noTrouble;
+    const judgement = merge({ questions: [noResult(`its run has no result: ${attempt.why}`)] });
+    return settleAll(
+      names.map((name) => ({ name, ...judgement, needsOthers: false, refused: 0, slowestDeliveryUs: 0, wallMs: 0 })),
+      context,
+    );
   }
   const begun = names.length === 1 ? names : result.situations.map(({ name }) => name);
-  const hasLimit = result.unmet.some(({ kind }) => kind === 'size');
-  if (hasLimit) {
-    // The run has ended at a message that the service does not take, before its audit.
-    context.settle(outcomeOf(lastOf(begun), result, context));
-    return decide(names.filter((name) => name !== lastOf(begun)));
-  }
-  if (!isFailed(result.verdict) && !isUndecided(result) && begun.length > 0) {
-    const outcomes = begun.map((name) => outcomeOf(name, result, context));
-    for (const outcome of outcomes) context.settle(outcome);
-    // An earlier situation may have moved the leader, and so have taken the effect from a later one.
-    const again = outcomes.slice(1).filter(({ state }) => state === 'without effect');
-    return decide([...again.map(({ name }) => name), ...names.slice(begun.length)]);
-  }
+  const isClean = result.findings.length === 0 && withoutCoverageGaps(result).verdict === 'held';
+  if (!isClean || begun.length === 0) return traceTrouble(names, { ...attempt, result }, context);
+  // A client may retry an oversized message for ever, so its run decides no other situation.
+  const decided = result.oversizedBytes === null ? begun : [lastOf(begun)];
+  const outcomes = settleAll(
+    decided.map((name) => outcomeOf(name, result, result, context)),
+    context,
+  );
+  // An earlier situation may have moved the leader, and so have taken the effect from a later one.
+  const lacksEffect = ({ questions }: Outcome) => questions.some(({ kind }) => kind === 'no-effect');
+  const again = outcomes.slice(1).filter(lacksEffect);
+  const rest = [...again.map(({ name }) => name), ...names.filter((name) => !decided.includes(name))];
+  return [...outcomes, ...(await decidePart(rest, context))];
+}
+
+async function decidePart(part: readonly string[], context: GroupContext, mustFinish = false) {
+  return part.length === 0 ? [] : decideGroup(part, await context.attempt(part, mustFinish), context);
+}
+
+/** Finds the situations behind the findings and doubts of a run. */
+async function traceTrouble(
+  names: readonly string[],
+  attempt: Attempt & { readonly result: RunResult },
+  context: GroupContext,
+): Promise<readonly Outcome[]> {
+  const { result } = attempt;
   const suspect = suspectOf(names, result);
-  const trouble = isFailed(result.verdict) ? Trouble.failed : Trouble.undecided;
-  const parts: Decision[] = [];
-  // A system that fails at its start would do so in each further run.
-  for (const part of names.length > 1 && begun.length > 0 ? partsOf(names, suspect, result) : [])
-    parts.push(await decide(part));
-  const ofParts = {
-    trouble: Math.max(Trouble.none, ...parts.map((part) => part.trouble)),
-    explains: (kind: string) => parts.some((part) => part.explains(kind)),
-    notRun: parts.flatMap((part) => part.notRun),
+  // A system that fails at its start would do so in each further run, and no situation is to blame.
+  const hasStarted = names.length === 1 || result.situations.length > 0;
+  const mayBeKnown = unwaivedKinds(result).some((kind) => context.waiverOf(kind, names) !== null);
+  const ofParts: Outcome[] = [];
+  for (const part of names.length > 1 && hasStarted ? partsOf(names, suspect, result) : [])
+    ofParts.push(...(await decidePart(part, context, mayBeKnown)));
+
+  const findingsOfParts = ofParts.flatMap(({ findings }) => findings);
+  const inParts = (kind: string) => findingsOfParts.filter((finding) => finding.kind === kind);
+  const judged = waive(result, (kind) => {
+    const [first, ...others] = inParts(kind);
+    if (first === undefined) return hasStarted ? context.waiverOf(kind, [suspect]) : null;
+    return others.some(isUnwaived) ? null : first.waiver;
+  });
+  context.amend(attempt, judged);
+
+  const findings = judged.findings.filter(({ kind }) => inParts(kind).length === 0);
+  const isExplainedByParts = result.findings.length > 0 || ofParts.some((part) => part.verdict !== 'held');
+  if (findings.length === 0 && isExplainedByParts) return ofParts;
+  const alone = ofParts.findLast(({ name }) => name === suspect);
+  const outcome = {
+    ...outcomeOf(suspect, result, withFindingsOf(alone, findings, result), context),
+    needsOthers: result.situations.length > 1 && findings.some(isUnwaived),
   };
-  if (ofParts.trouble >= trouble) return ofParts;
-  const outcome = outcomeOf(suspect, result, context);
-  const findings = outcome.findings.filter((kind) => !ofParts.explains(kind));
-  const unknown = findings.filter((kind) => begun.length === 0 || !context.isKnown(kind, [suspect]));
-  if (outcome.state === 'failed' && unknown.length === 0) {
-    if (findings.length > 0) context.settle({ ...outcome, state: 'known', findings });
-    context.accept(attempt);
-    return { ...ofParts, explains: (kind) => findings.includes(kind) || ofParts.explains(kind) };
-  }
-  if (outcome.state === 'failed' && unknown.every((kind) => context.isKnown(kind, ofParts.notRun))) {
-    context.settle({ ...noOutcome(suspect), reason: untracedReason });
-    context.accept(attempt);
-    return ofParts;
-  }
-  const isShared = outcome.state === 'failed' && begun.length > 1;
-  context.settle({ ...outcome, findings: unknown, ...(isShared && { reason: sharedRunReason }) });
-  context.blame(attempt, suspect, unknown);
-  return { ...ofParts, trouble };
+  context.settle(outcome);
+  context.blame(attempt, suspect, unwaivedKinds({ findings }));
+  return [...ofParts, outcome];
+}
+
+/** The suspect keeps what its own run has shown. */
+function withFindingsOf(alone: Outcome | undefined, findings: readonly JudgedFinding[], { questions }: RunResult) {
+  return merge({ findings: alone?.findings ?? [] }, { findings, questions });
+}
+
+function settleAll(outcomes: readonly Outcome[], context: GroupContext): readonly Outcome[] {
+  for (const outcome of outcomes) context.settle(outcome);
+  return outcomes;
 }
 
 /** The situation that has not recovered, or else the one in which the first finding has happened, or the last. */
@@ -125,24 +137,25 @@ function partsOf(names: readonly string[], suspect: string, { situations }: RunR
   return isOfAudit ? [names.slice(0, half), names.slice(half)] : [[suspect], names.filter((name) => name !== suspect)];
 }
 
-function noOutcome(name: string): Outcome {
-  return { name, state: 'undecided', findings: [], reason: null, slowestDeliveryUs: 0, wallMs: 0 };
+function outcomeOf(name: string, result: RunResult, judgement: Judgement, context: GroupContext): Outcome {
+  const { situations } = result;
+  const facts = factsOfSituation(result, name);
+  return {
+    name,
+    ...judgeSituation(judgement, context.effectOf(name), facts),
+    needsOthers: false,
+    refused: facts.refused,
+    slowestDeliveryUs: situations.find((each) => each.name === name)?.slowestDeliveryUs ?? result.latencyUs.max,
+    wallMs: result.wallMs / Math.max(1, situations.length),
+  };
 }
 
-function outcomeOf(name: string, result: RunResult, { plan }: GroupContext): Outcome {
-  const { verdict, situations, reason } = result;
-  const whole = { faults: result.faults, slowestDeliveryUs: result.latencyUs.max };
-  const { faults, slowestDeliveryUs } = situations.find((each) => each.name === name) ?? whole;
-  const outcome = { ...noOutcome(name), slowestDeliveryUs, wallMs: result.wallMs / Math.max(1, situations.length) };
-  const isHeld =
-    verdict === 'held' || (verdict === 'vacuous' && result.unmet.every(({ kind }) => ofWholeSearch.includes(kind)));
-  if (isHeld) {
-    // Only the first situation of a run can meet a system that does not work yet.
-    const early = (situations[0]?.name ?? name) === name ? result.faultsBeforeTraffic : undefined;
-    const inTraffic = new Map(Array.from(faults, ([fault, count]) => [fault, count - (early?.get(fault) ?? 0)]));
-    return { ...outcome, state: plan.hasHappened(name, inTraffic) ? 'held' : 'without effect' };
-  }
-  const isSilent = result.unmet.some(({ kind }) => kind === 'deliveries' || kind === 'echoes');
-  if (verdict === 'vacuous' || verdict === 'cut-short') return { ...outcome, reason, ...(isSilent && { isSilent }) };
-  return { ...outcome, state: 'failed', findings: resultsByFinding(result).map(kindOfFailed) };
+/** A run with a single situation may list none. All its faults and refusals then belong to that one. */
+export function factsOfSituation(result: RunResult, name?: string): SituationFacts {
+  const own = result.situations.find((each) => each.name === name);
+  const { faults, refused } = own ?? { faults: result.faults, refused: result.outcomes.refused };
+  // Only the first situation of a run can meet a system that does not work yet.
+  const isFirst = own === undefined || own === result.situations[0];
+  const earlyCountOf = (fault: string) => (isFirst ? (result.faultsBeforeTraffic.get(fault) ?? 0) : 0);
+  return { faults: new Map(Array.from(faults, ([fault, count]) => [fault, count - earlyCountOf(fault)])), refused };
 }

@@ -8,10 +8,10 @@ import { itemAt } from '../base/lists.ts';
 import { type Chaos, isMeant, type Plan, type Profile } from '../chaos/index.ts';
 import { chaosOf, profileOf, unknownSituationError, withGenerated } from '../harness/generated.ts';
 import { asScenarioError, type PreparedScenario } from '../harness/prepare.ts';
-import { isFailed, type RunResult, SetupError } from '../run/index.ts';
-import { kindOfFailed, resultsByFinding } from './failure-groups.ts';
-import { decideGroup, type GroupContext } from './group-runs.ts';
-import { entriesFor } from './known-findings.ts';
+import { missingEffect, unwaivedKinds, waive, withQuestions } from '../judge/index.ts';
+import { type RunResult, SetupError } from '../run/index.ts';
+import { decideGroup, factsOfSituation, type GroupContext } from './group-runs.ts';
+import { entriesFor, knownWaiver } from './known-findings.ts';
 import type { PlannedRun, PlanResults, SituationOutcome } from './results.ts';
 import type { Attempt, Job, JobRunner } from './seed-loop.ts';
 import type { RunRequest } from './workers/seed-tasks.ts';
@@ -117,20 +117,19 @@ export class Jobs {
     const attempt = await runner.attempt(request);
     if (attempt?.result === undefined) return;
     const { result } = attempt;
-    const cells = request.cell && [request.cell];
-    const kinds = isFailed(result.verdict) ? resultsByFinding(result).map(kindOfFailed) : [];
-    const byKind = kinds.map((kind) => entriesFor(this.#prepared.scenario.known, kind, cells));
-    const mayBeKnown = byKind.length > 0 && byKind.every(({ length }) => length > 0);
-    const without = [...new Set([...leftOut, ...byKind.flat()])];
-    const control = mayBeKnown && cells === undefined ? this.#controlRun(request, result, without) : undefined;
-    if (control !== undefined || (mayBeKnown && cells !== undefined)) {
-      runner.accept(attempt, byKind.flat());
-      if (control !== undefined) await this.#runSeed(runner, control, without);
-      return;
-    }
-    // Beside a finding that no entry names, the others need no test and no file: the run has failed anyway.
-    const failures = attempt.failures.filter(({ kind }) => mayBeKnown || byKind[kinds.indexOf(kind)]?.length === 0);
-    runner.record({ ...attempt, failures }, { planned: request.planned ?? [], cell: undefined });
+    const { known } = this.#prepared.scenario;
+    const { cell, effect, planned = [] } = request;
+    const entries = unwaivedKinds(result).flatMap((kind) => entriesFor(known, kind));
+    const without = [...new Set([...leftOut, ...entries])];
+    const needsControl = entries.length > 0 && cell === undefined;
+    const control = needsControl ? this.#controlRun(request, result, without) : undefined;
+    const mayBeKnown = cell !== undefined || control !== undefined;
+    const waived = mayBeKnown ? waive(result, (kind) => knownWaiver(known, kind, cell && [cell])) : result;
+    const lacksFinding = effect !== undefined && result.findings.length === 0;
+    const judged = lacksFinding ? withQuestions(waived, missingEffect(effect, factsOfSituation(result))) : waived;
+    if (judged !== result) runner.amend(attempt, judged);
+    runner.record(withFailures(attempt, unwaivedKinds(judged)), { planned, cell: undefined });
+    if (control !== undefined) await this.#runSeed(runner, control, without);
   }
 
   /** The random run without the situations of these known findings. Undefined if it has none of them. */
@@ -144,10 +143,7 @@ export class Jobs {
     const entries = without.map((index) => itemAt(scenario.known, index));
     const generated = chaosOf(this.#prepared).randomRun(request.seed, profile, entries);
     const isSame = isDeepStrictEqual(withGenerated(this.#prepared, generated).data, generatedScenario);
-    // Without its result, the first run would be accepted untested. So only an interrupt and the timeout end it.
-    return isSame
-      ? undefined
-      : { ...request, generated, deadline: request.deadline.endingIn(Number.POSITIVE_INFINITY) };
+    return isSame ? undefined : untimed({ ...request, generated });
   }
 
   get #groups(): readonly (readonly string[])[] {
@@ -210,13 +206,14 @@ export class Jobs {
     return attempt;
   }
 
-  /** For a first run whose situations run again. That run decides whether a finding is known. */
+  /** For a first run whose situations run again. */
   #recordDiscarded(runner: JobRunner, attempt: Attempt): void {
+    if (attempt.result === undefined) return;
+    const { generated, planned = [] } = attempt.request;
     const { known } = this.#prepared.scenario;
-    const isKnown =
-      attempt.failures.length > 0 && attempt.failures.every(({ kind }) => entriesFor(known, kind).length > 0);
-    if (isKnown) runner.accept(attempt, []);
-    else runner.record(attempt, { planned: attempt.request.planned ?? [], cell: undefined });
+    const judged = waive(attempt.result, (kind) => knownWaiver(known, kind, generated?.situations ?? []));
+    runner.amend(attempt, judged);
+    runner.record(withFailures(attempt, unwaivedKinds(judged)), { planned, cell: undefined });
   }
 
   #contextOf(runner: JobRunner, id: Omit<RunRequest, 'seed'>): GroupContext {
@@ -230,24 +227,17 @@ export class Jobs {
     const cellOf = (name: string) => ({ kind: entryOf(name).kind, program: entryOf(name).program });
     const seed = String(this.#options.firstSeed ?? this.#prepared.scenario.seed);
     return {
-      plan: { hasHappened: (name, counts) => plan?.hasHappened(name, counts) ?? false },
-      attempt: (planned) => runner.attempt({ ...id, seed, planned, generated: plan?.scenarioOf(planned) }),
-      isKnown: (kind, names) => entriesFor(known, kind, names.map(cellOf)).length > 0,
-      accept: (attempt) => {
-        const cells = attempt.request.planned?.map(cellOf);
-        runner.accept(
-          attempt,
-          attempt.failures.flatMap(({ kind }) => entriesFor(known, kind, cells)),
-        );
+      effectOf: (name) => defined(plan, 'the plan').effectOf(name),
+      attempt: (planned, mustFinish) => {
+        const request = { ...id, seed, planned, generated: plan?.scenarioOf(planned) };
+        return runner.attempt(mustFinish ? untimed(request) : request);
       },
-      blame: (attempt, name, kinds) =>
-        runner.record(
-          { ...attempt, failures: attempt.failures.filter(({ kind }) => kinds.includes(kind)) },
-          {
-            planned: [...new Set([name, ...(attempt.request.planned ?? [])])],
-            cell: cellOf(name),
-          },
-        ),
+      waiverOf: (kind, names) => knownWaiver(known, kind, names.map(cellOf)),
+      amend: runner.amend,
+      blame: (attempt, name, kinds) => {
+        const planned = [...new Set([name, ...(attempt.request.planned ?? [])])];
+        runner.record(withFailures(attempt, kinds), { planned, cell: cellOf(name) });
+      },
       settle: (outcome) => {
         this.#outcomes.set(outcome.name, { ...outcome, testCase: id.testCase, jobIndex: id.jobIndex });
         this.#report();
@@ -259,4 +249,13 @@ export class Jobs {
     const results = this.results();
     if (results !== undefined) this.#options.listener.onPlan?.(results);
   }
+}
+
+function withFailures(attempt: Attempt, kinds: readonly string[]): Attempt {
+  return { ...attempt, failures: attempt.failures.filter(({ kind }) => kinds.includes(kind)) };
+}
+
+/** For a run that decides whether a finding is known. Only an interrupt and its timeout end it, and `--for` does not. */
+function untimed(request: RunRequest): RunRequest {
+  return { ...request, deadline: request.deadline.endingIn(Number.POSITIVE_INFINITY) };
 }

@@ -1,5 +1,7 @@
 /** Joins explorations of different test cases that ran one after another, as those of `tutti run` do. */
+
 import { toolVersion } from '../installation/version.ts';
+import { incomplete, merge } from '../judge/index.ts';
 import type { ExplorationResults } from './results.ts';
 import { coverageOf, type ExplorationSummary } from './summary.ts';
 
@@ -32,6 +34,7 @@ export function joinSummaries(
     timing,
   };
   return {
+    ...merge(...summaries, { questions: ended === 'done' ? [] : [incomplete] }),
     results,
     batches: summaries.flatMap(({ batches }) => batches),
     failures: summaries.flatMap(({ failures }) => failures),

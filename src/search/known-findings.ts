@@ -1,22 +1,24 @@
 /** Matches findings with the scenario's `known`, finds stale entries, and suggests new ones. */
 import { classesOfKind, isAbout } from '../chaos/index.ts';
-import { nameOfKind, type RunResult } from '../run/index.ts';
+import { type Judgement, nameOfKind, unwaivedKinds, type Waiver } from '../judge/index.ts';
+import type { RunResult } from '../run/index.ts';
 import { classOfFault } from '../scenario/fault-catalogue.ts';
 import { faultClasses, type KnownFinding } from '../scenario/index.ts';
-import type { Cell, SituationOutcome, TestCase } from './results.ts';
+import type { Cell, TestCase } from './results.ts';
 
 /** The indexes of the entries for this kind of finding in one of the cells. Without cells, in any. */
 export function entriesFor(known: readonly KnownFinding[], kind: string, cells?: readonly Cell[]): readonly number[] {
-  // A run that reaches a limit has proved nothing, and cannot be accepted.
-  if (kind === 'cut-short') return [];
   const matches = (entry: KnownFinding) =>
     entry.finding === nameOfKind(kind) && (cells?.some((cell) => isAbout(entry, cell)) ?? true);
   return known.flatMap((entry, index) => (matches(entry) ? index : []));
 }
 
-interface Situation extends Cell, Pick<SituationOutcome, 'findings'> {
-  readonly state: SituationOutcome['state'] | 'not run';
+export function knownWaiver(known: readonly KnownFinding[], kind: string, cells?: readonly Cell[]): Waiver | null {
+  const entries = entriesFor(known, kind, cells);
+  return entries.length === 0 ? null : { by: 'known', entries };
 }
+
+type Situation = Cell & Judgement;
 
 /**
  * The entries that no run has needed. An entry stays if one of its situations is open, or has a finding that may hide
@@ -27,14 +29,13 @@ export function staleEntries(
   situations: readonly Situation[],
   runs: readonly RunResult[],
 ): readonly KnownFinding[] {
+  const waivers = runs.flatMap(({ findings }) => findings.map(({ waiver }) => waiver));
+  const used = new Set(waivers.flatMap((waiver) => (waiver?.by === 'known' ? waiver.entries : [])));
+  const isOpen = ({ verdict, questions }: Situation) =>
+    verdict === 'violated' || questions.some(({ kind }) => kind !== 'no-effect');
   return known.filter((entry, index) => {
     const own = situations.filter((situation) => isAbout(entry, situation));
-    const mayApply = ({ state, findings }: Situation) =>
-      state === 'not run' ||
-      state === 'undecided' ||
-      state === 'failed' ||
-      findings.map(nameOfKind).includes(entry.finding);
-    return !own.some(mayApply) && !runs.some(({ knownFindings }) => knownFindings?.includes(index));
+    return !used.has(index) && !own.some(isOpen);
   });
 }
 
@@ -57,9 +58,8 @@ export function suggestedEntries(
   random: readonly RandomFailure[],
 ): readonly SuggestedEntry[] {
   const ofPlan = situations
-    .filter(({ state }) => state === 'failed')
-    .flatMap((cell) => cell.findings.map((kind) => ({ kind, cell })))
-    .filter(({ kind, cell }) => kind !== 'cut-short' && entriesFor(known, kind, [cell]).length === 0)
+    .flatMap((cell) => unwaivedKinds(cell).map((kind) => ({ kind, cell })))
+    .filter(({ kind, cell }) => entriesFor(known, kind, [cell]).length === 0)
     .map(({ kind, cell }): SuggestedEntry => {
       const faultClass = hasPrograms
         ? undefined
@@ -77,7 +77,6 @@ export function suggestedEntries(
       [...faults.keys()].some((fault) => classOfFault(fault) === name),
     );
     const isCovered =
-      kind === 'cut-short' ||
       ofPlan.some((entry) => entry.finding === finding) ||
       known.some((entry) => entry.finding === finding && entry.class === faultClass && entry.program === undefined);
     return faultClass === undefined || isCovered ? [] : { finding, class: faultClass };

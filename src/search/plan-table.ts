@@ -1,17 +1,15 @@
 /** What a scenario under `chaos` has been through: each situation of its plan, and its random runs. */
 import { kindNames, type PlanEntry } from '../chaos/index.ts';
 import type { Guarantees } from '../contract/index.ts';
-import { isFailed, type RunResult } from '../run/index.ts';
+import { notRun, unwaivedKinds } from '../judge/index.ts';
+import type { RunResult } from '../run/index.ts';
 import type { KnownFinding } from '../scenario/index.ts';
-import { kindOfFailed, resultsByFinding } from './failure-groups.ts';
-import { entriesFor, type SuggestedEntry, staleEntries, suggestedEntries } from './known-findings.ts';
-import type { Cell, PlanResults, RecordedFailure, SituationOutcome, TestCase } from './results.ts';
+import { type SuggestedEntry, staleEntries, suggestedEntries } from './known-findings.ts';
+import type { Cell, JobId, PlanResults, RecordedFailure, SituationOutcome, TestCase } from './results.ts';
 import { weakerGuarantees } from './weaker-guarantees.ts';
 
-export interface TriedSituation
-  extends PlanEntry,
-    Pick<SituationOutcome, 'findings' | 'reason' | 'slowestDeliveryUs' | 'wallMs'> {
-  readonly state: SituationOutcome['state'] | 'not run';
+export interface TriedSituation extends PlanEntry, Omit<SituationOutcome, keyof JobId> {
+  readonly hasRun: boolean;
   /** The names of the failure files with its findings. Situations in one cell of the table share them. */
   readonly files: readonly string[];
 }
@@ -19,7 +17,7 @@ export interface TriedSituation
 export interface RandomFinding {
   readonly kind: string;
   readonly runs: number;
-  readonly isKnown: boolean;
+  readonly isWaived: boolean;
   /** The name of a failure file. */
   readonly file: string | null;
 }
@@ -46,6 +44,8 @@ interface SavedFailure {
   readonly recorded: RecordedFailure;
 }
 
+const withoutOutcome = { ...notRun, needsOthers: false, refused: 0, slowestDeliveryUs: 0, wallMs: 0 };
+
 export function planTableOf(
   testCase: TestCase,
   { entries, outcomes, size }: PlanResults,
@@ -57,26 +57,21 @@ export function planTableOf(
       ({ recorded }) =>
         recorded.kind === kind && recorded.cell?.kind === cell?.kind && recorded.cell?.program === cell?.program,
     )?.name;
-  const notRun = { state: 'not run', findings: [], reason: null, slowestDeliveryUs: 0, wallMs: 0 } as const;
   const situations = entries.map((entry): TriedSituation => {
-    const { state, findings, reason, slowestDeliveryUs, wallMs } =
-      outcomes.find(({ name }) => name === entry.name) ?? notRun;
-    const files = state === 'known' ? [] : findings.flatMap((kind) => fileOf(kind, entry) ?? []);
-    return { ...entry, state, findings, reason, slowestDeliveryUs, wallMs, files };
+    const outcome = outcomes.find(({ name }) => name === entry.name);
+    const files = outcome === undefined ? [] : unwaivedKinds(outcome).flatMap((kind) => fileOf(kind, entry) ?? []);
+    return { ...entry, ...(outcome ?? withoutOutcome), hasRun: outcome !== undefined, files };
   });
   const randomRuns = runs.filter(({ planned }) => planned.length === 0);
-  const hasFailed = ({ verdict }: RunResult) => isFailed(verdict);
-  const isKnown = ({ knownFindings }: RunResult) => knownFindings !== undefined;
-  const randomFindings = [false, true].flatMap((known) => {
-    const failed = randomRuns.filter((run) => hasFailed(run) && isKnown(run) === known);
-    const kinds = failed.flatMap((run) => resultsByFinding(run).map(kindOfFailed));
-    const isListed = (kind: string) =>
-      known || fileOf(kind) !== undefined || entriesFor(testCase.known, kind).length === 0;
-    return [...new Set(kinds)].filter(isListed).map((kind) => ({
+  const randomFindings = [false, true].flatMap((isWaived) => {
+    const kindsIn = ({ findings }: RunResult) =>
+      new Set(findings.flatMap(({ kind, waiver }) => ((waiver !== null) === isWaived ? kind : [])));
+    const kinds = randomRuns.flatMap((run) => [...kindsIn(run)]);
+    return [...new Set(kinds)].map((kind) => ({
       kind,
       runs: kinds.filter((other) => other === kind).length,
-      isKnown: known,
-      file: known ? null : (fileOf(kind) ?? null),
+      isWaived,
+      file: isWaived ? null : (fileOf(kind) ?? null),
     }));
   });
   const randomFailures = saved.flatMap(({ recorded: { kind, planned, report } }) =>
@@ -90,7 +85,7 @@ export function planTableOf(
     size,
     randomRuns,
     randomFindings,
-    weakerGuarantees: weakerGuarantees(runs.filter((run) => hasFailed(run) && !isKnown(run))),
+    weakerGuarantees: weakerGuarantees(runs.filter(({ verdict }) => verdict === 'violated')),
     staleEntries: entries.length === size ? staleEntries(testCase.known, situations, runs) : [],
     suggestedEntries: suggestedEntries(testCase, situations, randomFailures),
   };

@@ -5,6 +5,7 @@ import type { ExplainedFailure } from '../failures/failure.ts';
 import { inputHashOf } from '../failures/failure.ts';
 import { formatSyncPoint, type SyncPoint } from '../failures/sync-points.ts';
 import type { PreparedScenario } from '../harness/prepare.ts';
+import type { Effect, Judgement } from '../judge/index.ts';
 import {
   labelOfRun,
   type RunIdentity,
@@ -71,6 +72,8 @@ export interface PlannedRun extends RunIdentity {
   readonly generated?: GeneratedScenario | undefined;
   /** If it is one situation of the plan. */
   readonly cell?: Cell | undefined;
+  /** What must happen in that situation. */
+  readonly effect?: Effect | undefined;
   /** The sync at which a node loses power, for `--every-sync` and `--at-sync`. */
   readonly syncPoint?: SyncPoint | undefined;
 }
@@ -111,18 +114,12 @@ export interface RunWithoutResult extends JobId, RunIdentity {
 /** A cell of the plan's table. */
 export type Cell = Pick<PlanEntry, 'kind' | 'program'>;
 
-/** `known`: it has failed, but only with known findings. `undecided`: its run proved nothing, or had no result. */
-export type SituationState = 'held' | 'failed' | 'known' | 'without effect' | 'undecided';
-
-export interface SituationOutcome extends JobId {
+export interface SituationOutcome extends JobId, Judgement {
   readonly name: string;
-  readonly state: SituationState;
-  /** If it has failed, or is known: the kinds of its findings, such as `lost`. */
-  readonly findings: readonly string[];
-  /** Why it is undecided, or that its failure is that of a shared run. */
-  readonly reason: string | null;
-  /** Its run has delivered nothing. */
-  readonly isSilent?: true;
+  /** It has failed only after other situations, so its failure file has those too. */
+  readonly needsOthers: boolean;
+  /** How many of its messages were refused. */
+  readonly refused: number;
   readonly slowestDeliveryUs: number;
   /** Its share of the real time of the run that decided it. */
   readonly wallMs: number;

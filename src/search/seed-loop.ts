@@ -4,15 +4,16 @@
  * speed.
  */
 
-import { defined } from '../base/assert.ts';
+import { assert, defined } from '../base/assert.ts';
 import { itemAt } from '../base/lists.ts';
 import { getOrCreate } from '../base/maps.ts';
 import type { Profile } from '../chaos/index.ts';
 import type { Deadline } from '../harness/deadline.ts';
+import type { Judgement } from '../judge/index.ts';
 import type { RunResult } from '../run/index.ts';
 import { isAllowedExit } from '../run/verdict/allowed-exits.ts';
 import { formatDuration, type ScenarioError } from '../scenario/index.ts';
-import { savedFailures, shownFailures, unexpectedResults } from './failure-groups.ts';
+import { savedFailures, shownFailures } from './failure-groups.ts';
 import {
   type JobId,
   type PlannedRun,
@@ -67,9 +68,10 @@ export interface Attempt extends Pick<RanReply, 'failures'> {
 export interface JobRunner {
   /** Undefined if the search has ended before or during the run. */
   attempt(request: RunRequest): Promise<Attempt | undefined>;
+  /** Saves the failures of the attempt. */
   record(attempt: Attempt, place: Pick<RecordedFailure, 'planned' | 'cell'>): void;
-  /** In place of `record`: the run has only known findings, those with these indexes. */
-  accept(attempt: Attempt, knownFindings: readonly number[]): void;
+  /** Replaces the judgement of the run, with waivers or questions that only the search knows. */
+  amend(attempt: Attempt, judgement: Judgement): void;
   /** Ends the runs of the test case. */
   reject(error: ScenarioError): void;
 }
@@ -212,7 +214,7 @@ export class SeedLoop {
     return {
       attempt: async (request) => (runs++ > 0 && hasEnded(request) ? undefined : this.#attempt(worker, request)),
       record: (attempt, place) => this.#record(attempt, place),
-      accept: (attempt, knownFindings) => this.#accept(attempt, knownFindings),
+      amend: (attempt, judgement) => this.#amend(attempt, judgement),
       reject: (error) => this.#addSetupError(job, error),
     };
   }
@@ -297,17 +299,19 @@ export class SeedLoop {
     const explored = this.#testCaseAt(testCase);
     for (const found of failures)
       this.store({ testCase, jobIndex, seed: runLabel({ seed, syncPoint }), ...place, ...found });
-    if (explored.isRegression ? !result.asExpected : unexpectedResults(result, explored).length > 0)
-      this.#stopAt(request);
+    // A regression has its file already.
+    const hasFailed = explored.isRegression ? result.verdict === 'violated' : failures.length > 0;
+    if (hasFailed) this.#stopAt(request);
     this.#showFailures();
   }
 
-  #accept({ result, request }: Attempt, knownFindings: readonly number[]): void {
+  #amend({ result, request }: Attempt, { verdict, findings, questions }: Judgement): void {
     const index = this.#runs.findLastIndex((ran) => ran.result === result);
     const ran = itemAt(this.#runs, index);
-    const accepted = { ...ran.result, asExpected: true, knownFindings };
-    if (request.generated !== undefined) this.#generated.set(accepted, request.generated);
-    this.#runs[index] = { ...ran, result: accepted };
+    assert(findings.length === ran.result.findings.length, 'a search drops no finding of a run');
+    const amended = { ...ran.result, verdict, findings, questions };
+    if (request.generated !== undefined) this.#generated.set(amended, request.generated);
+    this.#runs[index] = { ...ran, result: amended };
   }
 
   /** Shows the failures that no job in progress can precede. Jobs start in order, so no later job can either. */
@@ -324,10 +328,10 @@ export class SeedLoop {
 
   async #selfCheck(worker: number, ran: RunRecord, deadline: Deadline): Promise<void> {
     const { testCase, jobIndex, syncPoint } = ran;
-    const { seed, planned, digest, violations, verdict, endedEarly } = ran.result;
+    const { seed, planned, digest, violations, limit, endedEarly } = ran.result;
     const { timeoutMs = this.#testCaseAt(testCase).cost.timeoutMs } = this.#options;
     const run = { testCase, jobIndex, seed, planned, syncPoint, generated: this.#generated.get(ran.result) };
-    const task = { ...run, digest, violations, verdict, endedEarly, deadline, timeoutMs };
+    const task = { ...run, digest, violations, limit, endedEarly, deadline, timeoutMs };
     const reply = await this.#pool.run({ kind: 'self-check', ...task }, worker);
     if (reply.kind === 'bug') this.bug = reply;
     if (reply.kind !== 'checked') return;

@@ -3,13 +3,22 @@
  * were reached, and the tables of plans.
  */
 
-import { defined } from '../base/assert.ts';
+import { assert, defined } from '../base/assert.ts';
 import { getOrCreate } from '../base/maps.ts';
 import { type Failure, failureFileName } from '../failures/failure.ts';
-import { type Batch, evaluateBatch, type FailureReport, nameOfRun, type RunIdentity } from '../run/index.ts';
+import {
+  conclusiveRuns,
+  type Judgement,
+  judgeSearch,
+  noResult,
+  type OpenQuestion,
+  questionsOfPlan,
+  unwaivedKinds,
+  withQuestions,
+} from '../judge/index.ts';
+import { type Batch, batchOf, type FailureReport, nameOfRun } from '../run/index.ts';
 import { isAllowedExit } from '../run/verdict/allowed-exits.ts';
-import { mayHideFinding, provesNothing } from '../run/verdict/verdict.ts';
-import { kindOfFailed, resultsByFinding, shownFailures, unexpectedResults } from './failure-groups.ts';
+import { kindsToReport, shownFailures } from './failure-groups.ts';
 import { type PlanTable, planTableOf } from './plan-table.ts';
 import {
   type Cell,
@@ -17,12 +26,12 @@ import {
   labelOfRecord,
   type RecordedFailure,
   type RunRecord,
+  type RunWithoutResult,
   runLabel,
-  type SituationOutcome,
   type TestCase,
 } from './results.ts';
 
-/** An unexpected failure that has a file. */
+/** A finding without a waiver, and its file. */
 export interface FoundFailure {
   readonly testCase: TestCase;
   readonly signature: string;
@@ -40,7 +49,7 @@ export interface FoundFailure {
   readonly file: { readonly name: string; readonly recorded: RecordedFailure };
 }
 
-export interface ExplorationSummary {
+export interface ExplorationSummary extends Judgement {
   readonly results: ExplorationResults;
   /**
    * One for each test case with runs. A test case that a scenario error aborted is left out, unless its runs failed.
@@ -65,15 +74,17 @@ export function summarize(results: ExplorationResults, save: SaveFailure = (name
     const own = runs.filter((ran) => ran.testCase === index);
     if (own.length === 0) return [];
     const isAborted = testCasesEndedByError.includes(index);
-    const batch = batchOf(
+    const records = testCase.isRegression ? conclusiveRecords(own) : own;
+    // Each conclusive run of a regression has its own coverage, so their batch needs none.
+    const batch = batchOfRecords(
       testCase,
-      testCase.isRegression ? decidingRuns(own) : own,
-      (isPartial || isAborted) && !testCase.isRegression,
+      records,
+      testCase.isRegression ? records.length > 1 : isPartial || isAborted,
     );
-    if (isAborted && batch.asExpected) return [];
-    const unfinished = results.runsWithoutResult.filter((run) => run.testCase === index);
+    if (isAborted && batch.verdict === 'held') return [];
+    const unfinished = results.runsWithoutResult.filter((run) => run.testCase === index).map(questionOfUnfinished);
     const outcomes = results.plans.flatMap((plan) => (plan.testCase === index ? plan.outcomes : []));
-    return { testCase, batch: withSilent(withUnfinished(batch, unfinished), outcomes) };
+    return { testCase, batch: withQuestions(batch, [...unfinished, ...questionsOfPlan(outcomes)]) };
   });
   const saved = failuresOf(results, save);
   const allowedExits = saved.filter(({ file }) => isAllowedExit(file.recorded.failure.violation));
@@ -84,24 +95,61 @@ export function summarize(results: ExplorationResults, save: SaveFailure = (name
     const files = failures.flatMap((failure) => (failure.testCase === testCase ? failure.file : []));
     return planTableOf(testCase, plan, batch.runs, files);
   });
-  return { results, batches, failures, allowedExits, coverage: coverageOf(results), tables };
+  const hasBatch = (run: RunWithoutResult) => batches.some(({ testCase }) => testCase === testCases[run.testCase]);
+  const judgement = judgeSearch({
+    batches: batches.map(({ batch }) => batch),
+    runsWithoutResult: results.runsWithoutResult.filter((run) => !hasBatch(run)).map(questionOfUnfinished),
+    isOutOfTime: isOutOfTime(results),
+    isIncomplete: ended !== 'done' || results.errors.length > 0 || results.bug !== undefined,
+  });
+  assertEachFindingIsReported(results, judgement);
+  return { ...judgement, results, batches, failures, allowedExits, coverage: coverageOf(results), tables };
 }
 
-/** Of a regression, the runs that prove something. If there are none, the recorded run says why. */
-function decidingRuns(records: readonly RunRecord[]): readonly RunRecord[] {
-  const counted = records.filter(
-    ({ result, jobIndex }) => !provesNothing(result) || (jobIndex === 0 && mayHideFinding(result)),
-  );
+/** Each finding of each run has a waiver, or else fails the search and has a failure file of its kind. */
+function assertEachFindingIsReported({ testCases, runs, recorded }: ExplorationResults, search: Judgement): void {
+  const reportedKinds = unwaivedKinds(search);
+  const files = new Set(recorded.map(({ testCase, kind }) => `${testCase} ${kind}`));
+  for (const ran of runs) {
+    const { testCase, result } = ran;
+    assert(result.findings.length === result.violations.length, 'the judge has seen each finding of a run');
+    // A regression is a failure file itself, and the findings of a mutant share one.
+    const needsFiles = testCases[testCase]?.isRegression === false && result.mutant === null;
+    for (const kind of unwaivedKinds(result)) {
+      const isReported = reportedKinds.includes(kind) && (!needsFiles || files.has(`${testCase} ${kind}`));
+      assert(isReported, `${kind} in ${labelOfRecord(ran)} is reported or waived`);
+    }
+  }
+}
+
+export function questionOfUnfinished(run: RunWithoutResult): OpenQuestion {
+  return noResult(`${nameOfRun(run)} has no result: ${run.why}`);
+}
+
+/** Whether the time limit has left a scenario without any run. */
+export function isOutOfTime(results: ExplorationResults): boolean {
+  const { testCases, runs, runsWithoutResult } = results;
+  const hasOtherCause = results.ended !== 'done' || results.errors.length > 0 || results.bug !== undefined;
+  if (!results.isTimeLimited || hasOtherCause) return false;
+  const finished = new Set([...runs, ...runsWithoutResult].map(({ testCase }) => testCase));
+  return testCases.some(({ isRegression }, index) => !isRegression && !finished.has(index));
+}
+
+/** Drops a regression's inconclusive runs, and warns of them. */
+function conclusiveRecords(records: readonly RunRecord[]): readonly RunRecord[] {
+  const conclusive = conclusiveRuns(records.map(({ result }) => result));
+  const counted = records.filter(({ result }) => conclusive.includes(result));
   const dropped = records.filter((ran) => !counted.includes(ran));
-  if (counted.length === 0 || dropped.length === 0) return counted.length === 0 ? records.slice(0, 1) : counted;
-  const warning = `${dropped.length} of its ${records.length} runs did not count: ${dropped[0]?.result.reason}`;
+  const reason = dropped[0]?.result.questions[0]?.reason;
+  if (reason === undefined) return counted;
+  const warning = `${dropped.length} of its ${records.length} runs did not count: ${reason}`;
   return counted.map((ran) => ({ ...ran, result: { ...ran.result, warnings: [...ran.result.warnings, warning] } }));
 }
 
 /** `records` has at least one. `isPartial`: some runs are missing. */
-function batchOf(testCase: TestCase, records: readonly RunRecord[], isPartial: boolean): Batch {
+function batchOfRecords(testCase: TestCase, records: readonly RunRecord[], isPartial: boolean): Batch {
   const runs = records.map((ran) => (ran.syncPoint ? { ...ran.result, seed: labelOfRecord(ran) } : ran.result));
-  return evaluateBatch(testCase, runs, {
+  return batchOf(testCase, runs, {
     isPartial,
     unit: records[0]?.syncPoint ? 'sync' : records[0]?.result.planned.length || testCase.isRegression ? 'run' : 'seed',
     selfChecks: records.flatMap((ran) =>
@@ -109,23 +157,7 @@ function batchOf(testCase: TestCase, records: readonly RunRecord[], isPartial: b
         ? { ...ran.selfCheck, seed: runLabel({ ...ran, seed: ran.result.seed }), planned: ran.result.planned }
         : [],
     ),
-    byFinding: resultsByFinding,
   });
-}
-
-/** A scenario has not passed while one of its runs has no result. */
-function withUnfinished(batch: Batch, runs: readonly RunIdentity[]): Batch {
-  if (runs.length === 0) return batch;
-  const description = `no result for ${runs.map(nameOfRun).join(', ')}`;
-  return { ...batch, asExpected: false, problems: [...batch.problems, { kind: 'unfinished', description }] };
-}
-
-/** No other run makes up for a situation that has delivered nothing. */
-function withSilent(batch: Batch, outcomes: readonly SituationOutcome[]): Batch {
-  const silent = outcomes.find(({ isSilent }) => isSilent);
-  if (silent === undefined || !batch.asExpected) return batch;
-  const description = `${silent.name} proved nothing: ${silent.reason}`;
-  return { ...batch, asExpected: false, problems: [{ kind: 'vacuous', description }] };
 }
 
 export function savedFileNames({ failures, allowedExits }: ExplorationSummary): readonly string[] {
@@ -143,9 +175,8 @@ export function recordedFileName(
 function failuresOf({ testCases, runs, recorded }: ExplorationResults, save: SaveFailure): readonly FoundFailure[] {
   const seedsByKind = new Map<string, string[]>();
   for (const ran of runs) {
-    const testCase = defined(testCases[ran.testCase], 'the test case of a run');
-    for (const failed of unexpectedResults(ran.result, testCase))
-      getOrCreate(seedsByKind, `${ran.testCase} ${kindOfFailed(failed)}`, () => []).push(labelOfRecord(ran));
+    for (const kind of kindsToReport(ran.result))
+      getOrCreate(seedsByKind, `${ran.testCase} ${kind}`, () => []).push(labelOfRecord(ran));
   }
   const shown = shownFailures(recorded);
   return recorded.map((one) => {

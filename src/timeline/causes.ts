@@ -5,7 +5,6 @@ import type { RunResult, TimelineStep } from '../run/result.ts';
 import { copiesBeforeLossOf } from '../run/verdict/copies-before-loss.ts';
 import type { SimNode, TraceEntry, Tracer } from '../simulator/index.ts';
 import { attributeToUsers, processOf } from './shared-processes.ts';
-import type { TimelineFinding } from './story.ts';
 import { sliceOf } from './timeline.ts';
 
 /** The record of one execution, as plain data. */
@@ -54,26 +53,14 @@ export class TraceRecorder implements Tracer {
   }
 }
 
-/**
- * The timeline of one violation of the run, by default the first. Without a violation, the timeline of a stuck run.
- * Empty if the run did not fail.
- */
+/** The timeline of one violation of the run, by default the first. Empty if the run has none. */
 export function timelineOf(
   trace: Trace,
-  result: Pick<RunResult, 'violations' | 'stuck' | 'undecidedCheck' | 'events' | 'virtualUs'>,
-  violation: Violation | undefined = result.violations[0],
+  result: Pick<RunResult, 'violations' | 'events'>,
+  finding: Violation | undefined = result.violations[0],
 ): readonly TimelineStep[] {
   const { nodes } = trace;
-  const ids = new Map(result.stuck ? nodes.map((node, id) => [node?.name, id]) : []);
-  const finding: TimelineFinding = violation ?? {
-    kind: 'stuck',
-    nodes: result.stuck?.nodes.map((name) => ids.get(name) ?? 0) ?? [],
-    event: result.events,
-    atUs: result.virtualUs,
-    // A stranded message stalls until a later one is sent. The timeline follows it until the run stops waiting for it.
-    ...result.stuck?.stranded,
-  };
-  if (violation === undefined && result.undecidedCheck === null) return [];
+  if (finding === undefined) return [];
   if (finding.event > trace.lastEvent) {
     const text = `no timeline: the trace ends at event ${trace.lastEvent}. \`tutti shrink\` looks for a shorter run`;
     return [{ atUs: finding.atUs, event: finding.event, text, mark: 'violation' }];

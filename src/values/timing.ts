@@ -83,7 +83,7 @@ export const timingKeys = {
   wait: quantityRange(duration).optional().describe('With after: the delay. Default: none.'),
   'at-least': atLeastSchema
     .optional()
-    .describe('Minimum number of these faults in a run; below it the run is vacuous. Default: 1.'),
+    .describe('Minimum number of these faults in a run; below it the run is unknown. Default: 1.'),
 };
 
 export type TimingInput = z.output<z.ZodObject<typeof timingKeys>>;

@@ -25,8 +25,8 @@ describe.runIf(process.arch === 'arm64')('on arm64', () => {
     for (const [name, [file, ...set]] of Object.entries(servers)) {
       it.each([1, 2, 3])(`${name} delivers through a power loss, and repeats its digest with seed %i`, (seed) => {
         const run = () => simulate(file, { seed, set: [...short, ...set] });
-        const { verdict, reason, violations, faults, digest } = run();
-        expect({ verdict, reason, violations }).toMatchObject({ verdict: 'held' });
+        const { verdict, questions, violations, faults, digest } = run();
+        expect({ verdict, questions, violations }).toMatchObject({ verdict: 'held' });
         expect(faults.get('power-loss')).toBe(1);
         expect(run().digest).toBe(digest);
       });
@@ -35,12 +35,12 @@ describe.runIf(process.arch === 'arm64')('on arm64', () => {
     it('Redis loses a message with `everysec`, and the failure replays', () => {
       const failure = simulate('scenarios/linux/redis/redis-everysec.yaml').failure()!;
       expect(failure).toMatchObject({ architecture: 'arm64', violation: { kind: 'lost' } });
-      expect(replay(failure)).toMatchObject({ outcome: 'reproduced', result: { digest: failure.digest } });
+      expect(replay(failure)).toMatchObject({ isReproduced: true, result: { digest: failure.digest } });
     });
 
     it('a failure of x86-64 replays with the same finding', () => {
       const replayed = replay('test/fixtures/failures/redis-everysec.json');
-      expect(replayed).toMatchObject({ outcome: 'reproduced', isOtherArchitecture: true });
+      expect(replayed).toMatchObject({ isReproduced: true, isOtherArchitecture: true });
     });
 
     it('an image runs', () => {

@@ -18,6 +18,7 @@ import { InputError } from '../../src/scenario/errors.ts';
 import type { ProgramPlan } from '../../src/scenario/index.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import { folderOf, isInstalled, servers } from '../linux/servers/catalogue.ts';
+import { reasonOf } from '../support/results.ts';
 import { measureGuests } from './guest-usage.ts';
 import { median, type Row } from './table.ts';
 
@@ -88,8 +89,10 @@ function prepareBoot({ port, user }: Boot, folder: string): PreparedScenario {
 }
 
 function bootInside(prepared: PreparedScenario, seed: number): void {
-  const { verdict, reason, crashes } = run(runOptionsOf(prepared, scheduleOfSeed(String(seed))));
-  if (verdict !== 'vacuous' || crashes.length > 0) throw new Error(`the boot ends as ${verdict}: ${reason}`);
+  const result = run(runOptionsOf(prepared, scheduleOfSeed(String(seed))));
+  const { verdict, limit, crashes } = result;
+  const hasOnlyBooted = verdict === 'unknown' && limit === null && crashes.length === 0;
+  if (!hasOnlyBooted) throw new Error(`the boot ends as ${verdict}: ${reasonOf(result)}`);
 }
 
 /** In seconds. The boot has a process namespace of its own, so /proc lists all its processes and no others. */

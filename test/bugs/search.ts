@@ -100,8 +100,6 @@ function kindsWith(folder: string, set: readonly string[], generated: ScenarioDa
   }
 }
 
-function kindsOf({ verdict, violations }: RunResult): readonly string[] {
-  return verdict === 'stuck' || verdict === 'cut-short'
-    ? [verdict]
-    : violations.map(({ kind, property }) => kind ?? property);
+function kindsOf({ violations }: RunResult): readonly string[] {
+  return violations.map(({ kind, property }) => kind ?? property);
 }

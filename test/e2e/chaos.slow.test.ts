@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { replay, type SimulateOptions, shrink, simulate } from '../../src/api/index.ts';
 import { protocolTemplate } from '../../src/cli/commands/init.ts';
+import { withoutCoverageGaps } from '../../src/judge/index.ts';
 import { signatureOf } from '../../src/run/index.ts';
 import { ruleName } from '../../src/simulator/random/index.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
@@ -17,19 +18,16 @@ function firstViolation(scenario: Parameters<typeof simulate>[0], property: stri
 }
 
 it.each(['rooms', 'chat-server'])('%s holds', (protocol) => {
-  const verdicts = Array.from(
-    { length: 15 },
-    (_, seed) => simulate({ protocol, chaos: 'everything' }, { seed }).verdict,
-  );
-  // A run is vacuous if an operator deletes its only room early.
-  expect([[], ['vacuous']]).toContainEqual(verdicts.filter((verdict) => verdict !== 'held'));
+  const runs = Array.from({ length: 15 }, (_, seed) => simulate({ protocol, chaos: 'everything' }, { seed }));
+  // A run has a gap in its coverage if an operator deletes its only room early.
+  expect(runs.filter((run) => withoutCoverageGaps(run).verdict !== 'held')).toEqual([]);
 });
 
 it('a failure has the drawn scenario, and shrinking takes its lines away', () => {
   const run = firstViolation('scenarios/everything.yaml', 'exactly-once', { mutant: 'new-id-on-resend' });
   expect(run.failure()?.scenario).toEqual(run.generatedScenario);
   const small = shrink(run);
-  expect(replay(small).outcome).toBe('reproduced');
+  expect(replay(small).isReproduced).toBe(true);
   const usedRules = new Set(small.schedule.faults?.map(({ fault }) => ruleName(fault)));
   expect(small.scenario.faults).toHaveLength(usedRules.size);
   for (const key of ['chaos', 'at-least']) expect(small.scenario).not.toHaveProperty(key);

@@ -8,6 +8,7 @@ import { knownNamesOf, protocolSystem, run } from '../../src/run/index.ts';
 import { parseScenario } from '../../src/scenario/index.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import { chat, type Laziness } from '../fixtures/lazy/chat.ts';
+import { reasonOf } from '../support/results.ts';
 
 /** What is broadcast in `general` behind its end is refused, rightly. */
 const scenario = `
@@ -53,8 +54,8 @@ function isTold(value: unknown): boolean {
 
 describe('a room that is deleted and created again', () => {
   it('holds, and only the new room is probed and read back', () => {
-    const { verdict, reason, violations, reports } = outcomeOf();
-    expect({ verdict, reason, violations }).toEqual({ verdict: 'held', reason: null, violations: [] });
+    const { verdict, questions, violations, reports } = outcomeOf();
+    expect({ verdict, questions, violations }).toEqual({ verdict: 'held', questions: [], violations: [] });
     expect(reports).toContain('outcome general c2-s1 refused');
     expect(reports).toContain('delivered general~2 1');
     const probed = reports.filter((report) => report.startsWith('broadcast') && report.includes('probe-'));
@@ -65,15 +66,15 @@ describe('a room that is deleted and created again', () => {
 
   it('holds if it is deleted after heal, between two probes', () => {
     const late = `${scenario}  - { at: 2s, node: s1, command: delete, arguments: { room: side } }\n`;
-    const { verdict, reason, violations, reports } = outcomeOf({ deletesAfterUs: 30_000 }, late);
-    expect({ verdict, reason, violations }).toEqual({ verdict: 'held', reason: null, violations: [] });
+    const { verdict, questions, violations, reports } = outcomeOf({ deletesAfterUs: 30_000 }, late);
+    expect({ verdict, questions, violations }).toEqual({ verdict: 'held', questions: [], violations: [] });
     const probed = reports.filter((report) => report.startsWith('broadcast side probe-'));
     expect(probed).toEqual(['broadcast side probe-side-c1']);
   });
 
   it('is named by a stuck run if the new room accepts nothing', () => {
-    const { verdict, reason } = outcomeOf({ refuses: true }, scenario.replace('[general, side]', '[general]'));
-    expect(verdict).toBe('stuck');
-    expect(reason).toBe('c1 got only refusals in general~2 within 10s after heal; s1 runs');
+    const result = outcomeOf({ refuses: true }, scenario.replace('[general, side]', '[general]'));
+    expect(result).toMatchObject({ verdict: 'violated', violations: [{ kind: 'stuck' }] });
+    expect(reasonOf(result)).toBe('c1 got only refusals in general~2 within 10s after heal; s1 runs');
   });
 });

@@ -36,7 +36,7 @@ describe('the scenario', () => {
     if (scenario.large || (scenario.programs !== undefined && faults.length === 0)) continue;
     it(`${scenario.name} ends as it expects, with the pinned digest and the faults of the catalogue`, () => {
       const { digest, ...result } = simulate(path);
-      expect(result).toMatchObject({ asExpected: true, unmet: [] });
+      expect(result).toMatchObject({ verdict: 'held', unmet: [] });
       // What programs send also depends on Node and their packages. See programs/examples.slow.test.ts.
       if (scenario.programs === undefined) check(scenario.name, digest);
       for (const fault of faults) {
@@ -50,9 +50,9 @@ describe('the scenario', () => {
 describe('the regression', () => {
   for (const path of shipped.filter((name) => /regressions\/.*\.json$/.test(name))) {
     it(`${basename(path)} holds, and runs as pinned`, () => {
-      const { outcome, result } = replay(path);
+      const { verdict, result } = replay(path);
       // Not pinned, so that recording new digests cannot approve a bug that has returned.
-      expect(outcome).toBe('holds');
+      expect(verdict).toBe('held');
       check(`regressions/${basename(path)}`, result.digest);
     });
   }

@@ -8,6 +8,7 @@ import { knownNamesOf, protocolSystem, run } from '../../src/run/index.ts';
 import { parseScenario } from '../../src/scenario/index.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import { chat, type Laziness } from '../fixtures/lazy/chat.ts';
+import { reasonOf } from '../support/results.ts';
 
 /** One client is frozen for a while; nothing else happens, and a chat without ambition holds. */
 const scenario = `
@@ -34,25 +35,24 @@ function outcomeOf(laziness: Laziness) {
   });
 }
 
-/** The checks that object, that which a stuck run leaves open among them. */
+/** The checks that object. */
 function checksOf(laziness: Laziness): readonly string[] {
-  const { violations, undecidedCheck } = outcomeOf(laziness);
-  const violated = [...violations, ...(undecidedCheck === null ? [] : [undecidedCheck])];
-  return [...new Set(violated.map(({ property, check }) => `${property}/${check}`))].sort();
+  const { violations } = outcomeOf(laziness);
+  return [...new Set(violations.map(({ property, check }) => `${property}/${check}`))].sort();
 }
 
 describe('a chat that', () => {
   it('does everything holds', () => {
-    expect(outcomeOf({})).toMatchObject({ verdict: 'held', reason: null, skippedChecks: expect.any(Array) });
+    expect(outcomeOf({})).toMatchObject({ verdict: 'held', questions: [], skippedChecks: expect.any(Array) });
   });
 
   it('refuses everything is stuck by liveness', () => {
-    const { verdict, reason, undecidedCheck } = outcomeOf({ refuses: true });
-    expect({ verdict, undecidedCheck }).toEqual({
-      verdict: 'stuck',
-      undecidedCheck: { property: 'liveness', check: 'probe-unaccepted' },
+    const result = outcomeOf({ refuses: true });
+    expect(result).toMatchObject({
+      verdict: 'violated',
+      violations: [{ kind: 'stuck', property: 'liveness', check: 'probe-unaccepted' }],
     });
-    expect(reason).toBe('c1, c2 got only refusals in general within 10s after heal; s1 runs');
+    expect(reasonOf(result)).toBe('c1, c2 got only refusals in general within 10s after heal; s1 runs');
   });
 
   it('answers nothing is caught by liveness', () => {
@@ -60,7 +60,10 @@ describe('a chat that', () => {
   });
 
   it('disconnects slow clients for good is caught by all-or-nothing', () => {
-    expect(outcomeOf({ patience: 5 }).violations).toMatchObject([{ kind: 'not-delivered', missedBy: 'c5' }]);
+    expect(outcomeOf({ patience: 5 }).violations).toMatchObject([
+      { kind: 'not-delivered', missedBy: 'c5' },
+      { kind: 'stuck', check: 'cannot-receive' },
+    ]);
   });
 
   it('never reports new members is caught by liveness and by all-or-nothing', () => {

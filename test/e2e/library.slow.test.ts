@@ -13,9 +13,9 @@ const lossy = loadScenario('tutti.yaml', { protocol, set: ['network.loss=1%'] })
 const steady = { summary: 'Six people talk.', protocol: 'chat-server', topology: { clients: 6 }, workload: { broadcasts: 10 } };
 const told = [];
 for (const workers of [0, 2]) {
-  const { batches, failures, runsWithoutResult, asExpected } = await explore([lossy, steady], { seeds: 3, workers });
+  const { batches, failures, runsWithoutResult, verdict } = await explore([lossy, steady], { seeds: 3, workers });
   const runs = batches.map(({ runs }) => runs.map(({ seed, digest, notes }) => [seed, digest, notes]));
-  told.push({ runs, asExpected, runsWithoutResult, checks: batches.map(({ selfChecks }) => selfChecks) });
+  told.push({ runs, verdict, runsWithoutResult, checks: batches.map(({ selfChecks }) => selfChecks) });
   told.at(-1).failures = failures;
 }
 console.log(JSON.stringify(told));
@@ -28,7 +28,7 @@ describe.concurrent('a program', () => {
     const [here, threads] = JSON.parse(await runProgram(folder, 'explores.mjs'));
     expect(threads).toEqual(here);
     expect(here).toMatchObject({
-      asExpected: false,
+      verdict: 'violated',
       runsWithoutResult: [],
       checks: [[{ seed: '1' }], [{ seed: '1' }]],
     });
@@ -39,6 +39,6 @@ describe.concurrent('a program', () => {
 
 it.each([0, 1])('explore() loads the protocol file that a scenario names, with %i worker threads', async (workers) => {
   const folder = temporaryFolder({ 'echo-room.ts': protocolTemplate, 'tutti.yaml': scenarioTemplate });
-  const { asExpected, batches } = await explore(join(folder, 'tutti.yaml'), { seeds: [1], workers });
-  expect({ asExpected, protocol: batches[0]?.protocol }).toEqual({ asExpected: true, protocol: 'echo-room' });
+  const { verdict, batches } = await explore(join(folder, 'tutti.yaml'), { seeds: [1], workers });
+  expect({ verdict, protocol: batches[0]?.protocol }).toEqual({ verdict: 'held', protocol: 'echo-room' });
 });

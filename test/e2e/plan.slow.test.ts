@@ -23,7 +23,9 @@ it('tutti plan lists the situations that explore tries, and random runs follow t
   const { exitCode, plans, runs } = await reportOf(folder, 'explore', '--seeds', `${groups + 2}`, '--workers', '0');
   expect(exitCode).toBe(0);
   expect(plans?.[0]?.situations.map(({ name }) => name)).toEqual(names);
-  expect(plans?.[0]?.situations.filter(({ state }) => state !== 'held' && state !== 'without effect')).toEqual([]);
+  const situations = plans?.[0]?.situations ?? [];
+  expect(situations.flatMap(({ findings }) => findings)).toEqual([]);
+  expect(situations.flatMap(({ questions }) => questions).filter(({ kind }) => kind !== 'no-effect')).toEqual([]);
   expect(plans?.[0]?.randomRuns).toBe(2);
   expect((await reportOf(folder, 'run', '--seed', '2')).runs[0]?.digest).toBe(runs.at(-1)?.digest);
 });
@@ -61,7 +63,9 @@ it('one worker, two workers and three merged shards make the same runs, and deci
     return { exitCode, plans, failures, runs: runs.map(({ planned, seed, digest }) => `${planned} ${seed} ${digest}`) };
   };
   const one = lasting(await explore('--workers', '1'));
-  expect(one.plans?.[0]?.situations.map(({ state }) => state)).toEqual(expect.arrayContaining(['held', 'failed']));
+  expect(one.plans?.[0]?.situations.map(({ verdict }) => verdict)).toEqual(
+    expect.arrayContaining(['held', 'violated']),
+  );
   expect(lasting(await explore('--workers', '2'))).toEqual(one);
   for (const shard of ['1/3', '2/3', '3/3'])
     await explore('--workers', '0', '--shard', shard, '--reporter', 'blob', '--out', 'shards');
@@ -121,7 +125,9 @@ it('the first run is made again if it has taken a consumer for a sender', async 
   const folder = temporaryFolder({ 'tutti.yaml': JSON.stringify({ programs, guarantees, chaos: ['disconnects'] }) });
   const { exitCode, plans } = await reportOf(folder, 'explore', '--seeds', '1', '--workers', '0');
   expect(exitCode).toBe(0);
-  expect(plans?.[0]?.situations).toContainEqual(expect.objectContaining({ name: 'reconnects/worker1', state: 'held' }));
+  expect(plans?.[0]?.situations).toContainEqual(
+    expect.objectContaining({ name: 'reconnects/worker1', verdict: 'held' }),
+  );
 });
 
 it('an empty list of operations leaves the situations their messages', async () => {

@@ -18,16 +18,19 @@ const mutants: Readonly<Record<string, Partial<Rules>>> = {
   'visited-before-a-room-was-heard-of.json': { needsLookupOnArrival: () => false },
 };
 
+/** Its bug sends packets without end, until `limits.events` ends the run. */
+const reachesLimit = 'fetched-ever-more.json';
+
 it('every regression has a mutant', () => {
   expect(Object.keys(mutants).sort()).toEqual(readdirSync(folder).sort());
 });
 
 it.each(Object.entries(mutants))('%s fails only with its mutant, which uses every decision', (name, wrongRules) => {
   const replayWith = (rules: Rules) => replay(`${folder}/${name}`, { protocol: roomsWith(rules) });
-  expect(replayWith(correctRules).outcome).toBe('holds');
+  expect(replayWith(correctRules).verdict).toBe('held');
 
-  const { outcome, violation, failure, unusedDecisions } = replayWith({ ...correctRules, ...wrongRules });
-  expect(outcome).toBe('fails');
-  expect(violation?.signature).toBe(failure.violation.signature);
+  const { verdict, questions, violation, failure, unusedDecisions } = replayWith({ ...correctRules, ...wrongRules });
+  const outcome = [verdict, violation?.signature ?? questions[0]?.kind];
+  expect(outcome).toEqual(name === reachesLimit ? ['unknown', 'limit'] : ['violated', failure.violation.signature]);
   expect(unusedDecisions).toEqual([]);
 });

@@ -83,19 +83,21 @@ describe.each(cases.map((one) => ({ name: one[0], ...shrunkCaseOf(one) })))(
   'a shrunk failure of $name',
   ({ tried, sound, shrunk }) => {
     it('is reproduced if the protocol does unrelated things, too', () => {
-      expect(replay(shrunk, { protocol: tried }).outcome).toBe('reproduced');
-      const { outcome, violation } = replay(shrunk, { protocol: chattier(tried) });
-      expect([outcome, violation?.signature]).toEqual(['diverged', shrunk.violation.signature]);
+      expect(replay(shrunk, { protocol: tried }).isReproduced).toBe(true);
+      const replayed = replay(shrunk, { protocol: chattier(tried) });
+      expect(replayed).toMatchObject({ hasRecordedFinding: true, isReproduced: false });
+      expect(replayed.violation?.signature).toBe(shrunk.violation.signature);
     });
 
     // The contrast has nothing that could be mended.
     if (tried === sound) return;
 
     it('is not reproduced once the bug is fixed', () => {
-      const { outcome, divergence, violation, result } = replay(shrunk, { protocol: sound });
+      const { questions, divergence, violation } = replay(shrunk, { protocol: sound });
       // A fix may remove the event that the fault waits for.
-      const lacksFaults = result.unmet.some(({ kind }) => kind === 'recorded-faults');
-      expect([outcome, violation]).toEqual([lacksFaults ? 'proves-nothing' : 'not-reproduced', undefined]);
+      // tutti cannot see the change of a protocol that is passed as a value.
+      expect(questions.filter(({ kind }) => kind !== 'expectation' && kind !== 'diverged')).toEqual([]);
+      expect(violation).toBeUndefined();
       // The first event that differs, and no less.
       expect(divergence?.by).toBe((divergence?.after ?? 0) + 1);
       expect(divergence?.by).toBeLessThanOrEqual(shrunk.violation.event);

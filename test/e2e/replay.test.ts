@@ -22,7 +22,7 @@ const cases: readonly (readonly [scenario: string, seed: string, tried?: Prepare
   [forgets, '1'],
   [resends, '1'],
   ['newsfeed', '1'],
-  [twoPeople, '1', { set: ['limits.events=30'] }],
+  [twoPeople, '1', { set: ['faults=[{ at: 5ms, crash: chat1, restart: never }]'] }],
   aimed('ack-before-sync'),
   aimed('read-without-no-op'),
   aimed('vote-before-sync'),
@@ -32,7 +32,7 @@ const program = `
 import { readdirSync } from 'node:fs';
 import { replay } from '${resolve('dist/api/index.js')}';
 const replayed = readdirSync('.').filter((name) => name.endsWith('.json')).sort().map((file) => replay(file));
-console.log(JSON.stringify(replayed.map(({ outcome, result, violation }) => [outcome, result.digest, violation])));
+console.log(JSON.stringify(replayed.map(({ isReproduced, result, violation }) => [isReproduced, result.digest, violation])));
 `;
 
 it('failures are reproduced exactly in another process', async () => {
@@ -42,5 +42,5 @@ it('failures are reproduced exactly in another process', async () => {
   const folder = temporaryFolder({ 'replays.mjs': program });
   for (const [nth, failure] of failures.entries()) writeFileSync(join(folder, `${nth}.json`), failureText(failure));
   const replayed = JSON.parse(await runProgram(folder, 'replays.mjs'));
-  expect(replayed).toEqual(failures.map(({ digest, violation }) => ['reproduced', digest, violation]));
+  expect(replayed).toEqual(failures.map(({ digest, violation }) => [true, digest, violation]));
 });

@@ -79,34 +79,13 @@ describe('a shrunk failure', () => {
     const small = shrink(prepared, failure, { progress: (smaller) => texts.push(failureText(smaller.failure())) });
     const steps = texts.map((text) => readFailure(text, 'step.json') as Failure);
     expect(steps.length).toBeGreaterThan(2);
-    for (const step of steps) expect(replay(step).outcome).toBe('reproduced');
+    for (const step of steps) expect(replay(step).isReproduced).toBe(true);
     const continued = shrink(prepareWith(prepared, steps[1]!.scenario)!, steps[1]!);
     expect(continued?.counterexample).toMatchObject({
       isMinimal: true,
       sizeBeforeShrinking: small?.counterexample?.sizeBeforeShrinking,
     });
     expect(continued?.found).toEqual(small?.found);
-  });
-
-  it('does not include runs that only reached a limit of the shrinker', () => {
-    const busy = relay('busy', (host, packet) => {
-      if (packet.kind !== 'say' || packet.message.id !== 'c1-1') return;
-      let left = 2_000;
-      const tick = () => {
-        if (left-- > 0) host.setTimer('tick', 10, tick);
-      };
-      tick();
-    });
-    const text = `{ name: x, summary: s, protocol: busy, topology: { clients: 1, rooms: 1 },
-      workload: { broadcasts: 1, every: 5ms }, limits: { virtual: 3s },
-      faults: [{ at: 1ms, partition: { isolate: c1 }, for: 20ms }] }`;
-    const prepared = preparedWith(busy, text);
-    const { counterexample, violation } = shrink(
-      prepared,
-      failureOfSeed(prepared, '1', 'tutti 0') as Failure,
-    ) as Failure;
-    expect(violation.signature).toBe('cut-short/bound');
-    expect(counterexample?.elements.map(({ resultWithout }) => resultWithout)).toEqual(['held', 'held']);
   });
 
   it('has a few clients if the original has many, and fails late', () => {

@@ -15,6 +15,6 @@ it('`npm start` shows the table of a plan, a lost message, its proven fix, and a
   expect(out).toMatch(/loses power in traffic +lost/);
   expect(out).toMatch(/✗ lost .*\(persisted\)/);
   expect(readFileSync(/in a browser: (.*)/.exec(out)![1]!, 'utf8')).toContain('c2-s1');
-  expect(out).toMatch(/✓ +no longer fails +chat.*\n.*[4-8] of 8 failed before, 0 of 8 now/);
+  expect(out).toMatch(/✓ +held +no longer fails +chat.*\n.*[4-8] of 8 failed before, 0 of 8 now/);
   expect(out).toMatch(/✓ +held +1,\d{3},\d{3} deliveries checked/);
 });

@@ -98,7 +98,7 @@ describe('the text of a message', () => {
   });
 });
 
-describe('a run is vacuous', () => {
+describe('a run is unknown', () => {
   it('not because only the broker of a queue restarts', () => {
     const run = runChat('queue', { guarantees: { to: 'one' }, ...lateCrash });
     expect(run).toMatchObject({ verdict: 'held', persistence: 'not-exercised' });

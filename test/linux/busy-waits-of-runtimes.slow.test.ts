@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { reasonOf } from '../support/results.ts';
 import { runAlone } from '../support/single-program.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 import { describeLinux } from './compare.ts';
@@ -18,7 +19,7 @@ for (const { compiler, options, source, command } of languages) {
       for (const how of ['flag', 'mutex', 'clock']) {
         const wait = () => runAlone(cwd, '', { key: 'exec', program: { exec: `${command} ${how}` }, within: '2s' });
         const { lines, result } = wait();
-        expect(lines[0] ?? result.reason, how).toMatch(/^done after \d{3} ms$/);
+        expect(lines[0] ?? reasonOf(result), how).toMatch(/^done after \d{3} ms$/);
         expect(wait(), how).toMatchObject({ lines, result: { digest: result.digest } });
       }
     });

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { reasonOf } from '../support/results.ts';
 import { runAlone } from '../support/single-program.ts';
 import { compile, describeLinux } from './compare.ts';
 
@@ -51,8 +52,8 @@ describeLinux('a thread that waits in user space', ['gcc'], () => {
     'is named if it counts its rounds in a %s',
     (place) => {
       const { result } = wait(compiled(), `count-in-${place}`, 1, '200ms');
-      expect(result).toMatchObject({ verdict: 'cut-short', violations: [], crashes: [] });
-      expect(result.reason).toMatch(/^main .*"waiter".*limits\.handler.*yield/);
+      expect(result).toMatchObject({ verdict: 'unknown', questions: [{ kind: 'limit' }], violations: [], crashes: [] });
+      expect(reasonOf(result)).toMatch(/^main .*"waiter".*limits\.handler.*yield/);
     },
   );
 });
@@ -83,7 +84,7 @@ describeLinux('a loop that waits for computing to take time', ['gcc'], () => {
     const folder = compile('calibration.c', { flags: ['-O1'] });
     const calibrate = () => runAlone(folder, `main ${args.join(' ')}`, { key: 'exec', limits: { handler: '3s' } });
     const { lines, result } = calibrate();
-    expect(lines[0] ?? result.reason).toMatch(/^\d+ ns in all/);
+    expect(lines[0] ?? reasonOf(result)).toMatch(/^\d+ ns in all/);
     expect(calibrate()).toMatchObject({ lines, result: { digest: result.digest } });
   });
 });

@@ -2,6 +2,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import { chmodSync, readdirSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
+import { reasonOf } from '../support/results.ts';
 import { runAlone } from '../support/single-program.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 import { compile, describeLinux } from './compare.ts';
@@ -37,12 +38,15 @@ describeLinux('a Linux guest', ['gcc'], () => {
     ['allocate', 'needs more than 2048 MB of memory'],
   ])('ends the run with the cause: %s', (how, description) => {
     const { result } = runAlone(compile('misbehave.c'), `main ${how}`, { key: 'exec', limits: { handler: '100s' } });
-    expect(result).toMatchObject({ verdict: 'cut-short', reason: expect.stringContaining(description) });
+    expect(result).toMatchObject({
+      verdict: 'unknown',
+      questions: [{ kind: 'limit', reason: expect.stringContaining(description) }],
+    });
   });
 
   it('has the limit of its key `memory`', () => {
     const { result } = runAlone(compile('misbehave.c'), 'main allocate', { key: 'exec', program: { memory: '100MB' } });
-    expect(result.reason).toContain('needs more than 100 MB of memory; its key `memory` raises the limit');
+    expect(reasonOf(result)).toContain('needs more than 100 MB of memory; its key `memory` raises the limit');
   });
 
   it('may load files for longer than the limit of a handler', () => {
@@ -63,7 +67,10 @@ describeLinux('a Linux guest', ['gcc'], () => {
     const folder = temporaryFolder({ fill: `#!/bin/sh\ndd if=/dev/zero bs=1M ${option}\n` });
     chmodSync(resolve(folder, 'fill'), 0o755);
     const { result } = runAlone(folder, 'fill', { key: 'exec', limits: { handler: '100s' } });
-    expect(result).toMatchObject({ verdict: 'cut-short', reason: expect.stringContaining(description) });
+    expect(result).toMatchObject({
+      verdict: 'unknown',
+      questions: [{ kind: 'limit', reason: expect.stringContaining(description) }],
+    });
   });
 
   it.each(['SIGINT', 'SIGKILL'] as const)('does not outlive %s of tutti', async (signal) => {

@@ -4,6 +4,7 @@ import { join, resolve } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { libc } from '../../src/programs/linux/tracer/libc.ts';
 import { injection } from '../../src/programs/linux/tracer/shared-pages.ts';
+import { reasonOf } from '../support/results.ts';
 import { runAlone } from '../support/single-program.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 import { compile, describeLinux } from './compare.ts';
@@ -18,13 +19,13 @@ describeLinux('a Linux guest', ['gcc'], () => {
     ['reopen', '100ms', 'does not become idle'],
     ['fork-and-wait', '100ms', 'does not become idle'],
     ['fork', '10s', 'has more than 256 processes'],
-  ])('is cut short at a limit, and is not blamed: %s', (how, limit, description) => {
+  ])('is unknown at a limit, and is not blamed: %s', (how, limit, description) => {
     const { result } = misbehave(compile('misbehave.c'), how, 1, limit);
-    expect(result).toMatchObject({ verdict: 'cut-short', violations: [], crashes: [] });
-    expect(result.reason).toMatch(new RegExp(`^main .*thread \\d+.*${description}`));
+    expect(result).toMatchObject({ verdict: 'unknown', questions: [{ kind: 'limit' }], violations: [], crashes: [] });
+    expect(reasonOf(result)).toMatch(new RegExp(`^main .*thread \\d+.*${description}`));
   });
 
-  it('leaves its situation undecided at a limit, with the exit code of a run that proves nothing', () => {
+  it('leaves its situation unknown at a limit, and exits with 3', () => {
     const programs = { main: { exec: './main fork' }, client: { exec: 'sleep 9', role: 'client' } };
     const files = { 'tutti.yaml': JSON.stringify({ programs, chaos: ['crashes'] }) };
     const command = [resolve('dist/cli/main.js'), 'explore', 'tutti.yaml', '--seeds=1', '--workers=1', '--no-shrink'];
@@ -32,7 +33,7 @@ describeLinux('a Linux guest', ['gcc'], () => {
       cwd: compile('misbehave.c', { files }),
       encoding: 'utf8',
     });
-    expect(stdout).toMatch(/\n +warning +single-messages undecided: .* more than 256 processes\n/);
+    expect(stdout).toMatch(/\n +unknown +single-messages: .* more than 256 processes\n/);
     expect(stdout).not.toContain('violated');
     expect(status).toBe(3);
   });

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { reasonOf } from '../support/results.ts';
 import { runAlone } from '../support/single-program.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 import { describeLinux } from './compare.ts';
@@ -30,6 +31,8 @@ describeLinux('a crash loop of child processes', [], () => {
   it('is the cause of a stuck run if it never ends', () => {
     const { result } = supervise('true', { app: { exec: 'sleep infinity', after: ['main'] } });
     expect(result.stuck).toMatchObject({ cause: 'crash-loop', nodes: ['main'] });
-    expect(result.reason).toMatch(/^main is in a crash loop: its child processes crashed \d+ times, last with SIGABRT/);
+    expect(reasonOf(result)).toMatch(
+      /^main is in a crash loop: its child processes crashed \d+ times, last with SIGABRT/,
+    );
   });
 });

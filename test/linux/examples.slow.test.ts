@@ -9,8 +9,7 @@ const examples = [...shippedFiles].filter(([name, file]) => !portableFiles.has(n
 
 describeLinux('the example', ['redis-server', 'postgres', 'nats-server', 'etcd', 'python3'], () => {
   it.each(examples)('%s ends as it expects', (_name, file) => {
-    const { asExpected, verdict, violations, unmet } = simulate(file);
-    const unexpected = asExpected ? [] : violations.map(({ description }) => description);
-    expect({ asExpected, unexpected, unmet }, verdict).toEqual({ asExpected: true, unexpected: [], unmet: [] });
+    const { verdict, findings, questions, unmet } = simulate(file);
+    expect({ verdict, unmet }, JSON.stringify({ findings, questions })).toEqual({ verdict: 'held', unmet: [] });
   });
 });

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { reasonOf } from '../support/results.ts';
 import { runAlone } from '../support/single-program.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 import { describeLinux } from './compare.ts';
@@ -26,12 +27,12 @@ describeLinux('a command in ready', [], () => {
     ['echo waits; sleep 1000', /^main is not ready.*`echo`.*does not end.*"waits"/],
   ])('is reported with its output if it never passes: %s', (ready, reason) => {
     const { result } = runWith({ exec: 'sleep 1000', ready });
-    expect(result).toMatchObject({ verdict: 'stuck', stuck: { cause: 'not-ready', nodes: ['main'] } });
-    expect(result.reason).toMatch(reason);
+    expect(result).toMatchObject({ verdict: 'violated', stuck: { cause: 'not-ready', nodes: ['main'] } });
+    expect(reasonOf(result)).toMatch(reason);
   });
 
   it.each(['KEY=secret test secret = 1 && true', 'test secret = 1'])('is named without its arguments: %s', (ready) => {
-    const { reason } = runWith({ exec: 'sleep 1000', ready }).result;
+    const reason = reasonOf(runWith({ exec: 'sleep 1000', ready }).result);
     expect(reason).toContain('`test`');
     expect(reason).not.toContain('secret');
   });

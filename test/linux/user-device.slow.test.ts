@@ -59,11 +59,11 @@ describeLinux('a failure file', [], () => {
   it('notices another build of a binary, and then compares only the finding', () => {
     const failure = runScript(assertion).failure()!;
     expect(failure.binaries).toEqual({ sh: expect.stringMatching(/^[0-9a-f]{16}$/) });
-    expect(replay(failure)).toMatchObject({ outcome: 'reproduced', changedBinaries: [] });
+    expect(replay(failure)).toMatchObject({ isReproduced: true, changedBinaries: [] });
     const otherRun = { ...failure, digest: '0'.repeat(16) };
-    expect(replay(otherRun).outcome).toBe('diverged');
+    expect(replay(otherRun)).toMatchObject({ hasRecordedFinding: true, isReproduced: false });
     expect(replay({ ...otherRun, binaries: { sh: '0' } })).toMatchObject({
-      outcome: 'reproduced',
+      isReproduced: true,
       isChanged: false,
       changedBinaries: ['sh'],
     });
@@ -72,9 +72,9 @@ describeLinux('a failure file', [], () => {
   it('compares only the finding on another architecture, where no finding is no fix', () => {
     const elsewhere = { architecture: 'riscv64', binaries: { sh: '0' }, digest: '0'.repeat(16) };
     const failure = { ...runScript(assertion).failure()!, ...elsewhere };
-    expect(replay(failure)).toMatchObject({ outcome: 'reproduced', isOtherArchitecture: true, divergence: undefined });
+    expect(replay(failure)).toMatchObject({ isReproduced: true, isOtherArchitecture: true, divergence: undefined });
     const unfound = { ...failure, violation: { ...failure.violation, signature: 'persisted/overwritten' } };
-    expect(replay(unfound)).toMatchObject({ outcome: 'not-reproduced', isFixed: false, changedBinaries: [] });
-    expect(replay({ ...unfound, fingerprint: '' }).isFixed).toBe(false);
+    expect(replay(unfound)).toMatchObject({ hasRecordedFinding: false, verdict: 'violated', changedBinaries: [] });
+    expect(replay({ ...unfound, fingerprint: '' }).verdict).toBe('violated');
   });
 });

@@ -76,7 +76,7 @@ describe('a materialized schedule', () => {
     const options = planned('{ every: 60m, crash: client }, { every: 50ms, pause: replica }');
     const [first, told] = [run(options), run({ ...options, schedule: materialize(options) })];
     expect(first).toMatchObject({ verdict: 'held', unmet: [{ kind: 'fault-rule', name: 'crash-client' }] });
-    expect(told).toMatchObject({ unmet: first.unmet, verdict: first.verdict, reason: first.reason });
+    expect(told).toMatchObject({ unmet: first.unmet, verdict: first.verdict, questions: first.questions });
   });
 
   it('lists a default value that is an exception to its pattern', () => {

@@ -1,7 +1,7 @@
 /** Results of explorations, for tests of summaries and reports. */
 
 import type { RunResult } from '../../src/api/index.ts';
-import { kindOfFinding } from '../../src/run/index.ts';
+import { kindOfFinding } from '../../src/judge/index.ts';
 import type { ExplorationResults, RecordedFailure, RunRecord, TestCase } from '../../src/search/results.ts';
 import { faultOf } from './decisions.ts';
 import { resultWith, violationOf } from './results.ts';
@@ -42,7 +42,14 @@ export function failingAt(place: number, signature: string, event: number, testC
 export function situationsOf(planned: readonly string[], failing?: string): RunResult['situations'] {
   const begun = failing === undefined ? planned : planned.slice(0, planned.indexOf(failing) + 1);
   return begun.map((name, place) => {
-    return { name, startUs: place * 1e6, faults: new Map(), slowestDeliveryUs: 0, hasRecovered: name !== failing };
+    return {
+      name,
+      startUs: place * 1e6,
+      faults: new Map(),
+      refused: 0,
+      slowestDeliveryUs: 0,
+      hasRecovered: name !== failing,
+    };
   });
 }
 
@@ -91,7 +98,7 @@ export function recordedAt(ran: RunRecord, acts?: readonly string[]): RecordedFa
     jobIndex,
     seed: result.seed,
     planned: result.planned,
-    kind: kindOfFinding(result.violations[0]),
+    kind: kindOfFinding(result.violations[0]!),
     cell: undefined,
     report: result,
     failure: {

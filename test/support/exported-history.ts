@@ -47,7 +47,7 @@ export function expectSameFindings(options: RunOptions): void {
   // A bug of the checker looks like an exception of the protocol, and would skip the comparison below.
   expect(result.violations.map(({ description }) => description).join()).not.toContain('TypeError');
   // A log does not show replicas, their disks, or the deadlines of a run.
-  if (result.verdict === 'stuck' || !result.violations.every(isAboutDeliveries)) return;
+  if (!result.violations.every(isAboutDeliveries)) return;
   if (needPositions.includes(options.mutant ?? '')) return;
   expect(logged).toEqual(result.violations.map(essence));
 }

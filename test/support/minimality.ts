@@ -25,11 +25,11 @@ export function expectMinimal(name: string, mutant: string | undefined, seed: st
   expect(failureText(read)).toBe(failureText(small));
   const { prepared: again } = prepareText({ file: 'failure.json', text: JSON.stringify(read.scenario) }, tried);
   const signatureOf = (schedule: Schedule) => {
-    const { violations, undecidedCheck, verdict, digest } = run({
+    const { violations, verdict, digest } = run({
       ...runOptionsOf(again, schedule),
       keepGoing: false,
     });
-    const violation = violations[0] ?? undecidedCheck;
+    const [violation] = violations;
     return { digest, signature: violation ? `${violation.property}/${violation.check}` : verdict };
   };
   const { signature, digest } = signatureOf(read.schedule);

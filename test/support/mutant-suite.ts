@@ -2,10 +2,12 @@
  * Each mutant is caught within a bound of seeds, also in the exported history. As controls, the same seed holds without
  * the bug or the fault.
  */
+
 import { expect, it } from 'vitest';
-import { run, violatedPropertiesOf } from '../../src/run/index.ts';
+import { run } from '../../src/run/index.ts';
 import { expectSameFindings } from './exported-history.ts';
 import { aimOf, catchMutant, type mutants } from './mutants.ts';
+import { violatedPropertiesOf } from './results.ts';
 
 /** The mutants of `npm test`. Together they break each of the four guarantees, and liveness. */
 const sample = ['ack-before-sync', 'late-page-follows', 'applies-repeats', 'short-page-is-end', 'waits-for-everyone'];

@@ -1,9 +1,11 @@
 /** All mutants, each with a scenario that is aimed at its bug, and the search for a seed that catches it there. */
-import type { Protocol } from '../../src/contract/index.ts';
+
+import type { Protocol, Violation } from '../../src/contract/index.ts';
 import { registry } from '../../src/harness/built-in-protocols.ts';
-import { protocolSystem, type RunOptions, run, violatedPropertiesOf } from '../../src/run/index.ts';
+import { protocolSystem, type RunOptions, run } from '../../src/run/index.ts';
 import type { Scenario } from '../../src/scenario/index.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
+import { violatedPropertiesOf } from './results.ts';
 import { shipped } from './shipped.ts';
 
 /**
@@ -327,15 +329,15 @@ export function aimOf(protocol: Protocol, mutant: string): Aim {
 export function catchMutant(protocol: Protocol, mutant: string): { seed: string; options: RunOptions } {
   const { by, within = common, ...aim } = aimOf(protocol, mutant);
   const scenario = shipped(aim.in, aim.set);
-  // A run that only hangs proves nothing about a safety property.
-  const verdict = by === 'liveness' ? 'stuck' : 'violated';
   const outcomes = new Set<string>();
   for (let nth = 1; nth <= within; nth++) {
     const seed = String(nth);
     const options = { scenario, system: protocolSystem(protocol), schedule: scheduleOfSeed(seed) };
     const result = run({ ...options, mutant });
-    const violated = violatedPropertiesOf(result);
-    if (result.verdict === verdict && violated.includes(by)) return { seed, options };
+    // A run that only hangs proves nothing about a safety property.
+    const isOfAim = ({ check }: Violation) => (check === result.stuck?.cause) === (by === 'liveness');
+    const violated = violatedPropertiesOf({ violations: result.violations.filter(isOfAim) });
+    if (violated.includes(by)) return { seed, options };
     outcomes.add([result.verdict, ...new Set(violated)].join(' '));
   }
   throw new Error(`${by} does not catch ${mutant} within ${within} seeds; the runs were: ${[...outcomes].join(', ')}`);

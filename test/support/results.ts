@@ -1,4 +1,6 @@
+import type { LedgerEntry } from '../../src/checker/index.ts';
 import { completeGuarantees } from '../../src/contract/index.ts';
+import { type Judgement, judgeRun } from '../../src/judge/index.ts';
 import type { RunResult } from '../../src/run/result.ts';
 import type { Scenario } from '../../src/scenario/types.ts';
 
@@ -9,10 +11,9 @@ export function countsWith(given: Partial<RunResult['counts']> = {}): RunResult[
   return { sent: 400, confirmed: 398, violated: {}, excused: [], ledger, longestOutage: null, ...given };
 }
 
-/** The result of a run that held, with these changes. */
-export function resultWith(given: Partial<RunResult> = {}): RunResult {
-  const verdict = given.verdict ?? ((given.violations ?? []).length > 0 ? 'violated' : 'held');
-  return {
+/** The result of a run that held, with these changes of its facts, and judged by them. */
+export function resultWith(given: Partial<RunResult> = {}, expect: Scenario['expect'] = { kind: 'held' }): RunResult {
+  const facts: Omit<RunResult, keyof Judgement> = {
     scenario: 'leader-crash',
     protocol: 'rooms',
     mutant: null,
@@ -24,10 +25,8 @@ export function resultWith(given: Partial<RunResult> = {}): RunResult {
     seed: '1',
     planned: [],
     situations: [],
-    verdict,
-    reason: null,
-    undecidedCheck: null,
-    asExpected: verdict === 'held',
+    limit: null,
+    oversizedBytes: null,
     violations: [],
     failedChecks: [],
     bounds: {
@@ -70,6 +69,36 @@ export function resultWith(given: Partial<RunResult> = {}): RunResult {
     crashes: [],
     ...given,
   };
+  return { ...facts, ...judgeRun(facts, expect) };
+}
+
+/** The facts of a run that is stuck for this reason. */
+export function stuckFor(description: string): Partial<RunResult> {
+  const cause = 'probe-unaccepted';
+  const violation = { ...violationOf(`liveness/${cause}`, description), kind: 'stuck' } as const;
+  return { violations: [violation], stuck: { cause, nodes: ['c7'], output: [] } };
+}
+
+/** The facts of a run without a delivery. */
+export const withoutDeliveries: Partial<RunResult> = {
+  deliveries: 0,
+  unmet: [{ kind: 'deliveries', name: 'deliveries', found: 0, wanted: 1, ofPpm: 1_000_000 }],
+};
+
+/** The facts of a run whose ledger cannot decide about a confirmed message. */
+export function undecidedFor(reason: LedgerEntry['reason'] = 'own-exit'): Partial<RunResult> {
+  const entry = { message: 'c1-1', room: 'general', receiver: 'c2', reason, fault: null };
+  return { counts: countsWith({ ledger: { ...countsWith().ledger, undecidedConfirmed: [entry] } }) };
+}
+
+/** Why a run is stuck, or else why it is unknown. */
+export function reasonOf({ stuck, violations, questions }: RunResult): string | undefined {
+  return violations.find(({ check }) => check === stuck?.cause)?.description ?? questions[0]?.reason;
+}
+
+/** The properties that a run violates, also as a consequence. */
+export function violatedPropertiesOf({ violations }: Pick<RunResult, 'violations'>): readonly string[] {
+  return violations.flatMap(({ property, consequences = [] }) => [property, ...consequences]);
 }
 
 /** A violation of `property/check`. */

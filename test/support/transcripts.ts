@@ -131,7 +131,7 @@ async function outcomeOf(command: string, work: string, env: NodeJS.ProcessEnv):
 function withoutWallTime(text: string): string {
   return text
     .replace(/(deliver(?:y|ies)) +[\d.,]+m?s$/gm, '$1 TIME')
-    .replace(/^(\d+ scenarios? as expected.*), [\d.,]+m?s$/gm, '$1, TIME')
+    .replace(/^(\d+ scenarios?\b.*), [\d.,]+m?s$/gm, '$1, TIME')
     .replace(/^.* took \S+ of real time: .*\n/gm, '')
     .replace(/^( *speed +)\S.*$/gm, '$1TIME')
     .replace(/"(wallMs|workers|runsPerS|eventsPerS)": [\d.]+/g, '"$1": TIME');

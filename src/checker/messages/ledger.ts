@@ -118,9 +118,3 @@ export class LedgerBuilder {
 export function isClean({ total, delivered, notOwed }: Ledger): boolean {
   return delivered + notOwed === total;
 }
-
-/** Why a history with this entry is no pass, and what would decide it. */
-export function describeUndecided({ message, room, receiver, reason }: LedgerEntry): string {
-  const lack = receiver === null ? 'nobody got' : `${receiver} never got`;
-  return `${lack} ${message} in room ${room}, which is undecided: ${excuses[reason].text}`;
-}

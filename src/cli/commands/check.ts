@@ -1,12 +1,12 @@
 import { InputError } from '../../api/inputs.ts';
 import { findContradiction, guaranteeValues, type StatedGuarantees } from '../../contract/index.ts';
 import { readLines } from '../../files/read.ts';
+import { type ExitCode, exitCodeOf } from '../../judge/exit-codes.ts';
 import { type CheckOptions, type CheckResult, checkHistory, findMissingTime } from '../../logs/check.ts';
 import { Recording } from '../../logs/recording.ts';
 import { checkText } from '../../report/index.ts';
 import { readHistory } from '../../values/history.ts';
 import { pickOne } from '../errors.ts';
-import { ExitCode } from '../exit-codes.ts';
 import { defineCommand, jsonOption, type OptionValues, parseMs } from '../options.ts';
 import { type Terminal, toolVersion } from '../terminal.ts';
 
@@ -28,15 +28,13 @@ export const checkCommand = defineCommand({
   options: checkOptions,
   example: 'tutti check chat.jsonl',
   details: `Exit codes:
-  0   every guarantee was kept
-  1   a guarantee was broken
+  0   held
+  1   violated
   2   wrong options, or a file that cannot be read
-  3   the log proves nothing: no delivery, or a confirmed message is undecided
+  3   unknown: nothing was delivered, or a confirmed message is undecided
   70  a bug in tutti`,
   action: checkAndPrint,
 });
-
-const exitCodes = { held: ExitCode.asExpected, violated: ExitCode.notAsExpected, vacuous: ExitCode.vacuous } as const;
 
 /** @throws InputError or FileError if a file is no history. */
 function checkFiles(files: readonly string[], options: CheckOptions, terminal: Terminal): CheckResult {
@@ -83,7 +81,7 @@ function checkAndPrint(
   terminal: Terminal,
 ): ExitCode {
   const checked = checkFiles(files, parseOptions(options), terminal);
-  const exitCode = exitCodes[checked.verdict];
+  const exitCode = exitCodeOf(checked);
   if (options.json) terminal.print(JSON.stringify({ toolVersion, exitCode, files, ...checked }, undefined, 2));
   else terminal.print(checkText(checked, files, terminal.colors));
   return exitCode;

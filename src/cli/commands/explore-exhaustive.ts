@@ -2,11 +2,14 @@
 
 import { availableParallelism } from 'node:os';
 import { InputError } from '../../api/inputs.ts';
+import { itemAt } from '../../base/lists.ts';
 import { failureFileName } from '../../failures/failure.ts';
 import { failureText } from '../../failures/file.ts';
 import { availableFileName } from '../../failures/file-names.ts';
 import { replay } from '../../failures/replay.ts';
-import { asScenarioError, type PreparedScenario } from '../../harness/prepare.ts';
+import { asScenarioError } from '../../harness/prepare.ts';
+import { type ExitCode, exitCodeOf } from '../../judge/exit-codes.ts';
+import { judgeExhaustiveSearch, judgeRun } from '../../judge/index.ts';
 import {
   type CommandCall,
   type ExhaustiveReport,
@@ -14,13 +17,12 @@ import {
   exhaustiveText,
   pluralize,
 } from '../../report/index.ts';
-import { brokenRuleOf, SetupError } from '../../run/index.ts';
+import { SetupError } from '../../run/index.ts';
 import { formatError } from '../../scenario/index.ts';
 import { ignoredSections } from '../../search/exhaustive/deviations.ts';
 import { type SearchProgress, type SearchResult, searchExhaustively } from '../../search/exhaustive/index.ts';
 import { defaultOptions } from '../../search/explore.ts';
 import { errorJson } from '../errors.ts';
-import { ExitCode, mostSevere } from '../exit-codes.ts';
 import { planScenarios } from '../inputs.ts';
 import {
   allowOnly,
@@ -98,15 +100,15 @@ export async function exploreExhaustively(
     const notes =
       ignored.length === 0 ? [] : [`--exhaustive ignores these parts of the scenario: ${ignored.join(', ')}`];
     const labels = { scenario: scenario.name, protocol: system.name, mutant, notes };
-    const searched = {
-      ...labels,
-      result,
-      deviations,
-      workers,
-      wallMs,
-      found: saveFailures(result, system.name, output),
-    };
-    const exitCode = searchExitCode(searched, prepared, output);
+    const found = saveFailures(result, system.name, output);
+    const { expect } = scenario;
+    const failures = found.map(({ replay }) => judgeRun(replay.result, expect));
+    const judgement = judgeExhaustiveSearch({ ...result, failures, expect });
+    const searched = { ...labels, ...judgement, result, deviations, workers, wallMs, found };
+    const exitCode = exitCodeOf(judgement, {
+      isInterrupted: result.isInterrupted,
+      hasErrors: output.problems.length > 0,
+    });
     if (request.json) {
       const errors = output.problems.map(errorJson);
       terminal.print(JSON.stringify(exhaustiveJson(searched, { toolVersion, exitCode, errors }), undefined, 2));
@@ -124,28 +126,11 @@ function saveFailures({ found }: SearchResult, protocol: string, output: OutputF
   return found.map(({ failure, prepared }) => {
     const replayed = replay(failure, prepared);
     // These runs have no seed, so the file is named after the violated check.
-    const { check } = brokenRuleOf(replayed.result);
+    const { check } = itemAt(replayed.result.violations, 0);
     const name = availableFileName(output.path, failureFileName(failure, protocol, { seed: check }), failure);
     output.write(name, failureText(failure));
     return { replay: replayed, file: output.pathOf(name) };
   });
-}
-
-function searchExitCode(
-  { result, found }: ExhaustiveReport,
-  { scenario }: PreparedScenario,
-  output: OutputFolder,
-): ExitCode {
-  const { isInterrupted, deliversNothing, workerDeaths } = result;
-  const isExpected =
-    found.length === 0 ? scenario.expect.kind === 'held' : found.every(({ replay }) => replay.result.asExpected);
-  return mostSevere([
-    isExpected ? ExitCode.asExpected : ExitCode.notAsExpected,
-    workerDeaths.length > 0 ? ExitCode.vacuous : ExitCode.asExpected,
-    output.problems.length > 0 ? ExitCode.usage : ExitCode.asExpected,
-    deliversNothing && found.length === 0 ? ExitCode.vacuous : ExitCode.asExpected,
-    isInterrupted ? ExitCode.interrupted : ExitCode.asExpected,
-  ]);
 }
 
 function describeProgress({ deviations, done, total, runs, states }: SearchProgress): string {

@@ -4,6 +4,7 @@
  */
 
 import { availableParallelism } from 'node:os';
+import type { ExitCode } from '../../judge/exit-codes.ts';
 import { ExplorationProgress, runLine } from '../../report/index.ts';
 import { nameOfRun } from '../../run/index.ts';
 import { formatError } from '../../scenario/index.ts';
@@ -13,7 +14,6 @@ import { isInShard, type TestCase, unsharded } from '../../search/results.ts';
 import { setV8Flags } from '../../search/workers/engine-options.ts';
 import type { RunRequest } from '../../search/workers/seed-tasks.ts';
 import { fraction } from '../../values/units.ts';
-import type { ExitCode } from '../exit-codes.ts';
 import { orDefaultScenarios, planScenarios, withOwnRegressions } from '../inputs.ts';
 import { watchInterruptsDuringRuns } from '../interruptible-runs.ts';
 import {
@@ -77,10 +77,10 @@ export const exploreCommand = defineCommand({
   details: `Under chaos, the default is the whole plan. A protocol then gets ${defaultSeeds} random runs.
 
 Exit codes:
-  0    as expected
-  1    not as expected
+  0    held
+  1    violated: a finding has no waiver
   2    wrong options, scenario or protocol, or a report could not be written
-  3    proved nothing: a run is vacuous, cut short by a limit, or has no result
+  3    unknown: the report gives the reason and the remedy
   4    a repeated run differs from the first one
   70   a bug in tutti
   130  interrupted by Ctrl-C or SIGTERM; what was found is reported`,

@@ -1,10 +1,10 @@
 import { dirname, join, relative } from 'node:path';
 import { exists } from '../../files/read.ts';
 import { createFolder, removeIfPossible, writeAtomically } from '../../files/write.ts';
+import { ExitCode } from '../../judge/exit-codes.ts';
 import { optionFlag, shellQuoted } from '../../report/command.ts';
 import { InputError } from '../../scenario/errors.ts';
 import { pickOne, usageError } from '../errors.ts';
-import { ExitCode } from '../exit-codes.ts';
 import { skeletons } from '../init/clients.ts';
 import { composeFilesFor } from '../init/compose-files.ts';
 import { composeStart } from '../init/compose-start.ts';
@@ -173,7 +173,7 @@ export const initCommand = defineCommand({
     const workflow = ci === undefined ? [] : [githubWorkflow(folder, isGo ? skeletons.go?.build : undefined)];
     writeTemplates([...start.templates, ...workflow], terminal);
     terminal.print(`\n${start.next}`);
-    return ExitCode.asExpected;
+    return ExitCode.ok;
   },
 });
 

@@ -5,8 +5,8 @@ import { availableFileName } from '../../failures/file-names.ts';
 import { asRegression } from '../../failures/regressions.ts';
 import { replay } from '../../failures/replay.ts';
 import { createFolder, writeAtomically } from '../../files/write.ts';
+import { ExitCode, mostSevere } from '../../judge/exit-codes.ts';
 import { commandLine, replayText } from '../../report/index.ts';
-import { ExitCode, mostSevere } from '../exit-codes.ts';
 import { openFailure, withErrorsInFile } from '../inputs.ts';
 import { defineCommand, type OptionValues, protocolOption } from '../options.ts';
 import { type Terminal, toolVersion } from '../terminal.ts';
@@ -24,10 +24,10 @@ export const keepCommand = defineCommand({
 failure to regressions/ beside the scenario. tutti explore then runs it with that scenario.
 
 Exit codes:
-  0    kept
-  1    not kept: the run or a variation fails
+  0    held, and kept
+  1    violated: the run or a variation fails
   2    wrong options, or a file that cannot be replayed
-  3    not kept: the run proves nothing
+  3    unknown: the runs do not show that the bug is gone
   70   a bug in tutti
   130  interrupted`,
   action: keepFailures,
@@ -51,7 +51,7 @@ async function keepFailure(given: string, { protocol }: KeepRequest, terminal: T
   const recorded = withErrorsInFile(opened, () => replay(failure, prepared));
   const { replayed, saved, exitCode } = await decideReplay(opened, recorded, terminal);
   let next = 'nothing was kept';
-  if (exitCode === ExitCode.asExpected) {
+  if (exitCode === ExitCode.ok) {
     const scenarioFile = ownScenarioFile(prepared.scenarioFile);
     const folder =
       scenarioFile === undefined ? join('scenarios', regressionFolderName) : regressionFoldersOf(scenarioFile)[0];

@@ -9,12 +9,12 @@ import { commandName, type Protocol } from '../../contract/index.ts';
 import { readText } from '../../files/read.ts';
 import { registry } from '../../harness/built-in-protocols.ts';
 import { readCompose } from '../../harness/compose.ts';
+import { ExitCode } from '../../judge/exit-codes.ts';
 import { type Colors, columnWidths, formatRow } from '../../report/index.ts';
 import { knownNamesOf } from '../../run/index.ts';
 import { catalogue, usageOf } from '../../scenario/fault-catalogue.ts';
 import { type KeyDescription, parseScenario, scenarioKeys } from '../../scenario/index.ts';
 import { pickOne } from '../errors.ts';
-import { ExitCode } from '../exit-codes.ts';
 import { findScenarioFiles, orDefaultScenarios } from '../inputs.ts';
 import { defaultScenariosHelp, defineCommand, jsonOption, type OptionValues } from '../options.ts';
 import { toolVersion as nameAndVersion, type Terminal } from '../terminal.ts';
@@ -65,7 +65,7 @@ function listItems(
   } else {
     terminal.print(listText(items, options.verbose === true, terminal.colors));
   }
-  return ExitCode.asExpected;
+  return ExitCode.ok;
 }
 
 const itemsOf: Readonly<Record<(typeof listKinds)[number], (folders: readonly string[]) => readonly Item[]>> = {

@@ -1,6 +1,7 @@
 /** `tutti merge`: combines the blobs of an exploration that several machines ran, each with one shard of the seeds. */
 import { InputError } from '../../api/inputs.ts';
 import { readLines } from '../../files/read.ts';
+import type { ExitCode } from '../../judge/exit-codes.ts';
 import {
   annotations,
   colorsAt,
@@ -16,7 +17,6 @@ import type { ExplorationResults } from '../../search/results.ts';
 import { damagedShard, mergeShards, readBlob, type ShardFile } from '../../search/shards.ts';
 import { summarize } from '../../search/summary.ts';
 import { errorJson, fileProblem, toError, usageError } from '../errors.ts';
-import type { ExitCode } from '../exit-codes.ts';
 import { filesIn } from '../inputs.ts';
 import { defaultFolder, defineCommand, folderOption, jsonOption, type OptionValues } from '../options.ts';
 import { OutputFolder } from '../output-folder.ts';

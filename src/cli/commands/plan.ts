@@ -3,9 +3,9 @@
 import { InputError } from '../../api/inputs.ts';
 import { itemAt } from '../../base/lists.ts';
 import { type SituationPlan, situationsMeant } from '../../harness/generated.ts';
+import { ExitCode } from '../../judge/exit-codes.ts';
 import { pluralize } from '../../report/index.ts';
 import { formatScenario } from '../../scenario/format.ts';
-import { ExitCode } from '../exit-codes.ts';
 import { planScenarios } from '../inputs.ts';
 import { defineCommand, jsonOption, scenarioOptions } from '../options.ts';
 import { measurePlan } from '../run-plan.ts';
@@ -28,7 +28,7 @@ export const planCommand = defineCommand({
     if (options.print !== undefined) terminal.print(scenarioText(plan, options.print));
     else if (options.json) terminal.print(JSON.stringify({ toolVersion, situations: plan.entries }, undefined, 2));
     else terminal.print(listText(plan, terminal));
-    return ExitCode.asExpected;
+    return ExitCode.ok;
   },
 });
 

@@ -1,15 +1,17 @@
 import { InputError } from '../../api/inputs.ts';
+import { itemAt } from '../../base/lists.ts';
 import type { ExplainedFailure, Failure } from '../../failures/failure.ts';
 import { type Replay, replay, replayOptionsOf, type Variations } from '../../failures/replay.ts';
 import { markOutputFile } from '../../files/output-marker.ts';
+import { ExitCode, mostSevere } from '../../judge/exit-codes.ts';
+import { judgementOf, kindOfFinding } from '../../judge/index.ts';
 import { optionFlag } from '../../report/command.ts';
 import { commandLine, replayText } from '../../report/index.ts';
-import { kindOfFinding, type TimelineStep } from '../../run/index.ts';
+import type { TimelineStep } from '../../run/index.ts';
 import { type EventFilter, type EventList, eventListOf } from '../../run/trace/event-list.ts';
 import { nearest } from '../../scenario/index.ts';
 import { describeSeed, seedOf } from '../../simulator/random/index.ts';
 import { duration, readQuantity } from '../../values/units.ts';
-import { ExitCode, mostSevere } from '../exit-codes.ts';
 import {
   NoFailureError,
   openFailure,
@@ -69,10 +71,10 @@ export const replayCommand = defineCommand({
   details: `If the recorded run holds after a change, eight variations follow: the same faults, with other timing.
 
 Exit codes:
-  0   the finding is gone, also from the variations, and there is no new one
-  1   the run or a variation has the recorded finding; or the file is a regression, and fails
+  0   held: the finding is gone, also from the variations, and there is no new one
+  1   violated: the run or a variation has the recorded finding; or the file is a regression, and fails
   2   wrong options, or a file that cannot be replayed
-  3   proved nothing: the run is vacuous, or cut short by a limit
+  3   unknown: the runs do not show whether the finding is gone
   4   there is a new finding, or the run differs although the code has not changed
   70  a bug in tutti
 
@@ -118,7 +120,7 @@ export async function replayFailure(given: string, options: ReplayRequest, termi
     // `git bisect run` needs the same exit code as for a failure file whose bug is fixed.
     if (!(error instanceof NoFailureError) || json) throw error;
     terminal.log(error.message);
-    return ExitCode.asExpected;
+    return ExitCode.ok;
   }
   const { file, failure, prepared } = openedFailure;
   const outputs = [...traceFiles(options), ...pictureFiles(options)];
@@ -186,7 +188,7 @@ function listEvents(
 }
 
 function replayJson(
-  { outcome, failure, result, violation: found, divergence, isChanged, unusedDecisions, ...changes }: Replay,
+  { failure, result, violation: found, divergence, isChanged, unusedDecisions, ...changes }: Replay,
   {
     file,
     exitCode,
@@ -198,10 +200,11 @@ function replayJson(
   const { violation, schedule, counterexample = null } = failure;
   return {
     toolVersion,
-    asExpected: exitCode === ExitCode.asExpected,
+    ...judgementOf(changes),
     exitCode,
     file,
-    outcome,
+    hasRecordedFinding: changes.hasRecordedFinding,
+    isReproduced: changes.isReproduced,
     scenario,
     protocol,
     mutant,
@@ -221,8 +224,9 @@ function replayJson(
     counterexample,
     copiesBeforeLoss,
     timeline: stepsJson(listing?.steps ?? timeline),
-    otherFindings: changes.otherFindings.map(({ violations: [violation], timeline }) => {
-      return { kind: kindOfFinding(violation), description: violation?.description, timeline: stepsJson(timeline) };
+    otherFindings: changes.otherFindings.map(({ violations, timeline }) => {
+      const violation = itemAt(violations, 0);
+      return { kind: kindOfFinding(violation), description: violation.description, timeline: stepsJson(timeline) };
     }),
   };
 }

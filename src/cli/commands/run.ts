@@ -9,6 +9,7 @@ import { defined } from '../../base/assert.ts';
 import { formatSyncPoint } from '../../failures/sync-points.ts';
 import { markOutputFile } from '../../files/output-marker.ts';
 import { runOptionsOf } from '../../harness/prepare.ts';
+import type { ExitCode } from '../../judge/exit-codes.ts';
 import { allowedExitsSection } from '../../report/explore-text.ts';
 import {
   batchesSummary,
@@ -32,7 +33,6 @@ import { largeRunFlags } from '../../search/workers/engine-options.ts';
 import { scenarioOfRun } from '../../search/workers/seed-tasks.ts';
 import { scheduleOfSeed } from '../../simulator/random/index.ts';
 import { errorJson, fileProblem } from '../errors.ts';
-import type { ExitCode } from '../exit-codes.ts';
 import { rerunWithMoreHeap } from '../heap.ts';
 import { orDefaultScenarios, planScenarios } from '../inputs.ts';
 import { watchInterruptsDuringRuns } from '../interruptible-runs.ts';
@@ -94,10 +94,10 @@ export const runCommand = defineCommand({
   options: runOptions,
   example: 'tutti run tutti.yaml --protocol ./my-room.ts --seeds 100',
   details: `Exit codes; if several apply, the first of 130, 70, 2, 4, 1, 3, 0:
-  0    as expected
-  1    not as expected
+  0    held
+  1    violated: a finding has no waiver
   2    wrong options, scenario or protocol
-  3    proved nothing: a run is vacuous, or cut short by a limit
+  3    unknown: the report gives the reason and the remedy
   4    a failure or the first of several seeds was run twice, and the runs differ
   70   a bug in tutti
   130  interrupted by Ctrl-C or SIGTERM; what was found is reported`,
@@ -295,7 +295,7 @@ function runsToDraw(one: ScenarioRuns, { runs }: Batch, isOnlyRun: boolean, requ
     const involvedNodes = result.violations[0]?.nodes.flatMap((id) => names[id - 1] ?? []) ?? [];
     const command = commandLine(rerunOf(one, result, request));
     const folder = one.prepared.folder ?? dirname(one.prepared.file);
-    return { options, folder, result, involvedNodes, signature, command, isExpected: result.asExpected };
+    return { options, folder, result, involvedNodes, signature, command, isExpected: result.verdict === 'held' };
   });
 }
 

@@ -1,9 +1,9 @@
 import { failureJsonSchema } from '../../failures/file.ts';
+import { ExitCode } from '../../judge/exit-codes.ts';
 import { historyJsonSchema } from '../../logs/line.ts';
 import { reportJsonSchema } from '../../report/index.ts';
 import { scenarioSchema } from '../../scenario/index.ts';
 import { pickOne } from '../errors.ts';
-import { ExitCode } from '../exit-codes.ts';
 import { defineCommand } from '../options.ts';
 import type { Terminal } from '../terminal.ts';
 
@@ -27,5 +27,5 @@ export const schemaCommand = defineCommand({
 function printSchema(format: string, terminal: Terminal): ExitCode {
   const schema = schemaBuilders[pickOne('tutti schema', format, schemaNames)]();
   terminal.print(JSON.stringify(schema, undefined, 2));
-  return ExitCode.asExpected;
+  return ExitCode.ok;
 }

@@ -8,9 +8,9 @@ import { shrinkAndSave } from '../../failures/shrink-and-save.ts';
 import { withVariationCounts } from '../../failures/variations.ts';
 import { markOutputFile } from '../../files/output-marker.ts';
 import { removeIfPossible, requireWritable } from '../../files/write.ts';
+import { ExitCode } from '../../judge/exit-codes.ts';
 import { changesSinceRecordingSection, commandLine, pluralize, shortDuration, shrinkText } from '../../report/index.ts';
 import { formatError } from '../../scenario/index.ts';
-import { ExitCode } from '../exit-codes.ts';
 import { openFailure, type PreparedFailure, scenarioRunSyntax, withErrorsInFile } from '../inputs.ts';
 import { type InterruptibleRuns, watchInterruptsDuringRuns } from '../interruptible-runs.ts';
 import { defineCommand, jsonOption, maxRuns, type OptionValues, parseCount, protocolOption } from '../options.ts';
@@ -77,7 +77,7 @@ function shrinkAndReport(
     if (deadline.isInterrupted || !withErrorsInFile(opened, () => withInterrupts(() => replay(failure, prepared))))
       return reportUnchanged(file, options, terminal);
     if (options.json) {
-      printJson({ ...common, asExpected: false, exitCode: ExitCode.diverged, counterexample: null }, terminal);
+      printJson({ ...common, exitCode: ExitCode.diverged, counterexample: null }, terminal);
     } else {
       const advice = `to see where the run differs: ${commandLine({ command: 'replay', file })}`;
       const lines = [`${file} does not violate ${failure.violation.signature} any more; ${advice}`];
@@ -90,11 +90,11 @@ function shrinkAndReport(
   if (out !== target) removeIfPossible(target);
   const problem = out === target ? tryWrite(out, failureText(shrunk.failure)) : undefined;
   const { isInterrupted } = deadline;
-  const exitCode = problem ? ExitCode.usage : isInterrupted ? ExitCode.interrupted : ExitCode.asExpected;
+  const exitCode = problem ? ExitCode.usage : isInterrupted ? ExitCode.interrupted : ExitCode.ok;
   if (options.json) {
     const { violation, digest, counterexample } = shrunk.failure;
     const result = { out: problem ? null : out, violation, digest, counterexample };
-    printJson({ ...common, asExpected: exitCode === 0, exitCode, ...result }, terminal);
+    printJson({ ...common, exitCode, ...result }, terminal);
   } else {
     const state = problem ? 'unwritten' : out === target ? 'new' : 'existing';
     terminal.print(shrinkText(shrunk, { colors: terminal.colors, out, file: state, isInterrupted, changes }));
@@ -105,7 +105,7 @@ function shrinkAndReport(
 
 function reportUnchanged(file: string, { json }: ShrinkRequest, terminal: Terminal): ExitCode {
   const exitCode = ExitCode.interrupted;
-  if (json) printJson({ toolVersion, file, asExpected: false, exitCode, counterexample: null }, terminal);
+  if (json) printJson({ toolVersion, file, exitCode, counterexample: null }, terminal);
   else terminal.print(`interrupted before shrinking began; ${file} is unchanged`);
   return exitCode;
 }

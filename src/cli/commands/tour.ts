@@ -1,4 +1,5 @@
 /** `tutti tour`, which `npm start` runs: finds a bug in a Node service, proves its fix, and runs a large room. */
+
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -11,6 +12,7 @@ import type { Failure } from '../../failures/failure.ts';
 import { withVariationCounts } from '../../failures/variations.ts';
 import { Deadline } from '../../harness/deadline.ts';
 import { shippedPath } from '../../installation/shipped-files.ts';
+import { ExitCode } from '../../judge/exit-codes.ts';
 import {
   findingLines,
   formatCount,
@@ -20,9 +22,9 @@ import {
   tableText,
   variationLines,
 } from '../../report/index.ts';
+import { verdictText } from '../../report/verdict.ts';
 import { defaultOptions, explore } from '../../search/explore.ts';
 import { summarize } from '../../search/summary.ts';
-import { ExitCode } from '../exit-codes.ts';
 import { defineCommand } from '../options.ts';
 import { failureToDraw, runPage } from '../pictures.ts';
 import type { Terminal } from '../terminal.ts';
@@ -60,7 +62,7 @@ export const tourCommand = defineCommand({
     await showFix(folder, failure, terminal);
     await showLargeRoom(terminal);
     terminal.print(nextSteps);
-    return ExitCode.asExpected;
+    return ExitCode.ok;
   },
 });
 
@@ -115,8 +117,7 @@ async function showLargeRoom(terminal: Terminal): Promise<void> {
   const startedMs = performance.now();
   const { verdict, deliveries } = simulate(largeRoom);
   const duration = shortDuration((performance.now() - startedMs) * 1_000);
-  const outcome = verdict === 'held' ? colors.good('✓  held') : colors.bad(`✗  ${verdict}`);
-  terminal.print(`  ${outcome}  ${formatCount(deliveries)} deliveries checked in ${duration}\n`);
+  terminal.print(`  ${verdictText(verdict, colors)}  ${formatCount(deliveries)} deliveries checked in ${duration}\n`);
 }
 
 /** Runs are synchronous, so the title must reach a pipe first. */

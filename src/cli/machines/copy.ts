@@ -9,11 +9,11 @@ import { assert } from '../../base/assert.ts';
 import { withFileErrors } from '../../files/file-error.ts';
 import { markOutputPath } from '../../files/output-marker.ts';
 import { createFolder } from '../../files/write.ts';
+import { ExitCode } from '../../judge/exit-codes.ts';
 import { pluralize } from '../../report/format.ts';
 import { executeUntil, type Moment } from '../../run/moment.ts';
 import type { FileTree, SimNode } from '../../simulator/index.ts';
 import { optionsOfVisit } from '../exec-words.ts';
-import { ExitCode } from '../exit-codes.ts';
 import { listNames } from '../open-run.ts';
 import { allowOnly } from '../options.ts';
 import type { Terminal } from '../terminal.ts';
@@ -46,7 +46,7 @@ export function copyFromMachine(
   createFolder(dirname(target));
   const count = writeTree(tree, target, (skipped, kind) => terminal.log(`${skipped}: skipped, it is a ${kind}`));
   terminal.print(`copied ${source} ${when} to ${target}: ${pluralize(count, 'file')}`);
-  return ExitCode.asExpected;
+  return ExitCode.ok;
 }
 
 /** As with cp(1), the copy goes into a destination that is a folder. @throws InputError if the path is taken. */

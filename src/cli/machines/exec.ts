@@ -1,12 +1,12 @@
 /** `replay --exec`: runs a command on a machine of a run, as `docker compose exec` does. */
 import { InputError } from '../../api/inputs.ts';
+import { ExitCode } from '../../judge/exit-codes.ts';
 import { formatTimestamp } from '../../report/format.ts';
 import { type ExecOutcome, execAt, type Moment } from '../../run/moment.ts';
 import { splitLine } from '../../scenario/command.ts';
 import { formatDuration } from '../../scenario/index.ts';
 import type { SimNode, TraceEntry } from '../../simulator/index.ts';
 import { optionsOfVisit } from '../exec-words.ts';
-import { ExitCode } from '../exit-codes.ts';
 import { allowOnly } from '../options.ts';
 import type { StreamName, Terminal } from '../terminal.ts';
 import { commandOutput } from './command-output.ts';
@@ -33,9 +33,9 @@ export function execOnMachine(
   outputs.stdout.end();
   outputs.stderr.end();
   if (outcome.type !== 'exited') throw errorOf(outcome, visit, words);
-  if (outcome.code === 0) return ExitCode.asExpected;
+  if (outcome.code === 0) return ExitCode.ok;
   terminal.log(`the command ends with ${outcome.signal ?? `exit code ${outcome.code}`}`);
-  return ExitCode.notAsExpected;
+  return ExitCode.violated;
 }
 
 function requireCommands({ name, spec }: SimNode): void {

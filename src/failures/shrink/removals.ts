@@ -5,6 +5,7 @@
 
 import { defined } from '../../base/assert.ts';
 import { getOrCreate } from '../../base/maps.ts';
+import { leadsWithStuck } from '../../run/index.ts';
 import { isObservation } from '../../simulator/index.ts';
 import { type Decision, faultName, idOf, isPattern, patternOf } from '../../simulator/random/index.ts';
 import { type Edit, hasTrigger, needsEventNode, type Pass } from './edit.ts';
@@ -102,7 +103,7 @@ function focusOf(run: FailingRun): readonly number[] {
   const namedUs = [...messageIds].flatMap(([name, id]) =>
     run.namedMessages.includes(id) ? (timesUs.get(name) ?? []) : [],
   );
-  if (result.violations.length > 0) return [...namedUs, findingUsOf(run)];
+  if (!leadsWithStuck(result)) return [...namedUs, findingUsOf(run)];
   const deliveries = trace.entries.filter((entry) => isObservation(entry, 'delivered'));
   const toStuck = deliveries.filter(({ node }) => result.stuck?.nodes.includes(execution.simulator.node(node).name));
   return [...namedUs, ((toStuck.at(-1) ?? deliveries.at(-1))?.atUs ?? 0) - workloadStartUs];

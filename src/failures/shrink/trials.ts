@@ -2,10 +2,12 @@
  * Runs candidates, accepts those that fail like the original, and caches the verdicts of the others. One execution of a
  * candidate gives everything: its file, its timeline, and what the next edits need to know.
  */
+
 import { createHash } from 'node:crypto';
 import type { MessageId } from '../../contract/index.ts';
 import { type Deadline, unlessAborted } from '../../harness/deadline.ts';
 import { type PreparedScenario, runOptionsOf } from '../../harness/prepare.ts';
+import { withoutCoverageGaps } from '../../judge/index.ts';
 import {
   type Execution,
   materializeExecution,
@@ -110,7 +112,7 @@ export class Trials {
       const run = this.#run(candidate);
       const violation = typeof run === 'string' ? undefined : violationOf(run.result, run.execution.simulator);
       if (typeof run === 'string' || violation === undefined || !this.#isSameFailure(run, violation)) {
-        const verdict = typeof run === 'string' ? run : (signatureOf(run.result) ?? 'held');
+        const verdict = typeof run === 'string' ? run : endOf(run.result);
         this.#verdicts.set(hash, verdict === this.#found.signature ? `another ${verdict}` : verdict);
         return undefined;
       }
@@ -121,7 +123,7 @@ export class Trials {
   }
 
   /**
-   * `held`, `cannot be run`, `runs too long`, or a signature. The original's signature has the prefix `another`.
+   * `held`, `unknown`, `cannot be run`, `runs too long`, or a signature. The original's signature has the prefix `another`.
    * Undefined unless the candidate was rejected.
    */
   verdict(candidate: Candidate): string | undefined {
@@ -204,6 +206,11 @@ export function recordRun(
   return { prepared, schedule: materializeExecution(execution), result, execution, trace, occurrences };
 }
 
+/** A trial has dropped faults and messages on purpose, so gaps in its coverage do not count. */
+function endOf(result: RunResult): string {
+  return signatureOf(result) ?? withoutCoverageGaps(result).verdict;
+}
+
 function failingRunOf(run: RecordedRun, violation: FailureViolation): FailingRun {
   const { simulator, nemesis, phases } = run.execution;
   const { workloadStartUs = 0 } = phases;
@@ -221,10 +228,7 @@ function failingRunOf(run: RecordedRun, violation: FailureViolation): FailingRun
     const { name } = elementOf(pattern);
     if (!timesUs.has(name)) timesUs.set(name, atUs - workloadStartUs);
   }
-  const namedMessages = [
-    violation.messageId ?? run.result.stuck?.stranded?.messageId ?? [],
-    violation.related ?? [],
-  ].flat();
+  const namedMessages = [violation.messageId ?? [], violation.related ?? []].flat();
   const elements = elementsOf(run.schedule);
   return { ...run, violation, elements, workloadStartUs, timesUs, messageIds, namedMessages, departures };
 }

@@ -1,9 +1,12 @@
 /** The parts of a page that describe many runs: verdict and table, and the bounds and advice of each scenario. */
+
+import { isUnwaived } from '../../judge/index.ts';
 import type { Batch } from '../../run/index.ts';
 import { formatCount, pluralize } from '../format.ts';
-import { protocolLabel, verdictLabel } from '../run-text.ts';
+import { protocolLabel, verdictCounts } from '../run-text.ts';
 import { exercisedSections, section } from '../sections.ts';
 import type { ResultTable } from '../table.ts';
+import { findingTexts, questionText, verdictStyles } from '../verdict.ts';
 import { type Markup, markup } from './markup.ts';
 import { colors, terminalText } from './terminal-text.ts';
 
@@ -22,12 +25,12 @@ type LinkTo = (file: string) => string | undefined;
 export function answerOf(name: string, { batches, tables, notes }: Overview, linkTo: LinkTo): Markup {
   const only = batches.length === 1 ? batches[0] : undefined;
   const table = only && tables?.get(only);
-  const unexpected = batches.filter(({ asExpected }) => !asExpected);
-  const expected = batches.filter(({ asExpected }) => asExpected);
+  const held = batches.filter(({ verdict }) => verdict === 'held');
+  const others = batches.filter(({ verdict }) => verdict !== 'held');
   const title = only
     ? markup`${verdictOf(only)}  <span class="faint">${pluralize(only.runs.length, 'run')}</span>`
-    : [pluralize(expected.length, 'scenario'), ' as expected', unexpected.length > 0 && `, ${unexpected.length} not`];
-  const rows = [...unexpected, ...expected].map(
+    : verdictCounts(batches);
+  const rows = [...others, ...held].map(
     (batch) =>
       markup`<tr><th>${batch.scenario}<td>${protocolLabel(batch)}<td>${formatCount(batch.runs.length)}<td>${verdictOf(batch)}`,
   );
@@ -45,21 +48,24 @@ export function boundsOf({ batches, tables }: Overview, linkTo: LinkTo): Markup 
     const table = tables?.get(batch);
     const bounds = table ? factsOf(table, batch) : terminalText(exercisedSections(batch.runs, colors, false));
     if (batches.length === 1) return bounds;
-    return markup`<details${(table !== undefined || !batch.asExpected) && ' open'}><summary>${batch.scenario}</summary>
+    return markup`<details${(table !== undefined || batch.verdict !== 'held') && ' open'}><summary>${batch.scenario}</summary>
 ${problemsOf(batch, table)}${table && tableOf(table, linkTo)}${bounds}</details>`;
   });
   return markup`${parts}`;
 }
 
-function verdictOf(batch: Batch): Markup {
-  return markup`<span class="${batch.asExpected ? 'good' : 'bad'}">${batch.asExpected ? '✓' : '✗'}&nbsp;${verdictLabel(batch)}</span>`;
+function verdictOf({ verdict }: Batch): Markup {
+  const { mark, color } = verdictStyles[verdict];
+  return markup`<span class="${color}">${mark}&nbsp;${verdict}</span>`;
 }
 
-/** A table says more than "expected held". */
-function problemsOf({ problems }: Batch, table: ResultTable | undefined): Markup[] {
-  return problems
-    .filter(({ kind }) => table === undefined || kind !== 'verdict')
-    .map(({ description }) => markup`<p class="bad">${description}</p>`);
+/** A table says more than a list of findings. */
+function problemsOf({ findings, questions }: Batch, table: ResultTable | undefined): Markup[] {
+  const texts = table === undefined ? findingTexts(findings.filter(isUnwaived)) : [];
+  return [
+    ...texts.map((text) => markup`<p class="bad">${text}</p>`),
+    ...questions.map((question) => markup`<p class="warn">${questionText(question)}</p>`),
+  ];
 }
 
 function tableOf({ title, columns, rows }: ResultTable, linkTo: LinkTo): Markup {

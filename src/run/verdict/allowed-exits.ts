@@ -2,7 +2,9 @@
  * An allowed exit fails no run, but gets a failure file. The replay and the shrinking of that file treat the exit as
  * their finding.
  */
+
 import type { Violation } from '../../contract/index.ts';
+import { judgeRun } from '../../judge/index.ts';
 import { allowedExitProperty, type JudgedExits } from '../../simulator/diagnosis.ts';
 import type { Execution } from '../execution.ts';
 import type { RunResult } from '../result.ts';
@@ -13,11 +15,10 @@ export function judgeExits({ diagnosis, checker }: Execution): JudgedExits {
 
 /** For each allowed exit, the result as the replay of its file has it. */
 export function resultsOfAllowedExits(result: RunResult, execution: Execution): readonly RunResult[] {
-  return judgeExits(execution).allowed.map((exit) => ({
-    ...result,
-    verdict: 'violated',
-    violations: [exit, ...result.violations],
-  }));
+  return judgeExits(execution).allowed.map((exit) => {
+    const facts = { ...result, violations: [exit, ...result.violations] };
+    return { ...facts, ...judgeRun(facts, execution.scenario.expect) };
+  });
 }
 
 export function isAllowedExit({ property }: Pick<Violation, 'property'>): boolean {

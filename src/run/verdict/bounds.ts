@@ -17,18 +17,21 @@ export function lengthOfFault(rule: FaultRule): { readonly key: string; readonly
 const quote = 0x22;
 const lineFeed = 0x0a;
 
-export function boundsOf({ simulator, scenario, nemesis, phases, statistics, chaosEndUs }: Execution): Bounds {
+export function boundsOf(execution: Execution): Bounds {
+  const { simulator, scenario, checker, nemesis, phases, statistics, chaosEndUs } = execution;
   const { workloadStartUs = 0, performedOperations } = phases;
   const bounds = { messageBytes: 0, hasQuotes: false, hasLineBreaks: false, silenceUs: 0, faultUs: 0 };
   let previousUs = workloadStartUs;
   for (const { atUs, operation } of performedOperations) {
     if (operation.kind !== 'broadcast' || operation.isProbe) continue;
-    const { bytes } = operation.message;
+    bounds.silenceUs = Math.max(bounds.silenceUs, atUs - previousUs);
+    previousUs = atUs;
+    const { id, bytes } = operation.message;
+    // A text that the service has not taken shows nothing about its delivery.
+    if (!Number.isFinite(checker.messages.messages.get(id)?.committedSeq)) continue;
     bounds.messageBytes = Math.max(bounds.messageBytes, bytes.length);
     bounds.hasQuotes ||= bytes.includes(quote);
     bounds.hasLineBreaks ||= bytes.includes(lineFeed);
-    bounds.silenceUs = Math.max(bounds.silenceUs, atUs - previousUs);
-    previousUs = atUs;
   }
   const rules = new Map(ruleIdsOf(scenario.faults).map((id, nth) => [ruleName(id), itemAt(scenario.faults, nth)]));
   const healUs = Math.min(simulator.nowUs, workloadStartUs + chaosEndUs);

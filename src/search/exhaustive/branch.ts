@@ -8,6 +8,7 @@ import { type PreparedScenario, runOptionsOf } from '../../harness/prepare.ts';
 import { type Execution, execute } from '../../run/execution.ts';
 import { signatureOf } from '../../run/index.ts';
 import { isEvent } from '../../run/trace/event-list.ts';
+import { findingsOf } from '../../run/verdict/findings.ts';
 import type { Simulator, TraceEntry, Tracer } from '../../simulator/index.ts';
 import { mix32 } from '../../simulator/random/index.ts';
 import { retryOnSpuriousTimeout, runWithSharedTimeLimit } from '../../simulator/sandbox/time-limit.ts';
@@ -47,6 +48,8 @@ export interface Expansion {
   readonly runs: number;
   /** Events of all runs together. */
   readonly events: number;
+  /** The runs that a limit of events or virtual time has ended. */
+  readonly runsAtLimit: number;
   /** New states. */
   readonly states: Float64Array;
   /** Each run, ready to be extended. */
@@ -78,12 +81,14 @@ export function executeAll(
   const branches: Branch[] = [];
   const failing: FailingRun[] = [];
   let events = 0;
+  let runsAtLimit = 0;
   const executeNext = () => {
     const deviations = all[branches.length] as readonly Deviation[];
     const { signature, until, newStates, ...tried } = retryOnSpuriousTimeout(() =>
       executeOne(prepared, deviations, states, options),
     );
     events += tried.events;
+    if (tried.isAtLimit) runsAtLimit++;
     for (const state of newStates) states.add(state);
     if (signature !== undefined) failing.push({ deviations, signature });
     branches.push({ deviations, until });
@@ -98,7 +103,7 @@ export function executeAll(
     // The run that exceeded the shared limit runs again with a limit of its own.
     if (!runWithSharedTimeLimit(executeBatch, handlerMs)) executeNext();
   }
-  return { runs: branches.length, events, states: Float64Array.from(states), branches, failing };
+  return { runs: branches.length, events, runsAtLimit, states: Float64Array.from(states), branches, failing };
 }
 
 interface DeviatedRun {
@@ -108,6 +113,7 @@ interface DeviatedRun {
   readonly until: RunPosition;
   readonly newStates: readonly number[];
   readonly events: number;
+  readonly isAtLimit: boolean;
 }
 
 function executeOne(
@@ -136,7 +142,8 @@ function executeOne(
     return executeOne(prepared, deviations, states, { ...options, knownStates: undefined });
   }
   const signature = tracer.isAbandoned ? undefined : signatureOfExecution(execution);
-  return { signature, until, newStates, events: execution.simulator.events };
+  const isAtLimit = execution.end === 'events' || execution.end === 'virtual-time';
+  return { signature, until, newStates, events: execution.simulator.events, isAtLimit };
 }
 
 /** Every possible deviation in the run of a branch. */
@@ -172,14 +179,9 @@ export function executeDeviations(
 }
 
 /** Undefined if the run did not fail. */
-export function signatureOfExecution({ end, checker, phases }: Execution): string | undefined {
-  const { violations } = checker.findings(phases.isFinished);
-  // The rule that a stuck run could not satisfy.
-  const unmetRule = phases.stuck?.undecidedCheck ?? null;
-  if (violations.length > 0) return signatureOf({ verdict: 'violated', violations, undecidedCheck: unmetRule });
-  const hasReachedLimit = end === 'events' || end === 'virtual-time';
-  const verdict = unmetRule !== null ? 'stuck' : hasReachedLimit ? 'cut-short' : 'held';
-  return signatureOf({ verdict, violations, undecidedCheck: unmetRule });
+export function signatureOfExecution(execution: Execution): string | undefined {
+  const { violations } = execution.checker.findings(execution.phases.isFinished);
+  return signatureOf({ violations: findingsOf(execution, violations) });
 }
 
 /** Inspects a run after each event, until faults end. */

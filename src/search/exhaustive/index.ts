@@ -61,6 +61,8 @@ export interface SearchResult {
   readonly runs: readonly number[];
   /** Of all runs together. */
   readonly events: number;
+  /** The runs that a limit of events or virtual time has ended. */
+  readonly runsAtLimit: number;
   /** Number of distinct states. */
   readonly states: number;
   /** Whether there were more states than can be remembered. */
@@ -123,20 +125,32 @@ export async function searchExhaustively(prepared: PreparedScenario, options: Se
   } finally {
     await pool.close();
   }
-  const { runs, events, states, workerDeaths, failing } = counts;
+  const { runs, events, runsAtLimit, states, workerDeaths, failing } = counts;
   const found = [...failing.values()].map((deviations) =>
     failureOfDeviations(prepared, deviations, { healAtUs, runs: totalOf(runs), toolVersion }),
   );
   const isInterrupted = deadline.hasPassed;
   const isComplete = workerDeaths.length === 0 && !isOver();
   const hasMoreStates = states >= maxStates;
-  return { runs, events, states, hasMoreStates, isComplete, isInterrupted, deliversNothing, found, workerDeaths };
+  return {
+    runs,
+    events,
+    runsAtLimit,
+    states,
+    hasMoreStates,
+    isComplete,
+    isInterrupted,
+    deliversNothing,
+    found,
+    workerDeaths,
+  };
 }
 
 class SearchCounts {
   /** Number of runs with no deviation, with one, … */
   readonly runs: number[] = [];
   events = 0;
+  runsAtLimit = 0;
   /** By signature, the deviations of the first run that failed. */
   readonly failing = new Map<string, readonly Deviation[]>();
   /** Why workers died. */
@@ -154,9 +168,10 @@ class SearchCounts {
   }
 
   /** An expansion is the result of all runs that extend one branch. */
-  add({ runs, events, states, failing }: Expansion): void {
+  add({ runs, events, runsAtLimit, states, failing }: Expansion): void {
     this.runs.push((this.runs.pop() ?? 0) + runs);
     this.events += events;
+    this.runsAtLimit += runsAtLimit;
     for (const state of states) if (this.#states.size < maxStates) this.#states.add(state);
     for (const { signature, deviations } of failing) {
       if (!this.failing.has(signature)) this.failing.set(signature, deviations);

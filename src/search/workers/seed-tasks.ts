@@ -8,7 +8,7 @@ import type { Profile } from '../../chaos/index.ts';
 import { type ExplainedFailure, failureOfRun } from '../../failures/failure.ts';
 import type { Regression } from '../../failures/regressions.ts';
 import { withPowerLossAt } from '../../failures/sync-points.ts';
-import { evidenceOf, keepsGoing, runVariation } from '../../failures/variations.ts';
+import { asRecordedRun, keepsGoing, runVariation } from '../../failures/variations.ts';
 import { type Deadline, nowMs, unlessAborted } from '../../harness/deadline.ts';
 import { withGenerated } from '../../harness/generated.ts';
 import {
@@ -29,11 +29,10 @@ import {
 } from '../../run/index.ts';
 import type { CheckedResult } from '../../run/self-check.ts';
 import { resultsOfAllowedExits } from '../../run/verdict/allowed-exits.ts';
-import { withVerdictOfRecordedRun } from '../../run/verdict/verdict.ts';
 import type { ScenarioError } from '../../scenario/index.ts';
 import { scheduleOfSeed } from '../../simulator/random/index.ts';
-import { kindOfFailed, unexpectedResults } from '../failure-groups.ts';
-import { type JobId, type PlannedRun, testCaseOf } from '../results.ts';
+import { leadingKindOf, resultsToReport } from '../failure-groups.ts';
+import type { JobId, PlannedRun } from '../results.ts';
 
 /** A regression ignores the seed. Its first job is the recorded run, and the others are its variations. */
 export interface RunRequest extends PlannedRun, JobId {
@@ -143,13 +142,13 @@ function run(task: RunTask, testCase: LoadedTestCase, hooks: TaskHooks): SeedRep
   const result = { ...ran.result, planned, timeline: buildsTimeline ? ran.timelineOf(ran.result) : [] };
   const { filesRead } = ran.execution;
   if (recording === undefined) return { kind: 'ran', result, failures: [], filesRead };
-  const unexpected = result.asExpected ? [] : unexpectedResults(result, testCaseOf(testCase.prepared));
-  const toRecord = unexpected.length > 0 ? unexpected : resultsOfAllowedExits(result, ran.execution);
+  const unwaived = resultsToReport(result);
+  const toRecord = unwaived.length > 0 ? unwaived : resultsOfAllowedExits(result, ran.execution);
   const failures = toRecord.flatMap((failed) => {
-    const kind = kindOfFailed(failed);
+    const kind = leadingKindOf(failed);
     if (recording.knownKinds.includes(kind)) return [];
     const failure = failureOfRun(ran.prepared, schedule, recording.toolVersion, { ...ran, result: failed });
-    assert(failure !== undefined, 'an unexpected result has a failure');
+    assert(failure !== undefined, 'a result with a finding has a failure');
     const hasTimeline = buildsTimeline && failed.violations[0] === result.violations[0];
     const timeline = hasTimeline ? result.timeline : ran.timelineOf(failed);
     return { kind, failure, report: failureReportOf({ ...failed, timeline }) };
@@ -169,22 +168,12 @@ function runRegression(
       ...hooks,
       keepGoing,
     });
-    const result = withVerdictOfRecordedRun(ran.result, failure.schedule, ran.execution.nemesis);
-    return { ...ran, result, evidence: evidenceOf(result, failure, prepared) };
+    return { ...ran, result: asRecordedRun(ran, failure, prepared) };
   };
-  const ran = nth === 0 ? runRecorded() : runVariation(failure, prepared, nth, hooks);
-  return { kind: 'ran', result: resultOfRegression(name, ran), failures: [], filesRead: ran.execution.filesRead };
-}
-
-function resultOfRegression(
-  name: string,
-  { result, evidence, timelineOf }: Pick<ReturnType<typeof runVariation>, 'result' | 'evidence' | 'timelineOf'>,
-): RunResult {
-  const named = { ...result, scenario: name, asExpected: evidence === 'gone' };
-  if (evidence === 'same' || evidence === 'new') return { ...named, timeline: timelineOf(result) };
-  if (result.verdict !== 'violated' && result.verdict !== 'stuck') return named;
-  if (evidence === 'gone') return { ...named, knownFindings: [] };
-  return { ...named, verdict: 'vacuous', violations: [], stuck: null, reason: 'a known finding has ended the run' };
+  const { result, timelineOf, execution } = nth === 0 ? runRecorded() : runVariation(failure, prepared, nth, hooks);
+  const [failed = result] = resultsToReport(result);
+  const timeline = result.verdict === 'violated' ? timelineOf(failed) : [];
+  return { kind: 'ran', result: { ...failed, scenario: name, timeline }, failures: [], filesRead: execution.filesRead };
 }
 
 function selfCheck(task: SelfCheckTask, prepared: PreparedScenario, { keepGoing, onProgress }: TaskHooks): SeedReply {

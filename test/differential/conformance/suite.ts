@@ -64,7 +64,7 @@ export function simulateTest(root: string, test: string): { failure: string | un
   try {
     const { lines, result } = runAlone(root, join('test', test));
     const [violation] = result.violations;
-    const details = [...lines.slice(-30), JSON.stringify(violation ?? result.reason, null, 1)].join('\n');
+    const details = [...lines.slice(-30), JSON.stringify(violation ?? result.questions, null, 1)].join('\n');
     return { failure: violation?.description ?? failureIn(lines), details };
   } catch (error) {
     return { failure: `tutti throws ${error}`, details: String((error as Error).stack) };

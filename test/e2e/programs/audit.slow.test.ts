@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { simulate } from '../../../src/api/index.ts';
 import { checkedLines } from '../../../src/report/sections.ts';
-import { evaluateBatch } from '../../../src/run/verdict/batch.ts';
+import { batchOf } from '../../../src/run/batch.ts';
 import { chatProgram, lateCrash, outcomeOf, runChat } from '../../support/fixture-chat.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
@@ -52,7 +52,7 @@ it('reports a history that no client can read, which is no pass after a restart'
   expect(checkedLines([runChat('live')]).join()).toMatch(/history not checked.*waited .* for late duplicates/);
   const keys = { faults: [...lateCrash.faults, { at: '4s', pause: 'c1', for: '1ms' }] };
   const runs = [runChat('live memory', keys), runChat('plain', keys)];
-  expect(evaluateBatch({ expect: { kind: 'held' }, seed: '1' }, runs).verdict).toBe('vacuous');
+  expect(batchOf({ expect: { kind: 'held' }, seed: '1' }, runs).verdict).toBe('unknown');
 });
 
 it('names the servers whose persistence is untested', () => {

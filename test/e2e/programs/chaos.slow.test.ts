@@ -104,13 +104,13 @@ it.each([
 });
 
 it.each(['late-subscription', 'lost-syn', 'waiting-jobs'])('the script %s hits its race', (name) => {
-  expect(simulate(`test/bugs/scripts/${name}.yaml`).asExpected).toBe(true);
+  expect(simulate(`test/bugs/scripts/${name}.yaml`).verdict).toBe('held');
 });
 
 it('a server that exits on every disk error is not stuck, because the errors begin after the startup', () => {
   const keys = { chaos: undefined, topology: { rooms: 1 }, workload: { broadcasts: 3 }, disk: { 'fail-sync': '100%' } };
-  const { verdict, faults } = simulate(join(chaosChat('plain', keys), 'chat.yaml'));
-  expect([verdict === 'stuck', faults.has('failed-sync')]).toEqual([false, true]);
+  const { stuck, faults } = simulate(join(chaosChat('plain', keys), 'chat.yaml'));
+  expect([stuck, faults.has('failed-sync')]).toEqual([null, true]);
 });
 
 it('a list of classes also limits the faults of a protocol', () => {

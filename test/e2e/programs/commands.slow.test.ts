@@ -19,18 +19,18 @@ function scenarioOf(traits: string, keys: object = {}, commands: object = { comp
 }
 
 it('the plan finds a compaction that a crash must interrupt', async () => {
-  const stateOf = async (traits: string) => {
+  const verdictOf = async (traits: string) => {
     const { plans } = await explore(scenarioOf(traits), { situations: ['crashes-during-a-command'] });
-    return plans[0]?.situations.at(-1)?.state;
+    return plans[0]?.situations.at(-1)?.verdict;
   };
-  expect([await stateOf('compacts in-place'), await stateOf('compacts')]).toEqual(['failed', 'held']);
+  expect([await verdictOf('compacts in-place'), await verdictOf('compacts')]).toEqual(['violated', 'held']);
 });
 
 it('the plan gives each command, also before a crash', async () => {
   const situations = ['runs-a-command', 'crashes-after-a-command'];
   const { plans, batches } = await explore(scenarioOf('compacts'), { situations });
   expect(plans[0]?.situations.slice(-2)).toMatchObject(
-    situations.map((kind) => ({ name: `${kind}/server/compact`, state: 'held' })),
+    situations.map((kind) => ({ name: `${kind}/server/compact`, verdict: 'held' })),
   );
   expect(JSON.stringify(batches[0]?.runs.at(-1)?.generatedScenario?.operations)).toContain('"command":"compact"');
 });

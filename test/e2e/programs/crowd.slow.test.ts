@@ -103,7 +103,7 @@ describe('the plan', () => {
     ['one-socket-per-user', 'steady-traffic', 3],
   ])('finds %s in %s, with %i clients', async (bug, situation, clients) => {
     const found = await run(folderOf(bug, { users: 12, devices: 2 }), situation);
-    expect(found.verdict).toMatch(/violated|stuck/);
+    expect(found.verdict).toBe('violated');
     expect(found.bounds.clients).toBe(clients);
   });
 });

@@ -6,6 +6,7 @@ import { runOptionsOf, runPrepared } from '../../../src/harness/prepare.ts';
 import type { TraceEntry } from '../../../src/simulator/index.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { tutti } from '../../support/command.ts';
+import { reasonOf } from '../../support/results.ts';
 import { materialize } from '../../support/schedules.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { outputOf } from '../../support/trace.ts';
@@ -112,17 +113,17 @@ describe('after', () => {
   });
 
   it('does not wait long for a program in a crash loop', () => {
-    const { reason } = run({ programs: { a: idleAfter('b'), b: { run: 'job.cjs', restart: '1s' } } });
+    const reason = reasonOf(run({ programs: { a: idleAfter('b'), b: { run: 'job.cjs', restart: '1s' } } }));
     expect(reason).toContain('b is in a crash loop: it exited 5 times');
   });
 
   it('names the program that never listens', () => {
     const result = run({ programs: { a: idleAfter('b'), b: idleAfter('c'), c: idleAfter() } });
-    expect(result).toMatchObject({ verdict: 'stuck', stuck: { cause: 'not-ready', nodes: ['c'] } });
+    expect(result).toMatchObject({ verdict: 'violated', stuck: { cause: 'not-ready', nodes: ['c'] } });
   });
 
   it('says that a port on localhost does not count', () => {
-    const { reason } = run({ programs: { a: idleAfter('b'), b: { run: 'local.cjs' } } });
+    const reason = reasonOf(run({ programs: { a: idleAfter('b'), b: { run: 'local.cjs' } } }));
     expect(reason).toContain('listen on 0.0.0.0, not on localhost');
   });
 });
@@ -152,8 +153,8 @@ describe('ready', () => {
     ['http://localhost:9093', /^a is not ready.*9093.*no answer/],
   ])('as %s is reported if it never passes, also if no program waits', (ready, reason) => {
     const result = run({ programs: { a: { run: 'phases.cjs', ready } } });
-    expect(result).toMatchObject({ verdict: 'stuck', stuck: { cause: 'not-ready', nodes: ['a'] } });
-    expect(result.reason).toMatch(reason);
+    expect(result).toMatchObject({ verdict: 'violated', stuck: { cause: 'not-ready', nodes: ['a'] } });
+    expect(reasonOf(result)).toMatch(reason);
   });
 });
 

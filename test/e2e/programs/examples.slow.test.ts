@@ -11,9 +11,8 @@ const scenarios = [...portableFiles].filter(([name]) => shipped(name).programs !
 
 describe('the programs of', () => {
   it.each(scenarios)('%s end as the scenario expects', (_name, file) => {
-    const { asExpected, verdict, violations, unmet } = simulate(file);
-    const unexpected = asExpected ? [] : violations.map(({ description }) => description);
-    expect({ asExpected, unexpected, unmet }, verdict).toEqual({ asExpected: true, unexpected: [], unmet: [] });
+    const { verdict, findings, questions, unmet } = simulate(file);
+    expect({ verdict, unmet }, JSON.stringify({ findings, questions })).toEqual({ verdict: 'held', unmet: [] });
   });
 });
 
@@ -31,11 +30,11 @@ it('a failure of programs repeats from any folder, and reports that their code h
   // As if tutti had run in this folder.
   const moved = { ...failure, folder: 'tests/programs', scenarioFile: 'tests/programs/http-chat.yaml' };
   const file = writeFailureFile(moved, join(folder, 'failures'), 'moved.json');
-  expect(replay(file)).toMatchObject({ outcome: 'reproduced', isChanged: false });
+  expect(replay(file)).toMatchObject({ isReproduced: true, isChanged: false });
 
   const server = join(folder, 'tests/programs/http-chat/server.mjs');
   writeFileSync(server, `${readFileSync(server, 'utf8')}\n// Changed.\n`);
-  expect(replay(loadFailure(file))).toMatchObject({ outcome: 'reproduced', isChanged: true });
+  expect(replay(loadFailure(file))).toMatchObject({ isReproduced: true, isChanged: true });
 });
 
 it('the matcher of vitest shrinks a failure of programs to what it needs', () => {

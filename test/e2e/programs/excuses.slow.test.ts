@@ -69,10 +69,10 @@ it('a server that ends a durable subscription instead of delivering does not pas
   expect(runFeed({ MISTAKE: 'kicks' }, { guarantees: { to: 'subscribed' } }).verdict).not.toBe('held');
 });
 
-it('a server that closes connections instead of delivering proves nothing', () => {
+it('a server that closes connections instead of delivering is unknown', () => {
   expect(runFeed({ MISTAKE: 'kicks' })).toMatchObject({
-    verdict: 'vacuous',
-    reason: expect.stringContaining('undecided'),
+    verdict: 'unknown',
+    questions: [{ kind: 'undecided' }],
   });
 });
 

@@ -34,9 +34,9 @@ it('a run with two kinds of findings has two shrunk failures that replay', async
   const { out } = await tutti(folder, ['explore', 'chat.yaml', '--situation', 'single-messages', '--json']);
   const { plans, failures = [] } = reportSchema.parse(JSON.parse(out));
   const { findings = [], files = [] } = plans?.[0]?.situations[0] ?? {};
-  expect(findings.toSorted()).toEqual(['duplicated', 'not-delivered']);
+  expect(findings.map(({ kind }) => kind).toSorted()).toEqual(['duplicated', 'not-delivered']);
   for (const failure of failures) expect(failure.counterexample?.elements.length).toBeLessThan(10);
-  for (const [index, kind] of findings.entries()) {
+  for (const [index, { kind }] of findings.entries()) {
     expect((await tutti(folder, ['replay', files[index]!])).out).toMatch(
       new RegExp(`reproduced.*✗ ${kind.replace('-', ' ')} `, 's'),
     );

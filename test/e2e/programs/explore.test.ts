@@ -9,7 +9,7 @@ it('explore finds that a chat in memory survives no crash, and the failure repla
   const search = await tutti(folder, words);
   const situations = reportSchema.parse(JSON.parse(search.out)).plans?.[0]?.situations ?? [];
   expect(search.code).toBe(1);
-  expect(situations.find(({ name }) => name === 'single-messages')?.state).toBe('held');
+  expect(situations.find(({ name }) => name === 'single-messages')?.verdict).toBe('held');
   const [file = ''] = situations.find(({ name }) => name === 'all-servers-crash')?.files ?? [];
 
   expect(await tutti(folder, ['replay', file])).toMatchObject({ code: 1, out: expect.stringContaining('reproduced') });

@@ -33,7 +33,7 @@ it.each([
   expect(small.schedule.faults).toHaveLength(1);
   expect(small.counterexample?.isMinimal).toBe(true);
   const file = writeFailureFile(small, temporaryFolder(), 'small.json');
-  expect(replay(file)).toMatchObject({ outcome: 'reproduced' });
+  expect(replay(file)).toMatchObject({ isReproduced: true });
 });
 
 it('a lost write shrinks in a few runs, although the number of earlier writes is random', () => {
@@ -97,7 +97,7 @@ it('a narrow race between two send queues shrinks to a few messages in a few run
   expect(small.violation.description).toContain('two writers at once');
   expect(small.schedule.operations?.length).toBeLessThanOrEqual(4);
   const file = writeFailureFile(small, temporaryFolder(), 'small.json');
-  expect(replay(file)).toMatchObject({ outcome: 'reproduced' });
+  expect(replay(file)).toMatchObject({ isReproduced: true });
 });
 
 it('a fault that must hit a message in flight follows that message when it leaves earlier', () => {

@@ -92,5 +92,5 @@ it('a wiped history is lost if the list says that it is whole, and else no pass'
     "slice(0, searchParams.get('before') - 1)",
     "filter((each) => each.position < searchParams.get('before'))",
   ];
-  expect(runWith([forgets, numbersByTime, pagesByTime, withoutStart], '2s').verdict).toBe('vacuous');
+  expect(runWith([forgets, numbersByTime, pagesByTime, withoutStart], '2s').verdict).toBe('unknown');
 });

@@ -4,6 +4,7 @@ import { expect, it } from 'vitest';
 import { simulate } from '../../../src/api/index.ts';
 import { catalogue } from '../../bugs/catalogue.ts';
 import { search } from '../../bugs/search.ts';
+import { outcomeOf } from '../../support/fixture-chat.ts';
 
 const names = ['dedupe-forgotten', 'no-fsync'];
 const maxSeconds = 240;
@@ -17,7 +18,7 @@ it.each(names)('the plan finds %s', async (name) => {
 
 it('a fault from which the client has recovered does not excuse a lost join', () => {
   const program = (name: string) => ({ run: resolve(`test/bugs/limits/${name}.mjs`) });
-  const verdictOf = (VARIANT: string) =>
+  const runOf = (VARIANT: string) =>
     simulate({
       programs: {
         server: { ...program('server'), files: { '/data/': '' }, env: { VARIANT } },
@@ -30,6 +31,6 @@ it('a fault from which the client has recovered does not excuse a lost join', ()
         { at: '4s', client: 'c2', leave: 'general' },
         { at: '5s', client: 'c2', join: 'general' },
       ],
-    }).verdict;
-  expect(['rejoin', 'ok'].map(verdictOf)).toEqual(['stuck', 'held']);
+    });
+  expect(['rejoin', 'ok'].map(runOf).map(outcomeOf)).toEqual(['stuck', 'held']);
 });

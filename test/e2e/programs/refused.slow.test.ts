@@ -1,6 +1,7 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { reasonOf } from '../../support/results.ts';
 import { simulatedProgram } from '../../support/simulated-program.ts';
 import { runAlone } from '../../support/single-program.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
@@ -86,7 +87,7 @@ describe('a program that', () => {
     const folder = temporaryFolder();
     writeFileSync(join(folder, 'main.cjs'), 'globalThis.all = Array.from({ length: 150 }, () => Array(1e5).fill(0));');
     const { result } = runAlone(folder, 'main.cjs', { program: { memory: '64MB' } });
-    expect(result.reason).toContain('needs more than 64 MB of memory');
+    expect(reasonOf(result)).toContain('needs more than 64 MB of memory');
   });
 
   it('leaks memory is reported with its line', () => {

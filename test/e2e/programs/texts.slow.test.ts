@@ -37,14 +37,14 @@ async function outcomeOf(name: string, file: string) {
   const prepared = prepareScenario(file, {});
   const plan = { regressions: [], scenarios: [{ input: prepared.input, prepared }] };
   const { batches, tables, failures } = summarize(await runExploration(plan, { seeds: 'default', situations: [name] }));
-  for (const { file } of failures) expect(replay(file.recorded.failure).outcome).toBe('reproduced');
-  const { state, reason } = tables[0]?.situations.find((each) => each.name === name) ?? {};
-  return { state, reason, passes: batches[0]?.batch.asExpected };
+  for (const { file } of failures) expect(replay(file.recorded.failure).isReproduced).toBe(true);
+  const { verdict, questions } = tables[0]?.situations.find((each) => each.name === name) ?? {};
+  return { verdict, questions, passes: batches[0]?.batch.verdict === 'held' };
 }
 
 const chaos = { chaos: [], heal: { within: '10s' } };
-const warning = { state: 'undecided', reason: expect.stringContaining('neither confirmed nor refused'), passes: true };
-const failure = { state: 'failed', passes: false };
+const warning = { verdict: 'unknown', questions: [{ kind: 'no-effect' }], passes: true };
+const failure = { verdict: 'violated', passes: false };
 
 it.each([
   ['response.writeHead(413).end()', { passes: true }],

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import { batchOf } from '../../../src/run/batch.ts';
 import { signatureOf } from '../../../src/run/result.ts';
-import { evaluateBatch } from '../../../src/run/verdict/batch.ts';
 import { chatProgram, lateCrash, offline, oneSender, outcomeOf, runChat } from '../../support/fixture-chat.ts';
+import { reasonOf } from '../../support/results.ts';
 
 describe('reports of clients', () => {
   it('may have ids with holes, as strings', () => {
@@ -15,7 +16,7 @@ describe('reports of clients', () => {
 
   it('do not confirm a message by a local echo', () => {
     expect(runChat('echo typo', { guarantees: { order: 'none' } })).toMatchObject({
-      verdict: 'stuck',
+      violations: [{ kind: 'stuck' }],
       counts: { confirmed: 0 },
     });
   });
@@ -74,7 +75,7 @@ describe('persistence', () => {
     ['live read', 'held', 'tested'],
     ['live read memory', 'lost', 'tested'],
     ['live read holes', 'lost', 'tested'],
-    ['live memory', 'vacuous', 'untestable'],
+    ['live memory', 'unknown', 'untestable'],
   ])('of the chat "%s" is %s after a crash', (traits, outcome, persistence) => {
     const run = runChat(traits, settledCrash);
     expect([outcomeOf(run), run.persistence]).toEqual([outcome, persistence]);
@@ -93,7 +94,7 @@ describe('persistence', () => {
 
   it.each([
     ['read window', 'held'],
-    ['memory no-dedupe', 'vacuous'],
+    ['memory no-dedupe', 'unknown'],
   ])('with stored retries in the chat "%s" is %s', (traits, outcome) => {
     const keys = { ...settledCrash, ...oneSender, guarantees: { delivery: 'at-least-once', history: 6 } };
     expect(outcomeOf(runChat(`live store-retries late-confirm ${traits}`, keys))).toBe(outcome);
@@ -125,11 +126,11 @@ describe('persistence', () => {
     expect(outcomeOf(runChat('memory subscribe-once', lateCrash))).toBe('lost');
   });
 
-  it('leaves a batch vacuous if only runs without a restart hold', () => {
+  it('leaves a batch unknown if only runs without a restart hold', () => {
     const runs = [runChat('live memory', settledCrash), runChat('live memory')];
-    const { verdict, problems } = evaluateBatch({ expect: { kind: 'held' }, seed: '1' }, runs);
-    expect(verdict).toBe('vacuous');
-    expect(problems[0]?.description).toMatch(/`read`.*persisted: false/);
+    const { verdict, questions } = batchOf({ expect: { kind: 'held' }, seed: '1' }, runs);
+    expect(verdict).toBe('unknown');
+    expect(questions[0]?.remedy).toMatch(/`read`.*persisted: false/);
   });
 
   it('does not call a message lost that is on a disk', () => {
@@ -257,12 +258,12 @@ describe('a stuck run', () => {
 
   it('names the workers of a queue, and not its producer', () => {
     const run = runChat('queue roles', { ...powerLoss, guarantees: { to: 'one' } });
-    expect(run.reason).toMatch(/^c2 waits on a dead connection .*; c2(, c3)? received no new message/);
+    expect(reasonOf(run)).toMatch(/^c2 waits on a dead connection .*; c2(, c3)? received no new message/);
   });
 
   it('has a message that waits until a probe wakes the server', () => {
     const run = runChat('lost-wake-up', { workload: { broadcasts: 3, every: '100ms', senders: ['c1'] } });
-    expect([signatureOf(run), run.reason]).toEqual([
+    expect([signatureOf(run), reasonOf(run)]).toEqual([
       'liveness/stranded',
       expect.stringMatching(/^c1-3 did not reach c1 in 10s without faults or new messages. The wait ended only/),
     ]);
@@ -290,13 +291,13 @@ describe('a stuck run', () => {
 
   it('ends a crash loop after a few rounds, with its exception', () => {
     const run = runChat('boot-error', { heal: { within: '3m' } });
-    expect(run.reason).toContain('no configuration');
+    expect(reasonOf(run)).toContain('no configuration');
     expect(run.faults.get('restart')).toBeLessThan(15);
   });
 
   it('ends a crash loop after a few rounds also if the program has worked before', () => {
     const run = runChat('reboot-error', { ...lateCrash, heal: { within: '3m' } });
-    expect(run.reason).toMatch(/crash loop.*unreadable log: \\0\\0/);
+    expect(reasonOf(run)).toMatch(/crash loop.*unreadable log: \\0\\0/);
     expect(run.faults.get('restart')).toBeLessThan(20);
   });
 });

@@ -38,8 +38,8 @@ describe.runIf(process.env.TUTTI_ALL_SERVERS)('the shipped client', () => {
 
     describeLinux(name, [binary], () => {
       it.for(seeds)('holds with seed %i', options, (seed) => {
-        const { verdict, reason, violations } = simulate(file, { seed });
-        expect({ verdict, reason, violations }).toEqual({ verdict: 'held', reason: null, violations: [] });
+        const { verdict, questions, violations } = simulate(file, { seed });
+        expect({ verdict, questions, violations }).toEqual({ verdict: 'held', questions: [], violations: [] });
       });
 
       it('catches a loss under unsafe settings', options, async () => {

@@ -32,10 +32,10 @@ describeLinux('servers', [], () => {
     }) => {
       const folder = folderOf(server);
       skip(!isInstalled(server), `not installed: ${server.install}`);
-      const { verdict, reason, violations, crashes, before, after, persistence, digest } = runScenario(folder);
-      expect({ verdict, reason, violations, crashes }).toEqual({
+      const { verdict, questions, violations, crashes, before, after, persistence, digest } = runScenario(folder);
+      expect({ verdict, questions, violations, crashes }).toEqual({
         verdict: 'held',
-        reason: null,
+        questions: [],
         violations: [],
         crashes: [],
       });

@@ -13,14 +13,14 @@ describe('explore()', () => {
       ['two-people', ['1', '2']],
       ['power-loss', ['1', '2']],
     ]);
-    expect(explored).toMatchObject({ asExpected: true, failures: [] });
+    expect(explored).toMatchObject({ verdict: 'held', failures: [] });
   });
 
   it('runs the seeds of a list, and returns shrunk failures that can be replayed', async () => {
     const { failures, batches } = await explore(forgets, { seeds: ['1', 2, 'three'], set: ['expect=held'] });
     expect(batches[0]?.runs.map(({ seed }) => seed)).toEqual(['1', '2', 'three']);
     expect(failures[0]?.counterexample?.isMinimal).toBe(true);
-    expect(failures.map((failure) => replay(failure).outcome)).toEqual(failures.map(() => 'reproduced'));
+    expect(failures.map((failure) => replay(failure).isReproduced)).toEqual(failures.map(() => true));
   });
 
   it('loads a protocol from its file', async () => {
@@ -31,17 +31,17 @@ describe('explore()', () => {
       topology: { clients: 2 },
       workload: { broadcasts: 5 },
     };
-    expect(await explore(talk, { protocol, seeds: [1] })).toMatchObject({ asExpected: true });
+    expect(await explore(talk, { protocol, seeds: [1] })).toMatchObject({ verdict: 'held' });
     expect(await explore(talk, { protocol: 'test/fixtures/protocols/sound-relay.ts', seeds: [1] })).toMatchObject({
-      asExpected: true,
+      verdict: 'held',
     });
   });
 
   it('reports a protocol that keeps state between runs', async () => {
     const talk = { summary: 'Two people talk.', protocol: countsRuns.name, topology: { clients: 2 } };
-    const { asExpected, batches } = await explore(talk, { protocol: countsRuns, seeds: 2 });
-    expect(asExpected).toBe(false);
-    expect(batches[0]?.problems.map(({ kind }) => kind)).toContain('diverged');
+    const { verdict, batches } = await explore(talk, { protocol: countsRuns, seeds: 2 });
+    expect(verdict).not.toBe('held');
+    expect(batches[0]?.questions.map(({ kind }) => kind)).toContain('diverged');
     expect(batches[0]?.selfChecks.map(({ seed }) => seed)).toEqual(['1']);
   });
 
@@ -63,11 +63,11 @@ describe('explore()', () => {
       return relay.layout(topology);
     };
     const explored = await explore(talk, { protocol: { ...relay, layout }, signal: controller.signal });
-    expect(explored).toMatchObject({ isInterrupted: true, asExpected: false, runsWithoutResult: [] });
+    expect(explored).toMatchObject({ isInterrupted: true, verdict: 'unknown', runsWithoutResult: [] });
     expect(explored.batches[0]?.verdict).toBe('held');
     expect(explored.batches[0]?.runs.length).toBeLessThan(11);
     const nothing = await explore(talk, { protocol: relay, signal: AbortSignal.abort() });
-    expect(nothing).toMatchObject({ isInterrupted: true, asExpected: false, batches: [], failures: [] });
+    expect(nothing).toMatchObject({ isInterrupted: true, verdict: 'unknown', batches: [], failures: [] });
   });
 
   it('refuses unknown options', async () => {

@@ -27,20 +27,20 @@ describe('replay()', () => {
   it('repeats a failure, from its value and from its file', () => {
     const failure = simulate(forgets, { seed: 2 }).failure();
     if (failure === undefined) throw new Error('it fails with seed 2');
-    expect(replay(failure).outcome).toBe('reproduced');
+    expect(replay(failure).isReproduced).toBe(true);
     const folder = join(temporaryFolder(), 'new', 'folder');
     const file = writeFailureFile(failure, folder, failureFileName(failure, 'chat-server'));
     expect(dirname(file)).toBe(folder);
     expect(basename(file)).toMatch(/^forgets-chat-server\+ack-before-sync-[a-z-]+-2-[0-9a-f]{6}\.json$/);
     expect(loadFailure(file)).toEqual(failure);
-    expect(replay(file)).toMatchObject({ outcome: 'reproduced', isChanged: false });
+    expect(replay(file)).toMatchObject({ isReproduced: true, isChanged: false });
   });
 
   it('reports that a failure is not reproduced', () => {
     const failure = simulate(powerLoss, ackBeforeSync).failure();
     if (failure === undefined) throw new Error('the mutant is caught');
     const { mutant, ...mended } = failure;
-    expect(replay(mended)).toMatchObject({ outcome: 'not-reproduced', violation: undefined });
+    expect(replay(mended)).toMatchObject({ hasRecordedFinding: false, violation: undefined });
   });
 
   it('needs the protocol of a failure if it does not ship with tutti', () => {
@@ -50,9 +50,9 @@ describe('replay()', () => {
     expect(() => replay(failure)).toThrow(
       'failure.protocol: sound-relay does not come with tutti\n  pass its file or its value as an option: { protocol }',
     );
-    expect(replay(failure, { protocol: relay }).outcome).toBe('reproduced');
+    expect(replay(failure, { protocol: relay }).isReproduced).toBe(true);
     const loaded = loadProtocol('test/fixtures/protocols/sound-relay.ts');
-    expect(replay(failure, { protocol: loaded })).toMatchObject({ outcome: 'reproduced', isChanged: false });
+    expect(replay(failure, { protocol: loaded })).toMatchObject({ isReproduced: true, isChanged: false });
     const ofFile = simulate(lossy, { protocol: loaded }).failure();
     expect(ofFile).toMatchObject({ protocol: 'test/fixtures/protocols/sound-relay.ts' });
   });
@@ -69,7 +69,7 @@ describe('shrink()', () => {
     const small = shrink(run, { runs: 300 });
     expect(small.counterexample).toMatchObject({ isMinimal: true });
     expect(small.violation.signature).toBe(run.failure()?.violation.signature);
-    expect(replay(small, { protocol: relay }).outcome).toBe('reproduced');
+    expect(replay(small, { protocol: relay }).isReproduced).toBe(true);
     const failure = run.failure();
     expect(failure && shrink(failure, { runs: 300, protocol: relay })).toEqual(small);
   });

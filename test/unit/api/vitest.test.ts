@@ -3,6 +3,8 @@ import { join } from 'node:path';
 import { describe, expect, it, type RunnerTestCase, TestRunner, vi } from 'vitest';
 import { explore, loadFailure, replay, simulate } from '../../../src/api/index.ts';
 import '../../../src/api/vitest.ts';
+import { judgementOf } from '../../../src/judge/index.ts';
+import { summarize } from '../../../src/search/summary.ts';
 import countsRuns from '../../fixtures/protocols/counts-runs.ts';
 import { forgets, twoPeople } from '../../support/failures.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
@@ -22,7 +24,9 @@ describe('toHold()', () => {
     const run = simulate(twoPeople);
     expect(run).toHold();
     const complaint = complaintOf(() => expect(run).not.toHold());
-    expect(complaint).toMatch(/^expected not to hold, but it did\n\nheld {2}two-people {2}chat-server {2}seed 1\n/);
+    expect(complaint).toMatch(
+      /^expected not to hold, but the verdict is held\n\nheld {2}two-people {2}chat-server {2}seed 1\n/,
+    );
     expect(complaint).toContain('  exercised   ');
   });
 
@@ -43,7 +47,7 @@ describe('toHold()', () => {
 
   it('fails with a shrunk failure, and writes it to a file that can be replayed', () => {
     const failures = join(temporaryFolder(), 'failures');
-    const run = simulate(forgets, { seed: 1 });
+    const run = simulate(forgets, { seed: 1, set: ['expect=held'] });
     expect(run).not.toHold({ failureFolder: failures });
     expect(existsSync(failures)).toBe(false);
     const complaint = complaintOf(() => expect(run).toHold({ failureFolder: failures }));
@@ -51,18 +55,24 @@ describe('toHold()', () => {
     expect(file).toMatch(/^forgets-chat-server\+ack-before-sync-lost-1-[0-9a-f]{6}\.json$/);
     const path = join(failures, file);
     expect(complaint).toMatch(
-      /^expected to hold, but it did not\n\nviolated {2}forgets {2}chat-server\+ack-before-sync\n/,
+      /^expected to hold, but the verdict is violated\n\nviolated {2}forgets {2}chat-server\+ack-before-sync\n/,
     );
     expect(complaint).toContain('✗ lost');
     expect(complaint).toMatch(/\n {2}shrunk {6}from \d+ elements to \d, and each one is needed\n/);
     expect(complaint).toContain('(without this: held)');
     expect(complaint).toContain(`repeat      npx tutti replay ${path}`);
-    expect(replay(path).outcome).toBe('reproduced');
+    expect(replay(path).isReproduced).toBe(true);
     expect(loadFailure(path).counterexample?.isMinimal).toBe(true);
   });
 
-  it('neither shrinks the failure nor writes a file if the options say so', () => {
+  it('passes for a finding that the scenario expects, and names it', () => {
     const run = simulate(forgets, { seed: 1 });
+    expect(run).toHold();
+    expect(complaintOf(() => expect(run).not.toHold())).toContain('\n   expected: lost\n');
+  });
+
+  it('neither shrinks the failure nor writes a file if the options say so', () => {
+    const run = simulate(forgets, { seed: 1, set: ['expect=held'] });
     const complaint = complaintOf(() => expect(run).toHold({ shrinkRuns: 0, failureFolder: false }));
     expect(complaint).toContain('violated  forgets  chat-server+ack-before-sync  seed 1');
     expect(complaint).not.toContain('  schedule');
@@ -70,19 +80,21 @@ describe('toHold()', () => {
   });
 
   it('prints the failure if no file can be written', () => {
-    const run = simulate(forgets, { seed: 1 });
+    const run = simulate(forgets, { seed: 1, set: ['expect=held'] });
     const complaint = complaintOf(() => expect(run).toHold({ shrinkRuns: 0, failureFolder: 'package.json/failures' }));
     expect(complaint).toContain('✗ lost');
     expect(complaint).toMatch(/\n\nno file was written: package.json\/failures: cannot be written/);
   });
 
-  it('fails, also with not, for a run that proves nothing, unless allowed', () => {
+  it('fails, also with not, for a run that is unknown, unless allowed', () => {
     const run = simulate(twoPeople, { set: ['workload.broadcasts=0'] });
-    expect(run.verdict).toBe('vacuous');
-    expect(complaintOf(() => expect(run).toHold())).toMatch(/^expected to hold, but it proves nothing\n/);
-    expect(complaintOf(() => expect(run).not.toHold())).toMatch(/^expected not to hold, but it proves nothing\n/);
-    expect(run).toHold({ allowVacuous: true });
-    expect(complaintOf(() => expect(run).not.toHold({ allowVacuous: true }))).toMatch(/^expected not to hold, but/);
+    expect(run.verdict).toBe('unknown');
+    expect(complaintOf(() => expect(run).toHold())).toMatch(/^expected to hold, but the verdict is unknown\n/);
+    expect(complaintOf(() => expect(run).not.toHold())).toMatch(/^expected not to hold, but the verdict is unknown\n/);
+    expect(run).toHold({ allowCoverageGaps: true });
+    expect(complaintOf(() => expect(run).not.toHold({ allowCoverageGaps: true }))).toMatch(
+      /^expected not to hold, but/,
+    );
   });
 
   it('checks all runs of an exploration, and prints what the command prints', async () => {
@@ -106,26 +118,32 @@ describe('toHold()', () => {
     const explored = await explore(twoPeople, { seeds: 2 });
     const { results } = explored.summary;
     const lost = { testCase: 0, jobIndex: 2, seed: '3', why: 'out of memory' };
+    const summary = summarize({ ...results, runsWithoutResult: [lost] });
     const incomplete = {
       ...explored,
+      ...judgementOf(summary),
       runsWithoutResult: [{ ...lost, scenario: 'two-people' }],
-      summary: { ...explored.summary, results: { ...results, runsWithoutResult: [lost] } },
+      summary,
     };
-    const complaint = complaintOf(() => expect(incomplete).toHold({ allowVacuous: true }));
-    expect(complaint).toMatch(/^expected to hold, but it proves nothing\n\n\? {2}unfinished /);
+    const complaint = complaintOf(() => expect(incomplete).toHold({ allowCoverageGaps: true }));
+    expect(complaint).toMatch(/^expected to hold, but the verdict is unknown\n\n\? {2}unknown /);
     expect(complaint).toContain('no result   two-people seed 3: out of memory');
-    expect(complaintOf(() => expect(incomplete).not.toHold())).toMatch(/^expected not to hold, but it proves nothing/);
+    expect(complaintOf(() => expect(incomplete).not.toHold())).toMatch(
+      /^expected not to hold, but the verdict is unknown/,
+    );
     const talk = { summary: 'Two people talk.', protocol: countsRuns.name, topology: { clients: 2 } };
     const diverged = await explore(talk, { protocol: countsRuns, seeds: 2 });
     expect(complaintOf(() => expect(diverged).toHold())).toMatch(
-      /but it proves nothing\n\n✗ {2}held .*\n.*\n {2}seed 1 /,
+      /but the verdict is unknown\n\n\? {2}unknown .*\n.*\n {2}\? seed 1 /,
     );
   });
 
   it('fails for an interrupted exploration', async () => {
     const explored = await explore(twoPeople, { signal: AbortSignal.abort() });
     const complaint = complaintOf(() => expect(explored).toHold());
-    expect(complaint).toMatch(/^expected to hold, but it proves nothing\n\n.*interrupted before all seeds were run$/s);
+    expect(complaint).toMatch(
+      /^expected to hold, but the verdict is unknown\n\n.*interrupted before all seeds were run$/s,
+    );
   });
 
   it('ends explore() before the timeout of the test, and says so', async () => {

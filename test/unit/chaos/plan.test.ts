@@ -3,6 +3,7 @@ import { prepareScenario } from '../../../src/api/inputs.ts';
 import { kindNames } from '../../../src/chaos/index.ts';
 import { families } from '../../../src/chaos/situations/index.ts';
 import { chaosOf, withGenerated } from '../../../src/harness/generated.ts';
+import { missingEffect } from '../../../src/judge/index.ts';
 import { classOfFault } from '../../../src/scenario/fault-catalogue.ts';
 import { type Scenario, targetsOf } from '../../../src/scenario/index.ts';
 import { duration, readQuantity } from '../../../src/values/units.ts';
@@ -117,8 +118,11 @@ describe('a plan', () => {
 
   it('counts a situation only if its fault has struck, and traffic has met it', () => {
     const counts: Record<string, number>[] = [{}, { partition: 1 }, { partition: 1, cut: 3 }];
-    const hasHappened = counts.map((each) => usual.plan.hasHappened('is-cut-off/db1', new Map(Object.entries(each))));
-    expect(hasHappened).toEqual([false, false, true]);
+    const effect = usual.plan.effectOf('is-cut-off/db1');
+    const questions = counts.map((each) =>
+      missingEffect(effect, { faults: new Map(Object.entries(each)), refused: 0 }),
+    );
+    expect(questions).toMatchObject([[{ kind: 'no-effect' }], [{ kind: 'no-effect' }], []]);
   });
 });
 

@@ -29,7 +29,7 @@ describe('a regression', () => {
     expect(printed[1]).toMatch(/^✓ {2}held {6}a {4}chat-server {2}2 seeds/);
   });
 
-  it('that fails again is not as expected, and the report says how to replay it', async () => {
+  it('that fails again is violated, and the report says how to replay it', async () => {
     const folder = folderWith({ ...failing(powerLoss, '1', ackBeforeSync).failure, expect: 'held' });
     const { terminal, printed } = fakeTerminal();
     expect(await runScenarios([folder], {}, terminal)).toBe(1);
@@ -45,7 +45,7 @@ describe('a regression', () => {
       'none of the faults in the file happened',
     ],
     ['a limit ends it', { limits: { events: 20 } }, 'limits.events'],
-  ])('proves nothing in run and replay if %s', async (_, changes, reason) => {
+  ])('is unknown in run and replay if %s', async (_, changes, reason) => {
     const failure = mended();
     const folder = folderWith({ ...failure, scenario: { ...failure.scenario, ...changes } });
     const file = join(folder, 'regressions/old.json');

@@ -6,7 +6,7 @@ import { loadProtocol } from '../../../src/harness/load-protocol.ts';
 import { prepare } from '../../../src/harness/prepare.ts';
 import { protocolSystem } from '../../../src/run/index.ts';
 import { faultOf, overrideOf } from '../../support/decisions.ts';
-import { ackBeforeSync, failing, mutantAsProtocol, powerLoss, preparedOf, twoPeople } from '../../support/failures.ts';
+import { ackBeforeSync, failing, mutantAsProtocol, powerLoss, preparedOf } from '../../support/failures.ts';
 import { materialize, recordedDecisions } from '../../support/schedules.ts';
 
 const found = failing(powerLoss, '1', ackBeforeSync);
@@ -36,7 +36,7 @@ function chatty(protocol: Protocol, atUs: number): Protocol {
 describe('a replay', () => {
   it('reproduces the violation, the run and the events that led to it', () => {
     const replayed = replay(failure, prepared);
-    expect(replayed).toMatchObject({ outcome: 'reproduced', divergence: undefined, isChanged: false });
+    expect(replayed).toMatchObject({ isReproduced: true, divergence: undefined, isChanged: false });
     expect(replayed.result).toMatchObject({ digest: failure.digest, events: failure.violation.event });
     expect(replayed.violation).toEqual(failure.violation);
     expect(replayed.result.timeline.some(({ mark }) => mark === 'violation')).toBe(true);
@@ -46,7 +46,8 @@ describe('a replay', () => {
     const changed = { ...prepared, system: protocolSystem(chatty(buggy, 15_000)), fingerprint: '0' };
     const replayed = replay(failure, changed);
     expect(replayed).toMatchObject({
-      outcome: 'diverged',
+      hasRecordedFinding: true,
+      isReproduced: false,
       isChanged: true,
       violation: { signature: 'persisted/overwritten' },
     });
@@ -63,7 +64,7 @@ describe('a replay', () => {
     const { violation, events = 0 } = skipping.failure;
     expect(violation).toMatchObject({ kind: 'not-delivered', related: expect.any(String) });
     expect(events).toBeGreaterThan(violation.event);
-    expect(replay(skipping.failure, skipping.prepared).outcome).toBe('reproduced');
+    expect(replay(skipping.failure, skipping.prepared).isReproduced).toBe(true);
     // The last checkpoint may be at the last event, and would leave no room for a difference.
     const { every, digests } = skipping.failure.checkpoints!;
     const checkpoints = { every, digests: digests.slice(0, -4) };
@@ -74,7 +75,7 @@ describe('a replay', () => {
   it('is not reproduced once the bug is fixed, and names the first event that differs', () => {
     const { failure, prepared } = failing(powerLoss, '1', ackBeforeSync);
     const replayed = replay(failure, { ...prepared, mutant: undefined });
-    expect(replayed).toMatchObject({ outcome: 'not-reproduced', violation: undefined, result: { verdict: 'held' } });
+    expect(replayed).toMatchObject({ hasRecordedFinding: false, violation: undefined, result: { verdict: 'held' } });
     const { divergence } = replayed;
     expect(divergence?.by).toBe((divergence?.after ?? 0) + 1);
     // The mutant acknowledges then. The correct server waits for the sync.
@@ -86,28 +87,30 @@ describe('a replay', () => {
       ...failure,
       violation: { ...failure.violation, kind: 'out-of-order' as const, signature: 'no-stale-reads/stale' },
     };
-    expect(replay(other, prepared)).toMatchObject({ outcome: 'not-reproduced', divergence: undefined });
+    expect(replay(other, prepared)).toMatchObject({ hasRecordedFinding: false, divergence: undefined });
   });
 
   it('accepts any violation of the same event with the recorded signature', () => {
     const also = { ...failure, violation: { ...failure.violation, signature: 'persisted/overwritten' } };
     const replayed = replay(also, prepared);
-    expect(replayed).toMatchObject({ outcome: 'reproduced', violation: { signature: 'persisted/overwritten' } });
+    expect(replayed).toMatchObject({ isReproduced: true, violation: { signature: 'persisted/overwritten' } });
     expect(replayed.result.violations[0]).toMatchObject({ property: 'persisted', check: 'overwritten' });
   });
 
-  it('says where the run continues if nothing is violated any more', () => {
-    // The same run, without the bound that it broke.
-    const strict = preparedOf(twoPeople, { set: ['limits.events=30'] });
-    const stuck = failureOf(strict, { base: { seed: '1' }, overrides: [] }, 'tutti 0') as Failure;
-    expect(stuck.violation).toMatchObject({ signature: 'cut-short/bound', event: 30 });
-    expect(replay(stuck, strict).outcome).toBe('reproduced');
-    const replayed = replay(stuck, preparedOf(twoPeople));
-    expect(replayed).toMatchObject({ outcome: 'not-reproduced', divergence: { after: 30, by: 31, hadEnded: true } });
-    expect(replayed.divergence?.steps.every(({ event }) => event === 31)).toBe(true);
-    const earlier = replay(stuck, { ...preparedOf(twoPeople, { set: ['limits.events=20'] }), sets: [] });
-    expect(earlier).toMatchObject({
-      outcome: 'diverged',
+  it('says where the run continues if the recorded one had ended', () => {
+    // The violation has ended the recorded run. Here the same run goes on.
+    const replayed = replay({ ...failure, keepGoing: true }, prepared);
+    const { event } = failure.violation;
+    expect(replayed.divergence).toMatchObject({ after: event, by: event + 1, hadEnded: true });
+    expect(new Set(replayed.divergence?.steps.map((step) => step.event))).toEqual(new Set([event + 1]));
+  });
+
+  it('says where the run ends if a limit ends it before the recorded one', () => {
+    const limited = preparedOf(powerLoss, { ...ackBeforeSync, set: ['limits.events=20'] });
+    expect(replay(failure, { ...limited, sets: [] })).toMatchObject({
+      verdict: 'unknown',
+      questions: [{ kind: 'limit' }],
+      hasRecordedFinding: false,
       divergence: { after: 20, by: 21, hadEnded: false, steps: [] },
     });
   });
@@ -117,10 +120,10 @@ describe('a replay', () => {
     const decision = 'send c9>chat1 send nothing #1 loss';
     const { schedule } = failure;
     const vain = { ...failure, schedule: { ...schedule, overrides: [overrideOf(decision, 1)] } };
-    expect(replay(vain, prepared)).toMatchObject({ outcome: 'reproduced', unusedDecisions: [decision] });
+    expect(replay(vain, prepared)).toMatchObject({ isReproduced: true, unusedDecisions: [decision] });
     const small = materialize(replayOptionsOf(failure, prepared));
     const told = { ...failure, schedule: small };
-    expect(replay(told, prepared)).toMatchObject({ outcome: 'reproduced', unusedDecisions: [] });
+    expect(replay(told, prepared)).toMatchObject({ isReproduced: true, unusedDecisions: [] });
     const late = { fault: faultOf('power-loss-it #9'), when: { after: 'nothing', delayUs: 1 } };
     const more = {
       ...small,
@@ -128,7 +131,7 @@ describe('a replay', () => {
       faults: [...(small.faults ?? []), late],
     };
     expect(replay({ ...told, schedule: more }, prepared)).toMatchObject({
-      outcome: 'reproduced',
+      isReproduced: true,
       unusedDecisions: [decision, 'power-loss-it #9'],
     });
   });
@@ -166,17 +169,22 @@ describe('a replay', () => {
   it('reports no difference without checkpoints, or if they contradict the digest', () => {
     const { checkpoints: _, ...bare } = failure;
     const changed = { ...prepared, system: protocolSystem(chatty(buggy, 15_000)) };
-    expect(replay(bare, changed)).toMatchObject({ outcome: 'diverged', divergence: undefined });
-    expect(replay(bare, prepared).outcome).toBe('reproduced');
+    expect(replay(bare, changed)).toMatchObject({
+      hasRecordedFinding: true,
+      isReproduced: false,
+      divergence: undefined,
+    });
+    expect(replay(bare, prepared).isReproduced).toBe(true);
     expect(replay({ ...failure, digest: '0'.repeat(16) }, prepared)).toMatchObject({
-      outcome: 'diverged',
+      hasRecordedFinding: true,
+      isReproduced: false,
       divergence: undefined,
     });
   });
 
   it('reports a violation at another event as a difference', () => {
     const moved = { ...failure, violation: { ...failure.violation, event: 41 } };
-    expect(replay(moved, prepared).outcome).toBe('diverged');
+    expect(replay(moved, prepared)).toMatchObject({ hasRecordedFinding: true, isReproduced: false });
   });
 
   it('compares the node and the packet if there is no digest', () => {
@@ -197,9 +205,13 @@ describe('a replay', () => {
     const endless = failureOf(looping, { base: { seed: '1' }, overrides: [] }, 'tutti 0') as Failure;
     expect(endless).toMatchObject({ violation: { signature: 'contract/limit-exceeded' } });
     expect(endless.digest).toBeUndefined();
-    expect(replay(endless, looping).outcome).toBe('reproduced');
+    expect(replay(endless, looping).isReproduced).toBe(true);
     const elsewhere = { ...endless, violation: { ...endless.violation, description: 'c9 does not return' } };
-    expect(replay(elsewhere, looping)).toMatchObject({ outcome: 'diverged', divergence: undefined });
+    expect(replay(elsewhere, looping)).toMatchObject({
+      hasRecordedFinding: true,
+      isReproduced: false,
+      divergence: undefined,
+    });
   });
 });
 
@@ -208,12 +220,12 @@ describe('a regression file', () => {
   const regression: Failure = { ...mutant.failure, expect: 'held' };
 
   it('holds once the bug is fixed', () => {
-    expect(replay(regression, { ...mutant.prepared, mutant: undefined }).outcome).toBe('holds');
+    expect(replay(regression, { ...mutant.prepared, mutant: undefined }).verdict).toBe('held');
   });
 
   it('fails if the bug is back or another property is violated', () => {
-    expect(replay(regression, mutant.prepared).outcome).toBe('fails');
+    expect(replay(regression, mutant.prepared).verdict).toBe('violated');
     const other = { ...regression, violation: { ...regression.violation, signature: 'no-stale-reads/stale' } };
-    expect(replay(other, mutant.prepared).outcome).toBe('fails');
+    expect(replay(other, mutant.prepared).verdict).toBe('violated');
   });
 });

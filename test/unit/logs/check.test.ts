@@ -159,7 +159,7 @@ describe('a recorded history', () => {
       'whether b missed anything after joining: several files have no common order',
       'whether the first and last messages reach everyone: the recording is unfinished',
     ]);
-    expect(checkLogs(['a broadcast 1']).verdict).toBe('vacuous');
+    expect(checkLogs(['a broadcast 1']).verdict).toBe('unknown');
   });
 
   it('names messages that may be missing or invented', () => {

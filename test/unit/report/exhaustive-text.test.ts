@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { replay } from '../../../src/failures/replay.ts';
 import { Deadline } from '../../../src/harness/deadline.ts';
 import { prepare } from '../../../src/harness/prepare.ts';
+import { merge } from '../../../src/judge/index.ts';
 import { exhaustiveText } from '../../../src/report/exhaustive-text.ts';
 import { colorsAt } from '../../../src/report/format.ts';
 import { searchExhaustively } from '../../../src/search/exhaustive/index.ts';
@@ -26,10 +27,14 @@ it('does not say that everything holds with fewer deviations if a worker died', 
   const found = result.found.map((each) => ({ replay: replay(each.failure, each.prepared), file: 'a.json' }));
   const report = { ...search, scenario: 'a', protocol: 'chat-server', mutant: null, notes: [], found, wallMs: 1 };
   const textWith = (workerDeaths: readonly string[]) =>
-    exhaustiveText({ ...report, result: { ...result, workerDeaths } }, colorsAt(0), {
-      command: 'explore',
-      file: 'a.yaml',
-    });
+    exhaustiveText(
+      { ...report, ...merge(...found.map(({ replay }) => replay)), result: { ...result, workerDeaths } },
+      colorsAt(0),
+      {
+        command: 'explore',
+        file: 'a.yaml',
+      },
+    );
   expect(textWith([])).toContain('everything holds');
   expect(textWith(['out of memory'])).not.toContain('everything holds');
   expect(textWith(['out of memory'])).toContain('a worker died');

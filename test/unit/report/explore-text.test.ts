@@ -14,7 +14,7 @@ import {
 import type { ExplorationResults } from '../../../src/search/results.ts';
 import { summarize } from '../../../src/search/summary.ts';
 import { explorationWith, failingAt, ranAt, recordedAt, testCaseWith } from '../../support/exploration-results.ts';
-import { resultWith } from '../../support/results.ts';
+import { resultWith, stuckFor, violationOf } from '../../support/results.ts';
 
 const failing = failingAt(1, 'exactly-once/twice', 90);
 
@@ -67,12 +67,11 @@ describe('an exploration as text', () => {
 
   shrunk      exactly-once/twice in leader-crash needs: crash-leader #1 happens
 
-✗  violated    leader-crash  rooms  2 seeds    162,468 events    9,600 deliveries   280ms
+✗  violated  leader-crash  rooms  2 seeds    162,468 events    9,600 deliveries   280ms
    checked for atomic broadcast; ledger of 1,600 possible deliveries: 1,592 delivered, 8 not owed
-  expected held, but violated (exactly-once) with 1 of 2 seeds (2)
-?  unfinished  steady        rooms  seed 1      81,234 events    4,800 deliveries   140ms
+  ✗ twice  with 1 of 2 seeds (2)
+?  unknown   steady        rooms  seed 1      81,234 events    4,800 deliveries   140ms
    checked for atomic broadcast; ledger of 800 possible deliveries: 796 delivered, 4 not owed; persistence was not exercised: no server restarted while it had to keep a message
-  no result for seed 2
 
   faults      crash 9, drop 636
   waits       slowest delivery 412ms (leader-crash, seed 1)
@@ -80,10 +79,11 @@ describe('an exploration as text', () => {
   sometimes   leader-changed 3
   never       rooms: torn
   no result   steady seed 2: out of memory, with 64 MB of heap
+              raise --timeout or --memory, or see where it hangs with \`tutti run\`
 
   ✗ leader-crash  rooms
   ? steady  rooms
-0 scenarios as expected, 2 not, 3 runs, 2s`.slice(1),
+2 scenarios: 1 violated, 1 unknown, 3 runs, 2s`.slice(1),
     );
   });
 
@@ -133,7 +133,7 @@ describe('an exploration for JUnit', () => {
 <testsuites name="tutti" tests="1" failures="1" errors="0" time="2.000">
   <testsuite name="tutti" tests="1" failures="1" errors="0" skipped="0" time="2.000">
     <testcase name="leader-crash" classname="rooms" time="0.140">
-      <failure message="a &lt; b &amp; &quot;c&quot; \uFFFD\uFFFD" type="ordered/gap">ordered/gap: a &lt; b &amp; &quot;c&quot; \uFFFD\uFFFD
+      <failure message="violated: a &lt; b &amp; &quot;c&quot; \uFFFD\uFFFD" type="ordered/gap">ordered/gap: a &lt; b &amp; &quot;c&quot; \uFFFD\uFFFD
 fails with 1 of 1 seeds
 
 messages    400 sent, 398 confirmed: 0 lost, 0 duplicated, 0 out of order
@@ -172,7 +172,7 @@ describe('an exploration for GitHub', () => {
         '%0Ashrunk      from 120 elements to 1, and each one is needed' +
         '%0A            crash-leader #1 happens (without this: held)%0Anpx tutti replay f/leader-crash-rooms-exactly-once-2-0c9a1f.json',
     );
-    expect(lost).toContain('title=steady%3A no result::seed 2 has no result: out of memory');
+    expect(lost).toContain('title=steady%3A unknown::seed 2 has no result: out of memory');
     expect(annotations(fine, [], 'f')).toEqual([]);
   });
 
@@ -192,8 +192,8 @@ describe('progress', () => {
     nowMs = 2_000;
     for (let nth = 0; nth < 50; nth++) progress.addResult(resultWith({ seed: '25' }));
     expect(progress.text()).toBe('50 of 200 runs  25/s  6s left  leader-crash seed 25');
-    for (const verdict of ['violated', 'stuck'] as const)
-      progress.addResult(resultWith({ verdict, asExpected: false }));
+    progress.addResult(resultWith({ violations: [violationOf('ordered/gap')] }));
+    progress.addResult(resultWith(stuckFor('no leader')));
     expect(progress.text()).toContain('  2 failed runs  ');
     progress.setShrunk(1, 2);
     for (let nth = 0; nth < 40; nth++) progress.addShrinkRun();

@@ -1,10 +1,18 @@
 import { describe, expect, it } from 'vitest';
+import { incomplete, merge } from '../../../src/judge/index.ts';
 import { reportJsonSchema, reportOf, reportSchema } from '../../../src/report/index.ts';
-import { evaluateBatch, type SelfCheck } from '../../../src/run/index.ts';
-import { resultWith, scenarioWith, violationOf } from '../../support/results.ts';
+import { batchOf, type SelfCheck } from '../../../src/run/index.ts';
+import { resultWith, scenarioWith, stuckFor, violationOf, withoutDeliveries } from '../../support/results.ts';
 
 const held = scenarioWith({ kind: 'held' });
-const base = { toolVersion: 'tutti 0.1.0', exitCode: 0, interrupted: false, errors: [], batches: [] };
+const base = {
+  toolVersion: 'tutti 0.1.0',
+  judgement: merge(),
+  exitCode: 0,
+  interrupted: false,
+  errors: [],
+  batches: [],
+};
 
 describe('the JSON report', () => {
   it('fits its schema for every kind of result', () => {
@@ -29,44 +37,45 @@ describe('the JSON report', () => {
       },
       wallMs: 0.4,
     });
-    const stuck = resultWith({ verdict: 'stuck', reason: 'no leader', asExpected: false });
+    const stuck = resultWith(stuckFor('no leader'));
     const errors = [{ file: '--seed', line: null, column: null, message: 'wrong', remedy: null }];
-    const batches = [violated, stuck, resultWith()].map((run) => evaluateBatch(held, [run]));
+    const batches = [violated, stuck, resultWith(withoutDeliveries), resultWith()].map((run) => batchOf(held, [run]));
     for (const report of [reportOf(base), reportOf({ ...base, exitCode: 2, errors, batches })]) {
       expect(reportSchema.parse(JSON.parse(JSON.stringify(report)))).toEqual(report);
     }
   });
 
-  it('is as expected exactly when the exit code is 0', () => {
-    expect(reportOf(base).asExpected).toBe(true);
-    expect(reportOf({ ...base, exitCode: 3 }).asExpected).toBe(false);
+  it('has the verdict and the questions of the command', () => {
+    expect(reportOf(base).verdict).toBe('held');
+    const judgement = merge({ questions: [incomplete] });
+    expect(reportOf({ ...base, judgement })).toMatchObject({ verdict: 'unknown', questions: [incomplete] });
   });
 
   it('has each run, with its counts by name', () => {
-    const [run] = reportOf({ ...base, batches: [evaluateBatch(held, [resultWith()])] }).runs;
+    const [run] = reportOf({ ...base, batches: [batchOf(held, [resultWith()])] }).runs;
     expect(run).toMatchObject({ verdict: 'held', violation: null, digest: '9f31c2d40b77aa01', seed: '1' });
     expect(JSON.stringify(run?.faults)).toBe('{"crash":3,"drop":212}');
   });
 
   it('separates the first violation from the others', () => {
     const violations = [violationOf('ordered/gap'), violationOf('no-stale-reads/stale')];
-    const [run] = reportOf({ ...base, batches: [evaluateBatch(held, [resultWith({ violations })])] }).runs;
+    const [run] = reportOf({ ...base, batches: [batchOf(held, [resultWith({ violations })])] }).runs;
     expect(run?.violation).toMatchObject({ property: 'ordered', check: 'gap', messageId: null });
     expect(run?.otherViolations.map(({ property }) => property)).toEqual(['no-stale-reads']);
   });
 
-  it('lists the problems of each scenario', () => {
-    const run = resultWith({ verdict: 'stuck', reason: 'no leader', asExpected: false });
-    const [scenario] = reportOf({ ...base, batches: [evaluateBatch(held, [run])] }).scenarios;
-    expect(scenario).toMatchObject({ expected: 'held', verdict: 'stuck', asExpected: false });
-    expect(scenario?.problems).toEqual(['expected held, but stuck']);
+  it('lists the findings of each scenario', () => {
+    const run = resultWith(stuckFor('no leader'));
+    const [scenario] = reportOf({ ...base, batches: [batchOf(held, [run])] }).scenarios;
+    expect(scenario).toMatchObject({ verdict: 'violated', questions: [] });
+    expect(scenario?.findings).toEqual([{ kind: 'stuck', description: 'no leader', waiver: null }]);
   });
 
   it('has the results of self-checks', () => {
     const batchWith = (selfCheck?: SelfCheck) =>
       reportOf({
         ...base,
-        batches: [evaluateBatch(held, [resultWith()], { selfChecks: selfCheck === undefined ? [] : [selfCheck] })],
+        batches: [batchOf(held, [resultWith()], { selfChecks: selfCheck === undefined ? [] : [selfCheck] })],
       });
     expect(batchWith().scenarios[0]?.selfChecks).toEqual([]);
     expect(batchWith({ seed: '1', divergence: undefined }).scenarios[0]?.selfChecks[0]).toEqual({

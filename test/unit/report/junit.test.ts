@@ -24,6 +24,7 @@ async function mistakesIn(contents: string): Promise<readonly string[]> {
 const hostile = 'a < b & "c" \'d\' ]]> <![CDATA[ <!-- \u0000\u0007\u001b[31m\u0085\ud800\ufffe\uffff 🎵\r\n\ttwo';
 
 const failing = failingAt(1, 'exactly-once/twice', 90);
+const gap = failingAt(1, 'ordered/gap', 7, 1);
 const told = recordedAt(failing, [`crash-${hostile} #1`, 'pause-leader #1']);
 
 /**
@@ -31,8 +32,11 @@ const told = recordedAt(failing, [`crash-${hostile} #1`, 'pause-leader #1']);
  */
 const everything: Partial<ExplorationResults> = {
   testCases: [testCaseWith({ name: hostile, file: hostile }), testCaseWith({ name: 'steady' }), testCaseWith()],
-  runs: [ranAt(0), failing, ranAt(0, {}, 1), failingAt(1, 'ordered/gap', 7, 1)],
-  recorded: [{ ...told, failure: { ...told.failure, violation: { ...told.failure.violation, description: hostile } } }],
+  runs: [ranAt(0), failing, ranAt(0, {}, 1), gap],
+  recorded: [
+    { ...told, failure: { ...told.failure, violation: { ...told.failure.violation, description: hostile } } },
+    recordedAt(gap),
+  ],
   runsWithoutResult: [
     { testCase: 1, jobIndex: 2, seed: '3', why: hostile },
     { testCase: 2, jobIndex: 0, seed: '1', why: 'out of memory' },
@@ -58,9 +62,10 @@ describe('the JUnit report', () => {
       file: `shard-${index}-of-3.json`,
       results: explorationWith({ ...everything, shard: { index, of: 3 }, ...given }),
     });
+    const other = failingAt(2, 'ordered/gap', 9);
     const { results } = mergeShards([
       part(1, {}),
-      part(2, { runs: [ranAt(3), failingAt(2, 'ordered/gap', 9)], runsWithoutResult: [] }),
+      part(2, { runs: [ranAt(3), other], recorded: [recordedAt(other)], runsWithoutResult: [] }),
     ]);
     expect(await mistakesIn(junitText(summarize(results), errors, 'failures'))).toEqual([]);
   });

@@ -1,11 +1,11 @@
 import { stripVTControlCharacters } from 'node:util';
 import { describe, expect, it } from 'vitest';
 import { batchesSummary, batchText, batchWidths, colorsAt, runText } from '../../../src/report/index.ts';
-import { type Batch, evaluateBatch, type RunResult } from '../../../src/run/index.ts';
-import { resultWith, scenarioWith, violationOf } from '../../support/results.ts';
+import { type Batch, batchOf, type RunResult } from '../../../src/run/index.ts';
+import { resultWith, scenarioWith, stuckFor, violationOf, withoutDeliveries } from '../../support/results.ts';
 
 const held = scenarioWith({ kind: 'held' });
-const caught = scenarioWith({ kind: 'violated', names: ['exactly-once'] });
+const caught = scenarioWith({ kind: 'violated', names: ['exactly-once', 'ordered'] });
 
 const violation = resultWith({
   seed: '7',
@@ -15,7 +15,6 @@ const violation = resultWith({
     violationOf('ordered/gap', 'c7 jumped from 41 to 43'),
     violationOf('ordered/gap', 'c9 jumped from 41 to 43'),
   ],
-  asExpected: false,
   timeline: [
     { atUs: 1_204_310, event: 8_090, text: 'c3 is asked to broadcast c3-17 in general', mark: undefined },
     { atUs: 1_206_000, event: 8_101, text: 's1 loses power', mark: 'fault' },
@@ -45,23 +44,23 @@ describe('a self-check', () => {
   const runs = [resultWith(), resultWith({ seed: '2' })];
 
   it('is shown only in the full text if both runs were the same', () => {
-    const batch = evaluateBatch(held, runs, { selfChecks: [{ seed: '1', divergence: undefined }] });
+    const batch = batchOf(held, runs, { selfChecks: [{ seed: '1', divergence: undefined }] });
     expect(text(batch)).not.toContain('self-check');
     expect(text(batch, { detail: 'full' })).toContain('  self-check  seed 1 ran twice with the same result\n');
-    expect(text(evaluateBatch(held, runs), { detail: 'full' })).not.toContain('self-check');
+    expect(text(batchOf(held, runs), { detail: 'full' })).not.toContain('self-check');
   });
 
   it('that diverged comes first, with the command to repeat it', () => {
     const divergence = { cause: 'unrepeatable', firstDifference: undefined } as const;
-    expect(text(evaluateBatch(held, runs, { selfChecks: [{ seed: '1', divergence }] }))).toMatch(
-      /^✗ {2}held .*\n {3}checked for .*\n {2}seed 1 gives two different runs: .*\n {2}repeat {6}npx .* --seed 1 --set .* --seeds 2$/,
+    expect(text(batchOf(held, runs, { selfChecks: [{ seed: '1', divergence }] }))).toMatch(
+      /^\? {2}unknown .*\n {3}checked for .*\n {2}\? seed 1 gives two different runs: .*\n.*\n {2}repeat {6}npx .* --seed 1 --set .* --seeds 2$/,
     );
   });
 });
 
 describe('a batch that held', () => {
   it('has its verdict and its guarantees among many', () => {
-    expect(text(evaluateBatch(held, [resultWith()]))).toBe(
+    expect(text(batchOf(held, [resultWith()]))).toBe(
       '✓  held      leader-crash  rooms  seed 1     81,234 events    4,800 deliveries   140ms\n' +
         '   checked for atomic broadcast; ledger of 800 possible deliveries: 796 delivered, 4 not owed; persistence was not exercised: no server restarted while it had to keep a message',
     );
@@ -69,7 +68,7 @@ describe('a batch that held', () => {
 
   it('names a program that crashed, also among many', () => {
     const crashes = [{ program: 'api', reason: 'no table' }];
-    expect(text(evaluateBatch(held, [resultWith({ crashes })]))).toMatch(/crashed: api.*no table/);
+    expect(text(batchOf(held, [resultWith({ crashes })]))).toMatch(/crashed: api.*no table/);
   });
 
   it('is labelled if faults were beyond the budget', () => {
@@ -78,13 +77,13 @@ describe('a batch that held', () => {
       resultWith({ beyondBudget: ['rot', 'lying-sync'], faults: new Map([['rot', 2]]) }),
       resultWith({ beyondBudget: ['lying-sync'], faults: new Map([['lying-sync', 1_003]]) }),
     ];
-    expect(text(evaluateBatch(held, runs)).split('\n')[1]).toBe(
+    expect(text(batchOf(held, runs)).split('\n')[1]).toBe(
       '   more faults than rooms claims to survive in 2 of 3 runs: lying-sync, rot',
     );
   });
 
   it('lists the faults and marks that happened, and those that did not', () => {
-    expect(text(evaluateBatch(held, [resultWith()]), { detail: 'full' })).toBe(
+    expect(text(batchOf(held, [resultWith()]), { detail: 'full' })).toBe(
       lines(
         '✓  held      leader-crash  rooms  seed 1     81,234 events    4,800 deliveries   140ms',
         '',
@@ -111,7 +110,7 @@ describe('a batch that held', () => {
       unreachedCoveragePoints: [],
       notes: ['newsfeed ignores settings.batchUs'],
     });
-    const told = text(evaluateBatch(held, [run]), { detail: 'full' });
+    const told = text(batchOf(held, [run]), { detail: 'full' });
     expect(told).toContain('\n  faults      none\n');
     expect(told).toContain('\n  note        newsfeed ignores settings.batchUs\n');
     expect(told).not.toContain('never');
@@ -119,14 +118,14 @@ describe('a batch that held', () => {
 
   it('lists unchecked parts only if everything is requested', () => {
     const skippedChecks = ['fresh: a: no', 'fresh: b: no', 'ordered: c: no', 'ordered: d: no'];
-    const batch = evaluateBatch(held, [resultWith({ skippedChecks })]);
+    const batch = batchOf(held, [resultWith({ skippedChecks })]);
     expect(text(batch, { detail: 'full' })).not.toContain('unchecked');
     expect(text(batch, { detail: 'everything' })).toContain('  unchecked   fresh: a: no\n              fresh: b: no\n');
   });
 
   it('adds up the counts of many seeds', () => {
     const other = resultWith({ seed: '2', sometimes: new Map([['retry-after-failover', 1]]) });
-    const told = text(evaluateBatch(held, [resultWith(), other]), { detail: 'full' });
+    const told = text(batchOf(held, [resultWith(), other]), { detail: 'full' });
     expect(told).toContain('2 seeds    162,468 events    9,600 deliveries   280ms');
     expect(told).toContain('800 broadcasts: 796 confirmed, 0 refused, 4 unknown');
     expect(told).toContain('9,600 deliveries, the slowest after 412ms');
@@ -138,7 +137,7 @@ describe('a batch that held', () => {
 
   it('shows the scenario that a single seed drew', () => {
     const generatedScenario = { settings: { page: 1 }, faults: [{ at: '1s', crash: ['s1', 's2'], 'at-least': 0 }] };
-    expect(text(evaluateBatch(held, [resultWith({ generatedScenario })]), { detail: 'full' })).toMatch(
+    expect(text(batchOf(held, [resultWith({ generatedScenario })]), { detail: 'full' })).toMatch(
       /generated +settings: { page: 1 }\n +faults:\n +- { at: 1s, crash: \[s1, s2\] }\n/,
     );
   });
@@ -147,23 +146,23 @@ describe('a batch that held', () => {
     const unmet = [{ kind: 'fault-setting', name: 'failed-sync', found: 0, wanted: 1, ofPpm: 0 }] as const;
     const missing = resultWith({ unmet });
     const note = '  note        with this seed these faults never happened: failed-sync\n';
-    expect(text(evaluateBatch(held, [missing]), { detail: 'full' })).toContain(note);
-    expect(text(evaluateBatch(held, [missing, resultWith()]), { detail: 'full' })).not.toContain(note);
+    expect(text(batchOf(held, [missing]), { detail: 'full' })).toContain(note);
+    expect(text(batchOf(held, [missing, resultWith()]), { detail: 'full' })).not.toContain(note);
   });
 
   it('breaks long lists of faults between names', () => {
     const names = Array.from({ length: 30 }, (_, place): [string, number] => [`fault-${place}`, place]);
-    const told = text(evaluateBatch(held, [resultWith({ faults: new Map(names) })]), { detail: 'full' });
+    const told = text(batchOf(held, [resultWith({ faults: new Map(names) })]), { detail: 'full' });
     const widest = Math.max(...told.split('\n').map((line) => line.length));
     expect(widest).toBeLessThanOrEqual(102);
     for (const [name, count] of names) expect(told).toMatch(new RegExp(`[ ]${name} ${count}(,|\\n)`));
   });
 });
 
-describe('a batch that is not as expected', () => {
+describe('a batch that has not held', () => {
   it('shows the violation, its causes, other violations and the command to repeat it', () => {
     expect(
-      text(evaluateBatch(held, [violation]))
+      text(batchOf(held, [violation]))
         .split('\n')
         .slice(0, 11)
         .join('\n'),
@@ -182,54 +181,54 @@ describe('a batch that is not as expected', () => {
         '  checked     atomic broadcast: exactly-once, total order, to all members, persisted',
       ),
     );
-    expect(text(evaluateBatch(held, [violation]))).toMatch(
+    expect(text(batchOf(held, [violation]))).toMatch(
       /repeat {6}npx tutti run 'x y.yaml' --seed 7 --set network.loss=5%$/,
     );
   });
 
   it('adds only the counts and the remarks to failures that were shown, unless everything is requested', () => {
-    const batch = evaluateBatch(held, [{ ...violation, crashes: [{ program: 'api', reason: 'no table' }] }]);
+    const batch = batchOf(held, [{ ...violation, crashes: [{ program: 'api', reason: 'no table' }] }]);
     const told = text(batch, { detail: 'full', hasShownFailures: true });
     expect(told.match(/^ {2}[a-z]+/gm)?.join('')).toBe('  messages  checked  crashed  digest');
     expect(text(batch, { detail: 'everything', hasShownFailures: true })).toContain('  exercised ');
   });
 
   it('shows one run for each signature, at most three', () => {
-    const run = (seed: string, name: string) =>
-      resultWith({ seed, violations: [violationOf(name)], asExpected: false });
+    const run = (seed: string, name: string) => resultWith({ seed, violations: [violationOf(name)] });
     const runs = [run('1', 'a/x'), run('2', 'a/x'), run('3', 'b/x'), run('4', 'c/x'), run('5', 'd/x')];
-    const told = text(evaluateBatch(held, runs));
+    const told = text(batchOf(held, runs));
     expect(told.match(/^ {2}seed \d$/gm)).toEqual(['  seed 1', '  seed 3', '  seed 4']);
     expect(told.match(/--seed \d/g)).toEqual(['--seed 1', '--seed 3', '--seed 4']);
   });
 
   it('says why it is stuck', () => {
-    const run = resultWith({ verdict: 'stuck', reason: 'general accepts nothing', asExpected: false });
-    expect(text(evaluateBatch(held, [run]))).toContain('\n  ✗ stuck  general accepts nothing\n');
+    const run = resultWith(stuckFor('general accepts nothing'));
+    expect(text(batchOf(held, [run]))).toContain('\n  ✗ stuck  general accepts nothing\n');
   });
 
   it('has the cause and the symptom of a stuck run on separate lines', () => {
-    const run = resultWith({ verdict: 'stuck', reason: 'db has exited; c1 could not send', asExpected: false });
-    expect(text(evaluateBatch(held, [run]))).toContain('\n  ✗ stuck  db has exited\n           c1 could not send\n');
+    const run = resultWith(stuckFor('db has exited; c1 could not send'));
+    expect(text(batchOf(held, [run]))).toContain('\n  ✗ stuck  db has exited\n           c1 could not send\n');
   });
 
-  it('has a question mark if it proves nothing', () => {
-    const run = resultWith({ verdict: 'vacuous', reason: 'nothing was delivered', asExpected: false, deliveries: 0 });
-    const told = text(evaluateBatch(held, [run]));
-    expect(told).toMatch(/^\? {2}vacuous {3}leader-crash/);
+  it('has a question mark if it is unknown', () => {
+    const run = resultWith(withoutDeliveries);
+    const told = text(batchOf(held, [run]));
+    expect(told).toMatch(/^\? {2}unknown {3}leader-crash/);
     expect(told).toContain('\n              0 deliveries\n');
   });
 });
 
 describe('a violation that was expected', () => {
-  const batch = evaluateBatch(caught, [{ ...violation, asExpected: true }]);
+  const batch = batchOf(caught, [resultWith(violation, caught.expect)]);
 
   it('is one line with the violated properties', () => {
     expect(text(batch)).toBe(
       lines(
-        '✓  caught    leader-crash  rooms+new-id-on-resend  seed 7     81,234 events    4,800 deliveries   140ms',
+        '✓  held      leader-crash  rooms+new-id-on-resend  seed 7     81,234 events    4,800 deliveries   140ms',
         '   checked for atomic broadcast',
-        '   exactly-once/twice-at-client: c7 delivered general#41 twice',
+        '   expected: twice at client  c7 delivered general#41 twice',
+        '   expected: gap  c7 jumped from 41 to 43',
       ),
     );
   });
@@ -242,9 +241,9 @@ describe('a violation that was expected', () => {
 
 describe('colours', () => {
   const batches: readonly (readonly [string, Batch])[] = [
-    ['a pass', evaluateBatch(held, [resultWith()])],
-    ['a violation', evaluateBatch(held, [violation])],
-    ['a caught one', evaluateBatch(caught, [{ ...violation, asExpected: true }])],
+    ['a pass', batchOf(held, [resultWith()])],
+    ['a violation', batchOf(held, [violation])],
+    ['a caught one', batchOf(caught, [resultWith(violation, caught.expect)])],
   ];
 
   it.each(batches)('change nothing but the colour of %s', (_, batch) => {
@@ -257,25 +256,25 @@ describe('colours', () => {
 describe('the closing line', () => {
   const closing = (...runs: readonly RunResult[]) => {
     return batchesSummary(
-      runs.map((run) => evaluateBatch(held, [run])),
+      runs.map((run) => batchOf(held, [run])),
       1_234,
       colorsAt(0),
     );
   };
 
-  it('counts what is as expected', () => {
-    expect(closing(resultWith(), resultWith())).toBe('2 scenarios as expected, 1.23s');
+  it('counts the verdicts', () => {
+    expect(closing(resultWith(), resultWith())).toBe('2 scenarios: 2 held, 1.23s');
   });
 
-  it('names unexpected results', () => {
+  it('names the scenarios that have not held', () => {
     expect(closing(resultWith(), violation)).toBe(
-      lines('  ✗ leader-crash  rooms+new-id-on-resend', '1 scenario as expected, 1 not, 1.23s'),
+      lines('  ✗ leader-crash  rooms+new-id-on-resend', '2 scenarios: 1 held, 1 violated, 1.23s'),
     );
   });
 
   it('counts runs if there are several seeds', () => {
-    const batch = evaluateBatch(held, [resultWith(), resultWith({ seed: '2' })]);
-    expect(batchesSummary([batch], 500, colorsAt(0))).toBe('1 scenario as expected, 2 runs, 500ms');
+    const batch = batchOf(held, [resultWith(), resultWith({ seed: '2' })]);
+    expect(batchesSummary([batch], 500, colorsAt(0))).toBe('1 scenario: 1 held, 2 runs, 500ms');
   });
 });
 

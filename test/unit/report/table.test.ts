@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { RunResult } from '../../../src/api/index.ts';
 import type { FindingKind } from '../../../src/contract/index.ts';
+import { merge } from '../../../src/judge/index.ts';
 import {
   colorsAt,
   ExplorationProgress,
@@ -11,13 +12,14 @@ import {
   junitText,
   reportSchema,
 } from '../../../src/report/index.ts';
-import type { ExplorationResults, PlanResults, SituationState } from '../../../src/search/results.ts';
+import { resultsToReport } from '../../../src/search/failure-groups.ts';
+import type { ExplorationResults, PlanResults } from '../../../src/search/results.ts';
 import { summarize } from '../../../src/search/summary.ts';
 import { explorationWith, ranAt, recordedAt, testCaseWith } from '../../support/exploration-results.ts';
-import { resultWith, violationOf } from '../../support/results.ts';
+import { resultWith, stuckFor, violationOf, withoutDeliveries } from '../../support/results.ts';
 
 /** By the name of a situation, its state or its finding. */
-type States = Readonly<Record<string, Exclude<SituationState, 'failed'> | 'not run' | 'lost' | 'duplicated'>>;
+type States = Readonly<Record<string, 'held' | 'without effect' | 'undecided' | 'not run' | 'lost' | 'duplicated'>>;
 
 function planWith(states: States): PlanResults {
   const entries = Object.keys(states).map((name) => {
@@ -34,11 +36,22 @@ function planWith(states: States): PlanResults {
   });
   const outcomes = Object.entries(states).flatMap(([name, state], jobIndex) => {
     if (state === 'not run') return [];
-    const reason = state === 'undecided' ? 'nothing was delivered' : null;
-    const common = { testCase: 0, jobIndex, name, reason, slowestDeliveryUs: 0, wallMs: 0 };
-    return state === 'lost' || state === 'duplicated'
-      ? { ...common, state: 'failed' as const, findings: [state] }
-      : { ...common, state, findings: [] };
+    const isFinding = state === 'lost' || state === 'duplicated';
+    const kind = state === 'undecided' ? 'undecided' : 'no-effect';
+    const judgement = merge({
+      findings: isFinding ? [{ kind: state, description: '', waiver: null }] : [],
+      questions: isFinding || state === 'held' ? [] : [{ kind, reason: `it is ${state}`, remedy: 'try again' }],
+    });
+    return {
+      testCase: 0,
+      jobIndex,
+      name,
+      ...judgement,
+      needsOthers: false,
+      refused: 0,
+      slowestDeliveryUs: 0,
+      wallMs: 0,
+    };
   });
   return { testCase: 0, entries, outcomes, size: entries.length };
 }
@@ -51,7 +64,7 @@ function summaryOf(
 ) {
   const plan = planWith(states);
   const planned = plan.outcomes.map(({ name, jobIndex, findings }) => {
-    const violations = findings.map((kind) => ({ ...violationOf(`${kind}/x`), kind: kind as FindingKind }));
+    const violations = findings.map(({ kind }) => ({ ...violationOf(`${kind}/x`), kind: kind as FindingKind }));
     return ranAt(jobIndex, { seed: '1', planned: [name], violations, sometimes: new Map() });
   });
   const runs = [
@@ -59,7 +72,7 @@ function summaryOf(
     ...random.map((run, nth) => ranAt(100 + nth, { seed: `${nth + 1}`, sometimes: new Map(), ...run })),
   ];
   const recorded = runs
-    .filter(({ result }) => result.violations.length > 0)
+    .flatMap((ran) => resultsToReport(ran.result).map((result) => ({ ...ran, result })))
     .map((ran) => ({ ...recordedAt(ran), cell: plan.entries[ran.jobIndex] }));
   const testCases = [testCaseWith({ name: 'chat', file: 'chat.yaml', hasChaos: true })];
   return summarize(explorationWith({ testCases, plans: [plan], runs, recorded, ...given }));
@@ -89,11 +102,13 @@ describe('the table', () => {
     expect(rows).toEqual([
       'single messages | ✓',
       'crashes in traffic | 1/2 | lost | f/leader-crash-rooms-lost-crashes-in-traffic-api-0c9a1f.json',
-      'pauses | no effect | not run',
-      'is cut off | lost | undecided | f/leader-crash-rooms-lost-is-cut-off-db1-0c9a1f.json',
+      'pauses | unknown | not run',
+      'is cut off | lost | unknown | f/leader-crash-rooms-lost-is-cut-off-db1-0c9a1f.json',
     ]);
-    expect(lines.join('\n')).toMatch(/plan +2 held, 2 failed, 1 undecided, 1 without effect, 3 not run, in 6 runs/);
-    expect(lines.join('\n')).toMatch(/warning +is-cut-off\/api undecided: nothing was delivered\n/);
+    expect(lines.join('\n')).toMatch(/plan +2 held, 2 violated, 2 unknown, 3 not run, in 6 runs/);
+    expect(lines.join('\n')).toMatch(
+      /unknown +pauses\/db1: it is without effect\s+try again\s+is-cut-off\/api: it is undecided\n/,
+    );
   });
 
   it('follows one page for each kind of finding, however many situations show it', () => {
@@ -113,8 +128,8 @@ describe('the table', () => {
     expect(textOf(calm, [{ violations }])).toMatch(/random runs +crashed, lost, altered /);
   });
 
-  it('counts no vacuous random run as held', () => {
-    const text = textOf(calm, [{}, { verdict: 'vacuous' }]);
+  it('counts no unknown random run as held', () => {
+    const text = textOf(calm, [{}, withoutDeliveries]);
     expect(text).toMatch(/random runs +1\/2\n/);
     expect(text).toContain('npx tutti run chat.yaml --seed 2');
   });
@@ -151,7 +166,7 @@ describe('the advice', () => {
     ['duplicates', [duplicated], 'delivery: at-least-once'],
     ['a loss in another run', [duplicated, withChecks('lost', 'accepted-lost')], undefined],
     ['an undecided loss', [{ ...duplicated, counts: unfinished }], undefined],
-    ['a stuck run', [duplicated, { verdict: 'stuck' }], undefined],
+    ['a stuck run', [duplicated, stuckFor('no leader')], undefined],
   ])('names only a guarantee that no run breaks: %s', (_, runs, claim) => {
     expect(/claim `(.*?)`/.exec(textOf(calm, runs))?.[1]).toBe(claim);
   });

@@ -35,6 +35,7 @@ describe('a scenario file', () => {
       },
       settings: {},
       situations: [],
+      audit: { crash: false },
       network: {
         'client-server': link,
         'gateway-replica': link,
@@ -417,7 +418,7 @@ it('what a run must show is counted in every seed, or in a share of a batch', ()
 
 it.each([
   ['held', { kind: 'held' }],
-  ['stuck', { kind: 'stuck' }],
+  ['stuck', { kind: 'violated', names: ['stuck'] }],
   ['{ violated: [persisted, ordered] }', { kind: 'violated', names: ['persisted', 'ordered'] }],
 ])('expects %s', (told, expectation) => {
   expect(scenario(`expect: ${told}`).expect).toEqual(expectation);

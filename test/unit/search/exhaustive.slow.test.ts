@@ -107,7 +107,7 @@ describe('an exhaustive search', () => {
     ).toEqual([
       [expect.stringMatching(/^chat1 loses power .*, and what it has not synced with it; it is back after/), 'held'],
     ]);
-    expect(replay(failure, prepared).outcome).toBe('reproduced');
+    expect(replay(failure, prepared).isReproduced).toBe(true);
   });
 
   it('injects its own faults, and ignores those of the scenario', async () => {

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { batchExitCode } from '../../../src/cli/exit-codes.ts';
 import { Deadline } from '../../../src/harness/deadline.ts';
+import { exitCodeOf } from '../../../src/judge/exit-codes.ts';
 import { colorsAt, explorationText } from '../../../src/report/index.ts';
 import type { Progress } from '../../../src/run/index.ts';
 import { type ExplorationOptions, explore } from '../../../src/search/explore.ts';
@@ -67,9 +67,9 @@ describe('an exploration', () => {
     });
     expect(heard).toEqual(['0:1', '1:1', '0:2', '1:2']);
     expect(seedsRun(results)).toEqual(['0:1', '0:2', '1:1', '1:2']);
-    expect(summarize(results).batches.map(({ batch }) => [batch.scenario, batch.asExpected])).toEqual([
-      ['a', true],
-      ['b', true],
+    expect(summarize(results).batches.map(({ batch }) => [batch.scenario, batch.verdict])).toEqual([
+      ['a', 'held'],
+      ['b', 'held'],
     ]);
   });
 
@@ -209,14 +209,14 @@ describe('a run that does not finish', () => {
     const text = explorationText(summary, { colors: colorsAt(0), out: 'failures', unwritten: new Set() });
     return {
       text,
-      exitCode: batchExitCode({ ...summary.results, batches: summary.batches.map(({ batch }) => batch) }, false),
+      exitCode: exitCodeOf(summary),
     };
   }
 
-  it('proves nothing at the timeout of a run', async () => {
+  it('is unknown at the timeout of a run', async () => {
     const { text, exitCode } = await reportAfter(113_000, { timeoutMs: 113_000 });
     expect(exitCode).toBe(3);
-    expect(text).toMatch(/^\? {2}unfinished /);
+    expect(text).toMatch(/^\? {2}unknown /);
     expect(text).toMatch(
       /no result +a seed 2: unfinished after 113s.*\n.* db .*\n +last output of db:\n +PANIC: no space left/,
     );
@@ -295,7 +295,7 @@ describe('regressions', () => {
     ]);
     const { batches, failures } = summarize(results);
     expect(failures).toEqual([]);
-    expect(batches.map(({ batch }) => batch.asExpected)).toEqual([false, true]);
+    expect(batches.map(({ batch }) => batch.verdict)).toEqual(['violated', 'held']);
     const second = await runExploration(plan, { seeds: 2, shard: { index: 2, of: 2 } });
     expect(second.runs.map(({ testCase }) => testCase)).toEqual([1]);
   });

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { FindingKind } from '../../../src/contract/index.ts';
-import { kindOfFailed, savedFailures, shownFailures, unexpectedResults } from '../../../src/search/failure-groups.ts';
+import { leadingKindOf, resultsToReport, savedFailures, shownFailures } from '../../../src/search/failure-groups.ts';
 import type { TestCase } from '../../../src/search/results.ts';
 import { failingAt, recordedAt, testCaseWith } from '../../support/exploration-results.ts';
 import { resultWith, violationOf } from '../../support/results.ts';
@@ -8,18 +8,17 @@ import { resultWith, violationOf } from '../../support/results.ts';
 function kindsIn(kinds: readonly (FindingKind | undefined)[], given: Partial<TestCase> = {}): readonly string[] {
   const violations = kinds.map((kind) => ({ ...violationOf('contract/threw'), ...(kind && { kind }) }));
   const testCase = testCaseWith(given);
-  const result = resultWith({ violations, mutant: testCase.mutant });
-  return unexpectedResults(result, testCase).map(kindOfFailed);
+  const result = resultWith({ violations, mutant: testCase.mutant }, testCase.expect);
+  return resultsToReport(result).map(leadingKindOf);
 }
 
 it('a run has a failure for each kind of finding', () => {
   expect(kindsIn(['lost', 'out-of-order', 'lost', undefined])).toEqual(['lost', 'out-of-order', 'contract/threw']);
 });
 
-it('expected findings, the consequences of a mutant and regressions are no failures', () => {
+it('expected findings and the consequences of a mutant are no failures', () => {
   expect(kindsIn(['lost', 'duplicated'], { expect: { kind: 'violated', names: ['lost'] } })).toEqual(['duplicated']);
   expect(kindsIn(['lost', 'duplicated'], { mutant: 'forgets' })).toEqual(['lost']);
-  expect(kindsIn(['lost'], { isRegression: true })).toEqual([]);
 });
 
 it('the first failure of each cell is saved, and the first of each kind is shown', () => {

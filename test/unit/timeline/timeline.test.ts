@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { makeMessage, type Violation } from '../../../src/contract/index.ts';
 import { timelineOf } from '../../../src/timeline/causes.ts';
-import { resultWith, violationOf } from '../../support/results.ts';
+import { violationOf } from '../../support/results.ts';
 import { type PartialEntry as Entry, entryWith } from '../../support/trace.ts';
 
 const [server, c1, c2, db, c3] = [1, 2, 3, 4, 5];
@@ -12,15 +12,17 @@ const nodes = names.map((name) => (name === undefined ? undefined : { name, isCl
 function stepsOf(trace: readonly (Entry | readonly Entry[])[], finding?: Partial<Violation>) {
   const entries = trace.flat().map((entry, at) => entryWith({ event: at + 1, cause: at, atUs: at * 10_000, ...entry }));
   const { event, atUs } = entries.at(-1)!;
-  const result = resultWith({
-    violations:
-      finding === undefined ? [] : [{ ...violationOf('all-or-nothing/undelivered'), event, atUs, ...finding }],
-    stuck: { cause: 'cannot-receive', nodes: ['c2'], output: [] },
-    undecidedCheck: { property: 'liveness', check: 'cannot-receive' },
-    events: event,
-    virtualUs: atUs + 60_000_000,
-  });
-  return timelineOf({ entries, nodes, lastEvent: event }, result);
+  const stuck: Violation = {
+    kind: 'stuck',
+    property: 'liveness',
+    check: 'cannot-receive',
+    description: '',
+    nodes: [3],
+    event,
+    atUs: atUs + 60_000_000,
+  };
+  const found = { ...violationOf('all-or-nothing/undelivered'), event, atUs, ...finding };
+  return timelineOf({ entries, nodes, lastEvent: event }, { violations: [finding ? found : stuck], events: event });
 }
 
 function timeline(...given: Parameters<typeof stepsOf>): string[] {

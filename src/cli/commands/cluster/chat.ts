@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { exists, readLines } from '../../../files/read.ts';
 import { appendText, writeAtomically } from '../../../files/write.ts';
+import { ExitCode } from '../../../judge/exit-codes.ts';
 import { InputError } from '../../../scenario/errors.ts';
 import { type ChatClient, type ChatMessage, connect } from '../../../server/client/index.ts';
 import { readConfig, urlOf } from '../../../server/config.ts';
@@ -13,7 +14,6 @@ import { privateFileMode, privateFolderMode } from '../../../server/disk.ts';
 import { configName, localFolder } from '../../../server/local.ts';
 import { lockFolder } from '../../../server/lock.ts';
 import { pickOne } from '../../errors.ts';
-import { ExitCode } from '../../exit-codes.ts';
 import { defineCommand, type OptionValues } from '../../options.ts';
 import { stopSignals, type Terminal, watchInterrupts } from '../../terminal.ts';
 
@@ -144,7 +144,7 @@ async function sendLines(
   }: { readonly screen: Screen; readonly stop: AbortController; readonly unconfirmedLines: UnconfirmedLines },
 ): Promise<ExitCode> {
   let room = firstRoom;
-  let exitCode: ExitCode = ExitCode.asExpected;
+  let exitCode: ExitCode = ExitCode.ok;
   const sending: Promise<void>[] = [];
   const lines = screen.open(stop);
   screen.prompt(`${client.user} in ${room}> `);
@@ -159,7 +159,7 @@ async function sendLines(
         clearTimeout(slow);
         unconfirmedLines.remove(line);
         if (outcome === 'accepted') return;
-        exitCode = ExitCode.notAsExpected;
+        exitCode = ExitCode.violated;
         screen.note(`${line}\n  ${outcome === 'refused' ? 'not sent' : 'perhaps not sent'}: ${reason}`);
       });
       if (sending.push(sent.catch((error) => stop.abort(error))) > maxUnconfirmed) await sending.shift();

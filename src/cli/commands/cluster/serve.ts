@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { defined } from '../../../base/assert.ts';
 import type { Protocol } from '../../../contract/index.ts';
 import { registry } from '../../../harness/built-in-protocols.ts';
+import { ExitCode } from '../../../judge/exit-codes.ts';
 import { shellQuoted } from '../../../report/command.ts';
 import { InputError } from '../../../scenario/errors.ts';
 import { type Config, clusterOf, readConfig, urlOf } from '../../../server/config.ts';
@@ -18,7 +19,6 @@ import {
 import { serve } from '../../../server/server.ts';
 import { didYouMean } from '../../../values/wording.ts';
 import { pickOne } from '../../errors.ts';
-import { ExitCode } from '../../exit-codes.ts';
 import { defineCommand, type OptionValues, parseCount } from '../../options.ts';
 import { stopSignals, type Terminal, watchInterrupts } from '../../terminal.ts';
 
@@ -88,7 +88,7 @@ async function serveNode(
   if (request.init) {
     await initFolder(cluster, self);
     terminal.print(`${self.folder} is ready. Start ${name} without --init.`);
-    return ExitCode.asExpected;
+    return ExitCode.ok;
   }
   // A child of --local ends with its parent, even if that is killed.
   process.on('disconnect', () => stop.abort()).channel?.unref();
@@ -110,7 +110,7 @@ async function serveNode(
     },
   });
   history?.close();
-  return ExitCode.asExpected;
+  return ExitCode.ok;
 }
 
 async function protocolOf({ protocol: name, pathOf, errorAt }: Config, mutant: string | undefined): Promise<Protocol> {
@@ -155,7 +155,7 @@ async function serveLocal(
   // The cluster works without any one node, and `supervise` restarts that node.
   if (failures > 1 || signal.aborted) {
     killAll();
-    if (signal.aborted) return ExitCode.asExpected;
+    if (signal.aborted) return ExitCode.ok;
     throw InputError.of(file, `${failures} of ${names.length} nodes cannot start`, 'the lines above say why');
   }
   terminal.print(
@@ -172,5 +172,5 @@ async function serveLocal(
     }
   };
   await Promise.all([...servers].map(supervise));
-  return ExitCode.asExpected;
+  return ExitCode.ok;
 }

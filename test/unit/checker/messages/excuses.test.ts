@@ -85,13 +85,15 @@ describe('a fault near a message that is lost at 100 s', () => {
 
   it('leaves it undecided if the program has exited by itself', () => {
     const exit = fault(99, 101, { name: 'exit', node: 'api' });
-    expect(outcome(inMemory, exit, confirmed(100))).toBe('vacuous own-exit');
+    expect(outcome(inMemory, exit, confirmed(100))).toBe('unknown own-exit');
     expect(outcome(inMemory, fault(90, 91), exit, confirmed(100))).toBe('held not-persisted');
   });
 
   it('leaves it undecided if no line has a time', () => {
     const lines = [...start, ...fault(30, 40), ...confirmed(100)].map(({ time: _, ...line }) => line);
-    expect(checkFiles([lines], { ...atMostOnce, isComplete: true }).reason).toContain('give each line a `time`');
+    expect(checkFiles([lines], { ...atMostOnce, isComplete: true }).questions[0]?.remedy).toContain(
+      'give each line a `time`',
+    );
   });
 });
 
@@ -219,7 +221,7 @@ describe('a stated latency', () => {
 describe('a subscription that ends instead of bringing the message', () => {
   const missed = [...confirmed(100), ...at(100.1, 'a delivered m')];
   it.each([
-    ['vacuous connection-ended', at(101, 'b unsubscribed')],
+    ['unknown connection-ended', at(101, 'b unsubscribed')],
     ['not-delivered', at(110, 'b unsubscribed')],
     ['held not-connected', [...fault(90, 91, { scope: 'client', node: 'b' }), ...at(110, 'b unsubscribed')]],
     ['held left', at(101, 'b joining in other; b unsubscribed')],
@@ -231,11 +233,11 @@ describe('a subscription that ends instead of bringing the message', () => {
 
 describe('a complete log is no pass', () => {
   it('if a member joins again instead of getting a message', () => {
-    expect(outcome({}, confirmed(100), at(101, 'a delivered m; b joined'))).toBe('vacuous rejoined');
+    expect(outcome({}, confirmed(100), at(101, 'a delivered m; b joined'))).toBe('unknown rejoined');
   });
 
   it('if a member never subscribes', () => {
-    expect(outcome(connected, at(50, 'c joined'), works(100, 'm'))).toBe('vacuous never-subscribed');
+    expect(outcome(connected, at(50, 'c joined'), works(100, 'm'))).toBe('unknown never-subscribed');
   });
 });
 
@@ -277,9 +279,9 @@ describe('a failed send', () => {
 });
 
 describe('a log that may lack lines', () => {
-  it('proves nothing about a room without members', () => {
-    const { verdict, reason } = check({ isComplete: false }, at(5, 'a broadcast m in attic; m accepted'));
-    expect([verdict, reason]).toEqual(['vacuous', expect.stringContaining('room attic')]);
+  it('is unknown for a room without members', () => {
+    const { verdict, questions } = check({ isComplete: false }, at(5, 'a broadcast m in attic; m accepted'));
+    expect([verdict, questions[0]?.reason]).toEqual(['unknown', expect.stringContaining('room attic')]);
   });
 
   it.each(['total', 'per-sender', 'none'] as const)(

@@ -25,7 +25,7 @@ describe('tutti explore --exhaustive', () => {
   it('exits with 0 if every run holds, and says how many there were', async () => {
     const { code, folder, printed, logged } = await exhausted(sound);
     expect([code, logged, readdirSync(folder)]).toEqual([0, [], ['a.yaml']]);
-    expect(printed[0]).toMatch(/^held {2}a {2}chat-server\n/);
+    expect(printed[0]).toMatch(/^✓ {2}held {2}a {2}chat-server\n/);
     expect(printed[0]).toMatch(/searched {4}\d+ runs: 1 with no deviation, \d+ with 1 deviation\n/);
     expect(printed[0]).toContain('completed: at most 1 deviation, and everything holds');
   });
@@ -40,13 +40,13 @@ describe('tutti explore --exhaustive', () => {
     expect(printed[0]).toContain('with no deviation everything holds');
     const { terminal, printed: replayed } = fakeTerminal();
     expect(await replayFailure(file, {}, terminal)).toBe(1);
-    expect(replayed[0]).toMatch(/^✗ {2}reproduced/);
+    expect(replayed[0]).toMatch(/^✗ {2}violated {2}reproduced/);
   });
 
-  it('exits with 0 for an expected failure, and with 1 if the expected failure is missing', async () => {
+  it('exits with 0 for an expected failure, and with 3 if the expected failure is missing', async () => {
     const expecting = 'expect: { violated: [ordered, persisted] }\n';
     expect((await exhausted(`${forgetful}${expecting}`)).code).toBe(0);
-    expect((await exhausted(`${sound}${expecting}`)).code).toBe(1);
+    expect((await exhausted(`${sound}${expecting}`)).code).toBe(3);
   });
 
   it('prints one object that fits the schema of reports', async () => {
@@ -64,7 +64,7 @@ describe('tutti explore --exhaustive', () => {
 
   it('exits with 3 if nothing is delivered', async () => {
     const { code, printed } = await exhausted(sound.replace('broadcasts: 1', 'broadcasts: 0'), { deviations: '0' });
-    expect([code, printed[0]]).toEqual([3, expect.stringMatching(/^vacuous {2}a {2}chat-server\n/)]);
+    expect([code, printed[0]]).toEqual([3, expect.stringMatching(/^\? {2}unknown {2}a {2}chat-server\n/)]);
   });
 
   it('lists the parts of the scenario that it ignores', async () => {

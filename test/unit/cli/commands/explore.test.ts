@@ -24,12 +24,12 @@ async function explored(text: string, request: ExploreRequest = {}, environment:
   return { code, folder, printed, logged };
 }
 
-function problemsIn([text = '']: readonly string[]): readonly string[] {
-  return reportSchema.parse(JSON.parse(text)).scenarios[0]?.problems ?? [];
+function reasonsIn([text = '']: readonly string[]): readonly string[] {
+  return reportSchema.parse(JSON.parse(text)).scenarios[0]?.questions.map(({ reason }) => reason) ?? [];
 }
 
 describe('tutti explore', () => {
-  it('exits with 0 and writes no files if every result is as expected', async () => {
+  it('exits with 0 and writes no files if every scenario holds', async () => {
     const { code, folder, printed, logged } = await explored(small);
     expect(code).toBe(0);
     expect(printed[0]).toMatch(/^✓ +held .* 3 seeds /);
@@ -78,17 +78,15 @@ describe('tutti explore', () => {
     const given = { protocol: 'test/fixtures/protocols/counts-runs.ts', seeds: '2', json: true };
     const { code, printed } = await explored(small, given);
     expect(code).toBe(4);
-    expect(problemsIn(printed)[0]).toMatch(/^seed 1 gives two different runs: .* at event \d+, /);
+    expect(reasonsIn(printed)[0]).toMatch(/^seed 1 gives two different runs: .* at event \d+, /);
   });
 
   it('exits with 4 if a seed fails only once', async () => {
     const given = { protocol: 'test/fixtures/protocols/fails-once.ts', seeds: '25', json: true };
     const { code, printed } = await explored(small, given);
     expect(code).toBe(4);
-    expect(problemsIn(printed)).toEqual([
-      expect.stringMatching(/^seed \d+ gives two different runs: /),
-      expect.stringMatching(/violated \(contract/),
-    ]);
+    expect(reasonsIn(printed)).toEqual([expect.stringMatching(/^seed \d+ gives two different runs: /)]);
+    expect(JSON.parse(printed[0] ?? '').scenarios).toMatchObject([{ findings: [{ kind: 'contract/threw' }] }]);
   });
 
   it('reports no failure that the scenario expects', async () => {

@@ -18,6 +18,8 @@ topology: { clients: 2, rooms: 1 }
 workload: { broadcasts: 4, every: 5ms }
 `;
 
+const stuck = `${small}faults: [{ at: 10ms, crash: chat1, restart: never }]`;
+
 function fileWith(text: string): string {
   return join(temporaryFolder({ 'small.yaml': text }), 'small.yaml');
 }
@@ -81,16 +83,17 @@ describe('tutti run', () => {
     await expect(runScenarios([lonely], {}, terminal)).rejects.toThrow(InputError);
   });
 
-  it('exits with 0 if every result is as expected', async () => {
+  it('exits with 0 if every scenario holds', async () => {
     const { terminal, printed, logged } = fakeTerminal();
     expect(await runScenarios([fileWith(small)], {}, terminal)).toBe(0);
     expect(printed.join('\n')).toMatch(/^✓ {2}held {6}small {2}chat-server {2}seed 1 /);
     expect(logged).toEqual([]);
   });
 
-  it('exits with 1 for an unexpected result, and with 3 if too little happened', async () => {
+  it('exits with 1 for a finding, and with 3 if too little happened', async () => {
     const { terminal } = fakeTerminal();
-    expect(await runScenarios([fileWith(`${small}expect: stuck`)], {}, terminal)).toBe(1);
+    expect(await runScenarios([fileWith(stuck)], { out: temporaryFolder() }, terminal)).toBe(1);
+    expect(await runScenarios([fileWith(`${small}expect: stuck`)], {}, terminal)).toBe(3);
     expect(await runScenarios([fileWith(`${small}at-least: { drop: 1 }`)], {}, terminal)).toBe(3);
   });
 
@@ -103,7 +106,7 @@ describe('tutti run', () => {
   });
 
   it('writes the reports of explore, each with all scenarios', async () => {
-    const folder = temporaryFolder({ 'a.yaml': small, 'b.yaml': `${small}expect: stuck` });
+    const folder = temporaryFolder({ 'a.yaml': small, 'b.yaml': stuck });
     const out = temporaryFolder();
     const read = (name: string) => readFileSync(join(out, name), 'utf8');
     const { terminal, printed } = fakeTerminal();
@@ -114,7 +117,7 @@ describe('tutti run', () => {
     expect(read('job.md')).toContain('| ❌ | b |');
     expect(printed.at(-1)).toMatch(/^::error file=.*b\.yaml/);
     const { scenarios } = reportSchema.parse(JSON.parse(read('report.json')));
-    expect(scenarios).toMatchObject([{ asExpected: true }, { asExpected: false }]);
+    expect(scenarios).toMatchObject([{ verdict: 'held' }, { verdict: 'violated' }]);
     const merged = fakeTerminal();
     await mergeReports(out, { out, json: true }, merged.terminal, {});
     expect(JSON.parse(merged.printed.join(''))).toMatchObject({ exitCode: 1, scenarios });
@@ -125,14 +128,16 @@ describe('tutti run', () => {
     const { terminal, printed } = fakeTerminal();
     expect(await runScenarios([fileWith(small)], given, terminal)).toBe(4);
     expect(printed.join('\n')).toMatch(
-      /^✗ {2}held {6}small .*\n {2}seed 1 runs differently if each process evaluates the protocol's code: .*; at event 5, /,
+      /^\? {2}unknown {3}small .*\n {2}\? seed 1 runs differently if each process evaluates the protocol's code: .*; at event 5, /,
     );
     const json = fakeTerminal();
     expect(await runScenarios([fileWith(small)], { ...given, json: true }, json.terminal)).toBe(4);
     const report: Report = reportSchema.parse(JSON.parse(json.printed.join('')));
     expect(report).toMatchObject({
       exitCode: 4,
-      scenarios: [{ asExpected: false, selfChecks: [{ seed: '1', divergence: { cause: 'shared', event: 5 } }] }],
+      scenarios: [
+        { questions: [{ kind: 'diverged' }], selfChecks: [{ seed: '1', divergence: { cause: 'shared', event: 5 } }] },
+      ],
     });
   });
 
@@ -167,7 +172,7 @@ describe('tutti run', () => {
       const { terminal, printed } = fakeTerminal(interrupt);
       expect(await runScenarios([fileWith(small)], { json: true, seeds: '9' }, terminal)).toBe(130);
       const report: Report = JSON.parse(printed[0] ?? '');
-      expect(report).toMatchObject({ interrupted: true, asExpected: false, exitCode: 130 });
+      expect(report).toMatchObject({ interrupted: true, verdict: 'unknown', exitCode: 130 });
       expect(report.runs).toHaveLength(2);
       const text = fakeTerminal(interrupt);
       await runScenarios([fileWith(small)], { seeds: '9' }, text.terminal);
@@ -194,7 +199,7 @@ describe('tutti run', () => {
     expect(await runScenarios([powerLoss], { mutant: 'ack-before-sync', trace, out }, terminal)).toBe(130);
     expect(executions.count).toBe(1);
     expect(printed[0]).toMatch(/✗ lost {2}c2-3.*loses power/s);
-    expect(replay(join(out, readdirSync(out)[0]!)).outcome).toBe('reproduced');
+    expect(replay(join(out, readdirSync(out)[0]!)).isReproduced).toBe(true);
     expect(printed.at(-1)).toBe('interrupted after 1 of 1 run');
     expect(readFileSync(trace, 'utf8')).toMatch(/"tutti-trace-end","verdict":"violated".*\n$/);
   });

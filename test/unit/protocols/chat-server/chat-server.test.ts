@@ -36,7 +36,6 @@ faults:
 `;
     const results = runSeeds(chatServer, scenario, 6);
     expect(signatures(results)).toEqual([]);
-    expect(verdicts(results)).not.toContain('stuck');
     for (const fault of ['lost-sector', 'failed-read', 'failed-write', 'failed-sync']) {
       expect(results.some(({ faults }) => (faults.get(fault) ?? 0) > 0)).toBe(true);
     }
@@ -47,7 +46,6 @@ faults:
     const scenario = `${busy}
 disk: { latency: hdd }
 faults: [{ after: { sent: ack }, nth: 10, times: 12, power-loss: it, restart: 50ms..200ms }]
-expect: { violated: [persisted] }
 `;
     const results = runSeeds(mutant, scenario, 4);
     expect(verdicts(results)).toEqual(['violated']);

@@ -10,6 +10,7 @@ import { commandsApplied } from '../../../../src/protocols/rooms/commands-applie
 import { protocolSystem, run } from '../../../../src/run/index.ts';
 import { scheduleOfSeed } from '../../../../src/simulator/random/index.ts';
 import { inlineScenario } from '../../../support/inline-scenario.ts';
+import { reasonOf } from '../../../support/results.ts';
 
 type Command = Extract<Operation, { kind: 'command' }>;
 
@@ -39,12 +40,13 @@ function checksOf(operations: readonly string[], faults = '', mistakenFor?: Comm
   });
   const layout: Protocol['layout'] = (topology) =>
     protocol.layout(topology).map((spec) => (['gw2', 's1r2'].includes(spec.name) ? mistaken(spec) : spec));
-  const { violations, reason } = run({
+  const result = run({
     scenario,
     system: protocolSystem({ ...protocol, layout }),
     schedule: scheduleOfSeed('1'),
   });
-  return reason === null ? violations.map(({ property, check }) => `${property}/${check}`) : [reason];
+  const reason = reasonOf(result);
+  return reason === undefined ? result.violations.map(({ property, check }) => `${property}/${check}`) : [reason];
 }
 
 describe('commands-applied', () => {

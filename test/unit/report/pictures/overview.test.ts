@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
 import { answerOf, boundsOf } from '../../../../src/report/pictures/overview.ts';
 import type { ResultTable } from '../../../../src/report/table.ts';
-import { evaluateBatch } from '../../../../src/run/index.ts';
+import { batchOf } from '../../../../src/run/index.ts';
 import { resultWith, scenarioWith } from '../../../support/results.ts';
 
 const hostile = '<img src=x>\ufdd0"><img ';
-const batchOf = (scenario: string) =>
-  evaluateBatch(scenarioWith({ kind: 'held' }), [resultWith({ scenario, warnings: [hostile] })]);
+const batchNamed = (scenario: string) =>
+  batchOf(scenarioWith({ kind: 'held' }), [resultWith({ scenario, warnings: [hostile] })]);
 const cells = ['drawn.json', 'other.json'].map((file) => ({ text: 'lost', mark: 'bad' as const, files: [file] }));
 const table: ResultTable = {
   title: hostile,
@@ -18,14 +18,14 @@ const table: ResultTable = {
 const linkTo = (file: string) => (file === 'drawn.json' ? '#run-0' : undefined);
 
 it('a table links the cells that have a picture, and the bounds name the files of all', () => {
-  const batch = batchOf('chat');
+  const batch = batchNamed('chat');
   const overview = { batches: [batch], tables: new Map([[batch, table]]), notes: [] };
   expect(answerOf('acme', overview, linkTo).text.match(/<a /g)).toHaveLength(1);
   expect(boundsOf(overview, linkTo).text).toMatch(/drawn\.json.*other\.json/);
 });
 
 it('each finding of a cell links to its own failure', () => {
-  const batch = batchOf('chat');
+  const batch = batchNamed('chat');
   const rows = [{ name: 'crashes', cells: [{ text: 'lost, stuck', mark: 'bad' as const, files: ['a', 'b'] }] }];
   const overview = { batches: [batch], tables: new Map([[batch, { ...table, rows }]]), notes: [] };
   expect(answerOf('acme', overview, (file) => `#${file}`).text).toContain(
@@ -34,9 +34,9 @@ it('each finding of a cell links to its own failure', () => {
 });
 
 it('several scenarios each keep their table or their bounds, and text of programs stays text', () => {
-  const batches = [batchOf(hostile), batchOf('feed')];
+  const batches = [batchNamed(hostile), batchNamed('feed')];
   const overview = { batches, tables: new Map([[batches[0]!, table]]), notes: [hostile] };
   const html = answerOf(hostile, overview, linkTo).text + boundsOf(overview, linkTo).text;
-  expect(html).toMatch(/2 scenarios as expected.*<th>crashes.*feed.*exercised/s);
+  expect(html).toMatch(/2 scenarios: 2 held.*<th>crashes.*feed.*exercised/s);
   expect(html).not.toContain('<img');
 });

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { protocolSystem, run } from '../../../../src/run/index.ts';
 import { FaultBudgetTracker } from '../../../../src/run/nemesis/fault-budget.ts';
 import { scheduleOfSeed } from '../../../../src/simulator/random/index.ts';
+import { outcomeOf } from '../../../support/fixture-chat.ts';
 import { inlineScenario } from '../../../support/inline-scenario.ts';
 
 const nodes = [
@@ -147,13 +148,13 @@ describe('a lone replica that falls silent because its disk rots', () => {
   );
   const judged = (badCopies: number) => {
     const other = { ...protocol, faultBudget: { badCopies, lostNodes: 0 } };
-    const { verdict, beyondBudget } = run({ scenario, system: protocolSystem(other), schedule: scheduleOfSeed('2') });
-    return { verdict, beyondBudget };
+    const result = run({ scenario, system: protocolSystem(other), schedule: scheduleOfSeed('2') });
+    return { outcome: outcomeOf(result), beyondBudget: result.beyondBudget };
   };
 
   it('holds if that exceeds its budget, and is stuck otherwise', () => {
-    expect(judged(0)).toEqual({ verdict: 'held', beyondBudget: ['rot'] });
-    expect(judged(1)).toEqual({ verdict: 'stuck', beyondBudget: [] });
+    expect(judged(0)).toEqual({ outcome: 'held', beyondBudget: ['rot'] });
+    expect(judged(1)).toEqual({ outcome: 'stuck', beyondBudget: [] });
   });
 });
 
@@ -162,12 +163,12 @@ describe('a run of rooms', () => {
     const { scenario, protocol } = inlineScenario(
       `protocol: rooms, heal: { within: 2s }, workload: { broadcasts: 40, every: 30ms, reads: 10 }, ${keys}`,
     );
-    const { verdict, beyondBudget } = run({
+    const result = run({
       scenario,
       system: protocolSystem(protocol),
       schedule: scheduleOfSeed('1'),
     });
-    return [verdict, ...beyondBudget];
+    return [outcomeOf(result), ...result.beyondBudget];
   };
   const voters = (at: string, replicas: string) =>
     `topology: { clients: 2 }, disk: { sector: 64B }, operations: [{ at: ${at}, node: s1r1, command: voters, arguments: { replicas: ${replicas} } }]`;

@@ -3,6 +3,7 @@ import type { AnyPacket, Host, NodeSpec, Protocol } from '../../../../src/contra
 import { protocolSystem, run } from '../../../../src/run/index.ts';
 import { scheduleOfSeed } from '../../../../src/simulator/random/index.ts';
 import { inlineScenario } from '../../../support/inline-scenario.ts';
+import { reasonOf } from '../../../support/results.ts';
 
 /** Starts some work at boot, and may return a handler for packets. */
 type Work = (host: Host<AnyPacket>) => (() => void) | undefined;
@@ -15,8 +16,8 @@ function violationsWith(work: Work, declared: Partial<Protocol> = {}): string {
   const worker: NodeSpec = { name: 'worker', role: 'gateway', boot: (host) => ({ receive: work(host) ?? (() => {}) }) };
   const { codec: _, ...plain } = protocol;
   const busy: Protocol = { ...plain, ...declared, layout: (topology) => [...protocol.layout(topology), worker] };
-  const { violations, reason } = run({ scenario, system: protocolSystem(busy), schedule: scheduleOfSeed('1') });
-  return reason ?? violations.map(({ check, description }) => `${check}: ${description}`).join('\n');
+  const result = run({ scenario, system: protocolSystem(busy), schedule: scheduleOfSeed('1') });
+  return reasonOf(result) ?? result.violations.map(({ check, description }) => `${check}: ${description}`).join('\n');
 }
 
 function every(gapUs: number, act: (host: Host<AnyPacket>, nth: number) => void): Work {

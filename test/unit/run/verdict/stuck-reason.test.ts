@@ -7,6 +7,7 @@ import { protocolSystem, run } from '../../../../src/run/index.ts';
 import { scheduleOfSeed } from '../../../../src/simulator/random/index.ts';
 import { type Packet, relay } from '../../../fixtures/protocols/relay.ts';
 import { inlineScenario } from '../../../support/inline-scenario.ts';
+import { reasonOf } from '../../../support/results.ts';
 
 const few = 'topology: { gateways: 1, clients: 3 }, workload: { broadcasts: 20, every: 20ms }';
 
@@ -21,37 +22,37 @@ const stuck = (...faults: readonly string[]) =>
   outcome(`heal: { within: 2s }, expect: stuck, faults: [${faults.join(', ')}]`);
 
 describe('a run whose quorum never returns', () => {
-  it('ends stuck within a bound, as expected or not, and names nodes and room', () => {
+  it('ends stuck within a bound, expected or not, and names nodes and room', () => {
     const loss = '{ at: 200ms, power-loss: [s1r2, s1r3], restart: never }';
-    const { verdict, reason, asExpected, beyondBudget, virtualUs, undecidedCheck } = stuck(loss);
-    expect({ verdict, asExpected, beyondBudget, undecidedCheck }).toEqual({
-      verdict: 'stuck',
-      asExpected: true,
+    const result = stuck(loss);
+    expect(result).toMatchObject({
+      verdict: 'held',
+      findings: [{ kind: 'stuck', waiver: { by: 'expect' } }],
+      violations: [{ property: 'liveness', check: 'probe-unaccepted' }],
       beyondBudget: [],
-      undecidedCheck: { property: 'liveness', check: 'probe-unaccepted' },
     });
-    expect(reason).toMatch(
+    expect(reasonOf(result)).toMatch(
       / got no message confirmed or delivered in general within 2s after heal; s1r2 and s1r3 are down since 200ms; /,
     );
     // The probes and the final read each wait for `heal.within`.
-    expect(virtualUs).toBeLessThan(5_000_000);
-    expect(outcome(`faults: [${loss}]`)).toMatchObject({ verdict: 'stuck', asExpected: false });
+    expect(result.virtualUs).toBeLessThan(5_000_000);
+    expect(outcome(`faults: [${loss}]`)).toMatchObject({
+      verdict: 'violated',
+      findings: [{ kind: 'stuck', waiver: null }],
+    });
   });
 
   it('names replicas that went down one by one', () => {
-    const { reason } = stuck(
-      '{ at: 100ms, crash: s1r2, restart: never }',
-      '{ at: 200ms, crash: s1r3, restart: never }',
-    );
-    expect(reason).toContain('; s1r2 is down since 100ms; s1r3 is down since 200ms; ');
+    const result = stuck('{ at: 100ms, crash: s1r2, restart: never }', '{ at: 200ms, crash: s1r3, restart: never }');
+    expect(reasonOf(result)).toContain('; s1r2 is down since 100ms; s1r3 is down since 200ms; ');
   });
 
   it('is stuck without its gateway, and names a message that is pending', () => {
-    const { reason } = stuck(
+    const result = stuck(
       '{ at: 100ms, partition: { from: gw1, to: c2 }, for: 400ms }',
       '{ at: 200ms, crash: gw1, restart: never }',
     );
-    expect(reason).toMatch(/; gw1 is down since 200ms; c\d-\d+ has no outcome$/);
+    expect(reasonOf(result)).toMatch(/; gw1 is down since 200ms; c\d-\d+ has no outcome$/);
   });
 });
 
@@ -97,7 +98,7 @@ describe('a stuck run without any failure', () => {
       host.observe.readStarted(operation.read, operation.room);
       return true;
     });
-    expect(resultOf(mute).reason).toBe(
+    expect(reasonOf(resultOf(mute))).toBe(
       'persisted is undecided: general cannot be read back within 2s after heal; chat1 runs',
     );
   });
@@ -106,7 +107,7 @@ describe('a stuck run without any failure', () => {
 describe('in quorum mode', () => {
   const waitsForEveryone = roomsWith({ ...correctRules, isQuorum: (sets, agrees) => sets.flat().every(agrees) });
   const named = (...faults: readonly string[]) =>
-    outcome(`heal: { mode: quorum, within: 2s }, faults: [${faults.join(', ')}]`, waitsForEveryone).reason;
+    reasonOf(outcome(`heal: { mode: quorum, within: 2s }, faults: [${faults.join(', ')}]`, waitsForEveryone));
 
   it('excluded replicas stay as they are, and are named if the run gets stuck', () => {
     // Each fault hits all replicas, so it does not matter which one the seed excludes.

@@ -1,7 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { loadScenario } from '../../../../src/api/index.ts';
-import { describeUnmet, unmetByOneRun, unmetExpectations } from '../../../../src/run/verdict/verdict.ts';
+import { questionOfUnmet, type UnmetExpectation } from '../../../../src/judge/expectations.ts';
+import { unmetExpectations } from '../../../../src/run/verdict/unmet.ts';
 import { scenarioWith } from '../../../support/results.ts';
+
+const describeUnmet = (unmet: UnmetExpectation) => questionOfUnmet(unmet).reason;
+const unmetByOneRun = (all: readonly UnmetExpectation[]) => all.filter(({ ofPpm }) => ofPpm === 1_000_000);
 
 describe('unmet expectations', () => {
   const shown = {
@@ -21,8 +25,8 @@ describe('unmet expectations', () => {
   });
 
   it('include too many refused messages', () => {
-    expect(told(400, 41)).toEqual(['refused messages: 41, at most 40 allowed (workload.refused)']);
-    expect(told(5, 1)).toEqual(['refused messages: 1, at most 0 allowed (workload.refused)']);
+    expect(told(400, 41)).toEqual(['refused messages: 41, at most 40 allowed']);
+    expect(told(5, 1)).toEqual(['refused messages: 1, at most 0 allowed']);
   });
 
   it('include random disk faults that never happened', () => {
@@ -31,8 +35,8 @@ describe('unmet expectations', () => {
     const faults = new Map([['lying-sync', 1]]);
     const lacks = unmetExpectations({ ...held, disk }, { ...shown, faults, broadcasts: 0, refused: 0 });
     expect(lacks.map(describeUnmet)).toEqual([
-      'fault "failed-sync" never happened (to allow this, write `at-least: { failed-sync: 0 }`)',
-      'fault "torn-sector" never happened (to allow this, write `at-least: { torn-sector: 0 }`)',
+      'fault "failed-sync" never happened',
+      'fault "torn-sector" never happened',
     ]);
   });
 
@@ -41,12 +45,12 @@ describe('unmet expectations', () => {
     const quorum = { ...held, heal: { ...held.heal, mode: 'quorum' } as const };
     const told = (...faults: (readonly [string, number])[]) =>
       unmetExpectations(quorum, { ...shown, faults: new Map(faults), broadcasts: 0, refused: 0 }).map(describeUnmet);
-    expect(told()).toEqual(['fault "retire" never happened (to allow this, write `at-least: { retire: 0 }`)']);
+    expect(told()).toEqual(['fault "retire" never happened']);
     expect(told(['retire', 1])).toEqual([]);
     expect(told(['wipe', 1])).toEqual([]);
   });
 
-  it('make a run vacuous if too many messages are refused', () => {
+  it('make a run unknown if too many messages are refused', () => {
     const lacks = unmetExpectations(scenarioWith({ kind: 'held' }), { ...shown, broadcasts: 400, refused: 41 });
     expect(unmetByOneRun(lacks)).toEqual(lacks);
   });
@@ -81,7 +85,7 @@ describe('unmet expectations', () => {
     expect(unmetByOneRun(lacks)).toEqual(lacks);
   });
 
-  it('make a run vacuous by random faults only if no fault happened at all', () => {
+  it('make a run unknown by random faults only if no fault happened at all', () => {
     const held = scenarioWith({ kind: 'held' });
     const scenario = { ...held, disk: { ...held.disk, failSyncPpm: 1, liePpm: 1 } };
     const missingInOneRun = (faults: ReadonlyMap<string, number>) =>
@@ -92,7 +96,7 @@ describe('unmet expectations', () => {
     expect(missingInOneRun(new Map([['lying-sync', 1]]))).toEqual([]);
   });
 
-  it('make a run vacuous by a fault with a fixed time, but not by one that happens now and then', () => {
+  it('make a run unknown by a fault with a fixed time, but not by one that happens now and then', () => {
     const rules = [
       { at: '1s', crash: 'server' },
       { every: '1s', pause: 'server' },

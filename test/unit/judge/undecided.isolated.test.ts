@@ -1,32 +1,32 @@
 /** One run with an undecided confirmed message is no pass, through every entry point. */
 import { join } from 'node:path';
 import { expect, it, vi } from 'vitest';
-import { explore, simulate } from '../../../../src/api/index.ts';
-import '../../../../src/api/vitest.ts';
-import { exploreScenarios } from '../../../../src/cli/commands/explore.ts';
-import { mergeReports } from '../../../../src/cli/commands/merge.ts';
-import { replayFailure } from '../../../../src/cli/commands/replay.ts';
-import { runScenarios } from '../../../../src/cli/commands/run.ts';
-import type { Terminal } from '../../../../src/cli/terminal.ts';
-import { failureText } from '../../../../src/failures/file.ts';
-import { ackBeforeSync, failing, powerLoss, twoPeople } from '../../../support/failures.ts';
-import { fakeTerminal } from '../../../support/fake-terminal.ts';
-import { temporaryFolder } from '../../../support/temporary-folder.ts';
+import { explore, simulate } from '../../../src/api/index.ts';
+import '../../../src/api/vitest.ts';
+import { exploreScenarios } from '../../../src/cli/commands/explore.ts';
+import { mergeReports } from '../../../src/cli/commands/merge.ts';
+import { replayFailure } from '../../../src/cli/commands/replay.ts';
+import { runScenarios } from '../../../src/cli/commands/run.ts';
+import type { Terminal } from '../../../src/cli/terminal.ts';
+import { failureText } from '../../../src/failures/file.ts';
+import { ackBeforeSync, failing, powerLoss, twoPeople } from '../../support/failures.ts';
+import { fakeTerminal } from '../../support/fake-terminal.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 // Seed 2 and shrunk runs are undecided.
-vi.mock('../../../../src/run/run.ts', async (original) => {
-  const actual = await original<typeof import('../../../../src/run/run.ts')>();
-  const { decideVerdict } = await import('../../../../src/run/verdict/verdict.ts');
-  const unmet = [{ kind: 'undecided', name: 'c1-1', found: 0, wanted: 1, ofPpm: 1_000_000 }] as const;
-  const decided = decideVerdict({ violations: [], stuck: undefined, unmet, expect: { kind: 'held' } });
+vi.mock('../../../src/run/run.ts', async (original) => {
+  const actual = await original<typeof import('../../../src/run/run.ts')>();
+  const { judgeRun } = await import('../../../src/judge/index.ts');
+  const { undecidedFor } = await import('../../support/results.ts');
   const runWithDetails: typeof actual.runWithDetails = (...options) => {
     const { result, execution } = actual.runWithDetails(...options);
-    return { execution, result: ['2', 'defaults'].includes(result.seed) ? { ...result, ...decided, unmet } : result };
+    const facts = { ...result, ...(['2', 'defaults'].includes(result.seed) && undecidedFor()) };
+    return { execution, result: { ...facts, ...judgeRun(facts, execution.scenario.expect) } };
   };
   return { ...actual, runWithDetails };
 });
 
-const namesSeed = /proved nothing.*repeat +npx tutti run \S+ --seed 2/s;
+const namesSeed = /unknown.*c2 never got c1-1.*repeat +npx tutti run \S+ --seed 2/s;
 
 async function expectNoProof(text: RegExp, command: (terminal: Terminal) => Promise<number>): Promise<void> {
   const { terminal, printed } = fakeTerminal();
@@ -53,15 +53,15 @@ it('run and replay of a shrunk regression', async () => {
   const { mutant: _, ...failure } = failing(powerLoss, '1', ackBeforeSync).failure;
   const text = failureText({ ...failure, expect: 'held', schedule: { base: 'defaults', overrides: [] } });
   const file = join(temporaryFolder({ 'old.json': text }), 'old.json');
-  const namesFile = /proved nothing.*repeat +npx tutti replay \S+old.json/s;
+  const namesFile = /unknown.*c2 never got c1-1.*repeat +npx tutti replay \S+old.json/s;
   await expectNoProof(namesFile, (terminal) => runScenarios([file], {}, terminal));
   await expectNoProof(namesFile, (terminal) => replayFailure(file, {}, terminal));
 });
 
-it('toHold(), even if it allows vacuous runs', async () => {
+it('toHold(), even if it allows gaps in coverage', async () => {
   const explored = await explore(twoPeople, { seeds: 3 });
-  expect(explored.asExpected).toBe(false);
-  expect(() => expect(explored).toHold({ allowVacuous: true })).toThrow(namesSeed);
+  expect(explored.verdict).toBe('unknown');
+  expect(() => expect(explored).toHold({ allowCoverageGaps: true })).toThrow(namesSeed);
   const run = simulate(twoPeople, { seed: 2 });
-  expect(() => expect(run).toHold({ allowVacuous: true })).toThrow(/proves nothing.*seed 2/s);
+  expect(() => expect(run).toHold({ allowCoverageGaps: true })).toThrow(/verdict is unknown.*seed 2/s);
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { ExitCode, mostSevere } from '../../../src/cli/exit-codes.ts';
+import { ExitCode, mostSevere } from '../../../src/judge/exit-codes.ts';
 
 describe('the most severe exit code', () => {
   it('is 0 without any', () => expect(mostSevere([])).toBe(0));

@@ -1,4 +1,4 @@
-/** A fault that hits no node makes a run vacuous. */
+/** A fault that hits no node makes a run unknown. */
 import { describe, expect, it } from 'vitest';
 import { simulate } from '../../../../src/api/index.ts';
 import { protocolSystem, run } from '../../../../src/run/index.ts';
@@ -41,11 +41,16 @@ function under(act: FaultAction) {
   });
 }
 
-describe('a run whose fault hits no node is vacuous', () => {
+describe('a run whose fault hits no node is unknown', () => {
   it.each(acts)('$verb', (act) => {
     expect(under(act)).toMatchObject({
-      verdict: 'vacuous',
-      reason: expect.stringMatching(/^fault ".*" never happened \(to allow this, add `at-least: 0` to the fault\)$/),
+      verdict: 'unknown',
+      questions: [
+        {
+          reason: expect.stringMatching(/^fault ".*" never happened$/),
+          remedy: expect.stringContaining('at-least: 0'),
+        },
+      ],
     });
   });
 });
@@ -55,19 +60,18 @@ describe('packets that are held until something happens', () => {
     outcome(
       `protocol: rooms, faults: [{ at: 100ms, hold: { from: s1r2, to: s1r1 }, release-on: ${releaseOn}${more} }]`,
     );
-  const reason =
-    'the event that "hold-s1r2-to-s1r1" waits for never happened (to allow this, add `at-least: 0` to the fault)';
+  const reason = 'the event that "hold-s1r2-to-s1r1" waits for never happened';
 
   it.each(['{ received: appendd }', '{ synced: c1 }'])(
-    'make the run vacuous where only time lets them go: %s',
+    'make the run unknown where only time lets them go: %s',
     (releaseOn) => {
-      expect(held(releaseOn)).toMatchObject({ verdict: 'vacuous', reason });
+      expect(held(releaseOn)).toMatchObject({ verdict: 'unknown', questions: [{ reason }] });
       expect(held(releaseOn, ', at-least: 0')).toMatchObject({ verdict: 'held' });
     },
   );
 
   it('are fine if the event happens', () => {
-    expect(held('{ synced: s1r3 }')).toMatchObject({ verdict: 'held', reason: null });
+    expect(held('{ synced: s1r3 }')).toMatchObject({ verdict: 'held', questions: [] });
   });
 });
 
@@ -101,6 +105,6 @@ it('a written fault must also happen beside generated ones', () => {
     { protocol: 'chat-server', chaos: 'everything', faults: [...faults] },
     { seed: 3 },
   );
-  expect(verdict).toBe('vacuous');
+  expect(verdict).toBe('unknown');
   expect(unmet).toMatchObject([{ kind: 'fault-rule', name: 'crash-chat1' }]);
 });

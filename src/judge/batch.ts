@@ -1,0 +1,130 @@
+/**
+ * Judges several runs of one scenario. Each finding and each doubt of a run counts. A gap in coverage counts only if
+ * no other run closes it.
+ */
+import { assert } from '../base/assert.ts';
+import { getOrCreate } from '../base/maps.ts';
+import type { Persistence } from '../checker/index.ts';
+import type { Expectation } from '../scenario/index.ts';
+import { missingFinding, questionOfUnmet, tooRare, type UnmetExpectation } from './expectations.ts';
+import { isHalted, type RunFacts } from './run.ts';
+import {
+  isCoverageGap,
+  type JudgedFinding,
+  type Judgement,
+  judgementOf,
+  merge,
+  type OpenQuestion,
+  withoutCoverageGaps,
+} from './verdict.ts';
+
+/** The runs of a batch differ by their `seed`, or by the disk `sync` after which a node loses power. `run`: some are of a plan. */
+export type BatchDimension = 'seed' | 'sync' | 'run';
+
+export interface BatchRun extends Judgement, RunFacts {
+  readonly persistence: Persistence;
+  /** Its seed, or its situations. */
+  readonly label: string;
+}
+
+export interface BatchOptions {
+  readonly expect: Expectation;
+  /** The scenario's own seed. */
+  readonly seed: string;
+  readonly unit: BatchDimension;
+  /** Runs are missing, and may still close the gaps in coverage. */
+  readonly isPartial: boolean;
+}
+
+/** Has one finding for each kind and waiver, and one question for each kind of doubt. They name their runs. */
+export function judgeBatch(runs: readonly BatchRun[], options: BatchOptions): Judgement {
+  const [first] = runs;
+  assert(first !== undefined, 'a batch has at least one run');
+  if (runs.length === 1) return options.isPartial ? withoutCoverageGaps(first) : judgementOf(first);
+  const nameRuns = (some: readonly BatchRun[]) => describeRuns(some, runs.length, options.unit);
+  const judgement = merge(
+    { findings: findingsOf(runs, nameRuns) },
+    { questions: doubtsOf(runs, nameRuns) },
+    { questions: options.isPartial ? [] : [...coverageGapsOf(runs, options), ...missingFindings(runs, options)] },
+  );
+  const hasViolatedRun = runs.some(({ verdict }) => verdict === 'violated');
+  assert(hasViolatedRun === (judgement.verdict === 'violated'), 'a batch is violated if one of its runs is');
+  return judgement;
+}
+
+type NameRuns = (runs: readonly BatchRun[]) => string;
+
+function findingsOf(runs: readonly BatchRun[], nameRuns: NameRuns): readonly JudgedFinding[] {
+  const keyOf = ({ kind, waiver }: JudgedFinding) => `${kind} ${waiver?.by}`;
+  return groupsOf(runs, (run) => run.findings, keyOf).map(({ first, runs: own }) => {
+    return { ...first, description: `with ${nameRuns(own)}` };
+  });
+}
+
+function doubtsOf(runs: readonly BatchRun[], nameRuns: NameRuns): readonly OpenQuestion[] {
+  const doubtsIn = (run: BatchRun) => withoutCoverageGaps(run).questions;
+  return groupsOf(runs, doubtsIn, ({ kind }) => kind).map(({ first, runs: own }) => {
+    return { ...first, reason: `${first.reason}; with ${nameRuns(own)}` };
+  });
+}
+
+function coverageGapsOf(all: readonly BatchRun[], { unit }: BatchOptions): readonly OpenQuestion[] {
+  // A run that was halted might have met each expectation later.
+  const runs = all.filter((run) => run.limit === null && !isHalted(run));
+  const keyOf = ({ kind, name, wanted, ofPpm }: UnmetExpectation) =>
+    kind === 'at-least' ? `${kind} ${name} ${wanted} ${ofPpm}` : `${kind} ${name}`;
+  const unmet = groupsOf(runs, (run) => run.unmet, keyOf).flatMap(({ first, runs: lacking }) => {
+    const metCount = runs.length - lacking.length;
+    if (first.kind === 'at-least') return tooFewRuns(first, metCount, runs.length, unit);
+    // A run without a restart does not lack this test, but has not made it either.
+    const isMet = first.kind === 'persistence' ? runs.some((run) => run.persistence === 'tested') : metCount > 0;
+    return isMet ? [] : [questionOfUnmet(first)];
+  });
+  const withoutEffect = runs.flatMap(({ questions }) => questions.find(({ kind }) => kind === 'no-effect') ?? []);
+  return withoutEffect.length === runs.length ? [...withoutEffect.slice(0, 1), ...unmet] : unmet;
+}
+
+function tooFewRuns(atLeast: UnmetExpectation, metCount: number, runCount: number, unit: BatchDimension) {
+  // With one run per sync, the added power loss may prevent the expected fault, so one run is enough.
+  const needed = unit === 'sync' ? 1 : Math.ceil((runCount * atLeast.ofPpm) / 1_000_000);
+  if (metCount >= needed) return [];
+  const { name, wanted } = atLeast;
+  return [tooRare(`"${name}" reached ${wanted} with ${metCount} of ${runCount} ${unit}s, ${needed} required`)];
+}
+
+/** Some run must show each expected finding. Other seeds may miss them, but the scenario's own seed must hold alone. */
+function missingFindings(runs: readonly BatchRun[], { expect, seed, unit }: BatchOptions): readonly OpenQuestion[] {
+  if (expect.kind === 'held') return [];
+  const shown = runs
+    .flatMap(({ violations }) => violations)
+    .flatMap(({ kind, property, consequences = [] }) => [kind, property, ...consequences]);
+  const missing = expect.names.filter((name) => !shown.includes(name));
+  if (missing.length > 0) return missing.map((name) => missingFinding([name], `with any of ${runs.length} ${unit}s`));
+  const gapsOfOwnSeed = runs.find(({ label }) => label === seed)?.questions.filter(isCoverageGap) ?? [];
+  return gapsOfOwnSeed.map((gap) => ({ ...gap, reason: `${gap.reason} with its own seed ${seed}` }));
+}
+
+/** For each key, the first item and all runs that have one. */
+function groupsOf<Item>(
+  runs: readonly BatchRun[],
+  itemsOf: (run: BatchRun) => readonly Item[],
+  keyOf: (item: Item) => string,
+): readonly { readonly first: Item; readonly runs: readonly BatchRun[] }[] {
+  const groups = new Map<string, { readonly first: Item; readonly runs: BatchRun[] }>();
+  for (const run of runs) {
+    for (const item of itemsOf(run)) {
+      const group = getOrCreate(groups, keyOf(item), () => ({ first: item, runs: [] as BatchRun[] }));
+      if (group.runs.at(-1) !== run) group.runs.push(run);
+    }
+  }
+  return [...groups.values()];
+}
+
+const maxLabels = 5;
+
+/** `2 of 20 seeds (4, 9)`, `12 of 20 seeds (1, 2, 3, 4, 5, …)`. */
+function describeRuns(runs: readonly BatchRun[], total: number, unit: BatchDimension): string {
+  const labels = runs.slice(0, maxLabels).map(({ label }) => label);
+  if (runs.length > maxLabels) labels.push('…');
+  return `${runs.length} of ${total} ${unit}s (${labels.join(', ')})`;
+}

@@ -1,0 +1,60 @@
+// The command needs its exit codes before it loads the engine, so this file imports only types.
+import type { Judgement } from './verdict.ts';
+
+/** `--help` of each command explains its exit codes. */
+export const ExitCode = {
+  /** The verdict is `held`, or the command has none. */
+  ok: 0,
+  violated: 1,
+  /** Wrong options, a wrong scenario, a protocol that cannot be loaded or cannot create its nodes. */
+  usage: 2,
+  unknown: 3,
+  /** A replayed or repeated run differs from the original one. */
+  diverged: 4,
+  /** A bug in tutti. */
+  bug: 70,
+  interrupted: 130,
+} as const;
+
+export type ExitCode = (typeof ExitCode)[keyof typeof ExitCode];
+
+const bySeverity: readonly ExitCode[] = [
+  ExitCode.interrupted,
+  ExitCode.bug,
+  ExitCode.usage,
+  ExitCode.diverged,
+  ExitCode.violated,
+  ExitCode.unknown,
+];
+
+/** The exit code if several apply. */
+export function mostSevere(codes: readonly ExitCode[]): ExitCode {
+  return bySeverity.find((code) => codes.includes(code)) ?? ExitCode.ok;
+}
+
+const ofVerdicts = { held: ExitCode.ok, violated: ExitCode.violated, unknown: ExitCode.unknown } as const;
+
+/** What has happened to the command, whatever its runs show. */
+interface Mishaps {
+  readonly isInterrupted?: boolean;
+  readonly hasBug?: boolean;
+  /** A mistake in the input, or a file that could not be written. */
+  readonly hasErrors?: boolean;
+}
+
+export function exitCodeOf({ verdict, questions }: Judgement, mishaps: Mishaps = {}): ExitCode {
+  if (mishaps.isInterrupted) return ExitCode.interrupted;
+  if (mishaps.hasBug) return ExitCode.bug;
+  if (mishaps.hasErrors) return ExitCode.usage;
+  if (questions.some(({ kind }) => kind === 'diverged')) return ExitCode.diverged;
+  return ofVerdicts[verdict];
+}
+
+/** `git bisect run` must tell the recorded finding from another one, so only the recorded one gives `violated`. */
+export function exitCodeOfReplay(
+  replay: Judgement & { readonly isOtherFinding: boolean },
+  mishaps: Mishaps = {},
+): ExitCode {
+  const code = exitCodeOf(replay, mishaps);
+  return code === ExitCode.violated && replay.isOtherFinding ? ExitCode.diverged : code;
+}

@@ -1,0 +1,93 @@
+/** The coverage that a scenario demands, and the question that each gap leaves open. */
+import type { OpenQuestion } from './verdict.ts';
+
+/** In parts per million: the fraction of runs that must meet an expectation. */
+export const allRunsPpm = 1_000_000;
+export const anyRunPpm = 0;
+
+/**
+ * Something that the scenario requires and this run did not show.
+ *
+ * - `deliveries`: no message was delivered.
+ * - `echoes`: every delivery may be a local echo.
+ * - `persistence`: a server restarted, but nothing could show whether messages survived.
+ * - `fault-rule`: an entry of the scenario's `faults` never happened.
+ * - `fault-setting`: a fault of another section never happened, such as `network.loss`.
+ * - `trigger`: the event that ends a `hold` fault never happened.
+ * - `sometimes`: a coverage point was never reached.
+ * - `refused`: too many messages were refused.
+ * - `at-least`: a fault happened fewer than `wanted` times.
+ *
+ * In a batch, a fraction `ofPpm` of the runs must meet an `at-least`, and one run is enough for any other kind. A run
+ * by itself must meet an expectation only if `ofPpm` is one million.
+ */
+export interface UnmetExpectation {
+  readonly kind:
+    | 'deliveries'
+    | 'echoes'
+    | 'persistence'
+    | 'refused'
+    | 'sometimes'
+    | 'fault-rule'
+    | 'fault-setting'
+    | 'trigger'
+    | 'at-least';
+  readonly name: string;
+  readonly found: number;
+  readonly wanted: number;
+  readonly ofPpm: number;
+}
+
+export function questionOfUnmet({ kind, name, found, wanted }: UnmetExpectation): OpenQuestion {
+  const allowMiss = 'to allow this, add `at-least: 0` to the fault';
+  switch (kind) {
+    case 'deliveries':
+      return nothingDelivered;
+    case 'echoes':
+      return onlyEchoes;
+    case 'persistence':
+      return {
+        kind: 'persistence',
+        reason: 'a server restarted, and nothing shows whether messages survived',
+        remedy: 'let clients handle `read`, or claim `history: none` or `persisted: false` in `guarantees`',
+      };
+    case 'refused':
+      return unmet(`refused messages: ${found}, at most ${wanted} allowed`, 'to allow more, raise `workload.refused`');
+    case 'sometimes':
+      return unmet(`"${name}" never happened`, 'to allow this, remove it from `sometimes`');
+    case 'fault-rule':
+      return unmet(`fault "${name}" never happened`, allowMiss);
+    case 'fault-setting':
+      return unmet(`fault "${name}" never happened`, `to allow this, write \`at-least: { ${name}: 0 }\``);
+    case 'trigger':
+      return unmet(`the event that "${name}" waits for never happened`, allowMiss);
+    case 'at-least':
+      return tooRare(`"${name}" happened ${found} times, at least ${wanted} required`);
+  }
+}
+
+export const nothingDelivered: OpenQuestion = {
+  kind: 'no-delivery',
+  reason: 'nothing was delivered',
+  remedy: 'check that clients send messages, and report those that they get',
+};
+
+export const onlyEchoes: OpenQuestion = {
+  kind: 'no-delivery',
+  reason: 'senders got only their own messages, which may be local echoes',
+  remedy: 'check that another client is in the room, and reports the messages that it gets',
+};
+
+export function tooRare(reason: string): OpenQuestion {
+  return unmet(reason, 'make it more likely, or lower `at-least`');
+}
+
+/** `where` names the runs, such as `with any of 20 seeds`. */
+export function missingFinding(names: readonly string[], where?: string): OpenQuestion {
+  const reason = `expected ${names.join(' or ')}, but it did not happen${where === undefined ? '' : ` ${where}`}`;
+  return unmet(reason, 'if the bug is fixed, remove `expect`');
+}
+
+export function unmet(reason: string, remedy: string): OpenQuestion {
+  return { kind: 'expectation', reason, remedy };
+}

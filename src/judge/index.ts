@@ -1,0 +1,31 @@
+/** Turns the facts of runs, situations, searches, fixes and logs into verdicts. No other folder computes one. */
+
+export { type BatchDimension, judgeBatch } from './batch.ts';
+export { allRunsPpm, anyRunPpm, type UnmetExpectation } from './expectations.ts';
+export { awaitsVariations, conclusiveRuns, judgeFix, judgeRecordedRun, withUnexplainedDifference } from './fix.ts';
+export { judgeLog, judgeRun, kindOfFinding, nameOfKind, type ReachedLimit, type RunFacts } from './run.ts';
+export {
+  divergence,
+  incomplete,
+  judgeExhaustiveSearch,
+  judgeSearch,
+  noResult,
+  outOfTime,
+  questionsOfPlan,
+} from './search.ts';
+export { type Effect, judgeCell, judgeSituation, missingEffect, notRun, type SituationFacts } from './situation.ts';
+export {
+  isUnwaived,
+  type JudgedFinding,
+  type Judgement,
+  judgementOf,
+  merge,
+  type OpenQuestion,
+  questionKinds,
+  unwaivedKinds,
+  type Verdict,
+  type Waiver,
+  waive,
+  withoutCoverageGaps,
+  withQuestions,
+} from './verdict.ts';

@@ -1,0 +1,149 @@
+/** Judges one run, and one recorded log. */
+import { excuses, type LedgerEntry, type MessageCounts } from '../checker/index.ts';
+import type { Violation } from '../contract/index.ts';
+import type { Expectation } from '../scenario/index.ts';
+import {
+  allRunsPpm,
+  missingFinding,
+  nothingDelivered,
+  onlyEchoes,
+  questionOfUnmet,
+  type UnmetExpectation,
+} from './expectations.ts';
+import { type JudgedFinding, type Judgement, merge, type OpenQuestion } from './verdict.ts';
+
+/** The limit that has ended a run. `key` is the one in the scenario's `limits`; null for a real resource. */
+export interface ReachedLimit {
+  readonly key: 'events' | 'virtual' | 'handler' | null;
+  readonly description: string;
+}
+
+/** The facts of a run that decide its verdict. */
+export interface RunFacts {
+  /** The findings. A run that is stuck, and a program that has crashed, are among them. */
+  readonly violations: readonly Violation[];
+  readonly counts: Pick<MessageCounts, 'ledger'>;
+  readonly audit: { readonly isHistoryUnchecked: boolean } | null;
+  readonly limit: ReachedLimit | null;
+  /** The size of a message that the service did not take, if the scenario does not claim that size. */
+  readonly oversizedBytes: number | null;
+  readonly unmet: readonly UnmetExpectation[];
+  /** Whether a violation or a real limit has ended the run, so that unmet expectations might still have been met. */
+  readonly endedEarly: boolean;
+}
+
+type NamedFinding = Pick<Violation, 'kind' | 'property' | 'check' | 'description'>;
+
+/** Such as `lost`, or `contract/threw`. Reports show one finding of each kind. */
+export function kindOfFinding({ kind, property, check }: Omit<NamedFinding, 'description'>): string {
+  return kind ?? `${property}/${check}`;
+}
+
+/** The word for a kind of finding in reports, and in `known`. A broken invariant has the name of its check. */
+export function nameOfKind(kind: string): string {
+  return kind === 'contract/threw' ? 'crashed' : kind.replace(/^.*\//, '');
+}
+
+/** Only `expect` waives findings here. `known` needs the situation, so a search adds those waivers. */
+export function judgeRun(run: RunFacts, expect: Expectation): Judgement {
+  const expected = expect.kind === 'violated' ? expect.names : [];
+  const findings = run.violations.map((violation) => judgeFinding(violation, expected));
+  const lacksExpected = expected.length > 0 && findings.length === 0;
+  return merge({
+    findings,
+    questions: [...doubtsOf(run), ...coverageGapsOf(run), ...(lacksExpected ? [missingFinding(expected)] : [])],
+  });
+}
+
+/** `expected` names kinds of findings, such as `lost`, and properties, such as `persisted`. */
+function judgeFinding(finding: NamedFinding, expected: readonly string[] = []): JudgedFinding {
+  const isExpected = expected.some((name) => name === finding.kind || name === finding.property);
+  return {
+    kind: kindOfFinding(finding),
+    description: finding.description,
+    waiver: isExpected ? { by: 'expect' } : null,
+  };
+}
+
+/** The questions that may hide a finding. A waiver answers none of them. */
+export function doubtsOf(run: RunFacts): readonly OpenQuestion[] {
+  // All messages that were under way are undecided, and the limit says why.
+  if (run.limit !== null) return [limitQuestion(run.limit)];
+  const undecided = run.counts.ledger.undecidedConfirmed.find((entry) => !isPartOfFinding(entry, run));
+  return [
+    ...(undecided === undefined ? [] : [undecidedQuestion(undecided)]),
+    ...(run.audit?.isHistoryUnchecked ? [uncheckedHistory] : []),
+  ];
+}
+
+/** A finding that halts the system leaves messages under way. They get no question of their own. */
+function isPartOfFinding({ reason }: LedgerEntry, run: RunFacts): boolean {
+  const isUnderWay = reason === 'stuck' || reason === 'unfinished';
+  return isUnderWay && isHalted(run);
+}
+
+export function isHalted({ violations, endedEarly }: RunFacts): boolean {
+  return endedEarly || violations.some(({ kind }) => kind === 'stuck');
+}
+
+function coverageGapsOf(run: RunFacts): readonly OpenQuestion[] {
+  // The run may have ended before the rest of its faults and messages.
+  if (run.limit !== null || isHalted(run)) return [];
+  const gaps = run.unmet.filter(({ ofPpm }) => ofPpm === allRunsPpm).map(questionOfUnmet);
+  return run.oversizedBytes === null ? gaps : [oversizedQuestion(run.oversizedBytes), ...gaps];
+}
+
+export function limitQuestion({ key, description }: ReachedLimit): OpenQuestion {
+  const remedy =
+    key === null
+      ? 'make the scenario smaller, or run it on a larger machine'
+      : `raise \`limits.${key}\`, or make the scenario smaller`;
+  return { kind: 'limit', reason: description, remedy };
+}
+
+function oversizedQuestion(sizeBytes: number): OpenQuestion {
+  return {
+    kind: 'no-effect',
+    reason: `a message of ${sizeBytes} bytes was neither confirmed nor refused, or ended a reader's connection`,
+    remedy: 'state the largest size that must work in `workload.size`',
+  };
+}
+
+const uncheckedHistory: OpenQuestion = {
+  kind: 'history',
+  reason: 'the scenario claims a history, and no new client has read all of it',
+  remedy: 'let a new client load all old messages, or claim less in `guarantees`: `history: 50`, or `history: none`',
+};
+
+function undecidedQuestion({ message, room, receiver, reason }: LedgerEntry): OpenQuestion {
+  const lack = receiver === null ? 'nobody got' : `${receiver} never got`;
+  const [why, remedy = 'give the system more time, with `heal.within`'] = excuses[reason].text.split(/; (.*)/);
+  return { kind: 'undecided', reason: `${lack} ${message} in room ${room}, which is undecided: ${why}`, remedy };
+}
+
+export interface LogFacts {
+  readonly violations: readonly NamedFinding[];
+  readonly ledger: MessageCounts['ledger'];
+  /** `echoes`: each delivery may be a local echo. */
+  readonly deliveries: 'none' | 'echoes' | 'some';
+  /** The log has every broadcast, join and fault. */
+  readonly isComplete: boolean;
+  /** The log ends after the last message has arrived. */
+  readonly isFinished: boolean;
+}
+
+export function judgeLog(log: LogFacts): Judgement {
+  return merge({
+    findings: log.violations.map((violation) => judgeFinding(violation)),
+    questions: questionsOfLog(log),
+  });
+}
+
+function questionsOfLog({ deliveries, ledger, isComplete, isFinished }: LogFacts): readonly OpenQuestion[] {
+  if (deliveries === 'none') return [nothingDelivered];
+  if (deliveries === 'echoes') return [onlyEchoes];
+  if (!isFinished) return [];
+  // A log that may lack lines leaves messages undecided, and its report lists them. But a room needs a member.
+  const undecided = ledger.undecidedConfirmed.find(({ reason }) => isComplete || reason === 'no-receiver');
+  return undecided === undefined ? [] : [undecidedQuestion(undecided)];
+}

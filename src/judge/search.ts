@@ -1,0 +1,80 @@
+/** Judges a search: the runs of each scenario with its situations, and then all scenarios together. */
+
+import type { Expectation } from '../scenario/index.ts';
+import { missingFinding, nothingDelivered } from './expectations.ts';
+import { limitQuestion } from './run.ts';
+import { type Judgement, merge, type OpenQuestion } from './verdict.ts';
+
+/** A run that has reached its timeout, or whose worker has died. */
+export function noResult(reason: string): OpenQuestion {
+  return { kind: 'no-result', reason, remedy: 'raise --timeout or --memory, or see where it hangs with `tutti run`' };
+}
+
+export function divergence(reason: string): OpenQuestion {
+  return { kind: 'diverged', reason, remedy: 'make the code depend only on the inputs that tutti simulates' };
+}
+
+/** The questions that its situations leave open for a scenario. One without effect, or not run, fails no search. */
+export function questionsOfPlan(
+  situations: readonly (Judgement & { readonly name: string })[],
+): readonly OpenQuestion[] {
+  for (const { name, questions } of situations) {
+    // The batch has the doubts of all runs. But another run would close this gap, although the system was dead here.
+    const silence = questions.find(({ kind }) => kind === 'no-delivery');
+    if (silence !== undefined) return [{ ...silence, reason: `${silence.reason} in ${name}` }];
+  }
+  return [];
+}
+
+export interface SearchFacts {
+  /** Of each scenario or regression with a result. */
+  readonly batches: readonly Judgement[];
+  /** One question for each run without a result, of the other scenarios. */
+  readonly runsWithoutResult: readonly OpenQuestion[];
+  /** The time has run out before each scenario had a run. */
+  readonly isOutOfTime: boolean;
+  /** An interrupt, an error or a missing shard has left out runs that were asked for. */
+  readonly isIncomplete: boolean;
+}
+
+export function judgeSearch({ batches, runsWithoutResult, isOutOfTime, isIncomplete }: SearchFacts): Judgement {
+  const questions = [...runsWithoutResult];
+  if (isOutOfTime) questions.push(outOfTime);
+  if (isIncomplete) questions.push(incomplete);
+  return merge(...batches, { questions });
+}
+
+export const outOfTime: OpenQuestion = {
+  kind: 'no-result',
+  reason: 'time ran out before each scenario had a result',
+  remedy: 'raise --for',
+};
+
+export const incomplete: OpenQuestion = {
+  kind: 'no-result',
+  reason: 'not all runs were made',
+  remedy: 'remove the cause, and run it again to its end',
+};
+
+export interface ExhaustiveFacts {
+  /** The run of each failure. */
+  readonly failures: readonly Judgement[];
+  readonly expect: Expectation;
+  readonly deliversNothing: boolean;
+  readonly runsAtLimit: number;
+  readonly workerDeaths: readonly string[];
+  readonly isInterrupted: boolean;
+}
+
+export function judgeExhaustiveSearch(search: ExhaustiveFacts): Judgement {
+  const { failures, expect, runsAtLimit } = search;
+  const questions = search.workerDeaths.map(noResult);
+  if (search.isInterrupted) questions.push(incomplete);
+  if (runsAtLimit > 0) {
+    questions.push(limitQuestion({ key: 'events', description: `${runsAtLimit} runs have reached a limit` }));
+  }
+  if (failures.length === 0 && search.deliversNothing) questions.push(nothingDelivered);
+  if (failures.length === 0 && expect.kind === 'violated') questions.push(missingFinding(expect.names));
+  // These runs have only their deviations, and none of the faults that the scenario expects.
+  return merge({ findings: failures.flatMap(({ findings }) => findings), questions });
+}

@@ -1,0 +1,45 @@
+/** All runs of one scenario with one protocol, and their judgement. */
+import { itemAt } from '../base/lists.ts';
+import { type BatchDimension, divergence, type Judgement, judgeBatch, merge } from '../judge/index.ts';
+import type { Scenario } from '../scenario/index.ts';
+import { labelOfRun, type RunResult } from './result.ts';
+import { describeNonDeterminism, type SelfCheck } from './self-check.ts';
+
+export interface Batch extends Judgement {
+  readonly scenario: string;
+  readonly protocol: string;
+  readonly mutant: string | null;
+  /** Checks of determinism: one for each run that was executed again, in order of execution. */
+  readonly selfChecks: readonly SelfCheck[];
+  readonly unit: BatchDimension;
+  /** At least one, in order of execution. */
+  readonly runs: readonly RunResult[];
+}
+
+export interface BatchOptions {
+  readonly unit?: BatchDimension;
+  /** The batch was interrupted, or is only one part of the seeds. */
+  readonly isPartial?: boolean;
+  readonly selfChecks?: readonly SelfCheck[];
+}
+
+export function batchOf(
+  { expect, seed }: Pick<Scenario, 'expect' | 'seed'>,
+  runs: readonly RunResult[],
+  { isPartial = false, selfChecks = [], unit = 'seed' }: BatchOptions = {},
+): Batch {
+  const labelled = runs.map((run) => ({ ...run, label: labelOfRun(run) }));
+  const ofRuns = judgeBatch(labelled, { expect, seed, unit, isPartial });
+  const { scenario, protocol, mutant } = itemAt(runs, 0);
+  const judgement = merge({ questions: describeDivergence(selfChecks).map(divergence) }, ofRuns);
+  return { scenario, protocol, mutant, ...judgement, selfChecks, unit, runs };
+}
+
+/** At most one sentence: all diverging seeds show the same bug of the protocol. */
+function describeDivergence(selfChecks: readonly SelfCheck[]): readonly string[] {
+  const diverging = selfChecks.filter((check) => check.divergence !== undefined);
+  const [first] = diverging;
+  if (first?.divergence === undefined) return [];
+  const others = diverging.length === 1 ? '' : ` (and ${diverging.length - 1} more of ${selfChecks.length} seeds)`;
+  return [`${describeNonDeterminism(first, first.divergence)}${others}`];
+}

@@ -1,0 +1,47 @@
+/** Collects the findings of an execution: those of the checker, the exits of programs, and that it is stuck. */
+import type { Violation } from '../../contract/index.ts';
+import type { Execution } from '../execution.ts';
+import { judgeExits } from './allowed-exits.ts';
+import type { StuckReason } from './stuck.ts';
+
+/** `ofChecker` are in order of events. An exit follows them, and a stuck run comes last. */
+export function findingsOf(execution: Execution, ofChecker: readonly Violation[]): readonly Violation[] {
+  const { checker, phases } = execution;
+  const { stuck } = phases;
+  const exits = exitsOf(execution, ofChecker);
+  if (stuck === undefined) return [...ofChecker, ...exits];
+  // The reason of a stuck run says more than an overdue message.
+  const found = ofChecker.filter(({ check }) => check !== 'overdue');
+  const [first, ...others] = found;
+  if (!checker.isDecided || first === undefined) return [...found, ...exits, stuckFinding(stuck, execution)];
+  // After a broken invariant or a fatal error, a system owes no progress.
+  const consequences = [...new Set([...(first.consequences ?? []), stuck.undecidedCheck.property])];
+  return [{ ...first, consequences }, ...others, ...exits];
+}
+
+/** The first exit that no other finding names. */
+function exitsOf(execution: Execution, ofChecker: readonly Violation[]): readonly Violation[] {
+  if (ofChecker.some(({ property }) => property === 'contract')) return [];
+  const { cause, nodes = [] } = execution.phases.stuck?.details ?? {};
+  const causesOfStuck = cause === 'crash-loop' || cause === 'exited' ? nodes : [];
+  const isCauseOfStuck = (exit: Violation) => causesOfStuck.includes(execution.simulator.node(exit.nodes[0] ?? 0).name);
+  const { fatal } = judgeExits(execution);
+  return fatal.filter((exit) => !isCauseOfStuck(exit)).slice(0, 1);
+}
+
+function stuckFinding({ reason, undecidedCheck, details }: StuckReason, { simulator }: Execution): Violation {
+  const idOf = (name: string) => simulator.nodes.findIndex((node) => node?.name === name);
+  return {
+    kind: 'stuck',
+    ...undecidedCheck,
+    description: reason,
+    nodes: details.nodes.slice(0, maxStuckNodes).map(idOf),
+    event: simulator.events,
+    atUs: simulator.nowUs,
+    // The timeline follows a stranded message until the run stops waiting for it.
+    ...details.stranded,
+  };
+}
+
+/** A whole crowd may be stuck. */
+const maxStuckNodes = 100;

@@ -1,0 +1,103 @@
+/**
+ * Finds the expectations of a scenario that a run has not met. Each written fault is expected, also beside `chaos`. A
+ * generated fault has `at-least: 0`, so it may miss.
+ */
+import { allRunsPpm, anyRunPpm, type UnmetExpectation } from '../../judge/index.ts';
+import { catalogue, randomFaultRates } from '../../scenario/fault-catalogue.ts';
+import type { Scenario } from '../../scenario/index.ts';
+import type { Nemesis } from '../nemesis/nemesis.ts';
+
+/** The counts of a run that are compared with the scenario's expectations. */
+export interface RunCounts {
+  readonly deliveries: number;
+  /** Whether any of them was no local echo. */
+  readonly hasDelivered: boolean;
+  /** The messages that clients were asked to send, and how many of them the system refused. */
+  readonly broadcasts: number;
+  readonly refused: number;
+  readonly isPersistenceUntestable?: boolean;
+  readonly faults: ReadonlyMap<string, number>;
+  readonly sometimes: ReadonlyMap<string, number>;
+  readonly nemesis: Pick<Nemesis, 'faultCounts' | 'labels' | 'neverTriggered'>;
+}
+
+/** A fault that the scenario configures, and that should therefore happen. */
+interface ConfiguredFault {
+  readonly kind: 'fault-rule' | 'fault-setting';
+  readonly name: string;
+  readonly found: number;
+  /** Whether the fault is random, so that a single run may not have it. */
+  readonly isRandom: boolean;
+}
+
+/** Everything that the scenario requires and this run did not show. */
+export function unmetExpectations(scenario: Scenario, runCounts: RunCounts): readonly UnmetExpectation[] {
+  const { nemesis } = runCounts;
+  const { faultCounts, labels } = nemesis;
+  const unmet: UnmetExpectation[] = [];
+  const require = (kind: UnmetExpectation['kind'], name: string, found: number, wanted = 1, ofPpm = allRunsPpm) => {
+    if (found < wanted) unmet.push({ kind, name, found, wanted, ofPpm });
+  };
+  if (!runCounts.hasDelivered) require(runCounts.deliveries > 0 ? 'echoes' : 'deliveries', 'deliveries', 0);
+  if (runCounts.isPersistenceUntestable) require('persistence', 'history', 0);
+  const refusedAtMost = Math.floor((runCounts.broadcasts * scenario.workload.refusedPpm) / 1_000_000);
+  if (runCounts.refused > refusedAtMost) {
+    const counts = { found: runCounts.refused, wanted: refusedAtMost };
+    unmet.push({ kind: 'refused', name: 'refused', ...counts, ofPpm: allRunsPpm });
+  }
+  // Each drawn run has only some faults and features.
+  const sometimesPpm = scenario.isDrawn ? anyRunPpm : allRunsPpm;
+  for (const name of scenario.sometimes)
+    require('sometimes', name, runCounts.sometimes.get(name) ?? 0, 1, sometimesPpm);
+  const configured = configuredFaults(scenario, runCounts);
+  // A random fault may miss a run in which others happen. A run without any fault shows nothing about them.
+  const hasFaults = configured.some(({ found }) => found > 0);
+  for (const { kind, name, found, isRandom } of configured) {
+    require(kind, name, found, 1, isRandom && hasFaults ? anyRunPpm : allRunsPpm);
+  }
+  for (const [rule, label] of labels.entries()) {
+    const isRequired = scenario.faults[rule]?.atLeast?.count !== 0;
+    if (isRequired && nemesis.neverTriggered(rule)) require('trigger', label, 0);
+  }
+  for (const [rule, { atLeast }] of scenario.faults.entries()) {
+    if (atLeast !== undefined) {
+      require('at-least', labels[rule] ?? '', faultCounts[rule] ?? 0, atLeast.count, atLeast.ofPpm);
+    }
+  }
+  for (const [name, { count, ofPpm }] of Object.entries(scenario.atLeast)) {
+    require('at-least', name, runCounts.faults.get(name) ?? 0, count, ofPpm);
+  }
+  return unmet;
+}
+
+/** Leaves out faults with `at-least: 0`. */
+function configuredFaults(scenario: Scenario, { faults, nemesis }: RunCounts): readonly ConfiguredFault[] {
+  const configured: ConfiguredFault[] = [];
+  for (const [rule, name] of nemesis.labels.entries()) {
+    const { atLeast, timing } = scenario.faults[rule] ?? {};
+    if (atLeast?.count === 0) continue;
+    const isRandom = timing?.kind === 'every';
+    configured.push({ kind: 'fault-rule', name, found: nemesis.faultCounts[rule] ?? 0, isRandom });
+  }
+  const addNamed = (name: string, found: number, isRandom: boolean) => {
+    if (scenario.atLeast[name]?.count !== 0) configured.push({ kind: 'fault-setting', name, found, isRandom });
+  };
+  if (scenario.heal.mode === 'quorum') {
+    // The mode `quorum` tests nothing unless a replica is retired or loses its disk.
+    addNamed('retire', (faults.get('retire') ?? 0) + (faults.get('wipe') ?? 0), false);
+  }
+  for (const [name, ppm] of randomFaultRates(scenario)) {
+    if (ppm > 0) addNamed(name, occurrencesOf(name, faults), true);
+  }
+  return configured;
+}
+
+/**
+ * How often a random fault happened, directly or through its consequences. For example, a link without a buffer drops
+ * the packets that it would queue.
+ */
+function occurrencesOf(randomFault: string, faults: RunCounts['faults']): number {
+  return catalogue
+    .filter(({ name, causes }) => name === randomFault || causes?.includes(randomFault))
+    .reduce((sum, { name }) => sum + (faults.get(name) ?? 0), 0);
+}

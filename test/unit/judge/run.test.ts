@@ -1,0 +1,88 @@
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import type { Violation } from '../../../src/contract/index.ts';
+import { exitCodeOf } from '../../../src/judge/exit-codes.ts';
+import { type Judgement, merge, questionKinds, waive } from '../../../src/judge/index.ts';
+import type { RunResult } from '../../../src/run/index.ts';
+import { expectSchema } from '../../../src/scenario/expect.ts';
+import { resultWith, undecidedFor, withoutDeliveries } from '../../support/results.ts';
+
+describe('merge', () => {
+  const finding = fc.record({
+    kind: fc.constantFrom('lost', 'stuck'),
+    description: fc.constant(''),
+    waiver: fc.constantFrom(null, { by: 'expect' } as const),
+  });
+  const question = fc.record({ kind: fc.constantFrom(...questionKinds), reason: fc.string(), remedy: fc.string() });
+  const judgement = fc
+    .record({ findings: fc.array(finding, { maxLength: 2 }), questions: fc.array(question, { maxLength: 1 }) })
+    .map((part) => merge(part));
+  const rankOf = ({ verdict }: Judgement) => ['held', 'unknown', 'violated'].indexOf(verdict);
+
+  it('gives the worst verdict of its parts, however they are grouped', () => {
+    fc.assert(
+      fc.property(judgement, judgement, judgement, (a, b, c) => {
+        expect(rankOf(merge(a, b, c))).toBe(Math.max(...[a, b, c].map(rankOf)));
+        expect(merge(merge(a, b), c)).toEqual(merge(a, merge(b, c)));
+      }),
+    );
+  });
+
+  it('lets a waiver change only the findings that it names', () => {
+    fc.assert(
+      fc.property(judgement, (before) => {
+        const after = waive(before, (kind) => (kind === 'lost' ? { by: 'known', entries: [0] } : null));
+        const others = ({ findings }: Judgement) => findings.filter(({ kind }) => kind !== 'lost');
+        expect([others(after), after.questions]).toEqual([others(before), before.questions]);
+        expect(after.findings).toHaveLength(before.findings.length);
+      }),
+    );
+  });
+});
+
+const place = { check: 'any', description: '', nodes: [], event: 1, atUs: 0 };
+const lost: Violation = { ...place, kind: 'lost', property: 'persisted', consequences: ['ordered'] };
+const duplicated: Violation = { ...place, kind: 'duplicated', property: 'exactly-once' };
+const stuck: Violation = { ...place, kind: 'stuck', property: 'liveness' };
+const atLimit = { limit: { key: 'events', description: 'the limit of 500 events was reached' } } as const;
+const unread = { audit: { isHistoryUnchecked: true } as RunResult['audit'] };
+
+it.each<[string, unknown, Partial<RunResult>, number]>([
+  ['nothing is wrong', 'held', {}, 0],
+  ['a finding', 'held', { violations: [lost] }, 1],
+  ['a finding before a limit', 'held', { violations: [stuck], ...atLimit }, 1],
+  ['a limit', 'held', atLimit, 3],
+  ['an undecided message', 'held', undecidedFor(), 3],
+  ['an unread history', 'held', unread, 3],
+  ['no delivery', 'held', withoutDeliveries, 3],
+  ['an unanswered size that is not claimed', 'held', { oversizedBytes: 1_100 }, 3],
+  ['the expected finding', 'lost', { violations: [lost] }, 0],
+  [
+    'findings that are expected by kind and by property',
+    { violated: ['duplicated', 'persisted'] },
+    { violations: [lost, duplicated] },
+    0,
+  ],
+  [
+    'messages under way in a run that is stuck as expected',
+    'stuck',
+    { violations: [stuck], ...undecidedFor('stuck') },
+    0,
+  ],
+  ['no finding although one is expected', 'lost', {}, 3],
+  ['a finding of which only a consequence is expected', { violated: ['ordered'] }, { violations: [lost] }, 1],
+  ['another finding beside the expected one', 'lost', { violations: [lost, duplicated] }, 1],
+  ['a dead system beside the expected finding', 'duplicated', { violations: [duplicated, stuck] }, 1],
+  ['a limit after the expected finding', 'lost', { violations: [lost], ...atLimit }, 3],
+  [
+    'messages under way after the expected finding',
+    'duplicated',
+    { violations: [duplicated], ...undecidedFor('unfinished') },
+    3,
+  ],
+  ['an unread history beside the expected finding', 'duplicated', { violations: [duplicated], ...unread }, 3],
+])('a run with %s (expect: %j)', (_, written, facts, exitCode) => {
+  const result = resultWith(facts, expectSchema.parse(written));
+  expect(exitCodeOf(result)).toBe(exitCode);
+  for (const { reason, remedy } of result.questions) expect(reason && remedy).not.toBe('');
+});
