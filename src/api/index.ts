@@ -4,8 +4,8 @@
  */
 
 export type { ExcuseReason } from '../checker/messages/excuses.ts';
+export type { AnomalyCounts, ExcusedCount, MessageCounts, Persistence } from '../checker/messages/findings.ts';
 export type { Ledger, LedgerEntry } from '../checker/messages/ledger.ts';
-export type { AnomalyCounts, ExcusedCount, MessageCounts, Persistence } from '../checker/messages/verdict.ts';
 export type { ChangedScenario, Changes } from '../failures/changes.ts';
 export type {
   Counterexample,

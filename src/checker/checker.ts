@@ -108,25 +108,22 @@ export class Checker implements Events {
 
   /** The result of a run that has ended. `isFinished`: the run has waited long enough for all pending messages. */
   findings(isFinished: boolean): RunFindings {
-    const { findings, counts, persistence, ...verdict } = this.messages.verdict(isFinished, this.violations);
+    const { findings, counts, persistence, ...others } = this.messages.findings(isFinished, this.violations);
     const ofMessages = findings.map(({ seq, ...finding }) =>
       seq === undefined
         ? { ...finding, ...this.#now(), description: finding.description + this.#expiredDeadline }
         : { ...finding, ...this.history.moments.of(seq) },
     );
-    const isProbe = (message: MessageId) => this.messages.messages.get(message)?.isProbe === true;
-    const violations = this.#violations.findingsWith(ofMessages).map((violation) => {
-      const { messageId, related } = violation;
-      return messageId !== undefined && isProbe(messageId) && isProbe(related ?? messageId)
-        ? { ...violation, isAboutProbes: true }
-        : violation;
-    });
+    const violations = this.#violations
+      .findingsWith(ofMessages)
+      .map((violation) => (this.#isAboutProbes(violation) ? { ...violation, isAboutProbes: true } : violation));
     const violated = { ...counts.violated };
     for (const { kind, affectedMessageIds } of violations) {
-      if (kind && affectedMessageIds) violated[kind] = Math.max(violated[kind] ?? 0, affectedMessageIds.length);
+      if (kind === undefined || affectedMessageIds === undefined) continue;
+      violated[kind] = Math.max(violated[kind] ?? 0, affectedMessageIds.length);
     }
     const isTested = persistence !== 'not-claimed' && this.#invariantsTestPersistence;
-    return { ...verdict, violations, counts: { ...counts, violated }, persistence: isTested ? 'tested' : persistence };
+    return { ...others, violations, counts: { ...counts, violated }, persistence: isTested ? 'tested' : persistence };
   }
 
   /** Called after a sync or power loss, once the node's disk reader has got the changes. */
@@ -211,11 +208,17 @@ export class Checker implements Events {
     };
   }
 
+  #isAboutProbes({ messageId, related = messageId }: Violation): boolean {
+    const isProbe = (id: MessageId | undefined) => id !== undefined && this.messages.messages.get(id)?.isProbe === true;
+    return isProbe(messageId) && isProbe(related);
+  }
+
   /** Disks show that messages are durable. So does a restart: a replica that has lost messages reuses positions. */
   get #invariantsTestPersistence(): boolean {
     const { cluster } = this;
     if (cluster === undefined) return false;
-    return cluster.durability.hasReadableDisks || (cluster.hasReplicaCrashed && this.#facts.hasConsecutivePositions);
+    const hasRevealingRestart = cluster.hasReplicaCrashed && this.#facts.hasConsecutivePositions;
+    return cluster.durability.hasReadableDisks || hasRevealingRestart;
   }
 
   #createInvariant(invariant: Invariant, cluster: Cluster): Property {
@@ -233,7 +236,8 @@ export class Checker implements Events {
       const description = finding.description + (kind === 'stuck' ? this.#expiredDeadline : '');
       const violation = { property, check, ...(kind && { kind }), ...finding, description };
       if (isSymptom) this.#violations.add({ ...violation, ...this.#now() }, 'symptom');
-      else this.#report(violation, isLiveness ? 'symptom' : kind === undefined ? 'own' : 'safety');
+      else if (isLiveness) this.#report(violation, 'symptom');
+      else this.#report(violation, kind === undefined ? 'own' : 'safety');
     };
     const nameOf = (node: NodeId) => nodes[node]?.name ?? `node ${node}`;
     return invariant.create({ ...this.#facts, cluster, messages: this.messages, nameOf, report });

@@ -2,9 +2,9 @@
 
 import { getOrCreate } from '../base/maps.ts';
 import type { MessageId, Violation } from '../contract/index.ts';
-import type { MessageVerdict } from './messages/verdict.ts';
+import type { MessageFindings } from './messages/findings.ts';
 
-export interface RunFindings extends Omit<MessageVerdict, 'findings'> {
+export interface RunFindings extends Omit<MessageFindings, 'findings'> {
   readonly violations: readonly Violation[];
 }
 
@@ -80,9 +80,11 @@ export class ViolationLog {
   }
 }
 
+/** A broken invariant explains all that follows it, and earlier signs of the same mistake. */
 function explains(root: Violation, finding: Violation): boolean {
   const isSameMessage = root.messageId !== undefined && finding.affectedMessageIds?.includes(root.messageId) === true;
-  return byMoment(root, finding) <= 0 || root.kind === finding.kind || isSameMessage;
+  const isSameMistake = root.kind === finding.kind || isSameMessage;
+  return byMoment(root, finding) <= 0 || isSameMistake;
 }
 
 /** Also compares times: a deadline expires between events, so its violation shares the number of an event. */

@@ -56,9 +56,10 @@ export class RunFaults implements Property {
 
   packetFailed(from: NodeId, to: NodeId, name: PacketFault): void {
     for (const { scope, node, peer } of this.#endsOf(from, to)) {
+      const isOfNetwork = scope === 'server' && name !== 'broken-connection';
       this.#addInstant(name, {
         ...this.#placeOf(node),
-        scope: scope === 'server' && name !== 'broken-connection' ? 'network' : scope,
+        scope: isOfNetwork ? 'network' : scope,
         peers: [peer],
         onlyDelays: name === 'retransmission' || undefined,
       });

@@ -17,10 +17,10 @@ import type {
 import type { Cluster } from './cluster/cluster.ts';
 import type { RoomLog } from './cluster/room-log.ts';
 import type { HistoryEvent, HistoryFact, MessageCopy } from './messages/events.ts';
+import type { MessageFinding, Pending } from './messages/findings.ts';
 import { MessageChecker } from './messages/message-checker.ts';
 import type { Read, ReadGaps } from './messages/reads.ts';
 import type { MessageCheckerOptions } from './messages/records.ts';
-import type { MessageFinding, Pending } from './messages/verdict.ts';
 import { Moments } from './moments.ts';
 import type { RunFacts } from './run-facts.ts';
 import { SentBytes } from './sent-bytes.ts';
@@ -81,7 +81,8 @@ export class RunHistory implements Property {
     this.#cluster = cluster;
     this.#onEvent = onEvent;
     this.#hasMembershipLog = observes.has('applied') && observes.has('memberJoined');
-    this.reportsConnections = cluster !== undefined && observes.has('connected') && observes.has('disconnected');
+    const observesSessions = observes.has('connected') && observes.has('disconnected');
+    this.reportsConnections = cluster !== undefined && observesSessions;
     const machines = new Map<NodeId, NodeId>();
     for (const [machine, users] of facts.otherUsers ?? []) for (const user of users) machines.set(user, machine);
     this.checker = new MessageChecker({
@@ -89,14 +90,15 @@ export class RunHistory implements Property {
       machineOf: (node) => machines.get(node) ?? node,
       guarantees,
       checksLatency: hasLatencyLimit || this.reportsConnections,
-      reachableSinceUs:
-        cluster && this.reportsConnections ? (node, room) => cluster.reachableSinceUs(node, room) : undefined,
+      reachableSinceUs: this.reportsConnections ? cluster?.reachableSinceUs.bind(cluster) : undefined,
       latencyLimitUs: deadlines.deliveryUs,
       listsAllFaults: true,
       clientsResubscribe: true,
       timeOf: (seq) => this.moments.of(seq).atUs,
-      lostPower: (node, { startSeq, endSeq }) =>
-        this.#powerLosses.some((loss) => loss.node === node && startSeq < loss.seq && loss.seq <= endSeq),
+      lostPower: (node, { startSeq, endSeq }) => {
+        const losses = this.#powerLosses.filter((loss) => loss.node === node);
+        return losses.some(({ seq }) => startSeq < seq && seq <= endSeq);
+      },
       nameOfNode: (node) => nodes[node]?.name ?? `node ${node}`,
     });
     const clients = nodes.filter((node) => node?.role === 'client');
@@ -187,8 +189,8 @@ export class RunHistory implements Property {
   applied(node: NodeId, room: RoomId, position: number, applied: Message): void {
     const { message, content } = this.#bytes.identify(applied);
     const record = this.checker.messages.get(message);
-    const isKnown =
-      this.#positions.get(message) === position && record?.content === content && record?.room.name === room;
+    const isAsSent = record?.content === content && record?.room.name === room;
+    const isKnown = isAsSent && this.#positions.get(message) === position;
     if (isKnown && !this.#cluster?.mayHaveForgotten) return;
     this.#positions.set(message, position);
     this.add({ type: 'applied', node, room, message, content });
@@ -282,14 +284,14 @@ export class RunHistory implements Property {
     }
     const isLast = items.length === 0 || from + items.length > head;
     // The final read ends with its last item, whatever its head says.
-    const end = request.isFinal && isLast ? Math.min(head, from + items.length - 1) : head;
+    const endsFinalRead = request.isFinal && isLast;
+    const end = endsFinalRead ? Math.min(head, from + items.length - 1) : head;
     const beyondHead = log && this.#beyondHead(log, end, items);
     if (!request.isFinal) {
-      this.add({
-        ...page,
-        beyondHead,
-        extent: isLast && items.length < limit && log === undefined ? 'newest' : 'page',
-      });
+      const reachesEnd = isLast && items.length < limit;
+      // With a log, `beyondHead` already says which newer messages the read denies.
+      const claimsNewest = reachesEnd && log === undefined;
+      this.add({ ...page, beyondHead, extent: claimsNewest ? 'newest' : 'page' });
       return;
     }
     const key = readerKey(node, room);
@@ -347,13 +349,14 @@ export class RunHistory implements Property {
   #oversizeOf({ message, isProbe }: Extract<Operation, { kind: 'broadcast' }>) {
     const { maxOwedBytes = Number.POSITIVE_INFINITY } = this.#facts;
     const bodyBytes = message.bytes.length - message.id.length - 1;
-    return bodyBytes > maxOwedBytes && !isProbe ? { oversizedBytes: bodyBytes } : {};
+    const isOversized = bodyBytes > maxOwedBytes && !isProbe;
+    return isOversized ? { oversizedBytes: bodyBytes } : {};
   }
 
   #requestMembership(node: NodeId, { kind, room, request }: Extract<Operation, { kind: 'join' | 'leave' }>): void {
     if (this.#cluster?.log(room).isClosed) return;
     for (const earlier of kind === 'leave' ? this.#membershipRequests.values() : []) {
-      earlier.isRevoked ||= earlier.node === node && earlier.room === room;
+      if (earlier.node === node && earlier.room === room) earlier.isRevoked = true;
     }
     if (this.#facts.observes.has('memberJoined'))
       this.#membershipRequests.set(request, { node, room, isRevoked: false });

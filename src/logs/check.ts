@@ -89,7 +89,7 @@ export function checkHistory(recording: Recording, options: CheckOptions): Check
     ...(isUnfinished ? ['the recording is unfinished'] : []),
     ...files.flatMap(({ name, cutOffLine }) => (cutOffLine === undefined ? [] : `${name}:${cutOffLine} is cut off`)),
   ];
-  const { findings, counts, hasDelivered, persistence } = checker.verdict(whyUnfinished.length === 0);
+  const { findings, counts, hasDelivered, persistence } = checker.findings(whyUnfinished.length === 0);
   const isFinished = whyUnfinished.length === 0;
   const withoutDelivery = recording.countOf('delivered') > 0 ? 'echoes' : 'none';
   const deliveries = hasDelivered ? 'some' : withoutDelivery;

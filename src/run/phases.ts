@@ -2,7 +2,7 @@
 
 import { defined } from '../base/assert.ts';
 import { itemAt } from '../base/lists.ts';
-import type { AwaitedMessage, MessageVerdict } from '../checker/index.ts';
+import type { AwaitedMessage, MessageFindings } from '../checker/index.ts';
 import type { MessageId, NodeId } from '../contract/index.ts';
 import { formatDuration } from '../scenario/index.ts';
 import type { Diagnosis, ReadBack, SystemUnderTest } from '../simulator/index.ts';
@@ -376,16 +376,17 @@ export class RunPhases {
   }
 
   /**
-   * Stops waiting if a violation is already certain. If clients have got later messages than each missing one, the
-   * missing ones are violations too. Otherwise they stay undecided, because they have not had their time.
+   * Ends the wait early if clients have skipped each missing message: all are then violations. Without `keepGoing`, any
+   * certain violation ends the run, and the other missing messages stay undecided.
    */
   #onStall(awaitsAnswers: boolean): void {
     const { simulator, checker, keepGoing } = this.#options;
-    const certain = checker.messages.verdict(!this.#awaitsMessages);
-    const isAllDecided = !awaitsAnswers && missingCountOf(certain) === missingCountOf(checker.messages.verdict(true));
+    const certain = checker.messages.findings(!this.#awaitsMessages);
+    const isAllDecided = !awaitsAnswers && missingCountOf(certain) === missingCountOf(checker.messages.findings(true));
+    const mayStop = !keepGoing && !this.isFinished;
     if (missingCountOf(certain) > 0 && isAllDecided) this.#onDeadline();
-    else if (certain.findings.length === 0 || keepGoing || this.isFinished) this.#poll();
-    else simulator.stop();
+    else if (certain.findings.length > 0 && mayStop) simulator.stop();
+    else this.#poll();
   }
 
   /** The longest wait without progress. Probes always get the whole limit: a healthy worker may be slow. */
@@ -474,10 +475,10 @@ export class RunPhases {
   /** A system that is damaged, or still owes something, may retry for ever. */
   get #mustBecomeQuiescent(): boolean {
     const { simulator, checker, replicas } = this.#options;
+    if (checker.isDecided || this.#isSureToFail) return false;
     const isDamaged = replicas?.budget.isExceeded || simulator.nodes.some((node) => node?.retired);
     const isBehind = this.#hasTimedOut || checker.history.pendingFinding() !== undefined;
-    const hasFailed = checker.isDecided || this.#isSureToFail;
-    return ![isDamaged, isBehind, hasFailed].includes(true);
+    return !isDamaged && !isBehind;
   }
 
   #startQuiescence(): void {
@@ -531,6 +532,6 @@ export class RunPhases {
   }
 }
 
-function missingCountOf({ counts: { violated } }: MessageVerdict): number {
+function missingCountOf({ counts: { violated } }: MessageFindings): number {
   return (violated.lost ?? 0) + (violated['not-delivered'] ?? 0);
 }

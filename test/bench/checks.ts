@@ -44,7 +44,7 @@ function checkingNs({ history, scenario, events }: Recording): number {
       timeOf: (seq) => history[seq]?.atUs,
     });
     for (const event of history) checker.record(event);
-    checker.verdict(true);
+    checker.findings(true);
   }
   return ((cpuUs() - startUs) * 1000) / (times * events);
 }

@@ -34,7 +34,7 @@ function runAndJudge(options: RunOptions) {
 export function expectSameFindings(options: RunOptions): void {
   const { result, execution, isFinished, judgement } = runAndJudge(options);
   const logged = judgement.violations.map(essence);
-  const direct = execution.checker.messages.verdict(isFinished);
+  const direct = execution.checker.messages.findings(isFinished);
   // A log does not show when clients were connected, so it excuses no delay for that reason.
   const withoutDelays = (counts: typeof direct.counts) => ({
     ...counts,

@@ -97,7 +97,8 @@ export class Cluster implements History, Property {
     const log = this.log(room);
     if (position > log.length) this.durability.onFirstApplied(node, room);
     const isReplaced = () => position <= log.length && log.messageAt(position) !== messageIdOf(bytes);
-    if (this.mayHaveForgotten && isReplaced() && !log.isInMemory(position)) log.forgetFrom(position);
+    const isForgotten = () => isReplaced() && !log.isInMemory(position);
+    if (this.mayHaveForgotten && isForgotten()) log.forgetFrom(position);
     if (log.messageAt(position) === undefined) log.assign(position, messageIdOf(bytes));
     log.advance(node, position);
   }

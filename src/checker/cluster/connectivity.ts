@@ -17,7 +17,6 @@ interface OutageRecord {
 
 export class Connectivity {
   readonly #isClient: readonly boolean[];
-  /** All nodes that are not clients. */
   readonly #servers: readonly NodeId[];
   readonly #runningSinceUs: Float64Array;
   readonly #failingSinceUs: Float64Array;
@@ -33,7 +32,7 @@ export class Connectivity {
   /** Failures that ended more than `forgetAfterUs` ago are forgotten. */
   constructor(nodes: readonly (NodeInfo | undefined)[], forgetAfterUs: number) {
     this.#isClient = nodes.map((node) => node?.role === 'client');
-    this.#servers = nodes.flatMap((node) => (node === undefined || node.role === 'client' ? [] : [node.id]));
+    this.#servers = serversOf(nodes).map(({ id }) => id);
     this.#runningSinceUs = new Float64Array(nodes.length).fill(Number.POSITIVE_INFINITY);
     this.#failingSinceUs = new Float64Array(nodes.length);
     this.#isRunning = new Uint8Array(nodes.length);
@@ -96,7 +95,7 @@ export class Connectivity {
 
   /** Since when packets do not pass in at least one direction; undefined if they do. */
   disconnectedSinceUs(a: NodeId, b: NodeId): number | undefined {
-    const outages = this.#activeOutages.filter(({ outage }) => blocks(outage, a, b) || blocks(outage, b, a));
+    const outages = this.#activeOutages.filter(({ outage }) => separates(outage, a, b));
     return outages.length === 0 ? undefined : Math.min(...outages.map(({ sinceUs }) => sinceUs));
   }
 
@@ -104,7 +103,7 @@ export class Connectivity {
   linkUpSinceUs(a: NodeId, b: NodeId): number {
     let sinceUs = 0;
     for (const { outage, endedUs } of this.#outages) {
-      if (endedUs > sinceUs && (blocks(outage, a, b) || blocks(outage, b, a))) sinceUs = endedUs;
+      if (endedUs > sinceUs && separates(outage, a, b)) sinceUs = endedUs;
     }
     return sinceUs;
   }
@@ -113,7 +112,7 @@ export class Connectivity {
   healthySinceUs(client: NodeId): number {
     let sinceUs = Math.max(this.#serversHealthySinceUs, this.runningSinceUs(client));
     for (const { outage, endedUs } of this.#outages) {
-      if (endedUs > sinceUs && (outage.from.has(client) || outage.to.has(client))) sinceUs = endedUs;
+      if (endedUs > sinceUs && involves(outage, client)) sinceUs = endedUs;
     }
     return sinceUs;
   }
@@ -149,6 +148,20 @@ export class Connectivity {
 
 function isSubset(part: ReadonlySet<NodeId>, whole: ReadonlySet<NodeId>): boolean {
   return [...part].every((node) => whole.has(node));
+}
+
+/** All nodes that are not clients. */
+export function serversOf(nodes: readonly (NodeInfo | undefined)[]): readonly NodeInfo[] {
+  return nodes.filter((node) => node !== undefined).filter(({ role }) => role !== 'client');
+}
+
+function involves({ from, to }: LinkOutage, node: NodeId): boolean {
+  return from.has(node) || to.has(node);
+}
+
+/** In at least one direction. */
+function separates(outage: LinkOutage, a: NodeId, b: NodeId): boolean {
+  return blocks(outage, a, b) || blocks(outage, b, a);
 }
 
 function blocks({ from, to }: LinkOutage, a: NodeId, b: NodeId): boolean {

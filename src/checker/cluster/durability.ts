@@ -102,7 +102,8 @@ export class QuorumDurability {
     if (this.#quorumHolds(reader, head)) return head;
     let highest = durableUpTo;
     for (const { head: end } of this.#logs.values()) {
-      if (end === undefined || end.log !== head.log || end.index >= head.index) continue;
+      const isShorterCopy = end?.log === head.log && end.index < head.index;
+      if (!isShorterCopy) continue;
       if (highest !== undefined && end.index <= highest.index) continue;
       if (reader.holds(end) && this.#quorumHolds(reader, end)) highest = end;
     }
@@ -114,7 +115,8 @@ export class QuorumDurability {
     for (const log of this.#logs.values()) {
       const { reader, durableUpTo } = log;
       if (!reader.holds(agreed)) continue;
-      if (durableUpTo !== undefined && durableUpTo.log === agreed.log && durableUpTo.index >= agreed.index) continue;
+      const isMarked = durableUpTo?.log === agreed.log && durableUpTo.index >= agreed.index;
+      if (isMarked) continue;
       for (const { room, messageId, slot } of reader.contents(durableUpTo)) {
         if (slot.index > agreed.index) break;
         this.#durable.add(messageId);
@@ -142,12 +144,13 @@ export class QuorumDurability {
 }
 
 function isSameSlot(a: LogSlot | undefined, b: LogSlot | undefined): boolean {
-  return a?.index === b?.index && a?.epoch === b?.epoch && a?.log === b?.log;
+  const isSamePlace = a?.log === b?.log && a?.index === b?.index;
+  return isSamePlace && a?.epoch === b?.epoch;
 }
 
 /** Whether `a` is more up to date than `b`: a later epoch, or the same epoch and a higher index (Raft, 5.4.1). */
 export function isAfter(a: LogSlot, b: LogSlot): boolean {
-  return a.epoch > b.epoch || (a.epoch === b.epoch && a.index > b.index);
+  return a.epoch === b.epoch ? a.index > b.index : a.epoch > b.epoch;
 }
 
 /**
@@ -177,7 +180,8 @@ export class Voters {
     const replicas = this.#replicas
       .filter((node) => shard === undefined || shardNumber(node) === shard)
       .map(({ id }) => id);
-    return shard === undefined || this.#durability.hasReadableDisks ? replicas.map((id) => [id]) : [replicas];
+    const areVotersUnknown = shard === undefined || this.#durability.hasReadableDisks;
+    return areVotersUnknown ? replicas.map((id) => [id]) : [replicas];
   }
 
   #shardOf(room: RoomLog): number | undefined {

@@ -138,7 +138,8 @@ class Sessions {
 
   /** A new session with the same gateway continues the old one. */
   open(client: NodeId, gateway: NodeId, nowUs: number): void {
-    if (!this.#isClient[client] || (this.isConnected(client) && this.#gateways[client] === gateway)) return;
+    const continuesSession = this.isConnected(client) && this.#gateways[client] === gateway;
+    if (!this.#isClient[client] || continuesSession) return;
     this.#connectedSinceUs[client] = nowUs;
     this.#gateways[client] = gateway;
     this.#waiting.delete(client);

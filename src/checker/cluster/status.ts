@@ -5,6 +5,7 @@
  */
 import type { DiskReader, LogSlot, NodeId, NodeInfo, RoomId } from '../../contract/index.ts';
 import type { Cluster } from './cluster.ts';
+import { serversOf } from './connectivity.ts';
 import { isAfter } from './durability.ts';
 
 /** Something that keeps a room from making progress, since a virtual time. */
@@ -26,8 +27,7 @@ export class ClusterStatus {
   readonly #cluster: Cluster;
 
   constructor(cluster: Cluster) {
-    const { nodes } = cluster.facts;
-    this.#servers = nodes.flatMap((node) => (node === undefined || node.role === 'client' ? [] : [node]));
+    this.#servers = serversOf(cluster.facts.nodes);
     this.#cluster = cluster;
   }
 
@@ -94,7 +94,7 @@ export class ClusterStatus {
   shardsOf(room: RoomId | undefined): readonly number[] {
     const replicas =
       room === undefined || this.#cluster.log(room).isNamedByCommand
-        ? this.#servers.flatMap(({ id, role }) => (role === 'replica' ? [id] : []))
+        ? this.#servers.filter(({ role }) => role === 'replica').map(({ id }) => id)
         : this.votersOf(room);
     return [...new Set(replicas.map((id) => this.#shardOf(id)))];
   }
@@ -113,9 +113,9 @@ export class ClusterStatus {
   newestSlots(): ReadonlyMap<number, LogSlot> {
     const slots = new Map<number, LogSlot>();
     for (const { id, role, shard = 1, disk } of this.#servers) {
-      const head = role === 'replica' && !this.#cluster.isRetired(id) ? disk?.head() : undefined;
-      const newest = slots.get(shard);
-      if (head !== undefined && (newest === undefined || isAfter(head, newest))) slots.set(shard, head);
+      if (role !== 'replica' || this.#cluster.isRetired(id)) continue;
+      const head = disk?.head();
+      if (head !== undefined && endsBefore(slots.get(shard), head)) slots.set(shard, head);
     }
     return slots;
   }
@@ -126,9 +126,10 @@ export class ClusterStatus {
   ): readonly { readonly id: NodeId; readonly head: LogSlot | undefined }[] {
     return this.#servers.flatMap(({ id, role, shard = 1, disk }) => {
       const slot = slots.get(shard);
-      if (role !== 'replica' || disk === undefined || slot === undefined) return [];
+      const hasLog = role === 'replica' && disk !== undefined;
+      if (!hasLog || slot === undefined) return [];
       const head = disk.head();
-      return head === undefined || isAfter(slot, head) ? [{ id, head }] : [];
+      return endsBefore(head, slot) ? [{ id, head }] : [];
     });
   }
 
@@ -166,9 +167,8 @@ export class ClusterStatus {
   /** Since when the node reaches no majority of the voters both ways; undefined if it does. */
   #cutOffSinceUs(node: NodeId, voters: readonly NodeId[]): number | undefined {
     const { connectivity } = this.#cluster.health;
-    const outagesSinceUs = voters.flatMap((other) =>
-      other === node ? [] : (connectivity.disconnectedSinceUs(node, other) ?? []),
-    );
+    const others = voters.filter((other) => other !== node);
+    const outagesSinceUs = others.flatMap((other) => connectivity.disconnectedSinceUs(node, other) ?? []);
     const toleratedOutages = Math.ceil(voters.length / 2) - 1;
     return outagesSinceUs.sort((a, b) => a - b)[toleratedOutages];
   }
@@ -195,8 +195,10 @@ export class ClusterStatus {
   #logsOf(shard: number): readonly { readonly disk: DiskReader; readonly head: LogSlot }[] {
     const replicas = this.#replicasOf(shard);
     return this.#servers.flatMap(({ id, disk }) => {
-      const head = replicas.includes(id) && !this.#cluster.isRetired(id) ? disk?.head() : undefined;
-      return disk === undefined || head === undefined ? [] : [{ disk, head }];
+      const mayRun = replicas.includes(id) && !this.#cluster.isRetired(id);
+      if (!mayRun || disk === undefined) return [];
+      const head = disk.head();
+      return head === undefined ? [] : [{ disk, head }];
     });
   }
 
@@ -209,4 +211,9 @@ export class ClusterStatus {
   #shardOf(id: NodeId): number {
     return this.#servers.find((node) => node.id === id)?.shard ?? 1;
   }
+}
+
+/** `head` is undefined for an empty log. */
+function endsBefore(head: LogSlot | undefined, slot: LogSlot): boolean {
+  return head === undefined || isAfter(slot, head);
 }

@@ -55,22 +55,25 @@ class Available implements Property {
   }
 
   requested(client: NodeId, operation: Operation): void {
-    const { observes, guarantees, nowUs } = this.#context;
-    if (operation.kind === 'disconnect') this.#beforeFaultOf(client);
-    if (operation.kind !== 'broadcast' && operation.kind !== 'join' && operation.kind !== 'leave') return;
-    const { kind, room } = operation;
-    const needsAnswer =
-      kind === 'broadcast'
-        ? !allowsMissedMessages(guarantees)
-        : observes.has(kind === 'join' ? 'memberJoined' : 'memberLeft') &&
-          (kind === 'join' || this.#willBeMember(client, room));
-    const id = operation.kind === 'broadcast' ? operation.message.id : operation.request;
-    if (needsAnswer) this.#open.set(id, { kind, client, room, atUs: nowUs() });
+    switch (operation.kind) {
+      case 'disconnect':
+        this.#beforeFaultOf(client);
+        break;
+      case 'broadcast':
+        this.#request(operation.message.id, { kind: operation.kind, client, room: operation.room });
+        break;
+      case 'join':
+      case 'leave':
+        this.#request(operation.request, { kind: operation.kind, client, room: operation.room });
+        break;
+    }
   }
 
   outcome(client: NodeId, room: RoomId, messageId: MessageId, outcome: Outcome): void {
     const request = this.#answer(messageId, { kind: 'broadcast', client, room });
-    if (request === undefined || outcome !== 'unknown' || this.#healthySinceUs(client) > request.atUs) return;
+    if (request === undefined || outcome !== 'unknown') return;
+    const hasFailedSince = this.#healthySinceUs(client) > request.atUs;
+    if (hasFailedSince) return;
     const description = `${this.#context.nameOf(client)} does not know the outcome of ${messageId}, although nothing failed since its request`;
     this.#context.report('unknown', { description, nodes: [client], room, messageId });
   }
@@ -117,8 +120,8 @@ class Available implements Property {
   *#obligations(): Iterable<readonly [keyof typeof checks, Finding]> {
     const { cluster, nameOf } = this.#context;
     // No invariant requires that an operator's command creates a room. A closed room must still refuse messages.
-    const isServed = (room: RoomId) =>
-      cluster.log(room).exists && !cluster.log(room).isClosed && !cluster.mayHaveForgotten;
+    const isOpen = (room: RoomId) => cluster.log(room).exists && !cluster.log(room).isClosed;
+    const isServed = (room: RoomId) => isOpen(room) && !cluster.mayHaveForgotten;
     for (const [messageId, { kind, client, room }] of this.#open) {
       if (kind !== 'broadcast' && !isServed(room)) continue;
       const description =
@@ -132,11 +135,20 @@ class Available implements Property {
     }
   }
 
+  #request(id: MessageId, request: Omit<Request, 'atUs'>): void {
+    if (this.#needsAnswer(request)) this.#open.set(id, { ...request, atUs: this.#context.nowUs() });
+  }
+
+  #needsAnswer({ kind, client, room }: Omit<Request, 'atUs'>): boolean {
+    const { observes, guarantees } = this.#context;
+    if (kind === 'broadcast') return !allowsMissedMessages(guarantees);
+    if (kind === 'join') return observes.has('memberJoined');
+    return observes.has('memberLeft') && this.#willBeMember(client, room);
+  }
+
   /** A protocol need not report the leave of a client that is no member once its earlier requests have taken effect. */
   #willBeMember(client: NodeId, room: RoomId): boolean {
-    const latest = [...this.#open.values()].findLast(
-      (each) => each.kind !== 'broadcast' && each.client === client && each.room === room,
-    );
+    const latest = [...this.#open.values()].findLast((each) => each.kind !== 'broadcast' && isFrom(each, client, room));
     if (latest !== undefined) return latest.kind === 'join';
     const receiver = this.#context.messages.rooms.get(room)?.receiverOf(client);
     return receiver !== undefined && receiver.state !== 'left';
@@ -146,7 +158,7 @@ class Available implements Property {
   #answer(id: MessageId, { kind, client, room }: Omit<Request, 'atUs'>): Request | undefined {
     const { nowUs, deadlines } = this.#context;
     const request = this.#open.get(id);
-    if (request?.kind !== kind || request.client !== client || request.room !== room) return undefined;
+    if (request?.kind !== kind || !isFrom(request, client, room)) return undefined;
     // The answer restarts the deadlines of later requests. They can be overdue only if this one is old enough.
     if (nowUs() - request.atUs > deadlines.responseUs) this.#checkOpen();
     this.#open.delete(id);
@@ -192,6 +204,10 @@ class Available implements Property {
     const { connectivity, sessions } = this.#context.cluster.health;
     return Math.max(connectivity.healthySinceUs(client), sessions.wantsConnectionSinceUs(client));
   }
+}
+
+function isFrom(request: Request, client: NodeId, room: RoomId): boolean {
+  return request.client === client && request.room === room;
 }
 
 function formatMs(us: number): string {

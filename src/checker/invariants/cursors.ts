@@ -56,7 +56,9 @@ class Cursors implements Property {
     if (cluster.mayHaveForgotten) return;
     const cursor = cursors.get(room);
     const skipped = cursor === undefined ? this.#skippedInReplay(node, room, position) : undefined;
-    if (skipped === undefined && (position > (cursor ?? 0) || guarantees.delivery === 'at-least-once')) return;
+    const isAfterCursor = position > (cursor ?? 0);
+    const mayDeliver = isAfterCursor || guarantees.delivery === 'at-least-once';
+    if (skipped === undefined && mayDeliver) return;
     const got = `${nameOf(node)} restarted and got ${id} (${formatPosition(cluster.log(room), position)})`;
     const finding = { nodes: [node], room, position, messageId: skipped ?? id };
     if (skipped !== undefined) report('replay-gap', { ...finding, description: `${got}, but skipped ${skipped}` });
@@ -78,7 +80,8 @@ class Cursors implements Property {
     const { room, minHead } = request;
     const log = cluster.log(room);
     this.#heads.set(room, Math.max(head, this.#heads.get(room) ?? 0));
-    if (head >= minHead || log.isClosed || cluster.mayHaveForgotten) return;
+    const mayShrink = log.isClosed || cluster.mayHaveForgotten;
+    if (head >= minHead || mayShrink) return;
     const description = `a read of ${nameOf(node)} ends at ${formatPosition(log, head)}, but an earlier one ended at #${minHead}`;
     report('head-decreased', { description, nodes: [node], room, position: minHead });
   }
@@ -90,7 +93,8 @@ class Cursors implements Property {
     const [previous, current] = [position - 1, position].map((each) =>
       messages.messages.get(log.messageAt(each) ?? ''),
     );
-    if (previous === undefined || current === undefined || position <= cluster.oldestRetained(log)) return undefined;
+    if (previous === undefined || current === undefined) return undefined;
+    if (position <= cluster.oldestRetained(log)) return undefined;
     const receiver = receiverOf(node, current);
     if (receiver?.incarnation === undefined || !receiver.deliveries.has(previous)) return undefined;
     return receiver.incarnation.deliveries.has(previous) ? undefined : previous.id;

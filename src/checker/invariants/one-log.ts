@@ -63,7 +63,7 @@ class OneLog implements Property {
       const description = `${messageId} is in ${room} twice, at #${earlier} and #${position}`;
       if (earlier !== undefined && guarantees.delivery !== 'at-least-once')
         report('twice-in-log', { ...finding, description });
-    } else if (known !== messageId && (!cluster.mayHaveForgotten || log.isInMemory(position))) {
+    } else if (known !== messageId && this.#mustKeep(log, position)) {
       const description = `${known} was committed at ${where}, and ${nameOf(node)} replaced it with ${messageId}`;
       report('overwritten', { ...finding, description, messageId: known, related: messageId });
     }
@@ -76,8 +76,9 @@ class OneLog implements Property {
 
   restored(node: NodeId, room: RoomId, position: number): void {
     const { cluster, nameOf, report } = this.#context;
-    const { length, hasForgotten } = cluster.log(room);
-    if (position <= length || !this.#reportsApplied || hasForgotten) return;
+    const log = cluster.log(room);
+    const { length } = log;
+    if (position <= length || !this.#knowsEndOf(log)) return;
     const description = `${nameOf(node)} restored ${room} up to #${position}, but only ${length} were applied`;
     report('restored-unapplied', { description, nodes: [node], room, position });
   }
@@ -98,7 +99,8 @@ class OneLog implements Property {
     const log = cluster.log(room);
     for (const [index, item] of items.entries()) this.delivered(node, room, from + index, item);
     // Until the run has settled, the head may count messages that are committed and not applied yet.
-    if (head <= log.length || !this.#isSettled || !this.#reportsApplied || log.hasForgotten) return;
+    if (!this.#isSettled) return;
+    if (head <= log.length || !this.#knowsEndOf(log)) return;
     const description = `a read of ${nameOf(node)} ends at ${formatPosition(log, head)}, but only ${log.length} were applied`;
     report('misplaced', { description, nodes: [node], room, position: head });
   }
@@ -116,15 +118,25 @@ class OneLog implements Property {
     for (const finding of this.#unapplied()) this.#context.report('unapplied', finding);
   }
 
+  /** Without `persisted`, only a running replica has to remember a position. */
+  #mustKeep(log: RoomLog, position: number): boolean {
+    return !this.#context.cluster.mayHaveForgotten || log.isInMemory(position);
+  }
+
+  #knowsEndOf(log: RoomLog): boolean {
+    return this.#reportsApplied && !log.hasForgotten;
+  }
+
   #checkPosition(node: NodeId, log: RoomLog, position: number, { bytes }: Message): void {
     const { cluster, guarantees, nameOf, report } = this.#context;
     const messageId = messageIdOf(bytes);
     const known = log.messageAt(position);
     if (known === messageId || cluster.mayHaveForgotten) return;
     // Without `applied`, the first delivery decides a position. Only a total order makes it bind other clients.
-    const isDecided =
-      known !== undefined || (log.positionOf(messageId) !== undefined && guarantees.delivery !== 'at-least-once');
-    if (!this.#reportsApplied && (!isDecided || guarantees.order !== 'total')) return;
+    const hasOtherPosition = log.positionOf(messageId) !== undefined && guarantees.delivery !== 'at-least-once';
+    const isDecided = known !== undefined || hasOtherPosition;
+    const isBinding = isDecided && guarantees.order === 'total';
+    if (!this.#reportsApplied && !isBinding) return;
     const got = `${nameOf(node)} got ${messageId} as ${formatPosition(log, position)}`;
     const description = `${got}, but the log has ${known ?? 'nothing'} there`;
     report('misplaced', { description, nodes: [node], room: log.name, position, messageId });
@@ -142,10 +154,12 @@ class OneLog implements Property {
         yield { description, nodes: [node], room: log.name, messageId: id };
       }
       const newest = messages.rooms.get(log.name)?.applied.findLast(({ firstReceiver }) => firstReceiver !== undefined);
-      const position = newest && log.positionOf(newest.id);
-      if (newest === undefined || position === undefined || log.isClosed) continue;
+      if (newest === undefined || log.isClosed) continue;
+      const position = log.positionOf(newest.id);
+      if (position === undefined) continue;
       for (const node of cluster.voters.of(log)) {
-        if (cluster.isRetired(node) || (log.replicas.get(node)?.highestPosition ?? 0) >= position) continue;
+        const highestPosition = log.replicas.get(node)?.highestPosition ?? 0;
+        if (cluster.isRetired(node) || highestPosition >= position) continue;
         const description = `${nameOf(node)} has not applied ${newest.id} (${formatPosition(log, position)}), which was delivered`;
         yield { description, nodes: [node], room: log.name, position, messageId: newest.id };
       }

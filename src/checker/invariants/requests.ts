@@ -44,9 +44,10 @@ class Requests implements Property {
   }
 
   requested(client: NodeId, operation: Operation): void {
-    if (operation.kind !== 'join' && operation.kind !== 'leave' && operation.kind !== 'read') return;
-    const { kind, room } = operation;
-    this.#requests.set(operation.kind === 'read' ? operation.read : operation.request, { client, kind, room });
+    const { kind } = operation;
+    if (kind === 'read') this.#requests.set(operation.read, { client, kind, room: operation.room });
+    if (kind === 'join' || kind === 'leave')
+      this.#requests.set(operation.request, { client, kind, room: operation.room });
   }
 
   memberJoined(node: NodeId, room: RoomId, client: NodeId, id: MessageId, position: number): void {
@@ -74,7 +75,8 @@ class Requests implements Property {
 
   #checkRead(node: NodeId, read: number, room?: RoomId): void {
     const request = this.#requests.get(read);
-    if (request?.client === node && (room === undefined || room === request.room)) return;
+    const isSameRoom = room === undefined || room === request?.room;
+    if (request?.client === node && isSameRoom) return;
     const description = `${this.#context.nameOf(node)} reports the read ${read}, which nobody requested`;
     this.#context.report('read-unasked', { description, nodes: [node] });
   }
@@ -87,14 +89,16 @@ class Requests implements Property {
       const description = `${nameOf(client)}'s ${kind} ${messageId} took effect after ${formatPosition(log, position)}, ${problem}`;
       report(check, { description, nodes: [node, client], room, position, messageId });
     };
-    if (request?.kind !== kind || request.client !== client || request.room !== room) {
+    const isOfClient = request?.client === client && request.room === room;
+    if (!isOfClient || request.kind !== kind) {
       reportAs('membership-unasked', 'but it never requested that');
     } else if (request.position !== undefined) {
       if (request.position !== position && !cluster.mayHaveForgotten)
         reportAs('membership-twice', `and also after #${request.position}`);
     } else {
       request.position = position;
-      const isLogKnown = observes.has('applied') && hasConsecutivePositions && !cluster.mayHaveForgotten;
+      const reportsLog = observes.has('applied') && hasConsecutivePositions;
+      const isLogKnown = reportsLog && !cluster.mayHaveForgotten;
       if (log.isClosed) reportAs('membership-out-of-place', 'but the room was closed');
       else if (isLogKnown && position !== log.length)
         reportAs('membership-out-of-place', `but the log ends at #${log.length}`);

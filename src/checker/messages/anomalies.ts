@@ -5,8 +5,8 @@ import { getOrCreate } from '../../base/maps.ts';
 import type { Finding, FindingKind, MessageId, NodeId, RoomId } from '../../contract/index.ts';
 import { messageChecks } from './checks.ts';
 import type { ExcuseReason } from './excuses.ts';
+import type { ExcusedCount, MessageFinding, Pending } from './findings.ts';
 import type { MessageRecord } from './records.ts';
-import type { ExcusedCount, MessageFinding, Pending } from './verdict.ts';
 
 /** A message that nobody sent has no record. */
 export type MessageName = Pick<MessageRecord, 'id' | 'isProbe'>;
@@ -82,7 +82,8 @@ export class Anomalies {
   findings(): readonly MessageFinding[] {
     const byKind = [...this.#violated].flatMap(([kind, byMessage]) => {
       const own = [...byMessage.values()].filter((anomaly) => !this.#isConsequence(kind, anomaly));
-      return own.length === 0 ? [] : [own.sort((a, b) => probesLast(a, b) || byEvent(a, b))];
+      own.sort((a, b) => probesLast(a, b) || byEvent(a, b));
+      return own.length === 0 ? [] : [own];
     });
     return byKind.map(findingOf).sort(byEvent);
   }

@@ -28,7 +28,8 @@ export class Contacts {
   hasReached(node: NodeId, server: NodeId): boolean {
     if (this.#peers.length === 0) return true;
     const leadsThere = (peer: NodeId) => peer === server || this.#groups.get(peer)?.has(server) === true;
-    return leadsThere(node) || (this.#peers[this.#machineOf(node)] ?? []).some(leadsThere);
+    const peers = this.#peers[this.#machineOf(node)] ?? [];
+    return leadsThere(node) || peers.some(leadsThere);
   }
 
   /** All servers that the traffic of these clients has reached. Undefined in a history without contacts. */
@@ -40,6 +41,7 @@ export class Contacts {
 
   arePeers(node: NodeId, other: NodeId): boolean {
     const lists = (one: NodeId, peer: NodeId) => this.#peers[this.#machineOf(one)]?.includes(peer) === true;
-    return this.#peers.length === 0 || lists(node, other) || lists(other, node);
+    if (this.#peers.length === 0) return true;
+    return lists(node, other) || lists(other, node);
   }
 }

@@ -154,6 +154,7 @@ export class Deliveries<Message extends Ordered> {
     }
     const run = this.#start + low * runFields;
     const offset = index - this.#field(run);
-    return offset >= 0 && offset < this.#field(run + 1) ? this.#field(run + 2) + offset : undefined;
+    const isInRun = offset >= 0 && offset < this.#field(run + 1);
+    return isInRun ? this.#field(run + 2) + offset : undefined;
   }
 }

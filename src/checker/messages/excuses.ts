@@ -63,7 +63,7 @@ const rows = {
   'never-subscribed': {
     state: 'undecided',
     text: 'the client has joined, but its subscription was never confirmed; log `subscribed` or `left`',
-    applies: (miss, facts) => !facts.clientsResubscribe && isUnsubscribed(miss, facts) && isSilent(miss),
+    applies: (miss, facts) => !facts.clientsResubscribe && hasNeverSubscribed(miss, facts),
   },
   // 1. c2's connection ends. 2. c1 sends m1. 3. c2 subscribes again, within the recovery limit.
   'not-subscribed': {
@@ -132,7 +132,7 @@ const rows = {
   'first-attempt': {
     state: 'undecided',
     text: 'never confirmed, and the first attempt since a fault long ago; let the client retry',
-    applies: (miss, facts) => isUnconfirmed(miss) && miss.message.wasUnknown && isFirstAttempt(miss, facts),
+    applies: (miss, facts) => isGivenUp(miss) && isFirstAttempt(miss, facts),
   },
   // 1. A log has no line for faults. 2. m1 is confirmed to c1, under at-most-once. 3. c2 never gets m1.
   'faults-unknown': {
@@ -145,8 +145,7 @@ const rows = {
   oversized: {
     state: 'undecided',
     text: 'the service has turned down a large message; state `workload.size`',
-    applies: (miss, facts) =>
-      isStuckInOutbox(miss.message, facts) || isReceiverRetrying(miss, facts) || isReaderDropped(miss, facts),
+    applies: followsFromSize,
   },
   // 1. c2 subscribes. 2. m1 is confirmed to c1. 3. No fault happens, but c2's connection ends instead of bringing m1.
   'connection-ended': {
@@ -165,9 +164,7 @@ const rows = {
   unfinished: {
     state: 'undecided',
     text: 'still in flight when the history ended',
-    applies: (miss) =>
-      miss.stage === 'unfinished' &&
-      (miss.skippedSeq === never || (isUnconfirmed(miss) && miss.message.outcome === undefined)),
+    applies: (miss) => miss.stage === 'unfinished' && mayBeInFlight(miss),
   },
   // 1. m1 is confirmed to c1. 2. Two of three replicas lose their disks, and the protocol claims to survive one.
   'beyond-budget': {
@@ -230,13 +227,25 @@ export function excuseOf(miss: Miss, facts: Facts): Excuse | undefined {
 
 export function excuseByFault(reason: ExcuseReason, fault: Fault, { sentSeq, sentUs }: MessageRecord): Excuse {
   if (fault.isSpontaneous) return { reason: 'own-exit' };
-  if (fault.endSeq < sentSeq && (sentUs === undefined || fault.endUs === undefined)) return { reason: 'no-times' };
+  const lacksTimes = sentUs === undefined || fault.endUs === undefined;
+  if (fault.endSeq < sentSeq && lacksTimes) return { reason: 'no-times' };
   return { reason, fault };
 }
 
 /** Nothing shows that the system ever had the message. */
 export function isUnconfirmed({ message }: Pick<Path, 'message'>): boolean {
-  return message.committedSeq === never && message.appliedSeq === never && !message.wasRead;
+  const isStored = message.appliedSeq !== never || message.wasRead;
+  return message.committedSeq === never && !isStored;
+}
+
+/** The sender has reported the outcome as unknown, and nothing has confirmed the message since. */
+function isGivenUp(miss: Miss): boolean {
+  return isUnconfirmed(miss) && miss.message.wasUnknown;
+}
+
+function mayBeInFlight(miss: Miss): boolean {
+  const mayBeRefused = isUnconfirmed(miss) && miss.message.outcome === undefined;
+  return miss.skippedSeq === never || mayBeRefused;
 }
 
 /** The system has neither taken nor refused the message. */
@@ -257,6 +266,12 @@ export function isStuckInOutbox(message: MessageRecord, facts: Facts): boolean {
   return blocker.sentSeq <= message.sentSeq && isUnconfirmed({ message });
 }
 
+function followsFromSize(miss: Miss, facts: Facts): boolean {
+  if (facts.oversized.size === 0) return false;
+  const isOfBlockedClient = isStuckInOutbox(miss.message, facts) || isReceiverRetrying(miss, facts);
+  return isOfBlockedClient || isReaderDropped(miss, facts);
+}
+
 /** Whether the receiver was blocked before the message was due. A message that it has skipped is still a finding. */
 function isReceiverRetrying(miss: Miss, facts: Facts): boolean {
   if (miss.skippedSeq !== never || miss.receivers.length === 0) return false;
@@ -266,7 +281,6 @@ function isReceiverRetrying(miss: Miss, facts: Facts): boolean {
 
 /** Whether the message's subscription has ended in time, while an oversized message was on its way through it. */
 function isReaderDropped(miss: Miss, facts: Facts): boolean {
-  if (facts.oversized.size === 0) return false;
   const isMissing = (large: MessageRecord) => miss.receivers.every(({ deliveries }) => !deliveries.has(large));
   const missing = [...facts.oversized.keys()].filter((large) => large.room === miss.message.room && isMissing(large));
   return brokenSubscriptions(miss, facts).some(({ startSeq, endSeq, endUs = 0 }) => {
@@ -276,15 +290,16 @@ function isReaderDropped(miss: Miss, facts: Facts): boolean {
   });
 }
 
-/** The event at which the client itself gave up the message. */
+/** The event at which the client left or unsubscribed, and so gave up the message. */
 export function leaveOf(miss: Miss, facts: Facts): number | undefined {
-  const isDurable = facts.guarantees.to === 'subscribed';
-  // Only a user ends a durable subscription. A simulated one does so only on request.
-  const ended = brokenSubscriptions(miss, facts).find(({ isEndedByClient, endUs = 0 }) =>
-    isDurable ? isEndedByClient || !facts.clientsResubscribe : isEndedByClient && endUs <= deadlineOf(miss, facts),
-  );
-  const leaver = miss.receivers.find(({ state }) => state === 'leaving' || state === 'left');
-  return ended?.endSeq ?? (miss.skippedSeq === never ? leaver?.leavingSeq : undefined);
+  const ended = brokenSubscriptions(miss, facts).find(({ isEndedByClient, endUs = 0 }) => {
+    // Only a user ends a durable subscription. A simulated one does so only on request.
+    if (facts.guarantees.to === 'subscribed') return isEndedByClient || !facts.clientsResubscribe;
+    return isEndedByClient && endUs <= deadlineOf(miss, facts);
+  });
+  if (ended !== undefined) return ended.endSeq;
+  if (miss.skippedSeq !== never) return undefined;
+  return miss.receivers.find(({ state }) => state === 'leaving' || state === 'left')?.leavingSeq;
 }
 
 function overlaps({ startSeq, endSeq }: Interval, fromSeq: number, untilSeq: number): boolean {
@@ -301,7 +316,7 @@ function subscribersOf({ receivers }: Miss, { guarantees: { to, delivery } }: Fa
   return delivery === 'at-most-once' ? receivers.filter(({ subscriptions }) => subscriptions.length > 0) : [];
 }
 
-/** An event of the receiver at which the message was still to come; -1 if the history shows none. */
+/** An event at which the receiver still lacked the message, in the receiver's own file; -1 if there is none. */
 function expectedFrom(message: MessageRecord, receiver: Receiver, { happensBefore }: Facts): number {
   if (happensBefore === undefined || message.sender === receiver.node) return message.sentSeq;
   for (let each = message.previousOfSender; each !== undefined; each = each.previousOfSender) {
@@ -320,10 +335,10 @@ function isUnsubscribed(miss: Miss, facts: Facts): boolean {
   return subscribers.length > 0 && !subscribers.some(wasSubscribed);
 }
 
-function isSilent({ message, receivers }: Miss): boolean {
-  return receivers.every(
-    (each) => each.state === 'member' && !each.hasListened && !message.room.senders.has(each.node),
-  );
+function hasNeverSubscribed(miss: Miss, facts: Facts): boolean {
+  const isSilent = ({ node, hasListened }: Receiver) => !hasListened && !miss.message.room.senders.has(node);
+  const isSilentMember = (receiver: Receiver) => receiver.state === 'member' && isSilent(receiver);
+  return isUnsubscribed(miss, facts) && miss.receivers.every(isSilentMember);
 }
 
 /** The subscriptions that the message was sent in, and that ended before a later message came through them. */
@@ -331,21 +346,24 @@ function brokenSubscriptions(miss: Miss, facts: Facts) {
   return subscribersOf(miss, facts).flatMap((receiver) => {
     const seq = expectedFrom(miss.message, receiver, facts);
     const subscription = receiver.subscriptionBefore(seq);
-    const endSeq = subscription?.endSeq ?? never;
-    return subscription !== undefined && seq <= endSeq && endSeq < miss.skippedSeq ? subscription : [];
+    if (subscription === undefined) return [];
+    const isBroken = seq <= subscription.endSeq && subscription.endSeq < miss.skippedSeq;
+    return isBroken ? subscription : [];
   });
 }
 
 /** A fault that can lose the message, and from which the path is not known to have recovered. */
 function findLoss(miss: Miss, { faults }: Facts, filter: (fault: Fault) => boolean): Fault | undefined {
-  return faults.find(miss, (fault) => !fault.onlyDelays && filter(fault) && !faults.hasRecovered(miss, fault));
+  const isCandidate = (fault: Fault) => !fault.onlyDelays && filter(fault);
+  return faults.find(miss, (fault) => isCandidate(fault) && !faults.hasRecovered(miss, fault));
 }
 
 /** The step must come before the receiver skipped the message, and before the message was overdue. */
 function findExpiry(miss: Miss, { faults, timeOf }: Facts): Fault | undefined {
   const { skippedSeq: seq, message } = miss;
   const step = faults.findEarlyExpiry(miss, { seq, atUs: seq === never ? undefined : timeOf(seq) });
-  return step === undefined || faults.isOverdue(miss, message.sentUs, step.startUs) ? undefined : step;
+  if (step === undefined) return undefined;
+  return faults.isOverdue(miss, message.sentUs, step.startUs) ? undefined : step;
 }
 
 /** A fault that may have ended the subscription. The client may notice the end long after the fault. */
@@ -365,14 +383,20 @@ function findSubscriptionFault(miss: Miss, facts: Facts): Fault | undefined {
 function findBrokenConnection(miss: Miss, facts: Facts): Fault | undefined {
   const deadlineUs = deadlineOf(miss, facts);
   const isReported = miss.receivers.some(({ subscriptions }) => subscriptions.length > 0);
-  const isCause = ({ scope, startSeq, startUs = 0 }: Fault) =>
-    startSeq < miss.skippedSeq && startUs <= deadlineUs && (!isReported || scope === 'crash' || scope === 'server');
+  const beginsInTime = ({ startSeq, startUs = 0 }: Fault) => startSeq < miss.skippedSeq && startUs <= deadlineUs;
+  const isOfServers = ({ scope }: Fault) => scope === 'crash' || scope === 'server';
+  const mayStayUnreported = (fault: Fault) => !isReported || isOfServers(fault);
+  const isCause = (fault: Fault) => beginsInTime(fault) && mayStayUnreported(fault);
   return findLoss(miss, facts, isCause) ?? findSubscriptionFault(miss, facts);
 }
 
 /**
- * Even a delay explains a timeout, if the sender was waiting then. A server may still hold a message that its sender has
- * given up, so a later fault counts too, until the latency limit after a newer message of that sender has arrived.
+ * The fault behind a message without a confirmation. Even a delay explains a timeout, if the sender was waiting then.
+ * A fault after the timeout can count too:
+ *
+ * 1. c1 sends m1, and gives up. A server still holds m1 in memory.
+ * 2. The server crashes. That explains why nobody gets m1.
+ * 3. If m2 of c1 had arrived more than the latency limit before the crash, m1 was already lost.
  */
 function findFailedSend(miss: Miss, facts: Facts): Fault | undefined {
   const { sentSeq, wasUnknown, outcomeUs = never } = miss.message;
@@ -382,19 +406,25 @@ function findFailedSend(miss: Miss, facts: Facts): Fault | undefined {
 }
 
 function isSuperseded({ room, index, sender, outcomeUs = never }: MessageRecord, byUs: number): boolean {
-  const hasArrived = (newer: MessageRecord) => newer.sender === sender && (newer.arrivedUs ?? never) < byUs;
+  const hasArrived = ({ sender: other, arrivedUs = never }: MessageRecord) => other === sender && arrivedUs < byUs;
   return outcomeUs < byUs && room.messages.slice(index + 1).some(hasArrived);
 }
 
-/** Whether the sender had no chance to notice some fault: it has sent nothing since, except just now. */
+/**
+ * Whether the sender had no chance to notice some fault:
+ *
+ * 1. A server loses power, and boots. c1 is idle, so its connection looks open.
+ * 2. An hour later, c1 sends m1 and m2. Both fail, within the latency limit of each other.
+ * 3. A minute later, m3 fails too. c1 has had its chance to reconnect, so m3 is a finding.
+ */
 function isFirstAttempt(miss: Miss, { faults, latencyLimitUs }: Facts): boolean {
   const { sentSeq, sentUs = 0 } = miss.message;
   let earlier = miss.message.previousInOutbox;
-  while (earlier !== undefined && (earlier.outcomeUs ?? 0) > sentUs - latencyLimitUs)
-    earlier = earlier.previousInOutbox;
+  const isJustNow = ({ outcomeUs = 0 }: MessageRecord) => outcomeUs > sentUs - latencyLimitUs;
+  while (earlier !== undefined && isJustNow(earlier)) earlier = earlier.previousInOutbox;
   const triedSeq = earlier?.sentSeq ?? -1;
-  const isUnnoticed = (fault: Fault) =>
-    triedSeq < fault.endSeq && fault.endSeq < sentSeq && !faults.hasRecovered(miss, fault);
+  const endsBetweenAttempts = ({ endSeq }: Fault) => triedSeq < endSeq && endSeq < sentSeq;
+  const isUnnoticed = (fault: Fault) => endsBetweenAttempts(fault) && !faults.hasRecovered(miss, fault);
   return faults.on(miss).some((fault) => !fault.onlyDelays && isUnnoticed(fault));
 }
 

@@ -52,7 +52,7 @@ export class FaultLog {
   /** Those that hit all users of a machine. */
   readonly #byMachine = new Map<NodeId | undefined, Fault[]>();
   readonly #clockSteps: ClockSteps<Fault>;
-  /** Both leave out the exits of programs. */
+  /** The exit of a program counts for neither of these. */
   #activeCount = 0;
   #latestEndUs = 0;
   readonly #machineOf: (node: NodeId) => NodeId;
@@ -104,13 +104,13 @@ export class FaultLog {
     const { scope, node, peers, name, seq, atUs } = event;
     const isOpen = (each: Fault) => each.endSeq === never && each.isCommand === (name === 'command');
     const isAtPlace = (each: Fault) => each.scope === scope && each.node === node;
-    const fault = this.#listFor(event).findLast(
-      (each) => isOpen(each) && isAtPlace(each) && each.peers?.join() === peers?.join(),
-    );
+    const hitsSameLinks = (each: Fault) => isAtPlace(each) && each.peers?.join() === peers?.join();
+    const fault = this.#listFor(event).findLast((each) => isOpen(each) && hitsSameLinks(each));
     if (fault === undefined) return;
     fault.endSeq = seq;
     fault.endUs = atUs;
     if (fault.name === 'exit') return;
+    assert(this.#activeCount > 0, 'a fault that ends was active');
     this.#activeCount--;
     if (atUs !== undefined && atUs !== fault.startUs) this.#latestEndUs = atUs;
   }
@@ -127,7 +127,8 @@ export class FaultLog {
 
   /** Whether the fault hit this node itself, or the machine of this user. */
   hits(fault: Fault, node: NodeId | undefined): boolean {
-    return fault.node === (fault.hitsAllUsers && node !== undefined ? this.#machineOf(node) : node);
+    if (fault.hitsAllUsers && node !== undefined) return fault.node === this.#machineOf(node);
+    return fault.node === node;
   }
 
   /**
@@ -158,8 +159,8 @@ export class FaultLog {
       const recoveryUs = name === 'exit' ? 0 : this.#options.recoveryLimitUs;
       return startUs <= atUs && atUs < endUs + recoveryUs;
     };
-    const isNear = (fault: Fault) =>
-      this.hits(fault, node) || (fault.node !== undefined && this.contacts.arePeers(fault.node, node));
+    const hitsPeer = (fault: Fault) => fault.node !== undefined && this.contacts.arePeers(fault.node, node);
+    const isNear = (fault: Fault) => this.hits(fault, node) || hitsPeer(fault);
     const ofClients = [...this.#byClient.values(), ...this.#byMachine.values()].flat().filter(isNear);
     return [...this.#shared, ...ofClients].filter((fault) => isRecent(fault) && this.#isReached(fault, [node]));
   }
@@ -171,18 +172,23 @@ export class FaultLog {
     const restarted = new Set<NodeId>();
     for (const crash of this.crashes) {
       const { node, endSeq } = crash;
-      if (node !== undefined && endSeq > seq) (lostPower?.(node, crash) ? poweredOff : restarted).add(node);
+      if (node === undefined || endSeq <= seq) continue;
+      if (lostPower?.(node, crash)) poweredOff.add(node);
+      else restarted.add(node);
     }
     for (const node of poweredOff) restarted.delete(node);
-    const describe = ([node, another]: ReadonlySet<NodeId>, what: string) =>
-      node === undefined ? [] : [`${another === undefined ? nameOfNode(node) : 'servers'} ${what}`];
+    const describe = (nodes: ReadonlySet<NodeId>, what: string) => {
+      if (nodes.size > 1) return [`servers ${what}`];
+      return Array.from(nodes, (node) => `${nameOfNode(node)} ${what}`);
+    };
     return [...describe(poweredOff, 'lost power'), ...describe(restarted, 'restarted')].join(' and ') || undefined;
   }
 
   /** Whether a server may have been down between the two events. Always true if the history may omit faults. */
   mayHaveCrashed(fromSeq: number, untilSeq = never): boolean {
+    if (!this.#options.listsAllFaults) return true;
     const crash = this.crashes.find(({ endSeq }) => endSeq > fromSeq);
-    return !this.#options.listsAllFaults || (crash?.startSeq ?? never) < Math.min(untilSeq, this.auditCrashSeq);
+    return crash !== undefined && crash.startSeq < Math.min(untilSeq, this.auditCrashSeq);
   }
 
   /** Whether `findEarlyExpiry` may excuse any message. */
@@ -201,8 +207,8 @@ export class FaultLog {
     const aging = this.#clockSteps.agingOf(path.message, clientsOf(path), until.seq);
     if (aging === undefined) return undefined;
     const ageUs = Math.max(0, (until.atUs ?? aging.step.startUs ?? 0) - sentUs);
-    const isEarly = ageUs < history.ageUs;
-    return isEarly && ageUs + aging.extraUs >= history.ageUs ? aging.step : undefined;
+    const expiresEarly = ageUs < history.ageUs && ageUs + aging.extraUs >= history.ageUs;
+    return expiresEarly ? aging.step : undefined;
   }
 
   /** All faults within the bounds of place, at any time. */
@@ -216,7 +222,8 @@ export class FaultLog {
   /** The fault within all bounds that passes the filter and is nearest to the sending. A spontaneous one comes last. */
   find(path: Path, filter: (fault: Fault) => boolean): Fault | undefined {
     const injected = this.#findNearest(path, (fault) => !fault.isSpontaneous && filter(fault));
-    return injected ?? this.#findNearest(path, (fault) => fault.isSpontaneous && filter(fault));
+    if (injected !== undefined) return injected;
+    return this.#findNearest(path, (fault) => fault.isSpontaneous && filter(fault));
   }
 
   /**
@@ -232,26 +239,30 @@ export class FaultLog {
     const { scope, peers, endSeq, endUs = never } = fault;
     const { sender, sentSeq, sentUs = 0 } = message;
     const isOfClientAlone = scope === 'client' && peers === undefined;
-    if (endSeq > sentSeq || (!isOfClientAlone && sentUs - endUs < this.#options.latencyLimitUs)) return false;
+    const mayStillAct = !isOfClientAlone && sentUs - endUs < this.#options.latencyLimitUs;
+    if (endSeq > sentSeq || mayStillAct) return false;
     const isOfReceiver = scope === 'client' && !this.hits(fault, sender);
     const previousOf = ({ room, index, previousOfSender }: MessageRecord) =>
       isOfReceiver ? room.messages[index - 1] : previousOfSender;
     const hasGotOne = (receiver: Receiver) => {
       for (let each = previousOf(message); each !== undefined && each.sentSeq > endSeq; each = previousOf(each)) {
         const mayBeEcho = receiver.mayEcho && each.sender === receiver.node;
-        if (!mayBeEcho && (receiver.deliveries.get(each) ?? never) < sentSeq) return true;
+        const deliveredSeq = receiver.deliveries.get(each) ?? never;
+        if (!mayBeEcho && deliveredSeq < sentSeq) return true;
       }
       return false;
     };
     // A queue may give all jobs to one consumer. Its producers, and those that are back after a crash, need no proof.
-    const needsNoProof = (receiver: Receiver) =>
-      (!receiver.hasListened && message.room.senders.has(receiver.node)) ||
-      (scope === 'crash' && (receiver.subscriptionBefore(sentSeq)?.startSeq ?? -1) > endSeq);
+    const isProducer = ({ node, hasListened }: Receiver) => !hasListened && message.room.senders.has(node);
+    const hasResubscribed = (receiver: Receiver) => (receiver.subscriptionBefore(sentSeq)?.startSeq ?? -1) > endSeq;
+    const isBack = (receiver: Receiver) => scope === 'crash' && hasResubscribed(receiver);
+    const needsNoProof = (receiver: Receiver) => isProducer(receiver) || isBack(receiver);
     const affected = receivers.filter((receiver) => !isOfReceiver || this.hits(fault, receiver.node));
-    return affected.some(hasGotOne) && affected.every((receiver) => needsNoProof(receiver) || hasGotOne(receiver));
+    if (!affected.some(hasGotOne)) return false;
+    return affected.every((receiver) => needsNoProof(receiver) || hasGotOne(receiver));
   }
 
-  /** Progress through the backlog puts off the recovery too. It is costly to list, so faults are tried alone first. */
+  /** Backlog progress extends the deadline. Listing that progress is costly, so the first test uses only faults. */
   isOverdue(path: Path, fromUs: number | undefined, untilUs: number | undefined): boolean {
     return (
       this.isRecoveryDue(path, fromUs, untilUs) &&
@@ -259,7 +270,14 @@ export class FaultLog {
     );
   }
 
-  /** Whether the recovery limit passes between the two times, with no fault on the path and none of this `progress`. */
+  /**
+   * Whether the recovery limit passes between the two times. Each fault on the path and each `progress` restarts it.
+   * With a limit of 60 s:
+   *
+   * 1. m1 is sent at 0 s, so it is due at 60 s.
+   * 2. A cut lasts from 50 s to 70 s. Now m1 is due at 130 s.
+   * 3. A crash at 140 s comes too late. It does not move the deadline.
+   */
   isRecoveryDue(
     path: Path,
     fromUs: number | undefined,
@@ -267,18 +285,19 @@ export class FaultLog {
     progress: readonly Span[] = [],
   ): boolean {
     const { recoveryLimitUs } = this.#options;
-    if (fromUs === undefined || untilUs === undefined || untilUs - fromUs <= recoveryLimitUs) return false;
+    if (fromUs === undefined || untilUs === undefined) return false;
+    if (untilUs - fromUs <= recoveryLimitUs) return false;
     const busy = [...this.on(path).filter(({ isSpontaneous, isCommand }) => !isSpontaneous && !isCommand), ...progress];
     let dueUs = fromUs + recoveryLimitUs;
-    for (const { startUs = 0, endUs = never } of busy.sort((a, b) => (a.startUs ?? 0) - (b.startUs ?? 0))) {
+    for (const { startUs = 0, endUs = never } of busy.sort(byStart)) {
       if (startUs <= dueUs) dueUs = Math.max(dueUs, endUs + recoveryLimitUs);
     }
     return dueUs < untilUs;
   }
 
-  /** Whether `other` may be ahead of the message in a queue. Messages of about the same time may overtake each other. */
-  isBacklog(other: MessageRecord, message: MessageRecord): boolean {
-    return (other.sentUs ?? 0) <= (message.sentUs ?? 0) + this.#options.latencyLimitUs;
+  /** Whether the first message may be ahead of the second in a queue. Close messages may overtake each other. */
+  isBacklog({ sentUs: otherUs = 0 }: MessageRecord, { sentUs = 0 }: MessageRecord): boolean {
+    return otherUs <= sentUs + this.#options.latencyLimitUs;
   }
 
   /** The deliveries of the messages ahead of this one in any room, and the outcomes of those in its sender's outbox. */
@@ -303,8 +322,9 @@ export class FaultLog {
     const { sentSeq, sentUs } = path.message;
     const clients = clientsOf(path);
     const earliestEndUs = (sentUs ?? 0) - this.#options.recoveryLimitUs;
-    const fits = (fault: Fault) =>
-      (fault.endUs ?? never) >= earliestEndUs && filter(fault) && this.#isOnPath(fault, path.message, clients);
+    const isRecent = ({ endUs = never }: Fault) => endUs >= earliestEndUs;
+    const isCandidate = (fault: Fault) => isRecent(fault) && filter(fault);
+    const fits = (fault: Fault) => isCandidate(fault) && this.#isOnPath(fault, path.message, clients);
     const candidates: (Fault | undefined)[] = [];
     for (const faults of this.#listsOf(clients)) {
       const firstLater = partitionPoint(faults, ({ startSeq }) => startSeq < sentSeq);
@@ -327,16 +347,19 @@ export class FaultLog {
     return lists.concat(Array.from(machines, (machine) => this.#byMachine.get(machine) ?? []));
   }
 
-  /** A server that works again is on no path if it has had no traffic since the sending, nor since the fault began. */
+  /** Ignores an ended fault of a server that stayed idle: it has had no traffic since the sending, nor since the fault. */
   #isOnPath(fault: Fault, { sentUs = 0 }: MessageRecord, clients: readonly NodeId[]): boolean {
     if (fault.startSeq >= this.auditCrashSeq) return false;
     const { scope, node, startUs = 0, endSeq } = fault;
-    const isOverForServer = scope !== 'client' && node !== undefined && endSeq !== never;
-    const isIdle = isOverForServer && (this.#options.lastTrafficUs?.(node) ?? never) < Math.min(sentUs, startUs);
-    return !isIdle && this.#isReached(fault, clients);
+    const isOfServer = scope !== 'client' && node !== undefined;
+    if (isOfServer && endSeq !== never) {
+      const lastTrafficUs = this.#options.lastTrafficUs?.(node) ?? never;
+      if (lastTrafficUs < Math.min(sentUs, startUs)) return false;
+    }
+    return this.#isReached(fault, clients);
   }
 
-  /** A fault that names no node may be anywhere. The caller has chosen the faults of clients. */
+  /** A fault that names no node may be anywhere. The caller passes only faults of the clients on the path. */
   #isReached({ scope, node, peers }: Fault, origins: readonly NodeId[]): boolean {
     if (node === undefined) return true;
     if (peers !== undefined && !peers.some((peer) => this.contacts.arePeers(node, peer))) return false;
@@ -346,7 +369,12 @@ export class FaultLog {
 
 function clientsOf({ message, receivers }: Path): readonly NodeId[] {
   const nodes = receivers.map(({ node }) => node);
-  return message.sender === undefined || nodes.includes(message.sender) ? nodes : [message.sender, ...nodes];
+  if (message.sender === undefined || nodes.includes(message.sender)) return nodes;
+  return [message.sender, ...nodes];
+}
+
+function byStart({ startUs: oneUs = 0 }: Span, { startUs: otherUs = 0 }: Span): number {
+  return oneUs - otherUs;
 }
 
 function scan(faults: readonly Fault[], first: number, step: 1 | -1, fits: (fault: Fault) => boolean) {

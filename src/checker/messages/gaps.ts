@@ -43,8 +43,11 @@ export class GapFinder {
     const { messages } = this.#room;
     if (deliveries.size === messages.length || joinedSeq === never)
       return { gaps: [], outsideCount: messages.length - deliveries.size };
-    const isTypical = state === 'member' && unconfirmedJoinUs === undefined && joinedSeq < itemAt(messages, 0).sentSeq;
-    const range = isTypical && !candidates && !this.#options.happensBefore ? deliveries.range : undefined;
+    const isConfirmedMember = state === 'member' && unconfirmedJoinUs === undefined;
+    const isOwedAll = isConfirmedMember && joinedSeq < itemAt(messages, 0).sentSeq;
+    const dependsOnlyOnRange = candidates === undefined && this.#options.happensBefore === undefined;
+    const canShareGaps = isOwedAll && dependsOnlyOnRange;
+    const range = canShareGaps ? deliveries.range : undefined;
     if (range === undefined) return this.#find(receiver, candidates);
     return getOrCreate(this.#byRange, range, () => this.#find(receiver));
   }
@@ -56,27 +59,31 @@ export class GapFinder {
     const delivered = deliveries.messages();
     const following = candidates ?? followingMessages(room, receiver, delivered);
     const enclosed = happensBefore === undefined ? undefined : enclosedMessages(receiver, delivered);
-    const isSentAfterJoin = ({ sentSeq }: MessageRecord) =>
-      sentSeq >= 0 && (happensBefore?.(joinedSeq, sentSeq) ?? joinedSeq < sentSeq);
-    const isInMembership = (message: MessageRecord) =>
-      receiver.isPlacedByLog(message)
-        ? joinedSeq < message.appliedSeq && message.appliedSeq < leftSeq
-        : isSentAfterJoin(message) || following.has(message) || enclosed?.has(message) === true;
-    const isMissing = (message: MessageRecord) =>
-      !deliveries.has(message) && (candidates?.has(message) ?? true) && isInMembership(message);
+    const isAfterJoin = (seq: number) => happensBefore?.(joinedSeq, seq) ?? joinedSeq < seq;
+    const isSentAfterJoin = ({ sentSeq }: MessageRecord) => sentSeq >= 0 && isAfterJoin(sentSeq);
+    const isAmongDeliveries = (message: MessageRecord) => following.has(message) || enclosed?.has(message) === true;
+    const isInMembership = (message: MessageRecord) => {
+      if (receiver.isPlacedByLog(message)) return joinedSeq < message.appliedSeq && message.appliedSeq < leftSeq;
+      return isSentAfterJoin(message) || isAmongDeliveries(message);
+    };
+    const isMissing = (message: MessageRecord) => {
+      if (deliveries.has(message) || candidates?.has(message) === false) return false;
+      return isInMembership(message);
+    };
     const gaps = skippedMessages(delivered, isMissing);
     const sent = candidates ? [] : room.sentBetween(joinedSeq, leavingSeq);
     const applied = candidates ? [] : room.appliedBetween(joinedSeq, leftSeq);
     for (const messages of [sent, applied, following]) {
       for (const message of messages) if (!gaps.has(message) && isMissing(message)) gaps.set(message, undefined);
     }
-    if (happensBefore === undefined && guarantees.order === 'total' && gaps.size > 0) {
+    const keepsRealTime = happensBefore === undefined && guarantees.order === 'total';
+    if (keepsRealTime && gaps.size > 0) {
       addSkips(gaps, receiver, 'committedSeq', 'sentSeq');
       if (room.applied.length > 0) addSkips(gaps, receiver, 'lastAppliedSeq', 'appliedSeq');
     }
-    // Counted by ranges and not as the rest, so that the ledger's sum shows a message that the search has overlooked.
-    const isOutOfRange = ({ sentSeq }: MessageRecord) =>
-      candidates !== undefined || sentSeq <= joinedSeq || sentSeq > leavingSeq;
+    // This count does not trust `gaps`. If the search has overlooked a message, the ledger's sum is then wrong.
+    const isSentInRange = ({ sentSeq }: MessageRecord) => joinedSeq < sentSeq && sentSeq <= leavingSeq;
+    const isOutOfRange = (message: MessageRecord) => candidates !== undefined || !isSentInRange(message);
     const insideCount =
       countOf(sent, (message) => isInMembership(message) || deliveries.has(message)) +
       countOf([...delivered, ...gaps.keys()], isOutOfRange);
@@ -88,7 +95,7 @@ function countOf(messages: readonly MessageRecord[], test: (message: MessageReco
   return messages.reduce((count, message) => count + Number(test(message)), 0);
 }
 
-/** The missing messages between two delivered ones of their sender. These lie in the membership, by any clock. */
+/** The missing messages between two delivered ones of their sender. They lie in the membership, even without a clock. */
 function enclosedMessages({ deliveries }: Receiver, delivered: readonly MessageRecord[]): ReadonlySet<MessageRecord> {
   const enclosed = new Set<MessageRecord>();
   const senders = new Set<MessageRecord>();
@@ -109,7 +116,8 @@ function skippedMessages(deliveries: readonly MessageRecord[], isMissing: (messa
       let ofSender = previousOfSender;
       while (ofSender?.wasUnknown && isMissing(ofSender)) ofSender = ofSender.previousOfSender;
       for (const earlier of room.isOrderViolated ? [ofSender] : [...predecessors, ofSender]) {
-        if (earlier === undefined || gaps.has(earlier) || !isMissing(earlier)) continue;
+        if (earlier === undefined || gaps.has(earlier)) continue;
+        if (!isMissing(earlier)) continue;
         gaps.set(earlier, delivered);
         reached.push(earlier);
       }
@@ -135,7 +143,13 @@ function followingMessages(
   return descendantsOf(roots, maxRank);
 }
 
-/** Under total order, a delivered message skips each one whose event `earlier` precedes its own event `later`. */
+/**
+ * Under total order, real time proves skips too. With `committedSeq` as `earlier`, and `sentSeq` as `later`:
+ *
+ * 1. m1 is confirmed to c1.
+ * 2. c2 sends m2, so m2 follows m1 in the order.
+ * 3. c3 gets m2 without m1. It has skipped m1.
+ */
 function addSkips(
   gaps: Gaps,
   { deliveries }: Receiver,
@@ -145,7 +159,8 @@ function addSkips(
   const waiting = [...gaps.keys()].filter((message) => message[earlier] !== never);
   waiting.sort((a, b) => b[earlier] - a[earlier]);
   deliveries.forEach((delivered, seq) => {
-    while (delivered[later] !== never && (waiting.at(-1)?.[earlier] ?? never) < delivered[later]) {
+    if (delivered[later] === never) return;
+    while ((waiting.at(-1)?.[earlier] ?? never) < delivered[later]) {
       const skipped = defined(waiting.pop(), 'a skipped message');
       const known = gaps.get(skipped);
       if (known === undefined || seq < defined(deliveries.get(known), 'a delivery')) gaps.set(skipped, delivered);

@@ -60,7 +60,8 @@ export class LatencyCheck {
   /** The receiver was not subscribed when the message was sent. Probes find a client that never subscribes again. */
   checkSubscription(message: MessageRecord, receiver: Receiver, anomalies: Anomalies): boolean {
     const { faults, guarantees, clientsResubscribe, nameOfNode, timeOf } = this.#facts;
-    if (!clientsResubscribe || (receiver.subscriptions.at(-1)?.startSeq ?? -1) < message.sentSeq) return false;
+    const hasSubscribedSince = (receiver.subscriptions.at(-1)?.startSeq ?? -1) >= message.sentSeq;
+    if (!clientsResubscribe || !hasSubscribedSince) return false;
     const previous = receiver.subscriptionBefore(message.sentSeq);
     if (previous !== undefined && guarantees.to === 'subscribed') return false;
     const sinceUs = previous?.endUs ?? timeOf(receiver.joinedSeq);
@@ -92,9 +93,9 @@ export class LatencyCheck {
     const fault = faults.find(path, (each) => {
       if (each.isCommand) return false;
       const isOfConsumer = each.scope === 'client' && !faults.hits(each, message.sender);
-      return (
-        (each.startUs ?? 0) <= sentUs + latencyLimitUs && !faults.hasRecovered(isOfConsumer ? path : ownPath, each)
-      );
+      const beginsInTime = (each.startUs ?? 0) <= sentUs + latencyLimitUs;
+      if (!beginsInTime) return false;
+      return !faults.hasRecovered(isOfConsumer ? path : ownPath, each);
     });
     if (fault !== undefined && !this.#isOverdue(wait, sentUs, atUs - latencyLimitUs))
       return excuseByFault('delayed', fault, message).reason;
@@ -102,23 +103,28 @@ export class LatencyCheck {
     return { us: atUs - sentUs, although: listsAllFaults ? although : '' };
   }
 
-  /** A message that the system may lose may also come at any time. So may one that its sender has given up. */
+  /** A message that the system may lose has no deadline. One that its sender gave up is due only once it is committed. */
   #excessSinceRecovery(wait: Wait): Excess | undefined {
     const { message, receiver, atUs } = wait;
-    const dueUs = message.outcome === 'accepted' && !message.wasUnknown ? message.sentUs : message.committedUs;
-    if (!this.#facts.listsAllFaults || dueUs === undefined || !this.#isOverdue(wait, dueUs, atUs)) return undefined;
+    const isConfirmedAtOnce = message.outcome === 'accepted' && !message.wasUnknown;
+    const dueUs = isConfirmedAtOnce ? message.sentUs : message.committedUs;
+    if (!this.#facts.listsAllFaults || dueUs === undefined) return undefined;
+    if (!this.#isOverdue(wait, dueUs, atUs)) return undefined;
     const miss = { message, receivers: [receiver], laterMessage: undefined, skippedSeq: wait.seq ?? never };
     if (excuseOf({ ...miss, isExempt: false, stage: 'pending' }, this.#facts) !== undefined) return undefined;
     return { us: atUs - dueUs, although: this.#afterRecovery };
   }
 
-  /** A long backlog needs no search for each of its messages: the first delivery of the one before has been checked. */
   #isOverdue(wait: Wait, fromUs: number, untilUs: number): boolean {
+    return !this.#isCatchingUp(wait, untilUs) && this.#facts.faults.isOverdue(this.#pathOf(wait), fromUs, untilUs);
+  }
+
+  /** Whether the receiver has recently got a message of the same backlog. That delivery was checked already. */
+  #isCatchingUp({ message, receiver: { last, deliveries } }: Wait, untilUs: number): boolean {
     const { faults, recoveryLimitUs, timeOf } = this.#facts;
-    const { last, deliveries } = wait.receiver;
-    const checkedSeq = last !== undefined && faults.isBacklog(last, wait.message) ? deliveries.get(last) : undefined;
-    const isCatchingUp = checkedSeq !== undefined && untilUs - (timeOf(checkedSeq) ?? 0) <= recoveryLimitUs;
-    return !isCatchingUp && faults.isOverdue(this.#pathOf(wait), fromUs, untilUs);
+    if (last === undefined || !faults.isBacklog(last, message)) return false;
+    const lastUs = timeOf(defined(deliveries.get(last), 'the last delivery')) ?? 0;
+    return untilUs - lastUs <= recoveryLimitUs;
   }
 
   /**

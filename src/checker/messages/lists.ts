@@ -68,7 +68,8 @@ export class ListCheck {
 
   /** A user who scrolls back to a message has not waited for it. */
   mayBeScrolledPast({ room, sentSeq }: MessageRecord, { node, showsList }: Receiver): boolean {
-    return showsList && sentSeq <= (this.find(room, node)?.scrolledSeq ?? -1);
+    if (!showsList) return false;
+    return sentSeq <= (this.find(room, node)?.scrolledSeq ?? -1);
   }
 
   /** Undefined for a receiver that reports deliveries. */
@@ -80,18 +81,20 @@ export class ListCheck {
     const isEmpty = list.oldest === undefined;
     const isInRange = this.#isWhole(list) ? () => true : this.rangeOf(room, list.messages);
     const { history } = this.#facts.guarantees;
+    const keepsNewest = history === 'all' || typeof history === 'number';
     const mustBeInList: Test = (message) => {
       if (list.holes.has(message) || this.#isWhole(list)) return true;
       if (!this.#hasFixedPlaces && list.scrolledOut.has(message)) return false;
       // Without a history, a client cannot load again what it has dropped.
-      if (history === 'none' && (receiver.deliveries.get(message) ?? never) < list.resetSeq) return false;
-      return isEmpty ? history === 'all' || typeof history === 'number' : isInRange(message);
+      const isDropped = (receiver.deliveries.get(message) ?? never) < list.resetSeq;
+      if (history === 'none' && isDropped) return false;
+      return isEmpty ? keepsNewest : isInRange(message);
     };
+    const mustShow: Test = (message) => this.#mustExist(message) && mustBeInList(message);
+    const hasNoRange = isEmpty && !this.#isWhole(list);
     return {
-      isBeforeList: isEmpty && !this.#isWhole(list) ? isScrolledPast : (message) => !isInRange(message),
-      vanished: receiver.deliveries
-        .messages()
-        .filter((message) => !list.has(message) && this.#mustExist(message) && mustBeInList(message)),
+      isBeforeList: hasNoRange ? isScrolledPast : (message) => !isInRange(message),
+      vanished: receiver.deliveries.messages().filter((message) => !list.has(message) && mustShow(message)),
     };
   }
 
@@ -106,9 +109,8 @@ export class ListCheck {
     const { order, delivery } = this.#facts.guarantees;
     const placedSeq = entries.reduce((seq, entry) => Math.min(seq, this.#placedSeq(entry)), never);
     const oldestBySender = new Map<MessageRecord, number>();
-    for (const { firstOfSender, sentSeq, wasUnknown } of order === 'none' || delivery === 'at-least-once'
-      ? []
-      : entries)
+    const keepsSenderOrder = order !== 'none' && delivery !== 'at-least-once';
+    for (const { firstOfSender, sentSeq, wasUnknown } of keepsSenderOrder ? entries : [])
       if (!wasUnknown && !oldestBySender.has(firstOfSender)) oldestBySender.set(firstOfSender, sentSeq);
     const isSentLater: Test = ({ sentSeq, firstOfSender }) =>
       sentSeq > Math.min(placedSeq, oldestBySender.get(firstOfSender) ?? never);
@@ -134,7 +136,7 @@ export class ListCheck {
     return getOrCreate(lists, node, () => new VisibleList());
   }
 
-  /** The start of a bounded history moves. */
+  /** Under a bounded history, `isFromStart` says nothing: the start moves. */
   #isWhole({ isFromStart }: VisibleList): boolean {
     return isFromStart && this.#facts.guarantees.history === 'all';
   }
@@ -148,7 +150,8 @@ export class ListCheck {
     if (this.#facts.happensBefore !== undefined) return never;
     if (this.#hasFixedPlaces) return committedSeq;
     const arrivedSeq = firstReceiver === undefined ? never : room.receiverOf(firstReceiver)?.deliveries.get(entry);
-    return Math.max(arrivedSeq ?? never, confirmedSeq === never ? -1 : confirmedSeq);
+    if (arrivedSeq === undefined) return never;
+    return confirmedSeq === never ? arrivedSeq : Math.max(arrivedSeq, confirmedSeq);
   }
 
   /** A local echo may vanish, and so may a message that a server was allowed to forget. */
@@ -182,12 +185,13 @@ export class ListCheck {
   #checkOrder(list: VisibleList, start: number, { node, seq }: EventOf<'listed'>): void {
     const { entries } = list;
     const mayBeLateCopy = this.#lateCopiesOf(list);
+    const isCopy = (message: MessageRecord, index: number) => list.hasTwice(message) && list.indexOf(message) < index;
+    const isOrdered = (message: MessageRecord, index: number) => !isCopy(message, index) && !mayBeLateCopy(message);
     let { last, newest }: Partial<Entry> = entries[start - 1] ?? {};
     for (let index = start; index < entries.length; index++) {
       const entry = itemAt(entries, index);
       const message = settledOf(entry);
-      const isCopy = message !== undefined && list.hasTwice(message) && list.indexOf(message) < index;
-      if (message !== undefined && !isCopy && !mayBeLateCopy(message)) {
+      if (message !== undefined && isOrdered(message, index)) {
         const above = { node, last, newest, ofSender: laterOfSameSender(entries, index, message) };
         this.#order.checkEntry(above, message, seq, (earlier) => ({
           excerpt: list.describe(message, earlier),
@@ -209,11 +213,15 @@ export class ListCheck {
    */
   #lateCopiesOf(list: VisibleList): Test {
     if (this.#facts.guarantees.delivery !== 'at-least-once' || list.isFromStart) return () => false;
-    const placedSeqOf = ({ message, isPending }: Entry) => (message && !isPending ? this.#placedSeq(message) : never);
+    const placedSeqOf = (entry: Entry) => {
+      const message = settledOf(entry);
+      return message === undefined ? never : this.#placedSeq(message);
+    };
     const top = list.entries.find((entry) => placedSeqOf(entry) !== never);
     const placedSeq = top === undefined ? never : placedSeqOf(top);
     const { oldest } = list;
-    return (message) => list.thinned.has(message) || (message !== oldest && message.sentSeq < placedSeq);
+    const mayBeAboveList: Test = (message) => message !== oldest && message.sentSeq < placedSeq;
+    return (message) => list.thinned.has(message) || mayBeAboveList(message);
   }
 
   /** A client whose list has the first message above the second. */

@@ -34,10 +34,10 @@ import {
 } from './records.ts';
 import { findHiddenGap } from './segments.ts';
 
-/** A room can have as many gaps as clients times messages. After this many, only the verdict is completed. */
+/** A room can have as many gaps as clients times messages. After this many, the search only looks for a first finding. */
 const maxCountedGaps = 1_000_000;
 
-/** A search for something pending ends this many receivers after its first find. */
+/** After its first pending message, a search visits at most this many more receivers. */
 const maxPendingReceivers = 100;
 
 /** One pass over the history so far. */
@@ -80,12 +80,10 @@ export class LossCheck {
     else if (stage === 'pending') this.#findPending(room, accounts);
     else this.#checkReceivers(room, accounts);
     const isFinished = stage !== 'unfinished';
-    // With a log, the gaps of each member are exact, and none can hide.
-    const isGapless = guarantees.order === 'total' && guarantees.to === 'members' && guarantees.persisted;
-    const hasExcusedGaps = this.#exempt.size > 0 || this.#facts.faults.mayExpireEarly;
-    const mayHideGap = isGapless && !hasExcusedGaps && room.applied.length === 0 && !anomalies.hasViolation;
-    const hidden = mayHideGap ? findHiddenGap(room, isFinished, this.#facts) : undefined;
-    if (hidden !== undefined) anomalies.add(hidden);
+    if (this.#mayHideGap(room) && !anomalies.hasViolation) {
+      const hidden = findHiddenGap(room, isFinished, this.#facts);
+      if (hidden !== undefined) anomalies.add(hidden);
+    }
     if (isFinished && listsAllFaults) this.#checkOutcomes(room, stage, anomalies);
   }
 
@@ -102,7 +100,8 @@ export class LossCheck {
   /** Whether the receiver lacks the message, and nothing excuses that. */
   isAwaited(message: MessageRecord, receiver: Receiver): boolean {
     const isAfterJoin = receiver.joinedSeq < (receiver.isPlacedByLog(message) ? message.appliedSeq : message.sentSeq);
-    if (!isAfterJoin || isVoid(message) || receiver.deliveries.has(message)) return false;
+    if (!isAfterJoin || isVoid(message)) return false;
+    if (receiver.deliveries.has(message)) return false;
     if (this.#facts.guarantees.to === 'one') return false;
     return excuseOf(this.#missOf(receiver, [message, undefined], 'pending'), this.#facts) === undefined;
   }
@@ -113,6 +112,16 @@ export class LossCheck {
     const lacking = message.room.receivers.filter(({ deliveries }) => !deliveries.has(message));
     const misses = lacking.map((receiver) => this.#missOf(receiver, [message, undefined], 'pending'));
     return misses.some((miss) => excuseOf(miss, this.#facts)?.reason === 'oversized');
+  }
+
+  /** Whether the guarantees forbid each gap, but the deliveries of one member may not show it. */
+  #mayHideGap(room: Room): boolean {
+    const { guarantees, faults } = this.#facts;
+    // With a log, the gaps of each member are exact, and none can hide.
+    if (room.applied.length > 0) return false;
+    const hasExcusedGaps = this.#exempt.size > 0 || faults.mayExpireEarly;
+    if (hasExcusedGaps || guarantees.order !== 'total') return false;
+    return guarantees.to === 'members' && guarantees.persisted;
   }
 
   #checkReceivers(room: Room, accounts: Accounts): void {
@@ -151,7 +160,8 @@ export class LossCheck {
     if (isFiltered && subscriptions.length === 0) return 'faults-unknown';
     // The probes of a stuck receiver lie outside if nothing has confirmed its join, or if they are no candidates.
     const hasProbesOutside = isFiltered || joinedSeq === never;
-    return state === 'stuck' && hasProbesOutside ? 'stuck' : undefined;
+    if (state === 'stuck' && hasProbesOutside) return 'stuck';
+    return undefined;
   }
 
   /** Accounts for the messages that are neither deliveries nor gaps of the receiver. */
@@ -174,7 +184,8 @@ export class LossCheck {
   #findPending(room: Room, accounts: Accounts): void {
     const { receivers } = room;
     const finder = new GapFinder(room, this.#facts);
-    const start = receivers.length > maxPendingReceivers ? (this.#lastPending.get(room) ?? 0) : 0;
+    const lastPending = this.#lastPending.get(room) ?? 0;
+    const start = receivers.length > maxPendingReceivers ? lastPending : 0;
     let count = receivers.length;
     let isFound = false;
     for (let nth = 0; nth < count; nth++) {
@@ -193,7 +204,8 @@ export class LossCheck {
 
   #missOf(receiver: Receiver, [message, laterMessage]: Gap, stage: Stage, list?: ListAccount): Miss {
     const isOrdered = this.#facts.guarantees.order !== 'none';
-    const skippedSeq = isOrdered && laterMessage !== undefined ? receiver.deliveries.get(laterMessage) : undefined;
+    const isSkipped = isOrdered && laterMessage !== undefined;
+    const skippedSeq = isSkipped ? receiver.deliveries.get(laterMessage) : undefined;
     assert(!receiver.deliveries.has(message), 'a gap is no delivery');
     const isExempt = this.isExempt(message, receiver.node);
     const miss = { message, receivers: [receiver], laterMessage, skippedSeq: skippedSeq ?? never, isExempt, stage };
@@ -206,10 +218,12 @@ export class LossCheck {
   /** The messages whose loss may be a violation; undefined means all. */
   #mayBeOwed(room: Room, { subscriptions }: Receiver): ReadonlySet<MessageRecord> | undefined {
     const { guarantees, listsAllFaults } = this.#facts;
-    if ((allowsMissedMessages(guarantees) || guarantees.to === 'subscribed') && subscriptions.length > 0) {
+    const needsSubscription = allowsMissedMessages(guarantees) || guarantees.to === 'subscribed';
+    if (needsSubscription && subscriptions.length > 0) {
       return new Set(subscriptions.flatMap(({ startSeq, endSeq }) => room.sentBetween(startSeq, endSeq)));
     }
-    return guarantees.persisted || listsAllFaults ? undefined : new Set();
+    const unlistedFaultExcuses = !guarantees.persisted && !listsAllFaults;
+    return unlistedFaultExcuses ? new Set() : undefined;
   }
 
   /** In a queue, each message is owed to any one consumer. A room without members is like a queue without consumers. */
@@ -260,14 +274,17 @@ export class LossCheck {
   #timelyExcuseOf(miss: Miss): Excuse | undefined {
     const excuse = excuseOf(miss, this.#facts);
     const seq = excuse && this.#startOf(excuse, miss);
-    if (seq === undefined || seq >= miss.skippedSeq || isUnconfirmed(miss)) return excuse;
-    const waitUs = (this.#facts.timeOf(seq) ?? 0) - (miss.message.sentUs ?? never);
+    const beginsBeforeSkip = seq !== undefined && seq < miss.skippedSeq;
+    if (!beginsBeforeSkip || isUnconfirmed(miss)) return excuse;
+    const { sentUs = never } = miss.message;
+    const waitUs = (this.#facts.timeOf(seq) ?? 0) - sentUs;
     if (waitUs <= this.#latency.shortestLimitUs) return excuse;
     return this.#timelyExcuseOf({ ...miss, skippedSeq: seq }) ?? excuse;
   }
 
   #startOf({ reason, fault }: Excuse, miss: Miss): number | undefined {
-    return reason === 'left' || reason === 'rejoined' ? leaveOf(miss, this.#facts) : fault?.startSeq;
+    const isLeave = reason === 'left' || reason === 'rejoined';
+    return isLeave ? leaveOf(miss, this.#facts) : fault?.startSeq;
   }
 
   /**
@@ -286,7 +303,8 @@ export class LossCheck {
     const receiver = itemAt(likelyReceivers(miss), 0);
     if (reason === 'not-subscribed') return this.#latency.checkSubscription(message, receiver, anomalies);
     const seq = this.#startOf(excuse, miss);
-    if (seq === undefined && !(reason === 'unfinished' && checksLatency)) return false;
+    const waitsUntilEnd = reason === 'unfinished' && checksLatency;
+    if (seq === undefined && !waitsUntilEnd) return false;
     const atUs = seq === undefined ? nowUs : timeOf(seq);
     return atUs !== undefined && this.#latency.check({ message, receiver, seq, atUs }, anomalies);
   }
@@ -305,7 +323,8 @@ export class LossCheck {
     const { listsAllFaults, guarantees, faults } = this.#facts;
     const isLost = this.#isLost(message);
     const hasCrashed = listsAllFaults && faults.mayHaveCrashed(message.sentSeq, skippedSeq);
-    const lostCheck = hasCrashed && guarantees.persisted ? 'accepted-lost' : 'validity';
+    const breaksPersistence = hasCrashed && guarantees.persisted;
+    const lostCheck = breaksPersistence ? 'accepted-lost' : 'validity';
     anomalies.add({
       check: isLost ? lostCheck : 'undelivered',
       message,
@@ -323,7 +342,7 @@ export class LossCheck {
     });
   }
 
-  /** A sender must learn an outcome. A delivery is enough after a fault on its path, or if it never got a confirmation. */
+  /** A sender must learn an outcome. A delivery is enough after a fault on the path, or if the sender never reports one. */
   #checkOutcomes(room: Room, stage: Stage, anomalies: Anomalies): void {
     const { guarantees, nameOfNode, isBeyondBudget, faults } = this.#facts;
     if (allowsMissedMessages(guarantees)) return;
@@ -337,7 +356,8 @@ export class LossCheck {
         if (outcome !== undefined || isProbe) continue;
         if (isStuckInOutbox(message, this.#facts)) continue;
         const isHit = () => faults.find({ message, receivers: [] }, ({ onlyDelays }) => !onlyDelays) !== undefined;
-        if (committedSeq !== never && (!getsOutcomes || isHit())) continue;
+        const isDeliveryEnough = () => !getsOutcomes || isHit();
+        if (committedSeq !== never && isDeliveryEnough()) continue;
         const describe = () => {
           const name = nameOfMessage(message.id);
           const description =
@@ -388,7 +408,8 @@ function likelyReceivers({ message, receivers }: Miss): readonly Receiver[] {
 
 /** Nobody is owed a refused message. A probe that the system never took is replaced by the next one. */
 function isVoid(message: MessageRecord): boolean {
-  return message.outcome === 'refused' || (message.isProbe && isUnconfirmed({ message }));
+  if (message.outcome === 'refused') return true;
+  return message.isProbe && isUnconfirmed({ message });
 }
 
 /** Whether this void message is a probe, and no later probe of its sender has replaced it. */

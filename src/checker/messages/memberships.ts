@@ -25,20 +25,24 @@ export function changeMembership(
   const current = room.receiverOf(node);
   // A durable subscription goes on if the client joins or subscribes again, as after a reconnect.
   const isDurable = options.guarantees.to === 'subscribed' && current?.subscriptions.at(-1)?.endSeq === never;
-  if (isDurable && (type === 'joined' || type === 'joining' || type === 'subscribed')) return;
-  if (type === 'joined' || type === 'joining') {
+  const isJoin = type === 'joined' || type === 'joining';
+  const isEntry = isJoin || type === 'subscribed';
+  if (isDurable && isEntry) return;
+  if (isJoin) {
     const receiver = room.addReceiver(node);
     receiver.requestedUs = atUs ?? 0;
     if (type === 'joined') receiver.joinedSeq = seq;
+    else if (current === undefined) receiver.unconfirmedJoinUs = 0;
     // An earlier leave may still be on its way.
-    else receiver.unconfirmedJoinUs = current === undefined ? 0 : (atUs ?? never) + options.latencyLimitUs;
+    else receiver.unconfirmedJoinUs = (atUs ?? never) + options.latencyLimitUs;
     if (current === undefined) return;
     current.isReplaced = type === 'joined' && current.state === 'member';
     leave(current, 'left', event);
     return;
   }
   if (current === undefined) return;
-  const followsChange = changedUs !== undefined && (atUs ?? never) - changedUs <= options.latencyLimitUs;
+  const hasTimes = changedUs !== undefined && atUs !== undefined;
+  const followsChange = hasTimes && atUs - changedUs <= options.latencyLimitUs;
   if (type === 'subscribed') subscribe(current, event);
   else if (type === 'unsubscribed') endSubscription(current, event, followsChange);
   else if (type === 'resumed') resume(current);
@@ -59,7 +63,8 @@ export function receiverOf(node: NodeId, message: MessageRecord): Receiver | und
   let receiver = message.room.receiverOf(node);
   if (receiver?.isPlacedByLog(message) !== true) return receiver?.state === 'left' ? undefined : receiver;
   while (receiver !== undefined && message.lastAppliedSeq < receiver.joinedSeq) receiver = receiver.previous;
-  return receiver !== undefined && message.appliedSeq < receiver.leftSeq ? receiver : undefined;
+  const isBeforeLeave = receiver !== undefined && message.appliedSeq < receiver.leftSeq;
+  return isBeforeLeave ? receiver : undefined;
 }
 
 function subscribe(receiver: Receiver, moment: Moment): void {

@@ -1,7 +1,7 @@
 /**
  * Checks the messages that clients sent and got, by id, against the guarantees that a system claims. It serves
  * protocols, programs and recorded logs. Duplicates, altered messages and contradictions in order are found at their
- * event. A missing message is reported only in the verdict, when it can no longer arrive, with the time of the delivery
+ * event. A missing message is reported only by `findings`, when it can no longer arrive, with the time of the delivery
  * that skipped it.
  */
 
@@ -13,6 +13,7 @@ import { describeDifference, firstDifference } from './difference.ts';
 import type { EventOf, HistoryEvent, MessageCopy, Moment } from './events.ts';
 import { type Excuse, excuseByFault, isUnanswered } from './excuses.ts';
 import { FaultLog } from './fault-log.ts';
+import type { MessageFinding, MessageFindings, Pending, Persistence } from './findings.ts';
 import { LatencyCheck } from './latency.ts';
 import { isClean, LedgerBuilder } from './ledger.ts';
 import { ListCheck } from './lists.ts';
@@ -31,7 +32,6 @@ import {
   Room,
   Sequence,
 } from './records.ts';
-import type { MessageFinding, MessageVerdict, Pending, Persistence } from './verdict.ts';
 
 /** An event that shows a message at a node. */
 type Receipt = EventOf<'applied' | 'delivered' | 'listed' | 'read'>;
@@ -192,7 +192,7 @@ export class MessageChecker {
    * `isFinished`: all pending messages have had enough time to arrive. Changes nothing, so more events may follow.
    * The messages of `otherFindings`, those of invariants, are not counted as excused too.
    */
-  verdict(isFinished: boolean, otherFindings: readonly Finding[] = []): MessageVerdict {
+  findings(isFinished: boolean, otherFindings: readonly Finding[] = []): MessageFindings {
     const anomalies = new Anomalies(this.#anomalies);
     const ledger = this.#account(isFinished ? 'finished' : 'unfinished', anomalies).close(this.#pairCount);
     assert(ledger.findings === 0 || anomalies.hasViolation, 'each finding of the ledger is reported');
@@ -218,8 +218,8 @@ export class MessageChecker {
   }
 
   /**
-   * Whether the join is unconfirmed, and a fault was near the client while its request was under way. The client has
-   * recovered from a fault once it has got a message that another client sent after it.
+   * Whether the join is unconfirmed, and a fault was near the client while its request was under way. A fault no longer
+   * counts once the client has got a message that another client sent after the fault.
    */
   mayHaveLostJoin({ node, joinedSeq, requestedUs, previous }: Receiver): boolean {
     if (joinedSeq !== never) return false;
@@ -243,8 +243,9 @@ export class MessageChecker {
     const items = read.items.flatMap(({ message }) => this.#messages.get(message) ?? []);
     const ofRoom = items.filter((message) => message.room === room);
     const isOfNewReader = read.extent === 'final' && room.receiverOf(read.node) === undefined;
-    const list = isOfNewReader && ofRoom.length > 0 ? this.#lists.find(room, read.node) : undefined;
-    const isInList = list === undefined || list.isFromStart ? undefined : this.#lists.rangeOf(room, ofRoom);
+    const list = isOfNewReader ? this.#lists.find(room, read.node) : undefined;
+    const isShortList = list?.isFromStart === false && ofRoom.length > 0;
+    const isInList = isShortList ? this.#lists.rangeOf(room, ofRoom) : undefined;
     return new ReadGaps(room, read, ofRoom, this.#options.guarantees, isInList);
   }
 
@@ -274,8 +275,11 @@ export class MessageChecker {
   }
 
   /**
-   * Whether the finding is only a consequence of a loss. If a crash loses messages that were already delivered, clients
-   * have read further than the server's log now reaches, and so miss the next messages.
+   * Whether the finding is only a consequence of a loss:
+   *
+   * 1. c2 gets m1, at position 1.
+   * 2. The server crashes, and loses m1.
+   * 3. m2 gets position 1. c2 asks only for later positions, and so never gets m2.
    */
   #followsLoss({ kind, affectedMessageIds }: MessageFinding, findings: readonly MessageFinding[]): boolean {
     if (kind !== 'not-delivered') return false;
@@ -382,7 +386,7 @@ export class MessageChecker {
     if (isRepeat || !this.#isLocalEcho(message, event)) this.#arrived(message, receiver, event, isFirst);
     else {
       receiver.mayEcho = true;
-      message.hasLateEcho ||= event.atUs === undefined || event.atUs !== message.sentUs;
+      if (!isAtSending(event, message)) message.hasLateEcho = true;
       // Once the system has the message, it is due at its sender too.
       if (isFirst && message.committedSeq !== never) this.#checkWait(message, receiver, event);
     }
@@ -411,7 +415,9 @@ export class MessageChecker {
     const added = event.entries.map((entry) => {
       const { message: id, isPending } = entry;
       const message = this.#checkIntegrity(entry, event);
-      if (receiver !== undefined && message !== undefined && !isPending && !before?.has(message))
+      const isSettled = message !== undefined && !isPending;
+      const isNew = isSettled && !before?.has(message);
+      if (receiver !== undefined && isNew)
         this.#delivered({ type: 'delivered', node, room: room.name, message: id, seq, atUs });
       return { id, message, isPending };
     });
@@ -442,7 +448,8 @@ export class MessageChecker {
     const { sentSeq } = message;
     const isOwed =
       guarantees.to === 'subscribed' ? receiver.wasSubscribed(sentSeq, seq) : receiver.joinedSeq <= sentSeq;
-    return !isOwed || allowsMissedMessages(guarantees) || this.#losses.isExempt(message, receiver.node);
+    if (!isOwed || allowsMissedMessages(guarantees)) return true;
+    return this.#losses.isExempt(message, receiver.node);
   }
 
   #countProgress({ isProbe }: MessageRecord, receiver: Receiver, isFirst: boolean): void {
@@ -454,10 +461,11 @@ export class MessageChecker {
   }
 
   /** Without a total order, a sender may show its own message at any time before the system has it. */
-  #isLocalEcho({ sender, sentUs, room }: MessageRecord, { node, atUs }: Receipt): boolean {
+  #isLocalEcho(message: MessageRecord, receipt: Receipt): boolean {
     const { order, to } = this.#options.guarantees;
-    if (node !== sender || to === 'one') return false;
-    return (atUs !== undefined && atUs === sentUs) || (order !== 'total' && room.clients.length > 1);
+    if (receipt.node !== message.sender || to === 'one') return false;
+    const mayShowEarly = order !== 'total' && message.room.clients.length > 1;
+    return isAtSending(receipt, message) || mayShowEarly;
   }
 
   /** The message came through the system. */
@@ -470,7 +478,8 @@ export class MessageChecker {
     message.arrivedUs ??= event.atUs;
     // A message proves an unconfirmed join if it was sent once any earlier leave had taken effect.
     const { sentUs = never } = message;
-    if (receiver.joinedSeq === never && sentUs >= (receiver.unconfirmedJoinUs ?? 0)) receiver.joinedSeq = seq;
+    const { joinedSeq, unconfirmedJoinUs = 0 } = receiver;
+    if (joinedSeq === never && sentUs >= unconfirmedJoinUs) receiver.joinedSeq = seq;
     if (!isFirst) return;
     if (receiver.firstArrivalSeq === never) receiver.firstArrivalSeq = seq;
     if (!this.#lists.mayBeScrolledPast(message, receiver)) this.#outages.arrived(message, receiver, event.atUs ?? 0);
@@ -508,7 +517,8 @@ export class MessageChecker {
       else if (mayHaveRetries(read, guarantees)) sequence.deliveries.add(message, read.seq);
       else this.#order.append(sequence, message, read.seq);
     }
-    if (guarantees.history === 'none' && (allowsMissedMessages(guarantees) || guarantees.to === 'one')) return;
+    const mayLackAny = allowsMissedMessages(guarantees) || guarantees.to === 'one';
+    if (guarantees.history === 'none' && mayLackAny) return;
     const room = this.#room(read.room);
     const gaps = this.gapsOf(read);
     if (isFinal) this.#persistence.read(room.name, [...items, ...gaps.owed], [...gaps.beforeList]);
@@ -528,7 +538,8 @@ export class MessageChecker {
   /** A history that begins at a crash looks like a loss of memory, and gets no advice. */
   #retentionAdvice(gaps: ReadGaps, items: readonly MessageRecord[]): string {
     const newest = gaps.missing.at(-1);
-    if (newest === undefined || gaps.owed.size === 0 || !gaps.looksLikeRetention) return '';
+    if (newest === undefined || gaps.owed.size === 0) return '';
+    if (!gaps.looksLikeRetention) return '';
     const beginsAtCrash = this.faults.crashes.some(
       ({ startSeq, endSeq }) => newest.sentSeq < endSeq && items.every(({ confirmedSeq }) => confirmedSeq > startSeq),
     );
@@ -638,6 +649,11 @@ export class MessageChecker {
     });
     this.#anomalies.add({ check, message, room, seq, describe });
   }
+}
+
+/** No message can pass through the system in no time. */
+function isAtSending({ atUs }: Moment, { sentUs }: MessageRecord): boolean {
+  return atUs !== undefined && atUs === sentUs;
 }
 
 function verbOf({ type }: Pick<Receipt, 'type'>): string {

@@ -3,7 +3,7 @@
  * order exists as long as this graph has no cycle. Ranks keep the graph sorted topologically, so an edge that agrees
  * with them needs no search.
  */
-import { defined } from '../../base/assert.ts';
+import { assert, defined } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
 import type { NodeId } from '../../contract/index.ts';
 import type { Anomalies } from './anomalies.ts';
@@ -27,6 +27,13 @@ interface Inversion {
   readonly by: 'sender-order' | 'real-time' | 'positions' | 'receivers';
   readonly earlier: MessageRecord;
 }
+
+const checkOfEvidence = {
+  'sender-order': 'sender-order',
+  'real-time': 'real-time',
+  positions: 'total-order',
+  receivers: 'total-order',
+} as const;
 
 /** The messages before a new one. */
 type Preceding = Pick<Sequence, 'node' | 'last' | 'newest'> & Partial<Pick<Sequence, 'lastPosition'>>;
@@ -55,7 +62,8 @@ export class OrderCheck {
   /** Appends a message that the sequence does not have yet. */
   append(sequence: Sequence, message: MessageRecord, seq: number, position?: number | bigint): void {
     if (message.rank === unranked) assignRank(message, sequence.last);
-    const ofSender = message.wasUnknown || !sequence.last ? undefined : newestOfSameSender(sequence, message);
+    const needsSenderOrder = !message.wasUnknown && sequence.last !== undefined;
+    const ofSender = needsSenderOrder ? newestOfSameSender(sequence, message) : undefined;
     const inversion = this.#findInversion(sequence, message, ofSender, position);
     if (inversion !== undefined) this.#report(sequence, message, inversion, seq);
     sequence.deliveries.add(message, seq);
@@ -93,11 +101,11 @@ export class OrderCheck {
     const { guarantees, happensBefore } = this.#options;
     if (last === undefined) return undefined;
     if (ofSender !== undefined && ofSender.sentSeq > message.sentSeq) return { by: 'sender-order', earlier: ofSender };
-    if (happensBefore === undefined && newest !== undefined && message.committedSeq < newest.sentSeq) {
-      return { by: 'real-time', earlier: newest };
-    }
+    const precedesNewest = newest !== undefined && message.committedSeq < newest.sentSeq;
+    if (precedesNewest && happensBefore === undefined) return { by: 'real-time', earlier: newest };
     // A restarted server may number from the start.
-    const descends = position !== undefined && lastPosition !== undefined && position <= lastPosition;
+    const hasPositions = position !== undefined && lastPosition !== undefined;
+    const descends = hasPositions && position <= lastPosition;
     if (descends && !this.#faults.mayHaveCrashed(last.sentSeq)) return { by: 'positions', earlier: last };
     const usesGraph = guarantees.order === 'total' && this.#violated.size < maxOutOfOrder;
     const agrees = usesGraph ? addEdge(last, message) : last.rank <= message.rank;
@@ -113,8 +121,8 @@ export class OrderCheck {
   ): void {
     const { by, earlier } = inversion;
     const { order } = this.#options.guarantees;
-    const isViolation = order === 'total' || (order === 'per-sender' && by === 'sender-order');
-    const check = by === 'positions' || by === 'receivers' ? 'total-order' : by;
+    const isViolation = by === 'sender-order' ? order !== 'none' : order === 'total';
+    const check = checkOfEvidence[by];
     if (isViolation) this.#anomalies.failedChecks.add(check);
     const reported = isViolation ? this.#violated : this.#tolerated;
     if (reported.has(message) || reported.has(earlier)) return;
@@ -157,10 +165,7 @@ export class OrderCheck {
         description: `${got}, but ${nameOfNode(list.witness)} shows ${late} first`,
         nodes: [node, list.witness],
       };
-    const witness = message.room.receivers.find(
-      ({ deliveries, showsList }) =>
-        !showsList && (deliveries.get(message) ?? Number.NaN) < (deliveries.get(earlier) ?? Number.NaN),
-    )?.node;
+    const witness = message.room.receivers.find((each) => !each.showsList && hasInOrder(each, message, earlier))?.node;
     const others = message.room.receivers.some(({ showsList }) => showsList) ? 'other lists' : 'other deliveries';
     const other = witness === undefined ? `${others} put` : `${nameOfNode(witness)} got`;
     const conflict = witness === node ? 'it had got them in the opposite order before' : `${other} ${late} first`;
@@ -168,7 +173,14 @@ export class OrderCheck {
   }
 }
 
-/** Most sequences follow `Room.order`, which answers this without a table for each of them. */
+function hasInOrder({ deliveries }: Sequence, first: MessageRecord, second: MessageRecord): boolean {
+  const firstSeq = deliveries.get(first);
+  const secondSeq = deliveries.get(second);
+  if (firstSeq === undefined || secondSeq === undefined) return false;
+  return firstSeq < secondSeq;
+}
+
+/** A sequence that follows `Room.order` needs no index by sender, and most sequences do. */
 function newestOfSameSender(sequence: Sequence, message: MessageRecord): MessageRecord | undefined {
   if (sequence.deliveries.isAhead(message) && !message.isOvertaken) return undefined;
   return indexBySender(sequence).get(message.firstOfSender);
@@ -198,6 +210,7 @@ function assignRank(message: MessageRecord, previous: MessageRecord | undefined)
 function addEdge(from: MessageRecord, to: MessageRecord): boolean {
   if (from.successors.includes(to)) return true;
   if (to.rank <= from.rank && !rerank(from, to)) return false;
+  assert(from.rank < to.rank, 'ranks sort the order graph');
   from.successors = from.successors.concat(to);
   to.predecessors = to.predecessors.concat(from);
   return true;

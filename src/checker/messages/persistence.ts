@@ -2,8 +2,8 @@
 import { defined } from '../../base/assert.ts';
 import type { Guarantees, RoomId } from '../../contract/index.ts';
 import type { Fault, FaultLog } from './fault-log.ts';
+import type { Persistence } from './findings.ts';
 import { type MessageRecord, never, type Receiver } from './records.ts';
-import type { Persistence } from './verdict.ts';
 
 export class PersistenceEvidence {
   hasConfirmations = false;
@@ -28,7 +28,8 @@ export class PersistenceEvidence {
     if (this.#isTested) return 'tested';
     // Without a history, a message is kept only until it is delivered, so the crash may have found none.
     // A bounded history may have dropped all messages from before the crash.
-    return history === 'none' || this.readRooms.size > 0 ? 'not-exercised' : 'untestable';
+    const mayHaveHadNone = history === 'none' || this.readRooms.size > 0;
+    return mayHaveHadNone ? 'not-exercised' : 'untestable';
   }
 
   /** Call this before the delivery is recorded. */

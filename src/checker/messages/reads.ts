@@ -7,7 +7,8 @@ export type Read = Extract<HistoryFact, { type: 'read' }>;
 
 /** A read of only a part of the history may return the retry of an old message without its first copy. */
 export function mayHaveRetries({ extent }: Read, { delivery, history }: Guarantees): boolean {
-  return delivery === 'at-least-once' && (extent !== 'final' || history !== 'all');
+  const isWholeHistory = extent === 'final' && history === 'all';
+  return delivery === 'at-least-once' && !isWholeHistory;
 }
 
 export class ReadGaps {
@@ -98,11 +99,13 @@ export class ReadGaps {
     const items = [...new Set(this.#items)];
     const first = items[0];
     const last = items.at(-1);
-    if (!this.#isOrdered || first === undefined || last === undefined) return [];
+    if (!this.#isOrdered) return [];
+    if (first === undefined || last === undefined) return [];
     const confirmedSeq = items.reduce((earliest, item) => Math.min(earliest, item.confirmedSeq), never);
     return this.missing.filter((message) => {
       const isAfterStart = this.#mayHaveRetries ? confirmedSeq < message.sentSeq : precedes(first, message);
-      return isAfterStart && (this.#read.extent !== 'page' || precedes(message, last));
+      const isBeforeEnd = this.#read.extent !== 'page' || precedes(message, last);
+      return isAfterStart && isBeforeEnd;
     });
   }
 }

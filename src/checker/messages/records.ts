@@ -45,7 +45,7 @@ export interface MessageCheckerOptions {
   readonly machineOf?: ((node: NodeId) => NodeId) | undefined;
   /** Called for the first delivery of a message to each member, except for probes. */
   readonly onLatency?: ((latencyUs: number) => void) | undefined;
-  /** False stores and examines each delivery by itself, which gives the same verdict. Default: true. */
+  /** False stores and examines each delivery by itself, which gives the same findings. Default: true. */
   readonly isCompressed?: boolean;
   nameOfNode(node: NodeId): string;
   /** The time of an earlier event; undefined in a log without times. */
@@ -218,7 +218,7 @@ export class Room {
   readonly messages: MessageRecord[] = [];
   /** Invariant: sorted by `appliedSeq`. */
   readonly applied: MessageRecord[] = [];
-  /** Messages in the order in which any node first applied or delivered them. No verdict depends on this order. */
+  /** Messages in the order in which any node first applied or delivered them. No finding depends on this order. */
   readonly order: MessageRecord[] = [];
   readonly receivers: Receiver[] = [];
   /** All that ever joined, in order of their first joins. */

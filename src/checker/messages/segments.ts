@@ -1,7 +1,12 @@
 /**
- * Finds gaps that no single member shows, in rooms whose members come and go. If a member gets B directly after A and
- * misses nothing, B directly follows A in the room's total order. Such pairs chain into segments, which no other
- * message may interrupt, and the history is correct exactly if the segments can be sorted.
+ * Finds gaps that no single member shows, in rooms whose members come and go:
+ *
+ * 1. c1 gets A and then B, so B directly follows A in the room's total order.
+ * 2. c2 gets A and then C, so C directly follows A.
+ * 3. Both cannot be true. c1 has missed C, or c2 has missed B.
+ *
+ * Such pairs chain into segments, which no other message may interrupt. The history is correct exactly if the segments
+ * can be sorted.
  */
 
 import { defined } from '../../base/assert.ts';
@@ -40,6 +45,12 @@ interface Member {
 
 const isCommitted = ({ committedSeq }: MessageRecord) => committedSeq !== never;
 
+/** A list, a restart or an unconfirmed join can put two messages side by side that are no neighbors in the order. */
+function hasUnbrokenSequence({ showsList, incarnation, unconfirmedJoinUs }: Receiver): boolean {
+  if (showsList) return false;
+  return incarnation === undefined && unconfirmedJoinUs === undefined;
+}
+
 /** Call this only if no two members got messages in different orders. */
 export function findHiddenGap(room: Room, isFinished: boolean, options: MessageCheckerOptions): Anomaly | undefined {
   const committed = room.messages.filter(isCommitted);
@@ -50,7 +61,7 @@ export function findHiddenGap(room: Room, isFinished: boolean, options: MessageC
     return range === undefined ? list() : getOrCreate(byRange, range, list);
   };
   const members = room.receivers
-    .filter((each) => each.unconfirmedJoinUs === undefined && each.incarnation === undefined && !each.showsList)
+    .filter(hasUnbrokenSequence)
     .map((receiver) => ({ receiver, got: committedOf(receiver) }))
     .filter(({ got }) => got.length > 0);
   if (members.every(({ got }) => got.length === committed.length)) return undefined;
@@ -131,12 +142,16 @@ function constraintsOf(
     }
     const own = bySender.get(node) ?? [];
     const firstSent = own[partitionPoint(own, ({ sentSeq }) => sentSeq < joinedSeq)];
-    if (firstSent === undefined || firstSent === first || !happensBefore(joinedSeq, firstSent.sentSeq)) continue;
+    if (firstSent === undefined || firstSent === first) continue;
+    if (!happensBefore(joinedSeq, firstSent.sentSeq)) continue;
     getOrCreate(afterJoins, firstSent, () => []).push(first);
   }
+  // By index, the latest earlier message of the same sender that has a fixed place.
   const ofSender: (MessageRecord | undefined)[] = [];
   for (const { previousOfSender: previous } of room.messages) {
-    ofSender.push(previous && (isCommitted(previous) && !previous.wasUnknown ? previous : ofSender[previous.index]));
+    if (previous === undefined) ofSender.push(undefined);
+    else if (isCommitted(previous) && !previous.wasUnknown) ofSender.push(previous);
+    else ofSender.push(ofSender[previous.index]);
   }
   return {
     startOf: (message) => (last.has(message) ? never : message.sentSeq),

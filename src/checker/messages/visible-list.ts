@@ -9,8 +9,9 @@ export interface Entry {
   /** Undefined if nobody sent it in this room. */
   readonly message: MessageRecord | undefined;
   readonly isPending: boolean;
-  /** Of the entries up to this one whose order counts: the last, and the one that was sent last. */
+  /** The last ordered entry so far. Pending entries and second copies have no order. */
   last?: MessageRecord | undefined;
+  /** The ordered entry so far that was sent last. */
   newest?: MessageRecord | undefined;
 }
 
@@ -24,9 +25,9 @@ export class VisibleList {
   /** Oldest first. */
   readonly entries: Entry[] = [];
   isFromStart = false;
-  /** The latest event after which no earlier entry was left: a restart, or a reload. */
+  /** The latest restart or reload: the event that removed all earlier entries. */
   resetSeq = -1;
-  /** A message that was sent up to this event may have been older than the oldest entry, at some time. */
+  /** The list may have scrolled past the messages that were sent up to this event. */
   scrolledSeq = -1;
   /** Both hold the messages that have vanished since `resetSeq`. Invariant: each `above` is in the list. */
   readonly holes = new Map<MessageRecord, Hole>();
@@ -99,7 +100,8 @@ export class VisibleList {
   /** The entries of these messages with their neighbors, or else the place where the first belongs. */
   describe(message: MessageRecord, other = message): string {
     const { entries } = this;
-    const own = entries.flatMap((entry, index) => (entry.message === message || entry.message === other ? index : []));
+    const isOwn = (entry: Entry) => entry.message === message || entry.message === other;
+    const own = entries.flatMap((entry, index) => (isOwn(entry) ? index : []));
     // An outbox may hold a message for long, so the time of sending says less about its place.
     const placedSeq = message.committedSeq === never ? message.sentSeq : message.committedSeq;
     const place = entries.findLastIndex((entry) => (entry.message?.committedSeq ?? never) < placedSeq);

@@ -1,7 +1,7 @@
 /** Histories of simulated runs of sound systems. The faults come in the middle, so both ends are far from them. */
 import { resolve } from 'node:path';
 import { expect } from 'vitest';
-import { type HistoryEvent, MessageChecker, type MessageVerdict } from '../../../src/checker/index.ts';
+import { type HistoryEvent, MessageChecker, type MessageFindings } from '../../../src/checker/index.ts';
 import { runOptionsOf } from '../../../src/harness/prepare.ts';
 import { runWithDetails } from '../../../src/run/index.ts';
 import type { Scenario } from '../../../src/scenario/index.ts';
@@ -95,7 +95,7 @@ export function record({ keys, faults }: Example): Recording {
 }
 
 /** Numbers the events again, and checks them. Latency is not checked, so that only the guarantees find a damage. */
-export function judge({ scenario, events }: Recording): MessageVerdict {
+export function judge({ scenario, events }: Recording): MessageFindings {
   const checker = new MessageChecker({
     guarantees: scenario.guarantees,
     latencyLimitUs: scenario.deadlines.deliveryUs,
@@ -110,5 +110,5 @@ export function judge({ scenario, events }: Recording): MessageVerdict {
     if (event.type !== 'read') checker.record({ ...event, seq });
     else checker.record({ ...event, seq, startedSeq: events.findIndex((each) => each.seq >= event.startedSeq) });
   }
-  return checker.verdict(true);
+  return checker.findings(true);
 }

@@ -27,7 +27,7 @@ export function verdictOf(
   const timeOf = (seq: number) => events.find((event) => event.seq === seq)?.atUs;
   const checker = new MessageChecker({ ...options, recoveryLimitUs, timeOf, guarantees, isCompressed });
   for (const event of events) checker.record(event);
-  return checker.verdict(isFinished);
+  return checker.findings(isFinished);
 }
 
 export function deliveriesOf(events: readonly HistoryEvent[]): readonly Delivery[] {

@@ -35,7 +35,7 @@ it.each([
     { type: 'read', node: 1, room, extent: 'final', startedSeq: 9, items: [{ message: 'missed' }] },
   ];
   for (const [seq, fact] of facts.entries()) checker.record({ ...fact, seq });
-  const { findings, counts } = checker.verdict(true);
+  const { findings, counts } = checker.findings(true);
   expect(findings.map(({ kind }) => kind)).toEqual(kinds);
   expect(counts.violated).toEqual({ lost: 1, 'not-delivered': 1 });
 });

@@ -1,4 +1,4 @@
-/** The output of the message checker. */
+/** The output of the message checker: findings and counts. Only the judge turns them into a verdict. */
 import type { Finding, FindingKind, MessageId } from '../../contract/index.ts';
 import type { ExcuseReason } from './excuses.ts';
 import type { Ledger } from './ledger.ts';
@@ -61,7 +61,7 @@ export interface MessageCounts {
  */
 export type Persistence = 'not-claimed' | 'not-exercised' | 'tested' | 'untestable';
 
-export interface MessageVerdict {
+export interface MessageFindings {
   /** In order of events. */
   readonly findings: readonly MessageFinding[];
   /** The checks of all violations. A finding names only one check, and may hide others as its consequences. */
