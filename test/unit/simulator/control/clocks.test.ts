@@ -51,7 +51,7 @@ describe('a clock step', () => {
       world.schedule(350, () => world.heal());
     });
     expect(shown).toEqual(['100/100', '-800/200', '4300/300', '4400/400']);
-    expect(facts).toEqual(['booted 1 1']);
+    expect(facts).toEqual(['booted 1 1', 'clockStepped 1 -1000', 'clockStepped 1 5000']);
     expect(counted).toEqual({ 'clock-step': 2 });
   });
 
