@@ -54,6 +54,13 @@ function layoutWith(rules: Rules, topology: Topology): readonly NodeSpec<Packet>
   const rooms = topology.rooms.map(({ name }) => name);
   const groups = shards.map(({ replicas }) => replicas);
   const shardReplicas = shards.map(({ shard, replicas }) => ({ shard, replicas }));
+  // All clients share their options and their `boot`: there may be 100,000.
+  const bootOfClient = (isDurable: boolean): NodeSpec<Packet>['boot'] => {
+    const options = { rules, settings, gateways, rooms, isDurable };
+    return (host) => new Client(host, options);
+  };
+  const plainClient = { role: 'client', boot: bootOfClient(false) } as const;
+  const durableClient = { role: 'client', boot: bootOfClient(true), reader: () => new ClientStoreReader() } as const;
   return [
     ...shards.flatMap(({ shard, replicas, members }) => {
       const voters = replicas.slice(0, topology.replicas);
@@ -80,11 +87,7 @@ function layoutWith(rules: Rules, topology: Topology): readonly NodeSpec<Packet>
     }),
     ...Array.from({ length: clients }, (_, nth): NodeSpec<Packet> | ReadableSpec => {
       // The first `durable` clients store their deliveries on disk.
-      const isDurable = nth < settings.durable;
-      const boot: NodeSpec<Packet>['boot'] = (host) =>
-        new Client(host, { rules, settings, gateways, rooms, isDurable });
-      const spec: NodeSpec<Packet> = { name: `c${nth + 1}`, role: 'client', boot };
-      return isDurable ? { ...spec, reader: () => new ClientStoreReader() } : spec;
+      return { name: `c${nth + 1}`, ...(nth < settings.durable ? durableClient : plainClient) };
     }),
   ];
 }

@@ -26,9 +26,10 @@ export function setV8Flags(): void {
 }
 
 /**
- * For the command line of a large run of a protocol. With 50,000 clients they save 8% of the time, for a fifth more
- * memory. Not for programs, because each of their threads would get the large young generation.
+ * For the command line of a large run of a protocol. They trade memory for time. With 100,000 clients, semi-spaces
+ * of 64 MB would take 50 MB more and save about 1% of the time. Not for programs, because each of their threads would
+ * get the large young generation.
  */
 export const largeRunFlags: readonly string[] = isTestedNode
-  ? ['--min-semi-space-size=64', '--max-semi-space-size=64', '--heap-growing-percent=400', '--no-parallel-scavenge']
+  ? ['--min-semi-space-size=32', '--max-semi-space-size=32', '--heap-growing-percent=400', '--no-parallel-scavenge']
   : [];

@@ -43,8 +43,8 @@ export interface SimulatorServices {
  * The `Host` of one process. It also takes the observations itself, so that a delivery costs no extra object. Every
  * call is rejected unless this process is handling an event.
  *
- * Protocols may destructure its methods. Those of `Host` are arrow functions, which cost 320 bytes per process.
- * Observations are bound on each access. Compiled code drops that step, and saves the cache miss for a closure.
+ * Protocols may destructure its methods, so they are bound on each access. Compiled code drops that step. Arrow functions
+ * would cost 320 bytes per process, and a cache miss per call.
  */
 export class ProcessHost implements Host<AnyPacket>, Observer {
   // First the fields that each delivery reads, so that they share a cache line.
@@ -82,24 +82,24 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
     return this.#disk;
   }
 
-  readonly wallClockUs = (): number => {
+  wallClockUs(): number {
     this.#check('wallClockUs');
     const us = this.#node.clock.wallClockUs(this.#parts.queue.nowUs);
     this.#digest.addClockReading(this.id, us);
     return us;
-  };
+  }
 
-  readonly monotonicUs = (): number => {
+  monotonicUs(): number {
     this.#check('monotonicUs');
     const us = this.#node.clock.monotonicUs(this.#parts.queue.nowUs);
     this.#digest.addClockReading(this.id, us);
     return us;
-  };
+  }
 
-  readonly random = (name: string): number => {
+  random(name: string): number {
     this.#check('random');
     return this.#parts.decisions.word(ProcessHost.nextDraw(this, 'random', name)) / 2 ** 32;
-  };
+  }
 
   /** Static, to hide it from protocols. */
   static nextDraw(
@@ -117,23 +117,23 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
     return { about, node: node.name, incarnation: node.incarnation, name, connection, nth };
   }
 
-  readonly send = (to: NodeId, packet: AnyPacket): void => {
+  send(to: NodeId, packet: AnyPacket): void {
     this.#check('send');
     this.#parts.transport.send(this.id, to, packet);
-  };
+  }
 
-  readonly setTimer = (name: string, delayUs: number, fire: () => void): void => {
+  setTimer(name: string, delayUs: number, fire: () => void): void {
     this.#check('setTimer');
     if (!(delayUs >= 0)) throw new RangeError(`setTimer(${JSON.stringify(name)}) needs a delay ≥ 0, not ${delayUs}`);
     if (typeof name !== 'string') throw new TypeError(`setTimer takes a name, not ${typeof name}`);
     if (typeof fire !== 'function') throw new TypeError(`setTimer takes a callback, not ${typeof fire}`);
     this.#timers.set(name, delayUs, fire);
-  };
+  }
 
-  readonly clearTimer = (name: string): void => {
+  clearTimer(name: string): void {
     this.#check('clearTimer');
     this.#timers.clear(name);
-  };
+  }
 
   broadcast(room: RoomId, messageId: string): void {
     if (!this.#accepts('broadcast', room, messageId)) return;
@@ -329,7 +329,16 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
   }
 }
 
-for (const name of observationNames) {
+const hostMethods = [
+  'wallClockUs',
+  'monotonicUs',
+  'random',
+  'send',
+  'setTimer',
+  'clearTimer',
+] satisfies (keyof Host<AnyPacket>)[];
+
+for (const name of [...hostMethods, ...observationNames]) {
   const method: unknown = Object.getOwnPropertyDescriptor(ProcessHost.prototype, name)?.value;
   if (typeof method !== 'function') continue;
   Object.defineProperty(ProcessHost.prototype, name, {

@@ -10,7 +10,7 @@ import type { DecisionRecorder, Overrides } from './overrides.ts';
 
 /**
  * Counts how often each (from, to, what) occurred. A hash table with open addressing and 16-byte records, because cache
- * misses dominate with 100,000 clients. It grows fourfold and never shrinks.
+ * misses dominate with 100,000 clients. It doubles when it is half full, and never shrinks.
  */
 export class OccurrenceCounter {
   #records = new Int32Array(4 * 1024);
@@ -57,7 +57,7 @@ export class OccurrenceCounter {
 
   #grow(): void {
     const old = this.#records;
-    this.#mask = this.#mask * 4 + 3;
+    this.#mask = this.#mask * 2 + 1;
     this.#records = new Int32Array(4 * (this.#mask + 1));
     for (let offset = 0; offset < old.length; offset += 4) {
       if (old[offset + 3] === 0) continue;
