@@ -59,9 +59,12 @@ describe('a failure file', () => {
   it('cannot test guesses about files outside the project', async () => {
     const { write, command, record } = projects();
     const { failure } = await record();
-    const guesses = { files: { '../other/main.cjs': '00000000' }, folders: { '../other': '' } };
-    write('mine/edited.json', JSON.stringify({ ...failure, ...guesses }));
-    expect((await command(['replay', 'edited.json'])).out).not.toContain('other');
+    for (const guess of [{ files: { '../other/main.cjs': '00000000' } }, { folders: { '../other': '' } }]) {
+      write('mine/edited.json', JSON.stringify({ ...failure, ...guess }));
+      const { out } = await command(['replay', 'edited.json']);
+      expect(out).toContain('reproduced');
+      expect(out).not.toContain('../other');
+    }
   });
 
   it('replays in another project if the user names it there', async () => {
