@@ -10,7 +10,7 @@ export function fakeTerminal(watch: (progress: string) => void = () => {}) {
     print: (text) => printed.push(text),
     log: (text) => logged.push(text),
     annotate: (stream, command) => (stream === 'stdout' ? printed : logged).push(command),
-    fileWriter: () => undefined,
+    fileWriter: (stream) => (bytes) => (stream === 'stdout' ? printed : logged).push(Buffer.from(bytes).toString()),
     progress: watch,
   };
   return { terminal, printed, logged };

@@ -4,7 +4,7 @@ import { fakeTerminal } from '../../support/fake-terminal.ts';
 
 it('passes whole lines and whole characters to the filter of the terminal', () => {
   const { terminal, printed, logged } = fakeTerminal();
-  const output = commandOutput('stdout', terminal);
+  const output = commandOutput('stdout', { ...terminal, fileWriter: () => undefined });
   for (const byte of Buffer.from('grün\r\n::error::x')) output.write(Uint8Array.of(byte));
   output.end();
   expect(printed).toEqual(['grün', '::error::x']);
