@@ -1,0 +1,17 @@
+import { expect, it } from 'vitest';
+import { exploreSabotaged, sabotages, testControls, testSabotages } from '../../support/sabotage-suite.ts';
+
+testControls();
+testSabotages(sabotages.filter(({ isInSample }) => isInSample));
+
+it('a situation whose special messages are all refused gets no tick, and fails no search', async () => {
+  const { code, report } = await exploreSabotaged(['refuses-special-texts'], { needs: ['line-breaks', 'crashes'] });
+  const unknown = report.plans?.[0]?.situations.filter(({ verdict }) => verdict === 'unknown');
+  const refusedAll = { refused: expect.toSatisfy((count) => count > 0), questions: [{ kind: 'no-effect' }] };
+  expect(unknown).toMatchObject([
+    { name: 'large-messages', ...refusedAll },
+    { name: 'line-breaks', ...refusedAll },
+  ]);
+  expect(report.runs.filter(({ bounds }) => bounds.hasLineBreaks || bounds.messageBytes > 200)).toEqual([]);
+  expect(code).toBe(0);
+});

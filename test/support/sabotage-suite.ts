@@ -1,0 +1,101 @@
+/**
+ * Sabotage of the exit code: `explore` must not pass a broken service, alone or beside a second bug that is known.
+ * The services are those of `test/fixtures/programs/sabotage`.
+ */
+import { resolve } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { nameOfKind, unwaivedKinds } from '../../src/judge/index.ts';
+import { reportSchema } from '../../src/report/index.ts';
+import { tutti } from './command.ts';
+import { temporaryFolder } from './temporary-folder.ts';
+
+interface Sabotage {
+  readonly bug: string;
+  /** The finding that must be reported. Without one, no run can show the bug, and the verdict must be `unknown`. */
+  readonly finding?: string;
+  /** The situation that the bug needs, and its class of faults. Default: the plan's first run is enough. */
+  readonly needs?: readonly [situation: string, faultClass: string];
+  readonly hasShortList?: true;
+  /** It runs in `npm test`. */
+  readonly isInSample?: true;
+}
+
+export const sabotages: readonly Sabotage[] = [
+  { bug: 'hangs-after-restart', finding: 'stuck', isInSample: true },
+  { bug: 'deadlocks-on-large-message', finding: 'stuck', isInSample: true },
+  { bug: 'ignores-write-errors', finding: 'lost', needs: ['write-fails', 'disk-errors'], isInSample: true },
+  { bug: 'forgets-old-texts', hasShortList: true, isInSample: true },
+  { bug: 'hangs-up-after-restart', finding: 'stuck' },
+  { bug: 'refuses-after-restart', finding: 'stuck' },
+  { bug: 'never-confirms-after-restart', finding: 'stuck' },
+  { bug: 'ignores-c2-after-restart', finding: 'stuck' },
+  { bug: 'loses-a-wake-up', finding: 'stuck' },
+  { bug: 'only-echoes', finding: 'stuck' },
+  { bug: 'stops-saving-at-a-large-message', finding: 'lost' },
+  { bug: 'drops-large-messages', finding: 'lost' },
+  { bug: 'truncates-large-messages', finding: 'altered' },
+  { bug: 'stores-upper-case', finding: 'altered' },
+  { bug: 'reverses-its-log', finding: 'out-of-order' },
+  { bug: 'skips-one-in-catch-up', finding: 'not-delivered', needs: ['is-away-with-a-backlog', 'disconnects'] },
+  { bug: 'exits-once', finding: 'crashed' },
+  { bug: 'dies-of-a-reset', finding: 'crashed', needs: ['restarts', 'disconnects'] },
+  { bug: 'has-no-history' },
+];
+
+const knownBug = 'repeats-after-restart';
+const knownIn = (name: string) => ({ finding: 'duplicated', class: name, reason: 'A restart repeats a message.' });
+
+/** The exit code of `explore`, and its JSON report. */
+export async function exploreSabotaged(bugs: readonly string[], { needs, hasShortList }: Partial<Sabotage> = {}) {
+  const [situation = 'single-messages', faultClass = 'crashes'] = needs ?? [];
+  const scriptOf = (name: string) => resolve(`test/fixtures/programs/sabotage/${name}.mjs`);
+  const chaos = [...new Set(['crashes', faultClass])];
+  const scenario = {
+    programs: {
+      server: { run: scriptOf('server'), restart: '1s', files: { '/data/': '' }, env: { BUGS: bugs.join(' ') } },
+      client: {
+        run: scriptOf('client'),
+        role: 'client',
+        count: 3,
+        after: ['server'],
+        env: hasShortList ? { SHORT_LIST: '1' } : {},
+      },
+    },
+    heal: { within: '30s' },
+    chaos,
+    ...(bugs.includes(knownBug) && { known: chaos.map(knownIn) }),
+  };
+  const folder = temporaryFolder({ 'tutti.yaml': JSON.stringify(scenario) });
+  const options = ['--situation', situation, '--workers', '0', '--no-shrink', '--self-check', '0', '--json'];
+  const { code, out } = await tutti(folder, ['explore', 'tutti.yaml', ...options]);
+  return { code, report: reportSchema.parse(JSON.parse(out)) };
+}
+
+export function testSabotages(chosen: readonly Sabotage[]): void {
+  describe.each(chosen)('explore does not pass a service with the bug $bug', (sabotage) => {
+    const { bug, finding } = sabotage;
+    it.each([
+      ['alone', [bug]],
+      ['beside a known bug', [bug, knownBug]],
+    ])('%s', async (_, bugs) => {
+      const { code, report } = await exploreSabotaged(bugs, sabotage);
+      const reported = report.scenarios.flatMap(unwaivedKinds).map(nameOfKind);
+      expect({ code, reported, errors: report.errors }).toEqual({
+        code: finding === undefined ? 3 : 1,
+        reported: finding === undefined ? [] : expect.arrayContaining([finding]),
+        errors: [],
+      });
+    });
+  });
+}
+
+/** The controls: without the bug under test, the same search passes. */
+export function testControls(): void {
+  it.each([
+    ['no bug', [], []],
+    ['only the known bug', [knownBug], ['duplicated']],
+  ])('explore passes a service with %s', async (_, bugs, waived) => {
+    const { code, report } = await exploreSabotaged(bugs, { needs: ['write-fails', 'disk-errors'] });
+    expect([code, report.scenarios[0]?.findings.map(({ kind }) => kind)]).toEqual([0, waived]);
+  });
+}
