@@ -116,11 +116,13 @@ export class LossCheck {
 
   /** Whether the guarantees forbid each gap, but the deliveries of one member may not show it. */
   #mayHideGap(room: Room): boolean {
-    const { guarantees, faults } = this.#facts;
+    const { guarantees, faults, oversized } = this.#facts;
     // With a log, the gaps of each member are exact, and none can hide.
     if (room.applied.length > 0) return false;
-    const hasExcusedGaps = this.#exempt.size > 0 || faults.mayExpireEarly;
-    if (hasExcusedGaps || guarantees.order !== 'total') return false;
+    const hasExpiries = this.#exempt.size > 0 || faults.mayExpireEarly;
+    const hasBlockedSender = [...oversized.keys()].some(isUnanswered);
+    if (hasExpiries || hasBlockedSender) return false;
+    if (guarantees.order !== 'total') return false;
     return guarantees.to === 'members' && guarantees.persisted;
   }
 

@@ -18,7 +18,7 @@ const secondUs = 1_000_000;
 
 /** Events count as excess above this multiple of the healthy rate, and never below `minRate` events per second. */
 const healthyRateFactor = 2;
-const minRate = 1_000;
+const minRate = 500;
 
 /**
  * The excess events that end a run. A recovery may be busy before its first delivery: each node connects again, and
