@@ -33,7 +33,7 @@ it.each([
   ['drops', 'packet loss', { network: { loss: '1%' }, guarantees: { delivery: 'at-most-once' } }],
 ])('a server that %s messages is not excused by %s', (MISTAKE, _, keys) => {
   const { counts } = runFeed({ MISTAKE }, keys);
-  expect(counts.violated).toEqual({ lost: 5 });
+  expect(counts.violated).toEqual({ lost: 6 });
   expect(outcomeOf(runFeed({}, keys))).toBe('held');
 });
 
@@ -62,7 +62,7 @@ it.each([
 
 it('a fault of a program that was called only at the start excuses nothing', () => {
   const faults = [{ at: '5s', pause: 'unused', for: '25s' }];
-  expect(runFeed({ MISTAKE: 'drops', GREETS: 'unused' }, { faults }).counts.violated).toEqual({ lost: 5 });
+  expect(runFeed({ MISTAKE: 'drops', GREETS: 'unused' }, { faults }).counts.violated).toEqual({ lost: 6 });
 });
 
 it('a server that ends a durable subscription instead of delivering does not pass', () => {

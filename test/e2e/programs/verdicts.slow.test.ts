@@ -123,7 +123,7 @@ describe('persistence', () => {
   });
 
   it('is tested although clients are stuck', () => {
-    expect(outcomeOf(runChat('memory subscribe-once', lateCrash))).toBe('lost');
+    expect(outcomeOf(runChat('memory subscribe-once', lateCrash))).toBe('lost, stuck');
   });
 
   it('leaves a batch unknown if only runs without a restart hold', () => {
@@ -136,6 +136,7 @@ describe('persistence', () => {
   it('does not call a message lost that is on a disk', () => {
     expect(runChat('silent').violations).toMatchObject([
       { kind: 'not-delivered', description: expect.stringContaining('on the disk of server') },
+      { kind: 'stuck' },
     ]);
   });
 });
@@ -216,15 +217,11 @@ describe('a run whose verdict is certain', () => {
     expect([outcomeOf(run), run.virtualUs < 30e6]).toEqual(['not-delivered', true]);
   });
 
-  it('leaves messages undecided that have not had their time, unless the scenario expects findings', () => {
+  it('still gives the other messages all their time', () => {
     const keys = { ...oneSender, heal, faults: [{ at: '550ms', 'power-loss': 'server', restart: '100ms' }] };
     const run = runChat('double no-dedupe', keys);
-    expect([run.counts.violated.duplicated, run.counts.violated['not-delivered'], run.virtualUs < 30e6]).toEqual([
-      expect.any(Number),
-      undefined,
-      true,
-    ]);
-    expect(runChat('double no-dedupe', { ...keys, expect: 'duplicated' }).virtualUs).toBeGreaterThan(180e6);
+    expect(run.counts.violated.duplicated).toBeGreaterThan(0);
+    expect(run.virtualUs).toBeGreaterThan(180e6);
   });
 });
 
