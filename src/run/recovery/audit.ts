@@ -33,8 +33,8 @@ type Steps<Result = void> = Generator<void, Result>;
 
 export class HistoryAudit {
   hasBegun = false;
-  /** From the crash on, it has `failed` until a reader has got all that was readable before. */
-  crash: 'none' | 'failed' | 'survived' = 'none';
+  /** The crash is `unread` until a reader has read each room again, and `survived` if it got all that was readable. */
+  crash: 'none' | 'unread' | 'lost' | 'survived' = 'none';
   /** Each copy that had a reader, and whether it was read in any room. */
   readonly copies = new Map<NodeId, boolean>();
   readonly #context: AuditOptions & ReaderContext;
@@ -124,7 +124,7 @@ export class HistoryAudit {
     // A probe may have been confirmed during the reads, and members get nothing after the crash.
     const deadlineUs = simulator.nowUs + (this.#awaitsMessages ? heal.withinUs : 0);
     while (simulator.nowUs < deadlineUs && checker.pending() !== undefined) yield;
-    this.crash = 'failed';
+    this.crash = 'unread';
     this.#freezeClients();
     const notReady = yield* this.#restart(servers);
     return notReady ?? (yield* this.#readAfterCrash());
@@ -176,7 +176,7 @@ export class HistoryAudit {
     for (const read of answers) checker.history.add(read);
     const silentRoom = rooms.find((room) => !answers.some((read) => read.room === room));
     if (silentRoom !== undefined) return this.#symptomOfSilence(finalReader, silentRoom);
-    if (!hasLost) this.crash = 'survived';
+    this.crash = hasLost ? 'lost' : 'survived';
     return undefined;
   }
 

@@ -11,10 +11,11 @@ export function auditOf({ phases, checker, simulator, scenario, sparedVolumes }:
   // A one-off job, such as a migration, keeps no messages.
   const others = servers.filter(({ id, spec }) => !restarted.has(id) && !spec.program?.hasCompleted);
   const copies = (isRead: boolean) => servers.filter(({ id }) => audit.copies.get(id) === isRead);
+  const lacksRead = messages.isHistoryUnchecked || audit.crash === 'unread';
   const spared = sparedVolumes();
   return {
     quietUs,
-    isHistoryUnchecked: scenario.guarantees.history !== 'none' && messages.isHistoryUnchecked,
+    isHistoryUnchecked: scenario.guarantees.history !== 'none' && lacksRead,
     copiesRead: copies(true).map(({ name }) => name),
     copiesNotRead: copies(false).map(({ name }) => name),
     hasCrashedServers: audit.crash !== 'none',

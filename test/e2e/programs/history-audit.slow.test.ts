@@ -101,7 +101,10 @@ describe('the crash of all servers', () => {
     ['boots-once', /chat is not ready 5s after the audit crashed all servers/],
     ['fails-after-restart', /c4 got no message of general within 5s after the audit .*; its receive failed/],
   ])('is no pass for a server that %s', (traits, reason) => {
-    expect(JSON.stringify(run(programsOf(traits), crash))).toMatch(reason);
+    const { violations, audit } = run(programsOf(traits), crash);
+    expect(violations).toMatchObject([{ kind: 'stuck', description: expect.stringMatching(reason) }]);
+    // The run stays open even if a waiver covers `stuck`.
+    expect(audit?.isHistoryUnchecked).toBe(true);
   });
 
   it('spares a reliable server', () => {
