@@ -16,9 +16,14 @@ import type { RecoveryContext } from './context.ts';
 
 const secondUs = 1_000_000;
 
-/** Events count as excess above this multiple of the healthy rate, and never below `minRate` events per second. */
+/** Events count as excess above this multiple of the healthy rate. */
 const healthyRateFactor = 2;
-const minRate = 500;
+
+/**
+ * These events per second are never an excess. Three idle members of NATS have 200, and of etcd 600. One connection
+ * with an endless exchange has 1,400. An early fault leaves no second of healthy workload to measure.
+ */
+const minRates = { measured: 500, unmeasured: 1_000 };
 
 /**
  * The excess events that end a run. A recovery may be busy before its first delivery: each node connects again, and
@@ -111,12 +116,12 @@ export class LoopWatch implements EventSampler {
     return { event: events, atUs: nowUs };
   }
 
-  /** In events per second. A short burst counts as a whole second. */
-  get #healthyRate(): number {
-    const startup = this.#healthy.us < secondUs ? this.#startup : { events: 0, us: 0 };
-    const events = this.#healthy.events + startup.events;
-    const us = Math.max(secondUs, this.#healthy.us + startup.us);
-    return Math.ceil((events * secondUs) / us);
+  /** In events per second. */
+  get #allowedRate(): number {
+    const healthy = this.#healthy;
+    if (healthy.us >= secondUs) return Math.max(minRates.measured, healthyRateFactor * rateOf(healthy));
+    const withStartup = { events: healthy.events + this.#startup.events, us: healthy.us + this.#startup.us };
+    return Math.max(minRates.unmeasured, healthyRateFactor * rateOf(withStartup));
   }
 
   #addHealthy(since: Moment): void {
@@ -140,8 +145,7 @@ export class LoopWatch implements EventSampler {
     const now = this.#now;
     const events = now.event - this.#stallStart.event;
     const stalledUs = now.atUs - this.#stallStart.atUs;
-    const allowedRate = Math.max(minRate, healthyRateFactor * this.#healthyRate);
-    const excess = events - (allowedRate * stalledUs) / secondUs;
+    const excess = events - (this.#allowedRate * stalledUs) / secondUs;
     if (excess < minExcessEvents || this.#sampleCounts.size === 0) return undefined;
     const nodes = this.#busiestNodes();
     const names = nodes.map((node) => this.#context.simulator.node(node).name);
@@ -157,4 +161,9 @@ export class LoopWatch implements EventSampler {
     const busy = byCount.filter(([, count]) => count >= minShareOfBusiest * maxCount);
     return busy.slice(0, maxNamedNodes).map(([node]) => node);
   }
+}
+
+/** A short burst counts as a whole second. */
+function rateOf({ events, us }: { readonly events: number; readonly us: number }): number {
+  return Math.ceil((events * secondUs) / Math.max(secondUs, us));
 }

@@ -15,9 +15,9 @@ describe.each([
   [{ order: 'none' }, 'swap', {}, 'out-of-order', 'skip', 'not-delivered'],
   [{ to: 'members' }, 'plain', offline, 'held', 'live', 'not-delivered'],
   [{ to: 'connected' }, 'live', lateOffline, 'not-delivered', 'skip', 'not-delivered'],
-  [{ to: 'connected' }, 'live roles', oneSender, 'not-delivered', 'memory drop', 'lost'],
-  [{ to: 'one' }, 'queue', {}, 'not-delivered', 'double', 'duplicated'],
-  [{ to: 'one' }, 'queue roles', oneSender, 'not-delivered', 'memory drop', 'lost'],
+  [{ to: 'connected' }, 'live roles', oneSender, 'not-delivered, stuck', 'memory drop', 'lost'],
+  [{ to: 'one' }, 'queue', {}, 'not-delivered, stuck', 'double', 'duplicated'],
+  [{ to: 'one' }, 'queue roles', oneSender, 'not-delivered, stuck', 'memory drop', 'lost'],
   [{ persisted: true }, 'plain', lateCrash, 'held', 'memory', 'lost'],
   [{ persisted: false }, 'memory', lateCrash, 'lost', 'drop', 'lost'],
 ])('%j, kept by the chat "%s"', (guarantees, traits, keys, strictOutcome, bug, finding) => {
