@@ -1,7 +1,7 @@
 import { realpathSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { InputError, withInputErrors } from '../api/inputs.ts';
-import { asFound, type Failure, failureFileName, failureOfSeed, fileNamePartsOf } from '../failures/failure.ts';
+import { asFound, type Failure, failureFileName, fileNamePartsOf, runToFailure } from '../failures/failure.ts';
 import {
   type FailureFile,
   failureText,
@@ -22,8 +22,10 @@ import {
   type ScenarioInput,
 } from '../harness/prepare.ts';
 import { linuxExamplesFolder, shippedFolder, shippedScenarios } from '../installation/shipped-scenarios.ts';
+import { type Judgement, judgeRun } from '../judge/index.ts';
 import { SetupError } from '../run/index.ts';
 import { nearest, type ScenarioError, seedError } from '../scenario/index.ts';
+import { scheduleOfSeed } from '../simulator/random/index.ts';
 import { fileProblem, usageError } from './errors.ts';
 import { defaultFolder, type OptionValues, type scenarioOptions } from './options.ts';
 import { OutputFolder, saveFailure } from './output-folder.ts';
@@ -227,7 +229,15 @@ export function parseScenarioAndSeed(
 }
 
 /** A command needs a failure, and the named run has none. */
-export class NoFailureError extends InputError {}
+export class NoFailureError extends InputError {
+  /** `held`, or `unknown`. */
+  readonly judgement: Judgement;
+
+  constructor(error: ScenarioError, judgement: Judgement) {
+    super([error]);
+    this.judgement = judgement;
+  }
+}
 
 /** The scenario and the seed that a name such as `my.yaml:55` stands for. @throws InputError */
 export function prepareSeed(
@@ -250,11 +260,16 @@ export function prepareSeed(
  */
 function recordFailure(given: string, protocol: string | undefined): string {
   const { prepared, seed: chosenSeed } = prepareSeed(given, { protocol });
-  const failure = withInputErrors(prepared, () => failureOfSeed(prepared, chosenSeed, nameAndVersion));
+  const schedule = scheduleOfSeed(chosenSeed);
+  const { result, failure } = withInputErrors(prepared, () => runToFailure(prepared, schedule, nameAndVersion));
   if (failure !== undefined) return writeFailure(failure, prepared);
-  throw new NoFailureError([
-    usageError(given, `does not fail with seed ${chosenSeed}`, 'tutti explore finds seeds that fail'),
-  ]);
+  const judgement = judgeRun(result, { kind: 'held' });
+  const [question] = judgement.questions;
+  const error =
+    question === undefined
+      ? usageError(given, `does not fail with seed ${chosenSeed}`, 'tutti explore finds seeds that fail')
+      : usageError(given, `is unknown with seed ${chosenSeed}: ${question.reason}`, question.remedy);
+  throw new NoFailureError(error, judgement);
 }
 
 /** Writes the failure as `explore` does. Returns the path. @throws InputError if it cannot be written. */

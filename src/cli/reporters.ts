@@ -9,7 +9,7 @@ import { failureText, prepareFailure } from '../failures/file.ts';
 import { appendText } from '../files/write.ts';
 import { isTrustedPath } from '../harness/trust.ts';
 import { type ExitCode, exitCodeOf } from '../judge/exit-codes.ts';
-import { outOfTime } from '../judge/index.ts';
+import { merge, outOfTime } from '../judge/index.ts';
 import {
   annotations,
   commandLine,
@@ -97,8 +97,7 @@ function printExploration(exploration: ExplorationSummary, { terminal, output, s
     if (showsFailures) for (const text of foundTexts(exploration, options)) terminal.print(text);
     terminal.print(explorationText(exploration, options));
   }
-  if (isOutOfTime(results))
-    terminal.print(questionLines({ verdict: 'unknown', questions: [outOfTime] }, colors).join('\n'));
+  if (isOutOfTime(results)) terminal.print(questionLines(merge({ questions: [outOfTime] }), colors).join('\n'));
   if (results.ended === 'interrupted') terminal.print('interrupted while running seeds or shrinking failures');
   for (const error of results.errors) terminal.log(formatError(error));
 }

@@ -17,7 +17,7 @@ import {
   runWithDetails,
 } from '../run/index.ts';
 import { type Checkpoints, type DivergenceWindow, findDivergence, type Simulator } from '../simulator/index.ts';
-import { hashText, type Schedule, scheduleOfSeed } from '../simulator/random/index.ts';
+import { hashText, type Schedule } from '../simulator/random/index.ts';
 
 /** Incremented when the format changes. */
 export const failureFormat = 3;
@@ -124,19 +124,21 @@ export function asFound(failure: Failure): Failure {
   return found === undefined ? failure : { ...rest, ...found };
 }
 
-/**
- * Runs the schedule up to its first violation, and further if that is needed to classify it. Undefined if there is
- * none.
- */
-export function failureOf(
+/** Runs the schedule up to its first violation, and further if that is needed to classify it. */
+export function runToFailure(
   given: PreparedScenario,
   schedule: Schedule,
   toolVersion: string,
-  onProgress?: RunOptions['onProgress'],
-): Failure | undefined {
+): { readonly result: RunResult; readonly failure: Failure | undefined } {
   const prepared = scenarioForSchedule(given, schedule);
-  const options: RunOptions = { ...runOptionsOf(prepared, schedule), keepGoing: false, onProgress };
-  return failureOfRun(prepared, schedule, toolVersion, runWithDetails(options, { checkpoints: { every: 1 } }));
+  const options: RunOptions = { ...runOptionsOf(prepared, schedule), keepGoing: false };
+  const ran = runWithDetails(options, { checkpoints: { every: 1 } });
+  return { result: ran.result, failure: failureOfRun(prepared, schedule, toolVersion, ran) };
+}
+
+/** Undefined if the run has no violation. */
+export function failureOf(prepared: PreparedScenario, schedule: Schedule, toolVersion: string): Failure | undefined {
+  return runToFailure(prepared, schedule, toolVersion).failure;
 }
 
 export interface ExplainedFailure {
@@ -236,15 +238,6 @@ export function inputHashOf(data: Failure['scenario'], protocolSpecifier: string
   return shortHash(
     JSON.stringify([scenario, protocolSpecifier === undefined ? null : relativeToFolder(protocolSpecifier)]),
   ).slice(0, 6);
-}
-
-export function failureOfSeed(
-  prepared: PreparedScenario,
-  seed: string,
-  toolVersion: string,
-  onProgress?: RunOptions['onProgress'],
-): Failure | undefined {
-  return failureOf(prepared, scheduleOfSeed(seed), toolVersion, onProgress);
 }
 
 /** Undefined if the run did not fail. */

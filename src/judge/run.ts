@@ -25,6 +25,8 @@ export interface RunFacts {
   readonly counts: Pick<MessageCounts, 'ledger'>;
   readonly audit: { readonly isHistoryUnchecked: boolean } | null;
   readonly limit: ReachedLimit | null;
+  /** Not null if probes or reads did not get through, also as the consequence of another finding. */
+  readonly stuck: object | null;
   /** The size of a message that the service did not take, if the scenario does not claim that size. */
   readonly oversizedBytes: number | null;
   readonly unmet: readonly UnmetExpectation[];
@@ -82,8 +84,9 @@ function isPartOfFinding({ reason }: LedgerEntry, run: RunFacts): boolean {
   return isUnderWay && isHalted(run);
 }
 
-export function isHalted({ violations, endedEarly }: RunFacts): boolean {
-  return endedEarly || violations.some(({ kind }) => kind === 'stuck');
+export function isHalted({ violations, stuck, endedEarly }: RunFacts): boolean {
+  const isStuck = stuck !== null || violations.some(({ kind }) => kind === 'stuck');
+  return isStuck || endedEarly;
 }
 
 function coverageGapsOf(run: RunFacts): readonly OpenQuestion[] {
@@ -117,8 +120,8 @@ const uncheckedHistory: OpenQuestion = {
 
 function undecidedQuestion({ message, room, receiver, reason }: LedgerEntry): OpenQuestion {
   const lack = receiver === null ? 'nobody got' : `${receiver} never got`;
-  const [why, remedy = 'give the system more time, with `heal.within`'] = excuses[reason].text.split(/; (.*)/);
-  return { kind: 'undecided', reason: `${lack} ${message} in room ${room}, which is undecided: ${why}`, remedy };
+  const { text, remedy = 'give the system more time, with `heal.within`' } = excuses[reason];
+  return { kind: 'undecided', reason: `${lack} ${message} in room ${room}, which is undecided: ${text}`, remedy };
 }
 
 export interface LogFacts {

@@ -84,13 +84,14 @@ export function ledgerText(ledgers: readonly Ledger[]): string {
  * undecided message may still exist, so its line does not call it lost.
  */
 export function excusedLines(excused: Counts['excused']): string[] {
-  return Object.entries(excuses).flatMap(([reason, { state, text }]) => {
+  return Object.entries(excuses).flatMap(([reason, { state, text, remedy }]) => {
+    const why = remedy === undefined ? text : `${text}; ${remedy}`;
     const counts: Partial<Record<FindingKind, number>> = {};
     for (const each of excused) if (each.reason === reason) counts[each.kind] = (counts[each.kind] ?? 0) + each.count;
     const kinds = findingKinds.filter((kind) => counts[kind]);
     if (kinds.length === 0) return [];
     const anomalies = state === 'undecided' ? listUndecided(kinds, counts) : listCounts(kinds, counts);
-    return [`${state}: ${anomalies} (${text})`];
+    return [`${state}: ${anomalies} (${why})`];
   });
 }
 

@@ -17,6 +17,8 @@ import {
   type Tracer,
 } from '../simulator/index.ts';
 import type { Schedule, TimedOperation } from '../simulator/random/index.ts';
+import { ReconnectTimes, Statistics } from './facts/statistics.ts';
+import { printableOutput } from './facts/stuck.ts';
 import { Nemesis, ScheduledFaults } from './nemesis/nemesis.ts';
 import { watchPacketFaults } from './nemesis/packet-faults.ts';
 import { EventNames, needsEvents } from './nemesis/triggers.ts';
@@ -28,8 +30,6 @@ import { checkDiskReaders } from './setup/disk-readers.ts';
 import { callUserCodeOrThrow, SetupError, UserCodeError } from './setup/layout.ts';
 import { type RunSetup, setUpRun } from './setup/run-setup.ts';
 import { diskOf, networkOf } from './setup/simulator-config.ts';
-import { ReconnectTimes, Statistics } from './verdict/statistics.ts';
-import { printableOutput } from './verdict/stuck.ts';
 import { Requests } from './workload/requests.ts';
 
 /** How far a run has come. */

@@ -7,6 +7,8 @@ import type { MessageId, NodeId } from '../contract/index.ts';
 import { formatDuration } from '../scenario/index.ts';
 import type { Diagnosis, ReadBack, SystemUnderTest } from '../simulator/index.ts';
 import type { TimedOperation } from '../simulator/random/index.ts';
+import { awaitsOversized, blockedSendersOf } from './facts/size-limit.ts';
+import { explainStranded, explainStuck, type StrandedMessage, type StuckReason, type Symptom } from './facts/stuck.ts';
 import { HistoryAudit } from './recovery/audit.ts';
 import { FinalRead } from './recovery/final-read.ts';
 import { crashPartlyCutOff, retireOutsideQuorum } from './recovery/heal-quorum.ts';
@@ -17,14 +19,6 @@ import { QuiescenceWatch } from './recovery/quiescence.ts';
 import { awaitQuietTime } from './recovery/quiet-time.ts';
 import { awaitLogins, awaitShutdowns, awaitStartup, hasStartup } from './setup/startup.ts';
 import { Situations, type SituationsOptions } from './situations.ts';
-import { awaitsOversized, blockedSendersOf } from './verdict/size-limit.ts';
-import {
-  explainStranded,
-  explainStuck,
-  type StrandedMessage,
-  type StuckReason,
-  type Symptom,
-} from './verdict/stuck.ts';
 
 /** How often the run checks whether all pending deliveries and answers have arrived. */
 const pollIntervalUs = 50_000;

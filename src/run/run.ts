@@ -7,6 +7,12 @@ import { judgeRun, kindOfFinding, type ReachedLimit } from '../judge/index.ts';
 import { clientNumber, formatDuration } from '../scenario/index.ts';
 import { describeSeed } from '../simulator/random/index.ts';
 import { type Execution, type ExecutionOptions, execute, isEarlyEnd, type RunOptions } from './execution.ts';
+import { judgeExits } from './facts/allowed-exits.ts';
+import { auditOf } from './facts/audit.ts';
+import { boundsOf } from './facts/bounds.ts';
+import { findingsOf } from './facts/findings.ts';
+import { findOversized } from './facts/size-limit.ts';
+import { unmetExpectations } from './facts/unmet.ts';
 import {
   type Histogram,
   type Percentiles,
@@ -15,12 +21,6 @@ import {
   withViolationKindFirst,
 } from './result.ts';
 import { SetupError } from './setup/layout.ts';
-import { judgeExits } from './verdict/allowed-exits.ts';
-import { auditOf } from './verdict/audit.ts';
-import { boundsOf } from './verdict/bounds.ts';
-import { findingsOf } from './verdict/findings.ts';
-import { findOversized } from './verdict/size-limit.ts';
-import { unmetExpectations } from './verdict/unmet.ts';
 
 /**
  * Executes one run, from scenario and schedule to its verdict. Synchronous, and a pure function of code, scenario and
@@ -57,11 +57,13 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
   const leadingExits = judgeExits(execution).allowed.filter((exit) => kindOfFinding(exit) === options.leadingKind);
   const violations = [...findingsOf(execution, found.violations), ...leadingExits];
   const oversized = findOversized(execution);
+  // A finding, or an unread history, says more than that persistence was not tested.
+  const isExplained = violations.length > 0 || audit?.isHistoryUnchecked === true;
   const unmet = unmetExpectations(scenario, {
     deliveries,
     hasDelivered,
     broadcasts,
-    isPersistenceUntestable: persistence === 'untestable' && violations.length === 0,
+    isPersistenceUntestable: persistence === 'untestable' && !isExplained,
     refused: outcomes.refused,
     faults,
     sometimes: sometimesCounts,
@@ -72,6 +74,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     counts,
     audit,
     limit: limitReached(execution),
+    stuck: phases.stuck?.details ?? null,
     oversizedBytes: oversized?.sizeBytes ?? null,
     unmet,
     endedEarly: isEarlyEnd(end),
@@ -89,7 +92,6 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     guarantees: scenario.guarantees,
     deliveryDeadlineUs: scenario.deadlines.hasDeliveryDeadline ? scenario.deadlines.deliveryUs : null,
     persistence,
-    stuck: phases.stuck?.details ?? null,
     ...remarksOf(execution, judgement.verdict === 'held' && violations.length === 0),
     failedChecks,
     digest: simulator.digest.hex(),

@@ -10,12 +10,12 @@
  */
 import { allowsMissedMessages } from '../contract/guarantees.ts';
 import type { TimedOperation } from '../simulator/random/index.ts';
+import { awaitsOversized, findOversized } from './facts/size-limit.ts';
 import type { Nemesis } from './nemesis/nemesis.ts';
 import type { RecoveryContext } from './recovery/context.ts';
 import { Probes } from './recovery/probes.ts';
 import type { SituationResult } from './result.ts';
 import type { PlannedSituation } from './setup/run-setup.ts';
-import { awaitsOversized, findOversized } from './verdict/size-limit.ts';
 
 export interface SituationsOptions extends RecoveryContext {
   readonly nemesis: Nemesis;

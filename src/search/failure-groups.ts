@@ -6,8 +6,8 @@
 
 import { itemAt } from '../base/lists.ts';
 import { kindOfFinding, unwaivedKinds } from '../judge/index.ts';
+import { isAllowedExit } from '../run/facts/allowed-exits.ts';
 import { type RunResult, withEachKindFirst } from '../run/index.ts';
-import { isAllowedExit } from '../run/verdict/allowed-exits.ts';
 import type { RecordedFailure } from './results.ts';
 
 /** The kinds of the findings without a waiver. Each needs a failure file. */

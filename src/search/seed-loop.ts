@@ -10,8 +10,8 @@ import { getOrCreate } from '../base/maps.ts';
 import type { Profile } from '../chaos/index.ts';
 import type { Deadline } from '../harness/deadline.ts';
 import type { Judgement } from '../judge/index.ts';
+import { isAllowedExit } from '../run/facts/allowed-exits.ts';
 import type { RunResult } from '../run/index.ts';
-import { isAllowedExit } from '../run/verdict/allowed-exits.ts';
 import { formatDuration, type ScenarioError } from '../scenario/index.ts';
 import { savedFailures, shownFailures } from './failure-groups.ts';
 import {

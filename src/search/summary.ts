@@ -16,8 +16,8 @@ import {
   unwaivedKinds,
   withQuestions,
 } from '../judge/index.ts';
+import { isAllowedExit } from '../run/facts/allowed-exits.ts';
 import { type Batch, batchOf, type FailureReport, nameOfRun } from '../run/index.ts';
-import { isAllowedExit } from '../run/verdict/allowed-exits.ts';
 import { kindsToReport, shownFailures } from './failure-groups.ts';
 import { type PlanTable, planTableOf } from './plan-table.ts';
 import {

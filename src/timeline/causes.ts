@@ -1,8 +1,8 @@
 /** Records the trace of an execution, and makes the timeline of any of its findings from that trace. */
 import type { NodeId, Violation } from '../contract/index.ts';
 import type { Execution, RunOptions } from '../run/execution.ts';
+import { copiesBeforeLossOf } from '../run/facts/copies-before-loss.ts';
 import type { RunResult, TimelineStep } from '../run/result.ts';
-import { copiesBeforeLossOf } from '../run/verdict/copies-before-loss.ts';
 import type { SimNode, TraceEntry, Tracer } from '../simulator/index.ts';
 import { attributeToUsers, processOf } from './shared-processes.ts';
 import { sliceOf } from './timeline.ts';

@@ -47,3 +47,9 @@ it('run writes the failure and the page to --out', async () => {
   expect([code, others.at(-1)]).toEqual([1, 'report.html']);
   expect(out).toContain(`npx tutti shrink o/${failure}`);
 });
+
+it('replay of a seed that reaches a limit is no pass', async () => {
+  const folder = temporaryFolder({ 'short.yaml': '{ protocol: chat-server, limits: { events: 60 } }' });
+  const { code, err } = await tutti(folder, ['replay', 'short.yaml:3']);
+  expect([code, err]).toEqual([3, expect.stringMatching(/is unknown with seed 3.*raise `limits.events`/s)]);
+});

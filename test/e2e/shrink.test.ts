@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { replay } from '../../src/api/index.ts';
 import type { Protocol } from '../../src/contract/index.ts';
-import { asFound, type Failure, failureOfSeed } from '../../src/failures/failure.ts';
+import { asFound, type Failure } from '../../src/failures/failure.ts';
 import { failureText, readFailure } from '../../src/failures/file.ts';
 import { shrink } from '../../src/failures/shrink/index.ts';
 import { Deadline } from '../../src/harness/deadline.ts';
 import { type PreparedScenario, prepare, prepareWith } from '../../src/harness/prepare.ts';
 import { relay } from '../fixtures/protocols/relay.ts';
-import { ackBeforeSync, failing, forgets, powerLoss, preparedOf, resends } from '../support/failures.ts';
+import { ackBeforeSync, failing, failureOfSeed, forgets, powerLoss, preparedOf, resends } from '../support/failures.ts';
 import { expectMinimal } from '../support/minimality.ts';
 
 /**
@@ -63,7 +63,7 @@ describe('a shrunk failure', () => {
       `{ name: x, summary: s, protocol: in-order, topology: { clients: 4, rooms: 1 },
       network: { latency: zone }, workload: { broadcasts: 400, every: 2ms } }`,
     );
-    const failure = failureOfSeed(prepared, '2', 'tutti 0') as Failure;
+    const failure = failureOfSeed(prepared, '2') as Failure;
     const { counterexample } = shrink(prepared, failure, { runs: 60 }) as Failure;
     expect(counterexample?.elements.length).toBeLessThan((counterexample?.sizeBeforeShrinking ?? 0) / 2);
   });
@@ -107,7 +107,7 @@ describe('a shrunk failure is still the one that was found', () => {
     topology: { clients: 4, gateways: 3, rooms: 1 }, workload: { broadcasts: 40, every: 5ms } }`;
   const shrunk = (protocol: Protocol) => {
     const prepared = preparedWith(protocol, text(protocol.name));
-    const found = failureOfSeed(prepared, '1', 'tutti 0') as Failure;
+    const found = failureOfSeed(prepared, '1') as Failure;
     return { found, small: shrink(prepared, found) as Failure };
   };
   const isFifth = (messageId: string) => /^c\d-5$/.test(messageId);

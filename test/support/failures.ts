@@ -1,9 +1,11 @@
 /** Failures for tests, found by running a scenario until a seed fails. */
+
 import { readFileSync } from 'node:fs';
 import type { Protocol } from '../../src/contract/index.ts';
-import { type Failure, failureOfSeed } from '../../src/failures/failure.ts';
+import { type Failure, failureOf } from '../../src/failures/failure.ts';
 import { registry } from '../../src/harness/built-in-protocols.ts';
 import { type ChosenProtocol, type PreparedScenario, prepare, type ScenarioInput } from '../../src/harness/prepare.ts';
+import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import { shippedFile } from './shipped.ts';
 
 export interface PrepareOptions {
@@ -50,7 +52,7 @@ export function failing(
 ): { prepared: PreparedScenario; failure: Failure } {
   const prepared = preparedOf(name, tried);
   for (let nth = 0; nth < maxSeeds; nth++) {
-    const failure = failureOfSeed(prepared, String(Number(firstSeed) + nth), 'tutti 0');
+    const failure = failureOfSeed(prepared, String(Number(firstSeed) + nth));
     if (failure !== undefined) return { prepared, failure };
   }
   throw new Error(`${name} holds with ${maxSeeds} seeds from ${firstSeed}`);
@@ -75,3 +77,7 @@ function chosenOf(protocol: Protocol | undefined): ChosenProtocol {
 
 /** Contrasts: sound protocols or not, they fail in these scenarios as they are. */
 export const contrasts = ['chat-server-forgets', 'newsfeed', 'lying-sync', 'roll-back', 'rot-of-last-batch'] as const;
+
+export function failureOfSeed(prepared: PreparedScenario, seed: string): Failure | undefined {
+  return failureOf(prepared, scheduleOfSeed(seed), 'tutti 0');
+}

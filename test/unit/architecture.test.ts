@@ -54,7 +54,7 @@ const exemptions: readonly Exemption[] = [
   exempt('src/run/trace/describe.ts', 'Object.entries', 'prints a packet in the order in which its author wrote it'),
   exempt('src/run/trace/mentions.ts', 'Object.values', 'asks whether a packet mentions an id anywhere'),
   exempt('src/run/setup/simulator-config.ts', 'Object.entries', 'completes settings by name'),
-  exempt('src/run/verdict/unmet.ts', 'Object.entries', 'reports counts in the order of the scenario file'),
+  exempt('src/run/facts/unmet.ts', 'Object.entries', 'reports counts in the order of the scenario file'),
   exempt('src/protocols/rooms/mutants.ts', 'Object.entries', 'makes each mutant of a table'),
   exempt('src/values/fields.ts', 'Object.keys', 'lists keys in the order of the schema'),
   exempt('src/scenario/schema.ts', 'Object.entries', 'lists keys in the order of the schema'),
@@ -221,4 +221,11 @@ describe('the checker lets pass', () => {
     expect(breaches.map(({ what }) => what)).toEqual(['Math.random']);
     expect(idle).toEqual([elsewhere]);
   });
+});
+
+it('no file outside the judge writes a verdict', () => {
+  const paths = readdirSync('src', { recursive: true, encoding: 'utf8' }).filter((path) => path.endsWith('.ts'));
+  const writesVerdict = (path: string) =>
+    /\bverdict(:| =)[^;\n]*(?<!== )'(held|violated|unknown)'/.test(readFileSync(`src/${path}`, 'utf8'));
+  expect(paths.filter(writesVerdict)).toEqual(['judge/verdict.ts']);
 });

@@ -34,8 +34,9 @@ export interface Facts extends MessageCheckerOptions {
 
 interface Row {
   readonly state: 'not owed' | 'tolerated' | 'undecided';
-  /** For an undecided anomaly, also what would decide it. */
   readonly text: string;
+  /** What would decide an undecided anomaly, unless it only needs more time. */
+  readonly remedy?: string;
   /** A row that tolerates a miss returns the fault behind it. */
   readonly applies?: (miss: Miss, facts: Facts) => Fault | boolean | undefined;
 }
@@ -56,13 +57,15 @@ const rows = {
   // 1. One file says that c2 subscribes. 2. Another says that c1 sends m1. 3. c2 got no earlier message of c1.
   'no-common-clock': {
     state: 'undecided',
-    text: 'it may precede the join or the subscription; write all lines to one file',
+    text: 'it may precede the join or the subscription',
+    remedy: 'write all lines to one file',
     applies: (miss, facts) => facts.happensBefore !== undefined && isUnsubscribed(miss, facts),
   },
   // 1. A log says that c2 joins. 2. c1 sends m1. 3. c2 never subscribes, sends or gets anything. In a run, it is stuck.
   'never-subscribed': {
     state: 'undecided',
-    text: 'the client has joined, but its subscription was never confirmed; log `subscribed` or `left`',
+    text: 'the client has joined, but its subscription was never confirmed',
+    remedy: 'log `subscribed` or `left`',
     applies: (miss, facts) => !facts.clientsResubscribe && hasNeverSubscribed(miss, facts),
   },
   // 1. c2's connection ends. 2. c1 sends m1. 3. c2 subscribes again, within the recovery limit.
@@ -74,7 +77,8 @@ const rows = {
   // 1. c2 joins. 2. m1 is confirmed to c1. 3. c2 joins again, and never gets m1.
   rejoined: {
     state: 'undecided',
-    text: 'the client has joined again without a leave; log `left`',
+    text: 'the client has joined again without a leave',
+    remedy: 'log `left`',
     applies: (miss, facts) =>
       miss.receivers.some(({ isReplaced, leftSeq }) => isReplaced && leftSeq === leaveOf(miss, facts)),
   },
@@ -116,7 +120,8 @@ const rows = {
   // 1. c1 sends m1, and reports no outcome. 2. A server crashes. 3. c1 shows m1, and nobody else does.
   echo: {
     state: 'undecided',
-    text: 'only its sender got it, which may be a local echo; add a third client, or report `accepted`',
+    text: 'only its sender got it, which may be a local echo',
+    remedy: 'add a third client, or report `accepted`',
     applies: (miss, facts) =>
       miss.message.hasLateEcho &&
       isUnconfirmed(miss) &&
@@ -131,26 +136,30 @@ const rows = {
   // 1. A server loses power, and boots. 2. An idle hour passes. 3. c1's first send fails on the dead connection.
   'first-attempt': {
     state: 'undecided',
-    text: 'never confirmed, and the first attempt since a fault long ago; let the client retry',
+    text: 'never confirmed, and the first attempt since a fault long ago',
+    remedy: 'let the client retry',
     applies: (miss, facts) => isGivenUp(miss) && isFirstAttempt(miss, facts),
   },
   // 1. A log has no line for faults. 2. m1 is confirmed to c1, under at-most-once. 3. c2 never gets m1.
   'faults-unknown': {
     state: 'undecided',
-    text: 'a fault may explain it; log all joins and faults, and use --complete',
+    text: 'a fault may explain it',
+    remedy: 'log all joins and faults, and use --complete',
     applies: (miss, facts) => !facts.listsAllFaults && couldFaultExcuse(miss, facts),
   },
   // 1. c1 sends m1, above the owed size. 2. c1 gets no answer, and retries for ever. 3. m2 of c1 waits behind m1.
   // Or: 2. m1 is confirmed. 3. The server closes the connection of c2 instead of sending m1.
   oversized: {
     state: 'undecided',
-    text: 'the service has turned down a large message; state `workload.size`',
+    text: 'the service has turned down a large message',
+    remedy: 'state `workload.size`',
     applies: followsFromSize,
   },
   // 1. c2 subscribes. 2. m1 is confirmed to c1. 3. No fault happens, but c2's connection ends instead of bringing m1.
   'connection-ended': {
     state: 'undecided',
-    text: 'the subscription ended without a fault while it was under way; keep the connection open',
+    text: 'the subscription ended without a fault while it was under way',
+    remedy: 'keep the connection open',
     applies: (miss, facts) =>
       brokenSubscriptions(miss, facts).some(({ endUs = 0 }) => endUs <= deadlineOf(miss, facts)),
   },
@@ -180,16 +189,20 @@ const rows = {
   // The next two replace a row above if its fault is in doubt.
 
   // 1. m1 is confirmed to c1, and not persisted. 2. No fault happens, but a server exits. 3. c2 never gets m1.
-  'own-exit': { state: 'undecided', text: 'a program exited without a fault; keep it running' },
+  'own-exit': { state: 'undecided', text: 'a program exited without a fault', remedy: 'keep it running' },
   // 1. A fault ends. 2. c1 sends m1, and no line has a time. 3. Nobody gets m1.
-  'no-times': { state: 'undecided', text: 'a fault had ended before, perhaps long ago; give each line a `time`' },
+  'no-times': {
+    state: 'undecided',
+    text: 'a fault had ended before, perhaps long ago',
+    remedy: 'give each line a `time`',
+  },
 
   // The others are for anomalies that are no miss of a known receiver.
 
   // 1. c1 sends a probe, and gets no confirmation. 2. No later probe of c1 gets one either.
   'failed-probe': { state: 'undecided', text: 'a probe that has not got through' },
   // 1. m1 is confirmed to c1. 2. The log names no member of m1's room.
-  'no-receiver': { state: 'undecided', text: 'the log shows no member of its room; log `joined`' },
+  'no-receiver': { state: 'undecided', text: 'the log shows no member of its room', remedy: 'log `joined`' },
   // 1. The system claims `history: 2`. 2. m1, m2 and m3 are confirmed. 3. The final read returns m2 and m3.
   retention: { state: 'not owed', text: 'older than the claimed history' },
   // 1. c2 gets m1. 2. c2 gets m1 again.

@@ -3,7 +3,7 @@ import { itemAt } from '../../base/lists.ts';
 import type { ExplainedFailure, Failure } from '../../failures/failure.ts';
 import { type Replay, replay, replayOptionsOf, type Variations } from '../../failures/replay.ts';
 import { markOutputFile } from '../../files/output-marker.ts';
-import { ExitCode, mostSevere } from '../../judge/exit-codes.ts';
+import { ExitCode, exitCodeOf, mostSevere } from '../../judge/exit-codes.ts';
 import { judgementOf, kindOfFinding } from '../../judge/index.ts';
 import { optionFlag } from '../../report/command.ts';
 import { commandLine, replayText } from '../../report/index.ts';
@@ -120,7 +120,7 @@ export async function replayFailure(given: string, options: ReplayRequest, termi
     // `git bisect run` needs the same exit code as for a failure file whose bug is fixed.
     if (!(error instanceof NoFailureError) || json) throw error;
     terminal.log(error.message);
-    return ExitCode.ok;
+    return exitCodeOf(error.judgement);
   }
   const { file, failure, prepared } = openedFailure;
   const outputs = [...traceFiles(options), ...pictureFiles(options)];

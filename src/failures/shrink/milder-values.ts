@@ -2,8 +2,8 @@
 
 import { defined } from '../../base/assert.ts';
 import { makeMessage } from '../../contract/index.ts';
+import { lengthOfFault } from '../../run/facts/bounds.ts';
 import { ruleIdsOf } from '../../run/nemesis/nemesis.ts';
-import { lengthOfFault } from '../../run/verdict/bounds.ts';
 import { unusualCharacters } from '../../run/workload/body.ts';
 import { formatDuration } from '../../scenario/index.ts';
 import { faultName, ruleName } from '../../simulator/random/index.ts';

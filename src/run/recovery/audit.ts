@@ -12,7 +12,7 @@ import type { Read } from '../../checker/index.ts';
 import type { MessageId, NodeId, RoomId } from '../../contract/index.ts';
 import { formatDuration } from '../../scenario/index.ts';
 import type { Diagnosis, FinalReader, ReadBack, SimNode } from '../../simulator/index.ts';
-import type { Symptom } from '../verdict/stuck.ts';
+import type { Symptom } from '../facts/stuck.ts';
 import type { RecoveryContext } from './context.ts';
 import { CopyReaders } from './copy-readers.ts';
 import type { FinalRead } from './final-read.ts';

@@ -5,9 +5,9 @@
 import { defined } from '../../base/assert.ts';
 import type { MessageRecord, Receiver, Room } from '../../checker/index.ts';
 import { type MessageId, makeMessage, type NodeId } from '../../contract/index.ts';
+import { blockedSendersOf } from '../facts/size-limit.ts';
+import type { Symptom } from '../facts/stuck.ts';
 import type { StuckCause } from '../result.ts';
-import { blockedSendersOf } from '../verdict/size-limit.ts';
-import type { Symptom } from '../verdict/stuck.ts';
 import type { Requests } from '../workload/requests.ts';
 import { describeStall, type RecoveryContext } from './context.ts';
 

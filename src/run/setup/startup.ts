@@ -5,7 +5,7 @@
 import { defined } from '../../base/assert.ts';
 import { formatDuration } from '../../scenario/index.ts';
 import type { Diagnosis, SimNode, Simulator } from '../../simulator/index.ts';
-import type { Symptom } from '../verdict/stuck.ts';
+import type { Symptom } from '../facts/stuck.ts';
 
 const pollIntervalUs = 10_000;
 

@@ -19,6 +19,7 @@ import {
   scenarioForSchedule,
   withPreferredViolationKind,
 } from '../../harness/prepare.ts';
+import { resultsOfAllowedExits } from '../../run/facts/allowed-exits.ts';
 import {
   checkDeterminism,
   failureReportOf,
@@ -28,7 +29,6 @@ import {
   type Stuck,
 } from '../../run/index.ts';
 import type { CheckedResult } from '../../run/self-check.ts';
-import { resultsOfAllowedExits } from '../../run/verdict/allowed-exits.ts';
 import type { ScenarioError } from '../../scenario/index.ts';
 import { scheduleOfSeed } from '../../simulator/random/index.ts';
 import { leadingKindOf, resultsToReport } from '../failure-groups.ts';

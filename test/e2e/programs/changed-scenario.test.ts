@@ -2,9 +2,9 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { replayFailure } from '../../../src/cli/commands/replay.ts';
-import { failureOfSeed } from '../../../src/failures/failure.ts';
 import { failureText } from '../../../src/failures/file.ts';
 import { type PreparedScenario, prepare } from '../../../src/harness/prepare.ts';
+import { failureOfSeed } from '../../support/failures.ts';
 import { fakeTerminal } from '../../support/fake-terminal.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
@@ -24,7 +24,7 @@ it('says that a replay ignores changes to the scenario file, and how to test the
   });
   const [file, failureFile] = [join(folder, 'my.yaml'), join(folder, 'failure.json')];
   const prepared = prepare({ file, text: readFileSync(file, 'utf8') }) as PreparedScenario;
-  writeFileSync(failureFile, failureText(failureOfSeed(prepared, '7', 'tutti')!));
+  writeFileSync(failureFile, failureText(failureOfSeed(prepared, '7')!));
   const replayWith = async (scenario: string, json = false) => {
     writeFileSync(file, scenario);
     const { terminal, printed } = fakeTerminal();

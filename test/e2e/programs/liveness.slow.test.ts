@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { prepareScenario } from '../../../src/api/inputs.ts';
 import { executePrepared } from '../../../src/harness/prepare.ts';
-import { findOversized } from '../../../src/run/verdict/size-limit.ts';
+import { findOversized } from '../../../src/run/facts/size-limit.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 

@@ -126,11 +126,11 @@ describe('persistence', () => {
     expect(outcomeOf(runChat('memory subscribe-once', lateCrash))).toBe('lost, stuck');
   });
 
-  it('leaves a batch unknown if only runs without a restart hold', () => {
+  it('leaves a batch unknown if no reader gets the claimed history', () => {
     const runs = [runChat('live memory', settledCrash), runChat('live memory')];
     const { verdict, questions } = batchOf({ expect: { kind: 'held' }, seed: '1' }, runs);
     expect(verdict).toBe('unknown');
-    expect(questions[0]?.remedy).toMatch(/`read`.*persisted: false/);
+    expect(questions).toMatchObject([{ kind: 'history', remedy: expect.stringContaining('history: none') }]);
   });
 
   it('does not call a message lost that is on a disk', () => {

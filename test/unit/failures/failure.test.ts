@@ -4,13 +4,12 @@ import {
   type Failure,
   failureFileName,
   failureOf,
-  failureOfSeed,
   firstDifference,
 } from '../../../src/failures/failure.ts';
 import { failureText, readFailure } from '../../../src/failures/file.ts';
 import { type PreparedScenario, prepare } from '../../../src/harness/prepare.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
-import { failing, forgets, preparedOf, twoPeople } from '../../support/failures.ts';
+import { failing, failureOfSeed, forgets, preparedOf, twoPeople } from '../../support/failures.ts';
 import { materialize } from '../../support/schedules.ts';
 
 describe('a failure', () => {
@@ -38,7 +37,7 @@ describe('a failure', () => {
   });
 
   it('is undefined for a run that holds', () => {
-    expect(failureOfSeed(preparedOf(twoPeople), '1', 'tutti 0')).toBeUndefined();
+    expect(failureOfSeed(preparedOf(twoPeople), '1')).toBeUndefined();
   });
 
   it('survives writing and reading, and fails in the same way again', () => {

@@ -1,11 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { prepareScenario } from '../../../../src/api/inputs.ts';
-import { type Failure, failureOfSeed } from '../../../../src/failures/failure.ts';
+import type { Failure } from '../../../../src/failures/failure.ts';
 import { shrink } from '../../../../src/failures/shrink/index.ts';
+import { failureOfSeed } from '../../../support/failures.ts';
 
 function shrunk(scenario: Parameters<typeof prepareScenario>[0], mutant?: string, runs = 100) {
   const prepared = { ...prepareScenario(scenario, {}), mutant };
-  const found = failureOfSeed(prepared, '1', 'tutti 0') as Failure;
+  const found = failureOfSeed(prepared, '1') as Failure;
   expect(found.violation.kind).toBe('stuck');
   const small = shrink(prepared, found, { runs }) as Failure;
   expect(small.violation.signature).toBe(found.violation.signature);

@@ -15,7 +15,7 @@ export function findingsOf(execution: Execution, ofChecker: readonly Violation[]
   const [first, ...others] = found;
   if (!checker.isDecided || first === undefined) return [...found, ...exits, stuckFinding(stuck, execution)];
   // After a broken invariant or a fatal error, a system owes no progress.
-  const consequences = [...new Set([...(first.consequences ?? []), stuck.undecidedCheck.property])];
+  const consequences = [...new Set([...(first.consequences ?? []), stuck.rule.property])];
   return [{ ...first, consequences }, ...others, ...exits];
 }
 
@@ -29,11 +29,11 @@ function exitsOf(execution: Execution, ofChecker: readonly Violation[]): readonl
   return fatal.filter((exit) => !isCauseOfStuck(exit)).slice(0, 1);
 }
 
-function stuckFinding({ reason, undecidedCheck, details }: StuckReason, { simulator }: Execution): Violation {
+function stuckFinding({ reason, rule, details }: StuckReason, { simulator }: Execution): Violation {
   const idOf = (name: string) => simulator.nodes.findIndex((node) => node?.name === name);
   return {
     kind: 'stuck',
-    ...undecidedCheck,
+    ...rule,
     description: reason,
     nodes: details.nodes.slice(0, maxStuckNodes).map(idOf),
     event: simulator.events,

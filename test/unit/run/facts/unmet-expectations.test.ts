@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { loadScenario } from '../../../../src/api/index.ts';
 import { questionOfUnmet, type UnmetExpectation } from '../../../../src/judge/expectations.ts';
-import { unmetExpectations } from '../../../../src/run/verdict/unmet.ts';
+import { unmetExpectations } from '../../../../src/run/facts/unmet.ts';
 import { scenarioWith } from '../../../support/results.ts';
 
 const describeUnmet = (unmet: UnmetExpectation) => questionOfUnmet(unmet).reason;

@@ -13,7 +13,7 @@ export type Symptom = AnySymptom<StuckCause>;
 /** Why the run cannot go on, and the check of a property that it therefore neither passes nor violates. */
 export interface StuckReason {
   readonly reason: string;
-  readonly undecidedCheck: { readonly property: string; readonly check: string };
+  readonly rule: { readonly property: string; readonly check: string };
   readonly details: Stuck;
 }
 
@@ -35,7 +35,7 @@ export function explainStuck({ simulator, diagnosis, loop }: StuckRun, symptom: 
   const { cause, nodes } = root ?? symptom;
   return {
     reason: printable(root === undefined ? symptom.reason : `${root.reason}; ${symptom.reason}`),
-    undecidedCheck: { property: cause === 'read-back-short' ? 'persisted' : 'liveness', check: cause },
+    rule: { property: cause === 'read-back-short' ? 'persisted' : 'liveness', check: cause },
     details: { cause, nodes: nodes.map((id) => simulator.node(id).name), output: printableOutput(output) },
   };
 }

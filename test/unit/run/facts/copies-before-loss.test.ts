@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { simulate } from '../../../../src/api/index.ts';
 import type { Protocol } from '../../../../src/contract/index.ts';
-import { failureOfSeed } from '../../../../src/failures/failure.ts';
 import { replay } from '../../../../src/failures/replay.ts';
+import { failureOfSeed } from '../../../support/failures.ts';
 import { forgetfulServer, inlineScenario } from '../../../support/inline-scenario.ts';
 
 function replayed(keys: string, seed = '1') {
   const prepared = inlineScenario(keys);
-  const failure = failureOfSeed(prepared, seed, 'tutti 0');
+  const failure = failureOfSeed(prepared, seed);
   if (failure === undefined) throw new Error(`${keys} holds`);
   return { ...replay(failure, prepared), failure };
 }
