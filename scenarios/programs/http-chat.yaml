@@ -3,6 +3,7 @@ summary: A chat server sends messages only to those who are connected, so who wa
 programs:
   server: { run: ./http-chat/server.mjs }
   client: { run: ../libraries/clients/sse.mjs, role: client, count: 3 }
+guarantees: { history: none }
 topology: { rooms: [general] }
 workload: { broadcasts: 30, every: 100ms }
 faults:

@@ -5,6 +5,7 @@ seed: 2
 programs:
   server: { run: ./socketio/plain.js, env: { RECOVERY: 'yes' } }
   client: { run: ./socketio/client.js, count: 3, role: client }
+guarantees: { history: none }
 topology: { rooms: 1 }
 # Only c1 talks, so nothing that is said can be lost on its way to the server.
 workload: { broadcasts: 10, every: 10s, senders: [c1] }

@@ -4,6 +4,7 @@ summary: The server of a plain Socket.IO chat restarts. Who reconnects late miss
 programs:
   server: { run: ./socketio/plain.js }
   client: { run: ./socketio/client.js, count: 3, role: client }
+guarantees: { history: none }
 topology: { rooms: 1 }
 workload: { broadcasts: 20, every: 100ms }
 faults:

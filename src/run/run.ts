@@ -61,7 +61,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
   const isExplained = violations.length > 0 || audit?.isHistoryUnchecked === true;
   const unmet = unmetExpectations(scenario, {
     deliveries,
-    hasDelivered,
+    isSilent: !hasDelivered && !violations.some(({ kind }) => kind === 'lost' || kind === 'not-delivered'),
     broadcasts,
     isPersistenceUntestable: persistence === 'untestable' && !isExplained,
     refused: outcomes.refused,

@@ -10,8 +10,8 @@ import type { Nemesis } from '../nemesis/nemesis.ts';
 /** The counts of a run that are compared with the scenario's expectations. */
 export interface RunCounts {
   readonly deliveries: number;
-  /** Whether any of them was no local echo. */
-  readonly hasDelivered: boolean;
+  /** Whether no delivery was more than a local echo, and no finding explains that. */
+  readonly isSilent: boolean;
   /** The messages that clients were asked to send, and how many of them the system refused. */
   readonly broadcasts: number;
   readonly refused: number;
@@ -38,7 +38,7 @@ export function unmetExpectations(scenario: Scenario, runCounts: RunCounts): rea
   const require = (kind: UnmetExpectation['kind'], name: string, found: number, wanted = 1, ofPpm = allRunsPpm) => {
     if (found < wanted) unmet.push({ kind, name, found, wanted, ofPpm });
   };
-  if (!runCounts.hasDelivered) require(runCounts.deliveries > 0 ? 'echoes' : 'deliveries', 'deliveries', 0);
+  if (runCounts.isSilent) require(runCounts.deliveries > 0 ? 'echoes' : 'deliveries', 'deliveries', 0);
   if (runCounts.isPersistenceUntestable) require('persistence', 'history', 0);
   const refusedAtMost = Math.floor((runCounts.broadcasts * scenario.workload.refusedPpm) / 1_000_000);
   if (runCounts.refused > refusedAtMost) {

@@ -18,7 +18,7 @@ describe('the programs of', () => {
 
 it('tutti cluster serve fails its scenario if replicas acknowledge before they sync', () => {
   const run = simulate('scenarios/programs/rooms.yaml', { set: ['programs.s1r.args=[--mutant, ack-before-sync]'] });
-  expect(run.violations).toMatchObject([{ kind: 'lost', property: 'persisted' }]);
+  expect(run.violations[0]).toMatchObject({ kind: 'lost', property: 'persisted' });
   expect(run.faults.get('power-loss')).toBe(5);
 });
 

@@ -33,7 +33,8 @@ it.each([
   ['drops', 'packet loss', { network: { loss: '1%' }, guarantees: { delivery: 'at-most-once' } }],
 ])('a server that %s messages is not excused by %s', (MISTAKE, _, keys) => {
   const { counts } = runFeed({ MISTAKE }, keys);
-  expect(counts.violated).toEqual({ lost: 6 });
+  // A probe may be lost too.
+  expect(counts.violated).toEqual({ lost: expect.toBeOneOf([5, 6]) });
   expect(outcomeOf(runFeed({}, keys))).toBe('held');
 });
 

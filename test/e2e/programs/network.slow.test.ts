@@ -26,6 +26,7 @@ const chat = {
 function runChat({ server = '', clients = 2, fault = '' }) {
   const scenario = `{
     summary: A chat., topology: { rooms: [general] }, workload: { broadcasts: 4, every: 1s }, faults: [${fault}],
+    guarantees: { history: none },
     programs: {
       server: { run: ./server.cjs, ${server} },
       client: { run: ./client.cjs, role: client, count: ${clients}, after: [server] } } }`;

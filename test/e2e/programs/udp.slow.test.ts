@@ -27,6 +27,7 @@ const chat = {
 async function runChat(keys: string, ...words: string[]) {
   const scenario = `{
     summary: A chat., topology: { rooms: [general] }, workload: { broadcasts: 4, every: 1s }, ${keys}
+    guarantees: { history: none },
     programs: {
       server: { run: ./server.cjs },
       client: { run: ./client.cjs, role: client, count: 2, after: [server] } } }`;

@@ -10,7 +10,7 @@ const unmetByOneRun = (all: readonly UnmetExpectation[]) => all.filter(({ ofPpm 
 describe('unmet expectations', () => {
   const shown = {
     deliveries: 9,
-    hasDelivered: true,
+    isSilent: false,
     faults: new Map(),
     sometimes: new Map(),
     nemesis: { faultCounts: [], labels: [], isDisabled: () => false, neverTriggered: () => false },
