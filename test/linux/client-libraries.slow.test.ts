@@ -143,9 +143,12 @@ function suite(command: object): void {
     expect(run(command, traits, { faults }).violations[0]?.kind).toBe(kind);
   });
 
+  // The server does not sync its directory, so a job is on its disk only in a long run.
+  const missing = /^(lost|not-delivered)$/;
+
   it.each([
-    ['queue', 'held'],
-    ['queue no-requeue', 'lost'],
+    ['queue', /^held$/],
+    ['queue no-requeue', missing],
   ])('acknowledges only the jobs that it has reported: %s gives %s', (traits, outcome) => {
     const keys = {
       guarantees: { to: 'one' },
@@ -155,12 +158,12 @@ function suite(command: object): void {
     // The process stays online for the other worker, so the socket of `receive` still gets a job.
     const worker = { ...clientOf(command, 'no-send'), count: 1, users: 2 };
     const clients = { producer: clientOf(command, 'no-receive'), worker };
-    expect(outcomeOf(run(command, traits, keys, clients))).toBe(outcome);
+    expect(outcomeOf(run(command, traits, keys, clients))).toMatch(outcome);
   });
 
   it.each([
-    ['queue', 'held'],
-    ['queue acks-by-timer', 'lost'],
+    ['queue', /^held$/],
+    ['queue acks-by-timer', missing],
   ])('neither reports nor acknowledges a held job before a crash: %s gives %s', (traits, outcome) => {
     const keys = {
       guarantees: { to: 'one' },
@@ -172,7 +175,7 @@ function suite(command: object): void {
     };
     const clients = { producer: clientOf(command, 'no-receive'), worker: clientOf(command, 'no-send') };
     const result = run(command, traits, keys, clients);
-    expect(outcomeOf(result)).toBe(outcome);
+    expect(outcomeOf(result)).toMatch(outcome);
     expect(result.faults.get('held-message')).toBe(1);
   });
 
