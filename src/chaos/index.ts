@@ -2,6 +2,6 @@
 export { Chaos } from './chaos.ts';
 export type { GeneratedScenario } from './generator.ts';
 export { classesOfKind, isAbout } from './known.ts';
-export { measureProfile } from './measure-profile.ts';
+export { measureProfile, type TracedRun } from './measure-profile.ts';
 export { isMeant, kindNames, type Plan, type PlanEntry } from './plan.ts';
 export type { Profile } from './profile.ts';

@@ -24,16 +24,25 @@ const maxStepsOfKind = 3;
 const maxTimers = 12;
 const maxUsersOfList = 3;
 
-export function measureProfile(trace: Trace, { simulator, phases, scenario }: Execution): Profile {
-  const situations = phases.situations.results();
+export interface TracedRun {
+  readonly trace: Trace;
+  readonly execution: Execution;
+}
+
+/** `further` runs have the situations that the first has not reached. */
+export function measureProfile(first: TracedRun, further: readonly TracedRun[]): Profile {
+  const { simulator, phases, scenario } = first.execution;
+  const runs = [first, ...further];
+  const trace = runs.flatMap((run) => run.trace);
+  const tracesIn = (kind: string) => runs.flatMap((run) => tracesOf(kind, run));
   const isProfiled = profiledNodesOf(scenario);
   const nodes = simulator.participantsAndUsers.filter((node) => isProfiled(node.spec) && !isFinishedJob(node));
   const stepsIn = (entries: Trace) => stepsOf(entries, nodes);
-  const [messages = []] = tracesOf(singleMessages.name, trace, situations);
-  const [restart = []] = tracesOf(allCrash.name, trace, situations);
+  const [messages = []] = tracesIn(singleMessages.name);
+  const [restart = []] = tracesIn(allCrash.name);
   const path = pathOf(messages, -1);
   const answers = path.filter(isAnswer);
-  const catchUps = tracesOf(reconnects.name, trace, situations).map(catchUpOf);
+  const catchUps = tracesIn(reconnects.name).map(catchUpOf);
   const longest = (timeOf: (catchUp: CatchUp) => number) => Math.max(0, ...catchUps.map(timeOf));
   const recovery = recoveryOf(restart);
   const load = (node: SimNode) => path.filter((entry) => entry.node === node.id).length;
@@ -56,7 +65,7 @@ export function measureProfile(trace: Trace, { simulator, phases, scenario }: Ex
     restartUs: spanOf(recovery) || (phases.workloadStartUs ?? 0) + defaults.restartUs,
     timersUs: roundestOf(nodes.flatMap(({ spec }) => [...(spec.program?.timersUs ?? [simulator.longestTimerUs])])),
     maxBytes: trace.reduce((max, entry) => Math.max(max, deliveredBytesOf(entry)), smallBytes),
-    survivesCrash: survivesCrash(phases.audit.crash, situations),
+    survivesCrash: survivesCrash(phases.audit.crash, phases.situations.results()),
     events: {
       message: Math.max(5, eventsIn(path)),
       restart: startEvents + eventsIn(recovery),
@@ -117,7 +126,8 @@ function profileOfNode(node: SimNode, trace: Trace, messages: Trace): ProfiledNo
 }
 
 /** The part of the trace for each situation of this kind. */
-function tracesOf(kind: string, trace: Trace, situations: readonly SituationResult[]): readonly Trace[] {
+function tracesOf(kind: string, { trace, execution }: TracedRun): readonly Trace[] {
+  const situations = execution.phases.situations.results();
   const healUs = trace.find(({ what }) => what === 'heal')?.atUs ?? Number.POSITIVE_INFINITY;
   return situations.flatMap(({ name, startUs }, index) => {
     const endUs = situations[index + 1]?.startUs ?? healUs;

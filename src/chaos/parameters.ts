@@ -1,4 +1,5 @@
 /** The times and counts from which situations build their scripts. The plan uses the usual ones, a random run draws its own. */
+import { usualBodyBytes } from '../run/index.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { type Profile, smallBytes } from './profile.ts';
 import type { RandomStream } from './random-stream.ts';
@@ -39,7 +40,7 @@ export function usualParameters(profile: Profile, { programs, limits }: Scenario
   return {
     messageUs,
     settleUs: 2 * Math.min(profile.deliveryUs, 2 * secondUs) + 5 * messageUs,
-    sizeBytes: 40,
+    sizeBytes: usualBodyBytes,
     reconnectUs,
     catchUpUs: Math.min(catchUpUs, secondUs),
     restartUs: Math.min(profile.restartUs, 20 * secondUs),

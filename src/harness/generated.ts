@@ -9,6 +9,7 @@ import {
   measureProfile,
   type Plan,
   type Profile,
+  type TracedRun,
 } from '../chaos/index.ts';
 import { findingKinds, roles } from '../contract/index.ts';
 import { execute } from '../run/execution.ts';
@@ -117,18 +118,40 @@ export function profileOf(
   const chaos = chaosOf(prepared);
   const measure = (plan: Plan) => {
     const { scenario, system, mutant } = withGenerated(prepared, plan.scenarioOf(plan.groups[0] ?? []));
-    const tracer = new TraceRecorder();
     const schedule = scheduleOfSeed(scenario.seed);
-    const execution = execute(
-      { scenario, system, mutant, schedule, onProgress: whileProfiling(onProgress), onNotice },
-      { tracer },
-    );
-    return measureProfile(tracer.traceOf(execution).entries, execution);
+    const options = { scenario, system, mutant, schedule, onProgress: whileProfiling(onProgress) };
+    return completeProfile(tracedRun({ ...options, onNotice }), options);
   };
   const first = measure(chaos.firstPlan());
   const profile = chaos.hasGuessedWrong(first) ? measure(chaos.firstPlan(first)) : first;
   profiles.set(prepared.data, profile);
   return profile;
+}
+
+/**
+ * A finding ends the first run early, and may be waived. It must not shrink the plan, so further runs measure the
+ * situations that have not begun. Nobody judges those runs, because the search tries their situations again.
+ */
+export function completeProfile(first: TracedRun, options: RunOptions): Profile {
+  const { scenario } = options;
+  const begunIn = ({ execution }: TracedRun) => execution.phases.situations.results().length;
+  const hasWorked = first.execution.checker.messages.deliveryCount > 0;
+  const further: TracedRun[] = [];
+  let rest = scenario.situations.slice(begunIn(first));
+  while (hasWorked && rest.length > 0) {
+    const situations = rest;
+    const operations = scenario.operations.filter(({ situation }) => !situation || situations.includes(situation));
+    const run = tracedRun({ ...options, scenario: { ...scenario, situations, operations, audit: { crash: false } } });
+    further.push(run);
+    rest = rest.slice(Math.max(1, begunIn(run)));
+  }
+  return measureProfile(first, further);
+}
+
+function tracedRun(options: RunOptions): TracedRun {
+  const tracer = new TraceRecorder();
+  const execution = execute(options, { tracer });
+  return { trace: tracer.traceOf(execution).entries, execution };
 }
 
 /** @throws SetupError if the scenario does not fit its system. */

@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, extname, resolve } from 'node:path';
 import { defined } from '../base/assert.ts';
-import { type GeneratedScenario, measureProfile, type Profile } from '../chaos/index.ts';
+import type { GeneratedScenario, Profile } from '../chaos/index.ts';
 import type { ContractViolation, FindingKind, Protocol } from '../contract/index.ts';
 import { kindOf } from '../files/read.ts';
 import { ProgramError, programSystem } from '../programs/index.ts';
@@ -37,7 +37,7 @@ import { didYouMean } from '../values/wording.ts';
 import { registry } from './built-in-protocols.ts';
 import { readCompose } from './compose.ts';
 import { binaryBuilds, builtInProtocolFingerprint, programsFingerprint } from './fingerprint.ts';
-import { chaosOf, knownFindingErrors, profileOf, withGenerated } from './generated.ts';
+import { chaosOf, completeProfile, knownFindingErrors, profileOf, withGenerated } from './generated.ts';
 import { loadProtocol } from './load-protocol.ts';
 import { missingPartOf } from './program-files.ts';
 import { refusalOfCompose, refusalOfProgram, trustFile, trustProgram } from './trust.ts';
@@ -374,7 +374,8 @@ export function executePrepared(given: PreparedScenario, schedule: Schedule, ext
       warnings: [...result.warnings, ...(prepared.services?.warnings ?? [])],
       wallMs: performance.now() - startedMs,
     },
-    profile: () => measureProfile(defined(trace, 'the trace of a profiling run').entries, execution),
+    profile: () =>
+      completeProfile({ trace: defined(trace, 'the trace of a profiling run').entries, execution }, options),
     timelineOf(failed) {
       if (signatureOf(failed) === undefined) return [];
       trace ??= traceOfRepetition(options, result);

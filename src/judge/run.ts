@@ -29,6 +29,8 @@ export interface RunFacts {
   readonly stuck: object | null;
   /** The size of a message that the service did not take, if the scenario does not claim that size. */
   readonly oversizedBytes: number | null;
+  /** A room has taken no probe since such a message. */
+  readonly hasUnprobedRoom: boolean;
   readonly unmet: readonly UnmetExpectation[];
   /** Whether a violation or a real limit has ended the run, so that unmet expectations might still have been met. */
   readonly endedEarly: boolean;
@@ -75,6 +77,7 @@ export function doubtsOf(run: RunFacts): readonly OpenQuestion[] {
   return [
     ...(undecided === undefined ? [] : [undecidedQuestion(undecided)]),
     ...(run.audit?.isHistoryUnchecked ? [uncheckedHistory] : []),
+    ...(run.hasUnprobedRoom && !isHalted(run) ? [unprobedRoom] : []),
   ];
 }
 
@@ -108,9 +111,17 @@ function oversizedQuestion(sizeBytes: number): OpenQuestion {
   return {
     kind: 'no-effect',
     reason: `a message of ${sizeBytes} bytes was neither confirmed nor refused, or ended a reader's connection`,
-    remedy: 'state the largest size that must work in `workload.size`',
+    remedy: stateSizes,
   };
 }
+
+const stateSizes = 'state the sizes that must work, such as `workload: { size: 16B..10kB }`';
+
+const unprobedRoom: OpenQuestion = {
+  kind: 'undecided',
+  reason: 'a large message got no answer, and no later message of its only sender did; the service may be dead',
+  remedy: `add a second sender, or ${stateSizes}`,
+};
 
 const uncheckedHistory: OpenQuestion = {
   kind: 'history',

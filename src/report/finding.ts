@@ -48,7 +48,7 @@ const alwaysCounted: readonly FindingKind[] = ['lost', 'duplicated', 'out-of-ord
 export function countsLines({ sent, confirmed, violated, excused, ledger, isLowerBound }: Counts): string[] {
   // "0 duplicated" would contradict the tolerated duplicates.
   const isExcused = (kind: FindingKind) => excused.some((each) => each.kind === kind);
-  // The checker does not count the disorder of a duplicate, so it has not established "0 out of order".
+  // The checker does not count a misrouted message as lost, so it has not established "0 lost".
   const mayBeHidden = (kind: FindingKind) => causesOfKinds[kind]?.some((cause) => violated[cause]);
   const knownZeros = alwaysCounted.filter((kind) => !isExcused(kind) && !mayBeHidden(kind));
   const kinds = findingKinds.filter((kind) => violated[kind] || knownZeros.includes(kind));

@@ -43,7 +43,8 @@ export function runLine(result: RunResult): string {
 
 function runJson(result: RunResult): Report['runs'][number] {
   // The fields that are named but not used are internal.
-  const { violations, crashes, limit, oversizedBytes, unmet, endedEarly, usage, faultsBeforeTraffic, ...run } = result;
+  const { limit, oversizedBytes, hasUnprobedRoom, unmet, endedEarly, usage, faultsBeforeTraffic, ...shown } = result;
+  const { violations, crashes, ...run } = shown;
   const [violation = null, ...otherViolations] = violations.map(violationJson);
   return {
     ...run,

@@ -192,7 +192,8 @@ function guaranteesLines(runs: readonly RunResult[]): string[] {
 
 function auditLines(runs: readonly RunResult[]): string[] {
   const audits = runs.flatMap(({ audit }) => audit ?? []);
-  const uncheckedCount = audits.filter(({ isHistoryUnchecked }) => isHistoryUnchecked).length;
+  // A limit ends the audit too, and no reader is to blame.
+  const uncheckedCount = runs.filter(({ audit, limit }) => audit?.isHistoryUnchecked && limit === null).length;
   return [
     persistenceText(runs.map(({ persistence }) => persistence)) + untestedServersText(runs),
     ...sparedVolumeLines(runs),

@@ -24,6 +24,7 @@ import { watchPacketFaults } from './nemesis/packet-faults.ts';
 import { EventNames, needsEvents } from './nemesis/triggers.ts';
 import { RunPhases } from './phases.ts';
 import { recordPersistence } from './recovery/persistence.ts';
+import { probeTextOf } from './recovery/probes.ts';
 import type { Stuck } from './result.ts';
 import { type CheckerWithReaders, createChecker, observationsOf, type Replicas } from './setup/create-checker.ts';
 import { checkDiskReaders } from './setup/disk-readers.ts';
@@ -251,6 +252,7 @@ export function executeOnce(
     readBack,
     auditsCrash: scenario.audit.crash,
     requests,
+    probeText: probeTextOf(scenario),
     clients: layout.clients,
     heal: scenario.heal,
     guarantees: scenario.guarantees,

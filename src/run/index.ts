@@ -30,3 +30,4 @@ export { buildNodeLayout, ScheduleError, SetupError } from './setup/layout.ts';
 export { protocolSystem } from './setup/protocol-system.ts';
 export { topologyOf } from './setup/simulator-config.ts';
 export { describeAtNode, describeEvent, type NameOf } from './trace/describe.ts';
+export { usualBodyBytes } from './workload/body.ts';

@@ -179,6 +179,8 @@ export interface RunResult extends Judgement {
   readonly limit: ReachedLimit | null;
   /** The size of a message that the service did not take. Null unless `chaos` has tried a size that is not claimed. */
   readonly oversizedBytes: number | null;
+  /** A room has taken no probe since such a message. */
+  readonly hasUnprobedRoom: boolean;
   /** Null unless the run has ended stuck. */
   readonly stuck: Stuck | null;
   /** Likely mistakes in the set-up, even if the run holds. */

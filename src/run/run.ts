@@ -11,7 +11,7 @@ import { judgeExits } from './facts/allowed-exits.ts';
 import { auditOf } from './facts/audit.ts';
 import { boundsOf } from './facts/bounds.ts';
 import { findingsOf } from './facts/findings.ts';
-import { findOversized } from './facts/size-limit.ts';
+import { findOversized, hasUnprobedRoom } from './facts/size-limit.ts';
 import { unmetExpectations } from './facts/unmet.ts';
 import {
   type Histogram,
@@ -76,6 +76,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     limit: limitReached(execution),
     stuck: phases.stuck?.details ?? null,
     oversizedBytes: oversized?.sizeBytes ?? null,
+    hasUnprobedRoom: hasUnprobedRoom(execution.checker),
     unmet,
     endedEarly: isEarlyEnd(end),
   };

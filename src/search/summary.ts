@@ -8,6 +8,7 @@ import { getOrCreate } from '../base/maps.ts';
 import { type Failure, failureFileName } from '../failures/failure.ts';
 import {
   conclusiveRuns,
+  incomplete,
   type Judgement,
   judgeSearch,
   noResult,
@@ -84,7 +85,9 @@ export function summarize(results: ExplorationResults, save: SaveFailure = (name
     if (isAborted && batch.verdict === 'held') return [];
     const unfinished = results.runsWithoutResult.filter((run) => run.testCase === index).map(questionOfUnfinished);
     const outcomes = results.plans.flatMap((plan) => (plan.testCase === index ? plan.outcomes : []));
-    return { testCase, batch: withQuestions(batch, [...unfinished, ...questionsOfPlan(outcomes)]) };
+    const lacksRuns = batch.verdict === 'held' && (ended === 'interrupted' || ended === 'partial');
+    const questions = [...unfinished, ...questionsOfPlan(outcomes), ...(lacksRuns ? [incomplete] : [])];
+    return { testCase, batch: withQuestions(batch, questions) };
   });
   const saved = failuresOf(results, save);
   const allowedExits = saved.filter(({ file }) => isAllowedExit(file.recorded.failure.violation));

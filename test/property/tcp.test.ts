@@ -118,6 +118,7 @@ it('streams between programs arrive intact and once under every network fault of
   const check = (seed: number, packets: string[], links: string[]) => {
     const scenario = `{
       summary: An echo., topology: { rooms: [general] }, workload: { broadcasts: 40, every: 100ms, size: 100B..40KiB },
+      guarantees: { history: none },
       programs: { server: { run: ./server.cjs }, client: { run: ./client.cjs, role: client, after: [server] } },
       network: { ${packets.join(', ')} }, faults: [${links.map((fault) => `{ every: 1s..3s, at-least: 0, ${fault} }`)}] }`;
     const { verdict, violations } = simulate(`${temporaryFolder({ ...echoChat, 'tutti.yaml': scenario })}/tutti.yaml`, {

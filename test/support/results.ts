@@ -27,6 +27,7 @@ export function resultWith(given: Partial<RunResult> = {}, expect: Scenario['exp
     situations: [],
     limit: null,
     oversizedBytes: null,
+    hasUnprobedRoom: false,
     violations: [],
     failedChecks: [],
     bounds: {

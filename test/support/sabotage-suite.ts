@@ -16,6 +16,8 @@ interface Sabotage {
   /** The situation that the bug needs, and its class of faults. Default: the plan's first run is enough. */
   readonly needs?: readonly [situation: string, faultClass: string];
   readonly hasShortList?: true;
+  /** The other clients cannot send probes. */
+  readonly hasOneSender?: true;
   /** It runs in `npm test`. */
   readonly isInSample?: true;
 }
@@ -27,6 +29,8 @@ export const sabotages: readonly Sabotage[] = [
   { bug: 'forgets-old-texts', hasShortList: true, isInSample: true },
   { bug: 'hangs-up-after-restart', finding: 'stuck' },
   { bug: 'refuses-after-restart', finding: 'stuck' },
+  { bug: 'takes-only-short-texts-after-restart', finding: 'stuck' },
+  { bug: 'deadlocks-on-large-message', hasOneSender: true },
   { bug: 'never-confirms-after-restart', finding: 'stuck' },
   { bug: 'ignores-c2-after-restart', finding: 'stuck' },
   { bug: 'loses-a-wake-up', finding: 'stuck' },
@@ -34,6 +38,8 @@ export const sabotages: readonly Sabotage[] = [
   { bug: 'stops-saving-at-a-large-message', finding: 'lost' },
   { bug: 'drops-large-messages', finding: 'lost' },
   { bug: 'truncates-large-messages', finding: 'altered' },
+  // The known bug ends the first run before it has measured the sizes that the service takes.
+  { bug: 'truncates-huge-messages', finding: 'altered', needs: ['huge-messages', 'crashes'] },
   { bug: 'stores-upper-case', finding: 'altered' },
   { bug: 'reverses-its-log', finding: 'out-of-order' },
   { bug: 'skips-one-in-catch-up', finding: 'not-delivered', needs: ['is-away-with-a-backlog', 'disconnects'] },
@@ -46,20 +52,19 @@ const knownBug = 'repeats-after-restart';
 const knownIn = (name: string) => ({ finding: 'duplicated', class: name, reason: 'A restart repeats a message.' });
 
 /** The exit code of `explore`, and its JSON report. */
-export async function exploreSabotaged(bugs: readonly string[], { needs, hasShortList }: Partial<Sabotage> = {}) {
+export async function exploreSabotaged(bugs: readonly string[], sabotage: Partial<Sabotage> = {}) {
+  const { needs, hasShortList, hasOneSender } = sabotage;
   const [situation = 'single-messages', faultClass = 'crashes'] = needs ?? [];
   const scriptOf = (name: string) => resolve(`test/fixtures/programs/sabotage/${name}.mjs`);
   const chaos = [...new Set(['crashes', faultClass])];
+  const client = { run: scriptOf('client'), role: 'client', after: ['server'] };
+  const clients = hasOneSender
+    ? { producer: client, reader: { ...client, count: 2, env: { ONLY_RECEIVES: '1' } } }
+    : { client: { ...client, count: 3, env: hasShortList ? { SHORT_LIST: '1' } : {} } };
   const scenario = {
     programs: {
       server: { run: scriptOf('server'), restart: '1s', files: { '/data/': '' }, env: { BUGS: bugs.join(' ') } },
-      client: {
-        run: scriptOf('client'),
-        role: 'client',
-        count: 3,
-        after: ['server'],
-        env: hasShortList ? { SHORT_LIST: '1' } : {},
-      },
+      ...clients,
     },
     heal: { within: '30s' },
     chaos,

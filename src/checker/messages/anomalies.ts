@@ -23,9 +23,8 @@ export interface Anomaly {
   describe(): Pick<Finding, 'description' | 'difference'> & { readonly nodes: readonly (NodeId | undefined)[] };
 }
 
-/** An anomaly is left out as a consequence if one of its messages also has an anomaly of these kinds. */
+/** An anomaly is left out as a consequence if its message also has an anomaly of these kinds. */
 export const causesOfKinds: Readonly<Partial<Record<FindingKind, readonly FindingKind[]>>> = {
-  'out-of-order': ['duplicated'],
   'not-delivered': ['lost', 'unexpected'],
   lost: ['unexpected'],
   late: ['out-of-order', 'lost', 'not-delivered'],
@@ -104,12 +103,11 @@ export class Anomalies {
     };
   }
 
-  #isConsequence(kind: FindingKind, { message, related = message }: Anomaly): boolean {
-    const messages = kind === 'out-of-order' ? [message, related] : [message];
-    const anomaliesOf = (cause: FindingKind) => messages.flatMap(({ id }) => this.#violated.get(cause)?.get(id) ?? []);
-    return (causesOfKinds[kind] ?? []).some((cause) =>
-      anomaliesOf(cause).some((each) => !this.#isConsequence(cause, each)),
-    );
+  #isConsequence(kind: FindingKind, { message }: Anomaly): boolean {
+    return (causesOfKinds[kind] ?? []).some((cause) => {
+      const anomaly = this.#violated.get(cause)?.get(message.id);
+      return anomaly !== undefined && !this.#isConsequence(cause, anomaly);
+    });
   }
 }
 

@@ -109,6 +109,7 @@ export class LossCheck {
   /** Whether the system has left an oversized message without an answer, or has dropped a reader for it. */
   isTurnedDown(message: MessageRecord): boolean {
     if (isUnanswered(message)) return true;
+    if (this.#facts.guarantees.to === 'one' && message.firstReceiver !== undefined) return false;
     const lacking = message.room.receivers.filter(({ deliveries }) => !deliveries.has(message));
     const misses = lacking.map((receiver) => this.#missOf(receiver, [message, undefined], 'pending'));
     return misses.some((miss) => excuseOf(miss, this.#facts)?.reason === 'oversized');

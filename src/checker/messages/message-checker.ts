@@ -12,7 +12,7 @@ import { Anomalies, type Anomaly, type MessageName } from './anomalies.ts';
 import { describeDifference, firstDifference } from './difference.ts';
 import type { EventOf, HistoryEvent, MessageCopy, Moment } from './events.ts';
 import { type Excuse, excuseByFault, isUnanswered } from './excuses.ts';
-import { FaultLog } from './fault-log.ts';
+import { type Fault, FaultLog } from './fault-log.ts';
 import type { MessageFinding, MessageFindings, Pending, Persistence } from './findings.ts';
 import { LatencyCheck } from './latency.ts';
 import { isClean, LedgerBuilder } from './ledger.ts';
@@ -241,12 +241,28 @@ export class MessageChecker {
   gapsOf(read: EventOf<'read'>): ReadGaps {
     const room = this.#room(read.room);
     const items = read.items.flatMap(({ message }) => this.#messages.get(message) ?? []);
-    const ofRoom = items.filter((message) => message.room === room);
+    const ofRoom = this.#withoutUnexplainedCopies(items.filter((message) => message.room === room));
     const isOfNewReader = read.extent === 'final' && room.receiverOf(read.node) === undefined;
     const list = isOfNewReader ? this.#lists.find(room, read.node) : undefined;
     const isShortList = list?.isFromStart === false && ofRoom.length > 0;
     const isInList = isShortList ? this.#lists.rangeOf(room, ofRoom) : undefined;
     return new ReadGaps(room, read, ofRoom, this.#options.guarantees, isInList);
+  }
+
+  /** The copy of a retry takes a place in a bounded history. A copy that no fault explains does not count for that. */
+  #withoutUnexplainedCopies(items: readonly MessageRecord[]): readonly MessageRecord[] {
+    const seen = new Set<MessageRecord>();
+    return items.filter((message) => {
+      const isCopy = seen.has(message);
+      seen.add(message);
+      return !isCopy || this.#mayBeRetried(message);
+    });
+  }
+
+  #mayBeRetried(message: MessageRecord): boolean {
+    if (message.wasUnknown || !this.#options.listsAllFaults) return true;
+    const precedesConfirmation = ({ startSeq }: Fault) => startSeq < message.confirmedSeq;
+    return this.faults.find({ message, receivers: [] }, precedesConfirmation) !== undefined;
   }
 
   #account(stage: Accounts['stage'], anomalies: Anomalies): LedgerBuilder {
@@ -280,13 +296,17 @@ export class MessageChecker {
    * 1. c2 gets m1, at position 1.
    * 2. The server crashes, and loses m1.
    * 3. m2 gets position 1. c2 asks only for later positions, and so never gets m2.
+   *
+   * Each lost message frees one position, and so explains one missed message.
    */
   #followsLoss({ kind, affectedMessageIds }: MessageFinding, findings: readonly MessageFinding[]): boolean {
     if (kind !== 'not-delivered') return false;
     const recordsOf = (ids: readonly MessageId[] = []) =>
       ids.map((id) => defined(this.#messages.get(id), 'an affected message'));
     const missed = recordsOf(affectedMessageIds);
-    return recordsOf(findings.find((each) => each.kind === 'lost')?.affectedMessageIds).some((lost) => {
+    const losses = recordsOf(findings.find((each) => each.kind === 'lost')?.affectedMessageIds);
+    if (missed.length > losses.length) return false;
+    return losses.some((lost) => {
       const crashedSeq = this.faults.crashes.find(({ startSeq }) => startSeq > lost.committedSeq)?.startSeq ?? never;
       const isAfterCrash = ({ room, committedSeq }: MessageRecord) => room === lost.room && committedSeq > crashedSeq;
       return lost.firstReceiver !== undefined && missed.every(isAfterCrash);
@@ -544,7 +564,7 @@ export class MessageChecker {
       ({ startSeq, endSeq }) => newest.sentSeq < endSeq && items.every(({ confirmedSeq }) => confirmedSeq > startSeq),
     );
     if (beginsAtCrash) return '';
-    return `; if only the newest messages are kept, claim \`guarantees: { history: ${items.length} }\`, or their age`;
+    return `; if only the newest messages are kept, claim \`guarantees: { history: ${new Set(items).size} }\`, or their age`;
   }
 
   /** A message may expire early. A history in memory may also lose it at any later restart of a server on its path. */

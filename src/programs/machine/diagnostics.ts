@@ -44,6 +44,7 @@ export class Diagnostics implements ProgramStatus {
   readonly handledRequests = new Set<string>();
   /** The messages that the program has reported as delivered. */
   readonly deliveredIds = new Map<RoomId, Set<MessageId>>();
+  readonly subscribedRooms = new Set<RoomId>();
   /** Host names that it has looked up, and that belong to no program. */
   readonly unknownHosts = new Set<string>();
   /** About sources of nondeterminism that it has used. */

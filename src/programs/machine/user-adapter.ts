@@ -79,6 +79,8 @@ export class UserAdapter {
       this.#hasLoggedIn = true;
       this.#diagnostics.loginCount++;
     }
+    if (report.type === 'subscribed') this.#diagnostics.subscribedRooms.add(report.room);
+    if (report.type === 'unsubscribed') this.#diagnostics.subscribedRooms.delete(report.room);
     if (report.type === 'accepted') this.#diagnostics.hasConfirmation = true;
     switch (report.type) {
       case 'listens':

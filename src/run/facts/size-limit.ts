@@ -29,3 +29,11 @@ export function awaitsOversized(checker: Checker, nowUs: number): boolean {
 export function blockedSendersOf(checker: Checker): readonly NodeId[] {
   return checker.messages.unansweredOversized.flatMap(({ sender }) => sender ?? []);
 }
+
+/** Whether a room has taken no probe since an oversized message got no answer. The service may then be dead. */
+export function hasUnprobedRoom(checker: Checker): boolean {
+  return checker.messages.unansweredOversized.some(({ room, index }) => {
+    const later = room.messages.slice(index + 1);
+    return !later.some(({ isProbe, committedSeq }) => isProbe && committedSeq !== Number.POSITIVE_INFINITY);
+  });
+}

@@ -14,6 +14,7 @@ export interface RecoveryContext {
   readonly heal: Scenario['heal'];
   readonly guarantees: Guarantees;
   readonly requests: Requests;
+  readonly probeText: string;
   /** `clients[0]` is client 1, named `c1`. */
   readonly clients: readonly NodeId[];
 }

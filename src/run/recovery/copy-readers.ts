@@ -24,6 +24,7 @@ interface Answer extends ConfinedReader {
 export class CopyReaders {
   readonly #context: ReaderContext;
   readonly #readers: readonly ConfinedReader[];
+  readonly #rooms: readonly RoomId[];
   /** The copies that no reader has connected to. */
   readonly #free: Set<NodeId>;
 
@@ -35,6 +36,7 @@ export class CopyReaders {
     rooms: readonly RoomId[],
   ) {
     this.#context = context;
+    this.#rooms = rooms;
     this.#free = new Set(copies.filter((copy) => !context.simulator.node(copy).retired));
     this.#readers = readers.map((reader) => ({
       confinement: context.readBack.confine(reader.node, copies, this.#free),
@@ -51,13 +53,22 @@ export class CopyReaders {
     // Copies that divide a room are all short, and a long wait would not change that.
     const areAllShort = this.#readers.every(({ reader }) => !reader.hasWholeRoom);
     const mayBeDivided = areAllShort && this.#context.guarantees.history === 'all';
-    for (const { reader, confinement } of this.#readers) {
+    for (const confined of this.#readers) {
+      const { reader, confinement } = confined;
       const { copy, refusalCount } = confinement;
       const isLeftOver = copy === undefined && this.#free.size === 0;
       const isLockedOut = refusalCount >= maxRefusals && !reader.hasReceived;
       if (isLeftOver || isLockedOut) reader.finish();
+      else if (this.#rooms.some((room) => this.#isWithheld(room, confined))) reader.poll('always');
       else reader.poll(refusalCount > 0 && mayBeDivided ? 'none' : 'once-begun');
     }
+  }
+
+  /** Whether the reader's copy serves the room, and gives nothing of it, although another reader gets messages. */
+  #isWithheld(room: RoomId, { reader, confinement }: ConfinedReader): boolean {
+    if (reader.hasReceivedIn(room) || confinement.hasSoughtOthers) return false;
+    if (!reader.isServed(room)) return false;
+    return this.#readers.some((other) => other.reader.hasReceivedIn(room));
   }
 
   /** The reads of the room that speak for their copies. Call this when all readers are done. */
@@ -65,8 +76,9 @@ export class CopyReaders {
     const answers = this.#readers.flatMap(({ reader, confinement }): Answer[] => {
       const read = reader.readOf(room);
       const { copy } = confinement;
-      const servesRoom = read !== undefined && read.items.length > 0;
-      return servesRoom && copy !== undefined ? [{ reader, confinement, read, copy }] : [];
+      if (read === undefined || copy === undefined) return [];
+      const isEmptyAnswer = this.#isWithheld(room, { reader, confinement });
+      return read.items.length > 0 || isEmptyAnswer ? [{ reader, confinement, read, copy }] : [];
     });
     const isWholeSomewhere = answers.some(({ read }) => this.#context.checker.history.gapsOf(read).isWhole);
     const holders = new Map<MessageId, NodeId>();

@@ -73,12 +73,23 @@ export class NewReader {
     return this.#receivedCount > 0;
   }
 
+  hasReceivedIn(room: RoomId): boolean {
+    return this.#receivedIn(room).size > 0;
+  }
+
   get hasWholeRoom(): boolean {
     return this.#rooms.some((room) => this.#hasAll(room));
   }
 
   get answersReads(): boolean {
     return this.#status.handledRequests.has('read');
+  }
+
+  /** Whether it is subscribed to the room, or has got an answer to `read`. */
+  isServed(room: RoomId): boolean {
+    const { subscribedRooms, isRunning } = this.#status;
+    const hasAnswer = this.answersReads ? this.readOf(room) !== undefined : subscribedRooms.has(room);
+    return hasAnswer && isRunning;
   }
 
   /** Defined once the reader is done, unless it has not answered. */

@@ -5,9 +5,11 @@
 import { defined } from '../../base/assert.ts';
 import type { MessageRecord, Receiver, Room } from '../../checker/index.ts';
 import { type MessageId, makeMessage, type NodeId } from '../../contract/index.ts';
+import type { Scenario } from '../../scenario/index.ts';
 import { blockedSendersOf } from '../facts/size-limit.ts';
 import type { Symptom } from '../facts/stuck.ts';
 import type { StuckCause } from '../result.ts';
+import { messageBody, usualBodyBytes } from '../workload/body.ts';
 import type { Requests } from '../workload/requests.ts';
 import { describeStall, type RecoveryContext } from './context.ts';
 
@@ -40,6 +42,11 @@ interface Waiting {
   readonly probers: readonly Receiver[];
   readonly cannotSend: readonly Receiver[];
   readonly cannotReceive: readonly Receiver[];
+}
+
+/** The probes of programs have the usual size. A service that takes only shorter messages has not recovered. */
+export function probeTextOf({ programs, workload }: Scenario): string {
+  return programs === undefined ? 'still there?' : messageBody(0, Math.min(usualBodyBytes, workload.sizeBytes.max));
 }
 
 export class Probes {
@@ -76,11 +83,19 @@ export class Probes {
     if (simulator.nowUs < this.#nextRoundUs || stalledUs * 4 > limitUs * 3) return;
     const round = ++this.#round;
     this.#nextRoundUs = simulator.nowUs + Math.min(firstBackoffUs * 2 ** (round - 1), Math.floor(limitUs / 8));
+    if (round === 1) for (const probed of this.#rooms) this.#tryBlockedSenders(probed);
     for (const { probed, probers, cannotSend, cannotReceive } of this.#waiting()) {
       for (const [index, { node }] of (cannotReceive.length > 0 ? probers : cannotSend).entries()) {
-        simulator.schedule(simulator.nowUs + (index + 1) * probeGapUs, () => this.#sendOne(probed, node, round));
+        simulator.schedule(simulator.nowUs + (index + 1) * probeGapUs, () => this.#sendIfDue(probed, node, round));
       }
     }
+  }
+
+  /** Without another sender, only a blocked one can show that the room works. Nothing waits for its probe. */
+  #tryBlockedSenders(probed: ProbedRoom): void {
+    if (probed.probers.length > 0) return;
+    const blocked = new Set(blockedSendersOf(this.#context.checker));
+    for (const node of blocked) if (probed.room.senders.has(node)) this.#sendOne(probed, node, 1);
   }
 
   /** Drops the probes that are due and not sent yet. */
@@ -126,13 +141,16 @@ export class Probes {
     return { room, members, senders: new Set(senders), probers, probes: [], candidates: members };
   }
 
+  #sendIfDue(probed: ProbedRoom, node: NodeId, round: number): void {
+    if (this.#rooms.includes(probed) && this.#waitingIn(probed) !== undefined) this.#sendOne(probed, node, round);
+  }
+
   #sendOne(probed: ProbedRoom, node: NodeId, round: number): void {
-    const { simulator, requests, checker } = this.#context;
-    if (!this.#rooms.includes(probed) || this.#waitingIn(probed) === undefined) return;
+    const { simulator, requests, checker, probeText } = this.#context;
     const room = probed.room.name;
     const messageId = `${this.#label}-${room}-${simulator.node(node).name}${round === 1 ? '' : `.${round}`}`;
     if (round > 1) this.#retries.add(messageId);
-    requests.perform(node, { kind: 'broadcast', room, message: makeMessage(messageId, 'still there?'), isProbe: true });
+    requests.perform(node, { kind: 'broadcast', room, message: makeMessage(messageId, probeText), isProbe: true });
     const probe = checker.messages.messages.get(messageId);
     if (probe !== undefined) probed.probes.push(probe);
   }

@@ -36,6 +36,9 @@ export const unusualCharacters: readonly { readonly name: string; readonly patte
   { name: 'four-byte characters', pattern: /[\u{10000}-\u{10ffff}]/gu },
 ];
 
+/** The size of most bodies in the plan. */
+export const usualBodyBytes = 40;
+
 /** Words of exactly `sizeBytes` bytes in UTF-8. The text depends only on the arguments, not on the seed. */
 export function messageBody(number: number, sizeBytes: number, alphabet: WorkloadPlan['alphabet'] = 'ascii'): string {
   const words = vocabularies[alphabet];

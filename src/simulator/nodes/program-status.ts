@@ -8,6 +8,8 @@ export interface ProgramStatus {
   readonly handledRequests: ReadonlySet<string>;
   /** By room, the messages that the program has reported as delivered. */
   readonly deliveredIds: ReadonlyMap<RoomId, ReadonlySet<MessageId>>;
+  /** The rooms whose latest report is `subscribed`. */
+  readonly subscribedRooms: ReadonlySet<RoomId>;
   /** False between an exit and the next start. */
   readonly isRunning: boolean;
   /** Defined if the scenario says how to tell that the program is ready. */

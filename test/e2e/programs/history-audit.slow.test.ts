@@ -58,6 +58,12 @@ describe('a reader for each copy', () => {
     expect([outcomeOf(patient), patient.audit?.copiesRead]).toEqual(['held', all]);
   });
 
+  it('finds a copy that answers with an empty history', () => {
+    expect(run(programsOf('is-empty from-list read', three)).violations).toMatchObject([
+      { kind: 'not-delivered', description: expect.stringMatching(/^chat3 lags/) },
+    ]);
+  });
+
   it('lists the copies that redirect as not read', () => {
     const result = run(programsOf('redirects by-name', three));
     expect(outcomeOf(result)).toBe('held');

@@ -19,9 +19,9 @@ it('counts excused anomalies apart from violations, with their reason', () => {
   ]);
 });
 
-it('prints no zero for disorder that a duplicate may hide', () => {
-  const [line] = countsLines(countsWith({ sent: 3, confirmed: 3, violated: { duplicated: 1 } }));
-  expect(line).toBe('3 sent, 3 confirmed: 0 lost, 1 duplicated');
+it('prints no zero for a loss that a misrouted message may hide', () => {
+  const [line] = countsLines(countsWith({ sent: 3, confirmed: 3, violated: { unexpected: 1 } }));
+  expect(line).not.toContain('lost');
 });
 
 it('says how many runs tested persistence', () => {

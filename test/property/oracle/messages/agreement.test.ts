@@ -29,16 +29,14 @@ function check(events: readonly HistoryEvent[], guarantees: Guarantees, isFinish
 
 /**
  * Any message of an inversion may count as the displaced one, so the checker's choice is taken if the oracle allows it.
- * A displaced message is not also late, and an inversion with a duplicated message may be its follow-up error.
+ * A displaced message is not also late.
  */
 function withDisplaced(expected: Findings, { 'out-of-order': displaced }: Findings): Findings {
   const { 'out-of-order': inverted, late = [], ...others } = expected;
   if (inverted === undefined) return expected;
-  const isAllowed =
-    displaced?.every((id) => inverted.includes(id)) ?? others.duplicated?.some((id) => inverted.includes(id));
-  if (!isAllowed) return expected;
-  const onlyLate = late.filter((id) => !displaced?.includes(id));
-  return { ...others, ...(displaced && { 'out-of-order': displaced }), ...(onlyLate.length > 0 && { late: onlyLate }) };
+  if (!displaced?.every((id) => inverted.includes(id))) return expected;
+  const onlyLate = late.filter((id) => !displaced.includes(id));
+  return { ...others, 'out-of-order': displaced, ...(onlyLate.length > 0 && { late: onlyLate }) };
 }
 
 it('knows 44 valid combinations', () => {

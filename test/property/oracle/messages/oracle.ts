@@ -83,6 +83,7 @@ export function expectedUncertain(view: View): { readonly undecided: number; rea
 
 /** Whether a crash lies between a delivered message that is lost, and all undelivered ones. */
 function followsLoss({ messages, faults }: View, undelivered: readonly string[], lost: readonly string[]): boolean {
+  if (undelivered.length > lost.length) return false;
   return faults.some(
     ({ scope, from }) =>
       scope === 'crash' &&

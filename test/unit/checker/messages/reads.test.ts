@@ -3,10 +3,11 @@ import { checkHistory } from '../../../../src/logs/check.ts';
 import { Recording } from '../../../../src/logs/recording.ts';
 
 /** The messages a to e are sent a second apart. The final read follows a second later. */
-function checkRead(history: string | number, returned: string) {
+function checkRead(history: string | number, returned: string, extra: object = {}, faults: readonly object[] = []) {
   const lines = [
-    { event: 'options', history, complete: true },
+    { event: 'options', history, complete: true, ...extra },
     { event: 'joined', node: 'c1', time: 0 },
+    ...faults,
     ...[...'abcde'].flatMap((message, index) =>
       ['broadcast', 'accepted', 'delivered'].map((event, step) => ({
         event,
@@ -50,4 +51,11 @@ it('counts the messages that retention has removed', () => {
 it('suggests a shorter history only if the oldest messages are missing', () => {
   expect(checkRead('all', 'cde').violations[0]?.description).toContain('history: 3');
   expect(checkRead('all', 'ace').violations[0]?.description).not.toContain('history: ');
+});
+
+it('lets the copies of a message fill a bounded history only if a fault explains a retry', () => {
+  const lostWith = (faults: readonly object[]) =>
+    checkRead(3, 'eee', { delivery: 'at-least-once' }, faults).violations.flatMap((each) => each.affectedMessageIds);
+  expect(lostWith([])).toEqual(['c', 'd']);
+  expect(lostWith([{ event: 'fault', scope: 'client', node: 'c1', time: 0 }])).toEqual([]);
 });

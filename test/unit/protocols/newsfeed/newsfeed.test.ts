@@ -132,7 +132,7 @@ operations: [{ at: 10s, connect: c1 }]
   });
 
   it('misses messages when packets are lost', () => {
-    const lossy = `${calm('100ms..150ms')}network: { loss: 1% }\nexpect: { violated: [all-or-nothing] }\n`;
+    const lossy = `${calm('100ms..150ms')}network: { loss: 1% }\n`;
     const results = runSeeds(newsfeed, lossy, 4);
     expect(verdicts(results)).toEqual(['violated']);
     expect(signatures(results)).toEqual(['all-or-nothing/undelivered', 'all-or-nothing/validity']);

@@ -1,0 +1,34 @@
+/** A finding may be waived, so it must hide only its own consequences. */
+import { expect, it } from 'vitest';
+import { checkHistory } from '../../../../src/logs/check.ts';
+import { Recording } from '../../../../src/logs/recording.ts';
+
+function kindsOf(events: readonly object[]) {
+  const joins = ['c1', 'c2'].map((node) => ({ event: 'joined', node }));
+  const lines = [{ event: 'options', complete: true }, ...joins, ...events].map((line) => JSON.stringify(line));
+  const recording = new Recording();
+  recording.read('log', lines);
+  expect(recording.errors).toEqual([]);
+  const { violations } = checkHistory(recording, {});
+  return violations.map(({ kind }) => kind).sort();
+}
+
+const sent = (messages: string) =>
+  [...messages].flatMap((message) =>
+    ['broadcast', 'accepted', 'delivered'].map((event) => ({ event, node: 'c1', message })),
+  );
+
+const got = (messages: string) => [...messages].map((message) => ({ event: 'delivered', node: 'c2', message }));
+
+it('reports the disorder of duplicated messages', () => {
+  expect(kindsOf([...sent('ab'), ...got('bbaa')])).toEqual(['duplicated', 'out-of-order']);
+});
+
+it.each([
+  ['cd', ['lost']],
+  ['d', ['lost', 'not-delivered']],
+])('lets one loss explain one missed message: c2 gets "%s" of "bcd"', (messages, kinds) => {
+  const crash = ['fault', 'recovered'].map((event) => ({ event, scope: 'crash', node: 'server' }));
+  const read = { event: 'read', node: 'c1', messages: [...'bcd'] };
+  expect(kindsOf([...sent('a'), ...got('a'), ...crash, ...sent('bcd'), ...got(messages), read])).toEqual(kinds);
+});
