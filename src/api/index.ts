@@ -28,7 +28,7 @@ export type { UnmetExpectation } from '../judge/expectations.ts';
 export type { ReachedLimit } from '../judge/run.ts';
 export type { JudgedFinding, Judgement, OpenQuestion, Verdict, Waiver } from '../judge/verdict.ts';
 export type { Colors } from '../report/format.ts';
-export type { CounterexampleTextOptions } from '../report/index.ts';
+export type { CounterexampleTextOptions } from '../report/run-text.ts';
 export type { Batch } from '../run/batch.ts';
 export type {
   Audit,

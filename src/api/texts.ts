@@ -5,7 +5,7 @@ import {
   type CounterexampleTextOptions,
   counterexampleText as unsafeCounterexampleText,
   runText as unsafeRunText,
-} from '../report/index.ts';
+} from '../report/run-text.ts';
 import type { RunResult } from '../run/index.ts';
 import { safeOutput, withTokens } from './safe-output.ts';
 

@@ -14,8 +14,6 @@ export {
   batchesSummary,
   batchText,
   batchWidths,
-  type CounterexampleTextOptions,
-  counterexampleText,
   passText,
   runText,
 } from './run-text.ts';

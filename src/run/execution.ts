@@ -246,17 +246,12 @@ export function executeOnce(
     operations,
     chaosEndUs,
     situations: setup.situations,
-    latencyLimitUs: scenario.deadlines.deliveryUs,
     quiescence: system.quiescence,
     diagnosis,
     readBack,
-    auditsCrash: scenario.audit.crash,
     requests,
-    probeText: probeTextOf(scenario),
     clients: layout.clients,
-    heal: scenario.heal,
-    guarantees: scenario.guarantees,
-    maxVirtualUs: scenario.limits.virtualUs,
+    ...recoveryRulesOf(scenario),
     isControl,
     // Programs always take all steps, so that a new entry in `known` shows no new findings.
     keepGoing: keepGoing || scenario.programs !== undefined,
@@ -406,4 +401,15 @@ function finishChecks(parts: {
     onContractViolation: (node, violation) => checker.contractBroken(node, violation),
   });
   if (areCorrect) checker.ended();
+}
+
+function recoveryRulesOf(scenario: Scenario) {
+  return {
+    heal: scenario.heal,
+    guarantees: scenario.guarantees,
+    latencyLimitUs: scenario.deadlines.deliveryUs,
+    maxVirtualUs: scenario.limits.virtualUs,
+    auditsCrash: scenario.audit.crash,
+    probeText: probeTextOf(scenario),
+  };
 }

@@ -32,8 +32,8 @@ describe('a large scenario', () => {
     // Planning loads the protocol, too.
     const { code, out, err } = await run(folder, [...protocol, '--json', '--set', 'expect=stuck']);
     expect(err).toMatch(/^Node \n(Node --max-old-space-size=\d+\b.*--max-semi-space-size.*\n)+$/);
-    // It ends as any other does.
-    expect([code, JSON.parse(out).exitCode]).toEqual([1, 1]);
+    // It ends as any other whose expected finding is missing.
+    expect([code, JSON.parse(out).exitCode]).toEqual([3, 3]);
     const environment = { NODE_OPTIONS: '--max-old-space-size=1000' };
     expect((await run(folder, protocol, { environment })).err).toMatch(/^(Node \n)+$/);
     expect((await run(folder, [...protocol, '--set', 'large=false'])).err).toMatch(/^(Node \n)+$/);

@@ -104,10 +104,10 @@ describe('a run is unknown', () => {
     expect(run).toMatchObject({ verdict: 'held', persistence: 'not-exercised' });
   });
 
-  it('if senders got only their own messages, and does not deny those deliveries', () => {
+  it('not if a subscriber lacks what senders have echoed, and the report does not deny those deliveries', () => {
     const run = runChat('silent echo', { ...oneSender, guarantees: { to: 'connected', order: 'none' } });
     expect(run.deliveries).toBeGreaterThan(0);
-    expect(run.unmet.map(({ kind }) => kind)).toEqual(['echoes']);
+    expect(run.violations.map(({ kind }) => kind)).toEqual(['not-delivered', 'stuck']);
     expect(runText(run)).not.toContain('nothing was delivered');
   });
 });

@@ -297,7 +297,7 @@ export const aims: Readonly<Record<string, Aim>> = {
   'rooms answers-every-response': {
     in: 'steady',
     set: ['topology={ replicas: 3, gateways: 1, clients: 4, rooms: 1 }', 'disk.latency=hdd', 'network.duplicate=1%'],
-    by: 'contract',
+    by: 'liveness',
   },
   'rooms change-never-ends': {
     in: 'steady',

@@ -295,7 +295,7 @@ const table: Readonly<Record<string, MutantEntry>> = {
   'answers-every-response': {
     summary:
       'A leader answers each response with another append, even an empty one; duplicated packets circulate for ever.',
-    breaks: ['contract'],
+    breaks: ['contract', 'liveness'],
     rules: { mayContinue: () => true },
   },
   'change-never-ends': {
