@@ -74,10 +74,13 @@ export function doubtsOf(run: RunFacts): readonly OpenQuestion[] {
   // All messages that were under way are undecided, and the limit says why.
   if (run.limit !== null) return [limitQuestion(run.limit)];
   const undecided = run.counts.ledger.undecidedConfirmed.find((entry) => !isPartOfFinding(entry, run));
+  const ofLedger = undecided === undefined ? [] : [undecidedQuestion(undecided)];
+  // A halted system serves no reader and no probe.
+  if (isHalted(run)) return ofLedger;
   return [
-    ...(undecided === undefined ? [] : [undecidedQuestion(undecided)]),
+    ...ofLedger,
     ...(run.audit?.isHistoryUnchecked ? [uncheckedHistory] : []),
-    ...(run.hasUnprobedRoom && !isHalted(run) ? [unprobedRoom] : []),
+    ...(run.hasUnprobedRoom ? [unprobedRoom] : []),
   ];
 }
 

@@ -109,7 +109,6 @@ describe('the crash of all servers', () => {
   ])('is no pass for a server that %s', (traits, reason) => {
     const { violations, audit } = run(programsOf(traits), crash);
     expect(violations).toMatchObject([{ kind: 'stuck', description: expect.stringMatching(reason) }]);
-    // The run stays open even if a waiver covers `stuck`.
     expect(audit?.isHistoryUnchecked).toBe(true);
   });
 

@@ -80,6 +80,12 @@ it.each<[string, unknown, Partial<RunResult>, number]>([
     { violations: [duplicated], ...undecidedFor('unfinished') },
     3,
   ],
+  [
+    'a history that the expected finding has left unread',
+    'lost',
+    { violations: [lost], stuck: {} as never, ...unread },
+    0,
+  ],
   ['an unread history beside the expected finding', 'duplicated', { violations: [duplicated], ...unread }, 3],
 ])('a run with %s (expect: %j)', (_, written, facts, exitCode) => {
   const result = resultWith(facts, expectSchema.parse(written));
