@@ -3,6 +3,7 @@
  * elements that these failures need, the result of each scenario, and last the tables with their advice.
  */
 
+import { incomplete } from '../judge/index.ts';
 import { nameOfRun, type RunIdentity, type RunResult } from '../run/index.ts';
 import type { RecordedFailure, RunWithoutResult, TestCase } from '../search/results.ts';
 import { type ExplorationSummary, type FoundFailure, questionOfUnfinished } from '../search/summary.ts';
@@ -40,7 +41,7 @@ export function explorationText(exploration: ExplorationSummary, options: Explor
     const extent = own && extentText(own);
     const wallMs = batches.length === 1 ? results.timing.wallMs : undefined;
     // The section `no result` says more about those runs.
-    const questions = batch.questions.filter(({ kind }) => kind !== 'no-result');
+    const questions = batch.questions.filter((question) => question.kind !== 'no-result' || question === incomplete);
     return {
       runs: batch.runs,
       text: batchText({ ...batch, questions }, { colors, widths, detail, rerun, extent, wallMs }),

@@ -64,7 +64,7 @@ describe('explore()', () => {
     };
     const explored = await explore(talk, { protocol: { ...relay, layout }, signal: controller.signal });
     expect(explored).toMatchObject({ isInterrupted: true, verdict: 'unknown', runsWithoutResult: [] });
-    expect(explored.batches[0]?.verdict).toBe('held');
+    expect(explored.batches[0]?.verdict).toBe('unknown');
     expect(explored.batches[0]?.runs.length).toBeLessThan(11);
     const nothing = await explore(talk, { protocol: relay, signal: AbortSignal.abort() });
     expect(nothing).toMatchObject({ isInterrupted: true, verdict: 'unknown', batches: [], failures: [] });

@@ -161,7 +161,7 @@ describe('tutti merge', () => {
     const out = join(folder, 'merged');
     expect(await mergeReports(join(folder, 'out'), { out }, terminal, {})).toBe(2);
     expect(logged).toEqual([`${join(folder, 'out')}: shard 2 of 2 is missing`]);
-    expect(printed[0]).toMatch(/held .* 2 seeds /);
+    expect(printed[0]).toMatch(/unknown .* 2 seeds .*not all runs were made/s);
     const json = fakeTerminal();
     expect(await mergeReports(join(folder, 'out'), { out, json: true }, json.terminal, {})).toBe(2);
     expect(reportSchema.parse(JSON.parse(json.printed[0] ?? '')).errors).toMatchObject([
