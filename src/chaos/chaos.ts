@@ -2,10 +2,9 @@
 import { defined } from '../base/assert.ts';
 import { buildNodeLayout, SetupError, topologyOf } from '../run/index.ts';
 import { randomFaultRates } from '../scenario/fault-catalogue.ts';
-import type { KnownFinding, Scenario } from '../scenario/index.ts';
+import type { Scenario } from '../scenario/index.ts';
 import { classesOf, type GeneratedScenario, Generator, withSmallTopology } from './generator.ts';
 import { type ChaosInput, withDrawn } from './input.ts';
-import { withoutClasses } from './known.ts';
 import { profiledNodesOf, programOf } from './measure-profile.ts';
 import { Plan } from './plan.ts';
 import { guessProfile, type Profile } from './profile.ts';
@@ -77,22 +76,21 @@ export class Chaos {
   }
 
   /**
-   * The random run of a seed. A protocol has a strategy of its own, and needs no `profile`. `without` takes the
-   * situations of these known findings out of the run.
+   * The random run of a seed. A protocol has a strategy of its own, and needs no `profile`.
    *
    * @throws SetupError if the scenario does not fit its protocol.
    */
-  randomRun(seed: string, profile: Profile | undefined, without: readonly KnownFinding[] = []): GeneratedScenario {
+  randomRun(seed: string, profile: Profile | undefined): GeneratedScenario {
     const input = this.#input;
     const { scenario } = input;
     const classes = classesOfSeed(seed, classesOf(scenario));
-    const { data, situations }: GeneratedScenario =
+    const { data }: GeneratedScenario =
       scenario.programs === undefined
-        ? { data: withoutClasses(drawProtocolRun(RandomStream.ofSeed(seed), input, classes), input.data, without) }
-        : drawProgramRun(this.#generatorOf(defined(profile, 'the profile of programs')), seed, without);
+        ? { data: drawProtocolRun(RandomStream.ofSeed(seed), input, classes) }
+        : drawProgramRun(this.#generatorOf(defined(profile, 'the profile of programs')), seed);
     const { chaos: _, ...drawn } = data;
     // `at-least: 0`: the run is valid even if a generated fault never happens.
     const optional = randomFaultRates(scenario).flatMap(([name, ppm]) => (ppm === 0 ? [[name, 0]] : []));
-    return { data: withDrawn(drawn, { 'at-least': Object.fromEntries(optional) }), situations };
+    return { data: withDrawn(drawn, { 'at-least': Object.fromEntries(optional) }) };
   }
 }

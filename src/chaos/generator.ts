@@ -21,8 +21,6 @@ import { singleMessages } from './situations/traffic.ts';
 export interface GeneratedScenario {
   /** The data of a scenario file without `chaos`. */
   readonly data: ScenarioFragment;
-  /** Their rows and columns in the table. Undefined for the random run of a protocol. */
-  readonly situations?: readonly { readonly kind: string; readonly program: string | null }[] | undefined;
 }
 
 /** One entry of a scenario's `situations`. */

@@ -8,7 +8,7 @@ import type { Effect } from '../judge/index.ts';
 import type { GeneratedScenario, Generator, NamedScript } from './generator.ts';
 import { endOf } from './generator.ts';
 import type { TimedFault } from './script.ts';
-import { cellOf, type Situation, type SituationKind } from './situations/define.ts';
+import type { Situation, SituationKind } from './situations/define.ts';
 import { families, profilingKinds } from './situations/index.ts';
 
 /** A situation as reports know it. */
@@ -79,7 +79,7 @@ export class Plan {
       index === 0 ? this.#generator.firstScriptOf(situation) : this.#generator.scriptOf(situation),
     );
     const kinds = situations.map(({ kind }) => kind);
-    return { ...this.#generator.scenarioOf(scripts, kinds), situations: situations.map(cellOf) };
+    return this.#generator.scenarioOf(scripts, kinds);
   }
 
   /** Each fault of the situation must strike, and traffic must meet it. */

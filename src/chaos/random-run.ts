@@ -3,14 +3,12 @@
  * two faults, or luck. Each seed uses only a few kinds, because faults mask each other (swarm testing: Groce et al.,
  * ISSTA 2012).
  */
-import type { KnownFinding } from '../scenario/index.ts';
 import { latencyDistribution } from '../simulator/index.ts';
 import { endOf, type GeneratedScenario, type Generator, type NamedScript } from './generator.ts';
-import { isAbout } from './known.ts';
 import { drawParameters } from './parameters.ts';
 import { metro } from './protocols/outages.ts';
 import { RandomStream, type ScenarioFragment } from './random-stream.ts';
-import { cellOf, type Situation } from './situations/define.ts';
+import type { Situation } from './situations/define.ts';
 import { families } from './situations/index.ts';
 
 /** The cost of a run's situations in events, and their number. */
@@ -20,15 +18,8 @@ const maxSituations = 8;
 const maxKinds = 4;
 const maxOverlap = 3;
 
-/**
- * Seed 1 has no faults, so `tutti run` is a first check of a scenario. The situations of the entries in `without` are
- * drawn and then left out, so all others stay as they are.
- */
-export function drawProgramRun(
-  generator: Generator,
-  seed: string,
-  without: readonly KnownFinding[],
-): GeneratedScenario {
+/** Seed 1 has no faults, so `tutti run` is a first check of a scenario. */
+export function drawProgramRun(generator: Generator, seed: string): GeneratedScenario {
   const random = RandomStream.ofSeed(seed);
   const isFirst = seed === '1';
   const candidates = families
@@ -54,13 +45,10 @@ export function drawProgramRun(
   const last = swarm.find((situations) => !ordinary.includes(situations));
   const draw = (situations: readonly Situation[], startUs = 0) => {
     const parameters = drawParameters(random, generator.usual, generator.system.profile, extraUs);
-    const situation = random.oneOf(situations);
-    const cell = cellOf(situation);
-    const isLeftOut = without.some((known) => isAbout(known, cell));
-    return { ...generator.scriptOf(situation, parameters, startUs), cell, isLeftOut };
+    return generator.scriptOf(random.oneOf(situations), parameters, startUs);
   };
   // Each inner list overlaps.
-  const drawn: ReturnType<typeof draw>[][] = [];
+  const drawn: NamedScript[][] = [];
   const sum = (of: (script: NamedScript) => number) =>
     drawn.reduce((total, scripts) => total + of(overlap(scripts)), 0);
   while (ordinary.length > 0 && drawn.length < maxSituations && sum((script) => generator.costOf(script)) < maxCost) {
@@ -77,12 +65,8 @@ export function drawProgramRun(
     (sum(endOf) > limits.virtualUs || sum((script) => generator.costOf(script)) > limits.events)
   )
     drawn.pop();
-  const numbered = drawn.flatMap((scripts, index) => {
-    const kept = overlap(scripts.filter(({ isLeftOut }) => !isLeftOut));
-    return kept.name === '' ? [] : { ...kept, name: `${index + 1}. ${kept.name}` };
-  });
-  const situations = drawn.flat().flatMap(({ cell, isLeftOut }) => (isLeftOut ? [] : cell));
-  return { ...generator.scenarioOf(numbered, [], environment), situations };
+  const numbered = drawn.map(overlap).map((script, index) => ({ ...script, name: `${index + 1}. ${script.name}` }));
+  return generator.scenarioOf(numbered, [], environment);
 }
 
 function overlap(scripts: readonly NamedScript[]): NamedScript {

@@ -7,6 +7,7 @@ import { isAbsolute, relative } from 'node:path';
 import type { Finding, Role, Violation } from '../contract/index.ts';
 import { fileHashes, folderListings } from '../harness/fingerprint.ts';
 import { type PreparedScenario, runOptionsOf, scenarioForSchedule } from '../harness/prepare.ts';
+import { acceptedFaultsOf } from '../judge/index.ts';
 import {
   type Execution,
   endsAtRealLimit,
@@ -16,6 +17,7 @@ import {
   type RunResult,
   runWithDetails,
 } from '../run/index.ts';
+import type { AcceptedFaults } from '../scenario/index.ts';
 import { type Checkpoints, type DivergenceWindow, findDivergence, type Simulator } from '../simulator/index.ts';
 import { hashText, type Schedule } from '../simulator/random/index.ts';
 
@@ -26,7 +28,9 @@ export const failureFormat = 3;
 export interface FailureViolation extends Omit<Finding, 'nodes' | 'difference'>, Pick<Violation, 'isAboutProbes'> {
   /** Such as `persisted`. */
   readonly property: string;
-  /** Such as `persisted/accepted-lost`. Equal signatures mean the same failure. */
+  /** Such as `persisted/accepted-lost`. */
+  readonly rule: string;
+  /** Equal signatures mean the same bug. */
   readonly signature: string;
   /** The violating event; for a stuck run, the last one. */
   readonly event: number;
@@ -44,8 +48,6 @@ export interface Failure {
   readonly scenario: Readonly<Record<string, unknown>>;
   /** The file that the scenario came from, if any. Relative to the folder where tutti ran. */
   readonly scenarioFile?: string;
-  /** Under `chaos`: the situations in the run as it was found. A random run of a protocol has none. */
-  readonly situations?: readonly { readonly kind: string; readonly program: string | null }[];
   /** The value of `--protocol`. A path is relative to the folder where tutti ran. */
   readonly protocol?: string;
   /** For programs: the folder of the scenario, where their paths start. Relative to the folder where tutti ran. */
@@ -66,6 +68,8 @@ export interface Failure {
   /** The seed, or the explicit faults, operations and random values of the run. */
   readonly schedule: Schedule;
   readonly violation: FailureViolation;
+  /** The classes of faults under which the finding has struck. `any` if it needs no fault. */
+  readonly faults: AcceptedFaults;
   /** Number of nodes of each role. Undefined if the file does not have it. */
   readonly cluster?: NodeCounts;
   /** The kinds of the run's other findings, if it has any. */
@@ -160,13 +164,12 @@ export function failureOfRun(
   const binaries = prepared.binaries();
   const folders = folder === undefined ? {} : folderListings(execution.filesRead, folder);
   const [, ...otherKinds] = kindsOfFindings(result);
-  const isTimeout = endsAtRealLimit(violation.signature);
+  const isTimeout = endsAtRealLimit(violation.rule);
   return {
     format: failureFormat,
     toolVersion,
     scenario: data,
     ...(scenarioFile !== undefined && { scenarioFile: relativeToFolder(scenarioFile) }),
-    ...(prepared.situations && { situations: prepared.situations }),
     ...(protocolSpecifier !== undefined && { protocol: relativeToFolder(protocolSpecifier) }),
     ...(folder !== undefined && { folder: relativeToFolder(folder) || '.' }),
     ...(mutant !== undefined && { mutant }),
@@ -178,6 +181,7 @@ export function failureOfRun(
     ...(services?.secretFiles.length && { secretFiles: services.secretFiles }),
     schedule,
     violation,
+    faults: acceptedFaultsOf(result.violations.filter(({ signature }) => signature === violation.signature)),
     ...(otherKinds.length > 0 && { otherKinds }),
     ...(struckFaults.length > 0 && { struckFaults }),
     cluster: nodeCountsOf(execution.simulator),
@@ -265,7 +269,8 @@ export function violationOf(result: RunResult, simulator: Simulator): FailureVio
   const role = spec?.role === 'server' ? spec.program.name : spec?.role;
   return {
     property,
-    signature: `${property}/${check}`,
+    rule: `${property}/${check}`,
+    signature: first.signature,
     ...(kind !== undefined && { kind }),
     description,
     event,

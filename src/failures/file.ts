@@ -16,7 +16,7 @@ import {
 import { isTrustedPath, refusalOfProtocol, trustProjectAround } from '../harness/trust.ts';
 import { ScheduleError, type SetupError } from '../run/index.ts';
 import { errorAt, InputError } from '../scenario/errors.ts';
-import type { InvalidScenario, ScenarioError, SourceLocation } from '../scenario/index.ts';
+import { faultClasses, type InvalidScenario, type ScenarioError, type SourceLocation } from '../scenario/index.ts';
 import type { Schedule } from '../simulator/random/index.ts';
 import { didYouMean, quoteValue } from '../values/wording.ts';
 import { decisionSchema, faultIdSchema } from './decision-schema.ts';
@@ -70,6 +70,7 @@ const scheduleSchema = z.strictObject({
 
 const violationSchema = z.strictObject({
   property: z.string(),
+  rule: z.string(),
   signature: z.string(),
   kind: z.enum(findingKinds).optional(),
   description: z.string(),
@@ -117,10 +118,6 @@ export const failureSchema = z.strictObject({
   toolVersion: z.string().describe('name and version of tutti'),
   scenario: z.record(z.string(), z.unknown()).describe('the data of the scenario file'),
   scenarioFile: z.string().optional().describe('the file of the scenario, seen from where tutti ran'),
-  situations: z
-    .array(z.strictObject({ kind: z.string(), program: z.string().nullable() }))
-    .optional()
-    .describe('the rows and columns of the table whose situations the run had'),
   protocol: z.string().optional().describe('value of --protocol: a name or a file'),
   folder: z.string().optional().describe('for programs: the folder of the scenario, seen from where tutti ran'),
   mutant: z.string().optional(),
@@ -141,6 +138,9 @@ export const failureSchema = z.strictObject({
     .describe('paths of the secrets and environment files that a replay reads'),
   schedule: scheduleSchema.describe('the faults, operations and random decisions of the run'),
   violation: violationSchema,
+  faults: z
+    .union([z.literal('any'), z.array(z.enum(faultClasses)).min(1)])
+    .describe('the classes of faults under which the finding has struck; any if it needs no fault'),
   otherKinds: otherKindsSchema.optional(),
   struckFaults: struckFaultsSchema.optional(),
   cluster: clusterSchema.optional(),

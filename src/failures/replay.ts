@@ -5,8 +5,7 @@
 
 import { defined } from '../base/assert.ts';
 import { itemAt } from '../base/lists.ts';
-import type { Violation } from '../contract/index.ts';
-import { type PreparedScenario, runOptionsOf, withPreferredViolationKind } from '../harness/prepare.ts';
+import { type PreparedScenario, runOptionsOf, withLeadingSignature } from '../harness/prepare.ts';
 import {
   awaitsVariations,
   type Judgement,
@@ -24,8 +23,9 @@ import {
   runWithDetails,
   signatureOf,
   type TimelineStep,
-  withEachKindFirst,
+  withEachSignatureFirst,
 } from '../run/index.ts';
+import type { RunViolation } from '../run/result.ts';
 import { stepOf } from '../run/trace/event-list.ts';
 import type { TraceEntry, Tracer } from '../simulator/index.ts';
 import { type Decisions, faultName, idOf, patternOf } from '../simulator/random/index.ts';
@@ -106,7 +106,7 @@ export function replayOptionsOf(failure: Failure, prepared: PreparedScenario): R
   const { schedule, violation } = failure;
   // A failure must repeat its digest, so only a regression goes on for the sake of known findings.
   const keepGoing = failure.expect === 'held' ? keepsGoing(failure, prepared) : failure.keepGoing === true;
-  return { ...runOptionsOf(withPreferredViolationKind(prepared, violation), schedule), keepGoing };
+  return { ...runOptionsOf(withLeadingSignature(prepared, violation), schedule), keepGoing };
 }
 
 /**
@@ -160,7 +160,7 @@ export function replay(
     variations: undefined,
     failure,
     result: { ...reordered, ...causesIn(trace, execution, options, reordered) },
-    otherFindings: withEachKindFirst(reordered)
+    otherFindings: withEachSignatureFirst(reordered)
       .slice(1)
       .map((other) => ({ ...other, timeline: timelineOf(trace, other) })),
     violation,
@@ -200,11 +200,11 @@ export function tryVariation(
   const counted = { result: judgementOf(result), hasRecordedFinding: ran.hasRecordedFinding };
   const [unwaivedKind] = unwaivedKinds(result);
   if (unwaivedKind === undefined) return { ...counted, found: undefined };
-  const leads = (violation: Violation) =>
+  const leads = (violation: RunViolation) =>
     ran.hasRecordedFinding
       ? isRecorded(violation, asFound(failure).violation)
       : kindOfFinding(violation) === unwaivedKind;
-  const failed = withEachKindFirst(result).find(({ violations }) => leads(itemAt(violations, 0))) ?? result;
+  const failed = withEachSignatureFirst(result).find(({ violations }) => leads(itemAt(violations, 0))) ?? result;
   const found = defined(
     failureOfRun(ran.prepared, ran.schedule, toolVersion, { ...ran, result: failed }),
     'the failure of a variation',
@@ -243,7 +243,7 @@ function isSameViolation(found: Replay['violation'], { signature, description }:
 
 /** Several violations may happen in one event; moves the expected one to the front. */
 function withViolationFirst(result: RunResult, signature: string): RunResult {
-  const expected = result.violations.find((each) => `${each.property}/${each.check}` === signature);
+  const expected = result.violations.find((each) => each.signature === signature);
   if (expected === undefined || signatureOf(result) === signature) return result;
   return { ...result, violations: [expected, ...result.violations.filter((each) => each !== expected)] };
 }

@@ -5,8 +5,6 @@
  * It varies the run as it was found. A shrunk run has only the one message that hit the race, and misses it after an edit.
  */
 
-import { isAbout } from '../chaos/index.ts';
-import type { Violation } from '../contract/index.ts';
 import { type Deadline, unlessAborted } from '../harness/deadline.ts';
 import {
   type ExecutedRun,
@@ -14,12 +12,18 @@ import {
   executePrepared,
   type PreparedScenario,
   prepareWith,
-  withPreferredViolationKind,
+  withLeadingSignature,
 } from '../harness/prepare.ts';
-import { type Judgement, judgeRecordedRun, kindOfFinding, nameOfKind, type Waiver } from '../judge/index.ts';
+import {
+  type JudgedFinding,
+  type Judgement,
+  judgeRecordedRun,
+  kindOfFinding,
+  knownWaiver,
+  type Waiver,
+} from '../judge/index.ts';
 import type { RunResult } from '../run/index.ts';
-import { classOfFault } from '../scenario/fault-catalogue.ts';
-import type { KnownFinding } from '../scenario/index.ts';
+import type { RunViolation } from '../run/result.ts';
 import { isOfFault, type Schedule, seedOf } from '../simulator/random/index.ts';
 import { asFound, type Failure, type FailureViolation, type VariationCounts } from './failure.ts';
 
@@ -38,11 +42,11 @@ export function asRecordedRun(
   const { schedule } = failure;
   const { faultCounts, labels } = execution.nemesis;
   const recordedKinds = result.violations.filter((each) => isRecorded(each, failure.violation)).map(kindOfFinding);
-  const waiverOf = (kind: string): Waiver | null => {
+  const waiverOf = (finding: JudgedFinding): Waiver | null => {
+    const { kind } = finding;
     if (recordedKinds.includes(kind)) return null;
-    const names = (entry: KnownFinding) => entry.finding === nameOfKind(kind) && isAboutRun(entry, failure, result);
-    const entries = scenario.known.flatMap((entry, index) => (names(entry) ? index : []));
-    if (entries.length > 0) return { by: 'known', entries };
+    const known = knownWaiver(scenario.known, finding);
+    if (known !== null) return known;
     const wasRecorded = failure.expect === undefined && failure.otherKinds?.includes(kind) === true;
     return wasRecorded ? { by: 'recorded' } : null;
   };
@@ -59,20 +63,12 @@ export function asRecordedRun(
   return { ...result, ...judgement };
 }
 
-/** A run without situations has only classes of faults. */
-function isAboutRun(entry: KnownFinding, { situations }: Failure, { faults }: RunResult): boolean {
-  if (situations !== undefined) return situations.some((cell) => isAbout(entry, cell));
-  const isOfClass = (fault: string) => entry.class !== undefined && classOfFault(fault) === entry.class;
-  return entry.program === undefined && [...faults.keys()].some(isOfClass);
-}
-
 export function hasRecordedFinding({ violations }: Pick<RunResult, 'violations'>, { violation }: Failure): boolean {
   return violations.some((each) => isRecorded(each, violation));
 }
 
-export function isRecorded({ kind, property, check }: Violation, recorded: FailureViolation): boolean {
-  const isSameKind = kind !== undefined && kind === recorded.kind;
-  return isSameKind || `${property}/${check}` === recorded.signature;
+export function isRecorded({ signature }: RunViolation, recorded: FailureViolation): boolean {
+  return signature === recorded.signature;
 }
 
 /** `nth` counts from 1. A failure of a variation has the same variations as the failure that it came from. */
@@ -103,11 +99,7 @@ export function runVariation(
     overrides: varied.schedule.overrides.filter(({ decision }) => isOfFault(decision)),
   };
   const options = { ...extra, keepGoing: keepsGoing(varied, own) };
-  const ran = executePrepared(
-    withPreferredViolationKind({ ...own, situations: failure.situations }, varied.violation),
-    schedule,
-    options,
-  );
+  const ran = executePrepared(withLeadingSignature(own, varied.violation), schedule, options);
   const result = asRecordedRun(ran, varied, own, varied.struckFaults);
   return { ...ran, result, schedule, hasRecordedFinding: hasRecordedFinding(result, varied) };
 }

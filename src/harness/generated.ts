@@ -5,13 +5,11 @@ import {
   Chaos,
   type GeneratedScenario,
   isMeant,
-  kindNames,
   measureProfile,
   type Plan,
   type Profile,
   type TracedRun,
 } from '../chaos/index.ts';
-import { findingKinds, roles } from '../contract/index.ts';
 import { execute } from '../run/execution.ts';
 import { knownNamesOf, type RunOptions } from '../run/index.ts';
 import { errorAt, InputError, type ScenarioError } from '../scenario/errors.ts';
@@ -55,50 +53,13 @@ function withoutKnown(data: Source['data']): Source['data'] {
 
 const inputs = new WeakMap<Source['data'], Source['data']>();
 
-/** The mistakes in the section `known`. */
-export function knownFindingErrors({ scenario, errorAt: errorAtPath }: ParsedScenario): readonly ScenarioError[] {
-  const { known, chaos, programs } = scenario;
-  if (known.length > 0 && chaos === undefined)
-    return [errorAtPath(['known'], 'known findings need chaos', 'a written scenario states its finding in `expect`')];
-  const findings = [...findingKinds, 'crashed'];
-  const names = programs?.map(({ name }) => name) ?? [...roles];
-  return known.flatMap(({ finding, situation, class: faultClass, program }, index) => {
-    const error = (key: string, message: string, remedy: string) => errorAtPath(['known', index, key], message, remedy);
-    // A protocol may have checks of its own.
-    if (programs !== undefined && !findings.includes(finding)) {
-      const message = `there is no finding "${finding}"${didYouMean(finding, findings)}`;
-      return error('finding', message, `findings are ${findings.join(', ')}`);
-    }
-    if ((situation === undefined) === (faultClass === undefined))
-      return errorAtPath(
-        ['known', index],
-        'expected either situation or class',
-        'tutti explore prints the lines to paste',
-      );
-    if (situation?.includes('/')) {
-      const remedy = `write ${situation.split('/')[0]}, and name the program with the key program`;
-      return error('situation', 'the parts after a slash, such as a step, change with the code', remedy);
-    }
-    if (situation !== undefined && !kindNames.includes(situation)) {
-      const message = `there is no situation "${situation}"${didYouMean(situation, kindNames)}`;
-      return error('situation', message, 'tutti plan lists the names');
-    }
-    if (program === undefined || names.includes(program)) return [];
-    const message = `there is no program "${program}"${didYouMean(program, names)}`;
-    return error('program', message, `programs are ${names.join(', ')}`);
-  });
-}
-
-export function withGenerated<Prepared extends Source>(
-  prepared: Prepared,
-  { data, situations }: GeneratedScenario,
-): Prepared {
+export function withGenerated<Prepared extends Source>(prepared: Prepared, { data }: GeneratedScenario): Prepared {
   const parsed = parseChanged(prepared, data);
   if ('errors' in parsed)
     throw new Error(`chaos made a wrong scenario of ${prepared.file}: ${parsed.errors[0]?.message}`);
-  // The generated data has no `known`, but its runs must go on after a known finding.
+  // The generated data has no `known`, but its runs are judged with it.
   const scenario = { ...parsed.scenario, isDrawn: true as const, known: prepared.scenario.known };
-  return { ...prepared, scenario, data: parsed.data, isGenerated: true, situations };
+  return { ...prepared, scenario, data: parsed.data, isGenerated: true };
 }
 
 /** By the data of a scenario. */

@@ -3,8 +3,8 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, extname, resolve } from 'node:path';
 import { defined } from '../base/assert.ts';
-import type { GeneratedScenario, Profile } from '../chaos/index.ts';
-import type { ContractViolation, FindingKind, Protocol } from '../contract/index.ts';
+import type { Profile } from '../chaos/index.ts';
+import type { ContractViolation, Protocol } from '../contract/index.ts';
 import { kindOf } from '../files/read.ts';
 import { ProgramError, programSystem } from '../programs/index.ts';
 import {
@@ -37,7 +37,7 @@ import { didYouMean } from '../values/wording.ts';
 import { registry } from './built-in-protocols.ts';
 import { readCompose } from './compose.ts';
 import { binaryBuilds, builtInProtocolFingerprint, programsFingerprint } from './fingerprint.ts';
-import { chaosOf, completeProfile, knownFindingErrors, profileOf, withGenerated } from './generated.ts';
+import { chaosOf, completeProfile, profileOf, withGenerated } from './generated.ts';
 import { loadProtocol } from './load-protocol.ts';
 import { missingPartOf } from './program-files.ts';
 import { refusalOfCompose, refusalOfProgram, trustFile, trustProgram } from './trust.ts';
@@ -91,11 +91,10 @@ export interface PreparedScenario extends ParsedScenario {
   readonly fingerprint: string;
   /** A shorter time limit for handlers than the scenario's. It speeds up shrinking when a handler never returns. */
   readonly handlerMs?: number;
-  /** The kind of violation to report first, if a run has several. */
-  readonly leadingKind?: string | undefined;
+  /** The signature of the finding to report first, if a run has several. */
+  readonly leadingSignature?: string | undefined;
   /** Whether `chaos` generated this scenario. */
   readonly isGenerated?: true;
-  readonly situations?: GeneratedScenario['situations'];
 }
 
 /**
@@ -138,10 +137,7 @@ export function prepare(
       ? loadedProtocol(defined(protocols.get(scenario.protocol), 'the protocol'), chosen)
       : loadedPrograms(scenario.programs, { ...parsed, file, folder, isUntrusted }, chosen);
   if ('errors' in loaded) return loaded;
-  const errors = [
-    ...(input.mutant === undefined ? [] : unknownMutantErrors(input.mutant, loaded.system)),
-    ...(isUntrusted ? [] : knownFindingErrors(parsed)),
-  ];
+  const errors = input.mutant === undefined ? [] : unknownMutantErrors(input.mutant, loaded.system);
   if (errors.length > 0) return { errors };
   const mutant = input.mutant ?? scenario.mutant;
   const isUsersFile = !isUntrusted && kindOf(file) === 'file';
@@ -230,10 +226,12 @@ export function prepareWith(
   data: PreparedScenario['data'],
   set: readonly string[] = [],
 ): PreparedScenario | undefined {
-  const { file, scenarioFile, folder, mutant, handlerMs, leadingKind } = prepared;
+  const { file, scenarioFile, folder, mutant, handlerMs, leadingSignature } = prepared;
   const input = { file, scenarioFile, folder, text: JSON.stringify(data), set, mutant, isUntrusted: true };
   const changed = prepare(input, prepared.chosen, () => defined(prepared.services, 'the compose file'));
-  return 'errors' in changed ? undefined : { ...changed, leadingKind, ...(handlerMs !== undefined && { handlerMs }) };
+  return 'errors' in changed
+    ? undefined
+    : { ...changed, leadingSignature, ...(handlerMs !== undefined && { handlerMs }) };
 }
 
 /**
@@ -254,12 +252,12 @@ export function scenarioForSchedule(
   return withGenerated(prepared, chaosOf(prepared, onProgress).randomRun(seedOf(schedule) ?? scenario.seed, profile));
 }
 
-/** Makes runs report this kind of violation first. A run may have several; a saved failure names one. */
-export function withPreferredViolationKind(
+/** Makes runs report the finding with this signature first. A run may have several; a saved failure names one. */
+export function withLeadingSignature(
   prepared: PreparedScenario,
-  finding: { readonly kind?: FindingKind | undefined; readonly signature?: string } = {},
+  finding: { readonly signature?: string } = {},
 ): PreparedScenario {
-  return { ...prepared, leadingKind: finding.kind ?? finding.signature };
+  return { ...prepared, leadingSignature: finding.signature };
 }
 
 /** The short time limit of a handler. Every run with a handler that never returns takes this long. */
@@ -281,7 +279,7 @@ export function runOptionsOf(given: PreparedScenario, schedule: Schedule): RunOp
     system,
     mutant,
     schedule,
-    leadingKind: prepared.leadingKind,
+    leadingSignature: prepared.leadingSignature,
   };
 }
 

@@ -6,6 +6,7 @@ import { allRunsPpm, questionOfUnmet, type UnmetExpectation, unmet } from './exp
 import { doubtsOf, isHalted, judgeRun, type RunFacts } from './run.ts';
 import {
   isCoverageGap,
+  type JudgedFinding,
   type Judgement,
   merge,
   type OpenQuestion,
@@ -23,7 +24,7 @@ export interface Recording {
   /** A fault of the recorded run that this variation lacks. */
   readonly missedFault: string | undefined;
   /** Gives the recorded finding no waiver. */
-  waiverOf(kind: string): Waiver | null;
+  waiverOf(finding: JudgedFinding): Waiver | null;
 }
 
 /** `held` means that the run shows that the recorded finding is absent, and has no new one. */

@@ -3,7 +3,16 @@
 export { type BatchDimension, judgeBatch } from './batch.ts';
 export { allRunsPpm, anyRunPpm, type UnmetExpectation } from './expectations.ts';
 export { awaitsVariations, conclusiveRuns, judgeFix, judgeRecordedRun, withUnexplainedDifference } from './fix.ts';
-export { judgeLog, judgeRun, kindOfFinding, nameOfKind, type ReachedLimit, type RunFacts } from './run.ts';
+export {
+  acceptedFaultsOf,
+  judgeLog,
+  judgeRun,
+  kindOfFinding,
+  knownWaiver,
+  nameOfKind,
+  type ReachedLimit,
+  type RunFacts,
+} from './run.ts';
 export {
   divergence,
   incomplete,
@@ -15,6 +24,7 @@ export {
 } from './search.ts';
 export { type Effect, judgeCell, judgeSituation, missingEffect, notRun, type SituationFacts } from './situation.ts';
 export {
+  type FindingIdentity,
   isUnwaived,
   type JudgedFinding,
   type Judgement,
@@ -23,6 +33,7 @@ export {
   type OpenQuestion,
   questionKinds,
   unwaivedKinds,
+  unwaivedSignatures,
   type Verdict,
   type Waiver,
   waive,

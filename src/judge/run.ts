@@ -1,7 +1,7 @@
 /** Judges one run, and one recorded log. */
 import { excuses, type LedgerEntry, type MessageCounts } from '../checker/index.ts';
 import type { Violation } from '../contract/index.ts';
-import type { Expectation } from '../scenario/index.ts';
+import { type AcceptedFaults, type Expectation, faultClasses, type KnownFinding } from '../scenario/index.ts';
 import {
   allRunsPpm,
   missingFinding,
@@ -10,7 +10,14 @@ import {
   questionOfUnmet,
   type UnmetExpectation,
 } from './expectations.ts';
-import { type JudgedFinding, type Judgement, merge, type OpenQuestion } from './verdict.ts';
+import {
+  type FindingIdentity,
+  type JudgedFinding,
+  type Judgement,
+  merge,
+  type OpenQuestion,
+  type Waiver,
+} from './verdict.ts';
 
 /** The limit that has ended a run. `key` is the one in the scenario's `limits`; null for a real resource. */
 export interface ReachedLimit {
@@ -21,7 +28,7 @@ export interface ReachedLimit {
 /** The facts of a run that decide its verdict. */
 export interface RunFacts {
   /** The findings. A run that is stuck, and a program that has crashed, are among them. */
-  readonly violations: readonly Violation[];
+  readonly violations: readonly (Violation & FindingIdentity)[];
   readonly counts: Pick<MessageCounts, 'ledger'>;
   readonly audit: { readonly isHistoryUnchecked: boolean } | null;
   readonly limit: ReachedLimit | null;
@@ -38,20 +45,22 @@ export interface RunFacts {
 
 type NamedFinding = Pick<Violation, 'kind' | 'property' | 'check' | 'description'>;
 
-/** Such as `lost`, or `contract/threw`. Reports show one finding of each kind. */
+/** Such as `lost`, or `contract/threw`. */
 export function kindOfFinding({ kind, property, check }: Omit<NamedFinding, 'description'>): string {
   return kind ?? `${property}/${check}`;
 }
 
-/** The word for a kind of finding in reports, and in `known`. A broken invariant has the name of its check. */
+/** The word for a kind of finding in reports. A broken invariant has the name of its check. */
 export function nameOfKind(kind: string): string {
   return kind === 'contract/threw' ? 'crashed' : kind.replace(/^.*\//, '');
 }
 
-/** Only `expect` waives findings here. `known` needs the situation, so a search adds those waivers. */
-export function judgeRun(run: RunFacts, expect: Expectation): Judgement {
+/** `expect` and `known` are the scenario's waivers. */
+export function judgeRun(run: RunFacts, expect: Expectation, known: readonly KnownFinding[] = []): Judgement {
   const expected = expect.kind === 'violated' ? expect.names : [];
-  const findings = run.violations.map((violation) => judgeFinding(violation, expected));
+  const findings = run.violations.map((violation) =>
+    judgeFinding(violation, expectedWaiver(expected, violation) ?? knownWaiver(known, violation)),
+  );
   const lacksExpected = expected.length > 0 && findings.length === 0;
   return merge({
     findings,
@@ -59,14 +68,36 @@ export function judgeRun(run: RunFacts, expect: Expectation): Judgement {
   });
 }
 
+function judgeFinding(finding: NamedFinding & FindingIdentity, waiver: Waiver | null): JudgedFinding {
+  const { description, signature, situation, faults } = finding;
+  return { kind: kindOfFinding(finding), description, signature, situation, faults, waiver };
+}
+
 /** `expected` names kinds of findings, such as `lost`, and properties, such as `persisted`. */
-function judgeFinding(finding: NamedFinding, expected: readonly string[] = []): JudgedFinding {
-  const isExpected = expected.some((name) => name === finding.kind || name === finding.property);
-  return {
-    kind: kindOfFinding(finding),
-    description: finding.description,
-    waiver: isExpected ? { by: 'expect' } : null,
-  };
+function expectedWaiver(expected: readonly string[], { kind, property }: NamedFinding): Waiver | null {
+  return expected.some((name) => name === kind || name === property) ? { by: 'expect' } : null;
+}
+
+/** An entry accepts a finding with its signature, if the finding has struck under one of its classes of faults. */
+export function knownWaiver(known: readonly KnownFinding[], { signature, faults }: FindingIdentity): Waiver | null {
+  const acceptsFaults = ({ faults: accepted }: KnownFinding) =>
+    accepted === 'any' || faults.some((faultClass) => accepted.includes(faultClass));
+  const entry = known.findIndex((each) => each.finding === signature && acceptsFaults(each));
+  return entry < 0 ? null : { by: 'known', entry };
+}
+
+/**
+ * The `faults` of an entry that accepts all these findings. A finding under several classes adds a class only if no
+ * other finding has one of them, and then the harshest.
+ */
+export function acceptedFaultsOf(findings: readonly Pick<FindingIdentity, 'faults'>[]): AcceptedFaults {
+  const accepted = new Set<string>();
+  for (const { faults } of findings.toSorted((one, other) => one.faults.length - other.faults.length)) {
+    const harshest = faultClasses.findLast((faultClass) => faults.includes(faultClass));
+    if (harshest === undefined) return 'any';
+    if (!faults.some((faultClass) => accepted.has(faultClass))) accepted.add(harshest);
+  }
+  return faultClasses.filter((faultClass) => accepted.has(faultClass));
 }
 
 /** The questions that may hide a finding. A waiver answers none of them. */
@@ -151,9 +182,14 @@ export interface LogFacts {
 
 export function judgeLog(log: LogFacts): Judgement {
   return merge({
-    findings: log.violations.map((violation) => judgeFinding(violation)),
+    findings: log.violations.map((violation) => judgeFinding({ ...violation, ...identityInLog(violation) }, null)),
     questions: questionsOfLog(log),
   });
+}
+
+/** A log has no trace, so its findings differ only by their kind. */
+function identityInLog(finding: NamedFinding): FindingIdentity {
+  return { signature: kindOfFinding(finding), situation: null, faults: [] };
 }
 
 function questionsOfLog({ deliveries, ledger, isComplete, isFinished }: LogFacts): readonly OpenQuestion[] {

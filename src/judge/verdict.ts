@@ -1,18 +1,27 @@
 /** The three verdicts, and the one function that decides between them. Source: Jepsen's `merge-valid`. */
+import type { FaultClass } from '../scenario/index.ts';
 
 /** `violated`: a finding has no waiver. `unknown`: else, a question is open. `held`: else. */
 export type Verdict = 'held' | 'violated' | 'unknown';
 
 /**
  * - `expect`: the scenario's `expect` names the finding.
- * - `known`: these entries of the scenario's `known` name it. They count from 0.
+ * - `known`: this entry of the scenario's `known` accepts it. Entries count from 0.
  * - `recorded`: a replay tests the fix of another finding, and the recorded run had this one too.
  */
-export type Waiver =
-  | { readonly by: 'expect' | 'recorded' }
-  | { readonly by: 'known'; readonly entries: readonly number[] };
+export type Waiver = { readonly by: 'expect' | 'recorded' } | { readonly by: 'known'; readonly entry: number };
 
-export interface JudgedFinding {
+/** The facts of a finding that tell which bug it is, and where it has struck. */
+export interface FindingIdentity {
+  /** A phrase without ids, times or situations. Findings with one signature count as one bug. */
+  readonly signature: string;
+  /** The situation that it belongs to. Null outside of situations. */
+  readonly situation: string | null;
+  /** The classes of faults under which it has struck. Empty only if no fault came before it. */
+  readonly faults: readonly FaultClass[];
+}
+
+export interface JudgedFinding extends FindingIdentity {
   /** Such as `lost` or `stuck`. For a broken invariant or contract, `property/check`. */
   readonly kind: string;
   readonly description: string;
@@ -69,9 +78,17 @@ export function unwaivedKinds({ findings }: Pick<Judgement, 'findings'>): readon
   return [...new Set(findings.filter(isUnwaived).map(({ kind }) => kind))];
 }
 
+/** Each signature once, in order. */
+export function unwaivedSignatures({ findings }: Pick<Judgement, 'findings'>): readonly string[] {
+  return [...new Set(findings.filter(isUnwaived).map(({ signature }) => signature))];
+}
+
 /** Asks for the waiver of each finding that has none. Other findings, and all questions, stay as they are. */
-export function waive<Judged extends Judgement>(judged: Judged, waiverOf: (kind: string) => Waiver | null): Judged {
-  const findings = judged.findings.map((finding) => ({ ...finding, waiver: finding.waiver ?? waiverOf(finding.kind) }));
+export function waive<Judged extends Judgement>(
+  judged: Judged,
+  waiverOf: (finding: JudgedFinding) => Waiver | null,
+): Judged {
+  const findings = judged.findings.map((finding) => ({ ...finding, waiver: finding.waiver ?? waiverOf(finding) }));
   return { ...judged, ...merge({ findings, questions: judged.questions }) };
 }
 

@@ -7,6 +7,7 @@ import { z } from 'zod';
 import { excuseReasons } from '../checker/index.ts';
 import { findingKinds, guaranteeValues } from '../contract/index.ts';
 import { questionKinds } from '../judge/index.ts';
+import { faultClasses } from '../scenario/index.ts';
 
 const countSchema = z.int().nonnegative();
 const countsSchema = z.record(z.string(), countSchema);
@@ -16,14 +17,24 @@ const verdictSchema = z
 const questionsSchema = z
   .array(z.strictObject({ kind: z.enum(questionKinds), reason: z.string(), remedy: z.string() }))
   .readonly();
+const faultClassesSchema = z.array(z.enum(faultClasses)).readonly();
 const waiverSchema = z.union([
   z.strictObject({ by: z.enum(['expect', 'recorded']) }),
-  z.strictObject({ by: z.literal('known'), entries: z.array(countSchema).readonly().describe('indexes in `known`') }),
+  z.strictObject({ by: z.literal('known'), entry: countSchema.describe('index in `known`') }),
 ]);
 const judgementFields = {
   verdict: verdictSchema,
   findings: z
-    .array(z.strictObject({ kind: z.string(), description: z.string(), waiver: waiverSchema.nullable() }))
+    .array(
+      z.strictObject({
+        kind: z.string(),
+        signature: z.string(),
+        description: z.string(),
+        situation: z.string().nullable(),
+        faults: faultClassesSchema.describe('the classes of faults under which it has struck'),
+        waiver: waiverSchema.nullable(),
+      }),
+    )
     .readonly(),
   questions: questionsSchema,
 };
@@ -36,7 +47,7 @@ const plannedSchema = z
 
 const failureSchema = z.strictObject({
   ...scenarioFields,
-  signature: z.string().describe('property and check'),
+  signature: z.string().describe('findings with one signature count as one bug'),
   description: z.string(),
   seed: z.string().describe('the seed of the failure file'),
   planned: plannedSchema,

@@ -1,6 +1,6 @@
 /** The log of a run as text, in the layout of `docker compose logs --timestamps`. */
 import { itemAt } from '../base/lists.ts';
-import { describeEvent, type NameOf, type RunResult, signatureOf, withEachKindFirst } from '../run/index.ts';
+import { describeEvent, type NameOf, type RunResult, signatureOf, withEachSignatureFirst } from '../run/index.ts';
 import { printable } from '../run/trace/describe.ts';
 import { type LogEntry, printableLines } from '../run/trace/run-log.ts';
 import { type Colors, formatTimestamp } from './format.ts';
@@ -25,7 +25,7 @@ export function findingLogLine(result: RunResult): LogLine {
 
 /** The first finding of each kind, in the order of events. */
 export function findingLogLines(result: RunResult): LogLine[] {
-  const lines = signatureOf(result) === undefined ? [] : withEachKindFirst(result).map(findingLogLine);
+  const lines = signatureOf(result) === undefined ? [] : withEachSignatureFirst(result).map(findingLogLine);
   return lines.sort((one, other) => one.event - other.event);
 }
 

@@ -92,7 +92,6 @@ export function resultTable(table: PlanTable, out: string, unwritten: ReadonlySe
       { label: 'checked', lines: checkedLines(runs) },
       { label: 'waits', lines: [...slowestLines(runs), ...slowestWithoutFaults(situations)] },
       { label: 'tried', lines: triedLines(runs.filter(({ verdict }) => verdict === 'held')) },
-      { label: 'accept', lines: acceptLines(table) },
     ],
     advice: adviceOf(table).slice(0, maxAdvice),
   };
@@ -126,9 +125,8 @@ function findingsText({ findings }: Judgement): string {
   return (unwaived.length > 0 ? unwaived : findings).map(findingLabel).join(', ');
 }
 
-/** `lost in power-loss of db` */
-function nameOfKnown({ finding, situation, class: faultClass, program }: KnownFinding): string {
-  return `${finding} in ${situation ?? faultClass}${program === undefined ? '' : ` of ${program}`}`;
+function nameOfKnown({ finding }: KnownFinding): string {
+  return finding;
 }
 
 function describeKnown(entry: KnownFinding): string {
@@ -137,20 +135,6 @@ function describeKnown(entry: KnownFinding): string {
 
 function staleLine(entry: KnownFinding): string {
   return `the known finding "${nameOfKnown(entry)}" did not happen; if it is fixed, remove its entry`;
-}
-
-/** A sentence, and then YAML. */
-function acceptLines({ testCase, suggestedEntries }: PlanTable): string[] {
-  if (suggestedEntries.length === 0) return [];
-  const lineOf = (entry: PlanTable['suggestedEntries'][number]) =>
-    `  - { ${Object.entries({ ...entry, reason: 'TODO' })
-      .map(([key, value]) => `${key}: ${value}`)
-      .join(', ')} }`;
-  return [
-    `to live with a finding and search on, add its line to ${testCase.file}:`,
-    'known:',
-    ...suggestedEntries.map(lineOf),
-  ];
 }
 
 function randomCellOf({ randomRuns, randomFindings }: PlanTable, pathsOf: PathsOf): TableCell {

@@ -58,8 +58,8 @@ export interface RunOptions {
   readonly onProgress?: ((progress: Progress) => void) | undefined;
   /** Called at once if a program fails, or a client keeps failing, before any fault. Gets each text once. */
   readonly onNotice?: ((text: string) => void) | undefined;
-  /** If the run has several violations, one of this kind comes first. An allowed exit of this kind counts as one. */
-  readonly leadingKind?: string | undefined;
+  /** A finding with this signature comes first. An allowed exit with this signature counts as a finding. */
+  readonly leadingSignature?: string | undefined;
   /** False makes the checker store each delivery by itself. The result is the same. */
   readonly compressesDeliveries?: boolean;
 }

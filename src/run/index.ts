@@ -17,11 +17,12 @@ export {
   type RunIdentity,
   type RunResult,
   type RunUsage,
+  ruleOf,
   type SituationResult,
   type Stuck,
   signatureOf,
   type TimelineStep,
-  withEachKindFirst,
+  withEachSignatureFirst,
 } from './result.ts';
 export { rejectMisuse, run, runWithDetails } from './run.ts';
 export { checkDeterminism, type SelfCheck } from './self-check.ts';

@@ -1,10 +1,15 @@
 /** The result of a run as plain data. */
 
 import { defined } from '../base/assert.ts';
-import { itemAt } from '../base/lists.ts';
 import type { MessageCounts, Persistence } from '../checker/index.ts';
 import type { Guarantees, MessageId, NodeId, Violation } from '../contract/index.ts';
-import { type Judgement, kindOfFinding, type ReachedLimit, type UnmetExpectation } from '../judge/index.ts';
+import {
+  type FindingIdentity,
+  type Judgement,
+  kindOfFinding,
+  type ReachedLimit,
+  type UnmetExpectation,
+} from '../judge/index.ts';
 import type { NodeOutput, RealUsage, RootCause, SparedVolume } from '../simulator/index.ts';
 
 /** One event that led to a violation: a line of its timeline. */
@@ -47,7 +52,7 @@ export interface CopiesBeforeLoss {
   readonly replicas: readonly ReplicaCopy[];
 }
 
-export interface RunViolation extends Violation {
+export interface RunViolation extends Violation, FindingIdentity {
   /** For a `not-delivered` violation, the name of the client that lacks the message. */
   readonly missedBy?: string | undefined;
 }
@@ -66,12 +71,12 @@ export type FailureReport = Pick<
   | 'faults'
 >;
 
-/** Moves the first finding of `leadingKind`, such as `not-delivered`, to the front. */
-export function withViolationKindFirst(
-  findings: readonly Violation[],
-  leadingKind: string | undefined,
-): readonly Violation[] {
-  const leading = findings.find((finding) => kindOfFinding(finding) === leadingKind);
+/** Moves the first finding with this signature to the front. */
+export function withSignatureFirst(
+  findings: readonly RunViolation[],
+  signature: string | undefined,
+): readonly RunViolation[] {
+  const leading = findings.find((finding) => finding.signature === signature);
   return leading === undefined ? findings : [leading, ...findings.filter((other) => other !== leading)];
 }
 
@@ -85,15 +90,11 @@ export function kindsOfFindings({ violations }: Pick<RunResult, 'violations'>): 
   return [...new Set(violations.map(kindOfFinding))];
 }
 
-/** One copy of a result for each kind of finding in it, with the first violation of that kind in front. */
-export function withEachKindFirst(result: RunResult): readonly RunResult[] {
+/** One copy of a result for each signature in it, with the first finding of that signature in front. */
+export function withEachSignatureFirst(result: RunResult): readonly RunResult[] {
   const { violations } = result;
-  const kinds = violations.map(kindOfFinding);
-  const others = violations.filter((_, index) => index > 0 && kinds.indexOf(itemAt(kinds, index)) === index);
-  return [
-    result,
-    ...others.map((first) => ({ ...result, violations: [first, ...violations.filter((other) => other !== first)] })),
-  ];
+  const [, ...others] = new Set(violations.map(({ signature }) => signature));
+  return [result, ...others.map((signature) => ({ ...result, violations: withSignatureFirst(violations, signature) }))];
 }
 
 export function failureReportOf(result: RunResult): FailureReport {
@@ -189,7 +190,7 @@ export interface RunResult extends Judgement {
    * The distinct errors with which programs crashed by themselves. `restart` started them again, so the run may hold.
    */
   readonly crashes: readonly { readonly program: string; readonly reason: string }[];
-  /** The details of the findings. Those of the checker come first, but one of `RunOptions.leadingKind` leads. */
+  /** The details of the findings. Those of the checker come first, but one of `RunOptions.leadingSignature` leads. */
   readonly violations: readonly RunViolation[];
   /** The checks of messages that the run violates. `violations` has only the first of each kind, and no consequences. */
   readonly failedChecks: readonly string[];
@@ -330,12 +331,17 @@ function upperEdgeOf(bucket: number): number {
   return (16 + (bucket % 16) + 1) * 2 ** shift - 1;
 }
 
-/** The property and check of the first finding, such as `persisted/accepted-lost`. Undefined without a finding. */
+/** Of the first finding. Undefined without a finding. */
 export function signatureOf({ violations: [first] }: Pick<RunResult, 'violations'>): string | undefined {
+  return first?.signature;
+}
+
+/** The property and check of the first finding, such as `persisted/accepted-lost`. Undefined without a finding. */
+export function ruleOf({ violations: [first] }: { readonly violations: readonly Violation[] }): string | undefined {
   return first && `${first.property}/${first.check}`;
 }
 
-/** Whether real time may decide where a run with this signature ends. Its digest does not repeat. */
-export function endsAtRealLimit(signature: string | undefined): boolean {
-  return signature === 'contract/limit-exceeded';
+/** Whether real time may decide where a run that breaks this rule ends. Its digest does not repeat. */
+export function endsAtRealLimit(rule: string | undefined): boolean {
+  return rule === 'contract/limit-exceeded';
 }

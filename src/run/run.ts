@@ -2,24 +2,16 @@
 
 import { defined } from '../base/assert.ts';
 import { nameOfReceiver } from '../contract/guarantees.ts';
-import type { Violation } from '../contract/index.ts';
-import { judgeRun, kindOfFinding, type ReachedLimit } from '../judge/index.ts';
+import { judgeRun, type ReachedLimit } from '../judge/index.ts';
 import { clientNumber, formatDuration } from '../scenario/index.ts';
 import { describeSeed } from '../simulator/random/index.ts';
 import { type Execution, type ExecutionOptions, execute, isEarlyEnd, type RunOptions } from './execution.ts';
-import { judgeExits } from './facts/allowed-exits.ts';
 import { auditOf } from './facts/audit.ts';
 import { boundsOf } from './facts/bounds.ts';
-import { findingsOf } from './facts/findings.ts';
+import { findingsOf, identify, judgeExits } from './facts/findings.ts';
 import { findOversized, hasUnprobedRoom } from './facts/size-limit.ts';
 import { unmetExpectations } from './facts/unmet.ts';
-import {
-  type Histogram,
-  type Percentiles,
-  type RunResult,
-  type RunViolation,
-  withViolationKindFirst,
-} from './result.ts';
+import { type Histogram, type Percentiles, type RunResult, type RunViolation, withSignatureFirst } from './result.ts';
 import { SetupError } from './setup/layout.ts';
 
 /**
@@ -54,8 +46,11 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
   const audit = auditOf(execution);
   // A delivery after a restart does not show that the claimed history has survived.
   const persistence = found.persistence === 'tested' && audit?.isHistoryUnchecked ? 'untestable' : found.persistence;
-  const leadingExits = judgeExits(execution).allowed.filter((exit) => kindOfFinding(exit) === options.leadingKind);
-  const violations = [...findingsOf(execution, found.violations), ...leadingExits];
+  const allowedExits = judgeExits(execution).allowed.map((exit) => identify(exit, execution));
+  const violations = [
+    ...findingsOf(execution, found.violations).map((violation) => identify(violation, execution)),
+    ...allowedExits.filter(({ signature }) => signature === options.leadingSignature),
+  ];
   const oversized = findOversized(execution);
   // A finding, or an unread history, says more than that persistence was not tested.
   const isExplained = violations.length > 0 || audit?.isHistoryUnchecked === true;
@@ -70,7 +65,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     nemesis,
   });
   const facts = {
-    violations: withViolationKindFirst(violations, options.leadingKind).map((each) => withMissedBy(each, execution)),
+    violations: withSignatureFirst(violations, options.leadingSignature).map((each) => withMissedBy(each, execution)),
     counts,
     audit,
     limit: limitReached(execution),
@@ -80,7 +75,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     unmet,
     endedEarly: isEarlyEnd(end),
   };
-  const judgement = judgeRun(facts, scenario.expect);
+  const judgement = judgeRun(facts, scenario.expect, scenario.known);
   const coveragePoints = system.sometimes ?? system.sometimesInSource ?? [];
   return {
     scenario: scenario.name,
@@ -127,7 +122,7 @@ function remarksOf({ diagnosis }: Execution, isFlawless: boolean): Pick<RunResul
   return { warnings: brokenClient === undefined ? warnings : [brokenClient.message, ...warnings], crashes };
 }
 
-function withMissedBy(violation: Violation, { scenario, simulator }: Execution): RunViolation {
+function withMissedBy(violation: RunViolation, { scenario, simulator }: Execution): RunViolation {
   if (violation.kind !== 'not-delivered') return violation;
   const node = simulator.nodes[violation.nodes[0] ?? 0];
   return { ...violation, missedBy: nameOfReceiver(scenario.guarantees, node?.name) };

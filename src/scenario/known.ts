@@ -1,13 +1,23 @@
-/** The `known:` section: findings that the team has accepted. They stay in the table, and fail no search. */
+/** The `known:` section: findings that the team has accepted. They stay in the report, and fail no run. */
 import type { z } from 'zod';
-import { faultClasses } from '../faults/index.ts';
-import { keyword, list, mapping, text } from '../values/fields.ts';
+import { type FaultClass, faultClasses } from '../faults/index.ts';
+import { keyword, list, mapping, oneOf, text } from '../values/fields.ts';
+
+/** `any`: under all faults, and without one. */
+export type AcceptedFaults = 'any' | readonly FaultClass[];
+
+const anyFaults: z.ZodType<AcceptedFaults> = keyword(['any'] as const, ', or a list of classes of faults');
+
+const someClasses: z.ZodType<AcceptedFaults> = list('classes of faults', keyword(faultClasses)).refine(
+  (classes) => classes.length > 0,
+  'expected at least one class of faults, or any',
+);
 
 const entrySchema = mapping({
-  finding: text().describe('The kind of finding, as the table names it: lost, duplicated, stuck, crashed.'),
-  situation: text().optional().describe('The row of the table, such as loses-power-in-traffic.'),
-  class: keyword(faultClasses).optional().describe('In place of situation: all situations of this class of faults.'),
-  program: text().optional().describe('The column of the table. Default: any.'),
+  finding: text().describe('The signature of the finding, as the report prints it.'),
+  faults: oneOf([anyFaults, someClasses], (value) => (Array.isArray(value) ? someClasses : anyFaults)).describe(
+    'The classes of faults under which the finding is accepted, or any.',
+  ),
   reason: text()
     .refine((reason) => reason.trim() !== '', 'expected why this finding is acceptable, found nothing')
     .describe('Why the finding is acceptable, or its ticket.'),

@@ -136,7 +136,7 @@ export const sections = {
     .describe(`The faults that the plan and random runs may use: everything, or a list of ${faultClasses.join(', ')}.`),
   known: knownSchema
     .prefault([])
-    .describe('Accepted findings under chaos: { finding, situation or class, program, reason }. They fail no search.'),
+    .describe('Accepted findings: { finding, faults, reason }. They fail no run. tutti accept writes them.'),
   'event-order': keyword(['fifo', 'random'] as const)
     .prefault('fifo')
     .describe('Order of events in the same microsecond: fifo or random.'),

@@ -15,7 +15,7 @@ export type { Timing } from '../values/timing.ts';
 export type { Range } from '../values/units.ts';
 export type { LatencyPlan, LinkPlan, NetworkPlan, RolePair } from './environment.ts';
 export type { Expectation } from './expect.ts';
-export type { KnownFinding } from './known.ts';
+export type { AcceptedFaults, KnownFinding } from './known.ts';
 export type { ProgramPlan } from './programs.ts';
 export type { Dependency, ReadyCheck } from './readiness.ts';
 export type { TopologyPlan } from './topology.ts';

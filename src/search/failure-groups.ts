@@ -7,7 +7,7 @@
 import { itemAt } from '../base/lists.ts';
 import { kindOfFinding, unwaivedKinds } from '../judge/index.ts';
 import { isAllowedExit } from '../run/facts/allowed-exits.ts';
-import { type RunResult, withEachKindFirst } from '../run/index.ts';
+import { type RunResult, withEachSignatureFirst } from '../run/index.ts';
 import type { RecordedFailure } from './results.ts';
 
 /** The kinds of the findings without a waiver. Each needs a failure file. */
@@ -20,7 +20,7 @@ export function kindsToReport(result: RunResult): readonly string[] {
 /** For each of `kindsToReport`, a copy of the result in which that kind comes first. */
 export function resultsToReport(result: RunResult): readonly RunResult[] {
   const kinds = kindsToReport(result);
-  return kinds.length === 0 ? [] : withEachKindFirst(result).filter((each) => kinds.includes(leadingKindOf(each)));
+  return kinds.length === 0 ? [] : withEachSignatureFirst(result).filter((each) => kinds.includes(leadingKindOf(each)));
 }
 
 export function leadingKindOf({ violations }: RunResult): string {

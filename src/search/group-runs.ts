@@ -94,7 +94,7 @@ async function traceTrouble(
 
   const findingsOfParts = ofParts.flatMap(({ findings }) => findings);
   const inParts = (kind: string) => findingsOfParts.filter((finding) => finding.kind === kind);
-  const judged = waive(result, (kind) => {
+  const judged = waive(result, ({ kind }) => {
     const [first, ...others] = inParts(kind);
     if (first === undefined) return hasStarted ? context.waiverOf(kind, [suspect]) : null;
     return others.some(isUnwaived) ? null : first.waiver;

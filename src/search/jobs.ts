@@ -2,16 +2,14 @@
  * The jobs of one scenario, in order: under `chaos` the groups of its plan, and then seeds. The budget decides only
  * where the list ends.
  */
-import { isDeepStrictEqual } from 'node:util';
 import { defined } from '../base/assert.ts';
 import { itemAt } from '../base/lists.ts';
 import { type Chaos, isMeant, type Plan, type Profile } from '../chaos/index.ts';
-import { chaosOf, profileOf, unknownSituationError, withGenerated } from '../harness/generated.ts';
+import { chaosOf, unknownSituationError } from '../harness/generated.ts';
 import { asScenarioError, type PreparedScenario } from '../harness/prepare.ts';
-import { missingEffect, unwaivedKinds, waive, withQuestions } from '../judge/index.ts';
-import { type RunResult, SetupError } from '../run/index.ts';
+import { missingEffect, withQuestions } from '../judge/index.ts';
+import { SetupError } from '../run/index.ts';
 import { decideGroup, factsOfSituation, type GroupContext } from './group-runs.ts';
-import { entriesFor, knownWaiver } from './known-findings.ts';
 import type { PlannedRun, PlanResults, SituationOutcome } from './results.ts';
 import type { Attempt, Job, JobRunner } from './seed-loop.ts';
 import type { RunRequest } from './workers/seed-tasks.ts';
@@ -109,41 +107,15 @@ export class Jobs {
     return { ...id, run: (runner) => this.#runSeed(runner, { ...id, seed, generated }) };
   }
 
-  /**
-   * A seed, or one given situation. The findings of a random run are known if it holds without the situations that are
-   * known to have them. If that control run fails too, it is judged in the same way, and takes the place of the first.
-   */
-  async #runSeed(runner: JobRunner, request: RunRequest, leftOut: readonly number[] = []): Promise<void> {
+  /** A seed, or one given situation. */
+  async #runSeed(runner: JobRunner, request: RunRequest): Promise<void> {
     const attempt = await runner.attempt(request);
     if (attempt?.result === undefined) return;
     const { result } = attempt;
-    const { known } = this.#prepared.scenario;
-    const { cell, effect, planned = [] } = request;
-    const entries = unwaivedKinds(result).flatMap((kind) => entriesFor(known, kind));
-    const without = [...new Set([...leftOut, ...entries])];
-    const needsControl = entries.length > 0 && cell === undefined;
-    const control = needsControl ? this.#controlRun(request, result, without) : undefined;
-    const mayBeKnown = cell !== undefined || control !== undefined;
-    const waived = mayBeKnown ? waive(result, (kind) => knownWaiver(known, kind, cell && [cell])) : result;
+    const { effect, planned = [] } = request;
     const lacksFinding = effect !== undefined && result.findings.length === 0;
-    const judged = lacksFinding ? withQuestions(waived, missingEffect(effect, factsOfSituation(result))) : waived;
-    if (judged !== result) runner.amend(attempt, judged);
-    runner.record(withFailures(attempt, unwaivedKinds(judged)), { planned, cell: undefined });
-    if (control !== undefined) await this.#runSeed(runner, control, without);
-  }
-
-  /** The random run without the situations of these known findings. Undefined if it has none of them. */
-  #controlRun(
-    request: RunRequest,
-    { generatedScenario }: RunResult,
-    without: readonly number[],
-  ): RunRequest | undefined {
-    const { scenario } = this.#prepared;
-    const profile = scenario.programs && (this.#profile ?? profileOf(this.#prepared));
-    const entries = without.map((index) => itemAt(scenario.known, index));
-    const generated = chaosOf(this.#prepared).randomRun(request.seed, profile, entries);
-    const isSame = isDeepStrictEqual(withGenerated(this.#prepared, generated).data, generatedScenario);
-    return isSame ? undefined : untimed({ ...request, generated });
+    if (lacksFinding) runner.amend(attempt, withQuestions(result, missingEffect(effect, factsOfSituation(result))));
+    runner.record(attempt, { planned, cell: undefined });
   }
 
   get #groups(): readonly (readonly string[])[] {
@@ -209,16 +181,11 @@ export class Jobs {
   /** For a first run whose situations run again. */
   #recordDiscarded(runner: JobRunner, attempt: Attempt): void {
     if (attempt.result === undefined) return;
-    const { generated, planned = [] } = attempt.request;
-    const { known } = this.#prepared.scenario;
-    const judged = waive(attempt.result, (kind) => knownWaiver(known, kind, generated?.situations ?? []));
-    runner.amend(attempt, judged);
-    runner.record(withFailures(attempt, unwaivedKinds(judged)), { planned, cell: undefined });
+    runner.record(attempt, { planned: attempt.request.planned ?? [], cell: undefined });
   }
 
   #contextOf(runner: JobRunner, id: Omit<RunRequest, 'seed'>): GroupContext {
     const plan = this.#plan;
-    const { known } = this.#prepared.scenario;
     const entryOf = (name: string) =>
       defined(
         plan?.entries.find((entry) => entry.name === name),
@@ -232,7 +199,7 @@ export class Jobs {
         const request = { ...id, seed, planned, generated: plan?.scenarioOf(planned) };
         return runner.attempt(mustFinish ? untimed(request) : request);
       },
-      waiverOf: (kind, names) => knownWaiver(known, kind, names.map(cellOf)),
+      waiverOf: () => null,
       amend: runner.amend,
       blame: (attempt, name, kinds) => {
         const planned = [...new Set([name, ...(attempt.request.planned ?? [])])];

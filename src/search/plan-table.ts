@@ -4,7 +4,6 @@ import type { Guarantees } from '../contract/index.ts';
 import { notRun, unwaivedKinds } from '../judge/index.ts';
 import type { RunResult } from '../run/index.ts';
 import type { KnownFinding } from '../scenario/index.ts';
-import { type SuggestedEntry, staleEntries, suggestedEntries } from './known-findings.ts';
 import type { Cell, JobId, PlanResults, RecordedFailure, SituationOutcome, TestCase } from './results.ts';
 import { weakerGuarantees } from './weaker-guarantees.ts';
 
@@ -34,8 +33,6 @@ export interface PlanTable extends Pick<PlanResults, 'size'> {
   readonly weakerGuarantees: Partial<Guarantees> | undefined;
   /** The entries of `known` that the whole plan did not need. */
   readonly staleEntries: readonly KnownFinding[];
-  /** The entries that would accept the other findings. */
-  readonly suggestedEntries: readonly SuggestedEntry[];
 }
 
 /** A failure that has a file. */
@@ -74,9 +71,6 @@ export function planTableOf(
       file: isWaived ? null : (fileOf(kind) ?? null),
     }));
   });
-  const randomFailures = saved.flatMap(({ recorded: { kind, planned, report } }) =>
-    planned.length === 0 ? { kind, faults: report.faults } : [],
-  );
   return {
     testCase,
     runs,
@@ -86,7 +80,6 @@ export function planTableOf(
     randomRuns,
     randomFindings,
     weakerGuarantees: weakerGuarantees(runs.filter(({ verdict }) => verdict === 'violated')),
-    staleEntries: entries.length === size ? staleEntries(testCase.known, situations, runs) : [],
-    suggestedEntries: suggestedEntries(testCase, situations, randomFailures),
+    staleEntries: [],
   };
 }

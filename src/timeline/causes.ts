@@ -56,7 +56,7 @@ export class TraceRecorder implements Tracer {
 /** The timeline of one violation of the run, by default the first. Empty if the run has none. */
 export function timelineOf(
   trace: Trace,
-  result: Pick<RunResult, 'violations' | 'events'>,
+  result: { readonly violations: readonly Violation[]; readonly events: number },
   finding: Violation | undefined = result.violations[0],
 ): readonly TimelineStep[] {
   const { nodes } = trace;

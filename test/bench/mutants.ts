@@ -8,7 +8,7 @@
 import { parseArgs } from 'node:util';
 import { prepareScenario } from '../../src/api/inputs.ts';
 import { type PreparedScenario, runOptionsOf } from '../../src/harness/prepare.ts';
-import { runWithDetails, signatureOf } from '../../src/run/index.ts';
+import { ruleOf, runWithDetails } from '../../src/run/index.ts';
 import { setV8Flags } from '../../src/search/workers/engine-options.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import { mutants } from '../support/mutants.ts';
@@ -38,7 +38,7 @@ function usedSeconds(): number {
 
 function failureOf(prepared: PreparedScenario, seed: number): string | undefined {
   const options = runOptionsOf(prepared, scheduleOfSeed(String(seed)));
-  return signatureOf(runWithDetails({ ...options, keepGoing: false }, {}).result);
+  return ruleOf(runWithDetails({ ...options, keepGoing: false }, {}).result);
 }
 
 function search(protocol: string, mutant: string, first: number): Search {

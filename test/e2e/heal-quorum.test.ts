@@ -1,7 +1,7 @@
 /** With `heal.mode: quorum`, a replica that stays broken may still be the leader. */
 import { expect, it } from 'vitest';
 import { rooms } from '../../src/protocols/rooms/index.ts';
-import { protocolSystem, run, signatureOf } from '../../src/run/index.ts';
+import { protocolSystem, ruleOf, run } from '../../src/run/index.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import { shipped } from '../support/shipped.ts';
 
@@ -23,7 +23,7 @@ function failureWith(...acts: readonly string[]): string | undefined {
   };
   const result = run({ scenario, system: protocolSystem(rooms), schedule });
   expect(result.unmet).toEqual([]);
-  return signatureOf(result);
+  return ruleOf(result);
 }
 
 it('nothing is due to a voter that can never hear a retired leader', () => {
@@ -47,5 +47,5 @@ it('spare replicas are no quorum, also before the first entry is on a disk', () 
     { decision: { about: 'heal', shard: 1, nth: 2 } as const, value: 's1r3' },
   ];
   const schedule = { base: 'defaults', overrides, healAtUs: 0 } as const;
-  expect(signatureOf(run({ scenario, system: protocolSystem(rooms), schedule }))).toBeUndefined();
+  expect(ruleOf(run({ scenario, system: protocolSystem(rooms), schedule }))).toBeUndefined();
 });

@@ -1,4 +1,5 @@
 /** Laws of the checker, on random histories and on whole runs. */
+
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { prepareScenario } from '../../src/api/inputs.ts';
@@ -9,6 +10,7 @@ import { runOptionsOf } from '../../src/harness/prepare.ts';
 import { type RunOptions, runWithDetails } from '../../src/run/index.ts';
 import { weakerGuarantees } from '../../src/search/weaker-guarantees.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
+import { identityOf } from '../support/results.ts';
 import { Choices } from './oracle/choices.ts';
 import { combinations, verdictOf, withAnomalies } from './oracle/messages/histories.ts';
 import { System } from './oracle/messages/system.ts';
@@ -66,7 +68,7 @@ it('a history holds under the weaker guarantees that the advice names', () => {
     const choices = new Choices(bytes);
     const events = withAnomalies(new System(guarantees, choices).run(), choices, 1 + choices.below(4));
     const { findings, ...verdict } = verdictOf(events, guarantees);
-    const violations = findings.map((finding) => ({ ...finding, event: 0, atUs: 0 }));
+    const violations = findings.map((finding) => ({ ...finding, ...identityOf(finding.kind), event: 0, atUs: 0 }));
     const weaker = weakerGuarantees([{ ...verdict, guarantees, violations }]);
     if (weaker === undefined) return;
     for (const value of Object.values(weaker)) advised.add(String(value));

@@ -1,5 +1,6 @@
 import type { LedgerEntry } from '../../src/checker/index.ts';
 import { completeGuarantees } from '../../src/contract/index.ts';
+import type { FindingIdentity } from '../../src/judge/index.ts';
 import { type Judgement, judgeRun } from '../../src/judge/index.ts';
 import type { RunResult } from '../../src/run/result.ts';
 import type { Scenario } from '../../src/scenario/types.ts';
@@ -108,7 +109,13 @@ export function violationOf(
   description = 'c7 delivered general#41 twice',
 ): RunResult['violations'][number] {
   const [property = '', check = ''] = name.split('/');
-  return { property, check, description, nodes: [7], room: 'general', position: 41, event: 8_120, atUs: 1_207_310 };
+  const place = { nodes: [7], room: 'general', position: 41, event: 8_120, atUs: 1_207_310 };
+  return { property, check, description, ...place, ...identityOf(name) };
+}
+
+/** Of a finding without faults, outside of situations. */
+export function identityOf(signature: string): FindingIdentity {
+  return { signature, situation: null, faults: [] };
 }
 
 /** A scenario with the fields that the evaluation of a batch reads. */

@@ -27,11 +27,6 @@ export interface Situation extends Omit<Subject, 'label'> {
   write(script: Script, parameters: Parameters): void;
 }
 
-/** Its row and its column in the table. */
-export function cellOf({ kind, program }: Situation): { readonly kind: string; readonly program: string | null } {
-  return { kind: kind.name, program: program ?? null };
-}
-
 export interface SituationKind extends Traits {
   situationsOf(system: System): readonly Situation[];
 }

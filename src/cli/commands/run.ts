@@ -23,7 +23,7 @@ import {
   shortDuration,
 } from '../../report/index.ts';
 import { section } from '../../report/sections.ts';
-import { type Batch, nodeNamesOf, type RunResult, signatureOf, withEachKindFirst } from '../../run/index.ts';
+import { type Batch, nodeNamesOf, type RunResult, signatureOf, withEachSignatureFirst } from '../../run/index.ts';
 import { formatError, type ScenarioError } from '../../scenario/index.ts';
 import { defaultOptions, type ExplorationOptions, explore } from '../../search/explore.ts';
 import { joinSummaries } from '../../search/join-summaries.ts';
@@ -284,7 +284,7 @@ function runsToDraw(one: ScenarioRuns, { runs }: Batch, isOnlyRun: boolean, requ
   const drawable = one.regression === undefined ? runs : runs.filter(({ seed }) => seed === one.runs[0]?.seed);
   const findings = drawable.flatMap((run, nth) => {
     const planned = defined(one.runs[nth], 'the plan of a run');
-    return withEachKindFirst(run).map((result) => ({ result, signature: signatureOf(result), planned }));
+    return withEachSignatureFirst(run).map((result) => ({ result, signature: signatureOf(result), planned }));
   });
   const signatures = findings.map(({ signature }) => signature);
   return findings.flatMap(({ result, signature, planned }, nth) => {

@@ -8,7 +8,7 @@ import {
   type PreparedScenario,
   runOptionsOf,
   scenarioForSchedule,
-  withPreferredViolationKind,
+  withLeadingSignature,
   withShortTimeLimit,
 } from '../../harness/prepare.ts';
 import { endsAtRealLimit, failureReportOf } from '../../run/index.ts';
@@ -68,9 +68,9 @@ export function shrinkAndExplain(
 }
 
 function shrinkRun(given: PreparedScenario, failure: Failure, settings: ShrinkSettings) {
-  const prepared = withPreferredViolationKind(scenarioForSchedule(given, failure.schedule), failure.violation);
+  const prepared = withLeadingSignature(scenarioForSchedule(given, failure.schedule), failure.violation);
   // Every run with a handler that never returns takes as long as the time limit.
-  const isEndless = endsAtRealLimit(failure.violation.signature);
+  const isEndless = endsAtRealLimit(failure.violation.rule);
   const trials = new Trials(failure, settings);
   const original = isEndless ? withShortTimeLimit(prepared) : prepared;
   const crowds = smallerCrowds(original, failure.schedule, trials);
@@ -171,7 +171,6 @@ function shrunkFailureOf(run: FailingRun, original: Failure, { verdictWithout, .
   const variations = isSameCode ? original.variations : undefined;
   return {
     ...fields,
-    ...(original.situations && { situations: original.situations }),
     ...(files && { files }),
     ...(folders && { folders }),
     ...(variations && { variations }),

@@ -9,7 +9,7 @@ import {
   type RunResult,
   runWithDetails,
   signatureOf,
-  withEachKindFirst,
+  withEachSignatureFirst,
 } from '../../run/index.ts';
 import { printableLines, RunLog } from '../../run/trace/run-log.ts';
 import {
@@ -56,7 +56,7 @@ export function recordDiagram(
   const tracer = new TraceRecorder();
   const whole = recordUntil(Number.POSITIVE_INFINITY, tracer);
   const { execution } = whole;
-  const found = withEachKindFirst(whole.result).find((each) => signatureOf(each) === signature) ?? whole.result;
+  const found = withEachSignatureFirst(whole.result).find((each) => signatureOf(each) === signature) ?? whole.result;
   const result = { ...found, ...causesIn(tracer.traceOf(execution), execution, options, found) };
   // A run continues after its violation, and those events may have pushed out earlier ones.
   const lastEvent = result.violations[0]?.event ?? result.events;

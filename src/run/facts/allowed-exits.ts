@@ -5,18 +5,15 @@
 
 import type { Violation } from '../../contract/index.ts';
 import { judgeRun } from '../../judge/index.ts';
-import { allowedExitProperty, type JudgedExits } from '../../simulator/diagnosis.ts';
+import { allowedExitProperty } from '../../simulator/diagnosis.ts';
 import type { Execution } from '../execution.ts';
 import type { RunResult } from '../result.ts';
-
-export function judgeExits({ diagnosis, checker }: Execution): JudgedExits {
-  return diagnosis.judgeExits((program, atUs) => checker.messages.faults.allowsExit(program, atUs));
-}
+import { identify, judgeExits } from './findings.ts';
 
 /** For each allowed exit, the result as the replay of its file has it. */
 export function resultsOfAllowedExits(result: RunResult, execution: Execution): readonly RunResult[] {
   return judgeExits(execution).allowed.map((exit) => {
-    const facts = { ...result, violations: [exit, ...result.violations] };
+    const facts = { ...result, violations: [identify(exit, execution), ...result.violations] };
     return { ...facts, ...judgeRun(facts, execution.scenario.expect) };
   });
 }

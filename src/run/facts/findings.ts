@@ -1,7 +1,12 @@
 /** Collects the findings of an execution: those of the checker, the exits of programs, and that it is stuck. */
+
 import type { Violation } from '../../contract/index.ts';
+import { faultClasses } from '../../faults/index.ts';
+import { classOfFault } from '../../scenario/fault-catalogue.ts';
+import type { JudgedExits } from '../../simulator/diagnosis.ts';
 import type { Execution } from '../execution.ts';
-import { judgeExits } from './allowed-exits.ts';
+import type { RunViolation } from '../result.ts';
+import { signatureOfFinding } from '../signature.ts';
 import type { StuckReason } from './stuck.ts';
 
 /** `ofChecker` are in order of events. An exit follows them, and a stuck run comes last. */
@@ -17,6 +22,22 @@ export function findingsOf(execution: Execution, ofChecker: readonly Violation[]
   // After a broken invariant or a fatal error, a system owes no progress.
   const consequences = [...new Set([...(first.consequences ?? []), stuck.rule.property])];
   return [{ ...first, consequences }, ...others, ...exits];
+}
+
+/** Adds the signature, the situation and the classes of faults. */
+export function identify(violation: Violation, execution: Execution): RunViolation {
+  const situation = execution.phases.situations.results().findLast(({ startUs }) => startUs <= violation.atUs);
+  const struck = [...execution.simulator.counters.all.keys()].map(classOfFault);
+  return {
+    ...violation,
+    signature: signatureOfFinding(violation, execution),
+    situation: situation?.name ?? null,
+    faults: faultClasses.filter((faultClass) => struck.includes(faultClass)),
+  };
+}
+
+export function judgeExits({ diagnosis, checker }: Execution): JudgedExits {
+  return diagnosis.judgeExits((program, atUs) => checker.messages.faults.allowsExit(program, atUs));
 }
 
 /** The first exit that no other finding names. */

@@ -17,7 +17,7 @@ import {
   type PreparedScenario,
   runOptionsOf,
   scenarioForSchedule,
-  withPreferredViolationKind,
+  withLeadingSignature,
 } from '../../harness/prepare.ts';
 import { resultsOfAllowedExits } from '../../run/facts/allowed-exits.ts';
 import {
@@ -164,7 +164,7 @@ function runRegression(
 ): RanReply {
   const runRecorded = () => {
     const keepGoing = hooks.keepGoing ?? keepsGoing(failure, prepared);
-    const ran = executePrepared(withPreferredViolationKind(prepared, failure.violation), failure.schedule, {
+    const ran = executePrepared(withLeadingSignature(prepared, failure.violation), failure.schedule, {
       ...hooks,
       keepGoing,
     });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { batchOf } from '../../../src/run/batch.ts';
-import { signatureOf } from '../../../src/run/result.ts';
+import { ruleOf } from '../../../src/run/result.ts';
 import { chatProgram, lateCrash, offline, oneSender, outcomeOf, runChat } from '../../support/fixture-chat.ts';
 import { reasonOf } from '../../support/results.ts';
 
@@ -238,7 +238,7 @@ describe('a stuck run', () => {
     'names the cause %s, and shows the startup of a server only if it may help',
     (cause, node, traits, keys, lines) => {
       const run = runChat(traits, keys);
-      expect([signatureOf(run), run.stuck?.nodes[0]]).toEqual([`liveness/${cause}`, node]);
+      expect([ruleOf(run), run.stuck?.nodes[0]]).toEqual([`liveness/${cause}`, node]);
       expect(run.stuck?.output.flatMap((output) => output.lines)).toEqual(lines);
     },
   );
@@ -260,7 +260,7 @@ describe('a stuck run', () => {
 
   it('has a message that waits until a probe wakes the server', () => {
     const run = runChat('lost-wake-up', { workload: { broadcasts: 3, every: '100ms', senders: ['c1'] } });
-    expect([signatureOf(run), reasonOf(run)]).toEqual([
+    expect([ruleOf(run), reasonOf(run)]).toEqual([
       'liveness/stranded',
       expect.stringMatching(/^c1-3 did not reach c1 in 10s without faults or new messages. The wait ended only/),
     ]);
@@ -283,7 +283,7 @@ describe('a stuck run', () => {
       { at: '2s', client: 'c1', broadcast: 'general' },
     ];
     const workload = { broadcasts: 0 };
-    expect(signatureOf(runChat('plain', { ...powerLoss, workload, operations }))).toBe('liveness/dead-connection');
+    expect(ruleOf(runChat('plain', { ...powerLoss, workload, operations }))).toBe('liveness/dead-connection');
   });
 
   it('ends a crash loop after a few rounds, with its exception', () => {

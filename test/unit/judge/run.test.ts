@@ -1,18 +1,20 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { Violation } from '../../../src/contract/index.ts';
 import { exitCodeOf } from '../../../src/judge/exit-codes.ts';
 import { type Judgement, merge, questionKinds, waive } from '../../../src/judge/index.ts';
 import type { RunResult } from '../../../src/run/index.ts';
+import type { RunViolation } from '../../../src/run/result.ts';
 import { expectSchema } from '../../../src/scenario/expect.ts';
-import { resultWith, undecidedFor, withoutDeliveries } from '../../support/results.ts';
+import { identityOf, resultWith, undecidedFor, withoutDeliveries } from '../../support/results.ts';
 
 describe('merge', () => {
-  const finding = fc.record({
-    kind: fc.constantFrom('lost', 'stuck'),
-    description: fc.constant(''),
-    waiver: fc.constantFrom(null, { by: 'expect' } as const),
-  });
+  const finding = fc
+    .record({
+      kind: fc.constantFrom('lost', 'stuck'),
+      description: fc.constant(''),
+      waiver: fc.constantFrom(null, { by: 'expect' } as const),
+    })
+    .map((each) => ({ ...each, ...identityOf(each.kind) }));
   const question = fc.record({ kind: fc.constantFrom(...questionKinds), reason: fc.string(), remedy: fc.string() });
   const judgement = fc
     .record({ findings: fc.array(finding, { maxLength: 2 }), questions: fc.array(question, { maxLength: 1 }) })
@@ -31,7 +33,7 @@ describe('merge', () => {
   it('lets a waiver change only the findings that it names', () => {
     fc.assert(
       fc.property(judgement, (before) => {
-        const after = waive(before, (kind) => (kind === 'lost' ? { by: 'known', entries: [0] } : null));
+        const after = waive(before, ({ kind }) => (kind === 'lost' ? { by: 'known', entry: 0 } : null));
         const others = ({ findings }: Judgement) => findings.filter(({ kind }) => kind !== 'lost');
         expect([others(after), after.questions]).toEqual([others(before), before.questions]);
         expect(after.findings).toHaveLength(before.findings.length);
@@ -41,9 +43,20 @@ describe('merge', () => {
 });
 
 const place = { check: 'any', description: '', nodes: [], event: 1, atUs: 0 };
-const lost: Violation = { ...place, kind: 'lost', property: 'persisted', consequences: ['ordered'] };
-const duplicated: Violation = { ...place, kind: 'duplicated', property: 'exactly-once' };
-const stuck: Violation = { ...place, kind: 'stuck', property: 'liveness' };
+const lost: RunViolation = {
+  ...place,
+  ...identityOf('lost'),
+  kind: 'lost',
+  property: 'persisted',
+  consequences: ['ordered'],
+};
+const duplicated: RunViolation = {
+  ...place,
+  ...identityOf('duplicated'),
+  kind: 'duplicated',
+  property: 'exactly-once',
+};
+const stuck: RunViolation = { ...place, ...identityOf('stuck'), kind: 'stuck', property: 'liveness' };
 const atLimit = { limit: { key: 'events', description: 'the limit of 500 events was reached' } } as const;
 const unread = { audit: { isHistoryUnchecked: true } as RunResult['audit'] };
 

@@ -39,7 +39,9 @@ function planWith(states: States): PlanResults {
     const isFinding = state === 'lost' || state === 'duplicated';
     const kind = state === 'undecided' ? 'undecided' : 'no-effect';
     const judgement = merge({
-      findings: isFinding ? [{ kind: state, description: '', waiver: null }] : [],
+      findings: isFinding
+        ? [{ kind: state, description: '', waiver: null, signature: kind, situation: null, faults: [] }]
+        : [],
       questions: isFinding || state === 'held' ? [] : [{ kind, reason: `it is ${state}`, remedy: 'try again' }],
     });
     return {

@@ -34,7 +34,12 @@ describe('a self-check', () => {
   it('claims nothing about a run that it does not repeat', async () => {
     const options = await optionsFor('relay');
     const timeout = { property: 'contract', check: 'limit-exceeded', description: '', nodes: [], event: 1, atUs: 0 };
-    expect(checkDeterminism(options, { ...run(options), violations: [timeout] })).toBeUndefined();
+    expect(
+      checkDeterminism(options, {
+        ...run(options),
+        violations: [{ ...timeout, signature: '', situation: null, faults: [] }],
+      }),
+    ).toBeUndefined();
   });
 
   it('claims nothing if only the repetition runs out of real time or memory', async () => {

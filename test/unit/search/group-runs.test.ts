@@ -25,7 +25,7 @@ async function decide(group: string, results: Results = {}, needCrash = '', know
       return { request, result: resultWith({ planned, situations: situationsOf(planned), ...given }), failures: [] };
     },
     waiverOf: (kind, names) =>
-      kind === 'lost' && names.some((name) => knownLosses.includes(name)) ? { by: 'known', entries: [0] } : null,
+      kind === 'lost' && names.some((name) => knownLosses.includes(name)) ? { by: 'known', entry: 0 } : null,
     amend({ request }, { verdict }) {
       if (verdict === 'held') accepted.push(`${request.planned?.join('')}`);
     },

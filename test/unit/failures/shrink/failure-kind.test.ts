@@ -4,6 +4,7 @@ import { kindOfFailure } from '../../../../src/failures/shrink/failure-kind.ts';
 
 const threw: FailureViolation = {
   property: 'contract',
+  rule: 'contract/threw',
   signature: 'contract/threw',
   description: '',
   event: 1,
