@@ -18,18 +18,18 @@ import {
 import { type Execution, execute, type RunOptions } from '../run/execution.ts';
 import {
   failureReportOf,
-  joinTracers,
   type RunResult,
   runWithDetails,
   signatureOf,
   type TimelineStep,
+  traceOf,
   withEachSignatureFirst,
 } from '../run/index.ts';
 import type { RunViolation } from '../run/result.ts';
 import { stepOf } from '../run/trace/event-list.ts';
 import type { TraceEntry, Tracer } from '../simulator/index.ts';
 import { type Decisions, faultName, idOf, patternOf } from '../simulator/random/index.ts';
-import { causesIn, TraceRecorder, timelineOf } from '../timeline/causes.ts';
+import { causesIn, timelineOf } from '../timeline/causes.ts';
 import { type Changes, changesSinceRecording } from './changes.ts';
 import {
   asFound,
@@ -124,15 +124,15 @@ export function replay(
   // The number of checkpoints is limited, so their spacing (`every`) doubles as a run gets longer. `until` keeps a
   // longer replay from spacing them wider than the recorded run did.
   const checkpointOptions = { every: 1, until: lastEventOf(failure) };
-  const recorder = new TraceRecorder();
   const { result, execution } = runWithDetails(options, {
-    tracer: joinTracers(recorder, tracer),
+    tracer,
+    keepsTrace: true,
     checkpoints: checkpointOptions,
     recordDecisions: failure.schedule.overrides.length > 0,
   });
   const judged = asRecordedRun({ result, execution }, failure, prepared);
   const reordered = withViolationFirst(judged, failure.violation.signature);
-  const trace = recorder.traceOf(execution);
+  const trace = traceOf(execution);
   const { sets } = prepared;
   const violation = violationOf(reordered, execution.simulator);
   const checkpoints = compressCheckpoints(execution.simulator.digest.checkpoints());

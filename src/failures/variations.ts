@@ -139,7 +139,7 @@ export function withVariationCounts(
       onProgress?.(nth);
       deadline?.abortIfPassed();
     };
-    const ran = unlessAborted(() => runVariation(failure, prepared, nth, { keepsTrace: false, onProgress: poll }));
+    const ran = unlessAborted(() => runVariation(failure, prepared, nth, { onProgress: poll }));
     if (ran !== undefined) all.push({ result: ran.result, hasRecordedFinding: ran.hasRecordedFinding });
   }
   if (all.length === 0) return failure;

@@ -11,13 +11,12 @@ import {
   type TracedRun,
 } from '../chaos/index.ts';
 import { execute } from '../run/execution.ts';
-import { knownNamesOf, type RunOptions } from '../run/index.ts';
+import { knownNamesOf, type RunOptions, traceOf } from '../run/index.ts';
 import { errorAt, InputError, type ScenarioError } from '../scenario/errors.ts';
 import { type ParsedScenario, parseScenario } from '../scenario/index.ts';
 import { sourceOfData } from '../scenario/source.ts';
 import type { SystemUnderTest } from '../simulator/index.ts';
 import { scheduleOfSeed } from '../simulator/random/index.ts';
-import { TraceRecorder } from '../timeline/causes.ts';
 import { didYouMean } from '../values/wording.ts';
 import { registry } from './built-in-protocols.ts';
 
@@ -110,9 +109,8 @@ export function completeProfile(first: TracedRun, options: RunOptions): Profile 
 }
 
 function tracedRun(options: RunOptions): TracedRun {
-  const tracer = new TraceRecorder();
-  const execution = execute(options, { tracer });
-  return { trace: tracer.traceOf(execution).entries, execution };
+  const execution = execute(options, { keepsTrace: true });
+  return { trace: traceOf(execution).entries, execution };
 }
 
 /** @throws SetupError if the scenario does not fit its system. */

@@ -9,7 +9,6 @@ import { kindOf } from '../files/read.ts';
 import { ProgramError, programSystem } from '../programs/index.ts';
 import {
   type Execution,
-  joinTracers,
   knownNamesOf,
   protocolSystem,
   type RunOptions,
@@ -19,6 +18,8 @@ import {
   type SetupError,
   signatureOf,
   type TimelineStep,
+  type Trace,
+  traceOf,
 } from '../run/index.ts';
 import type { ComposeReader } from '../scenario/compose/merge.ts';
 import { errorAt, InputError } from '../scenario/errors.ts';
@@ -32,7 +33,7 @@ import {
 import { nextVersionOf } from '../scenario/programs.ts';
 import type { SystemUnderTest } from '../simulator/index.ts';
 import { type Schedule, seedOf } from '../simulator/random/index.ts';
-import { type Trace, TraceRecorder, timelineOf } from '../timeline/causes.ts';
+import { timelineOf } from '../timeline/causes.ts';
 import { didYouMean } from '../values/wording.ts';
 import { registry } from './built-in-protocols.ts';
 import { readCompose } from './compose.ts';
@@ -328,7 +329,7 @@ export function asScenarioError(
 }
 
 export interface ExtraRunOptions extends Pick<RunOptions, 'tracer' | 'keepGoing' | 'onProgress' | 'onNotice'> {
-  /** Whether the run keeps its trace. Default: as the cost of the system's runs suggests. */
+  /** Keeps the trace even if the system's runs do not. */
   readonly keepsTrace?: boolean | undefined;
 }
 
@@ -346,22 +347,18 @@ export interface ExecutedRun {
 
 /** Executes a schedule once. The result's notes name settings of the scenario that the protocol ignores. */
 export function executePrepared(given: PreparedScenario, schedule: Schedule, extra: ExtraRunOptions = {}): ExecutedRun {
-  const { keepsTrace = given.system.cost.keepsTrace, tracer, keepGoing, onProgress, onNotice } = extra;
+  const { keepsTrace, tracer, keepGoing, onProgress, onNotice } = extra;
   // Generating a scenario takes a profiling run, which may be long.
   const prepared = scenarioForSchedule(given, schedule, onProgress, onNotice);
   const { ignored, system } = prepared;
   const options = { ...runOptionsOf(prepared, schedule), keepGoing, onProgress };
-  const recorder = keepsTrace ? new TraceRecorder() : undefined;
   const startedMs = performance.now();
   const { result, execution } = runWithDetails(
     { ...options, onNotice },
-    {
-      tracer: joinTracers(recorder, tracer),
-      checkpoints: { every: 1 },
-    },
+    { tracer, keepsTrace, checkpoints: { every: 1 } },
   );
   rejectMisuse(result, execution);
-  let trace = recorder?.traceOf(execution);
+  let { trace } = execution;
   return {
     prepared,
     execution,
@@ -372,8 +369,7 @@ export function executePrepared(given: PreparedScenario, schedule: Schedule, ext
       warnings: [...result.warnings, ...(prepared.services?.warnings ?? [])],
       wallMs: performance.now() - startedMs,
     },
-    profile: () =>
-      completeProfile({ trace: defined(trace, 'the trace of a profiling run').entries, execution }, options),
+    profile: () => completeProfile({ trace: traceOf(execution).entries, execution }, options),
     timelineOf(failed) {
       if (signatureOf(failed) === undefined) return [];
       trace ??= traceOfRepetition(options, result);
@@ -384,9 +380,8 @@ export function executePrepared(given: PreparedScenario, schedule: Schedule, ext
 
 /** Undefined if the run now ends in another way. */
 function traceOfRepetition(options: RunOptions, original: RunResult): Trace | undefined {
-  const tracer = new TraceRecorder();
-  const { result, execution } = runWithDetails(options, { tracer });
-  return signatureOf(result) === signatureOf(original) ? tracer.traceOf(execution) : undefined;
+  const { result, execution } = runWithDetails(options, { keepsTrace: true });
+  return signatureOf(result) === signatureOf(original) ? execution.trace : undefined;
 }
 
 /** The result of a schedule, with the timeline of its first finding. */

@@ -3,6 +3,7 @@
  * it. `run.ts` collects its facts for the judge.
  */
 
+import { defined } from '../base/assert.ts';
 import type { Checker, HistoryEvent } from '../checker/index.ts';
 import type { Scenario } from '../scenario/index.ts';
 import type { SystemUnderTest } from '../simulator/index.ts';
@@ -31,6 +32,7 @@ import { checkDiskReaders } from './setup/disk-readers.ts';
 import { callUserCodeOrThrow, SetupError, UserCodeError } from './setup/layout.ts';
 import { type RunSetup, setUpRun } from './setup/run-setup.ts';
 import { diskOf, networkOf } from './setup/simulator-config.ts';
+import { type Trace, TraceRecorder } from './trace/recorder.ts';
 import { Requests } from './workload/requests.ts';
 
 /** How far a run has come. */
@@ -88,11 +90,19 @@ export interface Execution {
   /** All planned operations, whether or not the run got to them. Of situations, only the performed ones. */
   readonly operations: readonly TimedOperation[];
   readonly chaosEndUs: number;
+  /** Undefined unless the system or the options ask for it. */
+  readonly trace: Trace | undefined;
+}
+
+export function traceOf({ trace }: Pick<Execution, 'trace'>): Trace {
+  return defined(trace, 'the trace of an execution with `keepsTrace`');
 }
 
 /** Options for recording an execution. They do not change its events. */
 export interface ExecutionOptions {
   readonly tracer?: Tracer | undefined;
+  /** Keeps the trace even if the system's runs do not (`RunCost.keepsTrace`). */
+  readonly keepsTrace?: boolean | undefined;
   /** The checkpoints that the digest keeps. */
   readonly checkpoints?: CheckpointOptions | undefined;
   /** Records the decisions that differ from their defaults, and the events that faults waited for. */
@@ -133,14 +143,6 @@ class Tracers implements Tracer {
   record(entry: TraceEntry): void {
     for (const tracer of this.#tracers) tracer.record(entry);
   }
-}
-
-export function joinTracers(one: Tracer | undefined, other: Tracer | undefined): Tracer | undefined {
-  if (one === undefined || other === undefined) return one ?? other;
-  const both = new Tracers();
-  both.add(one);
-  both.add(other);
-  return both;
 }
 
 /**
@@ -220,9 +222,10 @@ export function executeOnce(
 
   const needsEventNames = recordDecisions || ScheduledFaults.needEvents(schedule.faults ?? []);
   const tracers = new Tracers();
-  if (tracer !== undefined) tracers.add(tracer);
+  const recorder = system.cost.keepsTrace || executionOptions.keepsTrace ? new TraceRecorder() : undefined;
+  for (const each of [recorder, tracer]) if (each !== undefined) tracers.add(each);
   const faultsNeedEvents = needsEventNames || needsEvents(scenario.faults);
-  const isTraced = tracer !== undefined || faultsNeedEvents;
+  const isTraced = (recorder ?? tracer) !== undefined || faultsNeedEvents;
   const simulator: Simulator = createSimulator(options, executionOptions, {
     setup,
     checking,
@@ -267,7 +270,8 @@ export function executeOnce(
   if (phases.isFinished) recordPersistence({ simulator, readBack, phases, messages: checker.history });
   const parts = { simulator, checker, diskReaders, phases, nemesis, requests, statistics, reconnectTimes, replicas };
   const outcome = { end, operations: phases.operations, chaosEndUs: phases.chaosEndUs };
-  return { ...parts, ...outcome, keepGoing, system, diagnosis, scenario, filesRead, sparedVolumes };
+  const trace = recorder?.traceOf(simulator);
+  return { ...parts, ...outcome, keepGoing, system, diagnosis, scenario, filesRead, sparedVolumes, trace };
 }
 
 /** Whether the run has ended in the middle of an event or at a violation, so that the final checks cannot run. */

@@ -1,7 +1,7 @@
 /** Runs a scenario, and has the judge decide the verdict of a run or a batch. */
 
 export { type Batch, batchOf } from './batch.ts';
-export { type Execution, joinTracers, type Progress, type RunOptions } from './execution.ts';
+export { type Execution, type Progress, type RunOptions, traceOf } from './execution.ts';
 export { materializeExecution } from './materialize.ts';
 export {
   type Bounds,
@@ -31,4 +31,5 @@ export { buildNodeLayout, ScheduleError, SetupError } from './setup/layout.ts';
 export { protocolSystem } from './setup/protocol-system.ts';
 export { topologyOf } from './setup/simulator-config.ts';
 export { describeAtNode, describeEvent, type NameOf } from './trace/describe.ts';
+export type { Trace } from './trace/recorder.ts';
 export { usualBodyBytes } from './workload/body.ts';

@@ -72,8 +72,8 @@ export interface RunCost {
   /** A search gives up a run after this long. Undefined if `limits.events` ends every run within minutes. */
   readonly timeoutMs: number | undefined;
   /**
-   * Every run of a search keeps its trace. False if tracing costs more than repeating the few runs whose timeline is
-   * needed: it slows a protocol by a sixth.
+   * Every run keeps its trace, and its signatures use it. False if tracing costs more than repeating the few runs
+   * whose timeline is needed: it slows a protocol by a sixth.
    */
   readonly keepsTrace: boolean;
   /** A run starts threads from Node's code cache. Any V8 flag invalidates that cache. */

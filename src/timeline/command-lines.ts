@@ -7,6 +7,7 @@ import type { NodeId } from '../contract/index.ts';
 import { describeEvent } from '../run/trace/describe.ts';
 import { idFinder } from '../run/trace/mentions.ts';
 import type { Exchange } from '../run/trace/traffic/decoder.ts';
+import { isBetween, type Transfer } from '../run/trace/transfers.ts';
 import type { TraceEntry } from '../simulator/index.ts';
 import { type FaultLine, nearestOutages } from './fault-lines.ts';
 import { isWitness, type Path, usualRoute } from './path-lines.ts';
@@ -21,7 +22,6 @@ import {
   textOf,
   transferLine,
 } from './transfer-text.ts';
-import { isBetween, type Transfer } from './transfers.ts';
 
 type Hop = readonly [from: NodeId, to: NodeId];
 

@@ -1,11 +1,11 @@
 /** Names the last program that had a missing message, from the bytes that programs have read and written. */
 import type { NodeId } from '../contract/index.ts';
 import { isOpaque } from '../run/trace/mentions.ts';
+import type { Transfer } from '../run/trace/transfers.ts';
 import { isObservation } from '../simulator/index.ts';
 import { stepsAfter } from './command-lines.ts';
 import { type Path, usualRoute } from './path-lines.ts';
 import { deliveredId, groupBy, type Story } from './story.ts';
-import type { Transfer } from './transfers.ts';
 
 /** `story` has the whole run. Undefined if the message may have gone further than the trace shows. */
 export function describeLastHolder(story: Story, path: Path): string | undefined {

@@ -3,11 +3,11 @@ import { itemAt, lastOf } from '../base/lists.ts';
 import type { Message, MessageId, NodeId, Outcome } from '../contract/index.ts';
 import { firstReadNumber } from '../run/recovery/final-read.ts';
 import { countBytes, describeEvent, printable } from '../run/trace/describe.ts';
+import { chainTo, type Transfer } from '../run/trace/transfers.ts';
 import { unusualCharacters } from '../run/workload/body.ts';
 import { isObservation, operationOf, type TraceEntry } from '../simulator/index.ts';
 import { deliveredId, firstAndLast, groupBy, indicesOf, type Line, Rank, type Story } from './story.ts';
 import { promptUs, transferLine } from './transfer-text.ts';
-import { chainTo, type Transfer } from './transfers.ts';
 
 export interface Path {
   readonly id: MessageId;

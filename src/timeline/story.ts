@@ -4,8 +4,8 @@ import { itemAt, lastOf } from '../base/lists.ts';
 import type { Message, MessageId, NodeId, Violation } from '../contract/index.ts';
 import type { NameOf } from '../run/trace/describe.ts';
 import { indexOfId } from '../run/trace/mentions.ts';
+import type { Transfer } from '../run/trace/transfers.ts';
 import type { TraceEntry } from '../simulator/index.ts';
-import type { Transfer } from './transfers.ts';
 
 /** A violation without its text and the names of the broken rule, or the end of a stuck run. */
 export type TimelineFinding = Omit<Violation, 'property' | 'check' | 'description'>;

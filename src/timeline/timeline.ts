@@ -10,6 +10,7 @@ import { itemAt, lastOf } from '../base/lists.ts';
 import type { MessageId, NodeId } from '../contract/index.ts';
 import type { TimelineStep } from '../run/result.ts';
 import { describeEvent } from '../run/trace/describe.ts';
+import { transfersOf } from '../run/trace/transfers.ts';
 import { isObservation, type TraceEntry } from '../simulator/index.ts';
 import { Conversation, inputsBeforeExits, pendingRequests, suspectHops } from './command-lines.ts';
 import { diskLines } from './disk-lines.ts';
@@ -19,7 +20,6 @@ import { listLines } from './list-lines.ts';
 import { causeLines, outputLines, stateLines } from './output-lines.ts';
 import { broadcastOf, type Path, pathLines, pathOf } from './path-lines.ts';
 import { deliveredId, formatTime, groupBy, type Line, Rank, type Story } from './story.ts';
-import { transfersOf } from './transfers.ts';
 
 /** By rank: a line is added while the timeline has fewer lines than this. Lines that are always shown do not count. */
 const roomByRank = [22, 17, 13, 10];

@@ -7,8 +7,8 @@ import type { MessageId } from '../contract/index.ts';
 import { describePacket, printable } from '../run/trace/describe.ts';
 import { type Decoded, soundsLikeHeartbeat, textOrSize } from '../run/trace/traffic/decoder.ts';
 import { decodeBytes, toLine } from '../run/trace/traffic/describe-bytes.ts';
+import type { Transfer } from '../run/trace/transfers.ts';
 import type { Line, Story } from './story.ts';
-import type { Transfer } from './transfers.ts';
 
 const maxDecodedCharacters = 4_096;
 

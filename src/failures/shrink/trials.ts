@@ -16,10 +16,10 @@ import {
   runWithDetails,
   SetupError,
   signatureOf,
+  type Trace,
+  traceOf,
 } from '../../run/index.ts';
-import type { TraceEntry } from '../../simulator/index.ts';
 import { faultName, idOf, type Schedule } from '../../simulator/random/index.ts';
-import { type Trace, TraceRecorder } from '../../timeline/causes.ts';
 import { type Failure, type FailureViolation, lastEventOf, violationOf } from '../failure.ts';
 import { Alignment, type Occurrences } from './alignment.ts';
 import { type Departures, DepartureWatch, departuresOf } from './departures.ts';
@@ -187,21 +187,16 @@ export function recordRun(
   const { limits } = options.scenario;
   const scenario = { ...options.scenario, limits: { ...limits, events: Math.min(limits.events, maxEvents) } };
   const alignment = new Alignment(alignedTo);
-  const recorder = new TraceRecorder();
   const watch = new DepartureWatch(schedule);
-  const record = (entry: TraceEntry) => {
-    recorder.record(entry);
-    watch.record(entry);
-  };
   const translateAt = (id: string, series: string, atUs: number) => {
     const aligned = alignment.translateAt(id, series, atUs);
     return watch.takeEventName() ?? aligned;
   };
   const { result, execution } = runWithDetails(
     { ...options, scenario, keepGoing, onProgress },
-    { recordDecisions: true, translateAt, tracer: { record }, checkpoints: { every: 1 } },
+    { recordDecisions: true, translateAt, tracer: watch, keepsTrace: true, checkpoints: { every: 1 } },
   );
-  const trace = recorder.traceOf(execution);
+  const trace = traceOf(execution);
   const { occurrences } = alignment;
   return { prepared, schedule: materializeExecution(execution), result, execution, trace, occurrences };
 }

@@ -4,11 +4,11 @@
  */
 import type { NodeId } from '../../contract/index.ts';
 import {
-  joinTracers,
   type RunOptions,
   type RunResult,
   runWithDetails,
   signatureOf,
+  traceOf,
   withEachSignatureFirst,
 } from '../../run/index.ts';
 import { printableLines, RunLog } from '../../run/trace/run-log.ts';
@@ -19,9 +19,8 @@ import {
   type SimNode,
   type Simulator,
   type TraceEntry,
-  type Tracer,
 } from '../../simulator/index.ts';
-import { causesIn, TraceRecorder } from '../../timeline/causes.ts';
+import { causesIn } from '../../timeline/causes.ts';
 import { formatCount, pluralize } from '../index.ts';
 import { findingLogLine } from '../log-text.ts';
 import { shorten } from './diagram.ts';
@@ -45,19 +44,19 @@ export function recordDiagram(
   involvedNodes: readonly string[] = [],
   signature?: string,
 ): { readonly timeline: DiagramData; readonly result: RunResult } {
-  const recordUntil = (lastEvent: number, tracer?: Tracer) => {
+  const recordUntil = (lastEvent: number) => {
     const recorder = new Recorder(limits, involvedNodes, new RunLog(options));
     const ran = runWithDetails(options, {
-      tracer: joinTracers(tracer, { record: (entry) => entry.event <= lastEvent && recorder.record(entry) }),
+      tracer: { record: (entry) => entry.event <= lastEvent && recorder.record(entry) },
+      keepsTrace: true,
       onStart: ({ simulator }) => recorder.follow(simulator),
     });
     return { recorder, ...ran };
   };
-  const tracer = new TraceRecorder();
-  const whole = recordUntil(Number.POSITIVE_INFINITY, tracer);
+  const whole = recordUntil(Number.POSITIVE_INFINITY);
   const { execution } = whole;
   const found = withEachSignatureFirst(whole.result).find((each) => signatureOf(each) === signature) ?? whole.result;
-  const result = { ...found, ...causesIn(tracer.traceOf(execution), execution, options, found) };
+  const result = { ...found, ...causesIn(traceOf(execution), execution, options, found) };
   // A run continues after its violation, and those events may have pushed out earlier ones.
   const lastEvent = result.violations[0]?.event ?? result.events;
   const { recorder } = lastEvent < result.events && whole.recorder.isTruncated ? recordUntil(lastEvent) : whole;

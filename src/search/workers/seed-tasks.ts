@@ -137,7 +137,7 @@ function run(task: RunTask, testCase: LoadedTestCase, hooks: TaskHooks): SeedRep
   const schedule = scheduleOfSeed(seed);
   const ran = executePrepared(testCase.prepared, schedule, {
     ...hooks,
-    keepsTrace: buildsTimeline || measuresProfile || undefined,
+    keepsTrace: buildsTimeline || measuresProfile,
   });
   const result = { ...ran.result, planned, timeline: buildsTimeline ? ran.timelineOf(ran.result) : [] };
   const { filesRead } = ran.execution;

@@ -1,8 +1,8 @@
 /** Timelines of real programs: the trace must show what each program did, whatever the kernel did meanwhile. */
 import { describe, expect, it } from 'vitest';
-import { runWithDetails } from '../../../src/run/index.ts';
+import { runWithDetails, traceOf } from '../../../src/run/index.ts';
 import { isTcpPacket } from '../../../src/run/trace/mentions.ts';
-import { TraceRecorder, timelineOf } from '../../../src/timeline/causes.ts';
+import { timelineOf } from '../../../src/timeline/causes.ts';
 import { runAlone } from '../../support/single-program.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
@@ -13,9 +13,8 @@ function failure(files: Record<string, string>, keys: object, seed = 1) {
   };
   const scenario = { programs, topology: { rooms: ['general'] }, heal: { within: '2s' }, ...keys };
   const { runOptions } = runAlone(temporaryFolder(files), '', { scenario, seed });
-  const tracer = new TraceRecorder();
-  const { result, execution } = runWithDetails(runOptions, { tracer });
-  const trace = tracer.traceOf(execution);
+  const { result, execution } = runWithDetails(runOptions, { keepsTrace: true });
+  const trace = traceOf(execution);
   const text = timelineOf(trace, result)
     .map((step) => step.text)
     .join('\n');

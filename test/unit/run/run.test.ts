@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { runWithDetails } from '../../../src/run/index.ts';
+import { runWithDetails, traceOf } from '../../../src/run/index.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
-import { causesIn, TraceRecorder } from '../../../src/timeline/causes.ts';
+import { causesIn } from '../../../src/timeline/causes.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
 import { resultWith, violationOf } from '../../support/results.ts';
 
@@ -21,9 +21,8 @@ describe('a run that fails', () => {
   });
 
   it('is not explained after too many events', () => {
-    const tracer = new TraceRecorder();
-    const { result, execution } = runWithDetails(options, { tracer });
-    const trace = tracer.traceOf(execution);
+    const { result, execution } = runWithDetails(options, { keepsTrace: true });
+    const trace = traceOf(execution);
     const [violation = violationOf('persisted/lost')] = result.violations;
     expect(causesIn(trace, execution, options, result).timeline.length).toBeGreaterThan(1);
     const late = resultWith({ violations: [{ ...violation, event: 250_001 }] });

@@ -6,9 +6,9 @@
  * such as one of a pool, stays with the process. So do the faults of the machine. The process gets the machine's id with
  * a minus sign, because the id itself also stands for the machine's first user.
  */
-import { getOrCreate } from '../base/maps.ts';
-import type { NodeId } from '../contract/index.ts';
-import type { EntryOf, TraceEntry } from '../simulator/index.ts';
+import { getOrCreate } from '../../base/maps.ts';
+import type { NodeId } from '../../contract/index.ts';
+import type { EntryOf, TraceEntry } from '../../simulator/index.ts';
 
 /** The machine whose process runs this user and others. Undefined for any other node. */
 export type SharedMachineOf = (node: NodeId) => NodeId | undefined;

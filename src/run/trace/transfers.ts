@@ -3,11 +3,11 @@
  * segments are left out, because no program sees their order, loss or retransmission.
  */
 
-import { itemAt } from '../base/lists.ts';
-import { getOrCreate } from '../base/maps.ts';
-import type { AnyPacket, Message, MessageId, NodeId } from '../contract/index.ts';
-import { idFinder, isTcpPacket } from '../run/trace/mentions.ts';
-import { type EntryOf, isPacketEntry, type PacketEntry, type TraceEntry } from '../simulator/index.ts';
+import { itemAt } from '../../base/lists.ts';
+import { getOrCreate } from '../../base/maps.ts';
+import type { AnyPacket, Message, MessageId, NodeId } from '../../contract/index.ts';
+import { type EntryOf, isPacketEntry, type PacketEntry, type TraceEntry } from '../../simulator/index.ts';
+import { idFinder, isTcpPacket } from './mentions.ts';
 
 export interface Transfer {
   /** The entry of the write. */
