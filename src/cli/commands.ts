@@ -67,6 +67,12 @@ const commands: readonly CommandEntry[] = [
     load: async () => (await import('./commands/keep.ts')).keepCommand,
   },
   {
+    name: 'accept',
+    group: 'Simulate:',
+    summary: 'list the finding of a failure as known in its scenario',
+    load: async () => (await import('./commands/accept.ts')).acceptCommand,
+  },
+  {
     name: 'tour',
     group: 'Get started:',
     summary: 'see in half a minute how tutti finds a lost message',

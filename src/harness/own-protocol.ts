@@ -32,8 +32,13 @@ function findOwnProtocol({ file, text }: ScenarioInput) {
  * protocol.
  */
 export function scenarioTextOf(file: string, content: string): string {
-  if (!/\.m?[jt]s$/.test(file)) return content;
+  if (!isProtocolModule(file)) return content;
   return `name: everything\nprotocol: ${JSON.stringify(`./${basename(file)}`)}\nchaos: everything\n`;
+}
+
+/** Whether a file that is given in place of a scenario is a protocol. */
+export function isProtocolModule(file: string): boolean {
+  return /\.m?[jt]s$/.test(file);
 }
 
 export function hasPrograms({ file, text }: ScenarioInput): boolean {

@@ -4,7 +4,7 @@
  * and whatever the scenarios of these projects name.
  */
 import { existsSync, realpathSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, join, relative, resolve, sep } from 'node:path';
 import {
   binariesOf,
   foldersBelowHome,
@@ -96,6 +96,16 @@ export function trustProjectAround(failureFile: string): void {
 /** Whether a failure file may name this file or folder. */
 export function isTrustedPath(path: string): boolean {
   return isAllowed(fileAccess(path));
+}
+
+/** Whether a failure file may make tutti change this file. Installed packages, such as tutti itself, are read-only. */
+export function isUsersFile(file: string): boolean {
+  const realPath = realpathSync(file);
+  const isOwn = (folder: string) => {
+    const isInPackage = relative(folder, realPath).split(sep).includes('node_modules');
+    return existsSync(folder) && isInProjectOf(folder, realPath) && !isInPackage;
+  };
+  return ['.', ...chosenProjects].some(isOwn);
 }
 
 /** For a protocol, a compose file or the folder of a scenario. */

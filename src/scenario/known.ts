@@ -26,3 +26,8 @@ const entrySchema = mapping({
 export type KnownFinding = Readonly<z.output<typeof entrySchema>>;
 
 export const knownSchema = list('known findings', entrySchema);
+
+/** Keeps the order, and has each class once. */
+export function joinFaults(one: AcceptedFaults, other: AcceptedFaults): AcceptedFaults {
+  return one === 'any' || other === 'any' ? 'any' : [...new Set([...one, ...other])];
+}

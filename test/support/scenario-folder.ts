@@ -5,7 +5,7 @@ import { runCommandLine } from '../../src/cli/commands.ts';
 import { fakeTerminal } from './fake-terminal.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 
-async function tutti(...words: string[]) {
+export async function tuttiHere(...words: string[]) {
   const { terminal, printed, logged } = fakeTerminal();
   const code = await runCommandLine(words, terminal);
   return { code, out: printed.join(''), err: logged.join('\n') };
@@ -16,13 +16,13 @@ export function scenarioFolder(scenario: object, files: Readonly<Record<string, 
   const file = join(folder, 'tutti.yaml');
   return {
     folder,
-    replay: (...words: string[]) => tutti('replay', file, ...words),
+    replay: (...words: string[]) => tuttiHere('replay', file, ...words),
     /** Runs the scenario, which must fail. Returns a function that replays the failure file. */
     async recordFailure() {
       const out = temporaryFolder();
-      await tutti('run', file, '--out', out);
+      await tuttiHere('run', file, '--out', out);
       const failure = join(out, readdirSync(out).find((name) => name.endsWith('.json'))!);
-      return (...words: string[]) => tutti('replay', failure, ...words);
+      return (...words: string[]) => tuttiHere('replay', failure, ...words);
     },
   };
 }

@@ -1,0 +1,81 @@
+import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join, relative, resolve } from 'node:path';
+import { expect, it } from 'vitest';
+import type { Failure } from '../../../../src/failures/failure.ts';
+import { failureText } from '../../../../src/failures/file.ts';
+import { allowedExitProperty } from '../../../../src/simulator/diagnosis.ts';
+import { ackBeforeSync, failing, powerLoss } from '../../../support/failures.ts';
+import { tuttiHere } from '../../../support/scenario-folder.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
+
+const scenario = '# Our chat.\nprotocol: chat-server\nchaos: everything\n';
+const found: Failure = { ...failing(powerLoss, '1', ackBeforeSync).failure, scenarioFile: 'chat.yaml' };
+const withSignature = (signature: string) => ({ violation: { ...found.violation, signature } });
+
+function project(...changes: readonly Partial<Failure>[]) {
+  const failures = changes.map((change, index) => [`failures/${index}.json`, failureText({ ...found, ...change })]);
+  const folder = temporaryFolder({
+    'package.json': '{}',
+    'chat.yaml': scenario,
+    'chat.ts': '',
+    'node_modules/other/chat.yaml': scenario,
+    ...Object.fromEntries(failures),
+  });
+  const files = failures.map(([name = '']) => join(folder, name));
+  return {
+    folder,
+    accept: (reason = 'ticket 1') => tuttiHere('accept', ...files, '--reason', reason),
+    text: () => readFileSync(join(folder, 'chat.yaml'), 'utf8'),
+  };
+}
+
+it('writes one entry for each signature, prints it, and changes nothing the second time', async () => {
+  const { accept, text } = project(
+    { ...withSignature('one'), faults: ['crashes'] },
+    { ...withSignature('two'), faults: 'any' },
+    { ...withSignature('one'), faults: ['deploys'] },
+  );
+  const first = await accept();
+  expect(first.out).toContain('chat.yaml has a new known finding:\n  finding: two\n  faults: any\n  reason: ticket 1');
+  const written = `${scenario}known:
+  - finding: one
+    faults: [crashes, deploys]
+    reason: ticket 1
+  - finding: two
+    faults: any
+    reason: ticket 1
+`;
+  expect([first.code, text()]).toEqual([0, written]);
+  const second = await accept('another reason');
+  expect([second.code, second.out, text()]).toEqual([0, expect.stringContaining('already'), written]);
+});
+
+it.each([' ', 'a\nb', 'a\u001b[2J'])('rejects the reason %j', async (reason) => {
+  expect(await project({}).accept(reason)).toMatchObject({ code: 2, err: expect.stringContaining('--reason: ') });
+});
+
+it.each<[string, Partial<Failure>]>([
+  ['is a regression', { expect: 'held' }],
+  ['is an exit that a fault allows', { violation: { ...found.violation, property: allowedExitProperty } }],
+  ['is not one line', withSignature('a\nprograms: {}')],
+  ['is not one line', withSignature('a\u202eb')],
+  ['is no file of your project', { scenarioFile: 'gone.yaml' }],
+  ['is no file of your project', { scenarioFile: 'node_modules/other/chat.yaml' }],
+  ['is no valid scenario', { scenarioFile: 'package.json' }],
+  ['is a protocol', { scenarioFile: 'chat.ts' }],
+])('writes nothing if one file %s', async (message, change) => {
+  const { accept, text } = project({}, change);
+  expect(await accept()).toMatchObject({ code: 2, err: expect.stringContaining(message) });
+  expect(text()).toBe(scenario);
+});
+
+it('writes no file outside the project, also through a link', async () => {
+  const outside = join(temporaryFolder({ 'chat.yaml': scenario }), 'chat.yaml');
+  const { folder, accept } = project({});
+  symlinkSync(outside, join(folder, 'link.yaml'));
+  for (const scenarioFile of [outside, relative(folder, outside), relative(resolve(), outside), 'link.yaml']) {
+    writeFileSync(join(folder, 'failures/0.json'), failureText({ ...found, scenarioFile }));
+    expect(await accept()).toMatchObject({ code: 2, err: expect.stringContaining('is no file of your project') });
+  }
+  expect(readFileSync(outside, 'utf8')).toBe(scenario);
+});

@@ -1,0 +1,86 @@
+import { describe, expect, it } from 'vitest';
+import { addKnown } from '../../../src/scenario/add-known.ts';
+import type { KnownFinding } from '../../../src/scenario/index.ts';
+
+const entry: KnownFinding = { finding: 'c misses a message', faults: ['crashes'], reason: 'ticket 1' };
+const start = 'protocol:   newsfeed # ours\n';
+const flow = '{ "finding": "c misses a message", "faults": ["crashes"], "reason": "ticket 1" }';
+const block = (indent: string) =>
+  `${indent}- finding: c misses a message\n${indent}  faults: [crashes]\n${indent}  reason: ticket 1\n`;
+const other = '{ finding: x, faults: any, reason: y }';
+
+const textWith = (text: string, added = entry) => addKnown(text, 'tutti.yaml', added).text;
+
+/** `«…»` marks the inserted text, and `‹…›` the removed text. */
+function expectEdit(marked: string, added = entry): void {
+  const variants = [
+    (text: string) => text,
+    (text: string) => text.replaceAll('\n', '\r\n'),
+    (text: string) => text.replace(/\n$/, ''),
+    (text: string) => `\uFEFF${text}`,
+  ];
+  const before = marked.replace(/«[^»]*»|[‹›]/g, '');
+  const after = marked.replace(/‹[^›]*›|[«»]/g, '');
+  for (const vary of variants) {
+    expect(textWith(vary(before), added)).toBe(vary(after));
+    expect(addKnown(vary(after), 'tutti.yaml', added)).toMatchObject({ change: 'none', text: vary(after) });
+  }
+}
+
+describe('a new entry changes no other byte', () => {
+  it.each([
+    ['no section', `# top\n${start}\n# end\n«known:\n${block('  ')}»`],
+    ['an indented document with markers', `---\n  ${start}«  known:\n${block('    ')}»...\n`],
+    ['an empty section', `known: # none\n«${block('  ')}»${start}`],
+    ['an empty section at the end', `${start}known:\n«${block('  ')}»`],
+    ['an empty list', `known:‹ []› # none\n«${block('  ')}»${start}`],
+    ['null', `${start}known:‹ ~›\n«${block('  ')}»`],
+    ['a block list', `known:\n    - ${other} # old\n«${block('    ')}»\n# next\n${start}`],
+    ['a list that is not indented', `${start}known:\n- finding: x\n  faults: any\n  reason: y # z\n«${block('')}»`],
+    ['a block scalar', `known:\n- finding: x\n  faults: any\n  reason: >\n    y\n    z\n«${block('')}»\n${start}`],
+    ['a flow list', `${start}known: [${other}«, ${flow}»] # old\n`],
+    ['a flow list with a comment', `${start}known: [«${flow}» # none\n  ]\n`],
+    ['a flow list of lines', `${start}known: [\n  ${other}«,» # old\n«  ${flow}\n»  ]\n`],
+    ['a trailing comma', `${start}known: [\n  ${other},\n«  ${flow},\n»  ]\n`],
+    ['JSON', `{\n  "protocol": "newsfeed"«,»\n«  "known": [${flow}]\n»}\n`],
+    ['JSON with an empty list', `{"protocol":"newsfeed","known":[«${flow}»]}\n`],
+  ])('with %s', (_, marked) => expectEdit(marked));
+});
+
+describe('an entry for the same signature gets the further classes', () => {
+  const known = (faults: string) =>
+    `${start}known:\n  - finding: ${entry.finding}\n    faults:${faults}\n    reason: old\n`;
+  const wider: KnownFinding = { ...entry, faults: ['network', 'deploys', 'crashes'] };
+
+  it.each([
+    ' [deploys«, network, crashes»] # why',
+    ' ["deploys"«, "network", "crashes"»]',
+    '\n    - deploys # why«\n    - network\n    - crashes»',
+  ])('in %j', (faults) => expectEdit(known(faults), wider));
+
+  it.each([' ‹[deploys]›«any» # why', '\n    ‹- deploys›«  any»'])('or any in place of %j', (faults) =>
+    expectEdit(known(faults), { ...entry, faults: 'any' }),
+  );
+
+  it('unless another entry has them', () => {
+    const text = `${known(' [deploys]')}  - { finding: ${entry.finding}, faults: any, reason: all }\n`;
+    expect(textWith(text)).toBe(text);
+  });
+});
+
+it.each(['a: b', 'a # b', '- a', '*a', '12', 'null', '"a" }, { b', 'a\nprograms: {}'])('quotes %j', (finding) => {
+  for (const text of [start, `${start}known: [${other}]`])
+    expect(textWith(text, { ...entry, finding })).toContain(JSON.stringify(finding));
+});
+
+it('refuses an edit that an anchor carries to another entry', () => {
+  const entries = `  - { finding: ${entry.finding}, faults: &some [deploys], reason: a }\n  - { finding: b, faults: *some, reason: b }`;
+  expect(() => textWith(`${start}known:\n${entries}`)).toThrow('write the entry by hand');
+});
+
+it.each([
+  ['{ "name": "a-package" }', 'is no valid scenario'],
+  ['protocol: https\nhost: example.org', 'is no valid scenario'],
+  ['- a', 'expected'],
+  [`${start}known: 3`, 'tutti.yaml:2:8: '],
+])('refuses %j', (text, message) => expect(() => textWith(text)).toThrow(message));
