@@ -86,11 +86,11 @@ export function shrink(failing: Run | Failure, options: FailureOptions & ShrinkO
   const shrunkFailure = withInputErrors(prepared, () => shrinkFailure(prepared, failure, { ...options, deadline }));
   if (shrunkFailure !== undefined) return withVariationCounts(shrunkFailure, { ...prepared, sets: [] }, { deadline });
   const remedy = 'replay it to see where the run differs';
-  throw InputError.of('shrink', `the run does not violate ${failure.violation.signature} any more`, remedy);
+  throw InputError.of('shrink', `the run no longer has the finding "${failure.violation.signature}"`, remedy);
 }
 
 /**
- * Writes a failure file, and overwrites no other failure. Creates the folder if necessary. Returns the path.
+ * Writes a failure file, and overwrites neither a regression nor another signature. Creates the folder if necessary. Returns the path.
  *
  * @throws FileError
  */

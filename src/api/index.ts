@@ -17,7 +17,6 @@ export type {
   FailureAsFound,
   FailureViolation,
   NodeCounts,
-  VariationCounts,
 } from '../failures/failure.ts';
 export type { Replay, ReplayDivergence, Variations } from '../failures/replay.ts';
 export type { ShrinkOptions, ShrinkProgress } from '../failures/shrink/index.ts';
@@ -26,6 +25,7 @@ export type { ChosenProtocol as LoadedProtocol } from '../harness/prepare.ts';
 export type { BatchDimension } from '../judge/batch.ts';
 export type { UnmetExpectation } from '../judge/expectations.ts';
 export type { ReachedLimit } from '../judge/run.ts';
+export type { VariationCounts } from '../judge/variation-counts.ts';
 export type { JudgedFinding, Judgement, OpenQuestion, Verdict, Waiver } from '../judge/verdict.ts';
 export type { Colors } from '../report/format.ts';
 export type { CounterexampleTextOptions } from '../report/run-text.ts';

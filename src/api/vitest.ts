@@ -7,7 +7,8 @@
 import { basename } from 'node:path';
 import { expect, type RunnerTestCase, TestRunner } from 'vitest';
 import { escapeOutput } from '../base/escape.ts';
-import { type Failure, failureFileName } from '../failures/failure.ts';
+import type { Failure } from '../failures/failure.ts';
+import { failureFileName, fileNamePartsOf } from '../failures/file-names.ts';
 import { Deadline } from '../harness/deadline.ts';
 import { withoutCoverageGaps } from '../judge/index.ts';
 import { colorsAt, explorationText, foundTexts, passText } from '../report/index.ts';
@@ -169,8 +170,7 @@ function failureText(run: Run, { shrinkRuns, failureFolder }: FailureTextOptions
   const replayed = shouldShrink ? replay(failure, { protocol: loadedProtocol }) : { failure, result: run };
   if (failureFolder === false) return counterexampleText(replayed);
   try {
-    // The file is named after the original failure, not the shrunk one.
-    const file = writeFailureFile(failure, failureFolder, failureFileName(failureFound, run.prepared.system.name));
+    const file = writeFailureFile(failure, failureFolder, failureFileName(failure, fileNamePartsOf(run.prepared)));
     return counterexampleText(replayed, { file });
   } catch (error) {
     // The report is worth more than the file.

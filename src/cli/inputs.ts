@@ -1,7 +1,7 @@
 import { realpathSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { InputError, withInputErrors } from '../api/inputs.ts';
-import { asFound, type Failure, failureFileName, fileNamePartsOf, runToFailure } from '../failures/failure.ts';
+import { asFound, type Failure, runToFailure } from '../failures/failure.ts';
 import {
   type FailureFile,
   failureText,
@@ -11,6 +11,7 @@ import {
   regressionFolderName,
   setupErrorIn,
 } from '../failures/file.ts';
+import { failureFileName, fileNamePartsOf } from '../failures/file-names.ts';
 import { loadRegression, type Regression, regressionFilesOf, withCurrentScenario } from '../failures/regressions.ts';
 import { kindOf, readFolder, readText } from '../files/read.ts';
 import { hasPrograms, loadOwnProtocol, scenarioTextOf } from '../harness/own-protocol.ts';
@@ -262,7 +263,7 @@ function recordFailure(given: string, protocol: string | undefined): string {
   const { prepared, seed: chosenSeed } = prepareSeed(given, { protocol });
   const schedule = scheduleOfSeed(chosenSeed);
   const { result, failure } = withInputErrors(prepared, () => runToFailure(prepared, schedule, nameAndVersion));
-  if (failure !== undefined) return writeFailure(failure, prepared);
+  if (failure !== undefined) return writeFailure(failure, prepared, chosenSeed);
   const judgement = judgeRun(result, { kind: 'held' });
   const [question] = judgement.questions;
   const error =
@@ -272,12 +273,12 @@ function recordFailure(given: string, protocol: string | undefined): string {
   throw new NoFailureError(error, judgement);
 }
 
-/** Writes the failure as `explore` does. Returns the path. @throws InputError if it cannot be written. */
-function writeFailure(failure: Failure, prepared: PreparedScenario): string {
+/** Writes the failure beside the files of a search. Returns the path. @throws InputError if it cannot be written. */
+function writeFailure(failure: Failure, prepared: PreparedScenario, seed: string): string {
   const output = new OutputFolder(defaultFolder, (problem) => {
     throw new InputError([problem]);
   });
-  const name = failureFileName(failure, prepared.system.name, fileNamePartsOf(prepared));
+  const name = failureFileName(failure, { ...fileNamePartsOf(prepared), run: seed });
   return output.pathOf(saveFailure(output, name, failure));
 }
 

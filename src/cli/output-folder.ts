@@ -4,16 +4,18 @@
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { InputError } from '../api/inputs.ts';
 import type { Failure } from '../failures/failure.ts';
 import { failureText, readFailure } from '../failures/file.ts';
-import { availableFileName } from '../failures/file-names.ts';
+import { availableFileName, isSameRunAsFound } from '../failures/file-names.ts';
 import { FileError } from '../files/file-error.ts';
 import { markOutputPath } from '../files/output-marker.ts';
 import { readText } from '../files/read.ts';
 import { appendText, createFolder, removeIfPossible, requireWritableFolder, writeAtomically } from '../files/write.ts';
 import { pathInFolder } from '../report/index.ts';
 import type { ScenarioError } from '../scenario/index.ts';
+import { joinFaults } from '../scenario/known.ts';
 import { fileProblem, usageError } from './errors.ts';
 
 /** File names are relative to the folder. */
@@ -135,14 +137,15 @@ export function fileWithSameFailure(given: Failure, file: string): string | unde
 }
 
 /**
- * Writes a failure file, unless it exists with the same failure of the same code in a smaller form. Returns its name,
- * which has a number if another failure has the preferred one.
+ * Writes a failure file in place of an earlier one of its signature. If that has the same run of the same code in a
+ * smaller form, it stays. Returns the name, which has a number if the preferred one is taken.
  */
 export function saveFailure(output: OutputFolder, preferredName: string, failure: Failure): string {
   const name = availableFileName(output.path, preferredName, failure);
   const existing = readExisting(join(output.path, name));
   const hasSmaller = existing !== undefined && isSmaller(existing, failure);
-  if (!hasSmaller) output.write(name, failureText(failure));
+  const saved = hasSmaller ? { ...existing, faults: joinFaults(failure.faults, existing.faults) } : failure;
+  if (!hasSmaller || !isDeepStrictEqual(saved, existing)) output.write(name, failureText(saved));
   return name;
 }
 
@@ -157,13 +160,11 @@ function readExisting(file: string): Failure | undefined {
 }
 
 /** Only a shrunk failure has a `counterexample`. */
-function isSmaller(
-  existing: Failure,
-  { counterexample, fingerprint, files = {}, violation, variations }: Failure,
-): boolean {
+function isSmaller(existing: Failure, failure: Failure): boolean {
+  const { counterexample, fingerprint, files = {}, variations } = failure;
   if (Object.entries(files).some(([path, hash]) => (existing.files?.[path] ?? hash) !== hash)) return false;
-  if (existing.variations === undefined && variations !== undefined) return false;
-  if (existing.fingerprint !== fingerprint || existing.violation.signature !== violation.signature) return false;
+  if ((existing.variations?.tried ?? 0) < (variations?.tried ?? 0)) return false;
+  if (existing.fingerprint !== fingerprint || !isSameRunAsFound(existing, failure)) return false;
   if (counterexample === undefined) return existing.counterexample !== undefined;
   if (existing.counterexample === undefined || counterexample.isMinimal) return false;
   return existing.counterexample.isMinimal || existing.counterexample.elements.length < counterexample.elements.length;
@@ -179,7 +180,7 @@ function hasSameFailure(file: string, shrunk: Failure): boolean {
   const existing = readExisting(file);
   return (
     existing !== undefined &&
-    existing.variations?.counted === shrunk.variations?.counted &&
+    existing.variations?.tried === shrunk.variations?.tried &&
     existing.counterexample?.isMinimal === shrunk.counterexample?.isMinimal &&
     reproductionKey(existing) === reproductionKey(shrunk)
   );

@@ -1,10 +1,12 @@
 /** Runs the variations of a replay in this thread, and saves those that fail. */
 import { dirname } from 'node:path';
-import { type ExplainedFailure, failureFileName } from '../failures/failure.ts';
+import type { ExplainedFailure } from '../failures/failure.ts';
+import { failureFileName, fileNamePartsOf } from '../failures/file-names.ts';
 import { needsVariations, type Replay, type TriedVariation, tryVariation, withVariations } from '../failures/replay.ts';
 import { variationCount } from '../failures/variations.ts';
 import { type ExitCode, exitCodeOfReplay } from '../judge/exit-codes.ts';
 import { formatError } from '../scenario/index.ts';
+import { describeSeed } from '../simulator/random/index.ts';
 import { type PreparedFailure, withErrorsInFile } from './inputs.ts';
 import { watchInterruptsDuringRuns } from './interruptible-runs.ts';
 import { defaultFolder } from './options.ts';
@@ -33,10 +35,9 @@ export async function decideReplay(
   const saved = new Map<ExplainedFailure, string>();
   for (const found of [replayed.variations?.sameFinding, replayed.variations?.newFinding]) {
     if (found === undefined) continue;
-    saved.set(
-      found,
-      output.pathOf(saveFailure(output, failureFileName(found.failure, prepared.system.name), found.failure)),
-    );
+    const run = describeSeed(found.failure.schedule);
+    const name = failureFileName(found.failure, { ...fileNamePartsOf(prepared), run });
+    saved.set(found, output.pathOf(saveFailure(output, name, found.failure)));
   }
   const mishaps = { isInterrupted: tried.length < variationCount, hasErrors: output.problems.length > 0 };
   const exitCode = exitCodeOfReplay(replayed, mishaps);

@@ -7,22 +7,22 @@ import { isAbsolute, relative } from 'node:path';
 import type { Finding, Role, Violation } from '../contract/index.ts';
 import { fileHashes, folderListings } from '../harness/fingerprint.ts';
 import { type PreparedScenario, runOptionsOf, scenarioForSchedule } from '../harness/prepare.ts';
-import { acceptedFaultsOf } from '../judge/index.ts';
+import { acceptedFaultsOf, unwaivedSignatures, type VariationCounts } from '../judge/index.ts';
 import {
   type Execution,
   endsAtRealLimit,
   type FailureReport,
-  kindsOfFindings,
   type RunOptions,
   type RunResult,
   runWithDetails,
 } from '../run/index.ts';
+import { withSignatureFirst } from '../run/result.ts';
 import type { AcceptedFaults } from '../scenario/index.ts';
 import { type Checkpoints, type DivergenceWindow, findDivergence, type Simulator } from '../simulator/index.ts';
-import { hashText, type Schedule } from '../simulator/random/index.ts';
+import type { Schedule } from '../simulator/random/index.ts';
 
 /** Incremented when the format changes. */
-export const failureFormat = 3;
+export const failureFormat = 4;
 
 /** `nodes` are names. */
 export interface FailureViolation extends Omit<Finding, 'nodes' | 'difference'>, Pick<Violation, 'isAboutProbes'> {
@@ -36,8 +36,6 @@ export interface FailureViolation extends Omit<Finding, 'nodes' | 'difference'>,
   readonly event: number;
   readonly atUs: number;
   readonly nodes: readonly string[];
-  /** The role of the first node, or the program that it runs as a server. */
-  readonly role?: string;
 }
 
 export interface Failure {
@@ -72,8 +70,8 @@ export interface Failure {
   readonly faults: AcceptedFaults;
   /** Number of nodes of each role. Undefined if the file does not have it. */
   readonly cluster?: NodeCounts;
-  /** The kinds of the run's other findings, if it has any. */
-  readonly otherKinds?: readonly string[];
+  /** The signatures of the run's other findings, if it has any. */
+  readonly otherSignatures?: readonly string[];
   /** The labels of the rules whose faults have struck, except those that repeat at random times. */
   readonly struckFaults?: readonly string[];
   /** Set if the run was to continue to its end after a violation, as with a mutant or `--keep-going`. */
@@ -93,18 +91,19 @@ export interface Failure {
   readonly checkpoints?: EncodedRunHashes;
 }
 
-export interface VariationCounts {
-  /** The variations that had the finding, or showed that it is absent. */
-  readonly counted: number;
-  /** Those of them that had the finding. */
-  readonly failed: number;
-}
-
 export type NodeCounts = Readonly<Partial<Record<Role, number>>>;
 
 export type FailureAsFound = Pick<
   Failure,
-  'scenario' | 'schedule' | 'violation' | 'otherKinds' | 'struckFaults' | 'cluster' | 'keepGoing' | 'events' | 'digest'
+  | 'scenario'
+  | 'schedule'
+  | 'violation'
+  | 'otherSignatures'
+  | 'struckFaults'
+  | 'cluster'
+  | 'keepGoing'
+  | 'events'
+  | 'digest'
 >;
 
 /** The last event of the recorded run. */
@@ -118,7 +117,7 @@ export function asFound(failure: Failure): Failure {
     found,
     counterexample: _,
     checkpoints,
-    otherKinds,
+    otherSignatures,
     struckFaults,
     keepGoing,
     events,
@@ -128,16 +127,24 @@ export function asFound(failure: Failure): Failure {
   return found === undefined ? failure : { ...rest, ...found };
 }
 
-/** Runs the schedule up to its first violation, and further if that is needed to classify it. */
+/** Runs the schedule as far as its first violation needs. A known finding neither ends the run nor leads it. */
 export function runToFailure(
   given: PreparedScenario,
   schedule: Schedule,
   toolVersion: string,
 ): { readonly result: RunResult; readonly failure: Failure | undefined } {
   const prepared = scenarioForSchedule(given, schedule);
-  const options: RunOptions = { ...runOptionsOf(prepared, schedule), keepGoing: false };
+  const options: RunOptions = { ...runOptionsOf(prepared, schedule), keepGoing: prepared.scenario.known.length > 0 };
   const ran = runWithDetails(options, { checkpoints: { every: 1 } });
-  return { result: ran.result, failure: failureOfRun(prepared, schedule, toolVersion, ran) };
+  const result = withUnwaivedFirst(ran.result);
+  return { result, failure: failureOfRun(prepared, schedule, toolVersion, { ...ran, result }) };
+}
+
+/** Moves the finding with the `preferred` signature to the front, or else the first one without a waiver. */
+export function withUnwaivedFirst(result: RunResult, preferred?: string): RunResult {
+  const unwaived = unwaivedSignatures(result);
+  const leading = unwaived.find((signature) => signature === preferred) ?? unwaived[0];
+  return { ...result, violations: withSignatureFirst(result.violations, leading) };
 }
 
 /** Undefined if the run has no violation. */
@@ -163,7 +170,7 @@ export function failureOfRun(
   const struckFaults = struckFaultsOf(execution);
   const binaries = prepared.binaries();
   const folders = folder === undefined ? {} : folderListings(execution.filesRead, folder);
-  const [, ...otherKinds] = kindsOfFindings(result);
+  const [, ...otherSignatures] = new Set(result.violations.map(({ signature }) => signature));
   const isTimeout = endsAtRealLimit(violation.rule);
   return {
     format: failureFormat,
@@ -182,7 +189,7 @@ export function failureOfRun(
     schedule,
     violation,
     faults: acceptedFaultsOf(result.violations.filter(({ signature }) => signature === violation.signature)),
-    ...(otherKinds.length > 0 && { otherKinds }),
+    ...(otherSignatures.length > 0 && { otherSignatures }),
     ...(struckFaults.length > 0 && { struckFaults }),
     cluster: nodeCountsOf(execution.simulator),
     ...(execution.keepGoing && { keepGoing: true }),
@@ -206,44 +213,6 @@ function nodeCountsOf({ participantsAndUsers }: Simulator): NodeCounts {
   return counts;
 }
 
-/** A shrunk failure keeps the file name of its original run. */
-export interface FileNameParts {
-  readonly inputHash: string;
-  /** For failures of `explore --exhaustive`, which uses no seeds, the violated check. */
-  readonly seed: string;
-}
-
-/** Such as `power-loss-rooms-lost-7-0c9a1f.json`. A hash of the input keeps different scenarios apart. */
-export function failureFileName(
-  { scenario, protocol: protocolSpecifier, schedule: { base }, violation, mutant }: Failure,
-  protocol: string,
-  {
-    inputHash = inputHashOf(scenario, protocolSpecifier),
-    seed = base === 'defaults' ? 'schedule' : base.seed,
-  }: Partial<FileNameParts> = {},
-): string {
-  const protocolLabel = mutant === undefined ? protocol : `${protocol}+${mutant}`;
-  const name = `${String(scenario.name)}-${protocolLabel}-${violation.kind ?? violation.property}-${seedInFileName(seed)}-${inputHash}.json`;
-  // The parts may come from the file of a shard, and must not lead out of the folder.
-  return name.replace(/[/\\\p{Cc}\p{Bidi_Control}]/gu, '_');
-}
-
-/**
- * Hashes the scenario as written, without what `chaos` generates for each seed. `tutti explore` does the same, so it
- * and `tutti run` give the failure of a seed the same file name.
- */
-export function fileNamePartsOf({ scenario, data, protocolSpecifier }: PreparedScenario): Partial<FileNameParts> {
-  return scenario.chaos === undefined ? {} : { inputHash: inputHashOf(data, protocolSpecifier) };
-}
-
-/** Six hex digits. Distinguishes scenarios of the same name that `--set` has changed, and protocol files. */
-export function inputHashOf(data: Failure['scenario'], protocolSpecifier: string | undefined): string {
-  const { known: _, ...scenario } = data;
-  return shortHash(
-    JSON.stringify([scenario, protocolSpecifier === undefined ? null : relativeToFolder(protocolSpecifier)]),
-  ).slice(0, 6);
-}
-
 /** Undefined if the run did not fail. */
 export function violationOf(result: RunResult, simulator: Simulator): FailureViolation | undefined {
   const [first] = result.violations;
@@ -265,8 +234,6 @@ export function violationOf(result: RunResult, simulator: Simulator): FailureVio
     where,
     error,
   } = first;
-  const spec = simulator.nodes[nodes[0] ?? 0]?.spec;
-  const role = spec?.role === 'server' ? spec.program.name : spec?.role;
   return {
     property,
     rule: `${property}/${check}`,
@@ -276,7 +243,6 @@ export function violationOf(result: RunResult, simulator: Simulator): FailureVio
     event,
     atUs,
     nodes: nodes.map((id) => simulator.nodes[id]?.name ?? 'environment'),
-    ...(role !== undefined && { role }),
     ...(room !== undefined && { room }),
     ...(position !== undefined && { position }),
     ...(messageId !== undefined && { messageId }),
@@ -288,19 +254,8 @@ export function violationOf(result: RunResult, simulator: Simulator): FailureVio
   };
 }
 
-/** The seed or situation if it can be part of a file name, else its hash. */
-function seedInFileName(seed: string): string {
-  const name = seed.replaceAll('/', '-');
-  return /^[a-z0-9-]{1,64}$/.test(name) ? name : shortHash(seed);
-}
-
-/** Eight hex digits. */
-function shortHash(text: string): string {
-  return (hashText(text) >>> 0).toString(16).padStart(8, '0');
-}
-
 /** Makes absolute paths relative, so that the file fits other machines. */
-function relativeToFolder(path: string): string {
+export function relativeToFolder(path: string): string {
   return isAbsolute(path) ? relative('.', path) : path;
 }
 

@@ -77,7 +77,6 @@ const violationSchema = z.strictObject({
   event: countSchema,
   atUs: countSchema,
   nodes: z.array(z.string()),
-  role: z.string().optional().describe('the role of the first node, or the program that it runs as a server'),
   room: z.string().optional(),
   position: countSchema.optional().describe('the sequence number of the message in its room'),
   messageId: z.string().optional().describe('the message that the finding is about'),
@@ -107,11 +106,25 @@ const counterexampleSchema = z.strictObject({
 const clusterSchema = z
   .partialRecord(z.enum([...roles, 'server']), countSchema)
   .describe('number of nodes of each role');
-const otherKindsSchema = z.array(z.string()).describe("the kinds of the run's other findings");
+const otherSignaturesSchema = z.array(z.string()).describe("the signatures of the run's other findings");
 const struckFaultsSchema = z.array(z.string()).describe('the faults that a variation must have too');
 const keepGoingSchema = z.literal(true).describe('the run continued to its end after the violation');
 const eventsSchema = countSchema.describe('length of the run, if it went on after the violating event');
 const digestSchema = z.string().describe('hash of the run: 16 hex digits');
+
+const variationsSchema = z
+  .strictObject({
+    tried: countSchema.max(100),
+    counted: countSchema,
+    failed: countSchema,
+    others: z.array(z.strictObject({ signature: z.string(), count: countSchema })),
+  })
+  .refine(({ counted, failed }) => failed <= counted, 'more variations have failed than were counted')
+  .refine(
+    ({ tried, counted, others }) => counted <= tried && others.every(({ count }) => count <= tried),
+    'more variations were counted than tried',
+  )
+  .describe('how many variations had the finding, and each other one, before any fix');
 
 export const failureSchema = z.strictObject({
   format: z.literal(failureFormat).describe('version of this format'),
@@ -141,17 +154,13 @@ export const failureSchema = z.strictObject({
   faults: z
     .union([z.literal('any'), z.array(z.enum(faultClasses)).min(1)])
     .describe('the classes of faults under which the finding has struck; any if it needs no fault'),
-  otherKinds: otherKindsSchema.optional(),
+  otherSignatures: otherSignaturesSchema.optional(),
   struckFaults: struckFaultsSchema.optional(),
   cluster: clusterSchema.optional(),
   keepGoing: keepGoingSchema.optional(),
   events: eventsSchema.optional(),
   digest: digestSchema.optional(),
-  variations: z
-    .strictObject({ counted: countSchema.max(1_000), failed: countSchema })
-    .refine(({ counted, failed }) => failed <= counted, 'more variations have failed than were counted')
-    .optional()
-    .describe('how many variations had the finding before any fix'),
+  variations: variationsSchema.optional(),
   expect: z
     .literal('held', { error: ({ input }) => `expected held, found ${quoteValue(input)}` })
     .optional()
@@ -162,7 +171,7 @@ export const failureSchema = z.strictObject({
       scenario: z.record(z.string(), z.unknown()),
       schedule: scheduleSchema,
       violation: violationSchema,
-      otherKinds: otherKindsSchema.optional(),
+      otherSignatures: otherSignaturesSchema.optional(),
       struckFaults: struckFaultsSchema.optional(),
       cluster: clusterSchema.optional(),
       keepGoing: keepGoingSchema.optional(),

@@ -4,15 +4,17 @@
  */
 
 import { defined } from '../base/assert.ts';
-import { itemAt } from '../base/lists.ts';
 import { type PreparedScenario, runOptionsOf, withLeadingSignature } from '../harness/prepare.ts';
 import {
   awaitsVariations,
+  countsOfVariations,
+  hasSignature,
+  isCounted,
+  isWeakEvidence,
   type Judgement,
   judgeFix,
   judgementOf,
-  kindOfFinding,
-  unwaivedKinds,
+  type VariationCounts,
   withUnexplainedDifference,
 } from '../judge/index.ts';
 import { type Execution, execute, type RunOptions } from '../run/execution.ts';
@@ -20,19 +22,16 @@ import {
   failureReportOf,
   type RunResult,
   runWithDetails,
-  signatureOf,
   type TimelineStep,
   traceOf,
   withEachSignatureFirst,
 } from '../run/index.ts';
-import type { RunViolation } from '../run/result.ts';
 import { stepOf } from '../run/trace/event-list.ts';
 import type { TraceEntry, Tracer } from '../simulator/index.ts';
 import { type Decisions, faultName, idOf, patternOf } from '../simulator/random/index.ts';
 import { causesIn, timelineOf } from '../timeline/causes.ts';
-import { type Changes, changesSinceRecording } from './changes.ts';
+import { type Changes, changesSinceRecording, isCodeChanged } from './changes.ts';
 import {
-  asFound,
   compressCheckpoints,
   type ExplainedFailure,
   eventCount,
@@ -41,20 +40,10 @@ import {
   failureOfRun,
   firstDifference,
   lastEventOf,
-  type VariationCounts,
   violationOf,
+  withUnwaivedFirst,
 } from './failure.ts';
-import {
-  asRecordedRun,
-  type CountedVariation,
-  countsOf,
-  hasRecordedFinding,
-  isRecorded,
-  isWeakEvidence,
-  keepsGoing,
-  runVariation,
-  variationCount,
-} from './variations.ts';
+import { asRecordedRun, keepsGoing, runVariation, variationCount } from './variations.ts';
 
 /** `held`: the recorded finding is gone after a change, also from the variations, and no new one has come. */
 export interface Replay extends Changes, Judgement {
@@ -62,12 +51,14 @@ export interface Replay extends Changes, Judgement {
   readonly hasRecordedFinding: boolean;
   /** Whether it is also the recorded run. With other binaries or `--set`, the finding is enough. */
   readonly isReproduced: boolean;
-  /** Whether neither the run nor a variation has the recorded finding. False for a regression, which any finding fails. */
+  /** Whether neither the run nor a variation has the recorded finding. */
   readonly isOtherFinding: boolean;
+  /** Whether the scenario's `known` has an entry for the recorded finding. That is no waiver here. */
+  readonly isKnown: boolean;
   readonly failure: Failure;
-  /** The result of the new run. If the recorded violation is among its violations, it comes first. */
+  /** The result of the new run. The recorded finding comes first, or else one without a waiver. */
   readonly result: RunResult;
-  /** A copy of `result` for each further kind of finding, with that finding first and with its timeline. */
+  /** A copy of `result` for each further signature, with that finding first and with its timeline. */
   readonly otherFindings: readonly RunResult[];
   /** The violation of the new run. */
   readonly violation: FailureViolation | undefined;
@@ -81,12 +72,11 @@ export interface Replay extends Changes, Judgement {
 
 /** How the variations of a failure end with the current code. `Failure.variations` has the counts before the change. */
 export interface Variations extends VariationCounts {
-  readonly tried: number;
   /** Whether too few are known to have failed before, so that they may also hold by luck. */
   readonly isWeak: boolean;
-  /** For the first variation that is `unknown`. */
+  /** For the first variation that does not count. */
   readonly whyNotCounted: string | null;
-  /** The first variation with the recorded kind of finding, and the first with a new kind. */
+  /** The first variation with the recorded finding, and the first with a new one. */
   readonly sameFinding: ExplainedFailure | undefined;
   readonly newFinding: ExplainedFailure | undefined;
 }
@@ -101,11 +91,12 @@ export interface ReplayDivergence {
   readonly steps: readonly TimelineStep[];
 }
 
-/** If the run has several kinds of findings, the recorded kind comes first. */
+/** If the run has several findings, the recorded one comes first. */
 export function replayOptionsOf(failure: Failure, prepared: PreparedScenario): RunOptions {
   const { schedule, violation } = failure;
-  // A failure must repeat its digest, so only a regression goes on for the sake of known findings.
-  const keepGoing = failure.expect === 'held' ? keepsGoing(failure, prepared) : failure.keepGoing === true;
+  // With its own code, a failure must repeat its digest, and so cannot go on for the sake of known findings.
+  const mayDiffer = () => failure.expect === 'held' || prepared.sets.length > 0 || isCodeChanged(failure, prepared);
+  const keepGoing = failure.keepGoing === true || (keepsGoing(failure, prepared) && mayDiffer());
   return { ...runOptionsOf(withLeadingSignature(prepared, violation), schedule), keepGoing };
 }
 
@@ -131,7 +122,8 @@ export function replay(
     recordDecisions: failure.schedule.overrides.length > 0,
   });
   const judged = asRecordedRun({ result, execution }, failure, prepared);
-  const reordered = withViolationFirst(judged, failure.violation.signature);
+  const { signature } = failure.violation;
+  const reordered = withUnwaivedFirst(judged, signature);
   const trace = traceOf(execution);
   const { sets } = prepared;
   const violation = violationOf(reordered, execution.simulator);
@@ -146,7 +138,7 @@ export function replay(
       : divergenceRangeOf(options, failure, { events: result.events, checkpoints });
   const isExact = isSameRun && violation?.event === failure.violation.event;
   const isOtherRun = changes.changedBinaries.length + sets.length > 0;
-  const hasFinding = hasRecordedFinding(result, failure);
+  const hasFinding = hasSignature(judged, signature);
   const isReproduced = hasFinding && (isExact || isOtherRun || changes.isOtherArchitecture);
   const isRegression = failure.expect === 'held';
   const isExplained = hasFinding ? isReproduced || changes.isChanged : hasChange(failure, changes);
@@ -156,7 +148,8 @@ export function replay(
     ...judgementOf(differs ? withUnexplainedDifference(judged) : judged),
     hasRecordedFinding: hasFinding,
     isReproduced,
-    isOtherFinding: !isRegression && !hasFinding,
+    isOtherFinding: !hasFinding,
+    isKnown: prepared.scenario.known.some(({ finding }) => finding === signature),
     variations: undefined,
     failure,
     result: { ...reordered, ...causesIn(trace, execution, options, reordered) },
@@ -183,7 +176,8 @@ function hasChange({ fingerprint }: Failure, changes: Changes): boolean {
 }
 
 /** The result of one variation. */
-export interface TriedVariation extends CountedVariation {
+export interface TriedVariation {
+  readonly result: Judgement;
   /** Set if it is violated: the recorded finding, or else a new one. */
   readonly found: ExplainedFailure | undefined;
 }
@@ -196,40 +190,38 @@ export function tryVariation(
   toolVersion: string,
 ): TriedVariation {
   const ran = runVariation(failure, prepared, nth);
-  const { result } = ran;
-  const counted = { result: judgementOf(result), hasRecordedFinding: ran.hasRecordedFinding };
-  const [unwaivedKind] = unwaivedKinds(result);
-  if (unwaivedKind === undefined) return { ...counted, found: undefined };
-  const leads = (violation: RunViolation) =>
-    ran.hasRecordedFinding
-      ? isRecorded(violation, asFound(failure).violation)
-      : kindOfFinding(violation) === unwaivedKind;
-  const failed = withEachSignatureFirst(result).find(({ violations }) => leads(itemAt(violations, 0))) ?? result;
+  const result = judgementOf(ran.result);
+  if (result.verdict !== 'violated') return { result, found: undefined };
+  const failed = withUnwaivedFirst(ran.result, failure.violation.signature);
   const found = defined(
     failureOfRun(ran.prepared, ran.schedule, toolVersion, { ...ran, result: failed }),
     'the failure of a variation',
   );
   const report = failureReportOf({ ...failed, timeline: ran.timelineOf(failed) });
-  return { ...counted, found: { failure: found, report } };
+  return { result, found: { failure: found, report } };
 }
 
 /** Decides the replay. `tried` may have fewer than all variations, after an interrupt. */
 export function withVariations(replayed: Replay, tried: readonly TriedVariation[]): Replay {
   const { failure } = replayed;
-  const counts = countsOf(tried);
-  const same = tried.find((variation) => variation.hasRecordedFinding)?.found;
+  const { signature } = failure.violation;
+  const results = tried.map(({ result }) => result);
+  const counts = countsOfVariations(results, signature);
+  const allFound = tried.flatMap(({ found }) => found ?? []);
+  const same = allFound.find((found) => found.failure.violation.signature === signature);
   const variations: Variations = {
     ...counts,
-    tried: tried.length,
     isWeak: isWeakEvidence(failure.variations, counts.counted),
-    whyNotCounted: tried.find(({ result }) => result.verdict === 'unknown')?.result.questions[0]?.reason ?? null,
+    whyNotCounted: results.find((result) => !isCounted(result, signature))?.questions[0]?.reason ?? null,
     // These counts were made with the bug, so they serve the next fix.
     sameFinding: same && { ...same, failure: { ...same.failure, variations: counts } },
-    newFinding: tried.find((variation) => variation.found && !variation.hasRecordedFinding)?.found,
+    newFinding: allFound.find((found) => found.failure.violation.signature !== signature),
   };
   const judgement = judgeFix({
     recorded: replayed,
-    variations: tried.map(({ result }) => result),
+    variations: results,
+    before: failure.variations,
+    now: counts,
     isInterrupted: tried.length < variationCount,
     isRegression: failure.expect === 'held',
   });
@@ -239,13 +231,6 @@ export function withVariations(replayed: Replay, tried: readonly TriedVariation[
 /** For runs aborted because a handler did not return, which have no digest. The description names node and packet. */
 function isSameViolation(found: Replay['violation'], { signature, description }: FailureViolation): boolean {
   return found?.signature === signature && found.description === description;
-}
-
-/** Several violations may happen in one event; moves the expected one to the front. */
-function withViolationFirst(result: RunResult, signature: string): RunResult {
-  const expected = result.violations.find((each) => each.signature === signature);
-  if (expected === undefined || signatureOf(result) === signature) return result;
-  return { ...result, violations: [expected, ...result.violations.filter((each) => each !== expected)] };
 }
 
 type DivergenceRange = Omit<ReplayDivergence, 'steps'>;

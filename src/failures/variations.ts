@@ -14,42 +14,25 @@ import {
   prepareWith,
   withLeadingSignature,
 } from '../harness/prepare.ts';
-import {
-  type JudgedFinding,
-  type Judgement,
-  judgeRecordedRun,
-  kindOfFinding,
-  knownWaiver,
-  type Waiver,
-} from '../judge/index.ts';
+import { countsOfVariations, type Judgement, judgementOf, judgeRecordedRun } from '../judge/index.ts';
 import type { RunResult } from '../run/index.ts';
-import type { RunViolation } from '../run/result.ts';
 import { isOfFault, type Schedule, seedOf } from '../simulator/random/index.ts';
-import { asFound, type Failure, type FailureViolation, type VariationCounts } from './failure.ts';
+import { asFound, type Failure } from './failure.ts';
 
 export const variationCount = 8;
 
 /**
- * The result of a run of the failure, judged as a test of its fix. A finding has a waiver if the scenario knows it, or
- * the recorded run had it too. `struckFaults` must happen again.
+ * The result of a run of the failure, judged as a test of its fix. For a variation, `varied` is the failure whose run it
+ * varies.
  */
 export function asRecordedRun(
   { result, execution }: Pick<ExecutedRun, 'result' | 'execution'>,
   failure: Failure,
   { scenario }: PreparedScenario,
-  struckFaults: readonly string[] = [],
+  varied?: Failure,
 ): RunResult {
-  const { schedule } = failure;
+  const { schedule, struckFaults = [], otherSignatures = [] } = varied ?? failure;
   const { faultCounts, labels } = execution.nemesis;
-  const recordedKinds = result.violations.filter((each) => isRecorded(each, failure.violation)).map(kindOfFinding);
-  const waiverOf = (finding: JudgedFinding): Waiver | null => {
-    const { kind } = finding;
-    if (recordedKinds.includes(kind)) return null;
-    const known = knownWaiver(scenario.known, finding);
-    if (known !== null) return known;
-    const wasRecorded = failure.expect === undefined && failure.otherKinds?.includes(kind) === true;
-    return wasRecorded ? { by: 'recorded' } : null;
-  };
   const isShrunk = seedOf(schedule) === undefined;
   const hasMessages = schedule.operations?.some(({ operation }) => operation.kind === 'broadcast') !== false;
   const ofShrunk = hasMessages ? 'shrunk' : 'shrunk to probes';
@@ -58,17 +41,24 @@ export function asRecordedRun(
     schedule: isShrunk ? ofShrunk : 'seed',
     lacksFaults: plannedFaults > 0 && faultCounts.every((count) => count === 0),
     missedFault: labels.find((label, rule) => struckFaults.includes(label) && faultCounts[rule] === 0),
-    waiverOf,
+    isVariation: varied !== undefined,
+    signature: failure.violation.signature,
+    otherSignatures,
+    shownBefore: failure.expect === 'held' ? [] : signaturesShownBefore(failure),
+    known: scenario.known,
   });
   return { ...result, ...judgement };
 }
 
-export function hasRecordedFinding({ violations }: Pick<RunResult, 'violations'>, { violation }: Failure): boolean {
-  return violations.some((each) => isRecorded(each, violation));
+/** The other signatures that the code with the bug has shown: in the recorded run, as found, and in variations. */
+export function signaturesShownBefore({ otherSignatures = [], found, variations }: Failure): readonly string[] {
+  const ofVariations = variations?.others.map(({ signature }) => signature) ?? [];
+  return [...otherSignatures, ...(found?.otherSignatures ?? []), ...ofVariations];
 }
 
-export function isRecorded({ signature }: RunViolation, recorded: FailureViolation): boolean {
-  return signature === recorded.signature;
+/** Whether all variations have run with the code that has the bug. */
+export function hasBaseline({ variations }: Failure): boolean {
+  return variations?.tried === variationCount;
 }
 
 /** `nth` counts from 1. A failure of a variation has the same variations as the failure that it came from. */
@@ -79,7 +69,6 @@ export function variationSeed(failure: Failure, nth: number): string {
 
 export interface VariationRun extends ExecutedRun {
   readonly schedule: Schedule;
-  readonly hasRecordedFinding: boolean;
 }
 
 /** `prepared` is the scenario of the failure, or any other with the same system. @throws SetupError */
@@ -100,25 +89,13 @@ export function runVariation(
   };
   const options = { ...extra, keepGoing: keepsGoing(varied, own) };
   const ran = executePrepared(withLeadingSignature(own, varied.violation), schedule, options);
-  const result = asRecordedRun(ran, varied, own, varied.struckFaults);
-  return { ...ran, result, schedule, hasRecordedFinding: hasRecordedFinding(result, varied) };
+  const result = asRecordedRun(ran, failure, own, varied);
+  return { ...ran, result, schedule };
 }
 
 /** Whether a run of the failure continues after a violation. A known finding must not hide the recorded one. */
 export function keepsGoing({ keepGoing }: Failure, { scenario }: PreparedScenario): boolean {
   return keepGoing === true || scenario.known.length > 0;
-}
-
-/** One variation that has run. */
-export interface CountedVariation {
-  readonly result: Judgement;
-  readonly hasRecordedFinding: boolean;
-}
-
-export function countsOf(all: readonly CountedVariation[]): VariationCounts {
-  const failed = all.filter((variation) => variation.hasRecordedFinding).length;
-  const held = all.filter(({ result }) => result.verdict === 'held').length;
-  return { counted: failed + held, failed };
 }
 
 /**
@@ -132,30 +109,19 @@ export function withVariationCounts(
   { deadline, onProgress }: { readonly deadline?: Deadline | undefined; readonly onProgress?: (nth: number) => void },
 ): Failure {
   // Without a digest, each run would last until a limit of real time.
-  if (failure.variations !== undefined || failure.digest === undefined) return failure;
-  const all: CountedVariation[] = [];
+  if (hasBaseline(failure) || failure.digest === undefined) return failure;
+  const all: Judgement[] = [];
   for (let nth = 1; nth <= variationCount && !deadline?.hasPassed; nth++) {
     const poll = () => {
       onProgress?.(nth);
       deadline?.abortIfPassed();
     };
     const ran = unlessAborted(() => runVariation(failure, prepared, nth, { onProgress: poll }));
-    if (ran !== undefined) all.push({ result: ran.result, hasRecordedFinding: ran.hasRecordedFinding });
+    if (ran !== undefined) all.push(judgementOf(ran.result));
   }
-  if (all.length === 0) return failure;
+  if (all.length <= (failure.variations?.tried ?? 0)) return failure;
   // `checkpoints` stay the last key of the failure file.
   const { checkpoints, ...fields } = failure;
-  return { ...fields, variations: countsOf(all), ...(checkpoints && { checkpoints }) };
-}
-
-/**
- * Whether `countedNow` variations without the finding could well be luck: the one-sided p-value of Fisher's exact test
- * exceeds 5%. With eight variations before and after, at least four must have failed before.
- */
-export function isWeakEvidence(before: VariationCounts | undefined, countedNow: number): boolean {
-  if (before === undefined) return true;
-  // The probability that all failures fall among the earlier runs, if the change has no effect.
-  let pValue = 1;
-  for (let nth = 0; nth < before.failed; nth++) pValue *= (before.counted - nth) / (before.counted + countedNow - nth);
-  return pValue > 0.05;
+  const variations = countsOfVariations(all, failure.violation.signature);
+  return { ...fields, variations, ...(checkpoints && { checkpoints }) };
 }

@@ -2,8 +2,10 @@
  * Judges a fix: the recorded run of a failure file with today's code, and its variations. A regression is judged in
  * the same way.
  */
+import type { KnownFinding } from '../scenario/index.ts';
 import { allRunsPpm, questionOfUnmet, type UnmetExpectation, unmet } from './expectations.ts';
-import { doubtsOf, isHalted, judgeRun, type RunFacts } from './run.ts';
+import { doubtsOf, isHalted, judgeRun, knownWaiver, type RunFacts } from './run.ts';
+import { hasBecomeFrequent, type VariationCounts } from './variation-counts.ts';
 import {
   isCoverageGap,
   type JudgedFinding,
@@ -21,21 +23,45 @@ export interface Recording {
   readonly schedule: 'seed' | 'shrunk' | 'shrunk to probes';
   /** The file has faults, and none of them has happened. */
   readonly lacksFaults: boolean;
-  /** A fault of the recorded run that this variation lacks. */
+  /** A fault of the recorded run that this run lacks. */
   readonly missedFault: string | undefined;
-  /** Gives the recorded finding no waiver. */
-  waiverOf(finding: JudgedFinding): Waiver | null;
+  readonly isVariation: boolean;
+  /** Of the recorded finding. */
+  readonly signature: string;
+  /** Of the other findings in the recorded run. */
+  readonly otherSignatures: readonly string[];
+  /** The signatures that the code with the bug showed in any run of the file. Empty for a regression. */
+  readonly shownBefore: readonly string[];
+  readonly known: readonly KnownFinding[];
 }
 
 /** `held` means that the run shows that the recorded finding is absent, and has no new one. */
 export function judgeRecordedRun(run: RunFacts, recording: Recording): Judgement {
   const { findings } = judgeRun(run, { kind: 'held' });
-  const doubts = isHalted(run) && findings.length > 0 ? [haltedByOther] : doubtsOf(run);
+  const doubts = mayHaltHideFinding(run, recording) ? [haltedByOther] : doubtsOf(run);
   const gaps = doubts.length > 0 ? [] : coverageGapsOf(run, recording);
-  return waive(merge({ findings, questions: [...doubts, ...gaps] }), recording.waiverOf);
+  return waive(merge({ findings, questions: [...doubts, ...gaps] }), (finding) => waiverOf(finding, recording));
 }
 
-function coverageGapsOf(run: RunFacts, { schedule, lacksFaults, missedFault }: Recording): readonly OpenQuestion[] {
+/** The recorded finding gets no waiver, even if it is known. */
+function waiverOf(finding: JudgedFinding, { signature, known, shownBefore }: Recording): Waiver | null {
+  if (finding.signature === signature) return null;
+  return knownWaiver(known, finding) ?? (shownBefore.includes(finding.signature) ? { by: 'recorded' } : null);
+}
+
+/** A halt hides nothing if the recorded run got stuck in the same way, after the same faults, and showed its finding. */
+function mayHaltHideFinding(
+  run: RunFacts,
+  { otherSignatures, missedFault }: Pick<Recording, 'otherSignatures' | 'missedFault'>,
+): boolean {
+  if (!isHalted(run) || run.violations.length === 0) return false;
+  if (run.endedEarly || missedFault !== undefined) return true;
+  const stuck = run.violations.filter(({ kind }) => kind === 'stuck');
+  return stuck.length === 0 || stuck.some(({ signature }) => !otherSignatures.includes(signature));
+}
+
+function coverageGapsOf(run: RunFacts, recording: Recording): readonly OpenQuestion[] {
+  const { schedule, lacksFaults, missedFault, isVariation } = recording;
   if (lacksFaults) return [unmet('none of the faults in the file happened', exploreAgain)];
   const isRequired = ({ kind, ofPpm }: UnmetExpectation) => {
     const isGoalOfSearch = kind === 'sometimes' || kind === 'at-least';
@@ -44,7 +70,19 @@ function coverageGapsOf(run: RunFacts, { schedule, lacksFaults, missedFault }: R
     return schedule === 'seed';
   };
   const gaps = run.unmet.filter(isRequired).map(questionOfUnmet);
-  return missedFault === undefined ? gaps : [...gaps, unmet(`fault "${missedFault}" did not happen`, exploreAgain)];
+  if (!isVariation || missedFault === undefined) return gaps;
+  return [...gaps, unmet(`fault "${missedFault}" did not happen`, exploreAgain)];
+}
+
+/**
+ * Judges a run of the shrinker that lacks the finding. `otherSignatures` are those of the run that is shrunk. A trial
+ * has dropped faults and messages on purpose, so gaps in its coverage do not count.
+ */
+export function judgeTrial(run: RunFacts, otherSignatures: readonly string[]): Judgement {
+  const { findings } = judgeRun(run, { kind: 'held' });
+  const mayHide = mayHaltHideFinding(run, { otherSignatures, missedFault: undefined });
+  const judgement = merge({ findings, questions: mayHide ? [haltedByOther] : doubtsOf(run) });
+  return waive(judgement, ({ signature }) => (otherSignatures.includes(signature) ? { by: 'recorded' } : null));
 }
 
 const exploreAgain = 'explore the scenario again';
@@ -83,12 +121,17 @@ export function conclusiveRuns<Run extends Judgement>(runs: readonly Run[]): rea
 export interface FixFacts {
   readonly recorded: Judgement;
   readonly variations: readonly Judgement[];
+  /** Of the variations with the code that has the bug, if they were counted, and with today's code. */
+  readonly before: VariationCounts | undefined;
+  readonly now: VariationCounts;
   readonly isInterrupted: boolean;
   /** Its fix was proved when it was kept, so its recorded run is enough. */
   readonly isRegression: boolean;
 }
 
-export function judgeFix({ recorded, variations, isInterrupted, isRegression }: FixFacts): Judgement {
+export function judgeFix(facts: FixFacts): Judgement {
+  const { recorded, isInterrupted, isRegression } = facts;
+  const variations = facts.variations.map((variation) => withoutOutgrownWaivers(variation, facts));
   const questions: OpenQuestion[] = [];
   const hasConclusiveVariation = variations.some(({ verdict }) => verdict !== 'unknown');
   if (isInterrupted) {
@@ -97,4 +140,19 @@ export function judgeFix({ recorded, variations, isInterrupted, isRegression }: 
     questions.push(unmet('no variation counts', exploreAgain));
   }
   return merge(...conclusiveRuns([recorded, ...variations]), { questions });
+}
+
+/**
+ * A bug may turn into a finding that the old code also had:
+ *
+ * 1. The old code exits in each variation, and loses a message in one.
+ * 2. A change swallows the error.
+ * 3. Each variation loses a message. That one earlier loss does not excuse these.
+ */
+function withoutOutgrownWaivers(variation: Judgement, { before, now }: FixFacts): Judgement {
+  if (before === undefined) return variation;
+  const isOutgrown = ({ waiver, signature }: JudgedFinding) =>
+    waiver?.by === 'recorded' && hasBecomeFrequent(signature, before, now);
+  const findings = variation.findings.map((finding) => (isOutgrown(finding) ? { ...finding, waiver: null } : finding));
+  return merge({ findings, questions: variation.questions });
 }

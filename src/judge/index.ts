@@ -2,7 +2,14 @@
 
 export { type BatchDimension, judgeBatch } from './batch.ts';
 export { allRunsPpm, anyRunPpm, type UnmetExpectation } from './expectations.ts';
-export { awaitsVariations, conclusiveRuns, judgeFix, judgeRecordedRun, withUnexplainedDifference } from './fix.ts';
+export {
+  awaitsVariations,
+  conclusiveRuns,
+  judgeFix,
+  judgeRecordedRun,
+  judgeTrial,
+  withUnexplainedDifference,
+} from './fix.ts';
 export {
   acceptedFaultsOf,
   judgeLog,
@@ -23,6 +30,14 @@ export {
   questionsOfPlan,
 } from './search.ts';
 export { type Effect, judgeCell, judgeSituation, missingEffect, notRun, type SituationFacts } from './situation.ts';
+export {
+  countOfOther,
+  countsOfVariations,
+  hasSignature,
+  isCounted,
+  isWeakEvidence,
+  type VariationCounts,
+} from './variation-counts.ts';
 export {
   type FindingIdentity,
   isUnwaived,

@@ -7,7 +7,7 @@ export type Verdict = 'held' | 'violated' | 'unknown';
 /**
  * - `expect`: the scenario's `expect` names the finding.
  * - `known`: this entry of the scenario's `known` accepts it. Entries count from 0.
- * - `recorded`: a replay tests the fix of another finding, and the recorded run had this one too.
+ * - `recorded`: a replay tests the fix of another finding, and the code with that bug had this one too.
  */
 export type Waiver = { readonly by: 'expect' | 'recorded' } | { readonly by: 'known'; readonly entry: number };
 

@@ -1,11 +1,13 @@
 /** Replays and shrunk failures as text. */
 
-import type { ExplainedFailure, VariationCounts } from '../failures/failure.ts';
+import type { ExplainedFailure } from '../failures/failure.ts';
 import type { Replay } from '../failures/replay.ts';
-import type { TimelineStep } from '../run/index.ts';
+import { unwaivedSignatures, type VariationCounts } from '../judge/index.ts';
+import { signatureOf, type TimelineStep } from '../run/index.ts';
 import { describeSeed } from '../simulator/random/index.ts';
 import { commandLine } from './command.ts';
 import { type Colors, columnWidths, formatCount, formatRow, formatTimestamp, pluralize } from './format.ts';
+import { otherFindingLines } from './other-findings.ts';
 import { runTitle } from './run-text.ts';
 import { type ChangesSinceRecording, changesSinceRecordingSection, checkedLines, section } from './sections.ts';
 import { questionLines, verdictStyles } from './verdict.ts';
@@ -34,17 +36,17 @@ export function replayText(
   replay: Replay,
   { colors, file, protocol, found, toolVersion, listing, saved, next }: ReplayTextOptions,
 ): string {
-  const { failure, result, otherFindings, violation, sets: set } = replay;
+  const { failure, result, otherFindings, sets: set } = replay;
   const lines = [
     replayHeadline(replay, colors),
     ...(replay.verdict === 'unknown' ? questionLines(replay, colors) : []),
     '',
   ];
-  if (violation !== undefined) {
-    for (const one of [result, ...otherFindings])
-      lines.push(...findingLines(listing === undefined ? one : { ...one, timeline: [] }, colors), '');
-    lines.push(...countsSection(result, colors));
-  }
+  const unwaived = unwaivedSignatures(result);
+  const shown = [result, ...otherFindings].filter((one) => unwaived.some((each) => each === signatureOf(one)));
+  for (const one of shown)
+    lines.push(...findingLines(listing === undefined ? one : { ...one, timeline: [] }, colors), '');
+  if (shown.length > 0) lines.push(...countsSection(result, colors));
   for (const [variation, path] of saved ?? []) {
     const source = `variation ${describeSeed(variation.failure.schedule)}`;
     lines.push(...findingLines(variation.report, colors, { source, repeat: { command: 'replay', file: path } }), '');
@@ -53,6 +55,8 @@ export function replayText(
   lines.push(
     ...section('variations', variationLines(replay), colors.strong),
     ...section('weak', weakLines(replay), colors.warn),
+    ...section('also', otherFindingLines(replay, file), colors.warn),
+    ...section('known', knownLines(replay), colors.warn),
     ...section('checked', checkedLines([result]), colors.strong),
     ...section('recorded', recordedLines(replay), colors.strong),
     ...section('differs', divergenceLines(replay), colors.bad),
@@ -80,23 +84,24 @@ function timelineStepLines(listed: readonly TimelineStep[], colors: Colors): str
 
 /** What has become of the recorded finding. Empty if the open questions say it. */
 function describeOutcome(replay: Replay): string {
-  const { verdict, failure, divergence, violation, variations, sets } = replay;
+  const { verdict, failure, divergence, variations, sets } = replay;
   const isRegression = failure.expect === 'held';
   const range = divergence === undefined ? '' : ` ${describeRange(divergence)}`;
   if (verdict === 'held') return isRegression ? 'still fixed' : describeFix(replay);
   if (variations?.sameFinding !== undefined) return 'not fixed: the recorded run holds, but a variation fails';
   if (variations?.newFinding !== undefined) return 'the recorded finding is gone, but a variation has a new one';
   if (verdict === 'unknown' && !hasDiverged(replay)) return '';
-  if (isRegression) return violation?.signature === failure.violation.signature ? 'fails again' : 'fails';
+  if (variations !== undefined) return 'not fixed: another finding has become more frequent';
+  if (isRegression) return replay.hasRecordedFinding ? 'fails again' : 'fails with another finding';
   if (replay.isReproduced) return sets.length > 0 ? 'still fails' : 'reproduced';
   if (replay.hasRecordedFinding) return `reproduced, but the run differs${range}`;
+  if (!hasDiverged(replay)) return 'not reproduced, but there is a new finding';
   return range === '' ? 'not reproduced' : `not reproduced, the run differs${range}`;
 }
 
-function describeFix({ violation, failure, variations }: Replay): string {
+function describeFix({ findings, variations }: Replay): string {
   const weak = variations?.isWeak ? ', but the evidence is weak' : '';
-  if (violation === undefined) return `no longer fails${weak}`;
-  return `no longer ${failure.violation.kind ?? 'crashed'}${weak}; other findings remain`;
+  return findings.length === 0 ? `no longer fails${weak}` : `the recorded finding is gone${weak}; others remain`;
 }
 
 function hasDiverged({ questions }: Replay): boolean {
@@ -136,11 +141,10 @@ export function variationLines({ variations, failure }: Replay): string[] {
   if (variations === undefined) return [];
   const { whyNotCounted, tried, counted } = variations;
   const before = failure.variations === undefined ? '' : `${countsText(failure.variations)} failed before, `;
-  const why = whyNotCounted ?? 'another finding has ended the run';
-  if (counted === 0) return [`none of ${tried} counts: ${why}`];
+  if (counted === 0) return [`none of ${tried} counts: ${whyNotCounted}`];
   return [
     `${before}${countsText(variations)} ${before === '' ? 'fail now' : 'now'} (the same faults, with other timing)`,
-    ...(counted < tried ? [`${tried - counted} more did not count: ${why}`] : []),
+    ...(counted < tried ? [`${tried - counted} more did not count: ${whyNotCounted}`] : []),
   ];
 }
 
@@ -154,9 +158,16 @@ function weakLines({ variations, failure, verdict }: Replay): string[] {
   ];
 }
 
+function knownLines({ isKnown, verdict }: Replay): string[] {
+  if (!isKnown) return [];
+  if (verdict === 'held') return ['the entry for the recorded finding can go: remove it from `known` in the scenario'];
+  return ['the recorded finding is known, so it fails no search; a replay still reports it'];
+}
+
 function nextStepLines(replay: Replay, file: string): string[] {
-  const { violation, sets } = replay;
-  if (!isFixed(replay) || violation !== undefined) return [];
+  const { findings, sets } = replay;
+  const hasOnlyKnownFindings = findings.every(({ waiver }) => waiver?.by === 'known');
+  if (!isFixed(replay) || !hasOnlyKnownFindings) return [];
   const keep = `keep it as a regression: ${commandLine({ command: 'keep', file })}`;
   return [sets.length > 0 ? `make the change in your scenario, and ${keep}` : keep];
 }
@@ -173,8 +184,7 @@ function recordedLines(replay: Replay): string[] {
   if (isOpen || variations !== undefined) return lines;
   if (replay.hasRecordedFinding || isRegression)
     return isSameSignature && violation.description === description ? lines.slice(0, 1) : lines;
-  if (violation !== undefined) return [...lines, 'now there is another violation'];
-  return [...lines, 'now there is no violation'];
+  return [...lines, violation === undefined ? 'now there is no violation' : 'now there is another violation'];
 }
 
 function divergenceLines(replay: Replay): string[] {

@@ -9,7 +9,6 @@ export {
   endsAtRealLimit,
   type FailureReport,
   failureReportOf,
-  kindsOfFindings,
   labelOfRun,
   leadsWithStuck,
   nameOfRun,

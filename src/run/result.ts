@@ -3,13 +3,7 @@
 import { defined } from '../base/assert.ts';
 import type { MessageCounts, Persistence } from '../checker/index.ts';
 import type { Guarantees, MessageId, NodeId, Violation } from '../contract/index.ts';
-import {
-  type FindingIdentity,
-  type Judgement,
-  kindOfFinding,
-  type ReachedLimit,
-  type UnmetExpectation,
-} from '../judge/index.ts';
+import type { FindingIdentity, Judgement, ReachedLimit, UnmetExpectation } from '../judge/index.ts';
 import type { NodeOutput, RealUsage, RootCause, SparedVolume } from '../simulator/index.ts';
 
 /** One event that led to a violation: a line of its timeline. */
@@ -83,11 +77,6 @@ export function withSignatureFirst(
 /** Whether the first finding is that the run has ended stuck. A single overdue message has the kind `stuck` too. */
 export function leadsWithStuck({ violations: [first], stuck }: Pick<RunResult, 'violations' | 'stuck'>): boolean {
   return first?.kind === 'stuck' && first.check === stuck?.cause;
-}
-
-/** Each kind once, also those with a waiver. */
-export function kindsOfFindings({ violations }: Pick<RunResult, 'violations'>): readonly string[] {
-  return [...new Set(violations.map(kindOfFinding))];
 }
 
 /** One copy of a result for each signature in it, with the first finding of that signature in front. */

@@ -2,7 +2,7 @@
 
 import type { GeneratedScenario, PlanEntry } from '../chaos/index.ts';
 import type { ExplainedFailure } from '../failures/failure.ts';
-import { inputHashOf } from '../failures/failure.ts';
+import { inputHashOf } from '../failures/file-names.ts';
 import { formatSyncPoint, type SyncPoint } from '../failures/sync-points.ts';
 import type { PreparedScenario } from '../harness/prepare.ts';
 import type { Effect, Judgement } from '../judge/index.ts';

@@ -5,7 +5,8 @@
 
 import { assert, defined } from '../base/assert.ts';
 import { getOrCreate } from '../base/maps.ts';
-import { type Failure, failureFileName } from '../failures/failure.ts';
+import type { Failure } from '../failures/failure.ts';
+import { failureFileName } from '../failures/file-names.ts';
 import {
   conclusiveRuns,
   incomplete,
@@ -169,10 +170,10 @@ export function savedFileNames({ failures, allowedExits }: ExplorationSummary): 
 
 /** The name of the failure file. */
 export function recordedFileName(
-  { failure, seed, planned }: RecordedFailure,
+  { failure }: RecordedFailure,
   { protocol, inputHash }: Pick<TestCase, 'protocol' | 'inputHash'>,
 ): string {
-  return failureFileName(failure, protocol, { inputHash, seed: planned[0] ?? seed });
+  return failureFileName(failure, { protocol, inputHash });
 }
 
 function failuresOf({ testCases, runs, recorded }: ExplorationResults, save: SaveFailure): readonly FoundFailure[] {

@@ -16,7 +16,7 @@ it('a shrunk failure has a few clients even if the original has a hundred thousa
   const { failure } = failing(forgets, '1');
   const { related: _, ...overwritten } = failure.violation;
   const kind = {
-    signature: 'all-or-nothing/undelivered',
+    rule: 'all-or-nothing/undelivered',
     kind: 'not-delivered',
     nodes: ['c1'],
     role: 'client',

@@ -163,7 +163,7 @@ describe('a shrunk failure is still the one that was found', () => {
       }),
     );
     expect(small.violation).toMatchObject({
-      signature: 'ordered/applied-gap',
+      rule: 'ordered/applied-gap',
       messageId: expect.stringMatching(/^c\d-5$/),
     });
   });

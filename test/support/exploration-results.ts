@@ -102,7 +102,7 @@ export function recordedAt(ran: RunRecord, acts?: readonly string[]): RecordedFa
     cell: undefined,
     report: result,
     failure: {
-      format: 3,
+      format: 4,
       toolVersion: 'tutti 0.1.0',
       scenario: { name: 'leader-crash' },
       fingerprint: '0123456789abcdef',

@@ -24,20 +24,12 @@ export function expectMinimal(name: string, mutant: string | undefined, seed: st
   const read = readFailure(failureText(small), 'failure.json') as Failure;
   expect(failureText(read)).toBe(failureText(small));
   const { prepared: again } = prepareText({ file: 'failure.json', text: JSON.stringify(read.scenario) }, tried);
-  const signatureOf = (schedule: Schedule) => {
-    const { violations, verdict, digest } = run({
-      ...runOptionsOf(again, schedule),
-      keepGoing: false,
-    });
-    const [violation] = violations;
-    return { digest, signature: violation ? `${violation.property}/${violation.check}` : verdict };
+  const runOf = (schedule: Schedule) => {
+    const { violations, digest } = run({ ...runOptionsOf(again, schedule), keepGoing: false });
+    return { digest, hasFinding: violations.some(({ signature }) => signature === failure.violation.signature) };
   };
-  const { signature, digest } = signatureOf(read.schedule);
-  expect([signature, digest]).toEqual([failure.violation.signature, small.digest]);
-
-  for (const schedule of less(read.schedule)) {
-    expect(signatureOf(schedule).signature).not.toBe(failure.violation.signature);
-  }
+  expect(runOf(read.schedule)).toEqual({ digest: small.digest, hasFinding: true });
+  for (const schedule of less(read.schedule)) expect(runOf(schedule).hasFinding).toBe(false);
   for (const { resultWithout } of small.counterexample?.elements ?? [])
     expect(resultWithout).not.toBe(failure.violation.signature);
 }

@@ -9,8 +9,8 @@ import { isProtocolModule } from '../../harness/own-protocol.ts';
 import { isUsersFile, trustProjectAround } from '../../harness/trust.ts';
 import { ExitCode } from '../../judge/exit-codes.ts';
 import { isAllowedExit } from '../../run/facts/allowed-exits.ts';
-import { type AddedKnown, addKnown, entryLines } from '../../scenario/add-known.ts';
 import { InputError } from '../../scenario/errors.ts';
+import { type AddedKnown, addKnown, entryLines } from '../add-known.ts';
 import { defineCommand, type OptionValues } from '../options.ts';
 import type { Terminal } from '../terminal.ts';
 

@@ -3,9 +3,8 @@
 import { availableParallelism } from 'node:os';
 import { InputError } from '../../api/inputs.ts';
 import { itemAt } from '../../base/lists.ts';
-import { failureFileName } from '../../failures/failure.ts';
 import { failureText } from '../../failures/file.ts';
-import { availableFileName } from '../../failures/file-names.ts';
+import { availableFileName, failureFileName, fileNamePartsOf } from '../../failures/file-names.ts';
 import { replay } from '../../failures/replay.ts';
 import { asScenarioError } from '../../harness/prepare.ts';
 import { type ExitCode, exitCodeOf } from '../../judge/exit-codes.ts';
@@ -100,7 +99,7 @@ export async function exploreExhaustively(
     const notes =
       ignored.length === 0 ? [] : [`--exhaustive ignores these parts of the scenario: ${ignored.join(', ')}`];
     const labels = { scenario: scenario.name, protocol: system.name, mutant, notes };
-    const found = saveFailures(result, system.name, output);
+    const found = saveFailures(result, output);
     const { expect } = scenario;
     const failures = found.map(({ replay }) => judgeRun(replay.result, expect));
     const judgement = judgeExhaustiveSearch({ ...result, failures, expect });
@@ -122,12 +121,13 @@ export async function exploreExhaustively(
 }
 
 /** Writes a file for each failure, and replays it for the report. */
-function saveFailures({ found }: SearchResult, protocol: string, output: OutputFolder): ExhaustiveReport['found'] {
+function saveFailures({ found }: SearchResult, output: OutputFolder): ExhaustiveReport['found'] {
   return found.map(({ failure, prepared }) => {
     const replayed = replay(failure, prepared);
     // These runs have no seed, so the file is named after the violated check.
     const { check } = itemAt(replayed.result.violations, 0);
-    const name = availableFileName(output.path, failureFileName(failure, protocol, { seed: check }), failure);
+    const preferredName = failureFileName(failure, { ...fileNamePartsOf(prepared), run: check });
+    const name = availableFileName(output.path, preferredName, failure);
     output.write(name, failureText(failure));
     return { replay: replayed, file: output.pathOf(name) };
   });

@@ -25,9 +25,10 @@ failure to regressions/ beside the scenario. tutti explore then runs it with tha
 
 Exit codes:
   0    held, and kept
-  1    violated: the run or a variation fails
+  1    violated: the run or a variation has the recorded finding
   2    wrong options, or a file that cannot be replayed
   3    unknown: the runs do not show that the bug is gone
+  4    there is another finding that is not known
   70   a bug in tutti
   130  interrupted`,
   action: keepFailures,

@@ -72,10 +72,10 @@ export const replayCommand = defineCommand({
 
 Exit codes:
   0   held: the finding is gone, also from the variations, and there is no new one
-  1   violated: the run or a variation has the recorded finding; or the file is a regression, and fails
+  1   violated: the run or a variation has the recorded finding, even if that is known
   2   wrong options, or a file that cannot be replayed
   3   unknown: the runs do not show whether the finding is gone
-  4   there is a new finding, or the run differs although the code has not changed
+  4   there is a new finding that is not known, or the run differs although the code has not changed
   70  a bug in tutti
 
 With --exec, 0 and 1 say whether the command has succeeded.`,
@@ -205,6 +205,7 @@ function replayJson(
     file,
     hasRecordedFinding: changes.hasRecordedFinding,
     isReproduced: changes.isReproduced,
+    isKnown: changes.isKnown,
     scenario,
     protocol,
     mutant,
@@ -226,7 +227,8 @@ function replayJson(
     timeline: stepsJson(listing?.steps ?? timeline),
     otherFindings: changes.otherFindings.map(({ violations, timeline }) => {
       const violation = itemAt(violations, 0);
-      return { kind: kindOfFinding(violation), description: violation.description, timeline: stepsJson(timeline) };
+      const { signature, description } = violation;
+      return { kind: kindOfFinding(violation), signature, description, timeline: stepsJson(timeline) };
     }),
   };
 }

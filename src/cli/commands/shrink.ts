@@ -80,7 +80,7 @@ function shrinkAndReport(
       printJson({ ...common, exitCode: ExitCode.diverged, counterexample: null }, terminal);
     } else {
       const advice = `to see where the run differs: ${commandLine({ command: 'replay', file })}`;
-      const lines = [`${file} does not violate ${failure.violation.signature} any more; ${advice}`];
+      const lines = [`${file} no longer has the finding "${failure.violation.signature}"; ${advice}`];
       terminal.print([...lines, ...changesSinceRecordingSection(changes, file, terminal.colors)].join('\n'));
     }
     return ExitCode.diverged;

@@ -171,6 +171,8 @@ function shrunkFailureOf(run: FailingRun, original: Failure, { verdictWithout, .
   const variations = isSameCode ? original.variations : undefined;
   return {
     ...fields,
+    // The search may have seen the finding under further classes.
+    faults: fields.faults === 'any' ? 'any' : original.faults,
     ...(files && { files }),
     ...(folders && { folders }),
     ...(variations && { variations }),
@@ -181,14 +183,14 @@ function shrunkFailureOf(run: FailingRun, original: Failure, { verdictWithout, .
 }
 
 function failureAsFound(failure: Failure): FailureAsFound {
-  const { found, scenario, schedule, violation, otherKinds, struckFaults, cluster, keepGoing, events, digest } =
+  const { found, scenario, schedule, violation, otherSignatures, struckFaults, cluster, keepGoing, events, digest } =
     failure;
   if (found !== undefined) return found;
   return {
     scenario,
     schedule,
     violation,
-    ...(otherKinds && { otherKinds }),
+    ...(otherSignatures && { otherSignatures }),
     ...(struckFaults && { struckFaults }),
     ...(cluster && { cluster }),
     ...(keepGoing && { keepGoing }),

@@ -4,10 +4,11 @@
  */
 
 import { createHash } from 'node:crypto';
+import { getOrCreate } from '../../base/maps.ts';
 import type { MessageId } from '../../contract/index.ts';
 import { type Deadline, unlessAborted } from '../../harness/deadline.ts';
 import { type PreparedScenario, runOptionsOf } from '../../harness/prepare.ts';
-import { withoutCoverageGaps } from '../../judge/index.ts';
+import { hasSignature, judgeTrial, unwaivedSignatures } from '../../judge/index.ts';
 import {
   type Execution,
   materializeExecution,
@@ -15,7 +16,6 @@ import {
   type RunResult,
   runWithDetails,
   SetupError,
-  signatureOf,
   type Trace,
   traceOf,
 } from '../../run/index.ts';
@@ -24,7 +24,7 @@ import { type Failure, type FailureViolation, lastEventOf, violationOf } from '.
 import { Alignment, type Occurrences } from './alignment.ts';
 import { type Departures, DepartureWatch, departuresOf } from './departures.ts';
 import { elementOf, elementsOf, operationName, type ScheduleElement } from './elements.ts';
-import { kindOfFailure, stuckCauseOf } from './failure-kind.ts';
+import { lastingDamageOf } from './lasting-damage.ts';
 
 export interface Candidate {
   readonly prepared: PreparedScenario;
@@ -83,18 +83,20 @@ export class Trials {
   keepGoing = false;
   readonly #limits: TrialLimits;
   readonly #found: FailureViolation;
+  readonly #otherSignatures: readonly string[];
   readonly #maxTotalEvents: number;
   #maxEvents: number;
   /** From the first failing run. */
-  #original: { readonly prepared: PreparedScenario; readonly stuckCause: string | undefined } | undefined;
+  #original: { readonly prepared: PreparedScenario; readonly damage: readonly string[] } | undefined;
   /** How the runs of rejected candidates ended, by their hash. */
   readonly #verdicts = new Map<string, string>();
-  /** By cluster, the kind of its failure without faults and operations. */
-  readonly #faultFreeKinds = new Map<string, string | undefined>();
+  /** By cluster, the signatures of its findings without faults and operations. */
+  readonly #faultFree = new Map<string, readonly string[]>();
 
   constructor(failure: Failure, limits: TrialLimits) {
     this.#limits = limits;
     this.#found = failure.violation;
+    this.#otherSignatures = failure.otherSignatures ?? [];
     this.#maxEvents = 2 * lastEventOf(failure) + extraEvents;
     this.#maxTotalEvents = fullRuns * this.#maxEvents;
   }
@@ -112,11 +114,10 @@ export class Trials {
       const run = this.#run(candidate);
       const violation = typeof run === 'string' ? undefined : violationOf(run.result, run.execution.simulator);
       if (typeof run === 'string' || violation === undefined || !this.#isSameFailure(run, violation)) {
-        const verdict = typeof run === 'string' ? run : endOf(run.result);
-        this.#verdicts.set(hash, verdict === this.#found.signature ? `another ${verdict}` : verdict);
+        this.#verdicts.set(hash, typeof run === 'string' ? run : this.#endOf(run.result));
         return undefined;
       }
-      this.#original ??= { prepared: run.prepared, stuckCause: stuckCauseOf(run.result, run.execution) };
+      this.#original ??= { prepared: run.prepared, damage: lastingDamageOf(run.execution) };
       this.#maxEvents = 2 * run.result.events + extraEvents;
       return failingRunOf(run, violation);
     });
@@ -130,32 +131,37 @@ export class Trials {
     return this.#verdicts.get(hashOf(candidate, this.keepGoing));
   }
 
-  /** Whether the run shows the bug that was found, as far as the violation shows. */
-  #isSameFailure({ prepared, result, execution }: RecordedRun, violation: FailureViolation): boolean {
-    const kind = kindOfFailure(this.#found);
-    if (kindOfFailure(violation) !== kind) return false;
-    if (this.#original === undefined) return true;
-    const { prepared: original, stuckCause } = this.#original;
-    // A candidate that fails without a timeout has no cause to compare.
-    if (stuckCause !== undefined && (stuckCauseOf(result, execution) ?? stuckCause) !== stuckCause) return false;
-    // The candidate may fail on a probe where the original failed on a message of the workload. That is the same bug
-    // only if the original scenario also fails this way with probes alone.
-    if (violation.isAboutProbes && !this.#found.isAboutProbes && this.#faultFreeKind(original) !== kind) return false;
-    if (clusterOf(prepared) === clusterOf(original)) return true;
-    // A smaller cluster that fails by itself shows another bug.
-    const faultFreeKind = this.#faultFreeKind(prepared);
-    return faultFreeKind === undefined || faultFreeKind === this.#faultFreeKind(original);
+  /** The original's other findings do not count, so that one bug does not hide the causes of another. */
+  #endOf(result: RunResult): string {
+    const { signature } = this.#found;
+    if (hasSignature(result, signature)) return `another ${signature}`;
+    const judgement = judgeTrial(result, this.#otherSignatures);
+    return unwaivedSignatures(judgement)[0] ?? judgement.verdict;
   }
 
-  /** Undefined if the scenario holds without faults and operations. */
-  #faultFreeKind(prepared: PreparedScenario): string | undefined {
-    const cluster = clusterOf(prepared);
-    if (!this.#faultFreeKinds.has(cluster)) {
+  /** Whether the run shows the bug that was found. `violation` is its first, so the one with the signature if any. */
+  #isSameFailure({ prepared, execution }: RecordedRun, violation: FailureViolation): boolean {
+    const { signature, isAboutProbes } = this.#found;
+    if (violation.signature !== signature) return false;
+    if (this.#original === undefined) return true;
+    const { prepared: original, damage } = this.#original;
+    const hasNewDamage = lastingDamageOf(execution).some((each) => !damage.includes(each));
+    if (hasNewDamage && execution.phases.stuck !== undefined) return false;
+    // The candidate may fail on a probe where the original failed on a message of the workload. That is the same bug
+    // only if the original scenario also fails this way with probes alone.
+    const hasMovedToProbes = violation.isAboutProbes === true && !isAboutProbes;
+    if (hasMovedToProbes && !this.#faultFreeSignatures(original).includes(signature)) return false;
+    if (clusterOf(prepared) === clusterOf(original)) return true;
+    // A smaller cluster that fails by itself shows another bug.
+    return this.#faultFreeSignatures(prepared).every((each) => this.#faultFreeSignatures(original).includes(each));
+  }
+
+  /** Empty if the scenario holds without faults and operations. */
+  #faultFreeSignatures(prepared: PreparedScenario): readonly string[] {
+    return getOrCreate(this.#faultFree, clusterOf(prepared), () => {
       const run = this.#run({ prepared, schedule: emptySchedule });
-      const violation = typeof run === 'string' ? undefined : violationOf(run.result, run.execution.simulator);
-      this.#faultFreeKinds.set(cluster, violation && kindOfFailure(violation));
-    }
-    return this.#faultFreeKinds.get(cluster);
+      return typeof run === 'string' ? [] : run.result.violations.map(({ signature }) => signature);
+    });
   }
 
   #run(candidate: Candidate): RecordedRun | 'cannot be run' | 'runs too long' {
@@ -199,11 +205,6 @@ export function recordRun(
   const trace = traceOf(execution);
   const { occurrences } = alignment;
   return { prepared, schedule: materializeExecution(execution), result, execution, trace, occurrences };
-}
-
-/** A trial has dropped faults and messages on purpose, so gaps in its coverage do not count. */
-function endOf(result: RunResult): string {
-  return signatureOf(result) ?? withoutCoverageGaps(result).verdict;
 }
 
 function failingRunOf(run: RecordedRun, violation: FailureViolation): FailingRun {

@@ -2,7 +2,7 @@ import { chmodSync, existsSync, readdirSync, readFileSync, symlinkSync, writeFil
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { type Failure, replay, shrink } from '../../../src/api/index.ts';
-import { failureFileName } from '../../../src/failures/failure.ts';
+import { failureFileName } from '../../../src/failures/file-names.ts';
 import { whyLinuxIsUnavailable } from '../../../src/programs/index.ts';
 import { tutti } from '../../support/command.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
@@ -81,7 +81,7 @@ describe('a failure file', () => {
 
   it('is not saved outside the output folder', () => {
     const failure = failureWith(undefined, { scenario: { name: '../../x' }, mutant: '..\\y' });
-    expect(failureFileName(failure, '/z', { inputHash: '/../a' })).not.toMatch(/[/\\]/);
+    expect(failureFileName(failure, { protocol: '/z', inputHash: '/../a' })).not.toMatch(/[/\\]/);
   });
 
   it('replays in the project of its scenario, but not in another project where it was found', async () => {

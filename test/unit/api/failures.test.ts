@@ -10,7 +10,7 @@ import {
   shrink,
   simulate,
 } from '../../../src/api/index.ts';
-import { failureFileName } from '../../../src/failures/failure.ts';
+import { failureFileName } from '../../../src/failures/file-names.ts';
 import relay from '../../fixtures/protocols/sound-relay.ts';
 import { ackBeforeSync, forgets, powerLoss, twoPeople } from '../../support/failures.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
@@ -29,9 +29,13 @@ describe('replay()', () => {
     if (failure === undefined) throw new Error('it fails with seed 2');
     expect(replay(failure).isReproduced).toBe(true);
     const folder = join(temporaryFolder(), 'new', 'folder');
-    const file = writeFailureFile(failure, folder, failureFileName(failure, 'chat-server'));
+    const file = writeFailureFile(
+      failure,
+      folder,
+      failureFileName(failure, { protocol: 'chat-server', inputHash: '' }),
+    );
     expect(dirname(file)).toBe(folder);
-    expect(basename(file)).toMatch(/^forgets-chat-server\+ack-before-sync-[a-z-]+-2-[0-9a-f]{6}\.json$/);
+    expect(basename(file)).toMatch(/^forgets-chat-server\+ack-before-sync-[a-z-]+-[0-9a-f]{6}\.json$/);
     expect(loadFailure(file)).toEqual(failure);
     expect(replay(file)).toMatchObject({ isReproduced: true, isChanged: false });
   });
@@ -93,6 +97,6 @@ describe('shrink()', () => {
     const failure = simulate(powerLoss, ackBeforeSync).failure();
     if (failure === undefined) throw new Error('the mutant is caught');
     const { mutant, ...mended } = failure;
-    expect(() => shrink(mended)).toThrow('shrink: the run does not violate ');
+    expect(() => shrink(mended)).toThrow('shrink: the run no longer has the finding ');
   });
 });

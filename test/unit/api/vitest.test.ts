@@ -52,7 +52,7 @@ describe('toHold()', () => {
     expect(existsSync(failures)).toBe(false);
     const complaint = complaintOf(() => expect(run).toHold({ failureFolder: failures }));
     const [file = ''] = readdirSync(failures);
-    expect(file).toMatch(/^forgets-chat-server\+ack-before-sync-lost-1-[0-9a-f]{6}\.json$/);
+    expect(file).toMatch(/^forgets-chat-server\+ack-before-sync-lost-[0-9a-f]{6}\.json$/);
     const path = join(failures, file);
     expect(complaint).toMatch(
       /^expected to hold, but the verdict is violated\n\nviolated {2}forgets {2}chat-server\+ack-before-sync\n/,

@@ -28,9 +28,8 @@ describe('a failure file of the same name', () => {
     expect(keptOf(fresh, shrunk)).toBe(failureText(shrunk));
   });
 
-  it('is kept if it has another run, another signature or another format, or is a regression', () => {
+  it('is kept if it has another signature or another format, or is a regression', () => {
     const others = [
-      { ...fresh, digest: 'e'.repeat(16) },
       { ...shrunk, violation: { ...shrunk.violation, signature: 'ordered/other' } },
       { ...fresh, format: 99 },
       { ...fresh, expect: 'held' as const },
@@ -38,7 +37,19 @@ describe('a failure file of the same name', () => {
     for (const other of others) expect(keptOf(other, fresh)).toBe(failureText(other));
   });
 
-  it('is replaced if it has the same run of other code, or no failure', () => {
+  it('gets the further classes of faults of a later search, and stays shrunk', () => {
+    const kept = JSON.parse(keptOf({ ...shrunk, faults: ['crashes'] }, { ...fresh, faults: ['deploys'] }));
+    expect(kept).toMatchObject({ faults: ['deploys', 'crashes'], counterexample: shrunk.counterexample });
+  });
+
+  it('of a regression is replaced only by the same regression', () => {
+    const regression = { ...fresh, expect: 'held' as const };
+    expect(keptOf(regression, { ...regression, digest: 'e'.repeat(16) })).toBe(failureText(regression));
+    expect(keptOf({ ...regression, toolVersion: 'old' }, regression)).toBe(failureText(regression));
+  });
+
+  it('is replaced if it has another run of the same bug, the same run of other code, or no failure', () => {
+    expect(keptOf({ ...shrunk, digest: 'e'.repeat(16) }, fresh)).toBe(failureText(fresh));
     expect(keptOf({ ...shrunk, fingerprint: 'f'.repeat(16) }, fresh)).toBe(failureText(fresh));
     const folder = temporaryFolder({ 'f.json': 'none' });
     saveFailure(new OutputFolder(folder, () => undefined), 'f.json', fresh);

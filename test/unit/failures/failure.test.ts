@@ -1,39 +1,38 @@
 import { describe, expect, it } from 'vitest';
-import {
-  eventCount,
-  type Failure,
-  failureFileName,
-  failureOf,
-  firstDifference,
-} from '../../../src/failures/failure.ts';
+import { eventCount, type Failure, failureOf, firstDifference } from '../../../src/failures/failure.ts';
 import { failureText, readFailure } from '../../../src/failures/file.ts';
+import { failureFileName, fileNamePartsOf } from '../../../src/failures/file-names.ts';
 import { type PreparedScenario, prepare } from '../../../src/harness/prepare.ts';
-import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { failing, failureOfSeed, forgets, preparedOf, twoPeople } from '../../support/failures.ts';
 import { materialize } from '../../support/schedules.ts';
 
 describe('a failure', () => {
   it('has the violation with names of nodes, and no absolute paths', () => {
     const failure = failing(forgets, '1').failure;
-    expect(failure.violation).toMatchObject({ property: 'persisted', signature: 'persisted/overwritten', event: 42 });
+    expect(failure.violation).toMatchObject({ property: 'persisted', rule: 'persisted/overwritten', event: 42 });
     expect(failure.violation.nodes.every((name) => /^[a-z]/.test(name))).toBe(true);
     expect(failure.schedule).toEqual({ base: { seed: '1' }, overrides: [] });
     expect(failureText(failure)).not.toContain(process.cwd());
-    expect(failureFileName(failure, 'chat-server')).toMatch(
-      /^forgets-chat-server\+ack-before-sync-lost-1-[0-9a-f]{6}\.json$/,
-    );
-    expect(failureFileName({ ...failure, schedule: scheduleOfSeed('Übel 7'), mutant: 'm' }, 'p')).toMatch(
-      /^forgets-p\+m-lost-[0-9a-f]{8}-[0-9a-f]{6}\.json$/,
-    );
   });
 
-  it('has a file name of its own, also for another topology or protocol file', () => {
-    const failure = failing(forgets, '1').failure;
-    const other = { ...failure, scenario: { ...failure.scenario, network: { loss: '3%' } } };
-    const names = [failure, other, { ...failure, protocol: './a.ts' }, { ...failure, protocol: './b.ts' }].map((one) =>
-      failureFileName(one, 'chat-server'),
-    );
+  it('has one file name for each signature and input, whatever the seed', () => {
+    const { failure, prepared } = failing(forgets, '1');
+    const nameOf = (one: Failure, input: Partial<PreparedScenario> = {}) =>
+      failureFileName(one, fileNamePartsOf({ ...prepared, ...input }));
+    const name = nameOf(failure);
+    expect(name).toMatch(/^forgets-chat-server\+ack-before-sync-lost-[0-9a-f]{6}\.json$/);
+    expect(nameOf({ ...failing(forgets, '2').failure, violation: failure.violation })).toBe(name);
+    expect(nameOf(failure, { data: { ...prepared.data, known: [] } })).toBe(name);
+    const names = [
+      name,
+      nameOf({ ...failure, violation: { ...failure.violation, signature: 'another loss' } }),
+      nameOf(failure, { data: { ...prepared.data, network: { loss: '3%' } } }),
+      nameOf(failure, { protocolSpecifier: './a.ts' }),
+      nameOf(failure, { protocolSpecifier: './b.ts' }),
+      failureFileName(failure, { ...fileNamePartsOf(prepared), run: 'Übel 7' }),
+    ];
     expect(new Set(names).size).toBe(names.length);
+    expect(names.at(-1)).toMatch(/-lost-[0-9a-f]{6}-[0-9a-f]{6}\.json$/);
   });
 
   it('is undefined for a run that holds', () => {
@@ -78,7 +77,7 @@ describe('an invalid failure file', () => {
     ['breaks off', text.slice(0, 400), 'the file is incomplete'],
     ['is something else', '{ "a": 1 }', 'is not a failure file'],
     ['is no JSON', 'name: x', 'is not JSON'],
-    ['is newer', changed({ format: 4 }), 'is of format 4, but this version of tutti reads format 3'],
+    ['is newer', changed({ format: 5 }), 'is of format 5, but this version of tutti reads format 4'],
     ['was edited: a schedule', changed({ schedule: { base: 'plian', overrides: [] } }), 'schedule.base: Invalid input'],
     ['was edited: an unknown key', changed({ more: 1 }), 'unknown key "more"'],
     ['was edited: a misspelt key', text.replace('"overrides"', '"overides"'), '"overides"; did you mean "overrides"?'],

@@ -49,7 +49,7 @@ describe('a replay', () => {
       hasRecordedFinding: true,
       isReproduced: false,
       isChanged: true,
-      violation: { signature: 'persisted/overwritten' },
+      violation: { rule: 'persisted/overwritten' },
     });
     const { divergence } = replayed;
     expect(divergence?.by).toBe((divergence?.after ?? 0) + 1);
@@ -82,19 +82,9 @@ describe('a replay', () => {
     expect(divergence?.steps[0]?.text).toBe('chat1: the disk completes a write of changes');
   });
 
-  it('is not reproduced if another property is violated', () => {
-    const other = {
-      ...failure,
-      violation: { ...failure.violation, kind: 'out-of-order' as const, signature: 'no-stale-reads/stale' },
-    };
+  it('is not reproduced by a finding of the same kind with another signature', () => {
+    const other = { ...failure, violation: { ...failure.violation, signature: 'another loss' } };
     expect(replay(other, prepared)).toMatchObject({ hasRecordedFinding: false, divergence: undefined });
-  });
-
-  it('accepts any violation of the same event with the recorded signature', () => {
-    const also = { ...failure, violation: { ...failure.violation, signature: 'persisted/overwritten' } };
-    const replayed = replay(also, prepared);
-    expect(replayed).toMatchObject({ isReproduced: true, violation: { signature: 'persisted/overwritten' } });
-    expect(replayed.result.violations[0]).toMatchObject({ property: 'persisted', check: 'overwritten' });
   });
 
   it('says where the run continues if the recorded one had ended', () => {
@@ -203,7 +193,7 @@ describe('a replay', () => {
     const looping = prepare({ file, text: text.replace('relay', protocol.name) }, chosen);
     if ('errors' in looping) throw new Error(looping.errors[0]?.message);
     const endless = failureOf(looping, { base: { seed: '1' }, overrides: [] }, 'tutti 0') as Failure;
-    expect(endless).toMatchObject({ violation: { signature: 'contract/limit-exceeded' } });
+    expect(endless).toMatchObject({ violation: { rule: 'contract/limit-exceeded' } });
     expect(endless.digest).toBeUndefined();
     expect(replay(endless, looping).isReproduced).toBe(true);
     const elsewhere = { ...endless, violation: { ...endless.violation, description: 'c9 does not return' } };

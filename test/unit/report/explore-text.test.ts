@@ -63,7 +63,7 @@ describe('an exploration as text', () => {
     expect(text(strange)).toBe(
       `
   ✗ exactly-once/twice  c7 delivered general#41 twice   leader-crash, seed 2
-  repeat      npx tutti replay failures/leader-crash-rooms-exactly-once-2-0c9a1f.json
+  repeat      npx tutti replay failures/leader-crash-rooms-exactly-once-baf676.json
 
   shrunk      exactly-once/twice in leader-crash needs: crash-leader #1 happens
 
@@ -88,7 +88,7 @@ describe('an exploration as text', () => {
   });
 
   it('gives another command if no file could be written', () => {
-    expect(text(strange, ['leader-crash-rooms-exactly-once-2-0c9a1f.json'])).toContain(
+    expect(text(strange, ['leader-crash-rooms-exactly-once-baf676.json'])).toContain(
       'repeat      npx tutti run scenarios/leader-crash.yaml --seed 2\n',
     );
   });
@@ -112,7 +112,7 @@ describe('an exploration as JSON', () => {
       {
         seed: '2',
         seeds: ['2'],
-        file: 'f/leader-crash-rooms-exactly-once-2-0c9a1f.json',
+        file: 'f/leader-crash-rooms-exactly-once-baf676.json',
         counterexample: { isMinimal: true },
       },
     ]);
@@ -139,7 +139,7 @@ fails with 1 of 1 seeds
 messages    400 sent, 398 confirmed: 0 lost, 0 duplicated, 0 out of order
             ledger of 800 possible deliveries: 796 delivered, 4 not owed
 checked     atomic broadcast: exactly-once, total order, to all members, persisted
-npx tutti replay f/leader-crash-rooms-ordered-1-0c9a1f.json</failure>
+npx tutti replay f/leader-crash-rooms-ordered-a824de.json</failure>
     </testcase>
   </testsuite>
 </testsuites>
@@ -170,7 +170,7 @@ describe('an exploration for GitHub', () => {
         '%0A            ledger of 800 possible deliveries: 796 delivered, 4 not owed' +
         '%0Achecked     atomic broadcast: exactly-once, total order, to all members, persisted' +
         '%0Ashrunk      from 120 elements to 1, and each one is needed' +
-        '%0A            crash-leader #1 happens (without this: held)%0Anpx tutti replay f/leader-crash-rooms-exactly-once-2-0c9a1f.json',
+        '%0A            crash-leader #1 happens (without this: held)%0Anpx tutti replay f/leader-crash-rooms-exactly-once-baf676.json',
     );
     expect(lost).toContain('title=steady%3A unknown::seed 2 has no result: out of memory');
     expect(annotations(fine, [], 'f')).toEqual([]);

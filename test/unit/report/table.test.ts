@@ -103,9 +103,9 @@ describe('the table', () => {
     expect(header.trim().split(/ +/)).toEqual(['all', 'db', 'api']);
     expect(rows).toEqual([
       'single messages | ✓',
-      'crashes in traffic | 1/2 | lost | f/leader-crash-rooms-lost-crashes-in-traffic-api-0c9a1f.json',
+      'crashes in traffic | 1/2 | lost | f/leader-crash-rooms-lost-f49194.json',
       'pauses | unknown | not run',
-      'is cut off | lost | unknown | f/leader-crash-rooms-lost-is-cut-off-db1-0c9a1f.json',
+      'is cut off | lost | unknown | f/leader-crash-rooms-lost-f49194.json',
     ]);
     expect(lines.join('\n')).toMatch(/plan +2 held, 2 violated, 2 unknown, 3 not run, in 6 runs/);
     expect(lines.join('\n')).toMatch(

@@ -35,7 +35,7 @@ describe('tutti explore --exhaustive', () => {
     const [name = ''] = readdirSync(join(folder, 'out'));
     const file = join(folder, 'out', name);
     expect(code).toBe(1);
-    expect(name).toMatch(/^a-chat-server\+ack-before-sync-lost-overwritten-[0-9a-f]{6}\.json$/);
+    expect(name).toMatch(/^a-chat-server\+ack-before-sync-lost-[0-9a-f]{6}-overwritten\.json$/);
     expect(printed[0]).toContain(`npx tutti replay ${file}`);
     expect(printed[0]).toContain('with no deviation everything holds');
     const { terminal, printed: replayed } = fakeTerminal();

@@ -35,6 +35,8 @@ async function replayed(given: string | Failure, options: ReplayRequest = {}) {
   return { code, printed: printed.join('\n') };
 }
 
+const countsOf = (failed: number, counted: number) => ({ tried: 8, counted, failed, others: [] });
+
 /** What is wrong with a file, without its folder. */
 async function refused(given: string | Failure, options: ReplayRequest = {}): Promise<string> {
   const file = written(given);
@@ -94,7 +96,7 @@ describe('tutti replay', () => {
     expect(await replayed(waiting, { set: ['summary=Fixed.'] })).toMatchObject({ code: 3 });
   });
 
-  it('shows a timeline for each kind of finding, and follows the messages of each', async () => {
+  it('shows the timeline of the recorded finding, names the others, and follows the messages of each', async () => {
     const out = temporaryFolder();
     const request = { set: ['network.loss=10%', 'network.duplicate=10%'], keepGoing: true, out };
     const scenario = join(temporaryFolder({ 'a.yaml': 'protocol: newsfeed\nworkload: { broadcasts: 20 }' }), 'a.yaml');
@@ -104,7 +106,8 @@ describe('tutti replay', () => {
     expect(files.length).toBeGreaterThan(1);
     for (const [at, content] of files.entries()) {
       const { code, printed } = await replayed(content);
-      expect([code, printed.match(/^ {2}✗ +\d/gm)?.length]).toEqual([1, files.length]);
+      expect([code, printed.match(/^ {2}✗ +\d/gm)?.length]).toEqual([1, 1]);
+      expect(printed.match(/as before: /g)).toHaveLength(files.length - 1);
       expect(printed.split('\n')[2]).toContain(violations[at]!.description);
     }
     const first = violations.reduce((one, other) => (one.event < other.event ? one : other));
@@ -184,7 +187,7 @@ describe('tutti replay', () => {
   const { mutant: _, ...repaired } = { ...failure, fingerprint: '0'.repeat(16) };
 
   it('exits with 0 if the code has changed, and the run and its variations hold', async () => {
-    const { code, printed } = await replayed({ ...repaired, variations: { counted: 8, failed: 4 } });
+    const { code, printed } = await replayed({ ...repaired, variations: countsOf(4, 8) });
     expect(code).toBe(0);
     expect(printed).toMatch(/^✓ {2}held {2}no longer fails {2}power-loss /);
     expect(printed).toContain('variations  4 of 8 failed before, 0 of 8 now');
@@ -194,8 +197,8 @@ describe('tutti replay', () => {
 
   it.each([
     [undefined, 'it is unknown how many failed before'],
-    [{ counted: 8, failed: 3 }, 'so few failed before'],
-    [{ counted: 1, failed: 1 }, 'so few failed before'],
+    [countsOf(3, 8), 'so few failed before'],
+    [countsOf(1, 1), 'so few failed before'],
   ])('calls a fix weak if the variations before it were %j', async (variations, reason) => {
     const { code, printed } = await replayed({ ...repaired, ...(variations && { variations }) });
     expect(code).toBe(0);
@@ -213,7 +216,7 @@ describe('tutti replay', () => {
     expect(again.printed[0]).toMatch(/^✗ {2}violated {2}reproduced .* seed defaults-v\d/);
   });
 
-  it('exits with 4 if a variation has another kind of finding', async () => {
+  it('exits with 4 if a variation has another finding', async () => {
     const violation = { ...failure.violation, signature: 'ordered/gap', kind: 'out-of-order' };
     const schedule = { ...failure.schedule, base: 'defaults' };
     const { code, printed } = await replayed({
@@ -291,7 +294,7 @@ describe('tutti replay', () => {
       verdict: 'violated',
       exitCode: 1,
       isReproduced: true,
-      recorded: { signature: 'persisted/overwritten', event: 42, digest: failure.digest },
+      recorded: { rule: 'persisted/overwritten', event: 42, digest: failure.digest },
       replayed: { verdict: 'violated', violation: { event: 42 }, digest: failure.digest },
       divergence: null,
       codeChanged: false,
@@ -304,8 +307,8 @@ describe('tutti replay', () => {
     ['is no JSON', 'name: x', /^F:1:\d: is not JSON$/],
     [
       'is newer',
-      edited('"format": 3', '"format": 4'),
-      /^F:1:1: is of format 4, but this version of tutti reads format 3$/,
+      edited('"format": 4', '"format": 5'),
+      /^F:1:1: is of format 5, but this version of tutti reads format 4$/,
     ],
     ['is a scenario', '{ "name": "x" }', /^F:1:1: is not a failure file$/],
     ['has another key', edited('"toolVersion"', '"more": 1, "toolVersion"'), /^F:3:11: unknown key "more"$/],

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { addKnown } from '../../../src/scenario/add-known.ts';
+import { addKnown } from '../../../src/cli/add-known.ts';
 import type { KnownFinding } from '../../../src/scenario/index.ts';
 
 const entry: KnownFinding = { finding: 'c misses a message', faults: ['crashes'], reason: 'ticket 1' };

@@ -6,12 +6,12 @@ import { isDeepStrictEqual } from 'node:util';
 import { isMap, isNode, isScalar, isSeq, type Node, stringify, type YAMLMap, type YAMLSeq } from 'yaml';
 import { assert, defined } from '../base/assert.ts';
 import { itemAt } from '../base/lists.ts';
-import { faultClasses } from '../faults/index.ts';
-import { errorAt, InputError } from './errors.ts';
-import { type AcceptedFaults, joinFaults, type KnownFinding } from './known.ts';
-import { readSections } from './parse.ts';
-import { sections } from './schema.ts';
-import { readSource, SourceDocument } from './source.ts';
+import { errorAt, InputError } from '../scenario/errors.ts';
+import { faultClasses } from '../scenario/index.ts';
+import { type AcceptedFaults, joinFaults, type KnownFinding } from '../scenario/known.ts';
+import { readSections } from '../scenario/parse.ts';
+import { sections } from '../scenario/schema.ts';
+import { readSource, SourceDocument } from '../scenario/source.ts';
 
 export interface AddedKnown {
   readonly text: string;
