@@ -3,6 +3,7 @@
  * then to the protocol's own properties and any observers. A broken invariant ends the run. A finding of the message
  * checker does not, because only the rest of the run shows how many messages it affects.
  */
+
 import { defined } from '../base/assert.ts';
 import type {
   ContractViolation,
@@ -21,6 +22,7 @@ import { Cluster } from './cluster/cluster.ts';
 import { type Origin, type RunFindings, ViolationLog } from './findings.ts';
 import { invariants } from './invariants/index.ts';
 import type { Invariant } from './invariants/invariant.ts';
+import type { GroupOf, MessageFinding } from './messages/findings.ts';
 import type { MessageChecker } from './messages/message-checker.ts';
 import type { RunFacts } from './run-facts.ts';
 import { RunFaults } from './run-faults.ts';
@@ -106,16 +108,19 @@ export class Checker implements Events {
     for (const listener of this.#listeners) listener.onDeadline?.();
   }
 
-  /** The result of a run that has ended. `isFinished`: the run has waited long enough for all pending messages. */
-  findings(isFinished: boolean): RunFindings {
-    const { findings, counts, persistence, ...others } = this.messages.findings(isFinished, this.violations);
-    const ofMessages = findings.map(({ seq, ...finding }) =>
-      seq === undefined
-        ? { ...finding, ...this.#now(), description: finding.description + this.#expiredDeadline }
-        : { ...finding, ...this.history.moments.of(seq) },
+  /**
+   * The result of a run that has ended. `isFinished`: the run has waited long enough for all pending messages. Without
+   * `groupOf`, the messages of each kind give one finding.
+   */
+  findings(isFinished: boolean, groupOf?: GroupOf<Violation>): RunFindings {
+    const groupOfMessage = groupOf && ((finding: MessageFinding) => groupOf(this.#violationOf(finding)));
+    const { findings, counts, persistence, ...others } = this.messages.findings(
+      isFinished,
+      this.violations,
+      groupOfMessage,
     );
     const violations = this.#violations
-      .findingsWith(ofMessages)
+      .findingsWith(findings.map((finding) => this.#violationOf(finding)))
       .map((violation) => (this.#isAboutProbes(violation) ? { ...violation, isAboutProbes: true } : violation));
     const violated = { ...counts.violated };
     for (const { kind, affectedMessageIds } of violations) {
@@ -206,6 +211,11 @@ export class Checker implements Events {
     return (...values) => {
       for (const handler of handlers) handler(...values);
     };
+  }
+
+  #violationOf({ seq, ...finding }: MessageFinding): Violation {
+    if (seq !== undefined) return { ...finding, ...this.history.moments.of(seq) };
+    return { ...finding, ...this.#now(), description: finding.description + this.#expiredDeadline };
   }
 
   #isAboutProbes({ messageId, related = messageId }: Violation): boolean {

@@ -27,7 +27,7 @@ export const faultCategories = ['network', 'node', 'client', 'disk', 'clock'] as
 export interface FaultDescription {
   readonly summary: string;
   readonly category: (typeof faultCategories)[number];
-  /** The class under which `chaos` may draw the fault, and reports count it. */
+  /** The class under which `chaos` may draw the fault, and `known` accepts its findings. */
   readonly chaosClass?: FaultClass;
   /**
    * The part of a protocol's `FaultBudget` that the fault uses: corrupted data on one replica, a lost node, or more

@@ -32,8 +32,8 @@ export interface RunFacts {
   readonly counts: Pick<MessageCounts, 'ledger'>;
   readonly audit: { readonly isHistoryUnchecked: boolean } | null;
   readonly limit: ReachedLimit | null;
-  /** Not null if probes or reads did not get through, also as the consequence of another finding. */
-  readonly stuck: object | null;
+  /** Not null if probes or reads did not get through, also as the consequence of another finding, or with a `stranded` message. */
+  readonly stuck: { readonly stranded?: object } | null;
   /** The size of a message that the service did not take, if the scenario does not claim that size. */
   readonly oversizedBytes: number | null;
   /** A room has taken no probe since such a message. */
@@ -121,9 +121,10 @@ function isPartOfFinding({ reason }: LedgerEntry, run: RunFacts): boolean {
   return isUnderWay && isHalted(run);
 }
 
-export function isHalted({ violations, stuck, endedEarly }: RunFacts): boolean {
-  const isStuck = stuck !== null || violations.some(({ kind }) => kind === 'stuck');
-  return isStuck || endedEarly;
+/** A stranded or overdue message halts nothing: later messages have got through. */
+export function isHalted({ stuck, endedEarly }: RunFacts): boolean {
+  const isDead = stuck !== null && stuck.stranded === undefined;
+  return isDead || endedEarly;
 }
 
 function coverageGapsOf(run: RunFacts): readonly OpenQuestion[] {

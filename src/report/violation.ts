@@ -2,6 +2,7 @@
 
 import { escapeLineBreaks } from '../base/escape.ts';
 import { itemAt } from '../base/lists.ts';
+import { getOrCreate } from '../base/maps.ts';
 import type { Counterexample, Failure, NodeCounts } from '../failures/failure.ts';
 import { type CopiesBeforeLoss, type FailureReport, leadsWithStuck } from '../run/index.ts';
 import { type CommandCall, commandLine } from './command.ts';
@@ -45,7 +46,7 @@ export function violationLines(run: FailureReport, colors: Colors): string[] {
   return [
     ...findingLines(run, colors),
     '',
-    ...section('also', otherViolationLines(run.violations.slice(1)), colors.strong),
+    ...section('also', otherViolationLines(run.violations), colors.strong),
     ...countsSection(run, colors),
     ...questionLines(run, colors),
   ];
@@ -173,19 +174,15 @@ function timelineLines({ timeline: steps }: FailureReport, colors: Colors): stri
   });
 }
 
-function otherViolationLines(others: FailureReport['violations']): string[] {
-  const countsByTitle = new Map<string, { readonly description: string; count: number }>();
-  for (const other of others) {
-    const { description } = other;
-    const name = findingTitle(other);
-    const known = countsByTitle.get(name);
-    if (known === undefined) countsByTitle.set(name, { description, count: 1 });
-    else known.count++;
-  }
-  return [...countsByTitle].map(
-    ([name, { description, count }]) =>
-      `${name}: ${description}${count === 1 ? '' : ` (and ${formatCount(count - 1)} more)`}`,
-  );
+/** One line for each signature but the first. */
+function otherViolationLines(violations: FailureReport['violations']): string[] {
+  const bySignature = new Map<string, FailureReport['violations'][number][]>();
+  for (const violation of violations) getOrCreate(bySignature, violation.signature, () => []).push(violation);
+  return [...bySignature.values()].slice(1).map((findings) => {
+    const first = itemAt(findings, 0);
+    const others = findings.length === 1 ? '' : ` (and in ${pluralize(findings.length - 1, 'more situation')})`;
+    return `${findingTitle(first)}: ${first.description}${others}`;
+  });
 }
 
 type ReplicaState = CopiesBeforeLoss['replicas'][number];

@@ -181,7 +181,7 @@ export interface RunResult extends Judgement {
   readonly crashes: readonly { readonly program: string; readonly reason: string }[];
   /** The details of the findings. Those of the checker come first, but one of `RunOptions.leadingSignature` leads. */
   readonly violations: readonly RunViolation[];
-  /** The checks of messages that the run violates. `violations` has only the first of each kind, and no consequences. */
+  /** The checks of messages that the run violates. A finding names only one, and consequences are no findings. */
   readonly failedChecks: readonly string[];
   /** 16 hex digits. */
   readonly digest: string;

@@ -42,13 +42,13 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
   const { broadcasts, outcomes, latenciesUs, sometimesCounts } = statistics;
   const deliveries = checker.messages.deliveryCount;
   const faults = simulator.counters.all;
-  const { failedChecks, counts, hasDelivered, ...found } = checker.findings(phases.isFinished);
+  const { failedChecks, counts, hasDelivered, ...found } = findingsOf(execution);
   const audit = auditOf(execution);
   // A delivery after a restart does not show that the claimed history has survived.
   const persistence = found.persistence === 'tested' && audit?.isHistoryUnchecked ? 'untestable' : found.persistence;
   const allowedExits = judgeExits(execution).allowed.map((exit) => identify(exit, execution));
   const violations = [
-    ...findingsOf(execution, found.violations).map((violation) => identify(violation, execution)),
+    ...found.violations,
     ...allowedExits.filter(({ signature }) => signature === options.leadingSignature),
   ];
   const oversized = findOversized(execution);

@@ -266,6 +266,7 @@ const diskFaults = entriesOf('disk', [
     summary: 'A sync reports success but syncs nothing. Exceeds every fault budget.',
     keys: ['disk.lie'],
     rate: ({ disk }) => disk.liePpm,
+    chaosClass: 'disk-errors',
     decisionId: 'sync NODE FILES #n lie',
     budget: 'beyond',
     scenario: 'lying-sync',
@@ -276,6 +277,7 @@ const diskFaults = entriesOf('disk', [
       'A write goes to a wrong offset in the file; until the next power loss, reads do not show it. Exceeds every fault budget.',
     keys: ['disk.misdirect'],
     rate: ({ disk }) => disk.misdirectPpm,
+    chaosClass: 'disk-errors',
     decisionId: 'write NODE FILES #n misdirected',
     budget: 'beyond',
     scenario: 'misdirected-write',
@@ -341,7 +343,7 @@ export const faultCounterNames: readonly string[] = catalogue
   .filter(({ isCounted }) => isCounted)
   .map(({ name }) => name);
 
-/** Undefined for a name that is no fault, or one that `chaos` does not draw. */
+/** Undefined for a name that is no fault, or one that only follows from another fault. */
 export function classOfFault(name: string): FaultClass | undefined {
   return catalogue.find((entry) => entry.name === name)?.chaosClass;
 }

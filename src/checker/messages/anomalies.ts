@@ -1,12 +1,13 @@
-/** Groups the anomalies of single messages into one finding per kind. Leaves out those that another anomaly causes. */
+/** Groups the anomalies of single messages into findings. Leaves out those that another anomaly causes. */
 
+import { defined } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { Finding, FindingKind, MessageId, NodeId, RoomId } from '../../contract/index.ts';
 import { messageChecks } from './checks.ts';
 import type { ExcuseReason } from './excuses.ts';
-import type { ExcusedCount, MessageFinding, Pending } from './findings.ts';
-import type { MessageRecord } from './records.ts';
+import type { AnomalyCounts, ExcusedCount, GroupOf, MessageFinding, Pending } from './findings.ts';
+import { type MessageRecord, never } from './records.ts';
 
 /** A message that nobody sent has no record. */
 export type MessageName = Pick<MessageRecord, 'id' | 'isProbe'>;
@@ -19,7 +20,9 @@ export interface Anomaly {
   readonly room: RoomId;
   /** Undefined for the end of the history. */
   readonly seq: number | undefined;
-  /** Called only for the first anomaly of a finding. */
+  /** For a message that a restart has taken from the history: that restart. The loss explains nothing before it. */
+  readonly takenSeq?: number | undefined;
+  /** Without a `GroupOf`, called only for the first anomaly of a finding. */
   describe(): Pick<Finding, 'description' | 'difference'> & { readonly nodes: readonly (NodeId | undefined)[] };
 }
 
@@ -38,6 +41,7 @@ export class Anomalies {
   readonly failedChecks = new Set<Anomaly['check']>();
   readonly #violated = new Map<FindingKind, Map<MessageId, Anomaly>>();
   readonly #excused = new Map<FindingKind, Map<ExcuseReason, Set<MessageId>>>();
+  readonly #dropped = new Set<Anomaly>();
 
   /** Starts as a copy of `earlier`. */
   constructor(earlier?: Anomalies) {
@@ -77,14 +81,32 @@ export class Anomalies {
     );
   }
 
-  /** In order of events. A finding describes a probe only if it affects no other message. */
-  findings(): readonly MessageFinding[] {
-    const byKind = [...this.#violated].flatMap(([kind, byMessage]) => {
-      const own = [...byMessage.values()].filter((anomaly) => !this.#isConsequence(kind, anomaly));
-      own.sort((a, b) => probesLast(a, b) || byEvent(a, b));
-      return own.length === 0 ? [] : [own];
-    });
-    return byKind.map(findingOf).sort(byEvent);
+  /** The messages with an anomaly of this kind that is no consequence of another. */
+  messagesOf(kind: FindingKind): readonly MessageId[] {
+    return this.#causesOf(kind).map(({ message }) => message.id);
+  }
+
+  get counts(): AnomalyCounts {
+    const counts = Array.from(this.#violated.keys(), (kind) => [kind, this.#causesOf(kind).length] as const);
+    return Object.fromEntries(counts.filter(([, count]) => count > 0));
+  }
+
+  /** Leaves an anomaly out of the findings. It is still counted. */
+  drop(kind: FindingKind, id: MessageId): void {
+    this.#dropped.add(defined(this.#violated.get(kind)?.get(id), 'the anomaly to drop'));
+  }
+
+  /** One for each kind and group, in order of events. A finding describes a probe only if it affects no other message. */
+  findings(groupOf?: GroupOf<MessageFinding>): readonly MessageFinding[] {
+    const groups = new Map<string, Anomaly[]>();
+    for (const kind of this.#violated.keys()) {
+      const causes = this.#causesOf(kind).filter((anomaly) => !this.#dropped.has(anomaly));
+      for (const anomaly of causes.sort((a, b) => probesLast(a, b) || byEvent(a, b))) {
+        const key = groupOf === undefined ? kind : `${kind} ${groupOf(findingOf([anomaly]))}`;
+        getOrCreate(groups, key, () => []).push(anomaly);
+      }
+    }
+    return Array.from(groups.values(), findingOf).sort(byEvent);
   }
 
   /** For a collection of missing deliveries and outcomes. */
@@ -103,10 +125,15 @@ export class Anomalies {
     };
   }
 
-  #isConsequence(kind: FindingKind, { message }: Anomaly): boolean {
-    return (causesOfKinds[kind] ?? []).some((cause) => {
-      const anomaly = this.#violated.get(cause)?.get(message.id);
-      return anomaly !== undefined && !this.#isConsequence(cause, anomaly);
+  #causesOf(kind: FindingKind): Anomaly[] {
+    return [...(this.#violated.get(kind)?.values() ?? [])].filter((anomaly) => !this.#isConsequence(kind, anomaly));
+  }
+
+  #isConsequence(kind: FindingKind, { message, seq = never }: Anomaly): boolean {
+    return (causesOfKinds[kind] ?? []).some((causeKind) => {
+      const cause = this.#violated.get(causeKind)?.get(message.id);
+      if (cause === undefined || this.#isConsequence(causeKind, cause)) return false;
+      return cause.takenSeq === undefined || cause.takenSeq < seq;
     });
   }
 }

@@ -152,6 +152,12 @@ export class FaultLog {
     return ofServers.some((fault) => isDependency(fault.node) || fault.peers?.some(isDependency));
   }
 
+  /** Whether the program needs the other one, as in `allowsExit`. */
+  dependsOn({ node, isClient }: { readonly node: NodeId; readonly isClient: boolean }, other: NodeId): boolean {
+    if (!this.contacts.hasReached(node, other)) return false;
+    return isClient || (this.#options.dependenciesOf?.(node).has(other) ?? true);
+  }
+
   #allNear(node: NodeId, atUs: number): readonly Fault[] {
     const isRecent = ({ name, isSpontaneous, onlyDelays, startUs = 0, endUs = never }: Fault) => {
       if (isSpontaneous || onlyDelays) return false;

@@ -4,7 +4,10 @@ import type { ExcuseReason } from './excuses.ts';
 import type { Ledger } from './ledger.ts';
 import type { Outage } from './outages.ts';
 
-/** All violations of one kind. Everything but `affectedMessageIds` describes the first. */
+/** Gets the finding of a single message. Those of one kind, for which it returns the same name, become one finding. */
+export type GroupOf<Single> = (finding: Single) => string;
+
+/** All violations of one kind and group. Everything but `affectedMessageIds` describes the first. */
 export interface MessageFinding extends Finding {
   readonly property: string;
   readonly check: string;

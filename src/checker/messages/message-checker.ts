@@ -7,13 +7,21 @@
 
 import { assert, defined } from '../../base/assert.ts';
 import { getOrCreate } from '../../base/maps.ts';
-import { allowsMissedMessages, type Finding, type MessageId, type NodeId, type RoomId } from '../../contract/index.ts';
+import {
+  allowsMissedMessages,
+  type Finding,
+  type FindingKind,
+  type MessageId,
+  type NodeId,
+  type RoomId,
+} from '../../contract/index.ts';
 import { Anomalies, type Anomaly, type MessageName } from './anomalies.ts';
 import { describeDifference, firstDifference } from './difference.ts';
 import type { EventOf, HistoryEvent, MessageCopy, Moment } from './events.ts';
 import { type Excuse, excuseByFault, isUnanswered } from './excuses.ts';
 import { type Fault, FaultLog } from './fault-log.ts';
-import type { MessageFinding, MessageFindings, Pending, Persistence } from './findings.ts';
+import type { GroupOf, MessageFinding, MessageFindings, Pending, Persistence } from './findings.ts';
+import { HistoryLosses } from './history-losses.ts';
 import { LatencyCheck } from './latency.ts';
 import { isClean, LedgerBuilder } from './ledger.ts';
 import { ListCheck } from './lists.ts';
@@ -42,6 +50,7 @@ export class MessageChecker {
   /** The deliveries that are no repetition, which is progress. Replaying the history after a restart counts once. */
   readonly progress = { workload: 0, probes: 0 };
   readonly faults: FaultLog;
+  readonly historyLosses: HistoryLosses;
   readonly #options: MessageCheckerOptions;
   readonly #messages = new Map<MessageId, MessageRecord>();
   readonly #rooms = new Map<RoomId, Room>();
@@ -64,6 +73,7 @@ export class MessageChecker {
   constructor(options: MessageCheckerOptions) {
     this.#options = options;
     this.faults = new FaultLog(options, this.#rooms);
+    this.historyLosses = new HistoryLosses(options, this.faults);
     this.#order = new OrderCheck(options, this.#anomalies, this.faults);
     const facts = { ...options, faults: this.faults, oversized: this.#oversized };
     this.#lists = new ListCheck(facts, this.#anomalies, this.#order);
@@ -190,23 +200,30 @@ export class MessageChecker {
 
   /**
    * `isFinished`: all pending messages have had enough time to arrive. Changes nothing, so more events may follow.
-   * The messages of `otherFindings`, those of invariants, are not counted as excused too.
+   * The messages of `otherFindings`, those of invariants, are not counted as excused too. Without `groupOf`, each kind
+   * gives one finding.
    */
-  findings(isFinished: boolean, otherFindings: readonly Finding[] = []): MessageFindings {
+  findings(
+    isFinished: boolean,
+    otherFindings: readonly Finding[] = [],
+    groupOf?: GroupOf<MessageFinding>,
+  ): MessageFindings {
     const anomalies = new Anomalies(this.#anomalies);
     const ledger = this.#account(isFinished ? 'finished' : 'unfinished', anomalies).close(this.#pairCount);
     assert(ledger.findings === 0 || anomalies.hasViolation, 'each finding of the ledger is reported');
     if (isClean(ledger)) assert(!this.#hasFailedProbe, 'the ledger shows the probe that a stuck receiver lacks');
     for (const { kind, messageId } of otherFindings) if (kind && messageId) anomalies.withdrawExcuses(kind, messageId);
-    const findings = anomalies.findings();
+    const recordsOf = (kind: FindingKind) => anomalies.messagesOf(kind).flatMap((id) => this.#messages.get(id) ?? []);
+    const followUps = this.historyLosses.missesAfter(recordsOf('lost'), recordsOf('not-delivered'));
+    for (const { id } of followUps) anomalies.drop('not-delivered', id);
     const messages = [...this.#messages.values()];
     return {
-      findings: findings.filter((finding) => !this.#followsLoss(finding, findings)),
+      findings: anomalies.findings(groupOf),
       failedChecks: [...anomalies.failedChecks].sort(),
       counts: {
         sent: messages.length,
         confirmed: messages.filter(({ outcome }) => outcome === 'accepted').length,
-        violated: Object.fromEntries(findings.map(({ kind, affectedMessageIds }) => [kind, affectedMessageIds.length])),
+        violated: anomalies.counts,
         excused: anomalies.excused,
         ledger,
         longestOutage: this.#outages.longest(this.#rooms.values(), this.#nowUs),
@@ -288,29 +305,6 @@ export class MessageChecker {
     for (const { messages, receivers } of this.#rooms.values())
       count += messages.length * (this.#options.guarantees.to === 'one' ? 1 : Math.max(1, receivers.length));
     return count;
-  }
-
-  /**
-   * Whether the finding is only a consequence of a loss:
-   *
-   * 1. c2 gets m1, at position 1.
-   * 2. The server crashes, and loses m1.
-   * 3. m2 gets position 1. c2 asks only for later positions, and so never gets m2.
-   *
-   * Each lost message frees one position, and so explains one missed message.
-   */
-  #followsLoss({ kind, affectedMessageIds }: MessageFinding, findings: readonly MessageFinding[]): boolean {
-    if (kind !== 'not-delivered') return false;
-    const recordsOf = (ids: readonly MessageId[] = []) =>
-      ids.map((id) => defined(this.#messages.get(id), 'an affected message'));
-    const missed = recordsOf(affectedMessageIds);
-    const losses = recordsOf(findings.find((each) => each.kind === 'lost')?.affectedMessageIds);
-    if (missed.length > losses.length) return false;
-    return losses.some((lost) => {
-      const crashedSeq = this.faults.crashes.find(({ startSeq }) => startSeq > lost.committedSeq)?.startSeq ?? never;
-      const isAfterCrash = ({ room, committedSeq }: MessageRecord) => room === lost.room && committedSeq > crashedSeq;
-      return lost.firstReceiver !== undefined && missed.every(isAfterCrash);
-    });
   }
 
   #room(name: RoomId): Room {
@@ -542,6 +536,7 @@ export class MessageChecker {
     const room = this.#room(read.room);
     const gaps = this.gapsOf(read);
     if (isFinal) this.#persistence.read(room.name, [...items, ...gaps.owed], [...gaps.beforeList]);
+    if (isFinal) this.historyLosses.add(read, gaps.owed, items);
     const advice = isFinal ? this.#retentionAdvice(gaps, items) : '';
     for (const message of gaps.missing) {
       if (gaps.owed.has(message)) this.#reportUnread(message, read, gaps, advice);
@@ -612,7 +607,13 @@ export class MessageChecker {
       : this.faults.describeCrashesAfter(message.sentSeq);
     const gone = cause === undefined ? 'gone from the history' : `gone after ${cause}`;
     const remedy = isAfterAuditCrash ? '' : advice;
-    this.#report('accepted-lost', message, read, (name) => `${name} ${commit}, and is ${gone}${remedy}`);
+    const takenSeq = this.historyLosses.takenSeqOf(message);
+    this.#report(
+      'accepted-lost',
+      message,
+      { ...read, takenSeq },
+      (name) => `${name} ${commit}, and is ${gone}${remedy}`,
+    );
   }
 
   /** `firstNode` got the message before. */
@@ -660,14 +661,14 @@ export class MessageChecker {
   #report(
     check: Anomaly['check'],
     message: MessageName,
-    { node, room, seq }: Pick<Receipt, 'room' | 'seq'> & { readonly node: NodeId | undefined },
+    { node, room, seq, takenSeq }: Pick<Anomaly, 'room' | 'seq' | 'takenSeq'> & { readonly node: NodeId | undefined },
     text: (message: string, node: string) => string,
   ): void {
     const describe = () => ({
       description: text(nameOfMessage(message.id), node === undefined ? '' : this.#options.nameOfNode(node)),
       nodes: [node],
     });
-    this.#anomalies.add({ check, message, room, seq, describe });
+    this.#anomalies.add({ check, message, room, seq, takenSeq, describe });
   }
 }
 

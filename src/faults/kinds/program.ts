@@ -41,6 +41,7 @@ export const programFaults = [
     verb: 'signal',
     summary: 'A program gets a signal. If that ends the process, a new one starts.',
     category: 'node',
+    chaosClass: 'deploys',
     scenario: 'deploy-drains',
     keys: {
       name: keyword(['SIGTERM', 'SIGINT', 'SIGQUIT', 'SIGHUP', 'SIGUSR1', 'SIGUSR2'])

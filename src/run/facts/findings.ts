@@ -1,38 +1,62 @@
-/** Collects the findings of an execution: those of the checker, the exits of programs, and that it is stuck. */
+/**
+ * Collects the findings of an execution: those of the checker, the exits of programs, and that it is stuck. A run has
+ * one finding for each pair of situation and signature.
+ */
 
-import type { Violation } from '../../contract/index.ts';
-import { faultClasses } from '../../faults/index.ts';
-import { classOfFault } from '../../scenario/fault-catalogue.ts';
+import { itemAt } from '../../base/lists.ts';
+import type { RunFindings } from '../../checker/index.ts';
+import type { NodeId, Violation } from '../../contract/index.ts';
 import type { JudgedExits } from '../../simulator/diagnosis.ts';
 import type { Execution } from '../execution.ts';
 import type { RunViolation } from '../result.ts';
 import { signatureOfFinding } from '../signature.ts';
+import { Circumstances } from './circumstances.ts';
 import type { StuckReason } from './stuck.ts';
 
-/** `ofChecker` are in order of events. An exit follows them, and a stuck run comes last. */
-export function findingsOf(execution: Execution, ofChecker: readonly Violation[]): readonly Violation[] {
+interface ExecutionFindings extends RunFindings {
+  /** Those of the checker come first, in order of events. Exits follow them, and a stuck run comes last. */
+  readonly violations: readonly RunViolation[];
+}
+
+export function findingsOf(execution: Execution): ExecutionFindings {
   const { checker, phases } = execution;
-  const { stuck } = phases;
-  const exits = exitsOf(execution, ofChecker);
-  if (stuck === undefined) return [...ofChecker, ...exits];
+  const circumstances = new Circumstances(execution);
+  const identified = (violation: Violation) => identify(violation, execution, circumstances);
+  const found = checker.findings(phases.isFinished, (violation) =>
+    keyOf(circumstances.situationOf(violation)?.name ?? null, signatureOfFinding(violation, execution)),
+  );
+  const stuck = (phases.stuck === undefined ? [] : [phases.stuck]).map((reason) => {
+    const violation = stuckFinding(reason, execution);
+    return { ...identified(violation), faults: circumstances.faultsOf(violation, reason.noticed) };
+  });
   // The reason of a stuck run says more than an overdue message.
-  const found = ofChecker.filter(({ check }) => check !== 'overdue');
-  const [first, ...others] = found;
-  if (!checker.isDecided || first === undefined) return [...found, ...exits, stuckFinding(stuck, execution)];
+  const isExplained = ({ check, situation }: RunViolation) =>
+    check === 'overdue' && stuck.some((each) => each.situation === situation);
+  const ofChecker = found.violations.map(identified).filter((violation) => !isExplained(violation));
+  const exits = judgeExits(execution).fatal.map(identified);
+  const failures = [...ofChecker, ...exits].filter(({ property }) => property === 'contract');
+  const ownExits = exits.filter((exit) => !failures.some((failure) => explainsExit(failure, exit, execution)));
+  const unnamedExits = ownExits.filter((exit) => !stuck.some((each) => namesExit(each, exit)));
   // After a broken invariant or a fatal error, a system owes no progress.
-  const consequences = [...new Set([...(first.consequences ?? []), stuck.rule.property])];
-  return [{ ...first, consequences }, ...others, ...exits];
+  const brokenUs =
+    checker.isDecided && ofChecker.length > 0 ? itemAt(checker.violations, 0).atUs : Number.POSITIVE_INFINITY;
+  const isOwed = ({ atUs }: RunViolation) => atUs < brokenUs;
+  const consequences = stuck.filter((each) => !isOwed(each)).map(({ property }) => property);
+  const violations = [...withConsequences(ofChecker, consequences), ...unnamedExits, ...stuck.filter(isOwed)];
+  return { ...found, violations: withoutRepetitions(violations) };
 }
 
 /** Adds the signature, the situation and the classes of faults. */
-export function identify(violation: Violation, execution: Execution): RunViolation {
-  const situation = execution.phases.situations.results().findLast(({ startUs }) => startUs <= violation.atUs);
-  const struck = [...execution.simulator.counters.all.keys()].map(classOfFault);
+export function identify(
+  violation: Violation,
+  execution: Execution,
+  circumstances = new Circumstances(execution),
+): RunViolation {
   return {
     ...violation,
     signature: signatureOfFinding(violation, execution),
-    situation: situation?.name ?? null,
-    faults: faultClasses.filter((faultClass) => struck.includes(faultClass)),
+    situation: circumstances.situationOf(violation)?.name ?? null,
+    faults: circumstances.faultsOf(violation),
   };
 }
 
@@ -40,14 +64,47 @@ export function judgeExits({ diagnosis, checker }: Execution): JudgedExits {
   return diagnosis.judgeExits((program, atUs) => checker.messages.faults.allowsExit(program, atUs));
 }
 
-/** The first exit that no other finding names. */
-function exitsOf(execution: Execution, ofChecker: readonly Violation[]): readonly Violation[] {
-  if (ofChecker.some(({ property }) => property === 'contract')) return [];
-  const { cause, nodes = [] } = execution.phases.stuck?.details ?? {};
-  const causesOfStuck = cause === 'crash-loop' || cause === 'exited' ? nodes : [];
-  const isCauseOfStuck = (exit: Violation) => causesOfStuck.includes(execution.simulator.node(exit.nodes[0] ?? 0).name);
-  const { fatal } = judgeExits(execution);
-  return fatal.filter((exit) => !isCauseOfStuck(exit)).slice(0, 1);
+function keyOf(situation: string | null, signature: string): string {
+  return JSON.stringify([situation, signature]);
+}
+
+/** Keeps the first finding of each situation and signature, with the messages of all. */
+function withoutRepetitions(violations: readonly RunViolation[]): readonly RunViolation[] {
+  const byKey = new Map<string, RunViolation>();
+  for (const violation of violations) {
+    const key = keyOf(violation.situation, violation.signature);
+    const first = byKey.get(key) ?? violation;
+    const messageIds = new Set([first, violation].flatMap(({ affectedMessageIds = [] }) => affectedMessageIds));
+    byKey.set(key, first.affectedMessageIds === undefined ? first : { ...first, affectedMessageIds: [...messageIds] });
+  }
+  return [...byKey.values()];
+}
+
+function withConsequences(violations: readonly RunViolation[], properties: readonly string[]): readonly RunViolation[] {
+  if (properties.length === 0) return violations;
+  const first = itemAt(violations, 0);
+  return violations.with(0, { ...first, consequences: [...new Set([...(first.consequences ?? []), ...properties])] });
+}
+
+/**
+ * A program may exit when a server that it depends on has failed, as after a fault. The checker knows of a failure only
+ * if no supervisor repairs it.
+ */
+function explainsExit(failure: RunViolation, exit: RunViolation, { checker, simulator, scenario }: Execution): boolean {
+  if (failure === exit || failure.event > exit.event) return false;
+  const node = itemAt(exit.nodes, 0);
+  const [failed = node] = failure.nodes;
+  const isForGood = checker.violations.some(({ event }) => event === failure.event);
+  if (failed === node) return isForGood;
+  const isClient = (id: NodeId) => simulator.node(id).spec.role === 'client';
+  const isNeeded = !isClient(failed) && checker.messages.faults.dependsOn({ node, isClient: isClient(node) }, failed);
+  const isRecent = failure.situation === exit.situation && exit.atUs - failure.atUs < scenario.heal.withinUs;
+  return isNeeded && (isForGood || isRecent);
+}
+
+function namesExit({ check, nodes, situation }: RunViolation, exit: RunViolation): boolean {
+  const isAboutExits = check === 'crash-loop' || check === 'exited';
+  return isAboutExits && situation === exit.situation && nodes.includes(itemAt(exit.nodes, 0));
 }
 
 function stuckFinding({ reason, rule, details }: StuckReason, { simulator }: Execution): Violation {

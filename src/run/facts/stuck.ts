@@ -2,7 +2,7 @@
 import { itemAt } from '../../base/lists.ts';
 import type { MessageFinding } from '../../checker/index.ts';
 import { nameOfReceiver } from '../../contract/guarantees.ts';
-import type { Guarantees, MessageId } from '../../contract/index.ts';
+import type { Guarantees, MessageId, Violation } from '../../contract/index.ts';
 import { formatDuration } from '../../scenario/index.ts';
 import type { Symptom as AnySymptom, Diagnosis, NodeOutput, Simulator } from '../../simulator/index.ts';
 import type { Stuck, StuckCause } from '../result.ts';
@@ -15,6 +15,8 @@ export interface StuckReason {
   readonly reason: string;
   readonly rule: { readonly property: string; readonly check: string };
   readonly details: Stuck;
+  /** The end of the wait. The audit may follow it. */
+  readonly noticed: Pick<Violation, 'event' | 'atUs'>;
 }
 
 /** An overdue message, and the reason to report if a later message releases it. */
@@ -37,6 +39,7 @@ export function explainStuck({ simulator, diagnosis, loop }: StuckRun, symptom: 
     reason: printable(root === undefined ? symptom.reason : `${root.reason}; ${symptom.reason}`),
     rule: { property: cause === 'read-back-short' ? 'persisted' : 'liveness', check: cause },
     details: { cause, nodes: nodes.map((id) => simulator.node(id).name), output: printableOutput(output) },
+    noticed: { event: simulator.events, atUs: simulator.nowUs },
   };
 }
 

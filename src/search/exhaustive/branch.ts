@@ -6,7 +6,7 @@
 import type { NodeId } from '../../contract/index.ts';
 import { type PreparedScenario, runOptionsOf } from '../../harness/prepare.ts';
 import { type Execution, execute } from '../../run/execution.ts';
-import { findingsOf, identify } from '../../run/facts/findings.ts';
+import { findingsOf } from '../../run/facts/findings.ts';
 import { isEvent } from '../../run/trace/event-list.ts';
 import type { Simulator, TraceEntry, Tracer } from '../../simulator/index.ts';
 import { mix32 } from '../../simulator/random/index.ts';
@@ -179,9 +179,7 @@ export function executeDeviations(
 
 /** Undefined if the run did not fail. */
 export function signatureOfExecution(execution: Execution): string | undefined {
-  const { violations } = execution.checker.findings(execution.phases.isFinished);
-  const [first] = findingsOf(execution, violations);
-  return first && identify(first, execution).signature;
+  return findingsOf(execution).violations[0]?.signature;
 }
 
 /** Inspects a run after each event, until faults end. */

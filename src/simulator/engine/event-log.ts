@@ -102,6 +102,8 @@ export class Counters {
   firstFaultEvent = Number.POSITIVE_INFINITY;
   /** The same without restarts, which also follow when a program exits by itself. */
   firstInjectedFaultEvent = Number.POSITIVE_INFINITY;
+  /** By name, the event of the first such fault. */
+  readonly firstEvents = new Map<string, number>();
   #isClosed = false;
   onInstantFault: ((name: string, node: NodeId) => void) | undefined;
 
@@ -114,7 +116,10 @@ export class Counters {
     this.firstFaultEvent = Math.min(this.firstFaultEvent, this.#currentEvent());
     if (name !== 'restart') this.firstInjectedFaultEvent = Math.min(this.firstInjectedFaultEvent, this.#currentEvent());
     if (struckNode !== undefined) this.onInstantFault?.(name, struckNode);
-    if (!this.#isClosed) this.#counts.set(name, (this.#counts.get(name) ?? 0) + 1);
+    if (this.#isClosed) return;
+    const earlierCount = this.of(name);
+    if (earlierCount === 0) this.firstEvents.set(name, this.#currentEvent());
+    this.#counts.set(name, earlierCount + 1);
   }
 
   /** Ends the counting. The audit's crash must not pass for a fault that the scenario has planned. */

@@ -79,8 +79,15 @@ it.each<[string, unknown, Partial<RunResult>, number]>([
   [
     'messages under way in a run that is stuck as expected',
     'stuck',
-    { violations: [stuck], ...undecidedFor('stuck') },
+    { violations: [stuck], stuck: {} as never, ...undecidedFor('stuck') },
     0,
+  ],
+  ['an unread history beside an expected overdue message', 'stuck', { violations: [stuck], ...unread }, 3],
+  [
+    'an unread history beside an expected stranded message',
+    'stuck',
+    { violations: [stuck], stuck: { stranded: {} } as never, ...unread },
+    3,
   ],
   ['no finding although one is expected', 'lost', {}, 3],
   ['a finding of which only a consequence is expected', { violated: ['ordered'] }, { violations: [lost] }, 1],

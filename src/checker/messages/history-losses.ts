@@ -1,0 +1,89 @@
+/**
+ * Finds the restart that has taken a message from the history. A long run has many restarts, and the read comes last.
+ * A restart takes the newest messages, so it lies between the lost message and the next one that has survived:
+ *
+ * 1. m1 is confirmed. A gateway restarts.
+ * 2. m2 is confirmed. The store restarts, and forgets both.
+ * 3. m3 is confirmed. The gateway restarts again.
+ * 4. The final read returns only m3. The store has restarted last before m3, so it has taken m1 and m2.
+ *
+ * Without a restart in that time, the history has never had the message.
+ */
+import { getOrCreate } from '../../base/maps.ts';
+import type { EventOf } from './events.ts';
+import type { Fault, FaultLog } from './fault-log.ts';
+import { type MessageCheckerOptions, type MessageRecord, never, partitionPoint, type Room } from './records.ts';
+
+export class HistoryLosses {
+  readonly #options: MessageCheckerOptions;
+  readonly #faults: FaultLog;
+  /** By lost message. The first read that lacks it decides. */
+  readonly #takenSeqs = new Map<Readonly<MessageRecord>, number | undefined>();
+
+  constructor(options: MessageCheckerOptions, faults: FaultLog) {
+    this.#options = options;
+    this.#faults = faults;
+  }
+
+  /** A final read has returned `items`, and lacks `missing`. */
+  add(read: EventOf<'read'>, missing: Iterable<MessageRecord>, items: readonly MessageRecord[]): void {
+    const { auditCrashSeq } = this.#faults;
+    const survivors = items.toSorted((one, other) => one.sentSeq - other.sentSeq);
+    for (const message of missing) {
+      if (this.#takenSeqs.has(message)) continue;
+      const next = survivors[partitionPoint(survivors, ({ sentSeq }) => sentSeq < message.committedSeq)];
+      const untilSeq = Math.min(next?.committedSeq ?? never, read.seq);
+      const takenSeq = read.seq > auditCrashSeq ? never : this.#findRestart(message, untilSeq)?.startSeq;
+      this.#takenSeqs.set(message, takenSeq);
+    }
+  }
+
+  /** The start of the restart that has taken the message. `never` for the audit's crash, which follows all deliveries. */
+  takenSeqOf(message: Readonly<MessageRecord>): number | undefined {
+    return this.#takenSeqs.get(message);
+  }
+
+  /**
+   * Those of `missed` that are only a consequence of the losses:
+   *
+   * 1. c2 gets m1, at position 1.
+   * 2. The server crashes, and loses m1.
+   * 3. m2 gets position 1. c2 asks only for later positions, and so never gets m2.
+   *
+   * Each lost message frees one position, and so explains the miss of one of the first messages after the restart.
+   */
+  missesAfter(lost: readonly MessageRecord[], missed: readonly MessageRecord[]): readonly MessageRecord[] {
+    const byRoom = new Map<Room, Map<number, MessageRecord[]>>();
+    for (const message of lost) {
+      const byRestart = getOrCreate(byRoom, message.room, () => new Map<number, MessageRecord[]>());
+      getOrCreate(byRestart, this.takenSeqOf(message) ?? never, () => []).push(message);
+    }
+    const isMissed = new Set(missed);
+    return [...byRoom].flatMap(([room, byRestart]) =>
+      [...byRestart].flatMap(([takenSeq, taken]) => {
+        if (taken.every(({ firstReceiver }) => firstReceiver === undefined)) return [];
+        const misses = successorsOf(room, takenSeq, taken.length).filter((message) => isMissed.has(message));
+        return misses.slice(0, taken.length);
+      }),
+    );
+  }
+
+  /** The same server may have lost the message in the same way before. */
+  #findRestart({ sentSeq }: MessageRecord, untilSeq: number): Fault | undefined {
+    const crashes = this.#faults.crashes.filter(({ startSeq, endSeq }) => endSeq > sentSeq && startSeq < untilSeq);
+    const last = crashes.at(-1);
+    if (last === undefined) return undefined;
+    const isPowerLoss = (crash: Fault) => crash.node !== undefined && this.#options.lostPower?.(crash.node, crash);
+    return crashes.find((crash) => crash.node === last.node && isPowerLoss(crash) === isPowerLoss(last));
+  }
+}
+
+/** The messages that may have the first `count` positions after an event. One that was under way may have had its own. */
+function successorsOf({ messages }: Room, seq: number, count: number): readonly MessageRecord[] {
+  const later = messages.filter(({ committedSeq }) => seq < committedSeq && committedSeq !== never);
+  const sentLater = later
+    .filter(({ sentSeq }) => sentSeq > seq)
+    .sort((one, other) => one.committedSeq - other.committedSeq);
+  const lastSeq = sentLater[count - 1]?.committedSeq ?? never;
+  return later.filter(({ sentSeq }) => sentSeq < lastSeq);
+}

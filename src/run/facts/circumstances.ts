@@ -1,0 +1,90 @@
+/** Finds the situation that a finding belongs to, and the classes of faults under which it struck. */
+import type { Operation, Violation } from '../../contract/index.ts';
+import { type FaultClass, faultClasses } from '../../faults/index.ts';
+import { classOfFault } from '../../scenario/fault-catalogue.ts';
+import type { Execution } from '../execution.ts';
+
+/** A situation, from its start to that of the next one. */
+interface Period {
+  readonly name: string;
+  readonly startUs: number;
+  readonly endUs: number;
+  /** The names of its faults. */
+  readonly faults: readonly string[];
+}
+
+type Moment = Pick<Violation, 'event' | 'atUs'>;
+
+const never = Number.POSITIVE_INFINITY;
+
+export class Circumstances {
+  readonly #execution: Execution;
+  readonly #periods: readonly Period[];
+  /** The operations that are faults. No counter has them. */
+  readonly #operations: readonly { readonly atUs: number; readonly kind: Operation['kind'] }[];
+
+  constructor(execution: Execution) {
+    const { situations, performedOperations } = execution.phases;
+    this.#execution = execution;
+    this.#periods = situations.results().map(({ name, startUs, faults }, index, all) => ({
+      name,
+      startUs,
+      endUs: all[index + 1]?.startUs ?? never,
+      faults: [...faults.keys()],
+    }));
+    this.#operations = performedOperations
+      .map(({ atUs, operation: { kind } }) => ({ atUs, kind }))
+      .filter(({ kind }) => kind === 'disconnect' || kind === 'command');
+  }
+
+  /** That of its message, or else of its moment. Undefined without situations, and before the first. */
+  situationOf(violation: Violation): Period | undefined {
+    const atUs = this.#takenUsOf(violation) ?? this.#messageOf(violation)?.sentUs ?? violation.atUs;
+    return this.#periods.findLast(({ startUs }) => startUs <= atUs);
+  }
+
+  /** Those of its situation. If that has none, those of all faults before the finding showed. */
+  faultsOf(violation: Violation, shown: Moment = violation): readonly FaultClass[] {
+    const situation = this.situationOf(violation);
+    const ofSituation = situation === undefined ? [] : this.#classesIn(situation);
+    if (ofSituation.length > 0) return ofSituation;
+    const { simulator, scenario } = this.#execution;
+    const earlier = [...simulator.counters.firstEvents].filter(([, event]) => event <= shown.event);
+    const hasWrongClocks = scenario.clocks.skewUs > 0 || scenario.clocks.driftPpm > 0;
+    const faults = [
+      ...earlier.map(([name]) => name),
+      ...(hasWrongClocks ? ['clock-skew'] : []),
+      ...(this.#followsAuditCrash(violation, shown) ? ['crash'] : []),
+    ];
+    return this.#classesIn({ startUs: 0, endUs: shown.atUs + 1, faults });
+  }
+
+  /** An operator's command has no class of its own. It counts as a deploy only alone, so that it widens no waiver. */
+  #classesIn({ startUs, endUs, faults }: Omit<Period, 'name'>): readonly FaultClass[] {
+    const operations = this.#operations.filter(({ atUs }) => startUs <= atUs && atUs < endUs).map(({ kind }) => kind);
+    const struck = new Set([...new Set([...faults, ...operations])].map(classOfFault));
+    const classes = faultClasses.filter((faultClass) => struck.has(faultClass));
+    return classes.length === 0 && operations.includes('command') ? ['deploys'] : classes;
+  }
+
+  /** Members get nothing after that crash, so only a new reader shows a finding about a message then. */
+  #followsAuditCrash({ messageId, nodes }: Violation, shown: Moment): boolean {
+    const { checker, simulator } = this.#execution;
+    const { auditCrashSeq } = checker.messages.faults;
+    if (auditCrashSeq === never || shown.atUs < checker.history.moments.of(auditCrashSeq).atUs) return false;
+    return messageId === undefined || simulator.standbyNodes.some(({ id }) => id === nodes[0]);
+  }
+
+  /** A delivered message that only the history lacks was fine in its own situation, if a later restart has taken it. */
+  #takenUsOf(violation: Violation): number | undefined {
+    const { messages, history } = this.#execution.checker;
+    const message = this.#messageOf(violation);
+    if (violation.kind !== 'lost' || message?.firstReceiver === undefined) return undefined;
+    const takenSeq = messages.historyLosses.takenSeqOf(message) ?? never;
+    return takenSeq === never ? undefined : history.moments.of(takenSeq).atUs;
+  }
+
+  #messageOf({ messageId }: Violation) {
+    return messageId === undefined ? undefined : this.#execution.checker.messages.messages.get(messageId);
+  }
+}
