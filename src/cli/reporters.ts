@@ -175,9 +175,7 @@ function explorationPages(
   { output: { path: out }, terminal }: ReportRequest,
 ): Iterable<string> {
   const notes = [...errors, ...results.runsWithoutResult.map((run) => `No result for ${nameOfRun(run)}: ${run.why}`)];
-  // The other failures are cells of the table.
-  const inOrder = [...failures.filter(({ isShown }) => isShown), ...failures.filter(({ isShown }) => !isShown)];
-  const runs = inOrder.flatMap(({ file: saved, report, testCase, seed, planned }): ReportedRun | [] => {
+  const runs = failures.flatMap(({ file: saved, report, testCase, seed, planned }): ReportedRun | [] => {
     const file = pathInFolder(out, saved.name);
     const { failure } = saved.recorded;
     const prepared = prepareFailure({ file, failure, text: failureText(failure) });

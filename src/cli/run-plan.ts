@@ -65,7 +65,6 @@ function runsOf(
     return situationsMeant(situation, plan).map((name) => ({
       seed,
       planned: [name],
-      cell: plan.entries.find((entry) => entry.name === name),
       effect: plan.effectOf(name),
       generated: plan.scenarioOf([name]),
     }));

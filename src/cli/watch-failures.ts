@@ -14,8 +14,10 @@ export function watchFailures(output: OutputFolder, terminal: Terminal, json = f
   return {
     onFailure: save,
     onNotice: (text, { name }) => terminal.log(`${name}: ${text}`),
-    onShow(recorded, testCase) {
-      terminal[json ? 'log' : 'print'](foundText(recorded, testCase, save(recorded, testCase), options));
+    onShow(recorded, testCase, number) {
+      terminal[json ? 'log' : 'print'](
+        foundText(recorded, testCase, { number, name: save(recorded, testCase) }, options),
+      );
     },
   };
 }

@@ -7,7 +7,7 @@ import { getOrCreate } from '../base/maps.ts';
 import type { Persistence } from '../checker/index.ts';
 import type { Expectation } from '../scenario/index.ts';
 import { missingFinding, questionOfUnmet, tooRare, type UnmetExpectation } from './expectations.ts';
-import { isHalted, type RunFacts } from './run.ts';
+import { isCutShort, type RunFacts } from './run.ts';
 import {
   isCoverageGap,
   type JudgedFinding,
@@ -36,7 +36,7 @@ export interface BatchOptions {
   readonly isPartial: boolean;
 }
 
-/** Has one finding for each kind and waiver, and one question for each kind of doubt. They name their runs. */
+/** Has one finding for each signature and waiver, and one question for each kind of doubt. They name their runs. */
 export function judgeBatch(runs: readonly BatchRun[], options: BatchOptions): Judgement {
   const [first] = runs;
   assert(first !== undefined, 'a batch has at least one run');
@@ -55,7 +55,7 @@ export function judgeBatch(runs: readonly BatchRun[], options: BatchOptions): Ju
 type NameRuns = (runs: readonly BatchRun[]) => string;
 
 function findingsOf(runs: readonly BatchRun[], nameRuns: NameRuns): readonly JudgedFinding[] {
-  const keyOf = ({ kind, waiver }: JudgedFinding) => `${kind} ${waiver?.by}`;
+  const keyOf = ({ signature, waiver }: JudgedFinding) => `${signature} ${waiver?.by}`;
   return groupsOf(runs, (run) => run.findings, keyOf).map(({ first, runs: own }) => {
     return { ...first, description: `with ${nameRuns(own)}` };
   });
@@ -70,7 +70,7 @@ function doubtsOf(runs: readonly BatchRun[], nameRuns: NameRuns): readonly OpenQ
 
 function coverageGapsOf(all: readonly BatchRun[], { unit }: BatchOptions): readonly OpenQuestion[] {
   // A run that was halted might have met each expectation later.
-  const runs = all.filter((run) => run.limit === null && !isHalted(run));
+  const runs = all.filter((run) => !isCutShort(run));
   const keyOf = ({ kind, name, wanted, ofPpm }: UnmetExpectation) =>
     kind === 'at-least' ? `${kind} ${name} ${wanted} ${ofPpm}` : `${kind} ${name}`;
   const unmet = groupsOf(runs, (run) => run.unmet, keyOf).flatMap(({ first, runs: lacking }) => {

@@ -12,6 +12,7 @@ export {
 } from './fix.ts';
 export {
   acceptedFaultsOf,
+  isCutShort,
   judgeLog,
   judgeRun,
   kindOfFinding,
@@ -29,7 +30,7 @@ export {
   outOfTime,
   questionsOfPlan,
 } from './search.ts';
-export { type Effect, judgeCell, judgeSituation, missingEffect, notRun, type SituationFacts } from './situation.ts';
+export { type Effect, judgeSituation, notRun, notStarted, type SituationFacts, withEffect } from './situation.ts';
 export {
   countOfOther,
   countsOfVariations,

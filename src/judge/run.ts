@@ -127,9 +127,13 @@ export function isHalted({ stuck, endedEarly }: RunFacts): boolean {
   return isDead || endedEarly;
 }
 
+/** Whether a halted system or a limit has ended the run, perhaps before some of its faults and messages. */
+export function isCutShort(run: RunFacts): boolean {
+  return run.limit !== null || isHalted(run);
+}
+
 function coverageGapsOf(run: RunFacts): readonly OpenQuestion[] {
-  // The run may have ended before the rest of its faults and messages.
-  if (run.limit !== null || isHalted(run)) return [];
+  if (isCutShort(run)) return [];
   const gaps = run.unmet.filter(({ ofPpm }) => ofPpm === allRunsPpm).map(questionOfUnmet);
   return run.oversizedBytes === null ? gaps : [oversizedQuestion(run.oversizedBytes), ...gaps];
 }

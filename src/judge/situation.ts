@@ -1,5 +1,5 @@
 /** Judges one situation of a plan. It has held only if it has had its effect. */
-import { type JudgedFinding, type Judgement, merge, type OpenQuestion } from './verdict.ts';
+import { type Judgement, merge, type OpenQuestion, withQuestions } from './verdict.ts';
 
 /** What must happen in a situation. Counts of faults are by name. */
 export interface Effect {
@@ -14,19 +14,21 @@ export interface SituationFacts {
   /** Without those that came before the first confirmation or delivery, when there was nothing to lose. */
   readonly faults: ReadonlyMap<string, number>;
   readonly refused: number;
+  /** The run has ended in it, perhaps before its effect. */
+  readonly isCutShort: boolean;
 }
 
 /** `run` is the judgement of the run that decides the situation, with only the findings that belong to it. */
 export function judgeSituation(run: Omit<Judgement, 'verdict'>, effect: Effect, facts: SituationFacts): Judgement {
   // The scenario's own faults and coverage points need not occur in each run. The whole search answers for them.
   const questions = run.questions.filter(({ kind }) => kind !== 'expectation');
-  // A finding is an effect. A run that is in doubt may have ended before the situation.
-  const needsEffect = run.findings.length === 0 && questions.length === 0;
-  return merge({ findings: run.findings, questions: needsEffect ? missingEffect(effect, facts) : questions });
+  const judgement = merge({ findings: run.findings, questions });
+  // A run that is in doubt may have ended before the situation.
+  return questions.length > 0 ? judgement : withEffect(judgement, effect, facts);
 }
 
 /** Empty if the situation has had its effect. */
-export function missingEffect(effect: Effect, facts: SituationFacts): readonly OpenQuestion[] {
+function missingEffect(effect: Effect, facts: SituationFacts): readonly OpenQuestion[] {
   const wantedOf = (name: string) => effect.faults.filter((other) => other === name).length;
   if (effect.faults.some((name) => (facts.faults.get(name) ?? 0) < wantedOf(name))) return [missedFault];
   const isAllRefused = effect.specialMessages > 0 && facts.refused >= effect.specialMessages;
@@ -45,15 +47,20 @@ const allRefused: OpenQuestion = {
   remedy: 'if it should, state the texts that it takes in `workload.size` and `workload.alphabet`',
 };
 
+/** A waiver of the finding that has stopped the system must not turn an untested plan into a pass. */
+export const notStarted: OpenQuestion = {
+  kind: 'no-delivery',
+  reason: 'the system did not start',
+  remedy: 'fix that first',
+};
+
 /** A situation that the search has not reached. */
 export const notRun: Judgement = merge({
   questions: [{ kind: 'no-result', reason: 'not run', remedy: 'search for longer, or name it with --situation' }],
 });
 
-/** The situations of one cell of the table, or its random runs. */
-export function judgeCell(parts: readonly Judgement[]): Judgement {
-  const findings = new Map<string, JudgedFinding>();
-  for (const finding of parts.flatMap((part) => part.findings))
-    findings.set(`${finding.kind} ${finding.waiver?.by}`, finding);
-  return merge({ findings: [...findings.values()], questions: parts.flatMap((part) => part.questions) });
+/** Asks for the effect, unless a finding has answered. A waived finding has not: it may strike in every situation. */
+export function withEffect<Judged extends Judgement>(run: Judged, effect: Effect, facts: SituationFacts): Judged {
+  const needsEffect = run.verdict !== 'violated' && !facts.isCutShort;
+  return needsEffect ? withQuestions(run, missingEffect(effect, facts)) : run;
 }

@@ -4,10 +4,12 @@
  */
 
 import { isUnwaived, type OpenQuestion, outOfTime, withoutCoverageGaps } from '../judge/index.ts';
-import type { PlanTable, TriedSituation } from '../search/plan-table.ts';
+import { type FoundFailure, worstFirst } from '../search/entries.ts';
+import { entriesOf, type PlanTable, type TriedSituation } from '../search/plan-table.ts';
 import type { TestCase } from '../search/results.ts';
 import { type ExplorationSummary, isOutOfTime, questionOfUnfinished } from '../search/summary.ts';
 import { commandLine, pathInFolder } from './command.ts';
+import { entryLabel, struckText } from './entries.ts';
 import { colorsAt, pluralize } from './format.ts';
 import type { ErrorJson } from './json-schema.ts';
 import { protocolLabel } from './run-text.ts';
@@ -72,22 +74,22 @@ export function jobSummary(exploration: ExplorationSummary, errors: readonly Err
 
 const cellMarks = { good: '✅', warn: '⚠️', bad: '❌', faint: '' };
 
-function tableMarkdown({ title, columns, rows, facts, advice }: ResultTable): string[] {
+function tableMarkdown({ title, columns, rows, facts, advice, entries }: ResultTable): string[] {
   const line = (cells: readonly string[]) => `| ${cells.join(' | ')} |`;
   const body = rows.map(({ name, cells }) => {
     const marks = cells.map(({ text, mark }) => `${cellMarks[mark]} ${text.replace('✓', '')}`.trim());
-    const files = cells.flatMap((cell) => cell.files.map((file) => `\`${file.replaceAll('|', '\\|')}\``));
-    return line([name, ...marks, files.join('<br>')]);
+    return line([name, ...marks]);
   });
   return [
     `### ${escapeMarkdown(title)}`,
     '',
-    line(['', ...columns, '']),
-    line(['---', ...columns.map(() => '--:'), '---']),
+    line(['', ...columns]),
+    line(['---', ...columns.map(() => '--:')]),
     ...body,
     '',
     ...facts.flatMap(({ label, lines }) => lines.map((text) => `- **${label}** ${escapeMarkdown(text)}`)),
     ...advice.map(({ text, command }) => `- ${text}${command === undefined ? '' : ` \`${command}\``}`),
+    ...(entries.length === 0 ? [] : ['', '```text', ...entries.map(escapeFence), '```']),
     '',
   ];
 }
@@ -168,14 +170,19 @@ export function junitText(exploration: ExplorationSummary, errors: readonly Erro
 }
 
 /** A shard leaves out the situations that it has not run, because they are those of other shards. */
-function situationCases({ testCase, situations }: PlanTable, isShard: boolean, out: string): readonly JUnitCase[] {
-  const caseOf = ({ name, verdict, findings, questions, files, wallMs }: TriedSituation): JUnitCase => {
+function situationCases(table: PlanTable, isShard: boolean, out: string): readonly JUnitCase[] {
+  const { testCase, situations } = table;
+  const caseOf = (situation: TriedSituation): JUnitCase => {
+    const { name, verdict, findings, questions, wallMs } = situation;
     const own = { name, classname: testCase.name, wallMs, problems: [] };
     const labels = findings.filter((finding) => verdict !== 'violated' || isUnwaived(finding)).map(findingLabel);
     const title = [...new Set(labels)].join(', ');
     if (verdict === 'unknown') return { ...own, skipped: `unknown: ${questions.map(questionText).join('. ')}` };
     if (verdict === 'held') return findings.length === 0 ? own : { ...own, skipped: title };
-    const details = files.map((file) => replayLine(pathInFolder(out, file)));
+    const details = entriesOf(table, situation).flatMap((found) => [
+      entryTitle(found),
+      replayLine(pathInFolder(out, found.file.name)),
+    ]);
     return { ...own, problems: [{ kind: 'failure', title, description: `${name} fails: ${title}`, details }] };
   };
   return situations.filter(({ hasRun }) => hasRun || !isShard).map(caseOf);
@@ -251,6 +258,10 @@ function problemOfQuestion({ reason, remedy }: OpenQuestion): Problem {
 
 const noColors = colorsAt(0);
 
+function entryTitle({ number, signature }: FoundFailure): string {
+  return `${entryLabel(number)} ${signature}`;
+}
+
 function replayLine(file: string): string {
   return commandLine({ command: 'replay', file });
 }
@@ -260,19 +271,19 @@ function problemsOf(exploration: ExplorationSummary, out: string): readonly Test
   const { batches, failures, results } = exploration;
   const problems: TestCaseProblem[] = [];
   for (const { testCase, batch } of batches) {
-    const own = failures.filter((failure) => failure.testCase === testCase && failure.isShown);
-    for (const { report, description, seeds, file: failureFile } of own) {
+    const own = failures.filter((failure) => failure.testCase === testCase);
+    for (const found of worstFirst(own)) {
+      const { report, description, file: failureFile } = found;
       const replayLines = [replayLine(pathInFolder(out, failureFile.name))];
       const [_headline, ...timeline] = violationLines(report, noColors);
       const shrunk = counterexampleSection(failureFile.recorded.failure, noColors);
       const reportLines = [...timeline, ...checkedSection(report, noColors), ...shrunk].map((line) => line.slice(2));
-      const failing = `fails with ${seeds.length} of ${batch.runs.length} ${batch.unit}s`;
       problems.push({
         testCase,
         kind: 'failure',
         title: failureTitle(report),
         description: withRemark(description, report),
-        details: [failing, ...reportLines, ...replayLines],
+        details: [entryTitle(found), struckText(found), ...reportLines, ...replayLines],
       });
     }
     const replayLines = testCase.isRegression ? [replayLine(testCase.file)] : [];

@@ -7,7 +7,7 @@ type OptionValues = Readonly<Record<string, string | boolean | readonly string[]
 
 /** An invocation of the command line. */
 export interface CommandCall {
-  readonly command: 'run' | 'replay' | 'explore' | 'shrink' | 'keep';
+  readonly command: 'accept' | 'run' | 'replay' | 'explore' | 'shrink' | 'keep';
   readonly file: string;
   readonly options?: OptionValues;
 }

@@ -65,16 +65,20 @@ export function exhaustiveJson(
   });
   return {
     ...report,
-    failures: found.map(({ replay: { failure }, file }) => {
+    failures: found.map(({ replay: { failure }, file }, index) => {
       const { signature, description } = failure.violation;
       return {
         ...testCase,
+        number: index + 1,
         signature,
+        faults: failure.faults,
         description,
         // The run has no seed: every random choice has its default value, except the deviations.
         seed: 'defaults',
         planned: [],
+        situations: [],
         seeds: ['defaults'],
+        needsOthers: false,
         file,
         counterexample: counterexampleJson(failure.counterexample),
       };

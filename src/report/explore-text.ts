@@ -1,43 +1,37 @@
 /**
- * An exploration as text. Each kind of finding is one block, printed when it is found. The final report has the
- * elements that these failures need, the result of each scenario, and last the tables with their advice.
+ * An exploration as text. Each signature is one block, printed when it is found. The final report has the result of
+ * each scenario, the tables with their advice, and last the list of findings.
  */
 
+import { escapeLineBreaks } from '../base/escape.ts';
 import { incomplete } from '../judge/index.ts';
 import { nameOfRun, type RunIdentity, type RunResult } from '../run/index.ts';
+import type { FoundFailure } from '../search/entries.ts';
 import type { RecordedFailure, RunWithoutResult, TestCase } from '../search/results.ts';
-import { type ExplorationSummary, type FoundFailure, questionOfUnfinished } from '../search/summary.ts';
+import { type ExplorationSummary, questionOfUnfinished } from '../search/summary.ts';
 import { type CommandCall, commandLine, pathInFolder, repeatCall } from './command.ts';
+import { type EntryOptions, entryLabel, entryLines } from './entries.ts';
 import { type Colors, pluralize } from './format.ts';
 import { batchesSummary, batchText, batchWidths } from './run-text.ts';
 import { faultsSection, formatCounts, section, slowestLines, sumCounts, wrapItems } from './sections.ts';
 import { slownessLines } from './slowness.ts';
 import { extentText, resultTable, tableText } from './table.ts';
-import { failureTitle, findingLines, neededLines } from './violation.ts';
-
-export interface ExplorationTextOptions {
-  readonly colors: Colors;
-  /** The folder of failure files. */
-  readonly out: string;
-  /** Names of failure files that could not be written. */
-  readonly unwritten: ReadonlySet<string>;
-}
+import { findingLines } from './violation.ts';
 
 /** Longer lists of names are shortened. */
 const maxNames = 24;
 
 /** Follows the blocks of the failures. Without a final line end. */
-export function explorationText(exploration: ExplorationSummary, options: ExplorationTextOptions): string {
-  const { failures, tables, results } = exploration;
-  const { colors, out, unwritten } = options;
+export function explorationText(exploration: ExplorationSummary, options: EntryOptions): string {
+  const { failures, known, tables, results } = exploration;
+  const { colors, out } = options;
   const batches = exploration.batches.map(({ batch }) => batch);
   const widths = batchWidths(batches.map((batch) => ({ ...batch, seeds: batch.runs.map(({ seed }) => seed) })));
-  const shown = failures.filter(({ isShown }) => isShown);
   const scenarios = exploration.batches.map(({ batch, testCase }) => {
     const own = tables.find((each) => each.testCase === testCase);
     const rerun = (run: RunResult) => rerunOf(testCase, run);
     const detail = own ? 'title' : testCase.isRegression ? 'line' : 'headline';
-    const table = own && tableText(resultTable(own, out, unwritten), colors);
+    const table = own && tableText(resultTable(own, out), colors);
     const extent = own && extentText(own);
     const wallMs = batches.length === 1 ? results.timing.wallMs : undefined;
     // The section `no result` says more about those runs.
@@ -51,19 +45,19 @@ export function explorationText(exploration: ExplorationSummary, options: Explor
   const plain = scenarios.filter(({ table }) => table === undefined);
   const plainRuns = plain.flatMap(({ runs }) => runs);
   const paragraphs = [
-    section('shrunk', shrunkLines(shown, batches.length > 1, options), colors.strong),
     plain.map(({ text }) => text),
     summaryLines(exploration, plainRuns, colors),
     ...scenarios.map(({ text, table }) => (table === undefined ? [] : [text, table])),
     allowedExitsSection(exploration.allowedExits, options),
     batches.length === 1 ? [] : [batchesSummary(batches, results.timing.wallMs, colors)],
+    entryLines(failures, known, batches.length > 1, options),
   ];
   return paragraphs.flatMap((lines) => (lines.length === 0 ? [] : lines.join('\n'))).join('\n\n');
 }
 
 export function allowedExitsSection(
   exits: readonly FoundFailure[],
-  { colors, out, unwritten }: ExplorationTextOptions,
+  { colors, out, unwritten }: EntryOptions,
 ): string[] {
   const lines = exits
     .filter(({ file }) => !unwritten.has(file.name))
@@ -74,26 +68,27 @@ export function allowedExitsSection(
   return section('allowed', lines, colors.warn);
 }
 
-/** The first failure of a kind, printed when it is found, and a blank line. `name` is that of its file. */
+/** The first failure of a signature, printed when it is found, and a blank line. */
 export function foundText(
   recorded: RecordedFailure,
   testCase: TestCase,
-  name: string,
-  { colors, out, unwritten }: ExplorationTextOptions,
+  { number, name }: { readonly number: number; readonly name: string },
+  { colors, out, unwritten }: EntryOptions,
 ): string {
   const repeat: CommandCall = unwritten.has(name)
     ? rerunOf(testCase, recorded)
     : { command: 'replay', file: pathInFolder(out, name) };
   return [
+    `${colors.bad(entryLabel(number))} ${colors.strong(escapeLineBreaks(recorded.failure.violation.signature))}`,
     ...findingLines(recorded.report, colors, { source: `${testCase.name}, ${nameOfRun(recorded)}`, repeat }),
     '',
   ].join('\n');
 }
 
 /** For a report that nobody has watched while it was made. */
-export function foundTexts({ failures }: ExplorationSummary, options: ExplorationTextOptions): string[] {
-  return failures.flatMap(({ isShown, testCase, file }) =>
-    isShown ? foundText(file.recorded, testCase, file.name, options) : [],
+export function foundTexts({ failures }: ExplorationSummary, options: EntryOptions): string[] {
+  return failures.map(({ testCase, number, file }) =>
+    foundText(file.recorded, testCase, { number, name: file.name }, options),
   );
 }
 
@@ -102,24 +97,6 @@ function rerunOf({ file, protocolSpecifier, sets, mutant, isRegression }: TestCa
   if (isRegression) return { command: 'replay', file };
   const options = { protocol: protocolSpecifier ?? undefined, mutant: mutant ?? undefined, set: sets };
   return repeatCall(file, run, options);
-}
-
-function shrunkLines(
-  failures: readonly FoundFailure[],
-  namesScenarios: boolean,
-  { out, unwritten }: ExplorationTextOptions,
-): string[] {
-  const shrunk = failures.flatMap(({ testCase, report, file: { name, recorded } }) => {
-    const { counterexample } = recorded.failure;
-    const title = `${failureTitle(report)}${namesScenarios ? ` in ${testCase.name}` : ''}`;
-    return counterexample === undefined ? [] : { title, name, counterexample };
-  });
-  const lines = shrunk.flatMap(({ title, counterexample }) => neededLines(title, counterexample));
-  const [largest] = shrunk
-    .filter(({ name, counterexample }) => !counterexample.isMinimal && !unwritten.has(name))
-    .sort((one, other) => other.counterexample.elements.length - one.counterexample.elements.length);
-  if (largest === undefined) return lines;
-  return [...lines, `to shrink further: ${commandLine({ command: 'shrink', file: pathInFolder(out, largest.name) })}`];
 }
 
 function summaryLines(

@@ -45,13 +45,32 @@ const plannedSchema = z
   .readonly()
   .describe('the situations of the plan in the run; empty for a seed');
 
+const acceptedFaultsSchema = z.union([z.literal('any'), faultClassesSchema]);
+const extentFields = {
+  situations: z.array(z.string()).readonly().describe('the situations of the plan in which it has struck'),
+  seeds: z.array(z.string()).readonly().describe('the other runs in which it has struck'),
+};
+
+const knownSchema = z.strictObject({
+  scenario: z.string(),
+  number: countSchema.describe('its place in `known`, from 1'),
+  finding: z.string(),
+  faults: acceptedFaultsSchema,
+  reason: z.string(),
+  ...extentFields,
+  isStale: z.boolean().describe('the whole search has not needed it'),
+});
+
 const failureSchema = z.strictObject({
   ...scenarioFields,
+  number: countSchema.describe('from 1 in each scenario; 0 for an allowed exit'),
   signature: z.string().describe('findings with one signature count as one bug'),
+  faults: acceptedFaultsSchema.describe('the classes under which it has struck; any if it needs no fault'),
   description: z.string(),
   seed: z.string().describe('the seed of the failure file'),
   planned: plannedSchema,
-  seeds: z.array(z.string()).describe('all seeds and situations that fail with this signature'),
+  ...extentFields,
+  needsOthers: z.boolean().describe('its situation holds if it runs alone'),
   file: z.string().nullable().describe('failure file; null if the seed did not fail again'),
   counterexample: z
     .strictObject({
@@ -94,19 +113,16 @@ const planSchema = z.strictObject({
       hasRun: z.boolean(),
       ...judgementFields,
       refused: countSchema.describe('how many of its messages were refused'),
-      needsOthers: z.boolean().describe('it fails only after other situations'),
-      files: z.array(z.string()).describe('failure files; the situations of one cell share them'),
+      failures: z.array(countSchema).describe('the numbers of its `failures`'),
     }),
   ),
   randomRuns: countSchema,
-  randomFindings: z.array(
-    z.strictObject({ kind: z.string(), runs: countSchema, isWaived: z.boolean(), file: z.string().nullable() }),
-  ),
 });
 
 /** Only in reports of `run`, `explore` and `merge`. */
 const explorationFields = {
-  failures: z.array(failureSchema).optional().describe('the findings without a waiver, with their files'),
+  failures: z.array(failureSchema).optional().describe('one for each signature without a waiver, with its file'),
+  known: z.array(knownSchema).optional().describe('the entries of `known`'),
   allowedExits: z
     .array(failureSchema)
     .optional()

@@ -4,8 +4,10 @@ import type { Violation } from '../contract/index.ts';
 import type { Counterexample } from '../failures/failure.ts';
 import { type Judgement, judgementOf } from '../judge/index.ts';
 import type { Batch, RunResult, SelfCheck } from '../run/index.ts';
+import type { FoundFailure } from '../search/entries.ts';
+import { entriesOf } from '../search/plan-table.ts';
 import type { RunWithoutResult } from '../search/results.ts';
-import type { ExplorationSummary, FoundFailure } from '../search/summary.ts';
+import type { ExplorationSummary } from '../search/summary.ts';
 import { pathInFolder } from './command.ts';
 import type { ErrorJson, Report, SelfCheckJson, ViolationJson } from './json-schema.ts';
 
@@ -133,8 +135,8 @@ export interface ReportContext {
 }
 
 export function explorationReport(exploration: ExplorationSummary, context: ReportContext): Report {
-  const { exitCode, errors, out } = context;
-  const { results, batches, failures, allowedExits, coverage } = exploration;
+  const { exitCode, errors } = context;
+  const { results, batches, failures, known, allowedExits, coverage } = exploration;
   const { toolVersion, ended, testCases, runsWithoutResult, shard } = results;
   const scenarioFieldsOf = (testCase: number) => {
     const { name = '', protocol = '', mutant = null } = testCases[testCase] ?? {};
@@ -155,18 +157,15 @@ export function explorationReport(exploration: ExplorationSummary, context: Repo
     ...report,
     failures: failures.map((failure) => failureJson(failure, context)),
     ...(allowedExits.length > 0 && { allowedExits: allowedExits.map((exit) => failureJson(exit, context)) }),
-    plans: exploration.tables.map(({ testCase, situations, randomRuns, randomFindings }) => ({
-      scenario: testCase.name,
-      situations: situations.map((situation) => {
-        const { name, kind, program, group, hasRun, refused, needsOthers } = situation;
-        const files = situation.files.map((file) => pathInFolder(out, file));
-        return { name, kind, program, group, hasRun, ...judgementOf(situation), refused, needsOthers, files };
+    ...(known.length > 0 && { known: known.map(({ testCase, ...entry }) => ({ scenario: testCase.name, ...entry })) }),
+    plans: exploration.tables.map((table) => ({
+      scenario: table.testCase.name,
+      situations: table.situations.map((situation) => {
+        const { name, kind, program, group, hasRun, refused } = situation;
+        const failures = entriesOf(table, situation).map(({ number }) => number);
+        return { name, kind, program, group, hasRun, ...judgementOf(situation), refused, failures };
       }),
-      randomRuns: randomRuns.length,
-      randomFindings: randomFindings.map(({ file, ...finding }) => ({
-        ...finding,
-        file: file && pathInFolder(out, file),
-      })),
+      randomRuns: table.randomRuns.length,
     })),
     coverage: {
       protocols: coverage.protocols.map(({ reached, never, ...names }) => {
@@ -186,18 +185,22 @@ export function explorationReport(exploration: ExplorationSummary, context: Repo
 }
 
 function failureJson(
-  { testCase, signature, description, seed, planned, seeds, file }: FoundFailure,
+  { testCase, number, signature, faults, description, seed, planned, situations, seeds, file }: FoundFailure,
   { out, unwritten }: ReportContext,
 ): NonNullable<Report['failures']>[number] {
   return {
     scenario: testCase.name,
     protocol: testCase.protocol,
     mutant: testCase.mutant,
+    number,
     signature,
+    faults,
     description,
     seed,
     planned,
-    seeds: [...seeds],
+    situations,
+    seeds,
+    needsOthers: file.recorded.needsOthers,
     file: unwritten?.has(file.name) ? null : pathInFolder(out, file.name),
     counterexample: counterexampleJson(file.recorded.failure.counterexample),
   };

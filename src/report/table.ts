@@ -7,16 +7,16 @@ import { defined } from '../base/assert.ts';
 import { escapeLineBreaks } from '../base/escape.ts';
 import { itemAt } from '../base/lists.ts';
 import { getOrCreate } from '../base/maps.ts';
-import { isUnwaived, type Judgement, judgeCell, type Verdict, withoutCoverageGaps } from '../judge/index.ts';
+import { type Judgement, merge, type Verdict, withoutCoverageGaps } from '../judge/index.ts';
 import type { RunResult } from '../run/index.ts';
-import type { PlanTable, TriedSituation } from '../search/plan-table.ts';
+import { entriesOf, type PlanTable, type TriedSituation } from '../search/plan-table.ts';
 import { triedLines } from './bounds.ts';
 import { type CommandCall, commandLine, pathInFolder } from './command.ts';
+import { entryLabel, entryLines, knownLabel } from './entries.ts';
 import { kindInWords } from './finding.ts';
-import { type Colors, columnWidths, formatCount, pluralize, shortDuration } from './format.ts';
+import { type Colors, colorsAt, columnWidths, formatCount, pluralize, shortDuration } from './format.ts';
 import { checkedLines, crashLines, section, slowestLines } from './sections.ts';
 import { slownessLines } from './slowness.ts';
-import { findingLabel } from './verdict.ts';
 
 export interface ResultTable {
   readonly title: string;
@@ -28,6 +28,8 @@ export interface ResultTable {
   readonly facts: readonly { readonly label: string; readonly lines: readonly string[] }[];
   /** The most useful comes first. */
   readonly advice: readonly Advice[];
+  /** The list of the findings whose numbers the cells have, as plain text. */
+  readonly entries: readonly string[];
 }
 
 interface TableRow {
@@ -41,7 +43,7 @@ interface TableCell {
   readonly text: string;
   /** `warn`: unknown, or only waived findings. `faint`: not all has run. */
   readonly mark: 'good' | 'warn' | 'bad' | 'faint';
-  /** The paths of failure files. */
+  /** The path of the failure file of each number in `text`. */
   readonly files: readonly string[];
 }
 
@@ -52,31 +54,28 @@ interface Advice {
   readonly command?: string;
 }
 
-type KnownFinding = PlanTable['staleEntries'][number];
-
 const wholeSystem = 'all';
 const maxAdvice = 5;
 const maxReasons = 4;
 
-/** `out` is the folder of failure files. `unwritten` are the names of those that could not be written. */
-export function resultTable(table: PlanTable, out: string, unwritten: ReadonlySet<string> = new Set()): ResultTable {
-  const { testCase, runs, situations, staleEntries } = table;
-  const pathsOf = (names: readonly string[]) =>
-    [...new Set(names)].filter((name) => !unwritten.has(name)).map((name) => pathInFolder(out, name));
+/** `out` is the folder of failure files. */
+export function resultTable(table: PlanTable, out: string): ResultTable {
+  const { testCase, runs, situations } = table;
   const programs = [null, ...new Set(situations.flatMap(({ program }) => program ?? []))];
   const rows = table.kinds.flatMap((kind) => {
     const own = situations.filter((situation) => situation.kind === kind);
     const cells = programs.map((program) =>
       cellOf(
         own.filter((situation) => situation.program === program),
-        pathsOf,
+        table,
+        out,
       ),
     );
     return own.every(({ hasRun }) => !hasRun) ? [] : { name: kindInWords(kind), cells };
   });
   const random = {
     name: 'random runs',
-    cells: programs.map((program) => (program === null ? randomCellOf(table, pathsOf) : cellOf([], pathsOf))),
+    cells: programs.map((program) => (program === null ? randomCellOf(table, out) : cellOf([], table, out))),
   };
   return {
     title: `What ${testCase.name} survives`,
@@ -84,67 +83,58 @@ export function resultTable(table: PlanTable, out: string, unwritten: ReadonlySe
     rows: table.randomRuns.length === 0 ? rows : [...rows, random],
     facts: [
       { label: 'plan', lines: planLines(table) },
-      { label: 'known', lines: testCase.known.filter((entry) => !staleEntries.includes(entry)).map(describeKnown) },
       { label: 'unknown', lines: unknownLines(situations) },
       { label: 'refused', lines: refusedLines(table) },
-      { label: 'warning', lines: [...sharedRunLines(situations), ...staleEntries.map(staleLine)] },
       { label: 'crashed', lines: crashLines(runs) },
       { label: 'checked', lines: checkedLines(runs) },
       { label: 'waits', lines: [...slowestLines(runs), ...slowestWithoutFaults(situations)] },
       { label: 'tried', lines: triedLines(runs.filter(({ verdict }) => verdict === 'held')) },
     ],
     advice: adviceOf(table).slice(0, maxAdvice),
+    entries: entryLines(table.failures, table.known, false, { colors: colorsAt(0), out, unwritten: new Set() }),
   };
 }
-
-type PathsOf = (names: readonly string[]) => readonly string[];
 
 function withVerdict(situations: readonly TriedSituation[], verdict: Verdict): readonly TriedSituation[] {
   return situations.filter((situation) => situation.hasRun && situation.verdict === verdict);
 }
 
-/** `✓`, `3/4` held, the kinds of findings, or `unknown`. */
-function cellOf(situations: readonly TriedSituation[], pathsOf: PathsOf): TableCell {
+/** `✓`, `3/4` held, the numbers of findings, or `unknown`. */
+function cellOf(situations: readonly TriedSituation[], table: PlanTable, out: string): TableCell {
   const { length } = situations;
-  const files = pathsOf(situations.flatMap((situation) => situation.files));
   const ran = situations.filter(({ hasRun }) => hasRun);
-  if (ran.length === 0) return { text: length === 0 ? '' : 'not run', mark: 'faint', files };
+  if (ran.length === 0) return { text: length === 0 ? '' : 'not run', mark: 'faint', files: [] };
   const held = withVerdict(ran, 'held').length;
-  const cell = judgeCell(ran);
-  const isInDoubt = cell.questions.some(({ kind }) => kind !== 'no-effect');
-  if (cell.verdict === 'violated') return { text: findingsText(cell), mark: 'bad', files };
-  if (isInDoubt || held === 0) return { text: 'unknown', mark: 'warn', files };
-  if (cell.findings.length > 0) return { text: findingsText(cell), mark: 'warn', files };
-  if (held === length) return { text: length === 1 ? '✓' : `${held}/${length}`, mark: 'good', files };
-  return { text: `${held}/${length}`, mark: ran.length === length ? 'warn' : 'faint', files };
+  const cell = merge(...ran);
+  const isInDoubt = held === 0 || cell.questions.some(({ kind }) => kind !== 'no-effect');
+  const remarkable = remarkableCellOf(cell, isInDoubt, table, out);
+  if (remarkable !== undefined) return remarkable;
+  if (held === length) return { text: length === 1 ? '✓' : `${held}/${length}`, mark: 'good', files: [] };
+  return { text: `${held}/${length}`, mark: ran.length === length ? 'warn' : 'faint', files: [] };
 }
 
-/** The findings without a waiver, or else the waived ones. */
-function findingsText({ findings }: Judgement): string {
-  const unwaived = findings.filter(isUnwaived);
-  return (unwaived.length > 0 ? unwaived : findings).map(findingLabel).join(', ');
-}
-
-function nameOfKnown({ finding }: KnownFinding): string {
-  return finding;
-}
-
-function describeKnown(entry: KnownFinding): string {
-  return `${nameOfKnown(entry)}: ${entry.reason.replace(/\s+/g, ' ').trim()}`;
-}
-
-function staleLine(entry: KnownFinding): string {
-  return `the known finding "${nameOfKnown(entry)}" did not happen; if it is fixed, remove its entry`;
-}
-
-function randomCellOf({ randomRuns, randomFindings }: PlanTable, pathsOf: PathsOf): TableCell {
-  const files = pathsOf(randomFindings.flatMap(({ file }) => file ?? []));
+function randomCellOf(table: PlanTable, out: string): TableCell {
+  const { randomRuns } = table;
   const held = randomRuns.filter(({ verdict }) => verdict === 'held').length;
-  const cell = judgeCell(randomRuns.map(withoutCoverageGaps));
-  if (cell.verdict === 'violated') return { text: findingsText(cell), mark: 'bad', files };
-  if (cell.verdict === 'unknown') return { text: 'unknown', mark: 'warn', files };
-  if (cell.findings.length > 0) return { text: findingsText(cell), mark: 'warn', files };
-  return { text: `${formatCount(held)}/${formatCount(randomRuns.length)}`, mark: held > 0 ? 'good' : 'warn', files };
+  const cell = merge(...randomRuns.map(withoutCoverageGaps));
+  const text = `${formatCount(held)}/${formatCount(randomRuns.length)}`;
+  const counted: TableCell = { text, mark: held > 0 ? 'good' : 'warn', files: [] };
+  return remarkableCellOf(cell, cell.verdict === 'unknown', table, out) ?? counted;
+}
+
+/** Undefined for a cell without findings and doubts. New findings hide a doubt, and a doubt hides waived findings. */
+function remarkableCellOf(cell: Judgement, isInDoubt: boolean, table: PlanTable, out: string): TableCell | undefined {
+  if (cell.verdict === 'violated') {
+    const entries = entriesOf(table, cell);
+    const files = entries.map(({ file }) => pathInFolder(out, file.name));
+    // The later findings of a mutant have no entries.
+    return { text: entries.map(({ number }) => entryLabel(number)).join(' ') || 'violated', mark: 'bad', files };
+  }
+  if (isInDoubt) return { text: 'unknown', mark: 'warn', files: [] };
+  const labels = cell.findings.map(({ waiver }) =>
+    waiver?.by === 'known' ? knownLabel(waiver.entry + 1) : 'expected',
+  );
+  return labels.length === 0 ? undefined : { text: [...new Set(labels)].sort().join(' '), mark: 'warn', files: [] };
 }
 
 /** Such as `41 of 58 situations, 3 random runs`. A situation counts only if it is not `unknown`. */
@@ -207,13 +197,6 @@ function refusedLines({ situations, runs }: PlanTable): string[] {
   return [`${formatCount(refused)} of ${pluralize(sent, 'message')}${where}`];
 }
 
-function sharedRunLines(situations: readonly TriedSituation[]): string[] {
-  const own = situations.filter(({ needsOthers }) => needsOthers);
-  return own.length === 0
-    ? []
-    : [`${nameSituations(own)}: fails only after other situations; repeat it with \`tutti replay\``];
-}
-
 function slowestWithoutFaults(situations: readonly TriedSituation[]): string[] {
   const [slowest] = situations
     .filter(({ hasFaults, slowestDeliveryUs }) => !hasFaults && slowestDeliveryUs > 0)
@@ -228,8 +211,6 @@ function adviceOf({ testCase, runs, situations, size, randomRuns, weakerGuarante
     text,
     command: commandLine({ command, file: testCase.file, options: { ...options, set: testCase.sets } }),
   });
-  const failed = withVerdict(situations, 'violated');
-  const calm = failed.find(({ hasFaults }) => !hasFaults);
   const [unknown] = withVerdict(situations, 'unknown');
   const unknownRuns = randomRuns.filter(({ verdict }) => verdict === 'unknown');
   const claims = Object.entries(weakerGuarantees ?? {}).map(([key, value]) => `\`${key}: ${value}\``);
@@ -237,10 +218,6 @@ function adviceOf({ testCase, runs, situations, size, randomRuns, weakerGuarante
   const isGreen = runs.every(({ verdict }) => verdict !== 'violated');
   const isComplete = situations.filter(({ hasRun }) => hasRun).length === size;
   const advice = [
-    calm !== undefined &&
-      failed.some(({ hasFaults }) => hasFaults) && {
-        text: `Fix "${kindInWords(calm.kind)}" first: it has no faults, and other rows may have the same cause.`,
-      },
     claims.length > 0 && { text: `If these findings are by design, claim ${claims.join(' and ')} in \`guarantees\`.` },
     unknown !== undefined && withCommand('To see an unknown situation:', 'run', { situation: unknown.name }),
     unknownRuns[0] !== undefined &&
@@ -273,20 +250,40 @@ function isPowerLossHarmless(runs: readonly RunResult[]): boolean {
   return own.length > 0 && own.every(isHarmless);
 }
 
-/** Without the title and a final line end. A row has one line for each of its files. */
+/** A table with findings that is longer than this is folded. */
+const maxUnfoldedRows = 20;
+const maxNamesLength = 60;
+
+/** One bug may strike most rows, so rows with equal cells share a line. */
+function folded(rows: readonly TableRow[]): readonly TableRow[] {
+  const hasFindings = rows.some(({ cells }) => cells.some(({ mark }) => mark === 'bad'));
+  if (!hasFindings || rows.length <= maxUnfoldedRows) return rows;
+  const byCells = new Map<string, { readonly names: string[]; readonly cells: readonly TableCell[] }>();
+  for (const row of rows) {
+    const cells = row.cells.map((cell) => (cell.mark === 'good' ? { ...cell, text: '✓' } : cell));
+    const key = cells.map(({ text }) => text).join();
+    getOrCreate(byCells, key, () => ({ names: [] as string[], cells })).names.push(row.name);
+  }
+  return Array.from(byCells.values(), ({ names, cells }) => {
+    const fits = (index: number) => names.slice(0, index + 1).join(', ').length <= maxNamesLength;
+    const shown = names.filter((_, index) => index === 0 || fits(index));
+    const more = names.length - shown.length;
+    return { name: `${shown.join(', ')}${more === 0 ? '' : `, ${more} more`}`, cells };
+  });
+}
+
+/** Without the title, the entries, and a final line end. */
 export function tableText({ columns, rows, facts, advice }: ResultTable, colors: Colors): string {
   const header = { name: '', cells: columns.map((text): TableCell => ({ text, mark: 'faint', files: [] })) };
-  const grid = rows.length === 0 ? [] : [header, ...rows];
+  const grid = rows.length === 0 ? [] : [header, ...folded(rows)];
   const widths = columnWidths(grid.map(({ name, cells }) => [name, ...cells.map(({ text }) => text)]));
   const widthOf = (column: number) => defined(widths[column], 'the width of a column');
-  const indent = ' '.repeat(widths.reduce((total, width) => total + width + 3, 2));
   const lines = grid.map(({ name, cells }) => {
     const texts = cells.map(
       ({ text, mark }, column) =>
         ' '.repeat(widthOf(column + 1) - text.length) + (text && colors[mark](escapeLineBreaks(text))),
     );
-    const paths = cells.flatMap(({ files }) => files).join(`\n${indent}`);
-    return `  ${[name.padEnd(widthOf(0)), ...texts, paths].join('   ')}`.trimEnd();
+    return `  ${[name.padEnd(widthOf(0)), ...texts].join('   ')}`.trimEnd();
   });
   return [
     ...lines,

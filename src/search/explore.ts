@@ -131,11 +131,7 @@ export async function explore(plan: ExplorePlan, given: ExplorationOptions): Pro
 function regressionJobs(testCase: number, deadline: Deadline): readonly Job[] {
   return Array.from({ length: 1 + variationCount }, (_, jobIndex) => {
     const request = { testCase, jobIndex, seed: '', deadline };
-    const run = async (runner: JobRunner) => {
-      const attempt = await runner.attempt(request);
-      if (attempt !== undefined) runner.record(attempt, { planned: [], cell: undefined });
-    };
-    return { ...request, run };
+    return { ...request, run: (runner: JobRunner) => runner.attempt(request) };
   });
 }
 

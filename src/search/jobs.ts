@@ -7,11 +7,10 @@ import { itemAt } from '../base/lists.ts';
 import { type Chaos, isMeant, type Plan, type Profile } from '../chaos/index.ts';
 import { chaosOf, unknownSituationError } from '../harness/generated.ts';
 import { asScenarioError, type PreparedScenario } from '../harness/prepare.ts';
-import { missingEffect, withQuestions } from '../judge/index.ts';
 import { SetupError } from '../run/index.ts';
-import { decideGroup, factsOfSituation, type GroupContext } from './group-runs.ts';
+import { decideGroup, type GroupContext } from './group-runs.ts';
 import type { PlannedRun, PlanResults, SituationOutcome } from './results.ts';
-import type { Attempt, Job, JobRunner } from './seed-loop.ts';
+import type { Job, JobRunner } from './seed-loop.ts';
 import type { RunRequest } from './workers/seed-tasks.ts';
 
 /**
@@ -91,31 +90,20 @@ export class Jobs {
     const { seeds, firstSeed = 1 } = this.#options;
     const id = { testCase: this.testCase, jobIndex, ...limits };
     if (typeof seeds === 'object')
-      return { ...id, run: (runner) => this.#runSeed(runner, { ...itemAt(seeds, jobIndex), ...id }) };
+      return { ...id, run: (runner) => runner.attempt({ ...itemAt(seeds, jobIndex), ...id }) };
     if (this.#chaos !== undefined && jobIndex === 0) return this.#firstJob(id, this.#chaos);
     const group = this.#groups[jobIndex];
     if (group !== undefined) {
-      const context = (runner: JobRunner) => this.#contextOf(runner, id);
-      return {
-        ...id,
-        run: async (runner) => decideGroup(group, await context(runner).attempt(group), context(runner)),
+      const run = async (runner: JobRunner) => {
+        const context = this.#contextOf(runner, id);
+        await decideGroup(group, await context.attempt(group), context);
       };
+      return { ...id, run, requestAlone: (name) => this.#requestOf([name], id) };
     }
     const seed = String(firstSeed + jobIndex - this.#groups.length);
     // A protocol's random run has a profiling run of its own, which belongs on a worker.
     const generated = this.#prepared.scenario.programs && this.#chaos?.randomRun(seed, this.#profile);
-    return { ...id, run: (runner) => this.#runSeed(runner, { ...id, seed, generated }) };
-  }
-
-  /** A seed, or one given situation. */
-  async #runSeed(runner: JobRunner, request: RunRequest): Promise<void> {
-    const attempt = await runner.attempt(request);
-    if (attempt?.result === undefined) return;
-    const { result } = attempt;
-    const { effect, planned = [] } = request;
-    const lacksFinding = effect !== undefined && result.findings.length === 0;
-    if (lacksFinding) runner.amend(attempt, withQuestions(result, missingEffect(effect, factsOfSituation(result))));
-    runner.record(attempt, { planned, cell: undefined });
+    return { ...id, run: (runner) => runner.attempt({ ...id, seed, generated }) };
   }
 
   get #groups(): readonly (readonly string[])[] {
@@ -133,10 +121,11 @@ export class Jobs {
       const context = this.#contextOf(runner, id);
       // The profile may rule out a situation of the first run, such as the crash of a job that has finished.
       const isOfGroup = attempt === undefined || attempt.request.planned?.join() === group.join();
-      if (!isOfGroup) this.#recordDiscarded(runner, attempt);
       await decideGroup(group, isOfGroup ? attempt : await context.attempt(group), context);
     };
-    return { ...id, measuresProfile: true, run };
+    // The first run may have had a situation that its profile rules out.
+    const requestAlone = (name: string) => (this.#groups[0]?.includes(name) ? this.#requestOf([name], id) : undefined);
+    return { ...id, measuresProfile: true, run, requestAlone };
   }
 
   async #measureProfile(runner: JobRunner, id: Omit<RunRequest, 'seed'>, chaos: Chaos) {
@@ -159,7 +148,6 @@ export class Jobs {
       attempt.result?.situations.length !== 0 &&
       chaos.hasGuessedWrong(attempt.profile)
     ) {
-      this.#recordDiscarded(runner, attempt);
       this.#plan = chaos.firstPlan(attempt.profile);
       attempt = await measure(this.#plan);
     }
@@ -178,33 +166,15 @@ export class Jobs {
     return attempt;
   }
 
-  /** For a first run whose situations run again. */
-  #recordDiscarded(runner: JobRunner, attempt: Attempt): void {
-    if (attempt.result === undefined) return;
-    runner.record(attempt, { planned: attempt.request.planned ?? [], cell: undefined });
+  #requestOf(planned: readonly string[], id: Omit<RunRequest, 'seed'>): RunRequest {
+    const seed = String(this.#options.firstSeed ?? this.#prepared.scenario.seed);
+    return { ...id, seed, planned, generated: defined(this.#plan, 'the plan').scenarioOf(planned) };
   }
 
   #contextOf(runner: JobRunner, id: Omit<RunRequest, 'seed'>): GroupContext {
-    const plan = this.#plan;
-    const entryOf = (name: string) =>
-      defined(
-        plan?.entries.find((entry) => entry.name === name),
-        'the entry of a situation',
-      );
-    const cellOf = (name: string) => ({ kind: entryOf(name).kind, program: entryOf(name).program });
-    const seed = String(this.#options.firstSeed ?? this.#prepared.scenario.seed);
     return {
-      effectOf: (name) => defined(plan, 'the plan').effectOf(name),
-      attempt: (planned, mustFinish) => {
-        const request = { ...id, seed, planned, generated: plan?.scenarioOf(planned) };
-        return runner.attempt(mustFinish ? untimed(request) : request);
-      },
-      waiverOf: () => null,
-      amend: runner.amend,
-      blame: (attempt, name, kinds) => {
-        const planned = [...new Set([name, ...(attempt.request.planned ?? [])])];
-        runner.record(withFailures(attempt, kinds), { planned, cell: cellOf(name) });
-      },
+      effectOf: (name) => defined(this.#plan, 'the plan').effectOf(name),
+      attempt: (planned) => runner.attempt(this.#requestOf(planned, id)),
       settle: (outcome) => {
         this.#outcomes.set(outcome.name, { ...outcome, testCase: id.testCase, jobIndex: id.jobIndex });
         this.#report();
@@ -216,13 +186,4 @@ export class Jobs {
     const results = this.results();
     if (results !== undefined) this.#options.listener.onPlan?.(results);
   }
-}
-
-function withFailures(attempt: Attempt, kinds: readonly string[]): Attempt {
-  return { ...attempt, failures: attempt.failures.filter(({ kind }) => kinds.includes(kind)) };
-}
-
-/** For a run that decides whether a finding is known. Only an interrupt and its timeout end it, and `--for` does not. */
-function untimed(request: RunRequest): RunRequest {
-  return { ...request, deadline: request.deadline.endingIn(Number.POSITIVE_INFINITY) };
 }

@@ -38,6 +38,7 @@ export function joinSummaries(
     results,
     batches: summaries.flatMap(({ batches }) => batches),
     failures: summaries.flatMap(({ failures }) => failures),
+    known: summaries.flatMap(({ known }) => known),
     allowedExits: summaries.flatMap(({ allowedExits }) => allowedExits),
     coverage: coverageOf(results),
     tables: [],

@@ -1,24 +1,15 @@
 /** What a scenario under `chaos` has been through: each situation of its plan, and its random runs. */
 import { kindNames, type PlanEntry } from '../chaos/index.ts';
 import type { Guarantees } from '../contract/index.ts';
-import { notRun, unwaivedKinds } from '../judge/index.ts';
+import { type Judgement, notRun } from '../judge/index.ts';
 import type { RunResult } from '../run/index.ts';
-import type { KnownFinding } from '../scenario/index.ts';
-import type { Cell, JobId, PlanResults, RecordedFailure, SituationOutcome, TestCase } from './results.ts';
+import { type FoundFailure, isNewWith, type KnownEntry } from './entries.ts';
+import { withoutFigures } from './group-runs.ts';
+import type { JobId, PlanResults, SituationOutcome, TestCase } from './results.ts';
 import { weakerGuarantees } from './weaker-guarantees.ts';
 
 export interface TriedSituation extends PlanEntry, Omit<SituationOutcome, keyof JobId> {
   readonly hasRun: boolean;
-  /** The names of the failure files with its findings. Situations in one cell of the table share them. */
-  readonly files: readonly string[];
-}
-
-export interface RandomFinding {
-  readonly kind: string;
-  readonly runs: number;
-  readonly isWaived: boolean;
-  /** The name of a failure file. */
-  readonly file: string | null;
 }
 
 export interface PlanTable extends Pick<PlanResults, 'size'> {
@@ -29,47 +20,21 @@ export interface PlanTable extends Pick<PlanResults, 'size'> {
   readonly kinds: readonly string[];
   readonly situations: readonly TriedSituation[];
   readonly randomRuns: readonly RunResult[];
-  readonly randomFindings: readonly RandomFinding[];
+  /** The cells have the numbers of these entries. */
+  readonly failures: readonly FoundFailure[];
+  readonly known: readonly KnownEntry[];
   readonly weakerGuarantees: Partial<Guarantees> | undefined;
-  /** The entries of `known` that the whole plan did not need. */
-  readonly staleEntries: readonly KnownFinding[];
 }
-
-/** A failure that has a file. */
-interface SavedFailure {
-  readonly name: string;
-  readonly recorded: RecordedFailure;
-}
-
-const withoutOutcome = { ...notRun, needsOthers: false, refused: 0, slowestDeliveryUs: 0, wallMs: 0 };
 
 export function planTableOf(
   testCase: TestCase,
   { entries, outcomes, size }: PlanResults,
   runs: readonly RunResult[],
-  saved: readonly SavedFailure[],
+  { failures, known }: Pick<PlanTable, 'failures' | 'known'>,
 ): PlanTable {
-  const fileOf = (kind: string, cell?: Cell) =>
-    saved.find(
-      ({ recorded }) =>
-        recorded.kind === kind && recorded.cell?.kind === cell?.kind && recorded.cell?.program === cell?.program,
-    )?.name;
   const situations = entries.map((entry): TriedSituation => {
     const outcome = outcomes.find(({ name }) => name === entry.name);
-    const files = outcome === undefined ? [] : unwaivedKinds(outcome).flatMap((kind) => fileOf(kind, entry) ?? []);
-    return { ...entry, ...(outcome ?? withoutOutcome), hasRun: outcome !== undefined, files };
-  });
-  const randomRuns = runs.filter(({ planned }) => planned.length === 0);
-  const randomFindings = [false, true].flatMap((isWaived) => {
-    const kindsIn = ({ findings }: RunResult) =>
-      new Set(findings.flatMap(({ kind, waiver }) => ((waiver !== null) === isWaived ? kind : [])));
-    const kinds = randomRuns.flatMap((run) => [...kindsIn(run)]);
-    return [...new Set(kinds)].map((kind) => ({
-      kind,
-      runs: kinds.filter((other) => other === kind).length,
-      isWaived,
-      file: isWaived ? null : (fileOf(kind) ?? null),
-    }));
+    return { ...entry, ...(outcome ?? withoutFigures(entry.name, notRun)), hasRun: outcome !== undefined };
   });
   return {
     testCase,
@@ -77,9 +42,14 @@ export function planTableOf(
     kinds: kindNames,
     situations,
     size,
-    randomRuns,
-    randomFindings,
+    randomRuns: runs.filter(({ planned }) => planned.length === 0),
+    failures: failures.filter((found) => found.testCase === testCase),
+    known: known.filter((entry) => entry.testCase === testCase),
     weakerGuarantees: weakerGuarantees(runs.filter(({ verdict }) => verdict === 'violated')),
-    staleEntries: [],
   };
+}
+
+/** The entries of the report that these findings belong to, by number. */
+export function entriesOf({ failures }: PlanTable, { findings }: Judgement): readonly FoundFailure[] {
+  return failures.filter(({ signature }) => findings.some(isNewWith(signature)));
 }

@@ -70,9 +70,7 @@ export function testCaseOf(prepared: PreparedScenario): TestCase {
 export interface PlannedRun extends RunIdentity {
   /** Under `chaos`. Default: the random run of the seed. */
   readonly generated?: GeneratedScenario | undefined;
-  /** If it is one situation of the plan. */
-  readonly cell?: Cell | undefined;
-  /** What must happen in that situation. */
+  /** If it is one situation of the plan: what must happen in it. */
   readonly effect?: Effect | undefined;
   /** The sync at which a node loses power, for `--every-sync` and `--at-sync`. */
   readonly syncPoint?: SyncPoint | undefined;
@@ -87,7 +85,7 @@ export function labelOfRecord({ result, syncPoint }: RunRecord): string {
   return runLabel({ seed: result.seed, planned: result.planned, syncPoint });
 }
 
-/** A seed, or a group of the plan with all runs that its findings need. Workers and shards take whole jobs. */
+/** A seed, or a group of the plan with all its runs. Workers and shards take whole jobs. */
 export interface JobId {
   /** An index into the test cases. */
   readonly testCase: number;
@@ -111,13 +109,8 @@ export interface RunWithoutResult extends JobId, RunIdentity {
   readonly spent?: RunUsage;
 }
 
-/** A cell of the plan's table. */
-export type Cell = Pick<PlanEntry, 'kind' | 'program'>;
-
 export interface SituationOutcome extends JobId, Judgement {
   readonly name: string;
-  /** It has failed only after other situations, so its failure file has those too. */
-  readonly needsOthers: boolean;
   /** How many of its messages were refused. */
   readonly refused: number;
   readonly slowestDeliveryUs: number;
@@ -140,10 +133,8 @@ export interface RecordedFailure extends ExplainedFailure, JobId {
   readonly seed: string;
   /** The situations of the plan in its run. The one that has failed comes first. */
   readonly planned: readonly string[];
-  /** The kind of its finding. */
-  readonly kind: string;
-  /** Its place in the table of results. Undefined for a run of a seed, and for an allowed exit. */
-  readonly cell: Cell | undefined;
+  /** Its situation has run alone, and did not show the finding. */
+  readonly needsOthers: boolean;
 }
 
 /** Real time, which differs between executions. */
@@ -174,7 +165,7 @@ export interface ExplorationResults {
   readonly runsCutOff: readonly RunWithoutResult[];
   /** The number of jobs that `--seeds` asks for, and that `--for` left no time to start. */
   readonly runsNotStarted: number;
-  /** The failures that have a file, in order of test case and seed index. */
+  /** The first failure of each signature, in order of test case and seed index. */
   readonly recorded: readonly RecordedFailure[];
   readonly errors: readonly ScenarioError[];
   /** The indexes of the test cases whose runs one of the `errors` has ended. */

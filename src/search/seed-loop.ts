@@ -4,16 +4,14 @@
  * speed.
  */
 
-import { assert, defined } from '../base/assert.ts';
-import { itemAt } from '../base/lists.ts';
+import { defined } from '../base/assert.ts';
 import { getOrCreate } from '../base/maps.ts';
 import type { Profile } from '../chaos/index.ts';
+import type { ExplainedFailure } from '../failures/failure.ts';
 import type { Deadline } from '../harness/deadline.ts';
-import type { Judgement } from '../judge/index.ts';
-import { isAllowedExit } from '../run/facts/allowed-exits.ts';
 import type { RunResult } from '../run/index.ts';
 import { formatDuration, type ScenarioError } from '../scenario/index.ts';
-import { savedFailures, shownFailures } from './failure-groups.ts';
+import { firstFailures, isFinding, keyOfFailure, numberOf } from './first-failures.ts';
 import {
   type JobId,
   type PlannedRun,
@@ -25,6 +23,7 @@ import {
 } from './results.ts';
 import type { Pool } from './workers/pool.ts';
 import type { RanReply, RunRequest, SeedReply } from './workers/seed-tasks.ts';
+import type { TaskResult } from './workers/tasks.ts';
 
 export interface SeedListener {
   onRunStart?(request: RunRequest, testCase: TestCase): void;
@@ -35,8 +34,8 @@ export interface SeedListener {
   onNotice?(text: string, testCase: TestCase): void;
   /** A failure needs a file, or was shrunk. */
   onFailure?(recorded: RecordedFailure, testCase: TestCase): void;
-  /** The first failure of a kind, after its `onFailure`. It waits for the earlier jobs that are in progress. */
-  onShow?(recorded: RecordedFailure, testCase: TestCase): void;
+  /** The first failure of a signature, after its `onFailure`. It waits for the earlier jobs that are in progress. */
+  onShow?(recorded: RecordedFailure, testCase: TestCase, number: number): void;
 }
 
 export interface SeedLoopOptions {
@@ -54,8 +53,7 @@ export interface SeedLoopOptions {
   readonly listener: SeedListener;
 }
 
-/** A run whose failures are not recorded yet. */
-export interface Attempt extends Pick<RanReply, 'failures'> {
+export interface Attempt {
   readonly request: RunRequest;
   /** Undefined if the run has reached its timeout, or its worker has died. */
   readonly result: RunResult | undefined;
@@ -68,10 +66,6 @@ export interface Attempt extends Pick<RanReply, 'failures'> {
 export interface JobRunner {
   /** Undefined if the search has ended before or during the run. */
   attempt(request: RunRequest): Promise<Attempt | undefined>;
-  /** Saves the failures of the attempt. */
-  record(attempt: Attempt, place: Pick<RecordedFailure, 'planned' | 'cell'>): void;
-  /** Replaces the judgement of the run, with waivers or questions that only the search knows. */
-  amend(attempt: Attempt, judgement: Judgement): void;
   /** Ends the runs of the test case. */
   reject(error: ScenarioError): void;
 }
@@ -81,6 +75,8 @@ export interface Job extends JobId {
   /** It is the first job of a plan. */
   readonly measuresProfile?: boolean;
   run(runner: JobRunner): Promise<unknown>;
+  /** The run that has only this one of its situations. */
+  requestAlone?(situation: string): RunRequest | undefined;
 }
 
 export class SeedLoop {
@@ -102,11 +98,15 @@ export class SeedLoop {
   readonly #setupErrorJobs = new Map<number, number>();
   /** The first result of each test case. */
   readonly #firstResults = new Map<number, RunResult>();
-  /** The first failure of each group so far. */
+  /** The first failure of each signature so far. */
   #recorded: readonly RecordedFailure[] = [];
   /** The place of the latest shown failure in the order of jobs. */
   #lastShown = -1;
-  readonly #shownKinds = new Set<string>();
+  readonly #shownKeys = new Set<string>();
+  /** Resolves once all failures that are due have been shown. */
+  #showing: Promise<void> = Promise.resolve();
+  /** The job of each failure that is not shown yet. */
+  readonly #jobsOfFailures = new WeakMap<RecordedFailure, Job>();
   readonly #notices = new Set<string>();
   readonly #inProgress = new Set<Job>();
   /** The scenarios of the runs that a worker cannot generate from their seed. */
@@ -145,7 +145,7 @@ export class SeedLoop {
   }
 
   get shown(): readonly RecordedFailure[] {
-    return shownFailures(this.recorded);
+    return this.recorded.filter(isFinding);
   }
 
   /** Leaves out the jobs after the first failure if that ended the loop. */
@@ -171,13 +171,10 @@ export class SeedLoop {
     });
   }
 
-  /** Adds a failure, or replaces it with a shrunk one. Ignores it if an earlier job has failed in the same way. */
-  store(found: RecordedFailure): void {
-    const isReplaced = (known: RecordedFailure) =>
-      isSameJob(known, found) && known.kind === found.kind && known.planned[0] === found.planned[0];
-    const all = this.#recorded.map((known) => (isReplaced(known) ? found : known));
-    this.#recorded = savedFailures([...all, found]);
-    if (this.#recorded.includes(found)) this.#options.listener.onFailure?.(found, this.#testCaseAt(found.testCase));
+  /** Replaces the failure of the same signature with a smaller one. */
+  replace(smaller: RecordedFailure): void {
+    this.#recorded = this.#recorded.map((known) => (keyOfFailure(known) === keyOfFailure(smaller) ? smaller : known));
+    this.#options.listener.onFailure?.(smaller, this.#testCaseAt(smaller.testCase));
   }
 
   #testCaseAt(index: number): TestCase {
@@ -196,7 +193,7 @@ export class SeedLoop {
   async #runAndCheck(worker: number, job: Job): Promise<void> {
     this.#inProgress.add(job);
     await job.run(this.#runnerOf(worker, job)).finally(() => this.#inProgress.delete(job));
-    this.#showFailures();
+    await this.#showFailures(worker);
     if (this.#testCaseAt(job.testCase).isRegression || !isSelfChecked(job.jobIndex, this.#options.selfCheckPpm)) return;
     const ran = this.#runs.findLast((each) => isSameJob(each, job));
     // The first run of a plan is repeated at the end of the search, so that it delays no finding.
@@ -212,23 +209,16 @@ export class SeedLoop {
       this.setupErrors.has(job.testCase) ||
       this.#orderOf(job) >= this.#firstFailure;
     return {
-      attempt: async (request) => (runs++ > 0 && hasEnded(request) ? undefined : this.#attempt(worker, request)),
-      record: (attempt, place) => this.#record(attempt, place),
-      amend: (attempt, judgement) => this.#amend(attempt, judgement),
+      attempt: async (request) => (runs++ > 0 && hasEnded(request) ? undefined : this.#attempt(worker, job, request)),
       reject: (error) => this.#addSetupError(job, error),
     };
   }
 
-  async #attempt(worker: number, request: RunRequest): Promise<Attempt | undefined> {
-    const { testCase, jobIndex, seed, planned } = request;
-    const explored = this.#testCaseAt(testCase);
-    const {
-      toolVersion,
-      buildsTimelines: buildsTimeline,
-      listener,
-      timeoutMs = explored.cost.timeoutMs,
-    } = this.#options;
-    const recording = { toolVersion, knownKinds: this.#knownKindsFor(request) };
+  async #perform(worker: number, request: RunRequest, seenSignatures: readonly string[]) {
+    const explored = this.#testCaseAt(request.testCase);
+    const { toolVersion, buildsTimelines: buildsTimeline, listener } = this.#options;
+    const recording = { toolVersion, seenSignatures };
+    const timeoutMs = this.#timeoutMsOf(request);
     listener.onRunStart?.(request, explored);
     const reply = await this.#pool.run(
       { kind: 'run', ...request, buildsTimeline, timeoutMs, recording },
@@ -238,23 +228,30 @@ export class SeedLoop {
       },
     );
     listener.onRunEnd?.(request, explored);
+    return reply;
+  }
+
+  #timeoutMsOf({ testCase }: JobId): number | undefined {
+    return this.#options.timeoutMs ?? this.#testCaseAt(testCase).cost.timeoutMs;
+  }
+
+  async #attempt(worker: number, job: Job, request: RunRequest): Promise<Attempt | undefined> {
+    const { testCase, jobIndex, seed, planned } = request;
+    const earlier = this.#recorded.filter((known) => known.testCase === testCase && known.jobIndex <= jobIndex);
+    const reply = await this.#perform(
+      worker,
+      request,
+      earlier.map(({ failure }) => failure.violation.signature),
+    );
     const withoutResult = this.#runsWithoutResult.length;
-    if (reply.kind === 'ran') return this.#addRun(request, reply);
+    if (reply.kind === 'ran') return this.#addRun(job, request, reply);
     if (reply.kind === 'setup-error') this.#addSetupError(request, reply.error);
     else if (reply.kind === 'bug') this.bug = reply;
     else if (reply.kind === 'worker-died')
       this.#addRunWithoutResult({ testCase, jobIndex, seed, planned, why: reply.why });
-    else if (reply.kind === 'timed-out') this.#addTimedOut(request, reply, timeoutMs);
+    else if (reply.kind === 'timed-out') this.#addTimedOut(request, reply, this.#timeoutMsOf(request));
     const why = this.#runsWithoutResult[withoutResult]?.why;
-    return why === undefined ? undefined : { request, result: undefined, why, failures: [] };
-  }
-
-  /** The findings of the run that would get no file. The cell of a situation is not known before its run. */
-  #knownKindsFor({ testCase, jobIndex, planned = [] }: RunRequest): readonly string[] {
-    return this.#recorded
-      .filter((known) => known.testCase === testCase && known.jobIndex <= jobIndex && known.cell === undefined)
-      .filter(({ failure }) => planned.length === 0 || isAllowedExit(failure.violation))
-      .map(({ kind }) => kind);
+    return why === undefined ? undefined : { request, result: undefined, why };
   }
 
   #notify(text: string, testCase: TestCase): void {
@@ -263,8 +260,8 @@ export class SeedLoop {
     this.#notices.add(key);
   }
 
-  #addRun(request: RunRequest, reply: RanReply): Attempt {
-    const { testCase, jobIndex, syncPoint, generated, seed, planned: [name] = [] } = request;
+  #addRun(job: Job, request: RunRequest, reply: RanReply): Attempt {
+    const { testCase, jobIndex, syncPoint, generated } = request;
     const result = shareEqualLists(reply.result, this.#firstResults.get(testCase));
     if (!this.#firstResults.has(testCase)) this.#firstResults.set(testCase, result);
     if (generated !== undefined) this.#generated.set(result, generated);
@@ -272,64 +269,68 @@ export class SeedLoop {
     this.#runs.push(ran);
     const filesRead = getOrCreate(this.filesRead, testCase, () => new Set());
     for (const path of reply.filesRead) filesRead.add(path);
-    const exits = reply.failures.filter(({ failure }) => isAllowedExit(failure.violation));
-    for (const exit of exits) {
-      const during = result.situations.findLast(({ startUs }) => startUs <= exit.failure.violation.atUs)?.name;
-      this.store({
-        testCase,
-        jobIndex,
-        seed: runLabel({ seed, syncPoint }),
-        planned: name ? [during ?? name] : [],
-        cell: undefined,
-        ...exit,
-      });
-    }
+    for (const found of reply.failures) this.#addFailure(job, recordOf(found, request));
     this.#options.listener.onRun?.(ran);
-    return {
-      request,
-      result,
-      failures: reply.failures.filter((each) => !exits.includes(each)),
-      profile: reply.profile,
-    };
+    if (result.verdict === 'violated') this.#stopAt(request);
+    return { request, result, profile: reply.profile };
   }
 
-  #record({ request, result, failures }: Attempt, place: Pick<RecordedFailure, 'planned' | 'cell'>): void {
-    if (result === undefined) return;
-    const { testCase, jobIndex, seed, syncPoint } = request;
-    const explored = this.#testCaseAt(testCase);
-    for (const found of failures)
-      this.store({ testCase, jobIndex, seed: runLabel({ seed, syncPoint }), ...place, ...found });
-    // A regression has its file already.
-    const hasFailed = explored.isRegression ? result.verdict === 'violated' : failures.length > 0;
-    if (hasFailed) this.#stopAt(request);
-    this.#showFailures();
-  }
-
-  #amend({ result, request }: Attempt, { verdict, findings, questions }: Judgement): void {
-    const index = this.#runs.findLastIndex((ran) => ran.result === result);
-    const ran = itemAt(this.#runs, index);
-    assert(findings.length === ran.result.findings.length, 'a search drops no finding of a run');
-    const amended = { ...ran.result, verdict, findings, questions };
-    if (request.generated !== undefined) this.#generated.set(amended, request.generated);
-    this.#runs[index] = { ...ran, result: amended };
+  /** Ignores the failure if an earlier job has one with its signature. */
+  #addFailure(job: Job, found: RecordedFailure): void {
+    this.#recorded = firstFailures([...this.#recorded, found]);
+    if (!this.#recorded.includes(found)) return;
+    this.#jobsOfFailures.set(found, job);
+    this.#options.listener.onFailure?.(found, this.#testCaseAt(found.testCase));
   }
 
   /** Shows the failures that no job in progress can precede. Jobs start in order, so no later job can either. */
-  #showFailures(): void {
+  async #showFailures(worker: number): Promise<void> {
     const oldest = Math.min(...Array.from(this.#inProgress, (job) => this.#orderOf(job)));
-    const keyOf = ({ testCase, kind }: RecordedFailure) => `${testCase} ${kind}`;
-    const due = this.shown.filter((found) => !this.#shownKinds.has(keyOf(found)) && this.#orderOf(found) <= oldest);
-    for (const found of due.sort((one, other) => this.#orderOf(one) - this.#orderOf(other))) {
-      this.#shownKinds.add(keyOf(found));
+    const due = this.shown
+      .filter((found) => !this.#shownKeys.has(keyOfFailure(found)) && this.#orderOf(found) < oldest)
+      .sort((one, other) => this.#orderOf(one) - this.#orderOf(other));
+    if (due.length === 0) return;
+    for (const found of due) {
+      this.#shownKeys.add(keyOfFailure(found));
       this.#lastShown = this.#orderOf(found);
-      this.#options.listener.onShow?.(found, this.#testCaseAt(found.testCase));
     }
+    const earlier = this.#showing;
+    const show = async () => {
+      const repliesAlone = new Map<string, TaskResult>();
+      for (const found of due) {
+        const smaller = await this.#tryAlone(worker, found, repliesAlone);
+        if (smaller !== found) this.replace(smaller);
+        await earlier;
+        this.#options.listener.onShow?.(smaller, this.#testCaseAt(found.testCase), numberOf(found, this.#recorded));
+      }
+    };
+    this.#showing = show();
+    await this.#showing;
+  }
+
+  /**
+   * The failure of a run with only the situation of the finding, if that run has it. Like a trial of the shrinker, the
+   * run is no part of the results: which failures are first differs between shards.
+   */
+  async #tryAlone(worker: number, found: RecordedFailure, replies: Map<string, TaskResult>): Promise<RecordedFailure> {
+    const [situation, ...others] = found.planned;
+    if (situation === undefined || others.length === 0) return found;
+    const ofJob = this.#jobsOfFailures.get(found)?.requestAlone?.(situation);
+    if (ofJob === undefined || ofJob.deadline.hasPassed) return found;
+    const request = { ...ofJob, seed: found.seed };
+    const key = `${found.testCase} ${situation}`;
+    const reply = replies.get(key) ?? (await this.#perform(worker, request, []));
+    replies.set(key, reply);
+    if (reply.kind === 'bug') this.bug = reply;
+    if (reply.kind !== 'ran') return found;
+    const alone = reply.failures.map((each) => recordOf(each, request));
+    return alone.find((each) => keyOfFailure(each) === keyOfFailure(found)) ?? { ...found, needsOthers: true };
   }
 
   async #selfCheck(worker: number, ran: RunRecord, deadline: Deadline): Promise<void> {
     const { testCase, jobIndex, syncPoint } = ran;
     const { seed, planned, digest, violations, limit, endedEarly } = ran.result;
-    const { timeoutMs = this.#testCaseAt(testCase).cost.timeoutMs } = this.#options;
+    const timeoutMs = this.#timeoutMsOf(ran);
     const run = { testCase, jobIndex, seed, planned, syncPoint, generated: this.#generated.get(ran.result) };
     const task = { ...run, digest, violations, limit, endedEarly, deadline, timeoutMs };
     const reply = await this.#pool.run({ kind: 'self-check', ...task }, worker);
@@ -377,6 +378,20 @@ export class SeedLoop {
   #inOrder<Item extends JobId>(items: readonly Item[]): Item[] {
     return this.counted(items).toSorted((one, other) => one.testCase - other.testCase || one.jobIndex - other.jobIndex);
   }
+}
+
+function recordOf(found: ExplainedFailure, request: RunRequest): RecordedFailure {
+  const { testCase, jobIndex, seed, syncPoint, planned = [] } = request;
+  const situation = found.report.violations[0]?.situation;
+  const failedFirst = planned.toSorted((one, other) => Number(other === situation) - Number(one === situation));
+  return {
+    ...found,
+    testCase,
+    jobIndex,
+    seed: runLabel({ seed, syncPoint }),
+    planned: failedFirst,
+    needsOthers: false,
+  };
 }
 
 /** Keeps each worker busy until `startTask` has no task for it. */

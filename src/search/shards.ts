@@ -12,7 +12,7 @@ import { failureText, readFailure } from '../failures/file.ts';
 import { FileError } from '../files/file-error.ts';
 import { errorAt, InputError } from '../scenario/errors.ts';
 import type { ScenarioError } from '../scenario/index.ts';
-import { savedFailures } from './failure-groups.ts';
+import { firstFailures } from './first-failures.ts';
 import type {
   ExplorationResults,
   JobId,
@@ -114,7 +114,7 @@ function joinResults(
     runsWithoutResult: onceEach(all.map(({ runsWithoutResult }) => runsWithoutResult)).sort(byTestCaseAndSeed),
     runsCutOff: all.flatMap(({ runsCutOff }) => runsCutOff).sort(byTestCaseAndSeed),
     runsNotStarted: all.reduce((total, { runsNotStarted }) => total + runsNotStarted, 0),
-    recorded: savedFailures(all.flatMap(({ recorded }) => recorded)),
+    recorded: firstFailures(all.flatMap(({ recorded }) => recorded)),
     errors: [...errors.values()],
     testCasesEndedByError: [...new Set(all.flatMap(({ testCasesEndedByError }) => testCasesEndedByError))],
     bug: all.find(({ bug }) => bug !== undefined)?.bug,
@@ -154,7 +154,7 @@ function explorationKey({ results: { fingerprint, toolVersion, shard, testCases 
 }
 
 /** Incremented when the format changes. */
-const blobFormat = 14;
+const blobFormat = 15;
 
 /** Such as `shard-2-of-4.json`. */
 export function blobName({ index, of }: Shard): string {

@@ -42,7 +42,7 @@ export async function countVariations(loop: SeedLoop, pool: Pool, { deadline, li
       worker,
     );
     if (reply.kind === 'bug') loop.bug = reply;
-    if (reply.kind === 'varied') loop.store({ ...recorded, failure: reply.failure });
+    if (reply.kind === 'varied') loop.replace({ ...recorded, failure: reply.failure });
   };
   await onEachWorker(pool.size, (worker) => {
     const recorded = deadline.hasPassed || loop.bug !== undefined ? undefined : queue.shift();
@@ -68,11 +68,11 @@ async function shrinkEach(
     const task = { testCase, failure, runs, enoughElements, deadline: share };
     const reply = await pool.run({ kind: 'shrink', ...task }, worker, (status) => {
       if (status.kind === 'shrink-run') listener.onShrinkRun?.();
-      if (status.kind === 'smaller') loop.store({ ...recorded, failure: status.failure });
+      if (status.kind === 'smaller') loop.replace({ ...recorded, failure: status.failure });
     });
     listener.onShrinkProgress?.(++done, total);
     if (reply.kind === 'bug') loop.bug = reply;
-    if (reply.kind === 'shrunk' && reply.shrunk !== undefined) loop.store({ ...recorded, ...reply.shrunk });
+    if (reply.kind === 'shrunk' && reply.shrunk !== undefined) loop.replace({ ...recorded, ...reply.shrunk });
   };
   await onEachWorker(pool.size, (worker) => {
     const recorded = deadline.hasPassed || loop.bug !== undefined ? undefined : queue.shift();

@@ -4,7 +4,6 @@
  */
 
 import { assert, defined } from '../base/assert.ts';
-import { getOrCreate } from '../base/maps.ts';
 import type { Failure } from '../failures/failure.ts';
 import { failureFileName } from '../failures/file-names.ts';
 import {
@@ -15,15 +14,21 @@ import {
   noResult,
   type OpenQuestion,
   questionsOfPlan,
-  unwaivedKinds,
+  unwaivedSignatures,
   withQuestions,
 } from '../judge/index.ts';
-import { isAllowedExit } from '../run/facts/allowed-exits.ts';
-import { type Batch, batchOf, type FailureReport, nameOfRun } from '../run/index.ts';
-import { kindsToReport, shownFailures } from './failure-groups.ts';
+import { type Batch, batchOf, nameOfRun } from '../run/index.ts';
+import {
+  extentOf,
+  type FoundFailure,
+  isNewWith,
+  type KnownEntry,
+  knownEntriesOf,
+  withFaultsOfSearch,
+} from './entries.ts';
+import { isFinding, keyOfFailure, numberOf } from './first-failures.ts';
 import { type PlanTable, planTableOf } from './plan-table.ts';
 import {
-  type Cell,
   type ExplorationResults,
   labelOfRecord,
   type RecordedFailure,
@@ -33,31 +38,15 @@ import {
   type TestCase,
 } from './results.ts';
 
-/** A finding without a waiver, and its file. */
-export interface FoundFailure {
-  readonly testCase: TestCase;
-  readonly signature: string;
-  /** Its cell in the table of the plan. Undefined for the run of a seed. */
-  readonly cell: Cell | undefined;
-  /** The first of its kind in its test case: printed when it was found, and shrunk. Others are cells of the table. */
-  readonly isShown: boolean;
-  readonly description: string;
-  /** With its timeline; after shrinking, that of the shrunk run. */
-  readonly report: FailureReport;
-  readonly seed: string;
-  readonly planned: RecordedFailure['planned'];
-  /** The labels of all runs of the test case with this kind of finding. */
-  readonly seeds: readonly string[];
-  readonly file: { readonly name: string; readonly recorded: RecordedFailure };
-}
-
 export interface ExplorationSummary extends Judgement {
   readonly results: ExplorationResults;
   /**
    * One for each test case with runs. A test case that a scenario error aborted is left out, unless its runs failed.
    */
   readonly batches: readonly { readonly testCase: TestCase; readonly batch: Batch }[];
+  /** One for each signature without a waiver, by test case and number. */
   readonly failures: readonly FoundFailure[];
+  readonly known: readonly KnownEntry[];
   /** They have files like failures, but fail no run. */
   readonly allowedExits: readonly FoundFailure[];
   readonly coverage: Coverage;
@@ -91,13 +80,13 @@ export function summarize(results: ExplorationResults, save: SaveFailure = (name
     return { testCase, batch: withQuestions(batch, questions) };
   });
   const saved = failuresOf(results, save);
-  const allowedExits = saved.filter(({ file }) => isAllowedExit(file.recorded.failure.violation));
+  const allowedExits = saved.filter(({ file }) => !isFinding(file.recorded));
   const failures = saved.filter((each) => !allowedExits.includes(each));
+  const known = batches.flatMap(({ testCase }) => knownEntriesOf(results, testCase));
   const tables = results.plans.flatMap((plan) => {
     const { testCase, batch } = batches.find((each) => each.testCase === testCases[plan.testCase]) ?? {};
     if (testCase === undefined || batch === undefined || testCasesEndedByError.includes(plan.testCase)) return [];
-    const files = failures.flatMap((failure) => (failure.testCase === testCase ? failure.file : []));
-    return planTableOf(testCase, plan, batch.runs, files);
+    return planTableOf(testCase, plan, batch.runs, { failures, known });
   });
   const hasBatch = (run: RunWithoutResult) => batches.some(({ testCase }) => testCase === testCases[run.testCase]);
   const judgement = judgeSearch({
@@ -107,21 +96,21 @@ export function summarize(results: ExplorationResults, save: SaveFailure = (name
     isIncomplete: ended !== 'done' || results.errors.length > 0 || results.bug !== undefined,
   });
   assertEachFindingIsReported(results, judgement);
-  return { ...judgement, results, batches, failures, allowedExits, coverage: coverageOf(results), tables };
+  return { ...judgement, results, batches, failures, known, allowedExits, coverage: coverageOf(results), tables };
 }
 
-/** Each finding of each run has a waiver, or else fails the search and has a failure file of its kind. */
+/** Each finding of each run has a waiver, or else fails the search and has a failure file of its signature. */
 function assertEachFindingIsReported({ testCases, runs, recorded }: ExplorationResults, search: Judgement): void {
-  const reportedKinds = unwaivedKinds(search);
-  const files = new Set(recorded.map(({ testCase, kind }) => `${testCase} ${kind}`));
+  const reported = unwaivedSignatures(search);
+  const files = new Set(recorded.map(keyOfFailure));
   for (const ran of runs) {
     const { testCase, result } = ran;
     assert(result.findings.length === result.violations.length, 'the judge has seen each finding of a run');
     // A regression is a failure file itself, and the findings of a mutant share one.
     const needsFiles = testCases[testCase]?.isRegression === false && result.mutant === null;
-    for (const kind of unwaivedKinds(result)) {
-      const isReported = reportedKinds.includes(kind) && (!needsFiles || files.has(`${testCase} ${kind}`));
-      assert(isReported, `${kind} in ${labelOfRecord(ran)} is reported or waived`);
+    for (const signature of unwaivedSignatures(result)) {
+      const isReported = reported.includes(signature) && (!needsFiles || files.has(`${testCase} ${signature}`));
+      assert(isReported, `"${signature}" in ${labelOfRecord(ran)} is reported or waived`);
     }
   }
 }
@@ -176,20 +165,16 @@ export function recordedFileName(
   return failureFileName(failure, { protocol, inputHash });
 }
 
-function failuresOf({ testCases, runs, recorded }: ExplorationResults, save: SaveFailure): readonly FoundFailure[] {
-  const seedsByKind = new Map<string, string[]>();
-  for (const ran of runs) {
-    for (const kind of kindsToReport(ran.result))
-      getOrCreate(seedsByKind, `${ran.testCase} ${kind}`, () => []).push(labelOfRecord(ran));
-  }
-  const shown = shownFailures(recorded);
-  return recorded.map((one) => {
-    const { failure, report, kind, cell, seed, planned } = one;
+function failuresOf(results: ExplorationResults, save: SaveFailure): readonly FoundFailure[] {
+  return results.recorded.map((first) => {
+    const recorded = { ...first, failure: withFaultsOfSearch(first, results) };
+    const { failure, report, seed, planned } = recorded;
     const { signature, description } = failure.violation;
-    const testCase = defined(testCases[one.testCase], 'the test case of a failure');
-    const seeds = seedsByKind.get(`${one.testCase} ${kind}`) ?? [seed];
-    const file = { name: save(recordedFileName(one, testCase), failure), recorded: one };
-    return { testCase, signature, cell, isShown: shown.includes(one), description, report, seed, planned, seeds, file };
+    const testCase = defined(results.testCases[first.testCase], 'the test case of a failure');
+    const extent = extentOf(results, first.testCase, isNewWith(signature));
+    const file = { name: save(recordedFileName(recorded, testCase), failure), recorded };
+    const number = numberOf(first, results.recorded);
+    return { testCase, number, signature, faults: failure.faults, ...extent, description, report, seed, planned, file };
   });
 }
 

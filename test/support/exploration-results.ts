@@ -1,7 +1,6 @@
 /** Results of explorations, for tests of summaries and reports. */
 
 import type { RunResult } from '../../src/api/index.ts';
-import { kindOfFinding } from '../../src/judge/index.ts';
 import type { ExplorationResults, RecordedFailure, RunRecord, TestCase } from '../../src/search/results.ts';
 import { faultOf } from './decisions.ts';
 import { resultWith, violationOf } from './results.ts';
@@ -79,7 +78,8 @@ export function explorationWith(given: Partial<ExplorationResults> = {}): Explor
 export function recordedAt(ran: RunRecord, acts?: readonly string[]): RecordedFailure {
   const { result, testCase, jobIndex } = ran;
   const { property = '', check = '', description = '', event = 0, atUs = 0 } = result.violations[0] ?? {};
-  const signature = `${property}/${check}`;
+  const rule = `${property}/${check}`;
+  const { signature = rule, faults = [] } = result.violations[0] ?? {};
   const shrunk = acts && {
     schedule: {
       base: 'defaults' as const,
@@ -98,16 +98,15 @@ export function recordedAt(ran: RunRecord, acts?: readonly string[]): RecordedFa
     jobIndex,
     seed: result.seed,
     planned: result.planned,
-    kind: kindOfFinding(result.violations[0]!),
-    cell: undefined,
+    needsOthers: false,
     report: result,
     failure: {
       format: 4,
       toolVersion: 'tutti 0.1.0',
       scenario: { name: 'leader-crash' },
       fingerprint: '0123456789abcdef',
-      violation: { property, rule: signature, signature, description, event, atUs, nodes: ['c7'] },
-      faults: 'any',
+      violation: { property, rule, signature, description, event, atUs, nodes: ['c7'] },
+      faults: faults.length === 0 ? 'any' : faults,
       schedule: { base: { seed: result.seed }, overrides: [] },
       ...shrunk,
     },

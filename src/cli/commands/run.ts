@@ -1,6 +1,6 @@
 /**
  * `tutti run`: explores one scenario after another with the given seeds, in this thread, and shrinks nothing. Prints
- * each kind of failure as soon as it is found, and each scenario as soon as it is done.
+ * each signature as soon as it is found, and each scenario as soon as it is done.
  */
 
 import { dirname } from 'node:path';
@@ -25,10 +25,11 @@ import {
 import { section } from '../../report/sections.ts';
 import { type Batch, nodeNamesOf, type RunResult, signatureOf, withEachSignatureFirst } from '../../run/index.ts';
 import { formatError, type ScenarioError } from '../../scenario/index.ts';
+import type { FoundFailure } from '../../search/entries.ts';
 import { defaultOptions, type ExplorationOptions, explore } from '../../search/explore.ts';
 import { joinSummaries } from '../../search/join-summaries.ts';
 import { type ExplorationResults, type PlannedRun, runLabel } from '../../search/results.ts';
-import { type ExplorationSummary, type FoundFailure, savedFileNames, summarize } from '../../search/summary.ts';
+import { type ExplorationSummary, savedFileNames, summarize } from '../../search/summary.ts';
 import { largeRunFlags } from '../../search/workers/engine-options.ts';
 import { scenarioOfRun } from '../../search/workers/seed-tasks.ts';
 import { scheduleOfSeed } from '../../simulator/random/index.ts';
@@ -278,7 +279,7 @@ function checkOutputs(
   );
 }
 
-/** The first run of each kind of failure. If the command makes only one run, that one. */
+/** The first run of each signature. If the command makes only one run, that one. */
 function runsToDraw(one: ScenarioRuns, { runs }: Batch, isOnlyRun: boolean, request: RunRequest): ReportedRun[] {
   // A variation has another scenario and schedule. `tutti replay` saves it as a failure, which can be drawn.
   const drawable = one.regression === undefined ? runs : runs.filter(({ seed }) => seed === one.runs[0]?.seed);
@@ -328,8 +329,7 @@ function batchPrinter(planned: readonly ScenarioRuns[], options: RunRequest, out
   const detail = verbose === true ? 'everything' : planned.length === 1 ? 'full' : 'line';
   return (batch: Batch, one: ScenarioRuns, { failures, allowedExits }: ExplorationSummary) => {
     const rerun = (result: RunResult) => rerunOf(one, result, options);
-    const shown = failures.filter(({ isShown }) => isShown);
-    const shrink = writtenFiles(shown, output).map((file) => commandLine({ command: 'shrink', file }));
+    const shrink = writtenFiles(failures, output).map((file) => commandLine({ command: 'shrink', file }));
     const text = [
       batchText(batch, { colors, widths, detail, rerun, hasShownFailures: failures.length > 0 }),
       ...allowedExitsSection(allowedExits, { colors, out: output.path, unwritten: output.failedFiles }),

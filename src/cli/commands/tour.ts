@@ -91,11 +91,19 @@ async function showPlan(folder: string, terminal: Terminal): Promise<Failure> {
   );
   const { report, file } = defined(failures[0], 'the lost message of the tour');
   const { failure } = file.recorded;
-  const table = resultTable(defined(tables[0], 'the plan of the tour'), folder, new Set([file.name]));
+  const table = resultTable(defined(tables[0], 'the plan of the tour'), folder);
   const page = join(folder, 'lost.html');
   writeFileSync(page, runPage(failureToDraw(failure, prepared, 'tutti tour')));
   terminal.print(tableText({ ...table, facts: [], advice: [] }, colors));
-  terminal.print([...findingLines(report, colors), '', `  See this run in a browser: ${page}`, ''].join('\n'));
+  terminal.print(
+    [
+      `${colors.bad('#1')} ${colors.strong(failure.violation.signature)}`,
+      ...findingLines(report, colors),
+      '',
+      `  See this run in a browser: ${page}`,
+      '',
+    ].join('\n'),
+  );
   await nextTurn();
   return withVariationCounts(failure, prepared, {});
 }

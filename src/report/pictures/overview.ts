@@ -77,24 +77,21 @@ function tableOf({ title, columns, rows }: ResultTable, linkTo: LinkTo): Markup 
   return markup`<div class="table"><table class="results" aria-label="${title}"><tr><td>${titles}${body}</table></div>`;
 }
 
-/** A cell with several kinds of findings has their files in the same order. */
+/** A cell has one file for each of its numbers. */
 function linked(text: string, files: readonly string[], linkTo: LinkTo): Markup[] {
-  const kinds = text.split(', ');
-  return (kinds.length === files.length ? kinds : [text]).map((part, nth) => {
+  const numbers = text.split(' ');
+  return (numbers.length === files.length ? numbers : [text]).map((part, nth) => {
     const link = linkTo(files[nth] ?? '');
-    return markup`${nth > 0 && ', '}${link === undefined ? part : markup`<a href="${link}">${part}</a>`}`;
+    return markup`${nth > 0 && ' '}${link === undefined ? part : markup`<a href="${link}">${part}</a>`}`;
   });
 }
 
-function factsOf({ columns, rows, facts, advice }: ResultTable, { runs }: Batch): Markup {
-  const files = rows.flatMap(({ name, cells }) =>
-    cells.flatMap((cell, column) => cell.files.map((file) => `${name}, ${columns[column]}: ${file}`)),
-  );
+function factsOf({ facts, advice, entries }: ResultTable, { runs }: Batch): Markup {
   const items = advice.map(({ text, command }) => {
     const parts = text.split('`').map((part, nth) => (nth % 2 === 0 ? part : markup`<code>${part}</code>`));
     return markup`<li>${parts} ${command && markup`<code>${command}</code>`}`;
   });
   return markup`${terminalText(facts.flatMap(({ label, lines }) => section(label, lines, colors.strong)))}
 <ul>${items}</ul>
-${terminalText([...section('warning', [...new Set(runs.flatMap(({ warnings }) => warnings))], colors.warn), ...section('files', files, colors.strong)])}`;
+${terminalText([...section('warning', [...new Set(runs.flatMap(({ warnings }) => warnings))], colors.warn), ...entries])}`;
 }

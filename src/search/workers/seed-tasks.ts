@@ -19,7 +19,9 @@ import {
   scenarioForSchedule,
   withLeadingSignature,
 } from '../../harness/prepare.ts';
+import { withEffect } from '../../judge/index.ts';
 import { resultsOfAllowedExits } from '../../run/facts/allowed-exits.ts';
+import { factsOfSituation } from '../../run/facts/situation.ts';
 import {
   checkDeterminism,
   failureReportOf,
@@ -27,11 +29,12 @@ import {
   type RunResult,
   type SelfCheck,
   type Stuck,
+  signatureOf,
 } from '../../run/index.ts';
 import type { CheckedResult } from '../../run/self-check.ts';
 import type { ScenarioError } from '../../scenario/index.ts';
 import { scheduleOfSeed } from '../../simulator/random/index.ts';
-import { leadingKindOf, resultsToReport } from '../failure-groups.ts';
+import { resultsToReport } from '../first-failures.ts';
 import type { JobId, PlannedRun } from '../results.ts';
 
 /** A regression ignores the seed. Its first job is the recorded run, and the others are its variations. */
@@ -52,8 +55,8 @@ interface RunTask extends RunRequest {
   readonly kind: 'run';
   /** Whether the run keeps its trace, and a failed result gets its timeline. */
   readonly buildsTimeline?: boolean;
-  /** Asks for the failures of the run, except those of the known kinds. */
-  readonly recording?: { readonly toolVersion: string; readonly knownKinds: readonly string[] };
+  /** Asks for the failures of the run, except those whose signatures have one already. */
+  readonly recording?: { readonly toolVersion: string; readonly seenSignatures: readonly string[] };
 }
 
 interface SelfCheckTask extends RunRequest, CheckedResult {
@@ -68,8 +71,7 @@ type Reached = Pick<RunResult, 'virtualUs' | 'events' | 'usage'> & { readonly ou
 export interface RanReply {
   readonly kind: 'ran';
   readonly result: RunResult;
-  /** Each with the kind of its finding. */
-  readonly failures: readonly (ExplainedFailure & { readonly kind: string })[];
+  readonly failures: readonly ExplainedFailure[];
   readonly profile?: Profile | undefined;
   /** The real paths of the user's files and folders that the run has read. */
   readonly filesRead: ReadonlySet<string>;
@@ -132,26 +134,25 @@ export function scenarioOfRun(
 }
 
 function run(task: RunTask, testCase: LoadedTestCase, hooks: TaskHooks): SeedReply {
-  const { seed, planned = [], buildsTimeline, measuresProfile, recording } = task;
+  const { seed, planned = [], effect, buildsTimeline, measuresProfile, recording } = task;
   if ('failureFile' in testCase) return runRegression(testCase, task.jobIndex, hooks);
   const schedule = scheduleOfSeed(seed);
   const ran = executePrepared(testCase.prepared, schedule, {
     ...hooks,
     keepsTrace: buildsTimeline || measuresProfile,
   });
-  const result = { ...ran.result, planned, timeline: buildsTimeline ? ran.timelineOf(ran.result) : [] };
+  const judged = effect === undefined ? ran.result : withEffect(ran.result, effect, factsOfSituation(ran.result));
+  const result = { ...judged, planned, timeline: buildsTimeline ? ran.timelineOf(ran.result) : [] };
   const { filesRead } = ran.execution;
   if (recording === undefined) return { kind: 'ran', result, failures: [], filesRead };
-  const unwaived = resultsToReport(result);
-  const toRecord = unwaived.length > 0 ? unwaived : resultsOfAllowedExits(result, ran.execution);
-  const failures = toRecord.flatMap((failed) => {
-    const kind = leadingKindOf(failed);
-    if (recording.knownKinds.includes(kind)) return [];
+  const toRecord = [...resultsToReport(result), ...resultsOfAllowedExits(result, ran.execution)];
+  const isNew = (failed: RunResult) => !recording.seenSignatures.includes(signatureOf(failed) ?? '');
+  const failures = toRecord.filter(isNew).map((failed) => {
     const failure = failureOfRun(ran.prepared, schedule, recording.toolVersion, { ...ran, result: failed });
     assert(failure !== undefined, 'a result with a finding has a failure');
     const hasTimeline = buildsTimeline && failed.violations[0] === result.violations[0];
     const timeline = hasTimeline ? result.timeline : ran.timelineOf(failed);
-    return { kind, failure, report: failureReportOf({ ...failed, timeline }) };
+    return { failure, report: failureReportOf({ ...failed, timeline }) };
   });
   return { kind: 'ran', result, failures, filesRead, profile: measuresProfile ? ran.profile() : undefined };
 }

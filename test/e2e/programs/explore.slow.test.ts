@@ -1,5 +1,5 @@
 /** `tutti explore` on programs: the table of findings, its failure files, and the time limit. */
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { reportSchema } from '../../../src/report/index.ts';
@@ -16,8 +16,9 @@ it('explore ends with a table, and each report names the file of a red cell', as
   const words = ['explore', 'chat.yaml', '--situation', 'loses-power-when-idle', '--no-shrink'];
   const { code, out } = await tutti(folder, [...words, '--reporter', 'json,junit,html'], { environment });
   const read = (file: string) => readFileSync(join(folder, file), 'utf8');
-  const situations = reportSchema.parse(JSON.parse(read('failures/report.json'))).plans?.[0]?.situations ?? [];
-  const { files = [] } = situations.find(({ name }) => name === 'loses-power-when-idle/server') ?? {};
+  const { failures = [] } = reportSchema.parse(JSON.parse(read('failures/report.json')));
+  const own = failures.filter(({ situations }) => situations.includes('loses-power-when-idle/server'));
+  const files = own.flatMap(({ file }) => file ?? []);
   expect(code).toBe(1);
   expect(files).not.toEqual([]);
   for (const file of files) {
@@ -33,28 +34,28 @@ it('a run with two kinds of findings has two shrunk failures that replay', async
   const folder = chaosChat('double no-dedupe skip', { ...small, chaos: [] });
   const { out } = await tutti(folder, ['explore', 'chat.yaml', '--situation', 'single-messages', '--json']);
   const { plans, failures = [] } = reportSchema.parse(JSON.parse(out));
-  const { findings = [], files = [] } = plans?.[0]?.situations[0] ?? {};
+  const { findings = [] } = plans?.[0]?.situations[0] ?? {};
   expect(findings.map(({ kind }) => kind).toSorted()).toEqual(['duplicated', 'not-delivered']);
   for (const failure of failures) expect(failure.counterexample?.elements.length).toBeLessThan(10);
-  for (const [index, { kind }] of findings.entries()) {
-    expect((await tutti(folder, ['replay', files[index]!])).out).toMatch(
+  for (const { kind, signature } of findings) {
+    const file = failures.find((failure) => failure.signature === signature)?.file ?? '';
+    expect((await tutti(folder, ['replay', file])).out).toMatch(
       new RegExp(`reproduced.*✗ ${kind.replace('-', ' ')} `, 's'),
     );
   }
 });
 
-it('a finding is shrunk and printed once, and saved for each row', async () => {
+it('a bug that strikes several rows is printed, shrunk and saved once', async () => {
   const folder = chaosChat('double no-dedupe', { ...small, chaos: [] });
   const { out, err } = await tutti(folder, ['explore', 'chat.yaml', '--situation', 'long-silence']);
-  const failureOf = (row: string) => {
-    const [, file = ''] = new RegExp(`\\n {2}${row} .* (failures/\\S+)`).exec(out) ?? [];
-    return JSON.parse(readFileSync(join(folder, file), 'utf8'));
-  };
   expect(err).not.toContain('✗');
   expect(out.match(/✗ duplicated/g)).toHaveLength(1);
-  expect(failureOf('long silence')).not.toHaveProperty('counterexample');
+  expect(out).toMatch(/single messages +#1\n +long silence +#1\n/);
+  const [file = '', ...others] = readdirSync(join(folder, 'failures'));
+  expect(others).toEqual([]);
   // The random decisions count as one element.
-  expect(failureOf('single messages').counterexample.sizeBeforeShrinking).toBeLessThan(100);
+  const { counterexample } = JSON.parse(readFileSync(join(folder, 'failures', file), 'utf8'));
+  expect(counterexample.sizeBeforeShrinking).toBeLessThan(100);
 });
 
 it('a server that fails at its start is shown with its error, after one run', async () => {

@@ -3,7 +3,7 @@ import { prepareScenario } from '../../../src/api/inputs.ts';
 import { kindNames } from '../../../src/chaos/index.ts';
 import { families } from '../../../src/chaos/situations/index.ts';
 import { chaosOf, withGenerated } from '../../../src/harness/generated.ts';
-import { missingEffect } from '../../../src/judge/index.ts';
+import { merge, withEffect } from '../../../src/judge/index.ts';
 import { classOfFault } from '../../../src/scenario/fault-catalogue.ts';
 import { type Scenario, targetsOf } from '../../../src/scenario/index.ts';
 import { duration, readQuantity } from '../../../src/values/units.ts';
@@ -119,8 +119,9 @@ describe('a plan', () => {
   it('counts a situation only if its fault has struck, and traffic has met it', () => {
     const counts: Record<string, number>[] = [{}, { partition: 1 }, { partition: 1, cut: 3 }];
     const effect = usual.plan.effectOf('is-cut-off/db1');
-    const questions = counts.map((each) =>
-      missingEffect(effect, { faults: new Map(Object.entries(each)), refused: 0 }),
+    const questions = counts.map(
+      (each) =>
+        withEffect(merge(), effect, { faults: new Map(Object.entries(each)), refused: 0, isCutShort: false }).questions,
     );
     expect(questions).toMatchObject([[{ kind: 'no-effect' }], [{ kind: 'no-effect' }], []]);
   });

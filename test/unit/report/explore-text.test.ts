@@ -62,10 +62,9 @@ describe('an exploration as text', () => {
   it('has a line for each scenario, each failure with its counterexample and command, and the coverage', () => {
     expect(text(strange)).toBe(
       `
+#1 exactly-once/twice
   ✗ exactly-once/twice  c7 delivered general#41 twice   leader-crash, seed 2
   repeat      npx tutti replay failures/leader-crash-rooms-exactly-once-baf676.json
-
-  shrunk      exactly-once/twice in leader-crash needs: crash-leader #1 happens
 
 ✗  violated  leader-crash  rooms  2 seeds    162,468 events    9,600 deliveries   280ms
    checked for atomic broadcast; ledger of 1,600 possible deliveries: 1,592 delivered, 8 not owed
@@ -83,7 +82,13 @@ describe('an exploration as text', () => {
 
   ✗ leader-crash  rooms
   ? steady  rooms
-2 scenarios: 1 violated, 1 unknown, 3 runs, 2s`.slice(1),
+2 scenarios: 1 violated, 1 unknown, 3 runs, 2s
+
+Findings, worst first. To live with one: npx tutti accept FILE --reason TEXT
+  #1  exactly-once/twice   leader-crash
+      in 1 run, and needs no fault
+      exactly-once/twice needs: crash-leader #1 happens
+      failures/leader-crash-rooms-exactly-once-baf676.json`.slice(1),
     );
   });
 
@@ -134,7 +139,8 @@ describe('an exploration for JUnit', () => {
   <testsuite name="tutti" tests="1" failures="1" errors="0" skipped="0" time="2.000">
     <testcase name="leader-crash" classname="rooms" time="0.140">
       <failure message="violated: a &lt; b &amp; &quot;c&quot; \uFFFD\uFFFD" type="ordered/gap">ordered/gap: a &lt; b &amp; &quot;c&quot; \uFFFD\uFFFD
-fails with 1 of 1 seeds
+#1 ordered/gap
+in 1 run, and needs no fault
 
 messages    400 sent, 398 confirmed: 0 lost, 0 duplicated, 0 out of order
             ledger of 800 possible deliveries: 796 delivered, 4 not owed
@@ -166,7 +172,7 @@ describe('an exploration for GitHub', () => {
     expect(wrong).toBe('::error file=a%2Cb%3Ac.yaml,line=3,col=7,title=tutti::100%25%0Awrong');
     expect(failure).toBe(
       '::error file=scenarios/leader-crash.yaml,title=leader-crash%3A exactly-once/twice::c7 delivered general#41 twice' +
-        '%0Afails with 1 of 2 seeds%0A%0Amessages    400 sent, 398 confirmed: 0 lost, 0 duplicated, 0 out of order' +
+        '%0A#1 exactly-once/twice%0Ain 1 run, and needs no fault%0A%0Amessages    400 sent, 398 confirmed: 0 lost, 0 duplicated, 0 out of order' +
         '%0A            ledger of 800 possible deliveries: 796 delivered, 4 not owed' +
         '%0Achecked     atomic broadcast: exactly-once, total order, to all members, persisted' +
         '%0Ashrunk      from 120 elements to 1, and each one is needed' +
@@ -180,7 +186,7 @@ describe('an exploration for GitHub', () => {
     const summary = jobSummary(strange, errors, 'f');
     expect(summary).toContain('| ❌ | leader-crash | rooms | violated | 2 seeds |');
     expect(summary).toContain('### leader-crash, rooms: exactly-once/twice\n\nc7 delivered general\\#41 twice\n');
-    expect(summary).toContain('```text\nfails with 1 of 2 seeds\n\nmessages    400 sent');
+    expect(summary).toContain('```text\n#1 exactly-once/twice\nin 1 run, and needs no fault\n\nmessages    400 sent');
     expect(summary).toContain('- a,b:c.yaml: 100% wrong');
   });
 });

@@ -68,7 +68,7 @@ describe('the JSON report', () => {
     const run = resultWith(stuckFor('no leader'));
     const [scenario] = reportOf({ ...base, batches: [batchOf(held, [run])] }).scenarios;
     expect(scenario).toMatchObject({ verdict: 'violated', questions: [] });
-    expect(scenario?.findings).toEqual([{ kind: 'stuck', description: 'no leader', waiver: null }]);
+    expect(scenario?.findings).toMatchObject([{ kind: 'stuck', description: 'no leader', waiver: null }]);
   });
 
   it('has the results of self-checks', () => {

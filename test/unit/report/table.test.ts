@@ -1,8 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import type { RunResult } from '../../../src/api/index.ts';
+import { kindNames } from '../../../src/chaos/index.ts';
 import type { FindingKind } from '../../../src/contract/index.ts';
 import { merge } from '../../../src/judge/index.ts';
 import {
+  annotations,
   colorsAt,
   ExplorationProgress,
   explorationReport,
@@ -12,7 +14,8 @@ import {
   junitText,
   reportSchema,
 } from '../../../src/report/index.ts';
-import { resultsToReport } from '../../../src/search/failure-groups.ts';
+import type { FaultClass } from '../../../src/scenario/index.ts';
+import { firstFailures, resultsToReport } from '../../../src/search/first-failures.ts';
 import type { ExplorationResults, PlanResults } from '../../../src/search/results.ts';
 import { summarize } from '../../../src/search/summary.ts';
 import { explorationWith, ranAt, recordedAt, testCaseWith } from '../../support/exploration-results.ts';
@@ -40,7 +43,7 @@ function planWith(states: States): PlanResults {
     const kind = state === 'undecided' ? 'undecided' : 'no-effect';
     const judgement = merge({
       findings: isFinding
-        ? [{ kind: state, description: '', waiver: null, signature: kind, situation: null, faults: [] }]
+        ? [{ kind: state, description: '', waiver: null, signature: `${state}/x`, situation: name, faults: [] }]
         : [],
       questions: isFinding || state === 'held' ? [] : [{ kind, reason: `it is ${state}`, remedy: 'try again' }],
     });
@@ -49,7 +52,6 @@ function planWith(states: States): PlanResults {
       jobIndex,
       name,
       ...judgement,
-      needsOthers: false,
       refused: 0,
       slowestDeliveryUs: 0,
       wallMs: 0,
@@ -73,9 +75,8 @@ function summaryOf(
     ...planned,
     ...random.map((run, nth) => ranAt(100 + nth, { seed: `${nth + 1}`, sometimes: new Map(), ...run })),
   ];
-  const recorded = runs
-    .flatMap((ran) => resultsToReport(ran.result).map((result) => ({ ...ran, result })))
-    .map((ran) => ({ ...recordedAt(ran), cell: plan.entries[ran.jobIndex] }));
+  const failed = runs.flatMap((ran) => resultsToReport(ran.result).map((result) => ({ ...ran, result })));
+  const recorded = firstFailures(failed.map((ran) => recordedAt(ran)));
   const testCases = [testCaseWith({ name: 'chat', file: 'chat.yaml', hasChaos: true })];
   return summarize(explorationWith({ testCases, plans: [plan], runs, recorded, ...given }));
 }
@@ -97,15 +98,15 @@ const mixed = {
 } as const;
 
 describe('the table', () => {
-  it('has situations by programs, each with its state, and the file of each red cell', () => {
+  it('has situations by programs, each with its state, or the numbers of its findings', () => {
     const [header = '', ...lines] = textOf(mixed).split('\n').slice(1);
     const rows = lines.slice(0, lines.indexOf('')).map((line) => line.trim().split(/ {2,}/).join(' | '));
     expect(header.trim().split(/ +/)).toEqual(['all', 'db', 'api']);
     expect(rows).toEqual([
       'single messages | ✓',
-      'crashes in traffic | 1/2 | lost | f/leader-crash-rooms-lost-f49194.json',
+      'crashes in traffic | 1/2 | #1',
       'pauses | unknown | not run',
-      'is cut off | lost | unknown | f/leader-crash-rooms-lost-f49194.json',
+      'is cut off | #1 | unknown',
     ]);
     expect(lines.join('\n')).toMatch(/plan +2 held, 2 violated, 2 unknown, 3 not run, in 6 runs/);
     expect(lines.join('\n')).toMatch(
@@ -113,7 +114,7 @@ describe('the table', () => {
     );
   });
 
-  it('follows one page for each kind of finding, however many situations show it', () => {
+  it('follows one page for each signature, however many situations show it', () => {
     const pages = foundTexts(summaryOf({ ...mixed, 'restarts/client': 'duplicated' }), options);
     expect(pages.map((page) => /✗ (\w+)/.exec(page)?.[1])).toEqual(['lost', 'duplicated']);
   });
@@ -125,9 +126,9 @@ describe('the table', () => {
   });
 
   it('counts every finding of a random run, also after the crash of a program', () => {
-    const [lost, altered] = (['lost', 'altered'] as const).map((kind) => ({ ...violationOf('a/b'), kind }));
+    const [lost, altered] = (['lost', 'altered'] as const).map((kind) => ({ ...violationOf(`a/${kind}`), kind }));
     const violations = [violationOf('contract/threw'), lost!, altered!];
-    expect(textOf(calm, [{ violations }])).toMatch(/random runs +crashed, lost, altered /);
+    expect(textOf(calm, [{ violations }])).toMatch(/random runs +#1 #2 #3\n/);
   });
 
   it('counts no unknown random run as held', () => {
@@ -154,6 +155,49 @@ describe('the table', () => {
   });
 });
 
+describe('the list of findings', () => {
+  const lostUnder = (...faults: FaultClass[]) => ({
+    violations: [{ ...violationOf('lost/y'), kind: 'lost' as const, faults }],
+  });
+
+  it('ends the report, with the worst first, and says where each has struck', () => {
+    const states = { 'restarts/client': 'duplicated', 'pauses/db': 'duplicated' } as const;
+    const random = [lostUnder('network', 'crashes'), lostUnder('crashes'), lostUnder('deploys', 'power-loss')];
+    const lines = textOf(states, random).split('\n').slice(-6);
+    expect(lines.map((line) => line.trim().replace(/^f\/.*json$/, 'FILE'))).toEqual([
+      '#2  lost/y',
+      'in 3 random runs, under crashes, power-loss',
+      'FILE',
+      '#1  duplicated/x',
+      'in 2 situations, and needs no fault',
+      'FILE',
+    ]);
+  });
+
+  it('has one annotation for each signature', () => {
+    expect(annotations(summaryOf({ ...calm, 'pauses/db': 'lost', 'pauses/api': 'lost' }), [], 'f')).toHaveLength(1);
+  });
+
+  it('calls a known entry stale only if the whole plan has run', () => {
+    const known = [{ finding: 'gone', faults: 'any', reason: 'old' }] as const;
+    const testCases = [testCaseWith({ name: 'chat', file: 'chat.yaml', hasChaos: true, known })];
+    expect(textOf(calm, [], { testCases })).toMatch(/k1 {2}gone\n +warning: stale/);
+    expect(textOf({ ...calm, 'pauses/db': 'not run' }, [], { testCases })).not.toContain('stale');
+  });
+
+  it('follows a table in which many equal rows share a line', () => {
+    const states = Object.fromEntries(kindNames.slice(0, 30).map((kind, nth) => [kind, nth < 25 ? 'lost' : 'held']));
+    const rows = textOf(states as States)
+      .split('\n\n')[0]!
+      .split('\n')
+      .slice(2);
+    expect(rows).toEqual([
+      expect.stringMatching(/^ {2}single messages, .*, 2\d more +#1$/),
+      expect.stringMatching(/✓$/),
+    ]);
+  });
+});
+
 describe('the advice', () => {
   const withChecks = (kind: FindingKind, ...failedChecks: string[]): Partial<RunResult> => {
     return { violations: [{ ...violationOf(`x/${failedChecks[0]}`), kind }], failedChecks };
@@ -171,11 +215,6 @@ describe('the advice', () => {
     ['a stuck run', [duplicated, stuckFor('no leader')], undefined],
   ])('names only a guarantee that no run breaks: %s', (_, runs, claim) => {
     expect(/claim `(.*?)`/.exec(textOf(calm, runs))?.[1]).toBe(claim);
-  });
-
-  it('begins with a situation that fails without faults', () => {
-    expect(textOf({ ...mixed, 'long-silence': 'lost' })).toMatch(/\n\nFix "long silence" first/);
-    expect(textOf(mixed)).not.toContain('Fix ');
   });
 
   it('names random runs only after a whole plan has held', () => {
@@ -225,9 +264,9 @@ describe('other reports of a plan', () => {
     const summary = summaryOf(mixed, [{ violations: [violationOf('contract/threw')] }]);
     const report = explorationReport(summary, { exitCode: 1, errors: [], out: 'f' });
     expect(reportSchema.parse(JSON.parse(JSON.stringify(report)))).toEqual(report);
-    expect(summary.failures).toHaveLength(3);
+    expect(summary.failures).toHaveLength(2);
     for (const { file } of summary.failures)
-      for (const text of [JSON.stringify(report.plans), jobSummary(summary, [], 'f')])
+      for (const text of [JSON.stringify(report.failures), jobSummary(summary, [], 'f')])
         expect(text).toContain(file.name);
   });
 

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { Deadline } from '../../../src/harness/deadline.ts';
+import { waive } from '../../../src/judge/index.ts';
 import { findingLabel } from '../../../src/report/verdict.ts';
 import type { RunResult } from '../../../src/run/index.ts';
 import { decideGroup, type GroupContext } from '../../../src/search/group-runs.ts';
@@ -9,91 +10,96 @@ import { resultWith, stuckFor, violationOf } from '../../support/results.ts';
 /** The result of a run by its situations, each of which is a letter. Runs that are not listed hold. */
 type Results = Readonly<Record<string, Partial<RunResult> | 'timeout' | 'interrupt'>>;
 
-async function decide(group: string, results: Results = {}, needCrash = '', knownLosses = '') {
+async function decide(group: string, results: Results = {}, { needCrash = '', known = '' } = {}) {
   const runs: string[] = [];
-  const blamed: string[] = [];
-  const accepted: string[] = [];
   const states: Record<string, string> = {};
   const context: GroupContext = {
     effectOf: (name) => ({ faults: needCrash.includes(name) ? ['crash'] : [], specialMessages: 2 }),
-    async attempt(planned, mustFinish) {
+    async attempt(planned) {
       const given = results[planned.join('')];
-      if (given === 'interrupt' || (results.timeIsUp && runs.length > 0 && !mustFinish)) return undefined;
+      if (given === 'interrupt') return undefined;
       runs.push(planned.join(''));
       const request = { testCase: 0, jobIndex: 1, seed: '1', planned, deadline: new Deadline() };
-      if (given === 'timeout') return { request, result: undefined, why: 'unfinished', failures: [] };
-      return { request, result: resultWith({ planned, situations: situationsOf(planned), ...given }), failures: [] };
+      if (given === 'timeout') return { request, result: undefined, why: 'unfinished' };
+      const result = resultWith({ planned, situations: situationsOf(planned), ...given });
+      return { request, result: waive(result, ({ kind }) => (kind === known ? { by: 'known', entry: 0 } : null)) };
     },
-    waiverOf: (kind, names) =>
-      kind === 'lost' && names.some((name) => knownLosses.includes(name)) ? { by: 'known', entry: 0 } : null,
-    amend({ request }, { verdict }) {
-      if (verdict === 'held') accepted.push(`${request.planned?.join('')}`);
-    },
-    blame({ request }, name, kinds) {
-      if (kinds.length > 0) blamed.push(`${name} in ${request.planned?.join('')}`);
-    },
-    settle({ name, verdict, findings, questions, needsOthers }) {
-      const details = [...findings.map(findingLabel), ...questions.map(({ kind }) => kind)];
-      states[name] = [verdict, ...details, ...(needsOthers ? ['shared'] : [])].join(': ');
+    settle({ name, verdict, findings, questions }) {
+      states[name] = [verdict, ...findings.map(findingLabel), ...questions.map(({ kind }) => kind)].join(': ');
     },
   };
   await decideGroup([...group], await context.attempt([...group]), context);
-  return { runs, blamed, states, ...(accepted.length > 0 && { accepted }) };
+  return { runs, states };
 }
 
-const lost = { ...violationOf('persisted/accepted-lost'), kind: 'lost' as const };
-const failsIn = (group: string, name: string) => ({ violations: [lost], situations: situationsOf([...group], name) });
-const failedInSharedRun = 'violated: lost: shared';
-const failsInAudit = { violations: [{ ...lost, atUs: 60e6 }] };
+const lostIn = (situation: string) => ({ ...violationOf('persisted/accepted-lost'), kind: 'lost' as const, situation });
+
+/** `group` has begun up to `name`. */
+function deadIn(group: string, name: string, ...others: RunResult['violations']): Partial<RunResult> {
+  const { violations = [], ...stuck } = stuckFor('no answer');
+  const own = violations.map((violation) => ({ ...violation, situation: name }));
+  return { ...stuck, violations: [...others, ...own], situations: situationsOf([...group], name) };
+}
 
 it('a group that holds needs one run, and a situation counts only if it has happened', async () => {
-  expect(await decide('abc', {}, 'a')).toEqual({
+  expect(await decide('abc', {}, { needCrash: 'a' })).toEqual({
     runs: ['abc'],
-    blamed: [],
     states: { a: 'unknown: no-effect', b: 'held', c: 'held' },
   });
+});
+
+it('a later situation without effect gets one more try', async () => {
+  expect((await decide('abc', {}, { needCrash: 'b' })).runs).toEqual(['abc', 'b']);
 });
 
 it('a fault does not count if the system has not worked before it', async () => {
   const crash = new Map([['crash', 1]]);
   const alone = { situations: [], faults: crash, faultsBeforeTraffic: crash };
-  expect((await decide('a', { a: alone }, 'a')).states).toEqual({ a: 'unknown: no-effect' });
+  expect((await decide('a', { a: alone }, { needCrash: 'a' })).states).toEqual({ a: 'unknown: no-effect' });
   const situations = situationsOf(['a', 'b']).map((each) => ({ ...each, faults: crash }));
-  expect((await decide('ab', { ab: { ...alone, situations } }, 'ab')).states).toEqual({
+  expect((await decide('ab', { ab: { ...alone, situations } }, { needCrash: 'ab' })).states).toEqual({
     a: 'unknown: no-effect',
     b: 'held',
   });
 });
 
-it('a situation that fails alone has its own run as the failure, and the others run again', async () => {
-  expect(await decide('abc', { abc: failsIn('abc', 'b'), b: failsIn('b', 'b') })).toEqual({
-    runs: ['abc', 'b', 'ac'],
-    blamed: ['b in b'],
-    states: { a: 'held', b: 'violated: lost', c: 'held' },
-  });
-});
-
-it("a finding that only the group shows keeps the group's run", async () => {
-  expect(await decide('abc', { abc: failsIn('abc', 'b') })).toMatchObject({
-    blamed: ['b in abc'],
-    states: { a: 'held', b: failedInSharedRun, c: 'held' },
-  });
-});
-
-it("an interrupt before the situation has run alone keeps the group's run", async () => {
-  expect(await decide('abc', { abc: failsIn('abc', 'b'), b: 'interrupt', ac: 'interrupt' })).toEqual({
+it('findings cost no further run, and each belongs to its own situation', async () => {
+  expect(await decide('abc', { abc: { violations: [lostIn('a'), lostIn('c')] } })).toEqual({
     runs: ['abc'],
-    blamed: ['b in abc'],
-    states: { b: failedInSharedRun },
+    states: { a: 'violated: lost', b: 'held', c: 'violated: lost' },
   });
 });
 
-it('a finding of the audit is bisected', async () => {
-  expect(await decide('abcd', { abcd: failsInAudit, ab: failsInAudit, a: failsInAudit })).toEqual({
-    runs: ['abcd', 'ab', 'a', 'b', 'cd'],
-    blamed: ['a in a'],
-    states: { a: 'violated: lost', b: 'held', c: 'held', d: 'held' },
+it('after a situation that kills the system, all others run again', async () => {
+  expect(await decide('abc', { abc: deadIn('abc', 'b') })).toEqual({
+    runs: ['abc', 'ac'],
+    states: { a: 'held', b: 'violated: stuck', c: 'held' },
   });
+});
+
+it('a situation keeps the finding of a run that was cut short, also if its next run holds or is not made', async () => {
+  const abc = deadIn('abc', 'b', lostIn('a'));
+  expect((await decide('abc', { abc })).states.a).toBe('violated: lost');
+  expect((await decide('abc', { abc, ac: 'interrupt' })).states).toEqual({
+    a: 'violated: lost: no-result',
+    b: 'violated: stuck',
+  });
+});
+
+it('a known finding does not spare a situation its audit', async () => {
+  const abc = deadIn('abc', 'b', lostIn('a'));
+  const { states } = await decide('abc', { abc, ac: 'interrupt' }, { known: 'lost' });
+  expect(states.a).toBe('unknown: known: lost: no-result');
+});
+
+it('a known finding is no proof that a situation has had its effect', async () => {
+  const { states } = await decide('a', { a: { violations: [lostIn('a')] } }, { needCrash: 'a', known: 'lost' });
+  expect(states.a).toBe('unknown: known: lost: no-effect');
+});
+
+it('no situation gets a tick if the system dies in the audit', async () => {
+  const ab = { ...deadIn('ab', 'b'), situations: situationsOf(['a', 'b']) };
+  expect(await decide('ab', { ab })).toEqual({ runs: ['ab'], states: { a: 'violated: stuck', b: 'violated: stuck' } });
 });
 
 it('situations that a run has not reached get a new run', async () => {
@@ -104,61 +110,21 @@ it('situations that a run has not reached get a new run', async () => {
 it('a size limit leaves its situation unknown, and the others run again for their audit', async () => {
   expect(await decide('abc', { abc: { oversizedBytes: 4_000 } })).toEqual({
     runs: ['abc', 'ab'],
-    blamed: [],
     states: { a: 'held', b: 'held', c: 'unknown: no-effect' },
   });
 });
 
-it('a system that fails at its start gets no second run', async () => {
-  expect(await decide('abc', { abc: { ...stuckFor('not ready'), situations: [] } })).toMatchObject({
+it('a system that fails at its start gets no second run, and no waiver makes that a pass', async () => {
+  const abc = { ...stuckFor('not ready'), situations: [] };
+  expect(await decide('abc', { abc }, { known: 'stuck' })).toEqual({
     runs: ['abc'],
-    blamed: ['a in abc'],
+    states: { a: 'unknown: known: stuck: no-delivery' },
   });
 });
 
 it('a run without a result decides nothing', async () => {
   const { states } = await decide('ab', { ab: 'timeout' });
   expect(states).toEqual({ a: 'unknown: no-result', b: 'unknown: no-result' });
-});
-
-it('a known finding of one situation explains the run of its group', async () => {
-  expect(
-    await decide('abc', { abc: failsIn('abc', 'c'), ab: failsIn('ab', 'a'), a: failsIn('a', 'a') }, '', 'a'),
-  ).toMatchObject({
-    blamed: [],
-    accepted: ['a', 'ab', 'abc'],
-    states: { a: 'held: known: lost', b: 'held', c: 'held' },
-  });
-});
-
-it('a known finding explains no other kind of finding in the run of its group', async () => {
-  const duplicated = { ...violationOf('exactly-once/delivered-twice'), kind: 'duplicated' as const };
-  const abc = { ...failsIn('abc', 'b'), violations: [lost, duplicated] };
-  expect(await decide('abc', { abc, b: failsIn('b', 'b') }, '', 'b')).toMatchObject({
-    blamed: ['b in abc'],
-    accepted: ['b'],
-    states: { b: 'violated: known: lost: duplicated: shared' },
-  });
-});
-
-it('a known finding of another situation is no excuse', async () => {
-  const { blamed } = await decide('abc', { abc: failsIn('abc', 'b'), b: failsIn('b', 'b') }, '', 'a');
-  expect(blamed).toEqual(['b in b']);
-});
-
-it('a finding that only the group shows stays, although another situation has another kind', async () => {
-  const duplicated = { ...violationOf('exactly-once/delivered-twice'), kind: 'duplicated' as const };
-  const repeatsInC = (group: string) => ({ violations: [duplicated], situations: situationsOf([...group], 'c') });
-  expect(await decide('abc', { abc: failsIn('abc', 'b'), ac: repeatsInC('ac'), c: repeatsInC('c') })).toMatchObject({
-    blamed: ['c in c', 'b in abc'],
-    states: { a: 'held', b: failedInSharedRun, c: 'violated: duplicated' },
-  });
-});
-
-it('the end of --for does not stop the runs that decide whether a finding is known', async () => {
-  const results = { timeIsUp: {}, abc: failsIn('abc', 'c'), ab: failsIn('ab', 'a'), a: failsIn('a', 'a') };
-  expect(await decide('abc', results, '', 'a')).toMatchObject({ blamed: [], states: { a: 'held: known: lost' } });
-  expect(await decide('abc', results)).toMatchObject({ runs: ['abc'], blamed: ['c in abc'] });
 });
 
 it('a situation whose special messages were all refused has no effect', async () => {

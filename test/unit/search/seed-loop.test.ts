@@ -7,6 +7,7 @@ import type { Pool } from '../../../src/search/workers/pool.ts';
 import type { Task, TaskResult } from '../../../src/search/workers/tasks.ts';
 import { failingAt, ranAt, recordedAt, testCaseWith } from '../../support/exploration-results.ts';
 import { stopRealTime } from '../../support/real-time.ts';
+import { violationOf } from '../../support/results.ts';
 
 /** A pool of two workers that answers when the test says so, in any order. */
 class HeldPool implements Pool {
@@ -22,7 +23,7 @@ class HeldPool implements Pool {
     const [one] = this.open.splice(which, 1);
     if (one === undefined) throw new Error(`no open task ${which}`);
     one.answer(replyTo(one.task));
-    for (let turn = 0; turn < 16; turn++) await Promise.resolve();
+    for (let turn = 0; turn < 32; turn++) await Promise.resolve();
   }
 
   async close(): Promise<void> {}
@@ -45,11 +46,7 @@ function loopOn(pool: Pool, stopOnFirst: boolean, listener: SeedListener = {}): 
 function* seedJobs(count: number): Generator<Job> {
   for (let jobIndex = 0; jobIndex < count; jobIndex++) {
     const request = { testCase: 0, jobIndex, seed: String(jobIndex + 1), deadline };
-    const run = async (runner: JobRunner) => {
-      const attempt = await runner.attempt(request);
-      if (attempt !== undefined) runner.record(attempt, { planned: [], cell: undefined });
-    };
-    yield { ...request, run };
+    yield { ...request, run: (runner: JobRunner) => runner.attempt(request) };
   }
 }
 
@@ -59,6 +56,23 @@ function replyTo(task: Task): TaskResult {
   const place = Number(task.seed) - 1;
   const ran: RunRecord = place < 2 ? ranAt(place) : failingAt(place, 'ordered/gap', 100 - place);
   return { kind: 'ran', result: ran.result, failures: place < 2 ? [] : [recordedAt(ran)], filesRead: new Set() };
+}
+
+/** A loop whose jobs have failed, each with its own signature, at these events. */
+async function loopWithFailuresAt(events: readonly number[], pool: HeldPool): Promise<SeedLoop> {
+  const loop = loopOn(pool, false);
+  const done = loop.run(seedJobs(events.length));
+  for (const [jobIndex, event] of events.entries()) {
+    const ran = failingAt(jobIndex, `ordered/${jobIndex}`, event);
+    await pool.answer(0, () => ({
+      kind: 'ran',
+      result: ran.result,
+      failures: [recordedAt(ran)],
+      filesRead: new Set(),
+    }));
+  }
+  await done;
+  return loop;
 }
 
 describe('a seed loop', () => {
@@ -129,11 +143,46 @@ describe('a seed loop', () => {
     expect(shown).toEqual(['4']);
   });
 
+  it('tries only the first finding of a signature alone, once for each situation, and does not count that run', async () => {
+    const pool = new HeldPool();
+    const shown: string[] = [];
+    const loop = loopOn(pool, false, {
+      onShow: ({ planned, needsOthers }, _, number) => shown.push(`#${number} ${planned.join('')} ${needsOthers}`),
+    });
+    const jobs = ['ab', 'cd'].map((group, jobIndex): Job => {
+      const request = { testCase: 0, jobIndex, seed: '1', deadline };
+      const run = (runner: JobRunner) => runner.attempt({ ...request, planned: [...group] });
+      return { ...request, run, requestAlone: (name) => ({ ...request, planned: [name] }) };
+    });
+    const runs: string[] = [];
+    // The last situation of each run has two findings, of which only one shows alone.
+    const reply = (task: Task): TaskResult => {
+      if (task.kind !== 'run') throw new Error(task.kind);
+      const { planned = [], jobIndex } = task;
+      runs.push(planned.join(''));
+      const failed = ['ordered/alone', 'ordered/shared']
+        .slice(0, planned.length)
+        .map((rule) => ranAt(jobIndex, { violations: [{ ...violationOf(rule), situation: planned.at(-1)! }] }));
+      return {
+        kind: 'ran',
+        result: failed[0]!.result,
+        failures: failed.map((ran) => recordedAt(ran)),
+        filesRead: new Set(),
+      };
+    };
+    const done = loop.run(jobs.values());
+    await pool.answer(1, reply);
+    while (pool.open.length > 0) await pool.answer(0, reply);
+    await done;
+    expect(runs).toEqual(['cd', 'ab', 'b']);
+    expect(shown).toEqual(['#1 b false', '#2 ba true']);
+    expect(loop.runs).toHaveLength(2);
+  });
+
   it('gives each failure an equal share of the time for shrinking', async () => {
     const advance = stopRealTime();
     const pool = new HeldPool();
-    const loop = loopOn(pool, false);
-    for (const jobIndex of [2, 3, 4, 5]) loop.store(recordedAt(failingAt(jobIndex, `ordered/${jobIndex}`, 100)));
+    const loop = await loopWithFailuresAt([100, 100, 100, 100], pool);
     const done = shrinkFailures(loop, pool, { shrinkRuns: 9, deadline: deadline.within(48_000), listener: {} });
     const shares = () => pool.open.map(({ task }) => Math.round(task.deadline.leftMs));
     // Two at once, of four and then of three.
@@ -148,8 +197,7 @@ describe('a seed loop', () => {
 
   it('makes each failure small, the shortest first, before it makes any minimal', async () => {
     const pool = new HeldPool();
-    const loop = loopOn(pool, false);
-    for (const event of [30, 20, 10]) loop.store(recordedAt(failingAt(event, `ordered/${event}`, 100 - event)));
+    const loop = await loopWithFailuresAt([90, 80, 70], pool);
     const done = shrinkFailures(loop, pool, { shrinkRuns: 9, deadline, listener: {} });
     const heard: string[] = [];
     const reply = (task: Task): TaskResult => {

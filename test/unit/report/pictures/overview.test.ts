@@ -14,6 +14,7 @@ const table: ResultTable = {
   rows: [{ name: 'crashes', cells }],
   facts: [{ label: 'crashed', lines: [hostile] }],
   advice: [{ text: `Claim \`${hostile}\`:`, command: hostile }],
+  entries: ['#1 drawn.json', '#2 other.json', hostile],
 };
 const linkTo = (file: string) => (file === 'drawn.json' ? '#run-0' : undefined);
 
@@ -26,11 +27,9 @@ it('a table links the cells that have a picture, and the bounds name the files o
 
 it('each finding of a cell links to its own failure', () => {
   const batch = batchNamed('chat');
-  const rows = [{ name: 'crashes', cells: [{ text: 'lost, stuck', mark: 'bad' as const, files: ['a', 'b'] }] }];
+  const rows = [{ name: 'crashes', cells: [{ text: '#1 #2', mark: 'bad' as const, files: ['a', 'b'] }] }];
   const overview = { batches: [batch], tables: new Map([[batch, { ...table, rows }]]), notes: [] };
-  expect(answerOf('acme', overview, (file) => `#${file}`).text).toContain(
-    '<a href="#a">lost</a>, <a href="#b">stuck</a>',
-  );
+  expect(answerOf('acme', overview, (file) => `#${file}`).text).toContain('<a href="#a">#1</a> <a href="#b">#2</a>');
 });
 
 it('several scenarios each keep their table or their bounds, and text of programs stays text', () => {

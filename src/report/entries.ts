@@ -1,0 +1,98 @@
+/** The list of findings with which the report of a search ends. */
+import { escapeLineBreaks } from '../base/escape.ts';
+import { type Extent, type FoundFailure, type KnownEntry, worstFirst } from '../search/entries.ts';
+import type { TestCase } from '../search/results.ts';
+import { commandLine, pathInFolder } from './command.ts';
+import { type Colors, pluralize } from './format.ts';
+import { failureTitle, neededLines } from './violation.ts';
+
+export interface EntryOptions {
+  readonly colors: Colors;
+  /** The folder of failure files. */
+  readonly out: string;
+  /** Names of failure files that could not be written. */
+  readonly unwritten: ReadonlySet<string>;
+}
+
+/** `#2` */
+export function entryLabel(number: number): string {
+  return `#${number}`;
+}
+
+/** `k2` */
+export function knownLabel(number: number): string {
+  return `k${number}`;
+}
+
+/** Empty without findings and known entries. `namesScenarios`: the search has several. */
+export function entryLines(
+  failures: readonly FoundFailure[],
+  known: readonly KnownEntry[],
+  namesScenarios: boolean,
+  options: EntryOptions,
+): string[] {
+  const { colors } = options;
+  const scenarioOf = ({ name }: TestCase) => (namesScenarios ? `   ${colors.strong(name)}` : '');
+  const block = (label: string, paint: Colors['bad'], [first, ...rest]: readonly string[]) => [
+    `  ${paint(label.padEnd(labelWidth))}${first}`,
+    ...rest.map((line) => `  ${' '.repeat(labelWidth)}${line}`),
+  ];
+  const ofKnown = known.flatMap((entry) => {
+    const title = escapeLineBreaks(entry.finding) + scenarioOf(entry.testCase);
+    return block(knownLabel(entry.number), colors.warn, [title, knownText(entry, colors)]);
+  });
+  const ofFailures = worstFirst(failures).flatMap((found) => {
+    const title = colors.strong(escapeLineBreaks(found.signature)) + scenarioOf(found.testCase);
+    return block(entryLabel(found.number), colors.bad, [title, ...detailLines(found, known, options)]);
+  });
+  const accept = `${commandLine({ command: 'accept', file: 'FILE' })} --reason TEXT`;
+  return [
+    ...(known.length === 0 ? [] : ['Known findings:', ...ofKnown]),
+    ...(failures.length === 0 ? [] : [`Findings, worst first. To live with one: ${accept}`, ...ofFailures]),
+  ];
+}
+
+const labelWidth = 4;
+
+function detailLines(found: FoundFailure, known: readonly KnownEntry[], { out, unwritten }: EntryOptions): string[] {
+  const { name, recorded } = found.file;
+  const { counterexample } = recorded.failure;
+  const file = pathInFolder(out, name);
+  const namesakes = known.filter(({ testCase, finding }) => testCase === found.testCase && finding === found.signature);
+  const remarks = [
+    struckText(found),
+    ...namesakes.map(({ number }) => `${knownLabel(number)} accepts it only under other faults`),
+    ...(recorded.needsOthers ? ['its situation holds alone, so repeat it with the file'] : []),
+  ];
+  const isPartlyShrunk = counterexample?.isMinimal === false;
+  const fileLine = isPartlyShrunk ? `to shrink further: ${commandLine({ command: 'shrink', file })}` : file;
+  return [
+    remarks.join('; '),
+    ...(counterexample === undefined ? [] : neededLines(failureTitle(found.report), counterexample)),
+    ...(unwritten.has(name) ? [] : [fileLine]),
+  ];
+}
+
+/** `in 12 situations and 3 random runs, under crashes, power-loss` */
+export function struckText(found: FoundFailure): string {
+  const { faults } = found;
+  const cause = faults === 'any' ? 'and needs no fault' : `under ${faults.join(', ')}`;
+  return `${extentText(found, found.testCase)}, ${cause}`;
+}
+
+function extentText({ situations, seeds }: Extent, { hasChaos }: TestCase): string {
+  const counts = [
+    ...(situations.length === 0 ? [] : [pluralize(situations.length, 'situation')]),
+    ...(seeds.length === 0 ? [] : [pluralize(seeds.length, hasChaos ? 'random run' : 'run')]),
+  ];
+  // The first run of a plan may be made again with other senders, and then decides no situation.
+  return `in ${counts.join(' and ') || 'the first run'}`;
+}
+
+function knownText(entry: KnownEntry, colors: Colors): string {
+  const { situations, seeds, testCase, isStale } = entry;
+  if (isStale) return colors.warn(`warning: stale, it did not strike. If it is fixed, remove it from ${testCase.file}`);
+  const extent =
+    situations.length + seeds.length === 0 ? 'not in this part of the search' : extentText(entry, testCase);
+  return `${extent}: ${entry.reason.replace(/\s+/g, ' ').trim()}`;
+}

@@ -1,0 +1,110 @@
+/** The entries of a report: one for each signature without a waiver, and one for each entry of `known`. */
+import type { Failure } from '../failures/failure.ts';
+import { acceptedFaultsOf, isUnwaived, type JudgedFinding, type Judgement } from '../judge/index.ts';
+import type { FailureReport } from '../run/index.ts';
+import type { AcceptedFaults, KnownFinding } from '../scenario/index.ts';
+import { type ExplorationResults, labelOfRecord, type RecordedFailure, type TestCase } from './results.ts';
+
+/** Where the findings of an entry have struck. */
+export interface Extent {
+  /** Of the plan. */
+  readonly situations: readonly string[];
+  /** The labels of the other runs. */
+  readonly seeds: readonly string[];
+}
+
+/** The findings of one signature that have no waiver, and their file. An allowed exit has the same form. */
+export interface FoundFailure extends Extent {
+  readonly testCase: TestCase;
+  /** From 1 in each test case, in the order of the search. 0 for an allowed exit. */
+  readonly number: number;
+  readonly signature: string;
+  /** The classes under which it has struck. `any` if it needs no fault. */
+  readonly faults: AcceptedFaults;
+  /** Of the finding in the file. */
+  readonly description: string;
+  /** With its timeline; after shrinking, that of the shrunk run. */
+  readonly report: FailureReport;
+  readonly seed: string;
+  readonly planned: RecordedFailure['planned'];
+  readonly file: { readonly name: string; readonly recorded: RecordedFailure };
+}
+
+export interface KnownEntry extends KnownFinding, Extent {
+  readonly testCase: TestCase;
+  /** Its place in `known`, from 1. */
+  readonly number: number;
+  /** The whole search has run, and has not needed it. */
+  readonly isStale: boolean;
+}
+
+type Searched = Pick<ExplorationResults, 'runs' | 'plans'>;
+
+export function extentOf(
+  { runs, plans }: Searched,
+  testCase: number,
+  isOfEntry: (finding: JudgedFinding) => boolean,
+): Extent {
+  const hasStruck = ({ findings }: Judgement) => findings.some(isOfEntry);
+  const plan = plans.find((each) => each.testCase === testCase);
+  const others = runs.filter((ran) => ran.testCase === testCase && (!plan || ran.result.planned.length === 0));
+  return {
+    situations: plan?.outcomes.filter(hasStruck).map(({ name }) => name) ?? [],
+    seeds: others.filter(({ result }) => hasStruck(result)).map(labelOfRecord),
+  };
+}
+
+export function isNewWith(signature: string): (finding: JudgedFinding) => boolean {
+  return (finding) => finding.signature === signature && isUnwaived(finding);
+}
+
+/** The failure with the classes of faults of all runs. Its own run, alone or shrunk, may show that it needs none. */
+export function withFaultsOfSearch({ failure, testCase }: RecordedFailure, { runs }: Searched): Failure {
+  const findings = runs
+    .filter((ran) => ran.testCase === testCase)
+    .flatMap(({ result }) => result.findings.filter(isNewWith(failure.violation.signature)));
+  const keepsOwn = failure.faults === 'any' || findings.length === 0;
+  return keepsOwn ? failure : { ...failure, faults: acceptedFaultsOf(findings) };
+}
+
+export function knownEntriesOf(results: ExplorationResults, testCase: TestCase): readonly KnownEntry[] {
+  // A regression has only one run of its scenario, and no say about the scenario's entries.
+  if (testCase.isRegression) return [];
+  const index = results.testCases.indexOf(testCase);
+  const isComplete = isSearchComplete(results, index);
+  return testCase.known.map((known, entry) => {
+    const isAccepted = ({ waiver }: JudgedFinding) => waiver?.by === 'known' && waiver.entry === entry;
+    const extent = extentOf(results, index, isAccepted);
+    const isUsed = extent.situations.length + extent.seeds.length > 0;
+    return { ...known, ...extent, testCase, number: entry + 1, isStale: isComplete && !isUsed };
+  });
+}
+
+function isSearchComplete({ ended, shard, plans, runsWithoutResult }: ExplorationResults, testCase: number): boolean {
+  const plan = plans.find((each) => each.testCase === testCase);
+  const hasWholePlan = plan === undefined || plan.outcomes.length === plan.size;
+  const hasAllResults = runsWithoutResult.every((run) => run.testCase !== testCase);
+  return ended === 'done' && shard === undefined && hasWholePlan && hasAllResults;
+}
+
+/** Irreparable damage comes first. A finding of another kind, such as a crash or a broken invariant, counts as `stuck`. */
+const kindsFromWorst = [
+  'lost',
+  'altered',
+  'unexpected',
+  'stuck',
+  'not-delivered',
+  'out-of-order',
+  'duplicated',
+  'late',
+];
+
+/** By kind. Then a finding that needs no fault comes first, and then one that strikes more often. */
+export function worstFirst(failures: readonly FoundFailure[]): readonly FoundFailure[] {
+  const rankOf = ({ report }: FoundFailure) => kindsFromWorst.indexOf(report.violations[0]?.kind ?? 'stuck');
+  const needsFault = ({ faults }: FoundFailure) => Number(faults !== 'any');
+  const countOf = ({ situations, seeds }: FoundFailure) => situations.length + seeds.length;
+  return failures.toSorted(
+    (one, other) => rankOf(one) - rankOf(other) || needsFault(one) - needsFault(other) || countOf(other) - countOf(one),
+  );
+}
