@@ -23,7 +23,7 @@ import {
   type ScenarioInput,
 } from '../harness/prepare.ts';
 import { linuxExamplesFolder, shippedFolder, shippedScenarios } from '../installation/shipped-scenarios.ts';
-import { type Judgement, judgeRun } from '../judge/index.ts';
+import { judgeRun } from '../judge/index.ts';
 import { SetupError } from '../run/index.ts';
 import { nearest, type ScenarioError, seedError } from '../scenario/index.ts';
 import { scheduleOfSeed } from '../simulator/random/index.ts';
@@ -230,15 +230,7 @@ export function parseScenarioAndSeed(
 }
 
 /** A command needs a failure, and the named run has none. */
-export class NoFailureError extends InputError {
-  /** `held`, or `unknown`. */
-  readonly judgement: Judgement;
-
-  constructor(error: ScenarioError, judgement: Judgement) {
-    super([error]);
-    this.judgement = judgement;
-  }
-}
+export class NoFailureError extends InputError {}
 
 /** The scenario and the seed that a name such as `my.yaml:55` stands for. @throws InputError */
 export function prepareSeed(
@@ -264,13 +256,12 @@ function recordFailure(given: string, protocol: string | undefined): string {
   const schedule = scheduleOfSeed(chosenSeed);
   const { result, failure } = withInputErrors(prepared, () => runToFailure(prepared, schedule, nameAndVersion));
   if (failure !== undefined) return writeFailure(failure, prepared, chosenSeed);
-  const judgement = judgeRun(result, { kind: 'held' });
-  const [question] = judgement.questions;
+  const [question] = judgeRun(result, { kind: 'held' }).questions;
   const error =
     question === undefined
       ? usageError(given, `does not fail with seed ${chosenSeed}`, 'tutti explore finds seeds that fail')
       : usageError(given, `is unknown with seed ${chosenSeed}: ${question.reason}`, question.remedy);
-  throw new NoFailureError(error, judgement);
+  throw new NoFailureError([error]);
 }
 
 /** Writes the failure beside the files of a search. Returns the path. @throws InputError if it cannot be written. */

@@ -1,15 +1,15 @@
 /** The worker thread that executes the run of `replay --inspect`. The main thread stays free to serve the debugger. */
 import { parentPort, threadId, workerData } from 'node:worker_threads';
 import { defined } from '../base/assert.ts';
-import { replayOptionsOf } from '../failures/replay.ts';
 import { ignoreSandboxRejections } from '../harness/rejections.ts';
 import { inheritTrust } from '../harness/trust.ts';
 import { RunLink } from '../inspector/run-link.ts';
 import { executeOnce } from '../run/execution.ts';
 import { SetupError } from '../run/index.ts';
+import { InputError } from '../scenario/errors.ts';
 import { installDebugHooks } from '../simulator/sandbox/debug-hooks.ts';
-import { openFailure } from './inputs.ts';
 import type { InspectThreadData } from './inspect.ts';
+import { openRun } from './open-run.ts';
 
 const { file, request, trust, memory }: InspectThreadData = workerData;
 const port = defined(parentPort ?? undefined, 'the port to the main thread');
@@ -18,14 +18,13 @@ const link = new RunLink(memory);
 ignoreSandboxRejections();
 inheritTrust(trust);
 installDebugHooks(link.hooks(port));
-const { failure, prepared } = openFailure(file, request);
 let digest: string | undefined;
 try {
-  const options = replayOptionsOf(failure, prepared);
+  const { prepared, options } = openRun(file, request);
   if (prepared.scenario.programs === undefined) link.send(port, { type: 'protocol', threadId });
   digest = executeOnce(options, {}).simulator.digest.hex();
 } catch (error) {
   // The replay reports this error, with its line in the failure file.
-  if (!(error instanceof SetupError)) throw error;
+  if (!(error instanceof SetupError || error instanceof InputError)) throw error;
 }
 link.send(port, { type: 'ended', digest });

@@ -38,7 +38,7 @@ export interface InspectThreadData {
 
 /** Does nothing without `--inspect`. @throws InputError if there is nothing to debug, or the port is not free. */
 export async function inspectIfAsked(
-  { file, failure, prepared }: PreparedFailure,
+  { file, failure, prepared }: Pick<PreparedFailure, 'file' | 'prepared'> & Partial<PreparedFailure>,
   request: OptionValues<typeof inspectOptions> & OpenRequest,
   terminal: Terminal,
 ): Promise<void> {
@@ -66,7 +66,7 @@ export async function inspectIfAsked(
     const reason = error.code === 'EADDRINUSE' ? 'is in use' : `cannot be opened (${error.code})`;
     throw InputError.of('--inspect', `port ${port} ${reason}`, 'choose another one with --inspect-port');
   });
-  terminal.log(outcomeText(digest, failure.digest));
+  terminal.log(outcomeText(digest, failure?.digest));
 }
 
 function parsePort(text = String(defaultPort)): number {

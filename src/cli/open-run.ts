@@ -1,4 +1,4 @@
-/** The run that `replay --logs`, `--exec` and `--copy` look into: that of a failure file, or of a scenario and a seed. */
+/** The run that the tools of `replay`, such as `--logs` and `--exec`, look into: that of a failure file, or of a scenario and a seed. */
 import { withInputErrors } from '../api/inputs.ts';
 import { changesSinceRecording } from '../failures/changes.ts';
 import type { Failure } from '../failures/failure.ts';

@@ -6,6 +6,7 @@ import { describeEvent, nodeNamesOf, type RunOptions, type RunResult } from '../
 import { InputError } from '../scenario/errors.ts';
 import type { ScenarioError } from '../scenario/index.ts';
 import type { SystemUnderTest, Tracer } from '../simulator/index.ts';
+import { describeSeed } from '../simulator/random/index.ts';
 import { fileProblem } from './errors.ts';
 import type { OptionValues } from './options.ts';
 import { toolVersion } from './terminal.ts';
@@ -36,6 +37,24 @@ export interface TraceFile {
   end(result: RunResult): void;
   /** Returns the first write error. Nothing is written to a file after its error. */
   close(): ScenarioError | undefined;
+}
+
+/** Makes one run, and writes the requested files. @throws InputError if one is incomplete. */
+export function withTrace<Ran extends { readonly result: RunResult }>(
+  request: TraceRequest,
+  { scenario, system, mutant, schedule }: RunOptions,
+  run: (tracer: Tracer | undefined) => Ran,
+): Ran {
+  const trace = openTrace(request, system);
+  try {
+    const ran = run(trace?.begin({ scenario, system, schedule, mutant, seed: describeSeed(schedule) }));
+    trace?.end(ran.result);
+    const problem = trace?.close();
+    if (problem !== undefined) throw new InputError([problem]);
+    return ran;
+  } finally {
+    trace?.close();
+  }
 }
 
 /**

@@ -72,7 +72,7 @@ export function replayText(
 }
 
 /** Steps with times and events in columns. */
-function timelineStepLines(listed: readonly TimelineStep[], colors: Colors): string[] {
+export function timelineStepLines(listed: readonly TimelineStep[], colors: Colors): string[] {
   const rows = listed.map(({ atUs, event }) => [formatTimestamp(atUs), formatCount(event)]);
   const widths = columnWidths(rows);
   return listed.map(({ text, mark }, index) => {

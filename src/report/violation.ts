@@ -161,7 +161,7 @@ function counterexampleLines(failure: ShrunkFailure): string[] {
 }
 
 /** The timeline: the events that led to the violation. */
-function timelineLines({ timeline: steps }: FailureReport, colors: Colors): string[] {
+export function timelineLines({ timeline: steps }: FailureReport, colors: Colors): string[] {
   const last = steps.at(-1);
   if (last === undefined) return [];
   const timeText = (atUs: number) => `${(Math.floor(atUs / 1_000) / 1_000).toFixed(3)}s`;

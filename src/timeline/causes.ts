@@ -5,7 +5,8 @@ import { copiesBeforeLossOf } from '../run/facts/copies-before-loss.ts';
 import type { RunResult, TimelineStep } from '../run/result.ts';
 import type { Trace } from '../run/trace/recorder.ts';
 import { attributeToUsers, processOf } from '../run/trace/shared-processes.ts';
-import { sliceOf } from './timeline.ts';
+import type { TimelineFinding } from './story.ts';
+import { type Given, overviewOf, sliceOf } from './timeline.ts';
 
 /** The timeline of one violation of the run, by default the first. Empty if the run has none. */
 export function timelineOf(
@@ -13,12 +14,22 @@ export function timelineOf(
   result: { readonly violations: readonly Violation[]; readonly events: number },
   finding: Violation | undefined = result.violations[0],
 ): readonly TimelineStep[] {
-  const { nodes } = trace;
   if (finding === undefined) return [];
   if (finding.event > trace.lastEvent) {
     const text = `no timeline: the trace ends at event ${trace.lastEvent}. \`tutti shrink\` looks for a shorter run`;
     return [{ atUs: finding.atUs, event: finding.event, text, mark: 'violation' }];
   }
+  return sliceOf(givenOf(trace, finding), result.events <= trace.lastEvent);
+}
+
+/** The timeline of a run without a finding: its faults, and the messages next to them. */
+export function timelineOfFaults(trace: Trace): readonly TimelineStep[] {
+  const { event = 0, atUs = 0 } = trace.entries.at(-1) ?? {};
+  return overviewOf(givenOf(trace, { event, atUs, nodes: [] }));
+}
+
+function givenOf(trace: Trace, finding: TimelineFinding): Given {
+  const { nodes } = trace;
   const machineOf = (id: NodeId) => nodes[id]?.machine;
   const isShared = nodes.some((node) => node?.machine !== undefined);
   const entries = isShared ? attributeToUsers(trace.entries, machineOf) : trace.entries;
@@ -32,7 +43,7 @@ export function timelineOf(
     return `the process of ${Array.from(new Set([processOf(id), ...victim]), nameOf).join(' and ')}`;
   };
   const isClient = (id: NodeId) => nodes[Math.abs(id)]?.isClient === true;
-  return sliceOf({ finding, entries, nameOf, isClient, processOf: processOfUser }, result.events <= trace.lastEvent);
+  return { finding, entries, nameOf, isClient, processOf: processOfUser };
 }
 
 type Causes = Pick<RunResult, 'timeline' | 'copiesBeforeLoss'>;

@@ -4,24 +4,14 @@
  */
 import { itemAt, lastOf } from '../base/lists.ts';
 import type { NodeId } from '../contract/index.ts';
-import { describeEvent } from '../run/trace/describe.ts';
 import { idFinder } from '../run/trace/mentions.ts';
 import type { Exchange } from '../run/trace/traffic/decoder.ts';
 import { isBetween, type Transfer } from '../run/trace/transfers.ts';
-import type { TraceEntry } from '../simulator/index.ts';
 import { type FaultLine, nearestOutages } from './fault-lines.ts';
-import { isWitness, type Path, usualRoute } from './path-lines.ts';
+import type { HealthyTraffic } from './healthy-traffic.ts';
+import { connectionEnd, endOfConnection, isWitness, type Path, usualRoute } from './path-lines.ts';
 import { deliveredId, firstAndLast, formatTime, groupBy, indicesOf, type Line, Rank, type Story } from './story.ts';
-import {
-  type Command,
-  commandsOf,
-  isHeartbeat,
-  promptUs,
-  shapeOf,
-  shapesOf,
-  textOf,
-  transferLine,
-} from './transfer-text.ts';
+import { type Command, commandsOf, isHeartbeat, promptUs, shapeOf, textOf, transferLine } from './transfer-text.ts';
 
 type Hop = readonly [from: NodeId, to: NodeId];
 
@@ -80,10 +70,15 @@ export function pendingRequests(story: Story, faults: readonly FaultLine[]): rea
     const own = transfers.filter(
       ({ index, from, to, connection }) => index < faultIndex && connection && [from, to].includes(node),
     );
+    const isOpen = (last: Transfer) => {
+      const endIndex = endOfConnection(story, last);
+      return endIndex < 0 || endIndex > faultIndex;
+    };
     const request = groupBy(own, ({ connection }) => connection)
       .map((ofConnection) => lastOf(ofConnection))
       .filter((last) => last.from === node && last.isRequest && commandsOf(story, last).some(mayGetReply))
-      .sort((a, b) => b.index - a.index)[0];
+      .sort((a, b) => b.index - a.index)
+      .find(isOpen);
     return request === undefined || !isClient(node) ? [] : transferLine(story, request, Rank.important, 'no reply yet');
   });
 }
@@ -128,45 +123,33 @@ export class Conversation {
     this.#commands = bare.filter((each) => !routines.has(each));
   }
 
-  lines(path: Path | undefined, faults: readonly FaultLine[]): readonly Line[] {
+  lines(path: Path | undefined, faults: readonly FaultLine[], healthy: HealthyTraffic): readonly Line[] {
     const outages = nearestOutages(faults);
+    const reconnects = this.#reconnects(path, outages).filter(({ index }) => index > healthy.bootEndIndex);
+    const nearby = [
+      ...reconnects.flatMap((start, nth) => this.#handshakeLines(start, Rank.important + nth)),
+      ...(path === undefined ? [] : this.#nextToPath(path)),
+    ];
+    // After the next healthy message, the two have moved on.
+    const isCurrent = ({ index }: Line) => healthy.isSuspect(index) || index < (path?.sentIndex ?? 0);
     return [
       ...(this.#story.isMissing || !path?.main.length ? this.#nextToViolation() : []),
-      ...(path === undefined ? [] : this.#nextToPath(path)),
-      ...this.#reconnects(path, outages).flatMap((start, nth) => this.#handshakeLines(start, Rank.important + nth)),
+      ...nearby.filter(isCurrent),
     ];
   }
 
-  /** If a client is stuck: the last write of each side, the last message, and how the connection of that message ended. */
-  lastWords(): readonly Line[] {
+  /** If a client is stuck: the message before the stall, the end of its connection, and an unanswered request. */
+  lastWords(path: Path | undefined): readonly Line[] {
     const story = this.#story;
-    const { entries, finding, victim, isClient, nameOf } = story;
-    if (finding.kind !== 'stuck' || !isClient(victim)) return [];
-    const lastWrites = this.hop.flatMap((node) => {
-      const own = this.#transfers.filter(({ from }) => from === node);
-      const last = own.at(-1);
-      if (last === undefined) return [];
-      const keyOf = (each: Transfer) => `${shapeOf(story, each)} ${each.ids}`;
-      const start = own.findLastIndex((each) => keyOf(each) !== keyOf(last)) + 1;
-      const repeats =
-        own[start] === last
-          ? 'its last write'
-          : `${own.length - start} times, until ${formatTime(itemAt(entries, last.index).atUs)}; nothing else`;
-      return transferLine(story, itemAt(own, start), Rank.essential, `${repeats} to ${nameOf(last.to)}`);
-    });
-    const lastMessage = this.#messages.at(-1);
-    const isEnd = ({ what, name, detail }: TraceEntry) =>
-      what === 'socket' && detail.connection === lastMessage?.connection && ['close', 'eof', 'error'].includes(name);
-    const ends = groupBy(indicesOf(story, isEnd), (index) => itemAt(entries, index).node);
+    if (story.finding.kind !== 'stuck' || !story.isClient(story.victim)) return [];
+    const message = this.#messages.findLast(({ index }) => path === undefined || index < path.sentIndex);
+    const last = this.#commands.at(-1);
+    const isUnanswered =
+      last?.isRequest && !this.#transfers.some((each) => each.index > last.index && each.ids.length > 0);
     return [
-      ...lastWrites,
-      ...this.#droppedRequests()
-        .slice(-1)
-        .map((each) => transferLine(story, each, Rank.essential, 'not repeated after the reconnect')),
-      ...(lastMessage === undefined
-        ? []
-        : [transferLine(story, lastMessage, Rank.important, `its last message to ${nameOf(lastMessage.to)}`)]),
-      ...ends.map(([index]) => ({ index, rank: Rank.important, text: describeEvent(itemAt(entries, index), nameOf) })),
+      ...(message === undefined ? [] : [transferLine(story, message, Rank.important)]),
+      ...(message === undefined ? [] : connectionEnd(story, message, Rank.important)),
+      ...(isUnanswered ? [transferLine(story, last, Rank.important, 'no reply')] : []),
     ];
   }
 
@@ -185,10 +168,9 @@ export class Conversation {
           .filter(({ readIndex }) => readIndex !== undefined)
           .slice(-1)
       : [];
-    return [
-      ...this.#lines([exposing, ...previous], Rank.important),
-      ...this.#lines(this.#exchangeOf(exposing), Rank.useful),
-    ];
+    // The request for the exposing transfer has the cursor.
+    const [request, ...others] = this.#exchangeOf(exposing);
+    return [...this.#lines([exposing, request, ...previous], Rank.important), ...this.#lines(others, Rank.useful)];
   }
 
   /** The commands around each transfer of the message. If it did not take this hop, the requests of that time. */
@@ -309,28 +291,7 @@ export class Conversation {
     );
     const commands = this.#commands.filter(({ index }) => index > start.index && index < (end?.index ?? index + 1));
     const requests = [start, ...commands].slice(0, maxCommands).filter(({ isRequest }) => isRequest);
-    return groupBy(requests, (each) => shapeOf(this.#story, each)).map(([first]) => first);
-  }
-
-  /** The requests of the first handshake that no intact connection has had since the last message arrived. */
-  #droppedRequests(): readonly Transfer[] {
-    const story = this.#story;
-    const progressIndex = this.#messages.findLast(({ readIndex }) => readIndex !== undefined)?.index ?? 0;
-    const reconnect = this.#connectionStarts()
-      .slice(1)
-      .find(({ index }) => index > progressIndex);
-    if (reconnect === undefined) return [];
-    const broken = new Set(
-      story.entries.map(({ what, name, detail }) => what === 'socket' && name === 'error' && detail.connection),
-    );
-    const later = this.#transfers.filter(
-      ({ index, isRequest, connection = '' }) => isRequest && index >= reconnect.index && !broken.has(connection),
-    );
-    const shapes = new Set(later.flatMap((each) => shapesOf(story, each)));
-    const first = this.#requestsFrom(itemAt(this.#transfers, 0), Number.POSITIVE_INFINITY).filter(
-      ({ index }) => index < reconnect.index,
-    );
-    return later.length === 0 ? [] : first.filter((each) => shapesOf(story, each).some((shape) => !shapes.has(shape)));
+    return groupBy(requests, (each) => shapeOf(textOf(this.#story, each))).map(([first]) => first);
   }
 
   /** The first transfer of each connection. A connection that begins with an HTTP upload is no subscription. */
@@ -377,7 +338,7 @@ function backendRequests(story: Story, { to, readIndex }: Transfer): readonly Tr
   const caused = transfers.filter(
     ({ index, from, isRequest, ids }) => from === to && isRequest && ids.length === 0 && isSoon(index),
   );
-  return groupBy(caused, (each) => shapeOf(story, each))
+  return groupBy(caused, (each) => shapeOf(textOf(story, each)))
     .map(([first]) => first)
     .slice(0, 3);
 }

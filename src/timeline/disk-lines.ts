@@ -20,7 +20,7 @@ interface Copy {
   readonly steps: Line[];
 }
 
-/** On each node: every deletion of a copy, and the history of the first and the last copy. */
+/** On each node: the deletions of copies, and the history of the first copy. If none is left, also that of the last. */
 export function diskLines(story: Story, { id, sentIndex, main }: Path): readonly Line[] {
   const { entries, finding, followed, isMissing } = story;
   const writes = indicesOf(story, (entry) => offsetOfMessage(entry, id) !== undefined, Math.max(0, sentIndex));
@@ -35,8 +35,8 @@ export function diskLines(story: Story, { id, sentIndex, main }: Path): readonly
       finding.kind === 'duplicated' || followed.length > 1 ? Rank.important : Rank.useful,
     );
     return [
-      ...deletions.map((line) => ({ ...line, rank: isMissing ? Rank.essential : Rank.useful })),
-      ...firstAndLast(copies).flatMap((copy) => [
+      ...deletions.map((line) => ({ ...line, rank: line.rank + (isMissing ? 0 : Rank.useful) })),
+      ...(isGone ? firstAndLast(copies) : copies.slice(0, 1)).flatMap((copy) => [
         { ...writeLine(story, id, copy), rank: writeRank + offPath },
         ...firstAndLast(copy.steps).map((line) => ({ ...line, rank: stepRank + offPath })),
       ]),
@@ -57,11 +57,14 @@ function followCopies(story: Story, id: MessageId, writes: readonly number[]) {
     if (destroyed !== undefined) live = live.filter((copy) => !destroys(entry, copy, id));
     if (entry.what === 'data-loss' && [destroyed, ...live].some((copy) => copy?.file === entry.detail.file)) {
       const powerLossIndex = entries.findLastIndex(({ what, event }) => what === 'power-loss' && event === entry.event);
-      deletions.push(...weaknessLines(story, index), faultLine(story, powerLossIndex));
+      const lines = [...weaknessLines(story, index), faultLine(story, powerLossIndex)];
+      deletions.push(...lines.map((line) => ({ ...line, rank: Rank.essential })));
     } else if (destroyed !== undefined) {
       const line = operationLine(story, index);
       const remaining = live[0] === undefined ? '' : `; ${live[0].file} still has it`;
-      deletions.push({ ...line, text: `${line.text}  (${destroyed.file} had ${id}${remaining})` });
+      const isSnapshot = entry.name === 'rename' && live.some(({ file }) => file === diskArgumentsOf(entry)[0]);
+      const rank = isSnapshot ? Rank.background : live.length > 0 ? Rank.important : Rank.essential;
+      deletions.push({ ...line, rank, text: `${line.text}  (${destroyed.file} had ${id}${remaining})` });
     }
     for (const copy of live) advance(story, copy, index);
     const offset = offsetOfMessage(entry, id);

@@ -1,4 +1,4 @@
-/** Rule 2: the faults, and programs that exit by themselves. A fault that hits the path is always shown. */
+/** Rule 2: the faults, and programs that exit by themselves. A fault of the path is shown, or at least named. */
 import { itemAt, lastOf } from '../base/lists.ts';
 import type { MessageId, NodeId } from '../contract/index.ts';
 import { templateOf } from '../programs/routine-output.ts';
@@ -13,11 +13,15 @@ import {
   sidesOf,
   type TraceEntry,
 } from '../simulator/index.ts';
+import type { HealthyTraffic } from './healthy-traffic.ts';
 import { formatTime, groupBy, indicesOf, type Line, offsetOfMessage, Rank, type Story } from './story.ts';
 
 /** One line stands for a fault and its end. */
 export interface FaultLine extends Line {
+  /** The text without times and losses. */
+  readonly title: string;
   readonly endIndex: number | undefined;
+  readonly isOfPath?: boolean;
   /** Whether it ends a process or its connections. */
   readonly isOutage: boolean;
   /** Whether a program has exited without a signal. */
@@ -27,8 +31,7 @@ export interface FaultLine extends Line {
 /** Up to this many faults are all worth a line, as in a shrunk failure. */
 const fewFaults = 5;
 
-/** Further faults of the path share one line for each kind and node. */
-const maxSingleFaults = 8;
+const maxNamedFaults = 3;
 
 /** A server off the path may still matter, as a replica that lacks the message does. */
 const maxServerFaults = 3;
@@ -37,7 +40,12 @@ const maxServerFaults = 3;
  * The exits, then the faults of the path from the nearest on, then the others. `moments` are the entries that the story
  * cannot do without. `nodes` are the nodes on its path.
  */
-export function faultLines(story: Story, moments: readonly number[], nodes: ReadonlySet<NodeId>): readonly FaultLine[] {
+export function faultLines(
+  story: Story,
+  moments: readonly number[],
+  nodes: ReadonlySet<NodeId>,
+  healthy: HealthyTraffic,
+): readonly FaultLine[] {
   const { entries, finding, isClient } = story;
   const { exits, faults } = faultsOf(story);
   const timesUs = [...moments, ...exits.map(({ index }) => index)].map((index) => itemAt(entries, index).atUs);
@@ -55,32 +63,30 @@ export function faultLines(story: Story, moments: readonly number[], nodes: Read
     .map(({ fault }) => fault);
   const ofPath = nearest.filter((fault) => hits(fault, (node) => nodes.has(node)));
   const others = nearest.filter((fault) => !hits(fault, (node) => nodes.has(node)));
-  const ofServers = others.filter((fault) => hits(fault, (node) => !isClient(node))).slice(0, maxServerFaults);
-  const otherRank = faults.length <= fewFaults ? Rank.useful : Number.POSITIVE_INFINITY;
+  const isSuspect = ({ index, endIndex }: FaultLine) => healthy.isSuspect(index, endIndex);
+  const suspects = ofPath.filter((fault, nth) => nth === 0 || isSuspect(fault)).slice(0, fewFaults);
+  const ofServers = others.filter((fault) => isSuspect(fault) && hits(fault, (node) => !isClient(node)));
+  const rankOf = (fault: FaultLine) => {
+    if (suspects.includes(fault)) return Rank.essential;
+    if (ofServers.slice(0, maxServerFaults).includes(fault)) return Rank.important;
+    const isAfterwards = !healthy.isSuspect(fault.index, entries.length);
+    if (faults.length > fewFaults || isAfterwards) return Number.POSITIVE_INFINITY;
+    return ofPath.includes(fault) ? Rank.important : Rank.useful;
+  };
   return [
     ...exits,
-    ...ofPath.slice(0, maxSingleFaults),
-    ...joinByKind(story, ofPath.slice(maxSingleFaults)),
-    ...others.map((fault) => ({ ...fault, rank: ofServers.includes(fault) ? Rank.important : otherRank })),
+    ...ofPath.map((fault) => ({ ...fault, rank: rankOf(fault), isOfPath: true })),
+    ...others.map((fault) => ({ ...fault, rank: rankOf(fault) })),
   ];
 }
 
-function joinByKind({ entries }: Story, faults: readonly FaultLine[]): readonly FaultLine[] {
-  const kindOf = ({ index }: FaultLine) => {
-    const { what, name, node } = itemAt(entries, index);
-    return `${what} ${name} ${node}`;
-  };
-  return groupBy(
-    faults.toSorted((a, b) => a.index - b.index),
-    kindOf,
-  ).map((same) => {
-    if (same.length === 1) return same[0];
-    const lastUs = itemAt(entries, lastOf(same).index).atUs;
-    return {
-      ...same[0],
-      text: `${same[0].text} (the first of ${same.length} such faults, up to ${formatTime(lastUs)})`,
-    };
-  });
+/** Stands for the faults without a line, and names those of the path. `omitted` is in the order of the trace. */
+export function describeOmitted({ entries }: Story, omitted: readonly FaultLine[]): string {
+  const until = formatTime(itemAt(entries, lastOf(omitted).index).atUs);
+  const count = omitted.length === 1 ? '1 other fault is' : `${omitted.length} other faults, up to ${until}, are`;
+  const titles = [...new Set(omitted.filter(({ isOfPath }) => isOfPath).map(({ title }) => title))];
+  const named = [...titles.slice(0, maxNamedFaults), ...(titles.length > maxNamedFaults ? ['…'] : [])];
+  return `(${count} not shown${named.length === 0 ? '' : `: ${named.join('; ')}`})`;
 }
 
 /** The two outages that are nearest to the story. `faults` come from `faultLines`. */
@@ -100,7 +106,10 @@ export function preemptionLines(story: Story): readonly Line[] {
 }
 
 /** A program that exits again and again with the same error has one line. */
-function faultsOf(story: Story): { readonly exits: readonly FaultLine[]; readonly faults: readonly FaultLine[] } {
+export function faultsOf(story: Story): {
+  readonly exits: readonly FaultLine[];
+  readonly faults: readonly FaultLine[];
+} {
   const { entries } = story;
   const reasons = new Map<NodeId, TraceEntry>();
   const signalled = new Set<NodeId>();
@@ -123,7 +132,7 @@ function faultsOf(story: Story): { readonly exits: readonly FaultLine[]; readonl
     return {
       ...line,
       isOwnExit: true,
-      rank: nth < maxSingleFaults || nth === all.length - 1 ? Rank.essential : Rank.useful,
+      rank: nth < fewFaults || nth === all.length - 1 ? Rank.essential : Rank.useful,
       text: line.text + repeats,
     };
   });
@@ -161,7 +170,7 @@ export function faultLine(
       : `, ${endsProcess ? 'and restarts at' : 'until'} ${formatTime(itemAt(entries, endIndex).atUs)}`;
   const isOutage = endsProcess || entry.what === 'cut' || operation?.kind === 'disconnect';
   const text = start + end + describeLosses(story, index);
-  return { index, endIndex, isOutage, rank: Rank.essential, text, isFault: true };
+  return { index, title: start, endIndex, isOutage, rank: Rank.essential, text, isFault: true };
 }
 
 /** The data that a power loss has taken. A file that had the followed message comes first. */

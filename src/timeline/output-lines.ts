@@ -1,69 +1,26 @@
 /** Rule 3, within a node: what its process prints and reports next to the story. */
 import { itemAt } from '../base/lists.ts';
 import type { NodeId } from '../contract/index.ts';
-import { isRoutine, templateOf } from '../programs/routine-output.ts';
-import { describeEvent, printable } from '../run/trace/describe.ts';
+import { describeEvent } from '../run/trace/describe.ts';
 import { isEvent } from '../run/trace/event-list.ts';
 import { idFinder, isTcpPacket } from '../run/trace/mentions.ts';
 import { isObservation, isPacketEntry, operationOf, type TraceEntry } from '../simulator/index.ts';
+import { outputOf } from './acts.ts';
 import { broadcastOf, describeReport } from './path-lines.ts';
 import { deliveredId, firstAndLast, groupBy, indicesOf, type Line, Rank, type Story } from './story.ts';
 import { shorten } from './transfer-text.ts';
 
-const alarming = /err|wa?rn|fail|unable|fatal|panic|exception|corrupt|truncat|invalid|drop|discard|refus|time.?out/i;
-
-/** Python indents the source of a frame by four spaces. The line of an exit has the frame that matters. */
-const stackLine = /^(\s+(at|File) | {4}|\t|\s*$|Traceback \(|goroutine \d|created by |[\w/]+\.\S+\(.*\)$)/;
-
-const maxLinesOfSteps = 6;
-const ranksOfOtherLines = [Rank.important, Rank.useful, Rank.background];
-
-/**
- * What the nodes print in the `steps` of the story, or about a followed message. Of their other lines, the nearest that
- * sound like a problem, unless the node has printed them before the first message.
- */
-export function outputLines(story: Story, steps: readonly number[], nodes: ReadonlySet<NodeId>): readonly Line[] {
-  const { entries, followed, messages, nameOf } = story;
-  const idsIn = idFinder(messages.keys());
-  const workloadIndex = entries.findIndex((entry) => broadcastOf(entry) !== undefined);
-  const printed = entries.flatMap((entry, index) => {
-    if (!isObservation(entry, 'printed') || !nodes.has(entry.node)) return [];
-    const { node, atUs } = entry;
-    const distanceUs = Math.min(...steps.map((step) => Math.abs(itemAt(entries, step).atUs - atUs)));
-    const isInStep = steps.some((step) => itemAt(entries, step).node === node && itemAt(entries, step).atUs === atUs);
-    const lines = entry.detail[0].split('\n').filter((line) => !stackLine.test(line) && !isRoutine(line));
-    return lines.map((line) => {
-      const ids = idsIn(Buffer.from(line));
-      const isNamed = ids.some((id) => followed.includes(id));
-      const isOnPath = isNamed || (isInStep && ids.length === 0 && index > workloadIndex);
-      return { index, node, line, isOnPath, weight: isNamed ? 0 : alarming.test(line) ? 1 : 2, distanceUs };
-    });
-  });
-  type Printed = (typeof printed)[number];
-  const byRelevance = (a: Printed, b: Printed) => a.weight - b.weight || a.distanceUs - b.distanceUs;
-  const onPath: Printed[] = [];
-  const others: Printed[] = [];
-  for (const same of groupBy(printed, ({ node, line }) => `${node} ${templateOf(line)}`)) {
-    const own = same.filter(({ isOnPath }) => isOnPath);
-    if (own.length > 0) onPath.push(...firstAndLast(own));
-    else if (same[0].index > workloadIndex && alarming.test(same[0].line))
-      others.push(itemAt(same.toSorted(byRelevance), 0));
-  }
-  const lineOf = ({ index, node, line }: Printed, rank: number) => ({
-    index,
-    rank,
-    text: `${nameOf(node)} prints: ${shorten(printable(line).trim())}`,
-  });
-  return [
-    ...onPath
-      .sort(byRelevance)
-      .slice(0, maxLinesOfSteps)
-      .map((each) => lineOf(each, Rank.essential)),
-    ...others
-      .sort(byRelevance)
-      .slice(0, ranksOfOtherLines.length)
-      .map((each, nth) => lineOf(each, itemAt(ranksOfOtherLines, nth))),
-  ];
+/** The first and the last line in which each node prints the id of a followed message. Rule 4 has other output. */
+export function outputLines(story: Story, nodes: ReadonlySet<NodeId>): readonly Line[] {
+  const idsIn = idFinder(story.followed);
+  const naming = outputOf(story, nodes).filter(({ text }) => idsIn(Buffer.from(text)).length > 0);
+  return groupBy(naming, ({ node }) => node)
+    .flatMap(firstAndLast)
+    .map(({ index, node, text }) => ({
+      index,
+      rank: Rank.important,
+      text: `${story.nameOf(node)} prints: ${shorten(text)}`,
+    }));
 }
 
 const stateReports = ['connected', 'disconnected', 'subscribed', 'unsubscribed', 'resumed', 'truncated', 'restored'];
@@ -105,7 +62,7 @@ export function stateLines(story: Story): readonly Line[] {
         deliveredId(entry) === (finding.related ?? deliveredId(entry)),
     ),
     ...last(Rank.essential, takesPosition),
-    ...last(Rank.important, (entry) => isProgress(entry) && finding.kind === 'stuck'),
+    ...last(Rank.useful, (entry) => isProgress(entry) && finding.kind === 'stuck'),
     ...last(Rank.important, (entry) => entry.node === victim && isMembership(entry) && finding.room !== undefined),
     ...changes.flatMap((kind) =>
       last(Rank.important, (entry) => isMembership(entry) && operationOf(entry)?.kind === kind),

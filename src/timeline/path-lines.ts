@@ -5,7 +5,7 @@ import { firstReadNumber } from '../run/recovery/final-read.ts';
 import { countBytes, describeEvent, printable } from '../run/trace/describe.ts';
 import { chainTo, type Transfer } from '../run/trace/transfers.ts';
 import { unusualCharacters } from '../run/workload/body.ts';
-import { isObservation, operationOf, type TraceEntry } from '../simulator/index.ts';
+import { isFault, isObservation, operationOf, type TraceEntry } from '../simulator/index.ts';
 import { deliveredId, firstAndLast, groupBy, indicesOf, type Line, Rank, type Story } from './story.ts';
 import { promptUs, transferLine } from './transfer-text.ts';
 
@@ -81,7 +81,10 @@ export function pathLines(story: Story, path: Path): readonly Line[] {
     ...reportLines(story, path),
     ...main.flatMap((each) => hopLines(story, path, each, isWitness(story, path, each) ? Rank.useful : Rank.essential)),
     ...groupBy(side, ({ from, to }) => `${from} ${to}`).flatMap((group) => {
-      const rank = group[0].from === sender ? Rank.important : isAboutStorage ? Rank.useful : Rank.background;
+      // A sender's retry matters. Between servers, a later transfer is mostly a snapshot.
+      if (group[0].from !== sender)
+        return hopLines(story, path, group[0], isAboutStorage ? Rank.useful : Rank.background);
+      const rank = finding.kind === 'duplicated' ? Rank.essential : Rank.important;
       return firstAndLast(group).flatMap((each) => hopLines(story, path, each, rank));
     }),
     ...violatingRead(story, path.id),
@@ -109,7 +112,7 @@ function hopLines(
     isFault: true,
   }));
   const lines = [...faultLines, transferLine(story, transfer, rank)];
-  if (readIndex === undefined) return lines;
+  if (readIndex === undefined) return [...lines, ...connectionEnd(story, transfer, rank)];
   const goesOn =
     receivers.has(to) || carriers.some((next) => next.from === to && next.to !== sender && next.index > readIndex);
   const isLate = itemAt(entries, readIndex).atUs - itemAt(entries, index).atUs > promptUs;
@@ -132,6 +135,25 @@ function hopLines(
   const text = `${nameOf(to)} receives ${ids.join(', then ')} from ${nameOf(from)}${manner}`;
   const read = { index: readIndex, rank: rank + (!goesOn ? 0 : matters ? 1 : Rank.background), text };
   return [...lines, read, ...(goesOn ? [] : failedCalls(story, readIndex))];
+}
+
+/** Who has ended the transfer's connection, and when. Empty if it is open, or if the line of a fault says it. */
+export function connectionEnd(story: Story, transfer: Transfer, rank: number): readonly Line[] {
+  const { entries, nameOf } = story;
+  const { from, to } = transfer;
+  const index = endOfConnection(story, transfer);
+  const end = entries[index];
+  if (end === undefined) return [];
+  const isCause = (entry: TraceEntry) => entry.atUs === end.atUs && isFault(entry) && [from, to].includes(entry.node);
+  return entries.slice(0, index).some(isCause) ? [] : [{ index, rank, text: describeEvent(end, nameOf) }];
+}
+
+/** The first entry in which either side closes the transfer's connection, or loses it. -1 if there is none. */
+export function endOfConnection({ entries }: Story, { connection }: Transfer): number {
+  return entries.findIndex(
+    ({ what, name, detail }) =>
+      what === 'socket' && detail.connection === connection && ['close', 'eof', 'error'].includes(name),
+  );
 }
 
 /** A write that fails is no transfer, but its error may be the reason why a message goes no further. */
@@ -163,7 +185,7 @@ function reportLines(story: Story, { id, sentIndex }: Path): readonly Line[] {
     if (entry.name === 'outcome')
       return finding.kind === 'lost'
         ? Rank.essential
-        : finding.kind === 'out-of-order'
+        : finding.kind === 'out-of-order' || finding.kind === 'stuck'
           ? Rank.background
           : Rank.important;
     return isNamed(entry) ? Rank.essential : isMissing ? Rank.important : Rank.background;

@@ -1,12 +1,13 @@
 /**
- * The timeline of a finding: a slice of the trace. Three rules propose lines, each with a rank, and the best ones are
- * shown in the order of the trace. Faults of the path and deletions of the message are always shown.
+ * The timeline of a finding: a slice of the trace. Four rules propose lines, each with a rank, and the best ones are
+ * shown in the order of the trace. The nearest faults and the loss of the message's last copy are always shown.
  *
  * 1. The writes and reads that carry the finding's messages: `path-lines.ts`, `disk-lines.ts`, `list-lines.ts`.
  * 2. The faults and preemptions: `fault-lines.ts`.
  * 3. The few commands and reports next to these: `command-lines.ts`, `output-lines.ts`.
+ * 4. The commands and output that differ from healthy traffic: `unusual-lines.ts`.
  */
-import { itemAt, lastOf } from '../base/lists.ts';
+import { itemAt } from '../base/lists.ts';
 import type { MessageId, NodeId } from '../contract/index.ts';
 import type { TimelineStep } from '../run/result.ts';
 import { describeEvent } from '../run/trace/describe.ts';
@@ -14,30 +15,60 @@ import { transfersOf } from '../run/trace/transfers.ts';
 import { isObservation, type TraceEntry } from '../simulator/index.ts';
 import { Conversation, inputsBeforeExits, pendingRequests, suspectHops } from './command-lines.ts';
 import { diskLines } from './disk-lines.ts';
-import { type FaultLine, faultLines, preemptionLines } from './fault-lines.ts';
+import { describeOmitted, type FaultLine, faultLines, preemptionLines } from './fault-lines.ts';
+import { HealthyTraffic } from './healthy-traffic.ts';
 import { describeLastHolder, droppingRead } from './last-holder.ts';
 import { listLines } from './list-lines.ts';
 import { causeLines, outputLines, stateLines } from './output-lines.ts';
+import { overviewLines } from './overview.ts';
 import { broadcastOf, type Path, pathLines, pathOf } from './path-lines.ts';
-import { deliveredId, formatTime, groupBy, type Line, Rank, type Story } from './story.ts';
+import { deliveredId, groupBy, type Line, Rank, type Story } from './story.ts';
+import { unusualLines } from './unusual-lines.ts';
 
-/** By rank: a line is added while the timeline has fewer lines than this. Lines that are always shown do not count. */
-const roomByRank = [22, 17, 13, 10];
+/** By rank: a line is added while the timeline has fewer lines than this. */
+const roomByRank = [20, 13, 10, 7];
 
-type Given = Pick<Story, 'finding' | 'entries' | 'nameOf' | 'isClient' | 'processOf'>;
+/** Within their rank, this many lines of rule 4 come first, and the others last. */
+const promisedUnusualLines = 3;
+
+export type Given = Pick<Story, 'finding' | 'entries' | 'nameOf' | 'isClient' | 'processOf'>;
 
 /** `given` has all entries that were kept. `isComplete` says whether they reach the end of the run. */
 export function sliceOf(given: Given, isComplete: boolean): readonly TimelineStep[] {
   const until = (lastEvent: number) =>
     storyOf({ ...given, entries: given.entries.filter(({ event }) => event <= lastEvent) });
-  const story = until(given.finding.event);
-  const [id] = story.followed;
-  if (!story.isMissing || id === undefined) return withRemark(stepsOf(story), describeCrash(story));
+  const story = until(lastEventOf(given));
   const whole = story.entries.length === given.entries.length ? story : storyOf(given);
+  const [id] = story.followed;
+  if (!story.isMissing || id === undefined) return withRemark(stepsOf(story, whole), describeCrash(story));
   const path = pathOf(whole, id);
   const decidingEvent = decidingEventOf(whole, path);
-  const steps = stepsOf(decidingEvent > given.finding.event ? until(decidingEvent) : story);
+  const steps = stepsOf(decidingEvent > given.finding.event ? until(decidingEvent) : story, whole);
   return withRemark(steps, describeCrash(story) ?? (isComplete ? describeLastHolder(whole, path) : undefined));
+}
+
+/** The timeline of a run without a finding. `given.finding` only marks the end of the run. */
+export function overviewOf(given: Given): readonly TimelineStep[] {
+  const story = storyOf(given);
+  const lines = overviewLines(story);
+  const tags = connectionTags(story, lines);
+  return lines.map((line) => stepOf(story, line, line.text + (tags.get(line) ?? '')));
+}
+
+/** The audit says nothing about a client that was stuck before it. Its readers are the clients that boot last. */
+function lastEventOf({ entries, finding, isClient }: Given): number {
+  const {
+    kind,
+    event,
+    nodes: [victim = 0],
+  } = finding;
+  if (kind !== 'stuck' || !isClient(victim)) return event;
+  const healEvent = entries.findLast(({ what }) => what === 'heal')?.event ?? event;
+  const boots = entries.filter(({ what, node }) => what === 'boot' && isClient(node));
+  const firstBoots = groupBy(boots, ({ node }) => node).map(([first]) => first);
+  const readers = firstBoots.filter((boot) => boot.event > healEvent);
+  if (readers[0] === undefined || readers.some(({ node }) => node === victim)) return event;
+  return Math.min(event, readers[0].event - 1);
 }
 
 /**
@@ -73,7 +104,7 @@ function withRemark(steps: readonly TimelineStep[], remark: string | undefined):
   return steps.map((step) => (step.mark === 'violation' && remark !== undefined ? { ...step, remark } : step));
 }
 
-function stepsOf(story: Story): readonly TimelineStep[] {
+function stepsOf(story: Story, whole: Story): readonly TimelineStep[] {
   const { entries, finding } = story;
   const paths = story.followed.map((id) => pathOf(story, id));
   const ofDisks = paths.flatMap((path) => diskLines(story, path));
@@ -85,8 +116,7 @@ function stepsOf(story: Story): readonly TimelineStep[] {
     ...(!isOverdue(story) && (finding.kind === undefined || paths.length === 0) ? causeLines(story) : []),
   ];
   const conversations = suspectHops(story, paths[0]).map((hop) => new Conversation(story, hop));
-  const ofStall = conversations.slice(0, 1).flatMap((each) => each.lastWords());
-  const moments = essentialsOf([...ofFinding, ...ofStall]);
+  const moments = essentialsOf(ofFinding);
   const nodes = new Set([
     story.victim,
     ...conversations.flatMap(({ hop }) => hop),
@@ -97,29 +127,29 @@ function stepsOf(story: Story): readonly TimelineStep[] {
   if (paths[0]?.receivers.size === 0)
     for (const entry of entries) if (deliveredId(entry) !== undefined) nodes.add(entry.node);
   for (const shared of Array.from(nodes, story.processOf)) nodes.add(shared);
-  const faults = faultLines(story, moments, nodes);
+  // Something that never comes is missing until the end.
+  const steps = finding.kind === 'stuck' ? [...moments, entries.length - 1] : moments;
+  const healthy = new HealthyTraffic(story, whole.entries, steps);
+  const faults = faultLines(story, moments, nodes, healthy);
+  const unusual = unusualLines(story, { whole, healthy, nodes, moments, faults });
   // If a disk has lost the message, the network explains little.
   const demotion = ofDisks.some(({ rank, isFault }) => isFault && rank === Rank.essential) ? Rank.useful : 0;
-  const lines = select(
-    [
-      ...ofStall,
-      ...ofFinding,
-      ...faults,
-      ...preemptionLines(story),
-      ...inputsBeforeExits(story, faults),
-      ...pendingRequests(story, faults),
-      ...conversations.flatMap((each, nth) =>
-        each.lines(paths[0], faults).map((line) => ({ ...line, rank: line.rank + nth + demotion })),
-      ),
-    ],
-    essentialsOf([...faults, ...ofDisks]),
+  const commands = conversations.flatMap((each, nth) =>
+    each.lines(paths[0], faults, healthy).map((line) => ({ ...line, rank: line.rank + nth + demotion })),
   );
-  // A program reacts to a transfer when it reads it, even if that read has no line.
-  const shown = new Set(lines.map(({ index }) => index));
-  const reads = story.transfers.flatMap(({ index, readIndex }) => (shown.has(index) ? (readIndex ?? []) : []));
-  const steps = lines.flatMap(({ index, isFault }) => (isFault ? [] : index));
-  const output = outputLines(story, [...steps, ...reads], nodes);
-  return toSteps(story, select([...lines, ...output], [...shown, ...essentialsOf(output)]), faults);
+  const proposed = [
+    ...unusual.slice(0, promisedUnusualLines),
+    ...faults,
+    ...preemptionLines(story),
+    ...inputsBeforeExits(story, faults),
+    ...pendingRequests(story, faults),
+    ...(conversations[0]?.lastWords(paths[0]) ?? []),
+    ...commands,
+    ...outputLines(story, nodes),
+    ...ofFinding,
+    ...unusual.slice(promisedUnusualLines),
+  ];
+  return toSteps(story, select(proposed, essentialsOf([...faults, ...ofDisks])), faults);
 }
 
 function essentialsOf(lines: readonly Line[]): readonly number[] {
@@ -137,7 +167,8 @@ function storyOf(given: Given): Story {
     entries.flatMap((entry) => broadcastOf(entry) ?? []).map(({ message }) => [message.id, message]),
   );
   const messageId =
-    finding.messageId ?? (kind === 'stuck' ? firstStalledMessage(untilExit(entries, victim), victim) : undefined);
+    finding.messageId ??
+    (kind === 'stuck' ? firstStalledMessage(untilExit(entries, victim), victim, isClient(victim)) : undefined);
   return {
     ...given,
     messages,
@@ -159,7 +190,7 @@ function untilExit(entries: readonly TraceEntry[], victim: NodeId): readonly Tra
  * A stuck run names no message. This is the first one that was sent after the last one that reached the victim. If
  * possible, it is none that the victim has sent successfully.
  */
-function firstStalledMessage(entries: readonly TraceEntry[], victim: NodeId): MessageId | undefined {
+function firstStalledMessage(entries: readonly TraceEntry[], victim: NodeId, isClient: boolean): MessageId | undefined {
   const ofVictim = entries.filter(({ node }) => node === victim);
   const deliveries = (ofVictim.some(deliveredId) ? ofVictim : entries).filter((entry) =>
     isObservation(entry, 'delivered'),
@@ -176,23 +207,26 @@ function firstStalledMessage(entries: readonly TraceEntry[], victim: NodeId): Me
   const confirmed = new Set(
     ofVictim.map((entry) => isObservation(entry, 'outcome') && entry.detail[2] === 'accepted' && entry.detail[1]),
   );
-  return (stalled.find(({ message }) => !confirmed.has(message.id)) ?? stalled[0] ?? unsent)?.message.id;
+  // The others may get everything, and the victim nothing at all.
+  const unseen = ofVictim.some(deliveredId) || !isClient ? undefined : sent.find((each) => !own.includes(each));
+  return (stalled.find(({ message }) => !confirmed.has(message.id)) ?? stalled[0] ?? unsent ?? unseen)?.message.id;
 }
 
-/** An entry has one line: the first that was proposed, with the best rank of all. `kept` entries need no room. */
+/** An entry has one line: the first that was proposed, with the best rank of all. `kept` entries are always shown. */
 function select(proposed: readonly Line[], kept: readonly number[]): readonly Line[] {
   const lines = groupBy(proposed, ({ index }) => index).map((same) =>
     same.reduce((best, line) => (line.rank < best.rank ? line : best)),
   );
+  const keptLines = lines.filter(({ index }) => kept.includes(index));
   const fitting = lines
     .filter(({ index }) => !kept.includes(index))
     .sort((a, b) => a.rank - b.rank)
-    .filter(({ rank }, nth) => nth < (roomByRank[rank] ?? 0));
-  return [...lines.filter(({ index }) => kept.includes(index)), ...fitting].sort((a, b) => a.index - b.index);
+    .filter(({ rank }, nth) => nth + (rank === Rank.essential ? 0 : keptLines.length) < (roomByRank[rank] ?? 0));
+  return [...keptLines, ...fitting].sort((a, b) => a.index - b.index);
 }
 
 function toSteps(story: Story, lines: readonly Line[], faults: readonly FaultLine[]): readonly TimelineStep[] {
-  const { entries, finding, nameOf } = story;
+  const { entries, finding } = story;
   const isViolating = ({ index }: Line) => {
     const { what, name, event } = itemAt(entries, index);
     if (name === 'readReturned') return true;
@@ -213,36 +247,33 @@ function toSteps(story: Story, lines: readonly Line[], faults: readonly FaultLin
     .filter(({ index }) => index <= (violating?.index ?? index))
     .map((line): TimelineStep => {
       const entry = itemAt(entries, line.index);
-      const { atUs, event, node, other } = entry;
       const skips =
         line === exposing && story.isMissing && finding.related !== undefined && deliveredId(entry) === finding.related;
       const text = `${line.text}${skips ? `, without ${finding.messageId} before it` : ''}${tags.get(line) ?? ''}`;
-      const mark = line === violating ? 'violation' : line.isFault ? 'fault' : undefined;
-      return {
-        atUs,
-        event,
-        text,
-        mark,
-        detail: describeEvent(entry, nameOf),
-        nodes: [node, other].filter((id) => id !== 0).map(Math.abs),
-      };
+      const step = stepOf(story, line, text);
+      return line === violating ? { ...step, mark: 'violation' } : step;
     });
   const shown = new Set(lines.map(({ index }) => index));
-  const omitted = faults
-    .filter(({ index }) => !shown.has(index))
-    .sort((one, other) => one.index - other.index)
-    .map(({ index }) => itemAt(entries, index));
-  if (omitted.length > 0) {
-    const { atUs, event } = itemAt(omitted, 0);
+  const omitted = faults.filter(({ index }) => !shown.has(index)).sort((one, other) => one.index - other.index);
+  if (omitted[0] !== undefined) {
+    const { atUs, event } = itemAt(entries, omitted[0].index);
     const later = steps.findIndex((step) => step.event > event);
-    const count =
-      omitted.length === 1
-        ? '1 other fault is'
-        : `${omitted.length} other faults, up to ${formatTime(lastOf(omitted).atUs)}, are`;
-    steps.splice(later < 0 ? steps.length : later, 0, { atUs, event, text: `(${count} not shown)`, mark: undefined });
+    steps.splice(later < 0 ? steps.length : later, 0, {
+      atUs,
+      event,
+      text: describeOmitted(story, omitted),
+      mark: undefined,
+    });
   }
   if (violating !== undefined) return steps;
   return [...steps, { atUs: finding.atUs, event: finding.event, text: describeEnd(story), mark: 'violation' }];
+}
+
+function stepOf({ entries, nameOf }: Story, { index, isFault }: Line, text: string): TimelineStep {
+  const entry = itemAt(entries, index);
+  const { atUs, event, node, other } = entry;
+  const nodes = [node, other].filter((id) => id !== 0).map(Math.abs);
+  return { atUs, event, text, mark: isFault ? 'fault' : undefined, detail: describeEvent(entry, nameOf), nodes };
 }
 
 /** If the lines show several connections between two nodes, each gets its number. */

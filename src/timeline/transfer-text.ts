@@ -90,17 +90,9 @@ export function isHeartbeat(story: Story, transfer: Transfer): boolean {
   return commandsOf(story, transfer).every((command) => command.isHeartbeat);
 }
 
-/** For each command, a key that is equal if commands differ only in numbers, random ids and messages. */
-export function shapesOf(story: Story, transfer: Transfer): readonly string[] {
-  const { content } = transfer;
-  if (!(content instanceof Uint8Array)) return [content.kind];
-  return commandsOf(story, transfer).map(({ text }) =>
-    text.replace(/[\w-]*(\d|…)[\w…-]*|[\w-]{20,}|(?<==)[\w-]+/g, '#'),
-  );
-}
-
-export function shapeOf(story: Story, transfer: Transfer): string {
-  return shapesOf(story, transfer).join('\n');
+/** A key that is equal for texts that differ only in numbers, random ids and messages. */
+export function shapeOf(text: string): string {
+  return text.replace(/[\w-]*(\d|…)[\w…-]*|[\w-]{20,}|(?<==)[\w-]+/g, '#');
 }
 
 /** Headers that say nothing about messages, and credentials. */

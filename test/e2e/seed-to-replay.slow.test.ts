@@ -32,7 +32,7 @@ it('leads from a seed to a file, and from there to the same failure', async () =
 it('replay and shrink take a scenario with a seed', async () => {
   const folder = temporaryFolder({ 'lossy.yaml': lossy, 'calm.yaml': lossy.replace('40%', '0%') });
   const held = await tutti(folder, ['replay', 'calm.yaml:3']);
-  expect(held).toMatchObject({ code: 0, err: expect.stringContaining('calm.yaml:3: does not fail with seed 3') });
+  expect(held).toMatchObject({ code: 0, out: expect.stringMatching(/^✓ {2}held {2}.*seed 3\n/) });
   for (const command of ['replay', 'shrink']) {
     const { code, out } = await tutti(folder, [command, 'lossy.yaml:3']);
     expect(code).toBe(command === 'replay' ? 1 : 0);

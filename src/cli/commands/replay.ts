@@ -3,14 +3,13 @@ import { itemAt } from '../../base/lists.ts';
 import type { ExplainedFailure, Failure } from '../../failures/failure.ts';
 import { type Replay, replay, replayOptionsOf, type Variations } from '../../failures/replay.ts';
 import { markOutputFile } from '../../files/output-marker.ts';
-import { ExitCode, exitCodeOf, mostSevere } from '../../judge/exit-codes.ts';
+import { ExitCode, mostSevere } from '../../judge/exit-codes.ts';
 import { judgementOf, kindOfFinding } from '../../judge/index.ts';
 import { optionFlag } from '../../report/command.ts';
 import { commandLine, replayText } from '../../report/index.ts';
 import type { TimelineStep } from '../../run/index.ts';
-import { type EventFilter, type EventList, eventListOf } from '../../run/trace/event-list.ts';
-import { nearest } from '../../scenario/index.ts';
-import { describeSeed, seedOf } from '../../simulator/random/index.ts';
+import type { EventFilter } from '../../run/trace/event-list.ts';
+import { seedOf } from '../../simulator/random/index.ts';
 import { duration, readQuantity } from '../../values/units.ts';
 import {
   NoFailureError,
@@ -21,6 +20,7 @@ import {
   withErrorsInFile,
 } from '../inputs.ts';
 import { inspectIfAsked, inspectOptions } from '../inspect.ts';
+import { listEvents, stepsJson } from '../list-events.ts';
 import { copyFromMachine } from '../machines/copy.ts';
 import { execOnMachine } from '../machines/exec.ts';
 import { machineOptions } from '../machines/visit.ts';
@@ -34,8 +34,9 @@ import {
   writePictures,
 } from '../pictures.ts';
 import { replayLogs } from '../replay-logs.ts';
+import { replaySeed } from '../replay-seed.ts';
 import { type Terminal, toolVersion } from '../terminal.ts';
-import { openTrace, traceFiles, traceOptions } from '../trace-file.ts';
+import { traceFiles, traceOptions, withTrace } from '../trace-file.ts';
 import { type DecidedReplay, decideReplay } from '../variations.ts';
 
 const replayOptions = {
@@ -69,6 +70,7 @@ export const replayCommand = defineCommand({
   options: replayOptions,
   example: 'tutti replay failures/FILE.json --follow c3',
   details: `If the recorded run holds after a change, eight variations follow: the same faults, with other timing.
+For a scenario whose run holds, it shows the faults and the messages next to them.
 
 Exit codes:
   0   held: the finding is gone, also from the variations, and there is no new one
@@ -117,10 +119,8 @@ export async function replayFailure(given: string, options: ReplayRequest, termi
   try {
     openedFailure = openFailure(given, options);
   } catch (error) {
-    // `git bisect run` needs the same exit code as for a failure file whose bug is fixed.
-    if (!(error instanceof NoFailureError) || json) throw error;
-    terminal.log(error.message);
-    return exitCodeOf(error.judgement);
+    if (!(error instanceof NoFailureError)) throw error;
+    return replaySeed(given, options, listingOptions, terminal);
   }
   const { file, failure, prepared } = openedFailure;
   const outputs = [...traceFiles(options), ...pictureFiles(options)];
@@ -128,37 +128,21 @@ export async function replayFailure(given: string, options: ReplayRequest, termi
   for (const [, output] of outputs) markOutputFile(output, prepared.system.projects ?? []);
   await inspectIfAsked(openedFailure, options, terminal);
   terminal.progress(`${file}  replaying`);
-  const recorded = withErrorsInFile(openedFailure, () => replayWithTrace(openedFailure, options));
-  const listing =
-    until === undefined && follow === undefined ? undefined : listEvents(openedFailure, recorded, listingOptions);
+  const runOptions = withErrorsInFile(openedFailure, () => replayOptionsOf(failure, prepared));
+  const recorded = withErrorsInFile(openedFailure, () =>
+    withTrace(options, runOptions, (tracer) => replay(failure, prepared, tracer)),
+  );
+  const listing = listEvents(runOptions, recorded.violation?.event, listingOptions, terminal);
   const { replayed: result, saved, exitCode } = await decideReplay(openedFailure, recorded, terminal);
   const command = commandLine({ command: 'replay', file, options: { found, protocol, set } });
   if (!json) {
-    if (listing?.isCutShort) terminal.log('the run is long: only its last two million events are listed');
     const { colors } = terminal;
-    terminal.print(replayText(result, { colors, file, protocol, found, toolVersion, listing: listing?.steps, saved }));
+    terminal.print(replayText(result, { colors, file, protocol, found, toolVersion, listing, saved }));
   }
   // Pictures execute the run again. If they fail, their error is the one object that `--json` prints.
   writePictures(failureToDraw(failure, prepared, command), options, terminal);
   if (json) terminal.print(JSON.stringify(replayJson(result, { file, exitCode, listing, saved }), undefined, 2));
   return exitCode;
-}
-
-/** @throws InputError if the trace is incomplete. */
-function replayWithTrace({ failure, prepared }: PreparedFailure, options: ReplayRequest): Replay {
-  const trace = openTrace(options, prepared.system);
-  if (trace === undefined) return replay(failure, prepared);
-  const { scenario, system, mutant, schedule } = replayOptionsOf(failure, prepared);
-  const seed = describeSeed(schedule);
-  try {
-    const replayed = replay(failure, prepared, trace.begin({ scenario, system, schedule, mutant, seed }));
-    trace.end(replayed.result);
-    const problem = trace.close();
-    if (problem !== undefined) throw new InputError([problem]);
-    return replayed;
-  } finally {
-    trace.close();
-  }
 }
 
 /** @throws InputError unless the text is an event number or a time. */
@@ -173,20 +157,6 @@ function parseUntil(until: string): NonNullable<EventFilter['until']> {
   );
 }
 
-/** @throws InputError if `follow` matches no event. */
-function listEvents(
-  { failure, prepared }: PreparedFailure,
-  { violation }: Replay,
-  listingOptions: EventFilter,
-): EventList {
-  const listing = eventListOf(replayOptionsOf(failure, prepared), violation?.event, listingOptions);
-  const { follow } = listingOptions;
-  if (follow === undefined || listing.steps.length > 0) return listing;
-  const near = nearest(follow, listing.nodes);
-  const message = `no event concerns ${JSON.stringify(follow)}${near === undefined ? '' : `; did you mean "${near}"?`}`;
-  throw InputError.of('--follow', message, "give a node's name, a message's id, or ROOM#POSITION");
-}
-
 function replayJson(
   { failure, result, violation: found, divergence, isChanged, unusedDecisions, ...changes }: Replay,
   {
@@ -194,7 +164,7 @@ function replayJson(
     exitCode,
     listing,
     saved,
-  }: { file: string; listing: EventList | undefined } & Omit<DecidedReplay, 'replayed'>,
+  }: { file: string; listing: readonly TimelineStep[] | undefined } & Omit<DecidedReplay, 'replayed'>,
 ): object {
   const { verdict, digest, events, scenario, protocol, mutant, timeline, copiesBeforeLoss } = result;
   const { violation, schedule, counterexample = null } = failure;
@@ -224,7 +194,7 @@ function replayJson(
     unusedDecisions: { count: unusedDecisions.length, first: unusedDecisions.slice(0, 3) },
     counterexample,
     copiesBeforeLoss,
-    timeline: stepsJson(listing?.steps ?? timeline),
+    timeline: stepsJson(listing ?? timeline),
     otherFindings: changes.otherFindings.map(({ violations, timeline }) => {
       const violation = itemAt(violations, 0);
       const { signature, description } = violation;
@@ -243,8 +213,4 @@ function variationsJson(variations: Variations, failure: Failure, saved: Decided
     sameFinding: findingJson(sameFinding),
     newFinding: findingJson(newFinding),
   };
-}
-
-function stepsJson(steps: readonly TimelineStep[]): readonly object[] {
-  return steps.map(({ mark, nodes: _, ...step }) => ({ ...step, mark: mark ?? null }));
 }

@@ -103,9 +103,9 @@ describe('a message that leaves the disk', () => {
     expect(failure(filesWith(code), { operations }).text).toMatch(new RegExp(`server ${operation}.*had c1-s1`));
   });
 
-  it('says that a copy remains if the file is replaced by one', () => {
+  it('blames no snapshot that replaces the file with another copy', () => {
     const code = `fs.writeFileSync('new', text); fs.renameSync('new', 'data/log')`;
-    expect(failure(filesWith(code), { operations }).text).toContain('data/log had c1-s1; new still has it');
+    expect(failure(filesWith(code), { operations }).text).not.toContain('had c1-s1');
   });
 
   it('blames no truncation that makes the file longer', () => {

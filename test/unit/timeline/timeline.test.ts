@@ -70,6 +70,8 @@ const [sender, first, second] = [socket(c1, server), socket(c2, server), socket(
 const start = [sender.connect, first.connect, ...first.asks('subscribe general after 0')];
 const uploaded = (id: string) => [asked(id), ...sender.asks(text(id))];
 const passed = (id: string, on = first) => [...uploaded(id), ...on.answers(text(id)), delivers(c2, id)];
+const prints = (line: string) => report(server, 'printed', line);
+const heal: Entry = { what: 'heal' };
 const skipped = { kind: 'not-delivered', messageId: 'c1-2', related: 'c1-3', nodes: [c2] } as const;
 
 describe('rule 1: the path of the message', () => {
@@ -106,6 +108,41 @@ describe('rule 1: the path of the message', () => {
   it('says that a write is never read', () => {
     const lines = timeline([start, passed('c1-1'), uploaded('c1-2'), first.write(server, text('c1-2'))]);
     expectInOrder(lines, /server sends c1-2 to c2.*never reads/, /✗/);
+  });
+
+  it('shows who has ended the connection of that write, and no later probe', () => {
+    const again = socket(c1, server, 2);
+    const later = [again.connect, asked('c1-3'), ...again.asks(text('c1-3')), ...again.answers(text('c1-3'))];
+    const unread = [sender.call(server, 'close'), asked('c1-2'), sender.write(c1, text('c1-2'))];
+    const lines = timeline([start, unread, later, delivers(c1, 'c1-3'), heal], {
+      kind: 'lost',
+      messageId: 'c1-2',
+      nodes: [c1],
+      atUs: 9e6,
+    });
+    expectInOrder(lines, /server closes its connection to c1/, /c1 sends c1-2 to server.*never reads/);
+    expect(lines.join()).not.toContain('c1-3');
+  });
+
+  it('leaves out the later snapshots of a message', () => {
+    const snapshot = (): Entry[] => [
+      { name: 'write', diskArguments: ['new', 0, message('c1-2').bytes] },
+      { name: 'sync', diskArguments: ['new'], cause: 1_000 },
+      { name: 'rename', diskArguments: ['new', 'state'] },
+    ];
+    const trace = [
+      start,
+      passed('c1-1'),
+      uploaded('c1-2'),
+      outage(c2),
+      snapshot(),
+      snapshot(),
+      snapshot(),
+      passed('c1-3'),
+    ];
+    const lines = timeline(trace, skipped).join('\n');
+    expect(lines.match(/writes c1-2/g)).toHaveLength(1);
+    expect(lines).not.toContain('had c1-2');
   });
 
   it('finds an id that two writes split', () => {
@@ -179,15 +216,23 @@ describe('rule 1: the path of the message', () => {
 describe('rule 2: the faults', () => {
   const many = Array.from({ length: 40 }, () => restart(server)).flat();
 
-  it('are all named if they hit the path: the nearest singly, and the others by kind', () => {
+  it('are all named if they hit the path: the nearest singly, and the others in one line', () => {
     const pause: Entry = { what: 'pause' };
     const trace = [start, pause, many, asked('c1-2'), outage(c2), restart(c3), many, passed('c1-3')];
     const lines = timeline(trace, skipped);
-    const shown = lines.filter((line) => line.startsWith('!'));
-    expectInOrder(shown, /server is paused/, /server crashes.*the first of 73 such faults/, /c2 goes offline, until/);
-    expect(shown.filter((line) => line.includes('server crashes'))).toHaveLength(8);
-    expect(lines).toContain('(1 other fault is not shown)');
-    expect(lines.length).toBeLessThanOrEqual(20);
+    expectInOrder(
+      lines,
+      /\(78 other faults, .* not shown: server is paused; server crashes\)/,
+      /c2 goes offline, until/,
+    );
+    expect(lines.filter((line) => line.startsWith('!'))).toHaveLength(5);
+    expect(lines.length).toBeLessThanOrEqual(14);
+  });
+
+  it('have no line if other messages have got through since', () => {
+    const survived = [1, 2, 3, 4, 5, 6].flatMap((nth) => [...restart(server), ...passed(`c1-1${nth}`)]);
+    const lines = timeline([start, survived, outage(c2), uploaded('c1-2'), passed('c1-3')], skipped);
+    expect(lines.filter((line) => line.startsWith('!'))).toEqual([expect.stringContaining('c2 goes offline')]);
   });
 
   it('have one line for a crash loop, with its error and the input before the first exit', () => {
@@ -267,52 +312,25 @@ describe('rule 3: the commands next to the story', () => {
     expectInOrder(lines, /c2 sends to server: BRPOP/, /c2 receives c1-2/, /! c2 crashes/);
   });
 
-  it('have the last words of a stuck run, and the request that never comes again', () => {
+  it('have the end of the connection that a stuck client has used', () => {
     const reconnect = [first.call(c2, 'error', { errno: 'ECONNRESET' }), second.connect, ...second.asks('hello')];
-    const lines = timeline([start, passed('c1-1'), outage(c2), reconnect, uploaded('c1-2'), pings(second)]);
-    expectInOrder(
-      lines,
-      /subscribe general.*not repeated/,
-      /ECONNRESET/,
-      /hello/,
-      /server receives c1-2/,
-      /ping.*5 times/,
-      /pong.*5 times/,
-    );
+    const lines = timeline([start, passed('c1-1'), reconnect, uploaded('c1-2'), pings(second)]);
+    expectInOrder(lines, /server sends c1-1 to c2/, /ECONNRESET/, /hello/, /server receives c1-2/);
   });
 
-  it('have a warning, but not the lines of each start', () => {
-    const prints = (line: string) => report(server, 'printed', line);
+  it('have what a program prints about the message, and about no other', () => {
+    const logged = (id: string) => [...uploaded(id), prints(`${id} is stored`)];
     const trace = [
-      prints('pid 1: no errors'),
       start,
-      uploaded('c1-2'),
-      restart(server),
-      prints('pid 2: no errors'),
-      prints('the log is corrupt'),
+      logged('c1-1'),
+      first.answers(text('c1-1')),
+      delivers(c2, 'c1-1'),
+      logged('c1-2'),
       passed('c1-3'),
     ];
     expect(timeline(trace, skipped).filter((line) => line.includes('prints'))).toEqual([
-      'server prints: the log is corrupt',
+      'server prints: c1-2 is stored',
     ]);
-  });
-
-  it('have what a program prints in a step of the path, unless it is about another message', () => {
-    const inOneStep = [
-      sender.read(server, text('c1-2')),
-      report(server, 'printed', 'row 2 waits'),
-      report(server, 'printed', 'c1-1 is done'),
-    ];
-    const trace = [
-      start,
-      passed('c1-1'),
-      report(server, 'printed', 'idle'),
-      asked('c1-2'),
-      sender.write(c1, text('c1-2')),
-      inOneStep.map((entry) => ({ ...entry, atUs: 135_000 })),
-      passed('c1-3'),
-    ];
-    expect(timeline(trace, skipped).filter((line) => line.includes('prints'))).toEqual(['server prints: row 2 waits']);
   });
 
   it('are the causes of an event, if the finding has no message', () => {
@@ -325,6 +343,102 @@ describe('rule 3: the commands next to the story', () => {
       { nodes: [server] },
     );
     expectInOrder(lines, /c1 boots/, /server receives vote/, /✗ server reports becameLeader/);
+  });
+});
+
+describe('rule 4: the differences from healthy traffic', () => {
+  const backend = socket(server, db);
+  const unusual = (...given: Parameters<typeof timeline>) =>
+    timeline(...given).filter((line) => /\((new|stopped|never repeated)/.test(line));
+  const stored = (id: string) => [...uploaded(id), ...backend.asks(`count ${id.length}`), prints('row 7 is stored')];
+  const handled = (id: string) => [...stored(id), ...first.answers(text(id)), delivers(c2, id)];
+
+  it('have a new command and new output, but not those of each message or each start', () => {
+    const trouble = [
+      ...restart(server),
+      prints('pid 2 starts'),
+      prints('room is empty'),
+      ...backend.asks('forget general'),
+    ];
+    const trace = [
+      prints('pid 1 starts'),
+      start,
+      backend.connect,
+      handled('c1-1'),
+      trouble,
+      stored('c1-2'),
+      handled('c1-3'),
+    ];
+    expect(unusual(trace, skipped)).toEqual([
+      'server prints: room is empty  (new)',
+      'server sends to db: forget general  (new)',
+    ]);
+  });
+
+  it('learn from messages after the finding, as a shrunk run must', () => {
+    const trace = [start, backend.connect, outage(c2), backend.asks('forget general'), stored('c1-2'), passed('c1-3')];
+    const event = trace.flat().length;
+    expect(unusual([...trace, handled('c1-4')], { ...skipped, event, atUs: (event - 1) * 10_000 })).toEqual([
+      'server sends to db: forget general  (new)',
+    ]);
+  });
+
+  it('leave out what happens in another situation', () => {
+    const other = (word: string) => [...restart(db), prints(`${word} failed`)];
+    const trace = [
+      start,
+      other('before'),
+      passed('c1-1'),
+      uploaded('c1-2'),
+      passed('c1-4'),
+      other('after'),
+      passed('c1-5'),
+      heal,
+    ];
+    const lines = timeline(trace, { kind: 'not-delivered', messageId: 'c1-2', nodes: [c2], atUs: 9e6 });
+    expect(lines.join()).not.toContain('failed');
+    expect(lines).toContain('(1 other fault is not shown)');
+  });
+
+  it('are at most five, and the alarming ones among them', () => {
+    const words = ['one', 'two', 'three', 'four', 'five', 'six', 'refused'];
+    const chatter = words.flatMap((word) => [
+      prints(word),
+      ...backend.asks(`${word}?`),
+      ...backend.answers(`${word}!`),
+    ]);
+    const lines = unusual(
+      [start, backend.connect, passed('c1-1'), outage(c2), uploaded('c1-2'), chatter, passed('c1-3')],
+      skipped,
+    );
+    expect(lines.length).toBeLessThanOrEqual(5);
+    expect(lines).toContain('server prints: refused  (new)');
+  });
+
+  /** The entries happen in this second. */
+  const at = (second: number, ...entries: (Entry | readonly Entry[])[]) =>
+    entries.flat().map((entry) => ({ ...entry, atUs: second * 1_000_000 }));
+  const seconds = (from: number, to: number) => Array.from({ length: to - from }, (_, nth) => from + nth);
+
+  it('have a request that has stopped, but not one that ends with the boot or the workload', () => {
+    const migrations = seconds(0, 9).flatMap((nth) => at(nth / 100, first.asks(`migrate to ${nth}`)));
+    const work = (second: number) => at(second, passed(`c1-1${second}`), first.asks(`ack ${second}`));
+    const trace = [
+      at(0, start),
+      migrations,
+      seconds(1, 11).flatMap((second) => [...at(second, first.asks('poll'), first.asks('reclaim')), ...work(second)]),
+      seconds(11, 20).flatMap((second) => at(second, first.asks('poll'), first.asks('reclaim'))),
+      at(20, outage(c2), uploaded('c1-2')),
+      seconds(21, 60).flatMap((second) => at(second, first.asks('poll'))),
+    ];
+    expect(unusual(trace, { kind: 'not-delivered', messageId: 'c1-2', nodes: [c2], atUs: 99e6 })).toEqual([
+      'c2 sends to server: reclaim  (stopped: the last of 19 times)',
+    ]);
+  });
+
+  it('have the request of a handshake that a stuck client never repeats', () => {
+    const trace = [start, passed('c1-1'), outage(c2), second.connect, second.asks('hello'), uploaded('c1-2')];
+    expectInOrder(unusual(trace), /subscribe general.*never repeated/, /hello.*new/);
   });
 });
 

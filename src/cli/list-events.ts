@@ -1,0 +1,27 @@
+/** The events that `replay --until` and `--follow` print in place of the timeline. */
+import { InputError } from '../api/inputs.ts';
+import type { RunOptions, TimelineStep } from '../run/index.ts';
+import { type EventFilter, eventListOf } from '../run/trace/event-list.ts';
+import { nearest } from '../scenario/index.ts';
+import type { Terminal } from './terminal.ts';
+
+/** Undefined if neither option is given. @throws InputError if `follow` matches no event. */
+export function listEvents(
+  options: RunOptions,
+  violatingEvent: number | undefined,
+  filter: EventFilter,
+  terminal: Terminal,
+): readonly TimelineStep[] | undefined {
+  const { until, follow } = filter;
+  if (until === undefined && follow === undefined) return undefined;
+  const { steps, nodes, isCutShort } = eventListOf(options, violatingEvent, filter);
+  if (isCutShort) terminal.log('the run is long: only its last two million events are listed');
+  if (follow === undefined || steps.length > 0) return steps;
+  const near = nearest(follow, nodes);
+  const message = `no event concerns ${JSON.stringify(follow)}${near === undefined ? '' : `; did you mean "${near}"?`}`;
+  throw InputError.of('--follow', message, "give a node's name, a message's id, or ROOM#POSITION");
+}
+
+export function stepsJson(steps: readonly TimelineStep[]): readonly object[] {
+  return steps.map(({ mark, nodes: _, ...step }) => ({ ...step, mark: mark ?? null }));
+}

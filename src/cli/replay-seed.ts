@@ -1,0 +1,61 @@
+/**
+ * `tutti replay SCENARIO.yaml` for a run that does not fail, and so has no failure file. It shows what the faults have
+ * hit, which a user needs to aim them. With `--set`, the run may still have a finding.
+ */
+import { markOutputFile } from '../files/output-marker.ts';
+import { type ExitCode, exitCodeOf } from '../judge/exit-codes.ts';
+import { judgementOf, judgeRun } from '../judge/index.ts';
+import { commandLine } from '../report/index.ts';
+import { seedReplayText } from '../report/seed-replay-text.ts';
+import { type RunResult, runWithDetails, signatureOf, traceOf } from '../run/index.ts';
+import type { EventFilter } from '../run/trace/event-list.ts';
+import { timelineOf, timelineOfFaults } from '../timeline/causes.ts';
+import { inspectIfAsked, type inspectOptions } from './inspect.ts';
+import { listEvents, stepsJson } from './list-events.ts';
+import { type OpenedRun, openRun, type RunChoice } from './open-run.ts';
+import type { OptionValues } from './options.ts';
+import { inputFilesOf, pictureFiles, type pictureOptions, requireDistinctFiles, writePictures } from './pictures.ts';
+import { type Terminal, toolVersion } from './terminal.ts';
+import { traceFiles, type traceOptions, withTrace } from './trace-file.ts';
+
+type Tools = OptionValues<typeof inspectOptions & typeof pictureOptions & typeof traceOptions>;
+type ReplayRequest = RunChoice & Tools & { readonly json?: boolean };
+
+export async function replaySeed(
+  file: string,
+  request: ReplayRequest,
+  filter: EventFilter,
+  terminal: Terminal,
+): Promise<ExitCode> {
+  const { protocol, set, json } = request;
+  const opened = openRun(file, request);
+  const { prepared, options } = opened;
+  const outputs = [...traceFiles(request), ...pictureFiles(request)];
+  requireDistinctFiles(outputs, inputFilesOf(prepared));
+  for (const [, output] of outputs) markOutputFile(output, prepared.system.projects ?? []);
+  await inspectIfAsked({ file, prepared }, request, terminal);
+  terminal.progress(`${file}  replaying`);
+  const result = opened.withErrors(() => execute(opened, request));
+  const listing = listEvents(options, result.violations[0]?.event, filter, terminal);
+  const command = commandLine({ command: 'replay', file, options: { protocol, set } });
+  const exitCode = exitCodeOf(result);
+  if (!json) terminal.print(seedReplayText(result, { colors: terminal.colors, listing, command }));
+  const folder = prepared.folder ?? '.';
+  writePictures({ options, folder, command, signature: signatureOf(result), involvedNodes: [] }, request, terminal);
+  if (json) {
+    const { scenario, seed, digest, events } = result;
+    const timeline = stepsJson(listing ?? result.timeline);
+    const report = { toolVersion, ...judgementOf(result), exitCode, file, scenario, seed, digest, events, timeline };
+    terminal.print(JSON.stringify(report, undefined, 2));
+  }
+  return exitCode;
+}
+
+function execute({ options }: OpenedRun, request: ReplayRequest): RunResult {
+  const { result, execution } = withTrace(request, options, (tracer) =>
+    runWithDetails(options, { tracer, keepsTrace: true }),
+  );
+  const trace = traceOf(execution);
+  const timeline = result.violations.length > 0 ? timelineOf(trace, result) : timelineOfFaults(trace);
+  return { ...result, ...judgeRun(result, { kind: 'held' }), timeline };
+}

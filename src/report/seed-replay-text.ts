@@ -1,0 +1,33 @@
+/** The replay of a scenario's run that has no failure file, as text. */
+import { escapeLineBreaks } from '../base/escape.ts';
+import type { RunResult, TimelineStep } from '../run/index.ts';
+import type { Colors } from './format.ts';
+import { timelineStepLines } from './replay-text.ts';
+import { runTitle } from './run-text.ts';
+import { checkedLines, section } from './sections.ts';
+import { questionLines, verdictText } from './verdict.ts';
+import { findingLines, timelineLines } from './violation.ts';
+
+interface SeedReplayOptions {
+  readonly colors: Colors;
+  /** Events that are printed instead of the timeline. */
+  readonly listing: readonly TimelineStep[] | undefined;
+  readonly command: string;
+}
+
+/** Without a final line end. */
+export function seedReplayText(result: RunResult, { colors, listing, command }: SeedReplayOptions): string {
+  const shown = listing === undefined ? result : { ...result, timeline: [] };
+  const hasFinding = result.violations.length > 0;
+  return [
+    `${verdictText(result.verdict, colors)}  ${runTitle(result, colors)}`,
+    ...questionLines(result, colors),
+    '',
+    ...(hasFinding ? findingLines(shown, colors) : timelineLines(shown, colors).map(escapeLineBreaks)),
+    ...timelineStepLines(listing ?? [], colors),
+    '',
+    ...section('checked', checkedLines([result]), colors.strong),
+    ...section('digest', [result.digest], colors.strong),
+    ...section('repeat', [command], colors.strong),
+  ].join('\n');
+}

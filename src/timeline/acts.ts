@@ -1,0 +1,48 @@
+/** What nodes do apart from passing messages on: commands, replies and output. Equal acts share a pattern. */
+import type { NodeId } from '../contract/index.ts';
+import { isRoutine, templateOf } from '../programs/routine-output.ts';
+import { printable } from '../run/trace/describe.ts';
+import type { Transfer } from '../run/trace/transfers.ts';
+import { isObservation } from '../simulator/index.ts';
+import type { Story } from './story.ts';
+import { commandsOf, shapeOf } from './transfer-text.ts';
+
+export interface Act {
+  readonly index: number;
+  readonly node: NodeId;
+  /** 0 for output. */
+  readonly peer: NodeId;
+  /** Equal for acts that differ only in numbers, random ids and messages. */
+  readonly pattern: string;
+  readonly text: string;
+  /** Undefined for output. */
+  readonly transfer?: Transfer;
+  readonly isHeartbeat?: boolean | undefined;
+}
+
+/** Python indents the source of a frame by four spaces. The line of an exit has the frame that matters. */
+const stackLine = /^(\s+(at|File) | {4}|\t|\s*$|Traceback \(|goroutine \d|created by |[\w/]+\.\S+\(.*\)$)/;
+
+/** Each line that a node prints, without stack traces. */
+export function outputOf({ entries }: Story, nodes: ReadonlySet<NodeId>): readonly Act[] {
+  return entries.flatMap((entry, index) => {
+    if (!isObservation(entry, 'printed') || !nodes.has(entry.node)) return [];
+    return entry.detail[0]
+      .split('\n')
+      .filter((line) => !stackLine.test(line) && !isRoutine(line))
+      .map((line) => printable(line).trim())
+      .map((text) => ({ index, node: entry.node, peer: 0, pattern: templateOf(shapeOf(text)), text }));
+  });
+}
+
+/** Each command or reply in the transfers that carry no message. */
+export function commandActsOf(story: Story, transfers: readonly Transfer[]): readonly Act[] {
+  return transfers.flatMap((transfer) => {
+    const { index, from: node, to: peer, content, ids } = transfer;
+    if (ids.length > 0) return [];
+    return commandsOf(story, transfer).map(({ text, isHeartbeat }) => {
+      const pattern = content instanceof Uint8Array ? shapeOf(text) : content.kind;
+      return { index, node, peer, pattern, text, transfer, isHeartbeat };
+    });
+  });
+}

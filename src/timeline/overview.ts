@@ -1,0 +1,64 @@
+/** The timeline of a run without a finding: its faults, and the messages next to them. It shows what a fault has hit. */
+import { itemAt } from '../base/lists.ts';
+import type { MessageId } from '../contract/index.ts';
+import { isPacketEntry, sidesOf } from '../simulator/index.ts';
+import { diskLines } from './disk-lines.ts';
+import { describeOmitted, faultsOf } from './fault-lines.ts';
+import { broadcastOf, pathLines, pathOf } from './path-lines.ts';
+import { deliveredId, groupBy, indicesOf, type Line, Rank, type Story } from './story.ts';
+
+const maxFaults = 12;
+const maxMessages = 4;
+
+/** The first write of a message, and its sync. */
+const maxDiskLines = 2;
+
+/** In the order of the trace. Without a fault, it follows the first message. */
+export function overviewLines(story: Story): readonly Line[] {
+  const { entries } = story;
+  const healIndex = healIndexOf(story);
+  const { exits, faults: injected } = faultsOf(story);
+  const faults = [...exits, ...injected]
+    .filter(({ index }) => index < healIndex && !isPacketEntry(itemAt(entries, index)))
+    .sort((a, b) => a.index - b.index);
+  const requests = indicesOf(story, (entry) => broadcastOf(entry) !== undefined);
+  const neighbours = (faults.length === 0 ? [0] : faults.map(({ index }) => index)).flatMap((faultIndex) =>
+    [requests.findLast((index) => index < faultIndex), requests.find((index) => index >= faultIndex)].flatMap(
+      (index) => {
+        const id = index === undefined ? undefined : broadcastOf(itemAt(entries, index))?.message.id;
+        return id === undefined ? [] : { id, faultIndex };
+      },
+    ),
+  );
+  const messages = groupBy(neighbours, ({ id }) => id).slice(0, maxMessages);
+  const omitted = faults.slice(maxFaults);
+  const lines = [
+    ...faults.slice(0, maxFaults),
+    ...omitted.slice(0, 1).map(({ index, rank }) => ({ index, rank, text: describeOmitted(story, omitted) })),
+    ...messages.flatMap(([{ id, faultIndex }]) => messageLines(story, id, faultIndex)),
+  ];
+  return groupBy(lines, ({ index }) => index)
+    .map(([first]) => first)
+    .sort((a, b) => a.index - b.index);
+}
+
+/** The way to a client that the fault hits, or else to the client that gets the message last. */
+function messageLines(whole: Story, id: MessageId, faultIndex: number): readonly Line[] {
+  const { entries, finding } = whole;
+  const { receivers } = pathOf(whole, id);
+  const hit = sidesOf(itemAt(entries, faultIndex)).flat();
+  const healIndex = healIndexOf(whole);
+  const beforeAudit = entries.findLast((entry, index) => index < healIndex && deliveredId(entry) === id)?.node;
+  const [firstReceiver = 0] = receivers;
+  const victim = hit.find((node) => receivers.has(node)) ?? beforeAudit ?? firstReceiver;
+  const story = { ...whole, followed: [id], victim, finding: { ...finding, nodes: [victim] } };
+  const path = pathOf(story, id);
+  const stored = diskLines(story, path).toSorted((a, b) => a.index - b.index);
+  return [...pathLines(story, path).filter(({ rank }) => rank <= Rank.important), ...stored.slice(0, maxDiskLines)];
+}
+
+/** Later crashes and readers belong to the audit. */
+function healIndexOf({ entries }: Story): number {
+  const index = entries.findLastIndex(({ what }) => what === 'heal');
+  return index < 0 ? entries.length : index;
+}
