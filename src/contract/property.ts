@@ -137,6 +137,8 @@ export interface ContractViolation {
     | 'misread';
   readonly description: string;
   readonly where?: string;
+  /** See `Finding.origin`. */
+  readonly origin?: string;
   /** The exception or failed assertion of user code. */
   readonly error?: string;
 }
@@ -188,6 +190,8 @@ export interface Finding {
   readonly difference?: ContentDifference;
   /** `file:line:column` in user code. */
   readonly where?: string;
+  /** The function and file of an error, or else the status of an exit: `in parse of log.js`, `with SIGSEGV`. */
+  readonly origin?: string;
   /** The exception or failed assertion of user code: `TypeError: x is not a function`. */
   readonly error?: string;
 }

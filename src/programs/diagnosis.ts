@@ -255,7 +255,7 @@ function outputOf(
 
 function crashLoopOf({ id, name, status }: ProgramNode): Cause {
   const reason = `${name} is in a crash loop: it exited ${status.exitCount} times, last with ${status.exitDescription}`;
-  return { cause: 'crash-loop', nodes: [id], reason };
+  return { cause: 'crash-loop', nodes: [id], reason, origin: status.exitOrigin };
 }
 
 function childCrashLoopOf({ id, name, status }: ProgramNode): Cause {
@@ -267,7 +267,7 @@ function findExit(suspects: readonly ProgramNode[]): Cause | undefined {
   const node = suspects.find(({ status }) => !status.isRunning && status.hasUsedNetwork);
   if (node === undefined) return undefined;
   const reason = `${node.name} ended with ${node.status.exitDescription}, and was not started again (see \`restart\`)`;
-  return { cause: 'exited', nodes: [node.id], reason };
+  return { cause: 'exited', nodes: [node.id], reason, origin: node.status.exitOrigin };
 }
 
 function unknownHostsOf(programs: readonly ProgramNode[]): readonly string[] {

@@ -54,6 +54,7 @@ function findPlainText(files: Iterable<Uint8Array>, messages: readonly Message[]
   const contents = Array.from(files, (bytes) => decoder.decode(bytes));
   return messages.filter(({ bytes }) => {
     const text = decoder.decode(bytes);
-    return contents.some((content) => content.includes(text));
+    const forms = [text, JSON.stringify(text).slice(1, -1)];
+    return contents.some((content) => forms.some((form) => content.includes(form)));
   });
 }

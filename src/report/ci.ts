@@ -16,7 +16,7 @@ import { protocolLabel } from './run-text.ts';
 import { checkedText } from './sections.ts';
 import { extentText, type ResultTable, resultTable } from './table.ts';
 import { findingLabel, questionText, verdictStyles } from './verdict.ts';
-import { checkedSection, counterexampleSection, failureTitle, violationLines, withRemark } from './violation.ts';
+import { checkedSection, counterexampleSection, failureTitle, violationLines } from './violation.ts';
 
 /** One GitHub Actions workflow command for each problem. `out` is the folder of failure files. */
 export function annotations(
@@ -282,7 +282,7 @@ function problemsOf(exploration: ExplorationSummary, out: string): readonly Test
         testCase,
         kind: 'failure',
         title: failureTitle(report),
-        description: withRemark(description, report),
+        description,
         details: [entryTitle(found), struckText(found), ...reportLines, ...replayLines],
       });
     }

@@ -304,7 +304,6 @@ const runSchema = z.strictObject({
         event: countSchema,
         text: z.string(),
         mark: z.enum(['fault', 'violation']).nullable(),
-        remark: z.string().optional().describe('the last program that had the message, or the frame of a crash'),
         detail: z.string().optional().describe('the event as the trace describes it'),
       }),
     )

@@ -20,10 +20,9 @@ interface FindingOptions {
 /** The first finding of a failed run as one block: headline, timeline, and the command that repeats it. */
 export function findingLines(run: FailureReport, colors: Colors, { source, repeat }: FindingOptions = {}): string[] {
   const violation = itemAt(run.violations, 0);
-  const description = withRemark(violation.description, run);
   const headline = leadsWithStuck(run)
-    ? stuckHeadline(description, colors)
-    : findingHeadline({ ...violation, description }, colors);
+    ? stuckHeadline(violation.description, colors)
+    : findingHeadline(violation, colors);
   const [first, ...rest] = headline.split('\n');
   return [
     `  ${first}${source === undefined ? '' : `   ${colors.strong(escapeLineBreaks(source))}`}`,
@@ -33,11 +32,6 @@ export function findingLines(run: FailureReport, colors: Colors, { source, repea
     ...section('on disk', run.copiesBeforeLoss ? describeCopiesBeforeLoss(run.copiesBeforeLoss) : [], colors.warn),
     ...section('repeat', repeat === undefined ? [] : [commandLine(repeat)], colors.strong),
   ];
-}
-
-/** Adds what only the trace shows, such as the last program that had the message. */
-export function withRemark(description: string, { timeline }: Pick<FailureReport, 'timeline'>): string {
-  return [description, ...timeline.flatMap(({ remark }) => remark ?? [])].join('; ');
 }
 
 /** All findings of a run: the first as a block, the others by name, then the counts. Without one, its open questions. */

@@ -13,8 +13,6 @@ export interface TimelineStep {
   readonly text: string;
   /** Why the line is highlighted. */
   readonly mark: 'fault' | 'violation' | undefined;
-  /** Only on the violation, for the headline: the last program that had the message, or the frame of a crash. */
-  readonly remark?: string;
   /** The event in low-level terms: packets, timers and disk operations. */
   readonly detail?: string;
   /** The node of the event, and the other end of its packet. */

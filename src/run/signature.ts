@@ -1,7 +1,136 @@
-/** The signature of a finding: the facts that tell one bug from another, as a phrase without ids, times or situations. */
-import type { Violation } from '../contract/index.ts';
+/**
+ * The signature of a finding: the facts that tell one bug from another, as a phrase without ids, times, counts, line
+ * numbers or numbers of copies. Users paste it into `known`, so a change of a phrase breaks their scenarios.
+ *
+ * Each check has a phrase. For programs, `evidence/` replaces it by a more exact one, and adds facts to the headline.
+ */
+import type { MessageCheck } from '../checker/index.ts';
+import type { ContractViolation, NodeId, Violation } from '../contract/index.ts';
+import { allowedExitProperty } from '../simulator/diagnosis.ts';
+import type { Simulator } from '../simulator/index.ts';
+import type { StoredFile } from './evidence/disks.ts';
+import { Evidence, type Explanation } from './evidence/explanation.ts';
+import { explainMissing } from './evidence/missing.ts';
+import { explainExit, explainStall } from './evidence/stalls.ts';
+import { explainAlteration, explainDuplicate, explainOrder } from './evidence/wrong-output.ts';
 import type { Execution } from './execution.ts';
+import type { StuckCause } from './result.ts';
+import type { Trace } from './trace/recorder.ts';
 
-export function signatureOfFinding({ kind, property, check }: Violation, _execution: Execution): string {
-  return kind ?? `${property}/${check}`;
+const lost = 'a message is lost';
+const disordered = 'a client gets messages in the wrong order';
+const waits = 'a message waits although no fault is active';
+
+const phrasesOfMessages: Readonly<Record<MessageCheck, string>> = {
+  'total-order': disordered,
+  'sender-order': disordered,
+  'real-time': disordered,
+  'delivered-twice': 'a client gets a message twice',
+  'never-broadcast': 'a client gets a message that nobody sent in its room',
+  'bytes-changed': 'a message arrives with an altered text',
+  validity: lost,
+  'accepted-lost': lost,
+  undelivered: 'a client misses a message',
+  'delivered-to-non-member': 'a client gets a message of a room that it is not in',
+  'refused-yet-delivered': 'a refused message is delivered',
+  'accepted-and-refused': 'a message is both confirmed and refused',
+  stale: 'a read lacks a message from before its start',
+  late: 'a message arrives after its deadline',
+  overdue: waits,
+  unresolved: 'a sender never learns the outcome of a message',
+};
+
+/** `one` and `other` are the first two nodes of the finding. */
+const phrasesOfStalls: Readonly<Record<StuckCause, (one: string, other: string) => string>> = {
+  'crash-loop': (one) => `${one} keeps crashing`,
+  exited: (one) => `${one} ends for good`,
+  'unknown-host': (one) => `${one} looks up an unknown host`,
+  'dead-connection': (one, other) => `${one} waits on a dead connection to ${other}`,
+  'not-ready': (one) => `${one} does not become ready`,
+  loop: () => 'programs are busy without progress',
+  'not-resubscribed': (one) => `${one} does not subscribe again`,
+  'cannot-receive': (one) => `${one} receives no more messages`,
+  'cannot-send': (one) => `${one} can send no more messages`,
+  stranded: () => waits,
+  'probe-unaccepted': () => 'a room takes no more messages',
+  'read-unanswered': () => 'a read gets no answer',
+  'read-back-short': () => 'a read of the history does not complete',
+};
+
+const verbsOfContract: Readonly<Record<ContractViolation['check'], string>> = {
+  threw: 'crashes',
+  asserted: 'fails an assertion',
+  'limit-exceeded': 'does not return in time',
+  flood: 'causes a flood of events',
+  'not-quiescent': 'does not become idle',
+  asynchronous: 'creates a promise',
+  banned: 'makes a banned call',
+  misused: 'misuses the API of tutti',
+  impure: 'changes or sends data that must be plain and constant',
+  misread: 'misreads its own format',
+};
+
+export function signatureOfFinding(violation: Violation, execution: Execution): string {
+  return explain(violation, execution).signature ?? phraseOf(violation, execution.simulator);
+}
+
+/** The description of a finding, with the facts that only the trace shows. */
+export function headlineOfFinding(violation: Violation, execution: Execution): string {
+  return explain(violation, execution).describe?.() ?? violation.description;
+}
+
+function phraseOf({ property, check, kind, nodes, origin }: Violation, simulator: Simulator): string {
+  const one = subjectOf(nodes[0], simulator);
+  const withOrigin = (phrase: string) => (origin === undefined ? phrase : `${phrase} ${origin}`);
+  if (property === allowedExitProperty)
+    return withOrigin(`${one} exits ${check.endsWith('-at-startup') ? 'at its start' : 'after a fault'}`);
+  if (property === 'contract' && isKeyOf(verbsOfContract, check)) return withOrigin(`${one} ${verbsOfContract[check]}`);
+  if (kind === 'stuck' && isKeyOf(phrasesOfStalls, check))
+    return withOrigin(phrasesOfStalls[check](one, subjectOf(nodes[1], simulator)));
+  if (kind !== undefined && isKeyOf(phrasesOfMessages, check)) return phrasesOfMessages[check];
+  return `${one} violates ${property}/${check}`;
+}
+
+function isKeyOf<Key extends string>(table: Readonly<Record<Key, unknown>>, key: string): key is Key {
+  return Object.hasOwn(table, key);
+}
+
+/** The name of its program, or its role in a protocol. */
+function subjectOf(node: NodeId | undefined, simulator: Simulator): string {
+  const spec = node === undefined ? undefined : simulator.nodes[node]?.spec;
+  return spec === undefined ? 'the system' : (spec.program?.name ?? `a ${spec.role}`);
+}
+
+/** Only some runs of a protocol keep their trace, so its signatures must not depend on it. */
+function explain(violation: Violation, { trace, system, simulator }: Execution): Explanation {
+  const isTraced = trace !== undefined && system.cost.keepsTrace && violation.event <= trace.lastEvent;
+  return isTraced && violation.nodes.length > 0 ? explainFinding(evidenceOf(trace, simulator), violation) : {};
+}
+
+export function explainFinding(evidence: Evidence, violation: Violation): Explanation {
+  const { kind, messageId = '', related = '' } = violation;
+  if (kind === undefined) return explainExit(evidence, violation);
+  if (kind === 'stuck') return explainStall(evidence, violation);
+  const trail = evidence.trails.byId.get(messageId);
+  const other = evidence.trails.byId.get(related);
+  if (trail === undefined) return {};
+  if (kind === 'lost' || kind === 'not-delivered') return explainMissing(evidence, violation, trail);
+  if (kind === 'duplicated') return explainDuplicate(evidence, violation, trail);
+  if (kind === 'altered') return explainAlteration(evidence, violation, trail);
+  return kind === 'out-of-order' && other !== undefined ? explainOrder(evidence, violation, trail, other) : {};
+}
+
+const evidenceByTrace = new WeakMap<Trace, Evidence>();
+
+function evidenceOf(trace: Trace, simulator: Simulator): Evidence {
+  const evidence = evidenceByTrace.get(trace) ?? new Evidence(trace, simulator.events, filesOfServers(simulator));
+  evidenceByTrace.set(trace, evidence);
+  return evidence;
+}
+
+function* filesOfServers({ participants }: Simulator): Iterable<StoredFile> {
+  for (const { id: node, spec, disk, retired } of participants) {
+    if (spec.role === 'client' || retired) continue;
+    for (const [file, bytes] of disk.cached()) yield { node, file, bytes };
+  }
 }

@@ -237,7 +237,7 @@ function frameSchema(testCases: number) {
   const testCase = count.lt(testCases);
   const job = z.object({ testCase, jobIndex: count });
   const named = z.object({ name: z.string() });
-  const timeline = z.array(z.object({ atUs: z.number(), text: z.string(), remark: z.string().optional() }));
+  const timeline = z.array(z.object({ atUs: z.number(), text: z.string() }));
   const texts = z.record(z.string(), z.string());
   const code = z.object({ fingerprint: z.string(), binaries: texts, files: texts, folders: texts });
   const shard = z.object({ index: count.min(1), of: count.max(maxShards) }).refine(({ index, of }) => index <= of);

@@ -9,6 +9,8 @@ export interface Symptom<Cause extends string = string> {
   /** The first one shows the cause. */
   readonly nodes: readonly NodeId[];
   readonly reason: string;
+  /** Of the exit that is the cause. */
+  readonly origin?: Violation['origin'] | undefined;
 }
 
 export type RootCause = 'crash-loop' | 'exited' | 'unknown-host' | 'dead-connection';

@@ -22,7 +22,9 @@ export { Counters, type RunObserver } from './engine/event-log.ts';
 export { eventKinds } from './engine/events.ts';
 export { latencyDistribution } from './engine/latency.ts';
 export {
+  broadcastOf,
   type ClockChange,
+  deliveredId,
   diskArgumentsOf,
   type EntryOf,
   isCompletedSync,

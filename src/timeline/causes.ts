@@ -1,5 +1,8 @@
 /** Makes the timeline of any finding of an execution from its trace. */
+import { itemAt } from '../base/lists.ts';
 import type { NodeId, Violation } from '../contract/index.ts';
+import { droppingRead } from '../run/evidence/last-holder.ts';
+import { Trails } from '../run/evidence/trails.ts';
 import type { Execution, RunOptions } from '../run/execution.ts';
 import { copiesBeforeLossOf } from '../run/facts/copies-before-loss.ts';
 import type { RunResult, TimelineStep } from '../run/result.ts';
@@ -11,7 +14,7 @@ import { type Given, overviewOf, sliceOf } from './timeline.ts';
 /** The timeline of one violation of the run, by default the first. Empty if the run has none. */
 export function timelineOf(
   trace: Trace,
-  result: { readonly violations: readonly Violation[]; readonly events: number },
+  result: { readonly violations: readonly Violation[] },
   finding: Violation | undefined = result.violations[0],
 ): readonly TimelineStep[] {
   if (finding === undefined) return [];
@@ -19,7 +22,7 @@ export function timelineOf(
     const text = `no timeline: the trace ends at event ${trace.lastEvent}. \`tutti shrink\` looks for a shorter run`;
     return [{ atUs: finding.atUs, event: finding.event, text, mark: 'violation' }];
   }
-  return sliceOf(givenOf(trace, finding), result.events <= trace.lastEvent);
+  return sliceOf(givenOf(trace, finding), dropEventOf(trace, finding));
 }
 
 /** The timeline of a run without a finding: its faults, and the messages next to them. */
@@ -44,6 +47,15 @@ function givenOf(trace: Trace, finding: TimelineFinding): Given {
   };
   const isClient = (id: NodeId) => nodes[Math.abs(id)]?.isClient === true;
   return { finding, entries, nameOf, isClient, processOf: processOfUser };
+}
+
+/** A client may read a message only after it has skipped it. */
+function dropEventOf(trace: Trace, { kind, messageId = '', nodes: [victim = 0] }: Violation): number | undefined {
+  if (kind !== 'lost' && kind !== 'not-delivered') return undefined;
+  const trails = Trails.of(trace);
+  const trail = trails.byId.get(messageId);
+  const read = trail && droppingRead(trails, { trail, victim });
+  return read && itemAt(trails.entries, read.readIndex).event;
 }
 
 type Causes = Pick<RunResult, 'timeline' | 'copiesBeforeLoss'>;

@@ -2,15 +2,17 @@
  * Rule 3: the few commands next to the path, a fault, a reconnect or the violation. They show causes that lack the
  * message's text, such as a wrong cursor, an early acknowledgement, or a subscription that is not renewed.
  */
+
 import { itemAt, lastOf } from '../base/lists.ts';
 import type { NodeId } from '../contract/index.ts';
 import { idFinder } from '../run/trace/mentions.ts';
 import type { Exchange } from '../run/trace/traffic/decoder.ts';
 import { isBetween, type Transfer } from '../run/trace/transfers.ts';
+import { deliveredId } from '../simulator/index.ts';
 import { type FaultLine, nearestOutages } from './fault-lines.ts';
 import type { HealthyTraffic } from './healthy-traffic.ts';
 import { connectionEnd, endOfConnection, isWitness, type Path, usualRoute } from './path-lines.ts';
-import { deliveredId, firstAndLast, formatTime, groupBy, indicesOf, type Line, Rank, type Story } from './story.ts';
+import { firstAndLast, formatTime, groupBy, indicesOf, type Line, Rank, type Story } from './story.ts';
 import { type Command, commandsOf, isHeartbeat, promptUs, shapeOf, textOf, transferLine } from './transfer-text.ts';
 
 type Hop = readonly [from: NodeId, to: NodeId];

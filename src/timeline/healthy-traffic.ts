@@ -6,10 +6,10 @@
  * 2. The victim goes offline, m2 is sent, and the victim returns without it.
  * 3. m3 is sent. The span ends here if m3 arrives, and no step of the finding lies between.
  */
+
 import type { MessageId } from '../contract/index.ts';
-import { isFault, type TraceEntry } from '../simulator/index.ts';
-import { broadcastOf } from './path-lines.ts';
-import { deliveredId, type Story } from './story.ts';
+import { broadcastOf, deliveredId, isFault, type TraceEntry } from '../simulator/index.ts';
+import type { Story } from './story.ts';
 
 /** Indices of entries, both included. */
 interface Span {

@@ -1,8 +1,9 @@
 /** Rule 1, for a client that reports lists: the part of its list that shows the finding. */
+
 import { excerptOf } from '../base/lists.ts';
 import type { ListEntry, MessageId } from '../contract/index.ts';
-import { isObservation, type TraceEntry } from '../simulator/index.ts';
-import { deliveredId, type Line, Rank, type Story } from './story.ts';
+import { deliveredId, isObservation, type TraceEntry } from '../simulator/index.ts';
+import { type Line, Rank, type Story } from './story.ts';
 
 interface Shown {
   readonly index: number;

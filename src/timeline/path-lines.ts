@@ -1,12 +1,13 @@
 /** Rule 1, on the network: the writes and reads that carry the finding's messages, and what clients report about them. */
+
 import { itemAt, lastOf } from '../base/lists.ts';
 import type { Message, MessageId, NodeId, Outcome } from '../contract/index.ts';
 import { firstReadNumber } from '../run/recovery/final-read.ts';
 import { countBytes, describeEvent, printable } from '../run/trace/describe.ts';
 import { chainTo, type Transfer } from '../run/trace/transfers.ts';
 import { unusualCharacters } from '../run/workload/body.ts';
-import { isFault, isObservation, operationOf, type TraceEntry } from '../simulator/index.ts';
-import { deliveredId, firstAndLast, groupBy, indicesOf, type Line, Rank, type Story } from './story.ts';
+import { broadcastOf, deliveredId, isFault, isObservation, operationOf, type TraceEntry } from '../simulator/index.ts';
+import { firstAndLast, groupBy, indicesOf, type Line, Rank, type Story } from './story.ts';
 import { promptUs, transferLine } from './transfer-text.ts';
 
 export interface Path {
@@ -238,11 +239,6 @@ export function describeReport(entry: TraceEntry, id: MessageId): string | undef
   if (name === 'applied' && detail[2].id === id) return `applies ${id} at ${detail[0]}#${detail[1]}`;
   if (name !== 'delivered' || detail[2].id !== id) return undefined;
   return `delivers ${id} to its user${detail[1] === 0 ? '' : `, at position ${detail[1]}`}`;
-}
-
-export function broadcastOf(entry: TraceEntry) {
-  const operation = operationOf(entry);
-  return operation?.kind === 'broadcast' ? operation : undefined;
 }
 
 /** The read of a room in the violating event, or the final read, with all its pages. */

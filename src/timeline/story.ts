@@ -45,10 +45,6 @@ export function indicesOf({ entries }: Story, test: (entry: TraceEntry) => boole
   return found;
 }
 
-export function deliveredId({ what, name, detail }: TraceEntry): MessageId | undefined {
-  return what === 'observe' && name === 'delivered' ? detail[2].id : undefined;
-}
-
 /** The offset in the file, if the entry is a write of the message. */
 export function offsetOfMessage(entry: TraceEntry, id: MessageId): number | undefined {
   const [, offset, bytes] = entry.what === 'disk' && entry.name === 'write' ? entry.diskArguments : [];

@@ -7,22 +7,22 @@
  * 3. The few commands and reports next to these: `command-lines.ts`, `output-lines.ts`.
  * 4. The commands and output that differ from healthy traffic: `unusual-lines.ts`.
  */
+
 import { itemAt } from '../base/lists.ts';
-import type { MessageId, NodeId } from '../contract/index.ts';
 import type { TimelineStep } from '../run/result.ts';
 import { describeEvent } from '../run/trace/describe.ts';
+import { firstStalledMessage } from '../run/trace/stalled-message.ts';
 import { transfersOf } from '../run/trace/transfers.ts';
-import { isObservation, type TraceEntry } from '../simulator/index.ts';
+import { broadcastOf, deliveredId, isObservation, type TraceEntry } from '../simulator/index.ts';
 import { Conversation, inputsBeforeExits, pendingRequests, suspectHops } from './command-lines.ts';
 import { diskLines } from './disk-lines.ts';
 import { describeOmitted, type FaultLine, faultLines, preemptionLines } from './fault-lines.ts';
 import { HealthyTraffic } from './healthy-traffic.ts';
-import { describeLastHolder, droppingRead } from './last-holder.ts';
 import { listLines } from './list-lines.ts';
 import { causeLines, outputLines, stateLines } from './output-lines.ts';
 import { overviewLines } from './overview.ts';
-import { broadcastOf, type Path, pathLines, pathOf } from './path-lines.ts';
-import { deliveredId, groupBy, type Line, Rank, type Story } from './story.ts';
+import { pathLines, pathOf } from './path-lines.ts';
+import { groupBy, type Line, Rank, type Story } from './story.ts';
 import { unusualLines } from './unusual-lines.ts';
 
 /** By rank: a line is added while the timeline has fewer lines than this. */
@@ -33,18 +33,11 @@ const promisedUnusualLines = 3;
 
 export type Given = Pick<Story, 'finding' | 'entries' | 'nameOf' | 'isClient' | 'processOf'>;
 
-/** `given` has all entries that were kept. `isComplete` says whether they reach the end of the run. */
-export function sliceOf(given: Given, isComplete: boolean): readonly TimelineStep[] {
-  const until = (lastEvent: number) =>
-    storyOf({ ...given, entries: given.entries.filter(({ event }) => event <= lastEvent) });
-  const story = until(lastEventOf(given));
-  const whole = story.entries.length === given.entries.length ? story : storyOf(given);
-  const [id] = story.followed;
-  if (!story.isMissing || id === undefined) return withRemark(stepsOf(story, whole), describeCrash(story));
-  const path = pathOf(whole, id);
-  const decidingEvent = decidingEventOf(whole, path);
-  const steps = stepsOf(decidingEvent > given.finding.event ? until(decidingEvent) : story, whole);
-  return withRemark(steps, describeCrash(story) ?? (isComplete ? describeLastHolder(whole, path) : undefined));
+/** `given` has all entries that were kept. `dropEvent` is the read of a client that has not delivered the message. */
+export function sliceOf(given: Given, dropEvent = 0): readonly TimelineStep[] {
+  const lastEvent = Math.max(lastEventOf(given), evidenceEventOf(given), dropEvent);
+  const story = storyOf({ ...given, entries: given.entries.filter(({ event }) => event <= lastEvent) });
+  return stepsOf(story, story.entries.length === given.entries.length ? story : storyOf(given));
 }
 
 /** The timeline of a run without a finding. `given.finding` only marks the end of the run. */
@@ -77,31 +70,16 @@ function lastEventOf({ entries, finding, isClient }: Given): number {
  * 1. c1 delivers m2. The finding has this event.
  * 2. c2 delivers m1, and then m2. Only now is m1 owed to c1.
  *
- * The same holds for a late confirmation. A late read of the message shows where it was dropped.
+ * The same holds for a late confirmation.
  */
-function decidingEventOf(story: Story, path: Path): number {
-  const { entries, finding } = story;
-  if (finding.kind === 'stuck') return finding.event;
+function evidenceEventOf({ entries, finding: { kind, messageId, nodes } }: Given): number {
+  if (kind !== 'lost' && kind !== 'not-delivered') return 0;
   const evidence = entries.find((entry) =>
-    finding.kind === 'lost'
-      ? isObservation(entry, 'outcome') && entry.detail[1] === path.id && entry.detail[2] === 'accepted'
-      : deliveredId(entry) === path.id && entry.node === finding.nodes[1],
+    kind === 'lost'
+      ? isObservation(entry, 'outcome') && entry.detail[1] === messageId && entry.detail[2] === 'accepted'
+      : deliveredId(entry) === messageId && entry.node === nodes[1],
   );
-  const read = entries[droppingRead(story, path)?.readIndex ?? -1];
-  return Math.max(finding.event, evidence?.event ?? 0, read?.event ?? 0);
-}
-
-/** The innermost frame of the victim's last exit, unless the finding is about messages or names that frame itself. */
-function describeCrash({ entries, finding, victim, isClient }: Story): string | undefined {
-  const isAboutExit = finding.kind === undefined || (finding.kind === 'stuck' && !isClient(victim));
-  const exit = entries.findLast(({ what, node }) => what === 'exit-reason' && node === victim);
-  if (!isAboutExit || exit?.what !== 'exit-reason' || exit.frame === undefined) return undefined;
-  const isInDescription = finding.where !== undefined && entries.some(({ what }) => what === 'violation');
-  return isInDescription ? undefined : `the error comes from ${exit.frame}`;
-}
-
-function withRemark(steps: readonly TimelineStep[], remark: string | undefined): readonly TimelineStep[] {
-  return steps.map((step) => (step.mark === 'violation' && remark !== undefined ? { ...step, remark } : step));
+  return evidence?.event ?? 0;
 }
 
 function stepsOf(story: Story, whole: Story): readonly TimelineStep[] {
@@ -167,8 +145,7 @@ function storyOf(given: Given): Story {
     entries.flatMap((entry) => broadcastOf(entry) ?? []).map(({ message }) => [message.id, message]),
   );
   const messageId =
-    finding.messageId ??
-    (kind === 'stuck' ? firstStalledMessage(untilExit(entries, victim), victim, isClient(victim)) : undefined);
+    finding.messageId ?? (kind === 'stuck' ? firstStalledMessage(entries, victim, isClient(victim)) : undefined);
   return {
     ...given,
     messages,
@@ -177,39 +154,6 @@ function storyOf(given: Given): Story {
     victim,
     isMissing: kind === 'lost' || kind === 'not-delivered' || kind === 'stuck',
   };
-}
-
-/** The cause of a crash loop comes before its first exit. */
-function untilExit(entries: readonly TraceEntry[], victim: NodeId): readonly TraceEntry[] {
-  const hasDelivered = entries.some((entry) => entry.node === victim && deliveredId(entry) !== undefined);
-  const exitIndex = entries.findIndex(({ what, node }) => what === 'exit-reason' && node === victim);
-  return hasDelivered || exitIndex < 0 ? entries : entries.slice(0, exitIndex);
-}
-
-/**
- * A stuck run names no message. This is the first one that was sent after the last one that reached the victim. If
- * possible, it is none that the victim has sent successfully.
- */
-function firstStalledMessage(entries: readonly TraceEntry[], victim: NodeId, isClient: boolean): MessageId | undefined {
-  const ofVictim = entries.filter(({ node }) => node === victim);
-  const deliveries = (ofVictim.some(deliveredId) ? ofVictim : entries).filter((entry) =>
-    isObservation(entry, 'delivered'),
-  );
-  const rooms = new Set(deliveries.map(({ detail }) => detail[0]));
-  const delivered = new Set(deliveries.map(deliveredId));
-  const sent = entries
-    .flatMap((entry) => broadcastOf(entry) ?? [])
-    .filter(({ room }) => rooms.size === 0 || rooms.has(room));
-  const stalled = sent.slice(sent.findLastIndex(({ message }) => delivered.has(message.id)) + 1);
-  const own = ofVictim.flatMap((entry) => broadcastOf(entry) ?? []);
-  // The victim may receive everything, and be unable to send.
-  const unsent = own[own.findLastIndex(({ message }) => delivered.has(message.id)) + 1];
-  const confirmed = new Set(
-    ofVictim.map((entry) => isObservation(entry, 'outcome') && entry.detail[2] === 'accepted' && entry.detail[1]),
-  );
-  // The others may get everything, and the victim nothing at all.
-  const unseen = ofVictim.some(deliveredId) || !isClient ? undefined : sent.find((each) => !own.includes(each));
-  return (stalled.find(({ message }) => !confirmed.has(message.id)) ?? stalled[0] ?? unsent ?? unseen)?.message.id;
 }
 
 /** An entry has one line: the first that was proposed, with the best rank of all. `kept` entries are always shown. */

@@ -74,3 +74,5 @@ export const messageChecks = {
   overdue: { property: 'liveness', kind: 'stuck', rule: 'after each fault, messages flow again within heal.within' },
   unresolved: { property: 'liveness', kind: 'stuck', rule: 'a sender learns what has become of its message' },
 } as const satisfies Record<string, Check>;
+
+export type MessageCheck = keyof typeof messageChecks;

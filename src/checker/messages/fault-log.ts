@@ -171,25 +171,6 @@ export class FaultLog {
     return [...this.#shared, ...ofClients].filter((fault) => isRecent(fault) && this.#isReached(fault, [node]));
   }
 
-  /** The crashes that lasted beyond this event: `db lost power and server restarted`. Undefined without any. */
-  describeCrashesAfter(seq: number): string | undefined {
-    const { lostPower, nameOfNode } = this.#options;
-    const poweredOff = new Set<NodeId>();
-    const restarted = new Set<NodeId>();
-    for (const crash of this.crashes) {
-      const { node, endSeq } = crash;
-      if (node === undefined || endSeq <= seq) continue;
-      if (lostPower?.(node, crash)) poweredOff.add(node);
-      else restarted.add(node);
-    }
-    for (const node of poweredOff) restarted.delete(node);
-    const describe = (nodes: ReadonlySet<NodeId>, what: string) => {
-      if (nodes.size > 1) return [`servers ${what}`];
-      return Array.from(nodes, (node) => `${nameOfNode(node)} ${what}`);
-    };
-    return [...describe(poweredOff, 'lost power'), ...describe(restarted, 'restarted')].join(' and ') || undefined;
-  }
-
   /** Whether a server may have been down between the two events. Always true if the history may omit faults. */
   mayHaveCrashed(fromSeq: number, untilSeq = never): boolean {
     if (!this.#options.listsAllFaults) return true;

@@ -583,14 +583,14 @@ export class MessageChecker {
       if (read.extent === 'final') this.#readLedger.addExcused(message, read.node, excuse);
     } else if (read.extent === 'final') {
       this.#readLedger.add('findings');
-      this.#reportGone(message, read, gaps, advice);
+      this.#reportMissingFromHistory(message, read, gaps, advice);
     } else {
       this.#report('stale', message, read, (name, who) => `a read of ${who} lacks ${name}, which ${commit} before`);
     }
   }
 
   /** A copy lags if it lacks only the newest messages of another copy, and differs if it has skipped one. */
-  #reportGone(message: MessageRecord, read: EventOf<'read'>, gaps: ReadGaps, advice: string): void {
+  #reportMissingFromHistory(message: MessageRecord, read: EventOf<'read'>, gaps: ReadGaps, advice: string): void {
     const { nameOfNode } = this.#options;
     const commit = describeCommit(message, this.#options);
     const holder = read.source?.holders.get(message.id);
@@ -598,22 +598,15 @@ export class MessageChecker {
       const differs = gaps.skips(message);
       const state = `${nameOfNode(read.source.copy)} ${differs ? 'differs' : 'lags'}`;
       const text = (name: string) => `${state}: it lacks ${name}, which ${commit}, and which ${nameOfNode(holder)} has`;
-      this.#report(differs ? 'accepted-lost' : 'stale', message, read, text);
+      this.#report(differs ? 'accepted-lost' : 'stale', message, { ...read, copy: read.source.copy }, text);
       return;
     }
     const isAfterAuditCrash = read.seq > this.faults.auditCrashSeq;
-    const cause = isAfterAuditCrash
-      ? 'the audit crashed all servers'
-      : this.faults.describeCrashesAfter(message.sentSeq);
-    const gone = cause === undefined ? 'gone from the history' : `gone after ${cause}`;
+    const when = isAfterAuditCrash ? ' after the audit crashed all servers' : '';
+    const lack = `the final read of ${nameOfNode(read.node)} lacks it${when}`;
     const remedy = isAfterAuditCrash ? '' : advice;
     const takenSeq = this.historyLosses.takenSeqOf(message);
-    this.#report(
-      'accepted-lost',
-      message,
-      { ...read, takenSeq },
-      (name) => `${name} ${commit}, and is ${gone}${remedy}`,
-    );
+    this.#report('accepted-lost', message, { ...read, takenSeq }, (name) => `${name} ${commit}, but ${lack}${remedy}`);
   }
 
   /** `firstNode` got the message before. */
@@ -661,15 +654,21 @@ export class MessageChecker {
   #report(
     check: Anomaly['check'],
     message: MessageName,
-    { node, room, seq, takenSeq }: Pick<Anomaly, 'room' | 'seq' | 'takenSeq'> & { readonly node: NodeId | undefined },
+    { node, copy, room, seq, takenSeq }: Pick<Anomaly, 'room' | 'seq' | 'takenSeq'> & Witnesses,
     text: (message: string, node: string) => string,
   ): void {
     const describe = () => ({
       description: text(nameOfMessage(message.id), node === undefined ? '' : this.#options.nameOfNode(node)),
-      nodes: [node],
+      nodes: [node, copy],
     });
     this.#anomalies.add({ check, message, room, seq, takenSeq, describe });
   }
+}
+
+/** The client that shows an anomaly, and the copy of a server to which its read was confined. */
+interface Witnesses {
+  readonly node: NodeId | undefined;
+  readonly copy?: NodeId;
 }
 
 /** No message can pass through the system in no time. */

@@ -36,7 +36,7 @@ const checkOfEvidence = {
 } as const;
 
 /** The messages before a new one. */
-type Preceding = Pick<Sequence, 'node' | 'last' | 'newest'> & Partial<Pick<Sequence, 'lastPosition'>>;
+type Preceding = Pick<Sequence, 'node' | 'last' | 'newest'> & Partial<Pick<Sequence, 'lastPosition' | 'deliveries'>>;
 
 /** An inversion in a list. `witness` has a list in the opposite order. */
 interface ListEvidence {
@@ -132,15 +132,16 @@ export class OrderCheck {
       return;
     }
     message.room.isOrderViolated = true;
-    const list = evidenceOf?.(earlier);
+    const shown = withoutProbe(sequence, message, inversion);
+    const list = evidenceOf?.(shown.earlier);
     this.#anomalies.add({
       check,
       message,
-      related: earlier,
+      related: shown.earlier,
       room: message.room.name,
       seq,
       describe: () => {
-        const { description, nodes } = this.#describe(sequence, message, inversion, list);
+        const { description, nodes } = this.#describe(sequence, message, shown, list);
         return { description: list === undefined ? description : `${description}: ${list.excerpt}`, nodes };
       },
     });
@@ -171,6 +172,17 @@ export class OrderCheck {
     const conflict = witness === node ? 'it had got them in the opposite order before' : `${other} ${late} first`;
     return { description: `${got}, but ${conflict}`, nodes: [node, witness] };
   }
+}
+
+/** A report names a probe only if no message of the workload has overtaken this one in the same way. */
+function withoutProbe({ deliveries }: Preceding, message: MessageRecord, inversion: Inversion): Inversion {
+  const { by, earlier } = inversion;
+  if (!earlier.isProbe || message.isProbe) return inversion;
+  const hasOvertaken = (other: MessageRecord) => {
+    if (by === 'real-time') return message.committedSeq < other.sentSeq;
+    return by === 'sender-order' && other.firstOfSender === message.firstOfSender && other.sentSeq > message.sentSeq;
+  };
+  return { by, earlier: deliveries?.messages().find((other) => !other.isProbe && hasOvertaken(other)) ?? earlier };
 }
 
 function hasInOrder({ deliveries }: Sequence, first: MessageRecord, second: MessageRecord): boolean {

@@ -25,7 +25,7 @@ export interface OpenConnection {
   readonly isOutgoing: boolean;
 }
 
-export interface Crash extends Pick<Violation, 'event' | 'atUs' | 'where'> {
+export interface Crash extends Pick<Violation, 'event' | 'atUs' | 'where' | 'origin'> {
   readonly error: string;
 }
 
@@ -61,6 +61,8 @@ export class Diagnostics implements ProgramStatus {
   exitDescription: string | undefined;
   /** The innermost frame of the error that it has printed before that exit. */
   exitFrame: StackFrame | undefined;
+  /** The `Finding.origin` of that exit. */
+  exitOrigin: string | undefined;
   childCrashCount = 0;
   /** The signal of the latest crash of a child process, and the error that was printed before it. */
   childCrashReason: string | undefined;

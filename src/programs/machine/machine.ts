@@ -9,7 +9,7 @@ import type { ProgramPlan, ReadyCheck } from '../../scenario/types.ts';
 import type { ExecRequest, Machine, MachineHost } from '../../simulator/index.ts';
 import { OutOfResources } from '../../simulator/nodes/machine.ts';
 import { recordContractViolation, runUnguarded } from '../../simulator/sandbox/guard.ts';
-import { callSite, displayPath } from '../../simulator/sandbox/stack-trace.ts';
+import { callOrigin, callSite, displayPath, originOf } from '../../simulator/sandbox/stack-trace.ts';
 import type { Diagnostics } from './diagnostics.ts';
 import { FileSystem } from './files/file-system.ts';
 import type { MachineImage } from './files/mount-table.ts';
@@ -323,6 +323,8 @@ export class ProgramMachine implements Machine<Packet> {
     if (exit.error?.printed !== undefined) host.traceOutput?.(`${exit.error.printed}\n`);
     diagnostics.exited(exit, restartUs !== undefined, host.nowUs());
     const where = exit.error && callSite(this.#withRealPaths(exit.error));
+    const origin = this.#originOf(exit);
+    diagnostics.exitOrigin = origin;
     host.reportExitReason(`${diagnostics.exitReason}`, where ?? this.#describeFrame(diagnostics.exitFrame));
     if (mayExit) {
       // The deliveries of a final reader are its read, so only one without any can begin again.
@@ -337,6 +339,7 @@ export class ProgramMachine implements Machine<Packet> {
       error: `${diagnostics.exitDescription}`,
       event: host.event(),
       atUs: host.nowUs(),
+      origin,
       ...(where && { where }),
     };
     if (restartUs === undefined) {
@@ -354,7 +357,7 @@ export class ProgramMachine implements Machine<Packet> {
 
   /** Without a supervisor, an uncaught error or a nonzero exit code fails the run, like a failed assertion. */
   #reportFailure({ code, error }: Exit): void {
-    const { exitDescription, warnings } = this.#options.diagnostics;
+    const { exitDescription, exitOrigin, warnings } = this.#options.diagnostics;
     const notYetListening = this.#options.hosts.notYetListeningTargetOf(this.#host.id);
     if (code !== 0 && notYetListening !== undefined) {
       warnings.add(
@@ -363,14 +366,22 @@ export class ProgramMachine implements Machine<Packet> {
     }
     if (error !== undefined) {
       if (error.isReported !== true)
-        recordContractViolation('threw', `throws ${exitDescription}`, this.#withRealPaths(error));
+        recordContractViolation('threw', `throws ${exitDescription}`, this.#withRealPaths(error), exitOrigin);
     } else if (code !== 0) {
       recordContractViolation(
         'threw',
         `ends with ${exitDescription}; with \`restart\` it would be started again`,
         undefined,
+        exitOrigin,
       );
     }
+  }
+
+  #originOf({ code, signal, error }: Exit): string {
+    const { exitFrame } = this.#options.diagnostics;
+    const frame = (error && callOrigin(this.#withRealPaths(error))) ?? (exitFrame && originOf(exitFrame));
+    if (frame !== undefined) return frame;
+    return error === undefined ? `with ${signal ?? `exit code ${code}`}` : `with an uncaught ${error.name}`;
   }
 
   #describeFrame(frame: StackFrame | undefined): string | undefined {

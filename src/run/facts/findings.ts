@@ -9,7 +9,7 @@ import type { NodeId, Violation } from '../../contract/index.ts';
 import type { JudgedExits } from '../../simulator/diagnosis.ts';
 import type { Execution } from '../execution.ts';
 import type { RunViolation } from '../result.ts';
-import { signatureOfFinding } from '../signature.ts';
+import { headlineOfFinding, signatureOfFinding } from '../signature.ts';
 import { Circumstances } from './circumstances.ts';
 import type { StuckReason } from './stuck.ts';
 
@@ -54,6 +54,7 @@ export function identify(
 ): RunViolation {
   return {
     ...violation,
+    description: headlineOfFinding(violation, execution),
     signature: signatureOfFinding(violation, execution),
     situation: circumstances.situationOf(violation)?.name ?? null,
     faults: circumstances.faultsOf(violation),

@@ -13,7 +13,7 @@ export type Symptom = AnySymptom<StuckCause>;
 /** Why the run cannot go on, and the check of a property that it therefore neither passes nor violates. */
 export interface StuckReason {
   readonly reason: string;
-  readonly rule: { readonly property: string; readonly check: string };
+  readonly rule: Pick<Violation, 'property' | 'check' | 'origin'>;
   readonly details: Stuck;
   /** The end of the wait. The audit may follow it. */
   readonly noticed: Pick<Violation, 'event' | 'atUs'>;
@@ -34,10 +34,10 @@ interface StuckRun {
 
 export function explainStuck({ simulator, diagnosis, loop }: StuckRun, symptom: Symptom): StuckReason {
   const { root = loop, output } = diagnosis.explain(symptom);
-  const { cause, nodes } = root ?? symptom;
+  const { cause, nodes, origin } = root ?? symptom;
   return {
     reason: printable(root === undefined ? symptom.reason : `${root.reason}; ${symptom.reason}`),
-    rule: { property: cause === 'read-back-short' ? 'persisted' : 'liveness', check: cause },
+    rule: { property: cause === 'read-back-short' ? 'persisted' : 'liveness', check: cause, ...(origin && { origin }) },
     details: { cause, nodes: nodes.map((id) => simulator.node(id).name), output: printableOutput(output) },
     noticed: { event: simulator.events, atUs: simulator.nowUs },
   };

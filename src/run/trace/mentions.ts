@@ -152,6 +152,12 @@ export function isOpaque(bytes: Uint8Array): boolean {
   });
 }
 
+/** Whether the bytes have this whole text: as it is, as a string in JSON, or masked in a WebSocket frame. */
+export function hasText(bytes: Uint8Array, text: Uint8Array): boolean {
+  const forms = [bufferOf(text), JSON.stringify(bufferOf(text).toString()).slice(1, -1)];
+  return [bytes, ...maskedPayloads(bytes)].some((each) => forms.some((form) => bufferOf(each).includes(form)));
+}
+
 function bufferOf({ buffer, byteOffset, length }: Uint8Array): Buffer {
   return Buffer.from(buffer, byteOffset, length);
 }

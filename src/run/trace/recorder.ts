@@ -13,7 +13,11 @@ export interface Trace {
 
 interface TracedNode {
   readonly name: string;
+  /** Undefined for a protocol. */
+  readonly program?: string | undefined;
   readonly isClient: boolean;
+  /** It starts in the audit, and reads the history. */
+  readonly isNewReader?: boolean;
   /** Set if its process runs several users. */
   readonly machine?: NodeId | undefined;
 }
@@ -38,9 +42,12 @@ export class TraceRecorder implements Tracer {
   }
 
   traceOf(simulator: Simulator): Trace {
-    const describe = ({ name, spec, runsOn }: SimNode): TracedNode => ({
+    const newReaders = new Set(simulator.standbyNodes.map(({ id }) => id));
+    const describe = ({ id, name, spec, runsOn }: SimNode): TracedNode => ({
       name,
+      program: spec.program?.name,
       isClient: spec.role === 'client',
+      isNewReader: newReaders.has(id),
       machine: runsOn.otherUsers.length > 0 ? runsOn.id : undefined,
     });
     const nodes = simulator.nodes.map((node) => node && describe(node));

@@ -141,6 +141,11 @@ export class SimDisk {
     return this.#volume?.bytesForChecker() ?? new Map();
   }
 
+  /** All files as a process would read them, by name. */
+  *cached(): Iterable<readonly [string, Uint8Array]> {
+    for (const [name, file] of this.#volume?.cached() ?? []) yield [name, file.read(0, file.size)];
+  }
+
   /** A file of a protocol, synced or not. All files lie in one directory, `.` or `/`. */
   findFile(path: string): FileTree | undefined {
     const files = new Map<string, FileTree>();

@@ -4,6 +4,7 @@ import type {
   ContractViolation,
   Disk,
   DiskError,
+  MessageId,
   NodeId,
   ObservationName,
   Observer,
@@ -171,6 +172,15 @@ export function diskArgumentsOf(entry: TraceEntry): readonly DiskArgument[] {
 
 export function operationOf({ what, detail }: TraceEntry): Operation | undefined {
   return what === 'operation' ? detail : undefined;
+}
+
+export function broadcastOf(entry: TraceEntry) {
+  const operation = operationOf(entry);
+  return operation?.kind === 'broadcast' ? operation : undefined;
+}
+
+export function deliveredId({ what, name, detail }: TraceEntry): MessageId | undefined {
+  return what === 'observe' && name === 'delivered' ? detail[2].id : undefined;
 }
 
 export function isObservation<Name extends ObservationName>(

@@ -6,7 +6,7 @@
  */
 import { createRequire, syncBuiltinESMExports } from 'node:module';
 import type { ContractViolation } from '../../contract/index.ts';
-import { callSite, describeThrown, isCalledByUser } from './stack-trace.ts';
+import { callOrigin, callSite, describeThrown, isCalledByUser } from './stack-trace.ts';
 
 type Callable = (...args: readonly unknown[]) => unknown;
 
@@ -168,7 +168,12 @@ function rejectCall(phrase: string, ban: Ban, trap: Callable): void {
 }
 
 /** Records a violation of the rule `check`, with the location in user code where the error was created. */
-export function recordContractViolation(check: ContractViolation['check'], description: string, error: unknown): void {
+export function recordContractViolation(
+  check: ContractViolation['check'],
+  description: string,
+  error: unknown,
+  origin = callOrigin(error),
+): void {
   const where = callSite(error);
   const known = guard.contractViolations.some(
     (violation) => violation.description === description && violation.where === where,
@@ -179,6 +184,7 @@ export function recordContractViolation(check: ContractViolation['check'], descr
     check,
     description,
     ...(where !== undefined && { where }),
+    ...(origin !== undefined && { origin }),
     ...(isUsersError && { error: describeThrown(error) }),
   });
 }

@@ -3,7 +3,7 @@
  * of the stack trace, because test runners and `--enable-source-maps` translate only the text. The systems under test
  * in `src/protocols` count as user code. The rest of this package, Node and module loaders do not.
  */
-import { isAbsolute, relative, resolve, sep } from 'node:path';
+import { basename, isAbsolute, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 /** One line of a stack. `file` is an absolute path, or a name like `node:fs`. Lines and columns count from 1. */
@@ -11,6 +11,7 @@ interface Frame {
   readonly file: string;
   readonly line: number;
   readonly column: number;
+  readonly functionName?: string | undefined;
 }
 
 /** The position in the source for a generated position, if there is one. Lines and columns count from 1. */
@@ -41,6 +42,21 @@ export function callLocation(error: unknown): Frame | undefined {
 export function callSite(error: unknown): string | undefined {
   const location = callLocation(error);
   return location && `${location.file}:${location.line}:${location.column}`;
+}
+
+/** The `originOf` the first location in user code on an error's stack. */
+export function callOrigin(error: unknown): string | undefined {
+  const frame = firstUserFrame(parseStack(error));
+  return frame && originOf(frame);
+}
+
+/**
+ * `in parse of log.js`. It survives edits and moves of the project, so it has no line and no folder. It has no class
+ * either, because versions of Node print that differently.
+ */
+export function originOf({ file, functionName = '' }: Pick<Frame, 'file' | 'functionName'>): string {
+  const name = /(?:^|[. ])([\w$#]+)$/.exec(functionName.replace(/ \[as .*\]$/, ''))?.[1];
+  return name === undefined ? `in ${basename(file)}` : `in ${name} of ${basename(file)}`;
 }
 
 /**
@@ -145,7 +161,8 @@ function parseFrame(line: string): Frame | undefined {
   const evaluated = /\beval at [^()]*\(([^()]+:\d+:\d+)\)/.exec(call)?.[1];
   const location = /^(.*):(\d+):(\d+)$/.exec(evaluated ?? lastParenthesis(call) ?? call.replace(/^async /, ''));
   if (!location) return undefined;
-  return { file: pathOf(location[1] as string), line: Number(location[2]), column: Number(location[3]) };
+  const functionName = /^(.+?) \(/.exec(call)?.[1];
+  return { file: pathOf(location[1] as string), line: Number(location[2]), column: Number(location[3]), functionName };
 }
 
 /** The content of the parentheses at the end of a text. Paths may contain parentheses. */

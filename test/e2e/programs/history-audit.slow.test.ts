@@ -99,7 +99,7 @@ describe('the crash of all servers', () => {
 
   it.each(['memory', 'memory read', 'memory short-list'])('makes an empty history a lost one: %s', (traits) => {
     expect(run(programsOf(traits), crash).violations).toMatchObject([
-      { kind: 'lost', description: expect.stringMatching(/is gone after the audit crashed all servers$/) },
+      { kind: 'lost', description: expect.stringMatching(/lacks it after the audit crashed all servers/) },
     ]);
   });
 
@@ -129,10 +129,10 @@ describe('the crash of all servers', () => {
   it('shows the search a loss that memory hides, and is part of the failure file', async () => {
     const folder = searchFolder('ignores-write-errors', ['crashes', 'disk-errors']);
     const search = await tutti(folder, ['explore', '--situation', 'write-fails', '--workers', '1', '--no-shrink']);
-    expect(search.out).toMatch(/lost .* gone after the audit crashed all servers/);
+    expect(search.out).toMatch(/lost .* lacks it after the audit crashed all servers/);
     const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.json'));
     const replay = await tutti(folder, ['replay', `${files[0]}`]);
-    expect(replay.out).toMatch(/gone after the audit crashed all servers/);
+    expect(replay.out).toMatch(/lacks it after the audit crashed all servers/);
   });
 
   it('is a finding of the first run, which later runs do not repeat', async () => {
@@ -145,7 +145,7 @@ describe('the crash of all servers', () => {
       '1',
       '--no-shrink',
     ]);
-    expect(out).toMatch(/lost .* gone after the audit crashed all servers/);
+    expect(out).toMatch(/lost .* lacks it after the audit crashed all servers/);
     expect(out).toMatch(/crashes when idle +✓/);
   });
 

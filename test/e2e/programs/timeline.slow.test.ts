@@ -55,9 +55,20 @@ describe('a client that writes its messages in the wrong order', () => {
     expect(hasSwappedSegments).toBe(true);
   });
 
+  it('is named in the signature and the headline', () => {
+    expect(failure(files, keys).result.violations).toMatchObject([
+      {
+        signature: 'client sends its messages in the wrong order',
+        description: expect.stringMatching(/c1 was asked for c1-s1 first, and wrote it after c1-s2$/),
+      },
+    ]);
+  });
+
   it('has the same digest without a trace', () => {
     const { result, runOptions } = failure(files, keys);
-    expect(runWithDetails(runOptions, {}).result.digest).toBe(result.digest);
+    const { system } = runOptions;
+    const untraced = { ...system, cost: { ...system.cost, keepsTrace: false } };
+    expect(runWithDetails({ ...runOptions, system: untraced }, {}).result.digest).toBe(result.digest);
   });
 });
 

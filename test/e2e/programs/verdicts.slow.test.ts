@@ -108,7 +108,9 @@ describe('persistence', () => {
   it('covers as much of the history as is claimed', () => {
     const keys = { ...settledCrash, guarantees: { history: 6 } };
     expect(runChat('window', keys)).toMatchObject({ verdict: 'held', persistence: 'tested' });
-    expect(runChat('window memory', keys).violations[0]?.description).toMatch(/gone after server restarted$/);
+    expect(runChat('window memory', keys).violations[0]?.description).toMatch(
+      /lacks it; no server has written it to a disk$/,
+    );
     expect(runChat('window', settledCrash).violations[0]?.description).toContain('guarantees: { history: 6 }');
   });
 
@@ -307,22 +309,4 @@ it('a run stops waiting for a message that was skipped, but not for one that may
 
 it('a pass warns of a host name that no program has', () => {
   expect(runChat('optional-cache')).toMatchObject({ verdict: 'held', warnings: [expect.stringContaining('"cache"')] });
-});
-
-it.each([
-  ['restarted', [{ at: '2s', crash: 'server', restart: '100ms' }]],
-  ['lost power', [{ at: '2s', 'power-loss': 'server', restart: '100ms' }]],
-  [
-    'lost power',
-    [
-      // The server is already down when it loses power.
-      { at: '2s', crash: 'server', restart: '1s' },
-      { at: '2500ms', 'power-loss': ['server', 'c2'], restart: '100ms' },
-    ],
-  ],
-])('the headline of a lost message says that the server %s', (what, faults) => {
-  const { violations } = runChat('read memory', { faults });
-  expect(violations.find(({ kind }) => kind === 'lost')?.description).toMatch(
-    new RegExp(`is gone after server ${what}$`),
-  );
 });

@@ -1,12 +1,31 @@
 import { describe, expect, it } from 'vitest';
 import { makeMessage, type Violation } from '../../../src/contract/index.ts';
 import { timelineOf } from '../../../src/timeline/causes.ts';
+import {
+  asked,
+  c1,
+  c2,
+  c3,
+  db,
+  delivers,
+  first,
+  message,
+  nodes,
+  operation,
+  outage,
+  passed,
+  report,
+  restart,
+  second,
+  sender,
+  server,
+  socket,
+  start,
+  text,
+  uploaded,
+} from '../../support/chat-trace.ts';
 import { violationOf } from '../../support/results.ts';
 import { type PartialEntry as Entry, entryWith } from '../../support/trace.ts';
-
-const [server, c1, c2, db, c3] = [1, 2, 3, 4, 5];
-const names = [undefined, 'server', 'c1', 'c2', 'db', 'c3'];
-const nodes = names.map((name) => (name === undefined ? undefined : { name, isClient: /^c\d/.test(name) }));
 
 /** Each entry is an event, 10 ms after the one before. Without a finding, c2 is stuck a minute later. */
 function stepsOf(trace: readonly (Entry | readonly Entry[])[], finding?: Partial<Violation>) {
@@ -22,7 +41,7 @@ function stepsOf(trace: readonly (Entry | readonly Entry[])[], finding?: Partial
     atUs: atUs + 60_000_000,
   };
   const found = { ...violationOf('all-or-nothing/undelivered'), event, atUs, ...finding };
-  return timelineOf({ entries, nodes, lastEvent: event }, { violations: [finding ? found : stuck], events: event });
+  return timelineOf({ entries, nodes, lastEvent: event }, { violations: [finding ? found : stuck] });
 }
 
 function timeline(...given: Parameters<typeof stepsOf>): string[] {
@@ -36,40 +55,6 @@ function expectInOrder(lines: readonly string[], ...patterns: readonly RegExp[])
   expect(lines.join('\n')).toMatch(new RegExp(patterns.map(({ source }) => source).join('.*\n[^]*?')));
 }
 
-const message = (id: string) => makeMessage(id, 'some words');
-const text = (id: string) => `${id} some words\n`;
-const report = (node: number, name: string, ...detail: unknown[]): Entry => ({ node, what: 'observe', name, detail });
-const delivers = (node: number, id: string) => report(node, 'delivered', 'general', 0, message(id));
-const operation = (node: number, detail: object): Entry => ({ node, what: 'operation', detail });
-const asked = (id: string) => operation(c1, { kind: 'broadcast', room: 'general', message: message(id) });
-const outage = (node: number) => [operation(node, { kind: 'disconnect' }), operation(node, { kind: 'connect' })];
-const restart = (node: number): Entry[] => [
-  { node, what: 'crash' },
-  { node, what: 'boot' },
-];
-
-/** The calls of both programs on one connection. `asks` and `answers` are a write and its read. */
-function socket(opener: number, peer: number, nth = 1) {
-  const call = (node: number, name: string, detail = {}): Entry => {
-    const other = node === opener ? peer : opener;
-    return { what: 'socket', node, other, name, detail: { connection: `${opener}.${nth}`, ...detail } };
-  };
-  const write = (node: number, data: string) => call(node, 'write', { bytes: Buffer.from(data, 'latin1') });
-  const read = (node: number, data: string) => call(node, 'read', { length: data.length });
-  return {
-    call,
-    write,
-    read,
-    connect: call(opener, 'connect'),
-    asks: (data: string) => [write(opener, data), read(peer, data)],
-    answers: (data: string) => [write(peer, data), read(opener, data)],
-  };
-}
-
-const [sender, first, second] = [socket(c1, server), socket(c2, server), socket(c2, server, 2)];
-const start = [sender.connect, first.connect, ...first.asks('subscribe general after 0')];
-const uploaded = (id: string) => [asked(id), ...sender.asks(text(id))];
-const passed = (id: string, on = first) => [...uploaded(id), ...on.answers(text(id)), delivers(c2, id)];
 const prints = (line: string) => report(server, 'printed', line);
 const heal: Entry = { what: 'heal' };
 const skipped = { kind: 'not-delivered', messageId: 'c1-2', related: 'c1-3', nodes: [c2] } as const;
@@ -442,43 +427,9 @@ describe('rule 4: the differences from healthy traffic', () => {
   });
 });
 
-describe('the last program that had a missing message', () => {
-  const holder = (...trace: (Entry | readonly Entry[])[]) =>
-    stepsOf([start, passed('c1-1'), ...trace], skipped).at(-1)?.remark;
-  const backend = socket(server, db);
-  const noise = '\x17\x03\x03\0\x14\x9a\xe1k\xc4\x85\xfb\x90+\xd7\xa3\xee\xb2q\xf6\x8c\xc9\xd0Z\xab\xf1';
-
-  it.each([
-    ['c1 had c1-2 last, and did not send it on', [asked('c1-2')]],
-    ['server had c1-2 last, and did not send it to c2', uploaded('c1-2')],
-    [
-      'server had c1-2 last, and sent it to c2, which never read it',
-      [...uploaded('c1-2'), first.write(server, text('c1-2'))],
-    ],
-    ['c2 read c1-2 from server, and did not deliver it', [...uploaded('c1-2'), ...first.answers(text('c1-2'))]],
-    [
-      'c2 read c1-2 from server, which never completed the exchange #7',
-      [...uploaded('c1-2'), ...first.answers('\x34\x09\0\x01a\0\x07c1-2'), ...first.asks('\x50\x02\0\x07')],
-    ],
-  ])('is named: %s', (expected, trace) => {
-    expect(holder(trace)).toBe(expected);
-  });
-
-  it('may read it only after the skip', () => {
-    const trace = [start, uploaded('c1-2'), passed('c1-3'), first.answers(text('c1-2'))];
-    expect(stepsOf(trace, { ...skipped, event: 13 }).at(-1)).toMatchObject({
-      text: 'c2 receives c1-2 from server',
-      remark: 'c2 read c1-2 from server, and did not deliver it',
-    });
-  });
-
-  it('is not named if encrypted bytes may have carried the message', () => {
-    expect(holder(uploaded('c1-2'), backend.asks(noise))).toBeUndefined();
-  });
-
-  it('is not named if another message has come unseen', () => {
-    expect(holder(uploaded('c1-2'), uploaded('c1-3'), first.answers('3f9a1c'), delivers(c2, 'c1-3'))).toBeUndefined();
-  });
+it('ends at the read of a missing message that comes only after the skip', () => {
+  const trace = [start, uploaded('c1-2'), passed('c1-3'), first.answers(text('c1-2'))];
+  expect(stepsOf(trace, { ...skipped, event: 13 }).at(-1)?.text).toBe('c2 receives c1-2 from server');
 });
 
 it('shows the last leave and join in the room of a missing message', () => {

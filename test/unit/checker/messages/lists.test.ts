@@ -83,8 +83,11 @@ describe('a list', () => {
     ['has vanished from the list of b: []', `${four}; b: m1 m2 m3 m4; b restarted`],
     ['ms for m2', `${four}; b: m1 m3 m4; wait; b: m1 m2 m3 m4`],
     ['ms for m2', `${four}; b: m1 m3 m4; wait; b: m3 m4`],
-    ['m3 was confirmed to a, and is gone', `${four}; b: m1 m2 m3 m4; reader: m2 m4`],
-    ['m1 was confirmed to a, and is gone', `${four}; b: m1 m2 m3 m4; crash; reader: ^ m2 m3 m4`],
+    ['m3 was confirmed to a, but the final read of reader lacks it', `${four}; b: m1 m2 m3 m4; reader: m2 m4`],
+    [
+      'm1 was confirmed to a, but the final read of reader lacks it',
+      `${four}; b: m1 m2 m3 m4; crash; reader: ^ m2 m3 m4`,
+    ],
   ])('gives the finding "%s"', (description, script, options) => {
     expect(check(script, options).violations[0]?.description).toContain(description);
   });

@@ -1,0 +1,103 @@
+/**
+ * Explains a message that is lost or not delivered. The signature leaves out the facts that depend on where a fault
+ * has met the message, such as the last holder for a client that was away. The headline has them.
+ */
+import { itemAt } from '../../base/lists.ts';
+import type { Violation } from '../../contract/index.ts';
+import type { DiskFate, Weakness } from './disks.ts';
+import { type Evidence, type Explanation, withFacts } from './explanation.ts';
+import { describeDrop, describeHolder, droppingRead, lastHolder, type Miss } from './last-holder.ts';
+import type { Trail, Trails } from './trails.ts';
+
+const weaknesses: Readonly<Record<Weakness, string>> = {
+  'unsynced-name': 'whose name was not synced',
+  'failed-sync': 'whose sync had failed',
+  'renamed-before-sync': 'that was renamed before its sync',
+};
+
+export function explainMissing(evidence: Evidence, violation: Violation, trail: Trail): Explanation {
+  const { trails } = evidence;
+  const { nodes, kind, description, event } = violation;
+  const victim = itemAt(nodes, 0);
+  const miss = { trail, victim, untilIndex: trails.endOfWait(victim, event) };
+  const [, copy] = nodes;
+  if (trails.isNewReader(victim) && copy !== undefined) {
+    const lack = kind === 'lost' ? 'lacks a message that another copy has' : 'lags behind another copy';
+    return { signature: `a copy of ${trails.programOf(copy)} ${lack}` };
+  }
+  if (kind === 'lost') return explainLost(evidence, description, miss);
+  return {
+    signature: signatureOfMiss(evidence, violation, miss),
+    describe: () => withFacts(description, describeWay(evidence, miss)),
+  };
+}
+
+/** How far the message has come on its way to the victim. */
+export function describeWay({ trails, reconnects }: Evidence, miss: Miss): string | undefined {
+  const { trail, victim, untilIndex } = miss;
+  const dropped = droppingRead(trails, miss);
+  if (dropped !== undefined) return describeDrop(trails, trail, dropped);
+  const hasGot = trail.reports.some(({ node }) => node === victim);
+  if (hasGot || !trails.isClient(victim) || trails.isNewReader(victim)) return undefined;
+  const holder = lastHolder(trails, miss);
+  const way = holder && describeHolder(trails, miss, holder);
+  if (!reconnects.isAround(trail, victim, untilIndex)) return way;
+  return withFacts(`${trails.nameOf(victim)} reconnected at that time`, way);
+}
+
+function signatureOfMiss({ trails, reconnects }: Evidence, { check }: Violation, miss: Miss): string | undefined {
+  const dropped = droppingRead(trails, miss);
+  if (dropped !== undefined) return `${trails.programOf(dropped.to)} reads a message, and does not deliver it`;
+  if (check !== 'undelivered') return undefined;
+  const { trail, victim, untilIndex } = miss;
+  if (trail.reports.some(({ node }) => node === victim)) return 'a message vanishes from the list of a client';
+  if (trails.isUnreadable) return undefined;
+  if (reconnects.isAround(trail, victim, untilIndex)) return 'a client that reconnects misses a message';
+  const holder = lastHolder(trails, miss);
+  return holder && `a connected client misses a message that gets as far as ${trails.programOf(holder.node)}`;
+}
+
+function explainLost(evidence: Evidence, description: string, miss: Miss): Explanation {
+  const { trails } = evidence;
+  const { message, reports, sender } = miss.trail;
+  const fate = evidence.disks.fateOf(message.id);
+  const wasDelivered = reports.some(({ node }) => node !== sender);
+  const describe = () => {
+    const isTaken = fate?.state === 'power-loss' || fate?.state === 'disk-lost';
+    // The reader is the first to show the loss only if no member has skipped the message.
+    const way = wasDelivered && !trails.isNewReader(miss.victim) ? undefined : describeWay(evidence, miss);
+    return withFacts(description, fate && describeFate(trails, fate), isTaken ? undefined : way);
+  };
+  return { signature: signatureOfLoss(trails, miss, fate, wasDelivered), describe };
+}
+
+function signatureOfLoss(trails: Trails, miss: Miss, fate: DiskFate | undefined, wasDelivered: boolean) {
+  const loss = wasDelivered ? 'a new reader misses a delivered message' : 'no client gets a message';
+  if (fate === undefined || fate.state === 'never-written') {
+    if (wasDelivered) return fate === undefined ? loss : `${loss} that was never on a disk`;
+    const holder = droppingRead(trails, miss)?.to ?? lastHolder(trails, miss)?.node;
+    return holder === undefined ? loss : `${loss} that gets as far as ${trails.programOf(holder)}`;
+  }
+  const program = trails.programOf(fate.node);
+  if (fate.state === 'power-loss') {
+    const weakness = fate.weakness === undefined ? '' : ` ${weaknesses[fate.weakness]}`;
+    return `a power loss takes a message from a file of ${program}${weakness}`;
+  }
+  if (fate.state === 'disk-lost') return `a message is lost with a disk of ${program}`;
+  return fate.state === 'stored'
+    ? `${loss} that a disk of ${program} has`
+    : `a message vanishes from the disk of ${program}`;
+}
+
+function describeFate(trails: Trails, fate: DiskFate): string {
+  if (fate.state === 'never-written') return 'no server has written it to a disk';
+  const server = trails.nameOf(fate.node);
+  if (fate.state === 'power-loss') {
+    const file = fate.weakness === undefined ? fate.file : `${fate.file}, a file ${weaknesses[fate.weakness]}`;
+    if (fate.isDirect) return `a power loss of ${server} took it from ${file}`;
+    return `${server} discarded it after a power loss had damaged ${file}`;
+  }
+  if (fate.state === 'disk-lost') return `it was on the lost disk of ${server}`;
+  if (fate.state === 'stored') return `the file ${fate.file} of ${server} still has it`;
+  return `${server} wrote it to ${fate.file}, but no disk has it any more`;
+}

@@ -1,0 +1,37 @@
+/** Adds the facts of the trace to the headline of an exit or a stuck run. Their signatures need no trace. */
+import { itemAt } from '../../base/lists.ts';
+import type { Violation } from '../../contract/index.ts';
+import type { Trace } from '../trace/recorder.ts';
+import { firstStalledMessage } from '../trace/stalled-message.ts';
+import { type Evidence, type Explanation, withFacts } from './explanation.ts';
+import { describeWay } from './missing.ts';
+import { countWhile } from './trails.ts';
+
+export function explainStall(evidence: Evidence, violation: Violation): Explanation {
+  const { trails } = evidence;
+  const { description, nodes, event, messageId } = violation;
+  const victim = itemAt(nodes, 0);
+  if (!trails.isClient(victim)) return explainExit(evidence, violation);
+  const describe = () => {
+    const untilIndex = trails.endOfWait(victim, event);
+    const id = messageId ?? firstStalledMessage(trails.entries.slice(0, untilIndex), victim, true);
+    const trail = id === undefined ? undefined : trails.byId.get(id);
+    return withFacts(description, trail && describeWay(evidence, { trail, victim, untilIndex }));
+  };
+  return { describe };
+}
+
+export function explainExit({ trace }: Evidence, violation: Violation): Explanation {
+  return { describe: () => withFacts(violation.description, describeFrame(trace, violation)) };
+}
+
+/** The innermost frame of the node's last exit, unless the description has it. */
+function describeFrame({ entries }: Trace, { nodes, event, where, description }: Violation): string | undefined {
+  for (let index = countWhile(entries, (entry) => entry.event <= event) - 1; index >= 0; index--) {
+    const exit = itemAt(entries, index);
+    if (exit.what !== 'exit-reason' || exit.node !== nodes[0]) continue;
+    const isNamed = where !== undefined && description.includes(where);
+    return isNamed || exit.frame === undefined ? undefined : `the error comes from ${exit.frame}`;
+  }
+  return undefined;
+}

@@ -1,0 +1,181 @@
+/** Finds the first program whose output shows a duplicate, a wrong order or an altered text. */
+import { itemAt } from '../../base/lists.ts';
+import type { Message, NodeId, Violation } from '../../contract/index.ts';
+import { hasText } from '../trace/mentions.ts';
+import { chainTo, type Transfer } from '../trace/transfers.ts';
+import { type Evidence, type Explanation, withFacts } from './explanation.ts';
+import { isRead, lastReadBy, type ReadTransfer, type Trail, type Trails } from './trails.ts';
+
+export function explainDuplicate({ trails }: Evidence, violation: Violation, trail: Trail): Explanation {
+  const { description, nodes, event } = violation;
+  const { message, sender, carriers } = trail;
+  const victim = itemAt(nodes, 0);
+  const name = trails.nameOf(victim);
+  const explanation = (signature: string, fact?: string) => ({
+    signature,
+    describe: () => withFacts(description, fact),
+  });
+  if (trails.isUnreadable) return {};
+  const untilIndex = trails.endOf(event);
+  const reports = trail.reports.filter(({ node, index }) => node === victim && index < untilIndex);
+  const [first, second] = reports.slice(-2).map(({ index }) => lastReadBy(trail, victim, index));
+  const isReadOnce =
+    first !== undefined && first === second && first.ids.filter((id) => id === message.id).length === 1;
+  const isInOneQueue = reports.length < 2;
+  const isForAll = !isInOneQueue && isRepeatedForAll(trails, trail);
+  const uploads = carriers.filter((each) => each.from === sender && isRead(each) && each.index < untilIndex);
+  if (isReadOnce)
+    return explanation(
+      `${trails.programOf(victim)} delivers a message twice that it reads once`,
+      `${name} read it once`,
+    );
+  if (uploads.length > 1 && (isForAll || isInOneQueue)) {
+    const fact = `${trails.nameOf(sender)} sent it ${uploads.length} times`;
+    return explanation('a message that its sender retries is delivered twice', fact);
+  }
+  if (isInOneQueue) return explanation('two consumers get the same message');
+  if (first === undefined && victim === sender)
+    return explanation(
+      'a sender gets its own message twice',
+      `${name} delivered it before any server had sent it back`,
+    );
+  if (first === undefined || second === undefined) return {};
+  const server = trails.nameOf(second.from);
+  if (isForAll && trail.reports.some(({ node }) => trails.isNewReader(node)))
+    return explanation('the history has a message twice that was sent once', `${trails.nameOf(sender)} sent it once`);
+  if (first.connection !== second.connection)
+    return explanation(
+      'a client gets a message again on another connection',
+      `${server} sent it again on another connection`,
+    );
+  return explanation('a client gets a message twice on one connection', `${server} sent it twice on one connection`);
+}
+
+/** New readers decide, because all members may repeat a message when their server restarts. */
+function isRepeatedForAll(trails: Trails, { reports }: Trail): boolean {
+  const seen = new Set<string>();
+  const withRepeat = new Set<NodeId>();
+  for (const { node, pass } of reports) {
+    if (seen.has(`${node} ${pass}`)) withRepeat.add(node);
+    seen.add(`${node} ${pass}`);
+  }
+  const receivers = reports.map(({ node }) => node);
+  const readers = receivers.filter((node) => trails.isNewReader(node));
+  return readers.length > 0
+    ? readers.some((node) => withRepeat.has(node))
+    : receivers.every((node) => withRepeat.has(node));
+}
+
+/** The place at which two messages take the order that a client shows. */
+interface Inversion {
+  readonly node: NodeId;
+  /**
+   * - `swapped`: it has got both from one program, or from its user, and passes them on in the other order.
+   * - `raced`: it has written them in the other order, but on two connections.
+   * - `merged`: it has got them from two programs.
+   */
+  readonly cause: 'swapped' | 'raced' | 'merged';
+}
+
+/** `early` has overtaken `late` at the first node of the finding. A second node has the opposite order. */
+export function explainOrder({ trails }: Evidence, violation: Violation, late: Trail, early: Trail): Explanation {
+  const { description, nodes, check } = violation;
+  const [victim = 0, witness] = nodes;
+  const ofVictim = trails.isUnreadable ? undefined : findInversion(victim, early, late);
+  const ofWitness = witness === undefined ? undefined : findInversion(witness, late, early);
+  // Either client may be the one with the wrong order.
+  const isAtWitness = ofVictim?.cause === 'merged' && ofWitness !== undefined && ofWitness.cause !== 'merged';
+  const inversion = isAtWitness ? ofWitness : ofVictim;
+  if (inversion === undefined) return {};
+  const { node, cause } = inversion;
+  const name = trails.nameOf(node);
+  const program = trails.programOf(node);
+  const [first, second] = (isAtWitness ? [late, early] : [early, late]).map(({ message }) => message.id);
+  const explanation = (signature: string, fact: string) => ({
+    signature,
+    describe: () => withFacts(description, fact),
+  });
+  if (cause === 'raced') {
+    const signature = `messages of ${program} overtake each other on two connections`;
+    return explanation(signature, `${name} wrote ${second} first, but ${first} overtook it on another connection`);
+  }
+  if (node === late.sender && check === 'sender-order' && cause === 'swapped' && wroteFirst(early, late)) {
+    const swap = `${name} was asked for ${second} first, and wrote it after ${first}`;
+    return {
+      signature: `${program} sends its messages in the wrong order`,
+      describe: () => `${trails.nameOf(victim)} got ${second} after ${first}: ${swap}`,
+    };
+  }
+  if (trails.isClient(node))
+    return explanation(
+      `${program} delivers messages in another order than it reads them`,
+      `${name} read ${second} first`,
+    );
+  const fact = `${name} is the first program that wrote ${first} before ${second}`;
+  return explanation(`${program} passes messages on in the wrong order`, fact);
+}
+
+function wroteFirst(one: Trail, other: Trail): boolean {
+  const [ofOne, ofOther] = [one, other].map(({ carriers, sender }) =>
+    carriers.find((each) => each.from === sender && isRead(each)),
+  );
+  return ofOne !== undefined && ofOther !== undefined && isWrittenBefore([ofOne, one], [ofOther, other]);
+}
+
+/** Walks upstream from a client that has reported `first` before `second`, as long as the input has that order too. */
+function findInversion(client: NodeId, first: Trail, second: Trail): Inversion | undefined {
+  let node = client;
+  let [firstIndex, secondIndex] = [first, second].map(
+    ({ reports }) => reports.findLast((each) => each.node === client)?.index,
+  );
+  while (firstIndex !== undefined && secondIndex !== undefined) {
+    const source = lastReadBy(first, node, firstIndex)?.from;
+    const otherSource = lastReadBy(second, node, secondIndex)?.from;
+    if (source === undefined || otherSource === undefined) return undefined;
+    if (source !== otherSource) return node === client ? undefined : { node, cause: 'merged' };
+    const one = firstReadOnHop(first, source, node);
+    const other = firstReadOnHop(second, source, node);
+    if (!isWrittenBefore([one, first], [other, second]))
+      return one.readIndex < other.readIndex ? { node: source, cause: 'raced' } : { node, cause: 'swapped' };
+    if (source === first.sender && source === second.sender) return { node: source, cause: 'swapped' };
+    node = source;
+    firstIndex = one.index;
+    secondIndex = other.index;
+  }
+  return undefined;
+}
+
+function firstReadOnHop({ carriers }: Trail, from: NodeId, to: NodeId): ReadTransfer {
+  const reads = carriers.filter(isRead).filter((each) => each.from === from && each.to === to);
+  return itemAt(
+    reads.sort((one, other) => one.readIndex - other.readIndex),
+    0,
+  );
+}
+
+type Mention = readonly [Transfer, Trail];
+
+function isWrittenBefore([one, ofOne]: Mention, [other, ofOther]: Mention): boolean {
+  if (one !== other) return one.index < other.index;
+  return one.ids.indexOf(ofOne.message.id) < one.ids.indexOf(ofOther.message.id);
+}
+
+/** A program is named only if its input has the original text, and its output the altered one. */
+export function explainAlteration({ trails }: Evidence, violation: Violation, trail: Trail): Explanation {
+  const victim = itemAt(violation.nodes, 0);
+  const untilIndex = trails.endOf(violation.event);
+  const report = trail.reports.findLast(({ node, index }) => node === victim && index < untilIndex);
+  const read = report && lastReadBy(trail, victim, report.index);
+  if (report === undefined || read === undefined) return {};
+  const has = ({ content }: Transfer, { bytes }: Message) => content instanceof Uint8Array && hasText(content, bytes);
+  const chain = chainTo(read, trail.carriers);
+  const lastIntact = chain.findLastIndex((hop) => has(hop, trail.message));
+  const next = chain[lastIntact + 1];
+  if (next !== undefined && !has(next, report.message)) return {};
+  const node = next?.from ?? victim;
+  const action = next === undefined ? 'read the original text' : 'is the first program that wrote the altered text';
+  return {
+    signature: `${trails.programOf(node)} alters the text of a message`,
+    describe: () => withFacts(violation.description, `${trails.nameOf(node)} ${action}`),
+  };
+}

@@ -1,0 +1,234 @@
+import { describe, expect, it } from 'vitest';
+import { makeMessage, type Violation } from '../../../src/contract/index.ts';
+import { Evidence } from '../../../src/run/evidence/explanation.ts';
+import { explainFinding } from '../../../src/run/signature.ts';
+import { originOf } from '../../../src/simulator/sandbox/stack-trace.ts';
+import {
+  asked,
+  c1,
+  c2,
+  db,
+  delivers,
+  first,
+  message,
+  nodes,
+  operation,
+  passed,
+  reader,
+  report,
+  restart,
+  second,
+  sender,
+  server,
+  socket,
+  start,
+  text,
+  uploaded,
+} from '../../support/chat-trace.ts';
+import { violationOf } from '../../support/results.ts';
+import { type PartialEntry as Entry, entryWith } from '../../support/trace.ts';
+
+type Steps = readonly (Entry | readonly Entry[])[];
+
+/** The finding shows in the last entry. `log` is the server's file at the end. */
+function explain(steps: Steps, finding: Partial<Violation>, log = '') {
+  const entries = [start, ...steps]
+    .flat()
+    .map((entry, at) => entryWith({ event: at + 1, atUs: at * 10_000, ...entry }));
+  const event = entries.length;
+  const files = [{ node: server, file: 'log', bytes: Buffer.from(log) }];
+  const evidence = new Evidence({ entries, nodes, lastEvent: event }, event, files);
+  const violation = { ...violationOf('all-or-nothing/undelivered'), description: '', event, ...finding };
+  const { signature, describe: headline } = explainFinding(evidence, violation);
+  return { signature, facts: headline?.().replace(/^; /, '') ?? '' };
+}
+
+const backend = socket(server, db);
+const noise = '\x17\x03\x03\0\x14\x9a\xe1k\xc4\x85\xfb\x90+\xd7\xa3\xee\xb2q\xf6\x8c\xc9\xd0Z\xab\xf1';
+const reconnect = [first.call(c2, 'close'), second.connect, ...second.asks('subscribe general after 2')];
+
+describe('a message that a client misses', () => {
+  const skipped = { kind: 'not-delivered', messageId: 'c1-2', related: 'c1-3', nodes: [c2] } as const;
+  const missed = (...steps: Steps) => explain([passed('c1-1'), ...steps], skipped);
+
+  it.each([
+    ['c1 had c1-2 last, and did not send it on', [asked('c1-2')]],
+    ['server had c1-2 last, and did not send it to c2', uploaded('c1-2')],
+    [
+      'server had c1-2 last, and sent it to c2, which never read it',
+      [...uploaded('c1-2'), first.write(server, text('c1-2'))],
+    ],
+    [
+      'server had c1-2 last, and did not send it to c2 before their connection ended',
+      [...uploaded('c1-2'), ...first.answers('go away'), first.call(c2, 'close')],
+    ],
+    ['c2 read c1-2 from server, and did not deliver it', [...uploaded('c1-2'), ...first.answers(text('c1-2'))]],
+    [
+      'c2 read c1-2 from server, which never completed the exchange #7',
+      [...uploaded('c1-2'), ...first.answers('\x34\x09\0\x01a\0\x07c1-2'), ...first.asks('\x50\x02\0\x07')],
+    ],
+  ])('has a last holder: %s', (expected, steps) => {
+    expect(missed(steps).facts).toBe(expected);
+  });
+
+  it('names the client that lacks it, also if that client skips it with a message of its own', () => {
+    const own = [operation(c2, { kind: 'broadcast', message: message('c2-1') }), ...first.asks(text('c2-1'))];
+    const steps = [passed('c1-1'), uploaded('c1-2'), own, sender.answers(text('c2-1')), delivers(c2, 'c2-1')];
+    expect(explain(steps, { ...skipped, related: 'c2-1' }).facts).toMatch(/did not send it to c2$/);
+  });
+
+  it('blames no server after a request, which may not have asked for it', () => {
+    const asksBeyond = first.asks('GET /?after=2');
+    expect(missed(asksBeyond, uploaded('c1-2'), passed('c1-3')).facts).toBe('c1-2 got as far as server');
+    expect(missed(uploaded('c1-2'), reconnect, passed('c1-3', second)).facts).toBe(
+      'c2 reconnected at that time; c1-2 got as far as server',
+    );
+  });
+
+  it('has one signature wherever a reconnect meets it, and another without a reconnect', () => {
+    const signatures = [
+      missed(uploaded('c1-2'), reconnect, passed('c1-3', second)),
+      missed(uploaded('c1-2'), first.write(server, text('c1-2')), reconnect, passed('c1-3', second)),
+      missed(reconnect, passed('c1-0', second), uploaded('c1-2'), passed('c1-3', second)),
+    ].map(({ signature }) => signature);
+    expect([...new Set(signatures)]).toEqual(['a client that reconnects misses a message']);
+    expect(missed(uploaded('c1-2'), passed('c1-3')).signature).toBe(
+      'a connected client misses a message that gets as far as server',
+    );
+  });
+
+  it('has no holder if encrypted bytes may have carried it, or another message has come unseen', () => {
+    const nothing = { signature: undefined, facts: '' };
+    expect(missed(uploaded('c1-2'), backend.asks(noise), passed('c1-3'))).toEqual(nothing);
+    expect(missed(uploaded('c1-2'), uploaded('c1-3'), first.answers('3f9a1c'), delivers(c2, 'c1-3'))).toEqual(nothing);
+  });
+});
+
+describe('a message that a new reader misses', () => {
+  const disk = (name: string, ...diskArguments: unknown[]): Entry => ({
+    what: 'disk',
+    node: server,
+    name,
+    diskArguments,
+  });
+  const write = (data: string, file = 'log', offset = 0) => disk('write', file, offset, Buffer.from(data, 'latin1'));
+  const stored = write(text('c1-2'), 'log', 100);
+  const powerLoss = (id: string, isNameLost = false): Entry => {
+    const ranges = [{ before: Buffer.from(text(id)), after: Buffer.alloc(0) }];
+    return { what: 'data-loss', node: server, detail: { file: 'log', isNameLost, ranges } };
+  };
+  const lost = (steps: Steps, log = '') =>
+    explain([passed('c1-1'), passed('c1-2'), ...steps], { kind: 'lost', messageId: 'c1-2', nodes: [reader] }, log);
+  const taken = 'a power loss takes a message from a file of server';
+
+  it('is not blamed on a restart while a disk has it', () => {
+    expect(lost([stored, restart(server)], text('c1-2'))).toEqual({
+      signature: 'a new reader misses a delivered message that a disk of server has',
+      facts: 'the file log of server still has it',
+    });
+  });
+
+  it.each<[string, Steps]>([
+    ['a new reader misses a delivered message that was never on a disk', [restart(server)]],
+    ['a new reader misses a delivered message', [write(noise)]],
+    ['a message vanishes from the disk of server', [stored, disk('truncate', 'log', 0)]],
+    ['a message is lost with a disk of server', [stored, { what: 'wipe', node: server }]],
+    [taken, [stored, powerLoss('c1-2')]],
+    [`${taken} whose name was not synced`, [stored, powerLoss('c1-2', true)]],
+    [`${taken} whose sync had failed`, [stored, { ...disk('sync', 'log'), detail: 'io' }, powerLoss('c1-2')]],
+    [
+      `${taken} that was renamed before its sync`,
+      [write(text('c1-2'), 'new'), disk('rename', 'new', 'log'), powerLoss('c1-2')],
+    ],
+  ])('has the signature: %s', (signature, steps) => {
+    expect(lost(steps).signature).toBe(signature);
+  });
+
+  it('belongs to a power loss that has damaged its file, only if the recovery discards it', () => {
+    const damage = [write(text('c1-1')), stored, powerLoss('c1-1')];
+    expect(lost([damage, disk('truncate', 'log', 0)])).toEqual({
+      signature: taken,
+      facts: 'server discarded it after a power loss had damaged log',
+    });
+    const later = [...uploaded('c1-3'), write(text('c1-3'), 'log', 200), disk('truncate', 'log', 0)];
+    expect(lost([damage, later]).signature).toBe('a message vanishes from the disk of server');
+  });
+});
+
+describe('a duplicate', () => {
+  const again = (on = first) => [...on.answers(text('c1-1')), delivers(c2, 'c1-1')];
+  const history = socket(reader, server);
+  const read = [...history.answers(text('c1-1')), delivers(reader, 'c1-1')];
+  const retry = sender.asks(text('c1-1'));
+
+  it.each<[string, Steps]>([
+    ['client delivers a message twice that it reads once', [delivers(c2, 'c1-1')]],
+    ['a client gets a message twice on one connection', [again()]],
+    ['a client gets a message again on another connection', [reconnect, again(second)]],
+    ['a message that its sender retries is delivered twice', [retry, reconnect, again(second), read, read]],
+    ['a client gets a message again on another connection', [retry, reconnect, again(second), read]],
+    ['the history has a message twice that was sent once', [again(), read, read]],
+  ])('has the signature: %s', (signature, steps) => {
+    expect(explain([passed('c1-1'), ...steps], { kind: 'duplicated', messageId: 'c1-1', nodes: [c2] }).signature).toBe(
+      signature,
+    );
+  });
+});
+
+describe('a wrong order names the first program whose output has it', () => {
+  const inOrder = text('c1-1') + text('c1-2');
+  const swapped = text('c1-2') + text('c1-1');
+  const parallel = socket(c1, server, 2);
+  const race = [sender.write(c1, text('c1-1')), ...parallel.asks(text('c1-2')), sender.read(server, text('c1-1'))];
+
+  it.each<[string, string, Steps]>([
+    [
+      'client sends its messages in the wrong order',
+      'c2 got c1-1 after c1-2: c1 was asked for c1-1 first, and wrote it after c1-2',
+      [sender.asks(swapped), first.answers(swapped)],
+    ],
+    [
+      'messages of client overtake each other on two connections',
+      'c1 wrote c1-1 first, but c1-2 overtook it on another connection',
+      [race, first.answers(swapped)],
+    ],
+    [
+      'db passes messages on in the wrong order',
+      'db is the first program that wrote c1-2 before c1-1',
+      [sender.asks(inOrder), backend.asks(inOrder), backend.answers(swapped), first.answers(swapped)],
+    ],
+    [
+      'client delivers messages in another order than it reads them',
+      'c2 read c1-1 first',
+      [sender.asks(inOrder), first.answers(inOrder)],
+    ],
+  ])('%s', (signature, facts, steps) => {
+    const all = [asked('c1-1'), asked('c1-2'), ...steps, delivers(c2, 'c1-2'), delivers(c2, 'c1-1')];
+    const finding = {
+      kind: 'out-of-order',
+      check: 'sender-order',
+      messageId: 'c1-1',
+      related: 'c1-2',
+      nodes: [c2],
+    } as const;
+    expect(explain(all, finding)).toEqual({ signature, facts });
+  });
+});
+
+it.each([
+  ['server alters the text of a message', 'c1-1 SOME words'],
+  ['client alters the text of a message', 'c1-1 some words'],
+  [undefined, 'c1-1 in an unknown encoding'],
+])('an alteration has the signature: %s', (signature, written) => {
+  const altered = report(c2, 'delivered', 'general', 0, makeMessage('c1-1', 'SOME words'));
+  const finding = { kind: 'altered', messageId: 'c1-1', nodes: [c2] } as const;
+  expect(explain([uploaded('c1-1'), first.answers(written), altered], finding).signature).toBe(signature);
+});
+
+it.each([
+  ['async Log.parse [as load]', 'in parse of log.js'],
+  ['main.(*Store).save', 'in save of log.js'],
+  ['Socket.<anonymous>', 'in log.js'],
+])('the origin of an error in %s has no class and no folder', (functionName, origin) => {
+  expect(originOf({ file: '/app/src/log.js', functionName })).toBe(origin);
+});
