@@ -31,6 +31,8 @@ import { RunHistory, type RunHistoryOptions } from './run-history.ts';
 export interface CheckerOptions extends Omit<RunHistoryOptions, 'cluster' | 'isBeyondBudget' | 'lastTrafficUs'> {
   /** The protocol's own. */
   readonly properties: readonly PropertyFactory[];
+  /** Whether the run goes on after an uncaught error. The other programs still work, and may show another bug. */
+  readonly outlastsCrashes?: boolean;
 }
 
 type Events = Observations & EnvironmentEvents;
@@ -38,6 +40,8 @@ type Events = Observations & EnvironmentEvents;
 export class Checker implements Events {
   /** Whether a violation was found that ends the run. */
   isDecided = false;
+  /** The same, or a program has crashed for good. The system then owes no progress. */
+  isBroken = false;
   /** Whether damage beyond the fault budget explains that something is late or missing. Such a finding is dropped. */
   isBeyondBudget: (finding: Pick<Finding, 'nodes' | 'room'>) => boolean = () => false;
   /** Checks that are not possible because the protocol reports too little: "persisted: …". */
@@ -48,6 +52,7 @@ export class Checker implements Events {
   readonly faults: RunFaults;
   readonly messages: MessageChecker;
   readonly #facts: RunFacts;
+  readonly #outlastsCrashes: boolean;
   readonly #violations = new ViolationLog();
   readonly #listeners: Property[] = [];
   /** One for each forwarded event. Most listeners ignore most events, so each event keeps its own list. */
@@ -62,6 +67,7 @@ export class Checker implements Events {
     const cluster = hasCluster ? new Cluster(facts) : undefined;
     const isBeyondBudget = (node: NodeId, room: RoomId) => this.isBeyondBudget({ nodes: [node], room });
     this.#facts = facts;
+    this.#outlastsCrashes = options.outlastsCrashes ?? false;
     this.cluster = cluster;
     const lastTrafficUs = (node: NodeId) => this.faults.lastTrafficUsOf(node);
     this.history = new RunHistory({ ...options, cluster, isBeyondBudget, lastTrafficUs });
@@ -78,7 +84,7 @@ export class Checker implements Events {
 
   /** Missing messages do not count here. */
   get hasViolation(): boolean {
-    return this.isDecided || this.messages.hasViolation;
+    return this.isBroken || this.messages.hasViolation;
   }
 
   /** The violations of invariants, of the contract and of the protocol's properties: the first few of each check. */
@@ -285,7 +291,8 @@ export class Checker implements Events {
   }
 
   #report(violation: Omit<Violation, 'event' | 'atUs'>, origin: Origin): void {
-    this.isDecided = true;
+    this.isBroken = true;
+    this.isDecided ||= !(this.#outlastsCrashes && violation.check === 'threw');
     this.#violations.add({ ...violation, ...this.#now() }, origin);
   }
 

@@ -126,6 +126,11 @@ export class RunHistory implements Property {
     return this.pendingMessages().first;
   }
 
+  /** Stops waiting for these pending messages. Each must be skipped or overdue. */
+  writeOff(ids: readonly MessageId[]): void {
+    this.checker.writeOff(new Set(ids), this.#nextSeq());
+  }
+
   pending(): string | undefined {
     return this.pendingFinding()?.description;
   }

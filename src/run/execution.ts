@@ -52,7 +52,7 @@ export interface RunOptions {
   readonly mutant?: string | undefined;
   readonly scenario: Scenario;
   readonly schedule: Schedule;
-  /** Goes on after a violation and collects all of them. Default: true with a mutant, `expect` or `known`. */
+  /** Goes on after a broken invariant or contract. Default: true with a mutant, `expect`, or a protocol's `known`. */
   readonly keepGoing?: boolean | undefined;
   /** Receives every event. */
   readonly tracer?: Tracer | undefined;
@@ -185,20 +185,21 @@ function executeWithControl(options: RunOptions, executionOptions: ExecutionOpti
     return translated;
   };
   const execution = executeOnce(options, { ...executionOptions, translateAt: translateAt && translateAndKeep });
-  if (!execution.phases.needsControlRun) return execution;
+  const controlsFromUs = execution.phases.doubtfulProbesUs;
+  if (controlsFromUs === undefined) return execution;
   const repeat = (id: string, _series: string, nowUs: number) => translations.get(`${nowUs} ${id}`) ?? id;
   const controlOptions = { isolateProcesses, recordDecisions, translateAt: translateAt && repeat };
-  const control = executeOnce({ ...options, onNotice: undefined }, controlOptions, { isControl: true });
+  const control = executeOnce({ ...options, onNotice: undefined }, controlOptions, controlsFromUs);
   execution.phases.adoptControlRun(control.phases);
   // A control run that reaches a limit has decided nothing, so the run is no pass.
   return control.end === 'events' || control.end === 'virtual-time' ? { ...execution, end: control.end } : execution;
 }
 
-/** Without a retry or a control run. */
+/** Without a retry or a control run. With `controlsFromUs` it is itself a control run. */
 export function executeOnce(
   options: RunOptions,
   executionOptions: ExecutionOptions,
-  { isControl = false } = {},
+  controlsFromUs?: number,
 ): Execution {
   const { schedule, keepGoing = keepsGoingByDefault(options) } = options;
   const { recordDecisions = false, tracer, isolateProcesses } = executionOptions;
@@ -255,9 +256,7 @@ export function executeOnce(
     requests,
     clients: layout.clients,
     ...recoveryRulesOf(scenario),
-    isControl,
-    // Programs always take all steps, so that a new entry in `known` shows no new findings.
-    keepGoing: keepGoing || scenario.programs !== undefined,
+    controlsFromUs,
     reportsReads: observationsOf(system).has('readReturned'),
   });
   if (faultsNeedEvents)
@@ -296,7 +295,9 @@ function reportProgress(
 
 /** A waived violation must hide no other. The run of a mutant also finds all violations, unless it is large. */
 function keepsGoingByDefault({ scenario, mutant }: RunOptions): boolean {
-  const hasWaivers = scenario.expect.kind !== 'held' || scenario.known.length > 0;
+  // Programs go on after each finding that `known` is meant for, so their digests do not depend on it.
+  const hasKnown = scenario.known.length > 0 && scenario.programs === undefined;
+  const hasWaivers = scenario.expect.kind !== 'held' || hasKnown;
   const isSmallMutant = mutant !== undefined && scenario.large !== true;
   return hasWaivers || isSmallMutant;
 }

@@ -1,14 +1,12 @@
 /** Drives a run through its phases, and decides whether it is stuck. */
 
-import { defined } from '../base/assert.ts';
-import { itemAt } from '../base/lists.ts';
 import type { AwaitedMessage, MessageFindings } from '../checker/index.ts';
-import type { MessageId, NodeId } from '../contract/index.ts';
+import type { NodeId } from '../contract/index.ts';
 import { formatDuration } from '../scenario/index.ts';
-import type { Diagnosis, ReadBack, SystemUnderTest } from '../simulator/index.ts';
+import type { SystemUnderTest } from '../simulator/index.ts';
 import type { TimedOperation } from '../simulator/random/index.ts';
 import { awaitsOversized, blockedSendersOf } from './facts/size-limit.ts';
-import { explainStranded, explainStuck, type StrandedMessage, type StuckReason, type Symptom } from './facts/stuck.ts';
+import { explainStuck, type StuckReason, type Symptom } from './facts/stuck.ts';
 import { HistoryAudit } from './recovery/audit.ts';
 import { FinalRead } from './recovery/final-read.ts';
 import { crashPartlyCutOff, retireOutsideQuorum } from './recovery/heal-quorum.ts';
@@ -17,6 +15,7 @@ import { Probes, probeGapUs } from './recovery/probes.ts';
 import { ProgressWatch } from './recovery/progress.ts';
 import { QuiescenceWatch } from './recovery/quiescence.ts';
 import { awaitQuietTime } from './recovery/quiet-time.ts';
+import { briefDrainUs, StrandedWatch } from './recovery/stranded.ts';
 import { awaitLogins, awaitShutdowns, awaitStartup, hasStartup } from './setup/startup.ts';
 import { Situations, type SituationsOptions } from './situations.ts';
 
@@ -27,27 +26,15 @@ const quiescencePollIntervalUs = 10_000;
 /** Once a run is sure to fail, it waits only this long to name the failure, even if `heal.within` is longer. */
 const diagnosisWaitUs = 10_000_000;
 
-/** Programs get their probes after this time without progress. Most retries come sooner, and so need no control run. */
-const briefDrainUs = 5_000_000;
-
 /** A system gets at least this many quiet periods to become quiescent: a late timer may have work left. */
 const minQuietPeriods = 4;
-
-/** Each of them costs a diagnosis. */
-const maxStrandedMessages = 100;
 
 export interface RunPhasesOptions extends SituationsOptions {
   readonly operations: readonly TimedOperation[];
   readonly chaosEndUs: number;
-  /** A control run sends no early probes, and ends once it is known whether a message is stranded. */
-  readonly isControl: boolean;
   /** Whether clients report the results of reads to the checker. If not, there is no final read. */
   readonly reportsReads: boolean;
-  /** Whether the run takes all its steps after a finding. That finding may be waived, and must hide no other. */
-  readonly keepGoing: boolean;
   readonly quiescence: SystemUnderTest['quiescence'];
-  readonly diagnosis: Diagnosis;
-  readonly readBack: ReadBack;
   readonly auditsCrash: boolean;
 }
 
@@ -68,13 +55,6 @@ type Phase =
   /** If nothing is broken, disks must stop growing, and only heartbeats may be sent. */
   | { readonly name: 'quiescence' };
 
-/** The moment from which probes no longer waited for the messages `awaitedIds`. */
-interface EarlyProbes {
-  readonly event: number;
-  readonly atUs: number;
-  readonly awaitedIds: readonly MessageId[];
-}
-
 export class RunPhases {
   /** Times of faults and operations count from this. Undefined during the startup. */
   workloadStartUs: number | undefined;
@@ -85,12 +65,10 @@ export class RunPhases {
   #healUs: number | undefined;
   /** The first reason why a program, a probe or a read did not get through. */
   #symptom: StuckReason | undefined;
-  /** The messages that have not arrived within `heal.within`, before the next probes. */
-  #overdue: readonly StrandedMessage[] = [];
-  #earlyProbes: EarlyProbes | undefined;
   readonly #options: RunPhasesOptions;
   readonly #progress: ProgressWatch;
   readonly #loops: LoopWatch;
+  readonly #stranded: StrandedWatch;
   readonly #finalRead: FinalRead;
   #phase: Phase = { name: 'startup' };
   /** The start of the phase, or the latest progress in it. */
@@ -98,21 +76,25 @@ export class RunPhases {
 
   constructor(options: RunPhasesOptions) {
     this.#options = options;
-    this.situations = new Situations(options);
     this.#finalRead = new FinalRead(options);
     this.audit = new HistoryAudit(options, this.#finalRead);
     this.#progress = new ProgressWatch(options);
     this.#loops = new LoopWatch(options, { isOwed: () => this.#isOwed, onLoop: (loop) => this.#endStuck(loop) });
+    this.#stranded = new StrandedWatch(options, this.#loops);
+    this.situations = new Situations(options, this.#stranded);
     options.simulator.sampleEvents(this.#loops);
     if (options.reportsReads) options.checker.addObserver(this.#finalRead);
   }
 
-  /**
-   * Defined if the run is stuck, whatever else it has found. An overdue message counts only if a probe has released it.
-   * If it never arrives, the checker reports it as missing.
-   */
+  /** Each stranded message that has ended a wait, and last the reason why the system no longer works. */
+  get stuckReasons(): readonly StuckReason[] {
+    const { earlier, latest } = this.#stranded;
+    return earlier.concat(this.#symptom ?? latest ?? []);
+  }
+
+  /** The worst of `stuckReasons`. */
   get stuck(): StuckReason | undefined {
-    return this.#symptom ?? this.#overdue.find(({ messageId }) => !this.#isMissing(messageId))?.stuck;
+    return this.#symptom ?? this.stuckReasons[0];
   }
 
   /** Whether all pending deliveries and answers have arrived or timed out. */
@@ -141,42 +123,19 @@ export class RunPhases {
     return Math.max(chaosEndUs, endUs - this.workloadStartUs);
   }
 
-  /** Whether an early probe may have released a stranded message. */
-  get needsControlRun(): boolean {
-    if (!this.isFinished || this.stuck !== undefined) return false;
-    return this.#earlyProbes?.awaitedIds.some((messageId) => !this.#isMissing(messageId)) ?? false;
+  /** The time of the early probes that a control run must hold back. Undefined if the run needs none. */
+  get doubtfulProbesUs(): number | undefined {
+    const isDecided = !this.isFinished || this.#symptom !== undefined;
+    return isDecided ? undefined : this.#stranded.doubtfulProbesUs;
   }
 
-  /** Both runs are equal until the first early probe, so a timeline can follow a stranded message until then. */
   adoptControlRun(control: RunPhases): void {
-    const { event, atUs } = defined(this.#earlyProbes, 'the early probes');
-    this.#overdue = control.#unreleased.map(({ messageId, stuck }) => ({
-      messageId,
-      stuck: { ...stuck, details: { ...stuck.details, stranded: { messageId, event, atUs } } },
-    }));
-  }
-
-  /** The messages for which a control run has waited in vain: for all of `heal.within`, or until it found a loop. */
-  get #unreleased(): readonly StrandedMessage[] {
-    const stuck = this.#symptom;
-    if (stuck?.details.cause !== 'loop') return this.#overdue;
-    return this.#options.checker.history.pendingMessages().awaited.map(({ messageId }) => ({ messageId, stuck }));
-  }
-
-  #isMissing(messageId: MessageId): boolean {
-    return this.#options.checker.history.pendingMessages().messageIds.has(messageId);
-  }
-
-  /** Whether the run has a finding, and needs no other. It then skips the waits that could only add findings. */
-  get #isSureToFail(): boolean {
-    const { checker, keepGoing } = this.#options;
-    if (keepGoing) return false;
-    return checker.hasViolation || checker.history.pendingFinding()?.seq !== undefined;
+    this.#stranded.adopt(control.#stranded, control.#symptom);
   }
 
   /** Whether the run has already waited for all of `heal.within` in vain. */
   get #hasTimedOut(): boolean {
-    return this.#symptom !== undefined || this.#overdue.length > 0;
+    return this.#symptom !== undefined || this.#stranded.hasTimedOut;
   }
 
   /** Only programs have final readers. */
@@ -297,36 +256,13 @@ export class RunPhases {
     this.#markProgress(simulator.nowUs + probeGapUs);
   }
 
-  /**
-   * Ends the wait for pending messages if it is time for probes, and returns whether it is. A probe that overtakes a
-   * message proves its loss at once. But new traffic can also hide a lost wake-up:
-   *
-   * 1. A server stores m1, and forgets to notify its clients.
-   * 2. An early probe makes the server read its backlog, and m1 arrives. A slow retry of m1 would look the same.
-   * 3. A control run repeats the run, and holds the probes back for all of `heal.within`.
-   * 4. m1 does not arrive in that time, so m1 is stranded.
-   */
+  /** Returns whether it is time for probes. */
   #endWaitFor(awaited: readonly AwaitedMessage[]): boolean {
-    const { simulator, heal, guarantees, isControl } = this.#options;
-    if (this.#earlyProbes !== undefined) return true;
-    const stalledUs = simulator.nowUs - this.#progressUs;
-    if (stalledUs >= heal.withinUs) {
-      const run = { ...this.#options, loop: this.#loops.findCause() };
-      this.#overdue = awaited
-        .slice(0, maxStrandedMessages)
-        .map((message) => explainStranded(run, message.finding(), guarantees, heal.withinUs));
-      this.#markProgress(simulator.nowUs);
-      if (isControl) simulator.stop();
-      return true;
-    }
-    // Without an order, or before its confirmation, a message may be overtaken.
-    const canProveLoss = guarantees.order !== 'none' && itemAt(awaited, 0).check !== 'unresolved';
-    const probesEarly = this.#isAudited && !isControl;
-    if (!probesEarly || !canProveLoss) return false;
-    if (stalledUs < briefDrainUs) return false;
-    const awaitedIds = awaited.map(({ messageId }) => messageId);
-    this.#earlyProbes = { event: simulator.events, atUs: simulator.nowUs, awaitedIds };
-    return true;
+    const { nowUs } = this.#options.simulator;
+    const stalledUs = nowUs - this.#progressUs;
+    const isOver = this.#stranded.endWaitFor(awaited, stalledUs, stalledUs >= briefDrainUs);
+    if (this.#stranded.hasTimedOut) this.#markProgress(nowUs);
+    return isOver;
   }
 
   /** The pending messages that the next probes must wait for. */
@@ -337,7 +273,7 @@ export class RunPhases {
     if (replicas?.budget.isExceeded || this.#hasTimedOut) return [];
     // With a deadline for connected clients, the first probes overlap the backlog: a large room takes seconds for each.
     if (this.#phase.name === 'draining' && checker.history.reportsConnections) return [];
-    return this.#isSureToFail ? [] : checker.history.pendingMessages().awaited;
+    return checker.history.pendingMessages().awaited;
   }
 
   #poll(): void {
@@ -369,17 +305,12 @@ export class RunPhases {
     return this.#phase.name !== 'final-read' || this.#phase.awaitsMessages;
   }
 
-  /**
-   * Ends the wait early if clients have skipped each missing message: all are then violations. Without `keepGoing`, any
-   * certain violation ends the run, and the other missing messages stay undecided.
-   */
+  /** Ends the wait early if clients have skipped each missing message: all are then violations. */
   #onStall(awaitsAnswers: boolean): void {
-    const { simulator, checker, keepGoing } = this.#options;
-    const certain = checker.messages.findings(!this.#awaitsMessages);
-    const isAllDecided = !awaitsAnswers && missingCountOf(certain) === missingCountOf(checker.messages.findings(true));
-    const mayStop = !keepGoing && !this.isFinished;
-    if (missingCountOf(certain) > 0 && isAllDecided) this.#onDeadline();
-    else if (certain.findings.length > 0 && mayStop) simulator.stop();
+    const { messages } = this.#options.checker;
+    const certainCount = missingCountOf(messages.findings(!this.#awaitsMessages));
+    const isAllDecided = !awaitsAnswers && certainCount === missingCountOf(messages.findings(true));
+    if (certainCount > 0 && isAllDecided) this.#onDeadline();
     else this.#poll();
   }
 
@@ -432,9 +363,9 @@ export class RunPhases {
   }
 
   #nextPhase(isInTime: boolean, stuckNodes: readonly NodeId[] = []): void {
-    const { simulator, checker, isControl } = this.#options;
+    const { simulator, checker } = this.#options;
     this.#progress.probes = undefined;
-    if (isControl) simulator.stop();
+    if (this.#stranded.isControlling) simulator.stop();
     else if (this.#phase.name === 'final-read' || !this.#options.reportsReads) this.#startQuiescence();
     else if (this.#isAudited && checker.messages.deliveryCount > 0) this.#startQuietTime(stuckNodes, isInTime);
     else this.#startFinalRead(stuckNodes, isInTime);
@@ -469,9 +400,10 @@ export class RunPhases {
   /** A system that is damaged, or still owes something, may retry for ever. */
   get #mustBecomeQuiescent(): boolean {
     const { simulator, checker, replicas } = this.#options;
-    if (checker.isDecided || this.#isSureToFail) return false;
+    if (checker.isBroken) return false;
     const isDamaged = replicas?.budget.isExceeded || simulator.nodes.some((node) => node?.retired);
-    const isBehind = this.#hasTimedOut || checker.history.pendingFinding() !== undefined;
+    const hasMissingMessages = checker.messages.hasWriteOffs || checker.history.pendingFinding() !== undefined;
+    const isBehind = this.#hasTimedOut || hasMissingMessages;
     return !isDamaged && !isBehind;
   }
 

@@ -169,7 +169,7 @@ export interface RunResult extends Judgement {
   readonly oversizedBytes: number | null;
   /** A room has taken no probe since such a message. */
   readonly hasUnprobedRoom: boolean;
-  /** Null unless the run has ended stuck. */
+  /** Null unless the run has ended stuck, or a message was stranded. */
   readonly stuck: Stuck | null;
   /** Likely mistakes in the set-up, even if the run holds. */
   readonly warnings: readonly string[];

@@ -1,23 +1,19 @@
 /**
- * Runs the situations of a scenario one after another, so that they share the boot and the audit. Each goes through
- * these steps:
- *
- * 1. Its operations and faults happen, and the faults end by themselves.
- * 2. All pending messages arrive, without the help of new ones.
- * 3. Probes get through.
- *
- * This file judges nothing. If a situation does not recover soon, no further one begins, and the end of the run decides.
+ * Runs the situations of a scenario one after another, so that they share the boot and the audit. The next one begins
+ * when the system has recovered, with or without a finding. Otherwise the run goes to its end.
  */
 import { allowsMissedMessages } from '../contract/guarantees.ts';
+import type { MessageId } from '../contract/index.ts';
 import type { TimedOperation } from '../simulator/random/index.ts';
-import { awaitsOversized, findOversized } from './facts/size-limit.ts';
+import { findOversized } from './facts/size-limit.ts';
 import type { Nemesis } from './nemesis/nemesis.ts';
-import type { RecoveryContext } from './recovery/context.ts';
 import { Probes } from './recovery/probes.ts';
+import { SituationRecovery } from './recovery/situation-recovery.ts';
+import type { StrandedOptions, StrandedWatch } from './recovery/stranded.ts';
 import type { SituationResult } from './result.ts';
 import type { PlannedSituation } from './setup/run-setup.ts';
 
-export interface SituationsOptions extends RecoveryContext {
+export interface SituationsOptions extends StrandedOptions {
   readonly nemesis: Nemesis;
   readonly situations: readonly PlannedSituation[];
   /** The scenario's `deadlines.delivery`. */
@@ -28,12 +24,10 @@ export interface SituationsOptions extends RecoveryContext {
 /** The interval between two polls grows with the wait. */
 const minPollIntervalUs = 20_000;
 
-/** A wait without progress ends at `heal.within`, or once it has taken this time and this many events. */
-const patience = { us: 10_000_000, events: 4_000 };
-
 /** A situation that has begun. */
 interface Begun extends PlannedSituation {
   readonly startUs: number;
+  readonly startEvent: number;
   readonly faultsBefore: ReadonlyMap<string, number>;
   slowestDeliveryUs: number;
   hasRecovered: boolean;
@@ -44,12 +38,15 @@ export class Situations {
   readonly #begun: Begun[] = [];
   readonly #operations: TimedOperation[] = [];
   #faultsBeforeTraffic: ReadonlyMap<string, number> | undefined;
-  /** Of the latest situation, once its messages have arrived. */
-  #probes: Probes | undefined;
+  readonly #stranded: StrandedWatch;
+  readonly #leftovers = new Set<MessageId>();
+  /** Of the latest situation, once its script has ended. */
+  #recovery: SituationRecovery | undefined;
   #onEnd = () => {};
 
-  constructor(options: SituationsOptions) {
+  constructor(options: SituationsOptions, stranded: StrandedWatch) {
     this.#options = options;
+    this.#stranded = stranded;
     options.checker.addObserver({
       outcome: (_node, _room, _message, outcome) => {
         if (outcome === 'accepted') this.#onTraffic();
@@ -74,7 +71,7 @@ export class Situations {
   }
 
   get awaitsProbes(): boolean {
-    return (this.#probes?.waitingCount ?? 0) > 0;
+    return this.#recovery?.awaitsProbes ?? false;
   }
 
   /** Of the situations that have begun. */
@@ -124,7 +121,14 @@ export class Situations {
     }
     const startUs = simulator.nowUs;
     const faultsBefore = new Map(simulator.counters.all);
-    const begun = { ...planned, startUs, faultsBefore, slowestDeliveryUs: 0, hasRecovered: false };
+    const begun = {
+      ...planned,
+      startUs,
+      startEvent: simulator.events,
+      faultsBefore,
+      slowestDeliveryUs: 0,
+      hasRecovered: false,
+    };
     this.#begun.push(begun);
     nemesis.startSituation(planned.name, planned.lastStartUs);
     this.#scheduleFrom(0, begun);
@@ -156,62 +160,41 @@ export class Situations {
   };
 
   #recover(begun: Begun): void {
-    const { simulator, nemesis, checker, heal, guarantees, latencyLimitUs } = this.#options;
+    const { simulator } = this.#options;
     let probes: Probes | undefined;
-    let progress = { count: -1, atUs: 0, event: 0 };
-    let faultsEndUs = simulator.nowUs;
+    const recovery = new SituationRecovery({
+      ...this.#options,
+      stranded: this.#stranded,
+      leftovers: this.#leftovers,
+      startEvent: begun.startEvent,
+      isLast: this.#begun.length === this.#options.situations.length,
+      createProbes: () => {
+        probes = new Probes({ ...this.#options, requests: { perform: this.#perform } }, `probe${this.#begun.length}`);
+        return probes;
+      },
+    });
+    this.#recovery = recovery;
     const poll = () => {
-      const { nowUs, events } = simulator;
-      const count = checker.messages.progress.workload;
-      if (nemesis.hasActiveFaults) faultsEndUs = nowUs;
-      if (nemesis.hasActiveFaults || count > progress.count) progress = { count, atUs: nowUs, event: events };
-      const stalledUs = nowUs - progress.atUs;
-      const isOutOfPatience = stalledUs >= patience.us && events - progress.event >= patience.events;
-      const isSettled = !nemesis.hasActiveFaults && this.#isSettled();
-      if (this.#hasFailed() || isOutOfPatience || stalledUs >= heal.withinUs || this.#isLate()) {
-        probes?.cancel();
-        this.#onEnd();
-      } else if (isSettled && probes?.waitingCount === 0) {
-        probes.cancel();
-        begun.hasRecovered = true;
-        // Within the latency limit, a fault would excuse the losses of the next situation.
-        const mayExcuse =
-          simulator.counters.all.size > 0 && (allowsMissedMessages(guarantees) || !guarantees.persisted);
-        simulator.schedule(Math.max(nowUs, mayExcuse ? faultsEndUs + latencyLimitUs : 0), () => this.#beginNext());
-      } else {
-        if (isSettled) {
-          probes ??= new Probes(
-            { ...this.#options, requests: { perform: this.#perform } },
-            `probe${this.#begun.length}`,
-          );
-          this.#probes = probes;
-          probes.send(0, heal.withinUs);
-        }
+      const { nowUs } = simulator;
+      const state = this.#isLate() ? 'given-up' : recovery.poll();
+      if (state === 'waiting') {
         simulator.schedule(nowUs + Math.max(minPollIntervalUs, Math.floor((nowUs - begun.startUs) / 50)), poll);
+        return;
       }
+      probes?.cancel();
+      begun.hasRecovered = state !== 'given-up';
+      if (state !== 'recovered') this.#onEnd();
+      else if (this.#stranded.isControlling) simulator.stop();
+      else simulator.schedule(Math.max(nowUs, this.#excusesEndUs(recovery.faultsEndUs)), () => this.#beginNext());
     };
     poll();
   }
 
-  /** Whether no node is about to start, and no message is pending. */
-  #isSettled(): boolean {
-    const { simulator, checker } = this.#options;
-    const isStarting = simulator.participants.some(
-      ({ id, retired, isTerminating, spec: { program } }) =>
-        isTerminating ||
-        simulator.nodeControl.startsBy(id, Number.MAX_SAFE_INTEGER) ||
-        (!retired && program?.readyCheck !== undefined && !program.isReady),
-    );
-    if (isStarting || awaitsOversized(checker, simulator.nowUs)) return false;
-    return checker.history.pendingFinding() === undefined;
-  }
-
-  /** The faults take their whole time, also after a finding: that finding may be waived. */
-  #hasFailed(): boolean {
-    const { checker, nemesis } = this.#options;
-    if (nemesis.hasActiveFaults) return false;
-    // A message that may still arrive has no event that proves a violation.
-    return checker.hasViolation || checker.history.pendingFinding()?.seq !== undefined;
+  /** Within the latency limit, a fault would excuse the losses of the next situation. */
+  #excusesEndUs(faultsEndUs: number): number {
+    const { simulator, guarantees, latencyLimitUs } = this.#options;
+    const toleratesLosses = allowsMissedMessages(guarantees) || !guarantees.persisted;
+    return simulator.counters.all.size > 0 && toleratesLosses ? faultsEndUs + latencyLimitUs : 0;
   }
 
   /** The last third of the run's time is kept for its end. */

@@ -81,6 +81,15 @@ export class Anomalies {
     );
   }
 
+  has(kind: FindingKind, id: MessageId): boolean {
+    return this.#violated.get(kind)?.has(id) === true;
+  }
+
+  /** The anomalies that are no consequence of another. */
+  get causes(): readonly Anomaly[] {
+    return [...this.#violated.keys()].flatMap((kind) => this.#causesOf(kind));
+  }
+
   /** The messages with an anomaly of this kind that is no consequence of another. */
   messagesOf(kind: FindingKind): readonly MessageId[] {
     return this.#causesOf(kind).map(({ message }) => message.id);
@@ -112,8 +121,7 @@ export class Anomalies {
   /** For a collection of missing deliveries and outcomes. */
   asPending(): Pending {
     const all = [...this.#violated.values()].flatMap((byMessage) => [...byMessage.values()]);
-    const isCause = (anomaly: Anomaly) => !this.#isConsequence(messageChecks[anomaly.check].kind, anomaly);
-    const unproven = all.filter((anomaly) => anomaly.seq === undefined && isCause(anomaly));
+    const unproven = this.causes.filter(({ seq }) => seq === undefined);
     return {
       first: this.findings()[0],
       messageIds: new Set(all.map(({ message }) => message.id)),

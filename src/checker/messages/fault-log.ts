@@ -2,7 +2,8 @@
  * The faults of a history, and the bounds within which one can explain that a message is missing or late.
  *
  * - Place: the fault hit the sender, a receiver, or a server or link that their traffic has reached.
- * - Time: it ended at most the recovery limit before the sending, and began before the message was overdue.
+ * - Time: it ended at most the recovery limit before the sending, and began before the message was overdue or
+ *   written off.
  */
 
 import { assert } from '../../base/assert.ts';
@@ -306,11 +307,11 @@ export class FaultLog {
   }
 
   #findNearest(path: Path, filter: (fault: Fault) => boolean): Fault | undefined {
-    const { sentSeq, sentUs } = path.message;
+    const { sentSeq, sentUs, writtenOffSeq } = path.message;
     const clients = clientsOf(path);
     const earliestEndUs = (sentUs ?? 0) - this.#options.recoveryLimitUs;
-    const isRecent = ({ endUs = never }: Fault) => endUs >= earliestEndUs;
-    const isCandidate = (fault: Fault) => isRecent(fault) && filter(fault);
+    const isInTime = ({ startSeq, endUs = never }: Fault) => endUs >= earliestEndUs && startSeq < writtenOffSeq;
+    const isCandidate = (fault: Fault) => isInTime(fault) && filter(fault);
     const fits = (fault: Fault) => isCandidate(fault) && this.#isOnPath(fault, path.message, clients);
     const candidates: (Fault | undefined)[] = [];
     for (const faults of this.#listsOf(clients)) {

@@ -56,6 +56,8 @@ export class LossCheck {
   readonly #latency: LatencyCheck;
   readonly #lists: ListCheck;
   readonly #exempt = new Map<MessageRecord, Set<NodeId>>();
+  /** The receivers that awaited a message when it was written off. */
+  readonly #writtenOff = new Map<MessageRecord, ReadonlySet<Receiver>>();
   /** By room, the index of the receiver at which something was last pending. The next search starts there. */
   readonly #lastPending = new Map<Room, number>();
 
@@ -71,6 +73,13 @@ export class LossCheck {
 
   exempt(message: MessageRecord, node: NodeId): void {
     getOrCreate(this.#exempt, message, () => new Set()).add(node);
+  }
+
+  /** From now on, these receivers count as if they had skipped the message. */
+  writeOff(message: MessageRecord): void {
+    const { receivers } = message.room;
+    const isQueue = this.#facts.guarantees.to === 'one';
+    this.#writtenOff.set(message, new Set(receivers.filter((each) => isQueue || this.isAwaited(message, each))));
   }
 
   check(room: Room, accounts: Accounts): void {
@@ -120,6 +129,8 @@ export class LossCheck {
     const { guarantees, faults, oversized } = this.#facts;
     // With a log, the gaps of each member are exact, and none can hide.
     if (room.applied.length > 0) return false;
+    // The same conflict would show again.
+    if (room.hasWriteOffs || room.isOrderViolated) return false;
     const hasExpiries = this.#exempt.size > 0 || faults.mayExpireEarly;
     const hasBlockedSender = [...oversized.keys()].some(isUnanswered);
     if (hasExpiries || hasBlockedSender) return false;
@@ -151,9 +162,10 @@ export class LossCheck {
   /** Returns how many deliveries of the ledger have become findings. In an unfinished history, a reload may follow. */
   #checkVanished({ node }: Receiver, list: ListAccount | undefined, { stage, anomalies, ledger }: Accounts): number {
     if (list === undefined || stage === 'unfinished') return 0;
-    for (const message of list.vanished) anomalies.add(this.#lists.anomalyOfVanished(message, node));
-    ledger.add('findings', list.vanished.length);
-    return list.vanished.length;
+    const vanished = list.vanished.filter((message) => isAccounted(message, stage));
+    for (const message of vanished) anomalies.add(this.#lists.anomalyOfVanished(message, node));
+    ledger.add('findings', vanished.length);
+    return vanished.length;
   }
 
   /** Why a message that is no gap of the receiver may still be owed to it. Undefined if none is owed. */
@@ -248,8 +260,10 @@ export class LossCheck {
   }
 
   /** Gives the miss its state in the ledger. Returns whether it is a finding. */
-  #checkMissing(miss: Miss, accounts: Accounts): boolean {
+  #checkMissing(gap: Miss, accounts: Accounts): boolean {
     const { stage, anomalies, ledger } = accounts;
+    if (!isAccounted(gap.message, stage)) return false;
+    const miss = this.#endedByWriteOff(gap);
     if (isVoid(miss.message)) {
       if (stage === 'pending') return false;
       if (isFailedProbe(miss.message)) this.#excuse(miss, { reason: 'failed-probe' }, accounts);
@@ -265,6 +279,13 @@ export class LossCheck {
     }
     ledger.add('findings');
     return true;
+  }
+
+  #endedByWriteOff(miss: Miss): Miss {
+    const { message, receivers, skippedSeq } = miss;
+    if (skippedSeq <= message.writtenOffSeq) return miss;
+    const hasWaited = receivers.some((receiver) => this.#writtenOff.get(message)?.has(receiver));
+    return hasWaited ? { ...miss, skippedSeq: message.writtenOffSeq } : miss;
   }
 
   /**
@@ -355,8 +376,8 @@ export class LossCheck {
       for (const { previousOfSender } of sent) if (previousOfSender !== undefined) sent.push(previousOfSender);
       const getsOutcomes = sent.some(({ outcome }) => outcome === 'accepted');
       for (const message of sent.reverse()) {
-        const { outcome, isProbe, committedSeq } = message;
-        if (outcome !== undefined || isProbe) continue;
+        const { outcome, isProbe, committedSeq, writtenOffSeq } = message;
+        if (outcome !== undefined || isProbe || !isAccounted(message, stage)) continue;
         if (isStuckInOutbox(message, this.#facts)) continue;
         const isHit = () => faults.find({ message, receivers: [] }, ({ onlyDelays }) => !onlyDelays) !== undefined;
         const isDeliveryEnough = () => !getsOutcomes || isHit();
@@ -369,9 +390,10 @@ export class LossCheck {
               : `${name} was delivered, but never confirmed to ${nameOfNode(sender)}, although nothing on its way failed`;
           return { description, nodes: [sender] };
         };
+        const seq = writtenOffSeq === never ? undefined : writtenOffSeq;
         if (stage === 'finished' && isBeyondBudget?.(sender, room.name))
           anomalies.excuse('stuck', message, 'beyond-budget');
-        else anomalies.add({ check: 'unresolved', message, room: room.name, seq: undefined, describe });
+        else anomalies.add({ check: 'unresolved', message, room: room.name, seq, describe });
       }
     }
   }
@@ -399,6 +421,11 @@ export class LossCheck {
     const lack = guarantees.to === 'one' ? 'no consumer ever got it' : `${nameOfNode(node)} never got it`;
     return { description: `${name} is stored ${where}, but ${lack}`, nodes: [...receivers, server] };
   }
+}
+
+/** A message that is written off is no longer pending. */
+function isAccounted({ writtenOffSeq }: MessageRecord, stage: Stage): boolean {
+  return stage !== 'pending' || writtenOffSeq === never;
 }
 
 const maxNamedReceivers = 4;

@@ -40,6 +40,7 @@ import {
   Room,
   Sequence,
 } from './records.ts';
+import { WriteOffs } from './write-offs.ts';
 
 /** An event that shows a message at a node. */
 type Receipt = EventOf<'applied' | 'delivered' | 'listed' | 'read'>;
@@ -66,6 +67,7 @@ export class MessageChecker {
   readonly #order: OrderCheck;
   readonly #lists: ListCheck;
   readonly #losses: LossCheck;
+  readonly #writeOffs: WriteOffs;
   readonly #latency: LatencyCheck;
   readonly #outages: OutageMeter;
   readonly #persistence: PersistenceEvidence;
@@ -78,6 +80,7 @@ export class MessageChecker {
     const facts = { ...options, faults: this.faults, oversized: this.#oversized };
     this.#lists = new ListCheck(facts, this.#anomalies, this.#order);
     this.#losses = new LossCheck(facts, this.#lists);
+    this.#writeOffs = new WriteOffs(this.faults);
     this.#latency = new LatencyCheck(facts);
     this.#outages = new OutageMeter(facts);
     this.#readLedger = new LedgerBuilder(options);
@@ -87,6 +90,10 @@ export class MessageChecker {
   /** Whether an event has shown a violation. Missing messages do not count here. */
   get hasViolation(): boolean {
     return this.#anomalies.hasViolation;
+  }
+
+  get hasWriteOffs(): boolean {
+    return [...this.#rooms.values()].some(({ hasWriteOffs }) => hasWriteOffs);
   }
 
   get hasFaults(): boolean {
@@ -198,6 +205,17 @@ export class MessageChecker {
     return owed.asPending();
   }
 
+  /** Stops waiting for these pending messages. Each must be skipped or overdue. */
+  writeOff(ids: ReadonlySet<MessageId>, seq: number): void {
+    const owed = new Anomalies();
+    this.#account('pending', owed);
+    for (const anomaly of owed.causes.filter(({ message }) => ids.has(message.id))) {
+      const message = defined(this.#messages.get(anomaly.message.id), 'a pending message');
+      this.#losses.writeOff(message);
+      this.#writeOffs.add(message, anomaly, seq);
+    }
+  }
+
   /**
    * `isFinished`: all pending messages have had enough time to arrive. Changes nothing, so more events may follow.
    * The messages of `otherFindings`, those of invariants, are not counted as excused too. Without `groupOf`, each kind
@@ -210,6 +228,7 @@ export class MessageChecker {
   ): MessageFindings {
     const anomalies = new Anomalies(this.#anomalies);
     const ledger = this.#account(isFinished ? 'finished' : 'unfinished', anomalies).close(this.#pairCount);
+    this.#writeOffs.addRepaired(anomalies);
     assert(ledger.findings === 0 || anomalies.hasViolation, 'each finding of the ledger is reported');
     if (isClean(ledger)) assert(!this.#hasFailedProbe, 'the ledger shows the probe that a stuck receiver lacks');
     for (const { kind, messageId } of otherFindings) if (kind && messageId) anomalies.withdrawExcuses(kind, messageId);
@@ -413,7 +432,9 @@ export class MessageChecker {
     this.#countProgress(message, receiver, isFirst);
     if (!isFirst) return;
     if (!message.isProbe) this.#options.onLatency?.(atUs - (message.sentUs ?? atUs));
+    const isStillMissed = this.#writeOffs.arrived(message);
     if (receiver.showsList) receiver.deliveries.add(message, seq);
+    else if (isStillMissed) this.#order.addUnordered(receiver, message, seq);
     // A new incarnation may replay old messages that were never owed to the earlier ones.
     else if (incarnation !== undefined && this.#mayBeReplayed(message, receiver, seq))
       this.#order.addUnordered(receiver, message, seq);

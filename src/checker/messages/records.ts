@@ -87,6 +87,8 @@ export class MessageRecord {
   lastAppliedSeq: number;
   appliedUs: number | undefined;
   firstReplica: NodeId | undefined;
+  /** When the run stopped waiting for it. No later fault excuses it. */
+  writtenOffSeq: number;
   /** A read has returned it, so the system has it, whatever its sender was told. */
   wasRead = false;
   /** A local echo does not count. */
@@ -110,6 +112,7 @@ export class MessageRecord {
     this.confirmedSeq = never;
     this.appliedSeq = never;
     this.lastAppliedSeq = never;
+    this.writtenOffSeq = never;
   }
 }
 
@@ -229,6 +232,7 @@ export class Room {
   maxRank = 0;
   /** If true, the order graph may have wrong edges, and cannot prove that a receiver skipped a message. */
   isOrderViolated = false;
+  hasWriteOffs = false;
   /** By node. A `Map` costs a room of 100,000 a second in cache misses. */
   readonly #latestReceivers: (Receiver | undefined)[] = [];
   readonly #runStore: RunStore<MessageRecord> | undefined;

@@ -25,7 +25,7 @@ export function findingsOf(execution: Execution): ExecutionFindings {
   const found = checker.findings(phases.isFinished, (violation) =>
     keyOf(circumstances.situationOf(violation)?.name ?? null, signatureOfFinding(violation, execution)),
   );
-  const stuck = (phases.stuck === undefined ? [] : [phases.stuck]).map((reason) => {
+  const stuck = phases.stuckReasons.map((reason) => {
     const violation = stuckFinding(reason, execution);
     return { ...identified(violation), faults: circumstances.faultsOf(violation, reason.noticed) };
   });
@@ -39,7 +39,7 @@ export function findingsOf(execution: Execution): ExecutionFindings {
   const unnamedExits = ownExits.filter((exit) => !stuck.some((each) => namesExit(each, exit)));
   // After a broken invariant or a fatal error, a system owes no progress.
   const brokenUs =
-    checker.isDecided && ofChecker.length > 0 ? itemAt(checker.violations, 0).atUs : Number.POSITIVE_INFINITY;
+    checker.isBroken && ofChecker.length > 0 ? itemAt(checker.violations, 0).atUs : Number.POSITIVE_INFINITY;
   const isOwed = ({ atUs }: RunViolation) => atUs < brokenUs;
   const consequences = stuck.filter((each) => !isOwed(each)).map(({ property }) => property);
   const violations = [...withConsequences(ofChecker, consequences), ...unnamedExits, ...stuck.filter(isOwed)];

@@ -215,8 +215,11 @@ export class HistoryAudit {
   #awaitedHistory(room: RoomId): readonly MessageId[] {
     const { messages } = this.#context.checker;
     const history = messages.committed(room);
-    if (this.#awaitsMessages) return history;
-    return history.filter((id) => id === history.at(-1) || messages.messages.get(id)?.firstReceiver !== undefined);
+    return history.filter((id) => {
+      const { firstReceiver, writtenOffSeq } = defined(messages.messages.get(id), 'a committed message');
+      const isGivenUp = !this.#awaitsMessages || Number.isFinite(writtenOffSeq);
+      return !isGivenUp || firstReceiver !== undefined || id === history.at(-1);
+    });
   }
 }
 

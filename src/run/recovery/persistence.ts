@@ -18,7 +18,7 @@ export function recordPersistence(run: EndedRun): void {
   // The audit has chosen among the reads of new readers.
   const newReaders = simulator.standbyNodes.map(({ id }) => id);
   for (const read of messages.finalReads.values()) if (!newReaders.includes(read.node)) messages.add(read);
-  if (messages.pendingFinding() !== undefined) recordStored(run);
+  if (messages.pendingFinding() !== undefined || messages.checker.hasWriteOffs) recordStored(run);
 }
 
 function recordStored({ simulator, readBack: { searchFiles }, phases, messages }: EndedRun): void {

@@ -90,6 +90,7 @@ export function createChecker(
     hasLatencyLimit: scenario.deadlines.hasDeliveryDeadline === true,
     recoveryLimitUs: scenario.heal.withinUs,
     dependenciesOf: layout.dependenciesOf,
+    outlastsCrashes: scenario.programs !== undefined,
     properties: (system.properties ?? []).map((factory) =>
       safePropertyFactory(factory, (violation) => contractViolations.report(0, violation)),
     ),

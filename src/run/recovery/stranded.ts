@@ -1,0 +1,135 @@
+/**
+ * Decides when probes no longer wait for pending messages, and finds the messages that only a probe has released. A
+ * probe that overtakes a message proves its loss at once. But new traffic can also hide a lost wake-up:
+ *
+ * 1. A server stores m1, and forgets to notify its clients.
+ * 2. An early probe makes the server read its backlog, and m1 arrives. A slow retry of m1 would look the same.
+ * 3. A control run repeats the run, and holds these probes back for all of `heal.within`.
+ * 4. m1 does not arrive in that time, so m1 is stranded.
+ */
+import { defined } from '../../base/assert.ts';
+import { itemAt } from '../../base/lists.ts';
+import type { AwaitedMessage } from '../../checker/index.ts';
+import type { MessageId } from '../../contract/index.ts';
+import type { Diagnosis, ReadBack } from '../../simulator/index.ts';
+import { explainStranded, type StrandedMessage, type StuckReason } from '../facts/stuck.ts';
+import type { RecoveryContext } from './context.ts';
+import type { LoopWatch } from './loops.ts';
+
+/** Programs get their probes after this time without progress. Most retries come sooner, and so need no control run. */
+export const briefDrainUs = 5_000_000;
+
+/** Each of them costs a diagnosis. */
+const maxStrandedMessages = 100;
+
+export interface StrandedOptions extends RecoveryContext {
+  readonly diagnosis: Diagnosis;
+  readonly readBack: ReadBack;
+  /** Only in a control run: the time of the early probes that it holds back. It ends once that wait is decided. */
+  readonly controlsFromUs: number | undefined;
+}
+
+/** The moment from which probes no longer waited for the messages `awaitedIds`. */
+interface EarlyProbes {
+  readonly event: number;
+  readonly atUs: number;
+  readonly awaitedIds: readonly MessageId[];
+}
+
+export class StrandedWatch {
+  readonly #options: StrandedOptions;
+  readonly #loops: LoopWatch;
+  /** Of the waits that `reset` has closed. */
+  readonly #earlier: StuckReason[] = [];
+  /** The messages that have not arrived within `heal.within`, before the next probes. */
+  #overdue: readonly StrandedMessage[] = [];
+  #earlyProbes: EarlyProbes | undefined;
+
+  constructor(options: StrandedOptions, loops: LoopWatch) {
+    this.#options = options;
+    this.#loops = loops;
+  }
+
+  /** Of each earlier wait, the first stranded message. */
+  get earlier(): readonly StuckReason[] {
+    return this.#earlier;
+  }
+
+  /** An overdue message counts only if a probe has released it. If it never arrives, the checker reports it as missing. */
+  get latest(): StuckReason | undefined {
+    return this.#overdue.find(({ messageId }) => !this.#isMissing(messageId))?.stuck;
+  }
+
+  /** Whether the wait has taken all of `heal.within`. */
+  get hasTimedOut(): boolean {
+    return this.#overdue.length > 0;
+  }
+
+  get hasEndedWait(): boolean {
+    return this.hasTimedOut || this.#earlyProbes !== undefined;
+  }
+
+  /** The time of the early probes, if they may have released a stranded message. */
+  get doubtfulProbesUs(): number | undefined {
+    const hasReleased = this.#earlyProbes?.awaitedIds.some((messageId) => !this.#isMissing(messageId));
+    return hasReleased ? this.#earlyProbes?.atUs : undefined;
+  }
+
+  /** Whether this is a control run, and has come to the wait that it decides. */
+  get isControlling(): boolean {
+    const { simulator, controlsFromUs = Number.POSITIVE_INFINITY } = this.#options;
+    return simulator.nowUs >= controlsFromUs;
+  }
+
+  /** Ends the wait if it is time for probes, and returns whether it is. Early probes need `isImpatient`. */
+  endWaitFor(awaited: readonly AwaitedMessage[], stalledUs: number, isImpatient: boolean): boolean {
+    const { simulator, heal, guarantees, readBack } = this.#options;
+    if (this.hasEndedWait) return true;
+    if (stalledUs >= heal.withinUs) {
+      const run = { ...this.#options, loop: this.#loops.findCause() };
+      this.#overdue = awaited
+        .slice(0, maxStrandedMessages)
+        .map((message) => explainStranded(run, message.finding(), guarantees, heal.withinUs));
+      if (this.isControlling) simulator.stop();
+      return true;
+    }
+    // Without an order, or before its confirmation, a message may be overtaken.
+    const canProveLoss = guarantees.order !== 'none' && itemAt(awaited, 0).check !== 'unresolved';
+    const probesEarly = readBack.finalReaders().length > 0 && !this.isControlling;
+    if (!isImpatient || !probesEarly || !canProveLoss) return false;
+    const awaitedIds = awaited.map(({ messageId }) => messageId);
+    this.#earlyProbes = { event: simulator.events, atUs: simulator.nowUs, awaitedIds };
+    return true;
+  }
+
+  /** The run goes on, and may wait for other messages. */
+  reset(): void {
+    const { latest } = this;
+    if (latest !== undefined) this.#earlier.push(latest);
+    this.#overdue = [];
+    this.#earlyProbes = undefined;
+  }
+
+  /**
+   * Takes the messages for which a control run has waited in vain: for all of `heal.within`, or until it was `stuck` in a
+   * loop. Both runs are equal until the early probes, so a timeline can follow a stranded message until then.
+   */
+  adopt(control: StrandedWatch, stuck: StuckReason | undefined): void {
+    const { event, atUs } = defined(this.#earlyProbes, 'the early probes');
+    const { awaited } = control.#options.checker.history.pendingMessages();
+    const isLoop = stuck?.details.cause === 'loop';
+    const unreleased = isLoop ? awaited.map(({ messageId }) => ({ messageId, stuck })) : control.#overdue;
+    this.#overdue = unreleased.map(({ messageId, stuck }) => ({
+      messageId,
+      stuck: {
+        ...stuck,
+        details: { ...stuck.details, stranded: { messageId, event, atUs } },
+        noticed: { event, atUs },
+      },
+    }));
+  }
+
+  #isMissing(messageId: MessageId): boolean {
+    return this.#options.checker.history.pendingMessages().messageIds.has(messageId);
+  }
+}

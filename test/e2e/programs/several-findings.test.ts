@@ -1,0 +1,123 @@
+/** A run goes on after a finding, and has one finding for each situation and signature. */
+import { resolve } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { type RunResult, simulate } from '../../../src/api/index.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
+
+const fixture = (name: string) => resolve(`test/fixtures/programs/${name}.mjs`);
+const situations = ['a', 'b', 'c'];
+
+/** c1 sends three messages in each situation: c1-s1 to c1-s3 in `a`, and c1-s7 to c1-s9 in `c`. */
+function run(programs: object, keys: object = {}): RunResult {
+  const operations = situations.flatMap((name) =>
+    ['1s', '3s', '5s'].map((at) => ({ in: name, at, client: 'c1', broadcast: 'general', text: 'hi' })),
+  );
+  const scenario = { programs, topology: { rooms: ['general'] }, situations, operations, heal: { within: '30s' } };
+  return simulate(resolve(temporaryFolder({ 'tutti.yaml': JSON.stringify({ ...scenario, ...keys }) }), 'tutti.yaml'));
+}
+
+function runFeed(mistakes: object, keys: object = {}, env: object = {}): RunResult {
+  const server = {
+    run: fixture('feed/mistakes'),
+    restart: '100ms',
+    env: { MISTAKES: JSON.stringify(mistakes), ...env },
+  };
+  const client = { run: fixture('feed/client'), role: 'client', count: 2, after: ['server'] };
+  return run({ server, client }, { guarantees: { to: 'connected' }, ...keys });
+}
+
+function runChat(bugs: string, faults: readonly object[]): RunResult {
+  const server = { run: fixture('sabotage/server'), restart: '1s', files: { '/data/': '' }, env: { BUGS: bugs } };
+  const client = { run: fixture('sabotage/client'), role: 'client', count: 3, after: ['server'] };
+  return run({ server, client }, { faults });
+}
+
+const findingsOf = ({ violations }: RunResult) =>
+  violations.map(({ situation, kind = 'exit', faults }) => [`${situation}:`, kind, ...faults].join(' '));
+const recovered = (result: RunResult) => result.situations.filter((each) => each.hasRecovered).map(({ name }) => name);
+
+describe('a run goes on', () => {
+  it.each([
+    ['repeats', 'duplicated'],
+    ['drops', 'lost'],
+    ['holds', 'stuck'],
+  ])('after a server %s the last message of a situation', (mistake, kind) => {
+    const result = runFeed({ '^c1-s[36] ': mistake });
+    expect(findingsOf(result)).toEqual([`a: ${kind}`, `b: ${kind}`]);
+    expect(recovered(result)).toEqual(situations);
+    expect(result.audit).not.toBeNull();
+  });
+
+  it('after a loss without an order, which no probe can prove', () => {
+    const result = runFeed(
+      { '^c1-s2 ': 'drops', '^c1-s8 ': 'repeats' },
+      { guarantees: { to: 'connected', order: 'none' } },
+    );
+    expect(findingsOf(result)).toEqual(['a: lost', 'c: duplicated']);
+  });
+
+  it('without waiting again for an earlier loss', () => {
+    const [, b, c] = runFeed({ '^c1-s3 ': 'drops' }).situations;
+    expect(c!.startUs - b!.startUs).toBeLessThan(6_000_000);
+  });
+
+  it('until the system is dead', () => {
+    const result = runFeed({ '^c1-s1 ': 'repeats', '^c1-s5 ': 'dies' });
+    expect(findingsOf(result)).toEqual(['a: duplicated', 'b: stuck']);
+    expect(result.situations.map(({ hasRecovered }) => hasRecovered)).toEqual([true, false]);
+  });
+
+  it('and a control run decides whether early probes have released a message of a busy system', () => {
+    const result = runFeed({ '^c1-s3 ': 'drops', '^c1-s6 ': 'holds' }, {}, { TICK_MS: '3' });
+    expect(findingsOf(result)).toEqual(['a: lost', 'b: stuck']);
+    expect(result.stuck?.stranded?.messageId).toBe('c1-s6');
+    expect(result.virtualUs).toBeLessThan(60_000_000);
+  });
+});
+
+describe('a later situation', () => {
+  it('does not excuse an earlier loss', () => {
+    const faults = [{ in: 'b', at: '0s', crash: 'server', restart: '100ms' }];
+    const result = runFeed({ '^c1-s3 ': 'drops' }, { faults, guarantees: { persisted: false, history: 'none' } });
+    expect(result.violations[0]).toMatchObject({ situation: 'a', affectedMessageIds: ['c1-s3'], faults: [] });
+  });
+
+  it('does not disguise an earlier miss by repairing it', () => {
+    const result = runChat('skips-one-in-catch-up', [
+      { in: 'a', at: '2s', disconnect: 'c2', for: '2s' },
+      { in: 'b', at: '2s', crash: 'c2', restart: '100ms' },
+    ]);
+    expect(findingsOf(result)).toEqual(['a: not-delivered disconnects']);
+  });
+
+  it('owns the messages that its restart takes from the history, and hides no earlier miss of them', () => {
+    const result = runChat('skips-one-in-catch-up never-saves', [
+      { in: 'a', at: '2s', disconnect: 'c2', for: '2s' },
+      { in: 'b', at: '0s', deploy: 'server' },
+    ]);
+    expect(findingsOf(result)).toEqual(['a: not-delivered disconnects', 'b: lost deploys']);
+  });
+});
+
+it('a situation without faults gets the classes of the earlier ones', () => {
+  const faults = [
+    { in: 'a', at: '2s', pause: 'c2', for: '100ms' },
+    { in: 'c', at: '0s', disconnect: 'c2', for: '100ms' },
+  ];
+  const result = runFeed({ '^c1-s[369] ': 'repeats' }, { faults });
+  expect(findingsOf(result)).toEqual(['a: duplicated clocks', 'b: duplicated clocks', 'c: duplicated disconnects']);
+});
+
+it('each situation has its own exit', () => {
+  const result = runFeed({ '^c1-s[39] ': 'exits' });
+  expect(findingsOf(result).filter((each) => each.includes('exit'))).toEqual(['a: exit', 'c: exit']);
+});
+
+it('a crash without a supervisor ends no run of programs, with or without `known`', () => {
+  const server = { run: fixture('feed/mistakes'), env: { MISTAKES: JSON.stringify({ '^c1-s2 ': 'exits' }) } };
+  const programs = { server, client: { run: fixture('feed/client'), role: 'client', count: 2, after: ['server'] } };
+  const plain = run(programs, { guarantees: { to: 'connected' } });
+  const known = plain.violations.map(({ signature }) => ({ finding: signature, faults: 'any', reason: 'It exits.' }));
+  expect(findingsOf(plain)).toEqual(['a: exit']);
+  expect(run(programs, { guarantees: { to: 'connected' }, known }).digest).toBe(plain.digest);
+});
