@@ -69,7 +69,7 @@ export function importsByFolder(files: readonly SourceFile[]): Map<string, Set<s
 const packages: ReadonlyMap<string, readonly string[]> = new Map([
   ['seedrandom', ['simulator/random/hash.ts']],
   ['jsonc-parser', ['failures/file.ts']],
-  ['yaml', ['scenario']],
+  ['yaml', ['scenario', 'cli/add-known.ts']],
   [
     'zod',
     [

@@ -75,6 +75,12 @@ const fullRuns = 50;
 /** No faults and no operations, and every decision has its fault-free default. Only the probes remain. */
 const emptySchedule: Schedule = { base: 'defaults', overrides: [], operations: [], faults: [], healAtUs: 0 };
 
+interface Original {
+  readonly prepared: PreparedScenario;
+  readonly damage: readonly string[];
+  readonly where: string | undefined;
+}
+
 export class Trials {
   runs = 0;
   /** Of all runs together. */
@@ -87,7 +93,7 @@ export class Trials {
   readonly #maxTotalEvents: number;
   #maxEvents: number;
   /** From the first failing run. */
-  #original: { readonly prepared: PreparedScenario; readonly damage: readonly string[] } | undefined;
+  #original: Original | undefined;
   /** How the runs of rejected candidates ended, by their hash. */
   readonly #verdicts = new Map<string, string>();
   /** By cluster, the signatures of its findings without faults and operations. */
@@ -117,7 +123,7 @@ export class Trials {
         this.#verdicts.set(hash, typeof run === 'string' ? run : this.#endOf(run.result));
         return undefined;
       }
-      this.#original ??= { prepared: run.prepared, damage: lastingDamageOf(run.execution) };
+      this.#original ??= { prepared: run.prepared, damage: lastingDamageOf(run.execution), where: violation.where };
       this.#maxEvents = 2 * run.result.events + extraEvents;
       return failingRunOf(run, violation);
     });
@@ -144,7 +150,9 @@ export class Trials {
     const { signature, isAboutProbes } = this.#found;
     if (violation.signature !== signature) return false;
     if (this.#original === undefined) return true;
-    const { prepared: original, damage } = this.#original;
+    const { prepared: original, damage, where } = this.#original;
+    // A signature has no line, because it must survive edits. All trials run the same code.
+    if (violation.where !== where) return false;
     const hasNewDamage = lastingDamageOf(execution).some((each) => !damage.includes(each));
     if (hasNewDamage && execution.phases.stuck !== undefined) return false;
     // The candidate may fail on a probe where the original failed on a message of the workload. That is the same bug

@@ -1,0 +1,152 @@
+/** A failure file is about one of several bugs in its run: when it is shrunk, replayed, accepted and kept. */
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { loadFailure, shrink } from '../../../src/api/index.ts';
+import { failureText } from '../../../src/failures/file.ts';
+import { tuttiHere } from '../../support/scenario-folder.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
+
+const client = `
+import { setTimeout as sleep } from 'node:timers/promises';
+import { defineClient } from 'tutti/user';
+
+defineClient({
+  async send(_, { text }) {
+    await fetch('http://server:3000', { method: 'POST', body: text });
+  },
+  async *receive(_, { after = 0 }) {
+    for (; ; await sleep(4000)) {
+      const texts = await (await fetch('http://server:3000')).json();
+      for (const text of texts.slice(after)) yield { text, cursor: ++after };
+    }
+  },
+});`;
+
+/** Each bug hits one message. `drops` and `hides` both lose theirs, but only `hides` leaves it on the disk. */
+const server = `
+import { appendFileSync, readFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { text } from 'node:stream/consumers';
+
+const hits = (bug, id, message) => process.env.BUGS.includes(bug) && message.startsWith(id + ' ');
+const append = (file, text) => appendFileSync('/data/' + file, text, { flush: true });
+
+function store(message) {
+  if (hits('throws', 'c1-1', message)) throw new Error('cannot store');
+  if (!hits('drops', 'c1-2', message)) append(hits('hides', 'c1-3', message) ? 'spam' : 'log', message + '\\n');
+}
+
+createServer(async (request, response) => {
+  const log = () => readFileSync('/data/log', 'utf8').split('\\n').slice(0, -1);
+  if (request.method === 'GET') return response.end(JSON.stringify(log()));
+  const message = await text(request);
+  try {
+    store(message);
+  } catch (error) {
+    if (!process.env.BUGS.includes('swallows')) throw error;
+  }
+  response.end();
+}).listen(3000);`;
+
+const scenario = (bugs: string) => `name: chat
+programs:
+  server: { run: ./server.mjs, restart: 100ms, files: { /data/log: '' }, env: { BUGS: '${bugs}' } }
+  client: { run: ./client.mjs, role: client, count: 1, after: [server] }
+topology: { rooms: [general] }
+workload: { broadcasts: 3, every: 1s }
+faults: [{ at: 4s, crash: server, restart: 100ms }]
+heal: { within: 10s }
+`;
+
+/** Runs the scenario with these bugs. */
+async function projectWith(bugs: string) {
+  const files = { 'package.json': '{}', 'client.mjs': client, 'server.mjs': server, 'tutti.yaml': scenario(bugs) };
+  const folder = temporaryFolder(files);
+  const scenarioFile = join(folder, 'tutti.yaml');
+  const out = join(folder, 'failures');
+  const failureFiles = () => readdirSync(out).flatMap((name) => (name.endsWith('.json') ? join(out, name) : []));
+  const run = (seed: string) => tuttiHere('run', scenarioFile, '--seed', seed, '--out', out);
+  await run('1');
+  return {
+    folder,
+    run,
+    failureFiles,
+    fileOf: (text: string) => failureFiles().find((file) => loadFailure(file).violation.description.includes(text))!,
+    setBugs: (now: string) =>
+      writeFileSync(scenarioFile, readFileSync(scenarioFile, 'utf8').replace(/BUGS: '.*'/, `BUGS: '${now}'`)),
+  };
+}
+
+const replayWith = (file: string, bugs: string) =>
+  tuttiHere('replay', file, '--set', `programs.server.env.BUGS=${bugs}`);
+
+it('each of two losses has one file for all seeds, and shrinks to its own message', async () => {
+  const { run, failureFiles, fileOf } = await projectWith('drops hides');
+  await run('2');
+  expect(failureFiles()).toHaveLength(2);
+  const found = loadFailure(fileOf('c1-3'));
+  const small = shrink({ ...found, faults: ['crashes'] });
+  expect(small.violation.signature).toBe(found.violation.signature);
+  expect(small.counterexample?.elements).toMatchObject([
+    { description: expect.stringContaining('c1-3'), resultWithout: 'held' },
+  ]);
+  expect(small.faults).toBe('any');
+  expect(small.variations?.others).toEqual([{ signature: found.otherSignatures?.[0], count: 8 }]);
+});
+
+it('a fix of one loss is proved beside the other, and kept once the other is known', async () => {
+  const { folder, fileOf, setBugs } = await projectWith('drops hides');
+  const dropped = fileOf('c1-2');
+  const hidden = fileOf('c1-3');
+  expect((await replayWith(hidden, 'hides')).code).toBe(1);
+  expect(await replayWith(dropped, 'hides')).toMatchObject({
+    code: 0,
+    out: expect.stringContaining(`as before: ${loadFailure(hidden).violation.signature}`),
+  });
+
+  await tuttiHere('accept', dropped, '--reason', 'ticket 1');
+  expect(await tuttiHere('replay', dropped)).toMatchObject({ code: 1, out: expect.stringContaining('is known') });
+  setBugs('hides');
+  expect(await tuttiHere('keep', dropped)).toMatchObject({ code: 4, out: expect.stringContaining('not known: ') });
+  expect(existsSync(join(folder, 'regressions'))).toBe(false);
+
+  await tuttiHere('accept', hidden, '--reason', 'ticket 2');
+  expect(await tuttiHere('keep', dropped)).toMatchObject({ code: 0, out: expect.stringContaining('can go') });
+  const regression = join(folder, 'regressions', readdirSync(join(folder, 'regressions'))[0]!);
+  setBugs('drops hides');
+  expect((await tuttiHere('replay', regression)).code).toBe(1);
+});
+
+it('swallowing an error fixes nothing', async () => {
+  const { fileOf, setBugs } = await projectWith('throws');
+  const file = fileOf('cannot store');
+  expect(await replayWith(file, 'throws swallows')).toMatchObject({
+    code: 4,
+    out: expect.stringMatching(/there is a new finding.*✗ lost.*also +new: /s),
+  });
+  setBugs('throws swallows');
+  expect((await tuttiHere('keep', file)).code).toBe(4);
+});
+
+it('a finding that only variations have is old if they were recorded, and else tutti says that it cannot tell', async () => {
+  const { fileOf } = await projectWith('drops hides');
+  const file = fileOf('c1-2');
+  const small = shrink(loadFailure(file));
+  // The run as it was found has missed the other bug, as a race may.
+  const { otherSignatures: _, ...found } = small.found!;
+  const { variations, ...uncounted } = { ...small, found, folder: loadFailure(file).folder! };
+  writeFileSync(file, failureText(uncounted));
+  expect(await replayWith(file, 'hides')).toMatchObject({
+    code: 4,
+    out: expect.stringMatching(/new or old: .*tutti cannot tell.*tutti shrink /s),
+  });
+  writeFileSync(file, failureText({ ...uncounted, variations: variations! }));
+  expect((await replayWith(file, 'hides')).code).toBe(0);
+  const rare = variations!.others.map((other) => ({ ...other, count: 1 }));
+  writeFileSync(file, failureText({ ...uncounted, variations: { ...variations!, others: rare } }));
+  expect(await replayWith(file, 'hides')).toMatchObject({
+    code: 4,
+    out: expect.stringMatching(/more often: .* \(in 1 of 8 variations before, 8 of 8 now\)/),
+  });
+});

@@ -1,0 +1,91 @@
+import { describe, expect, it } from 'vitest';
+import type { Recording } from '../../../src/judge/fix.ts';
+import { countsOfVariations, isWeakEvidence, judgeFix, judgeRecordedRun } from '../../../src/judge/index.ts';
+import type { RunResult } from '../../../src/run/index.ts';
+import { resultWith, stuckFor, violationOf } from '../../support/results.ts';
+
+const recording: Recording = {
+  schedule: 'seed',
+  lacksFaults: false,
+  missedFault: undefined,
+  isVariation: false,
+  signature: 'recorded',
+  otherSignatures: [],
+  shownBefore: [],
+  known: [],
+};
+
+const known = (finding: string) => ({ known: [{ finding, faults: 'any', reason: 'ticket 1' } as const] });
+
+/** A run with a loss of each signature. */
+function losses(...signatures: readonly string[]): Partial<RunResult> {
+  const loss = { ...violationOf('persisted/accepted-lost'), kind: 'lost' } as const;
+  return { violations: signatures.map((signature) => ({ ...loss, signature })) };
+}
+
+function judged(facts: Partial<RunResult>, changes: Partial<Recording> = {}) {
+  return judgeRecordedRun(resultWith(facts), { ...recording, ...changes });
+}
+
+it.each<[string, string, Partial<Recording>, string]>([
+  ['the recorded finding, also if it is known', 'recorded', known('recorded'), 'violated'],
+  ['a new finding of the same kind', 'other', {}, 'violated'],
+  ['a known finding of the same kind', 'other', known('other'), 'held'],
+  ['a finding that the old code showed', 'other', { shownBefore: ['other'] }, 'held'],
+])('a run with %s', (_, signature, changes, verdict) => {
+  expect(judged(losses(signature), changes).verdict).toBe(verdict);
+});
+
+describe('a known finding that halts the run', () => {
+  const stuck = stuckFor('the room is dead');
+  const { signature } = stuck.violations![0]!;
+  const asBefore = { ...known(signature), otherSignatures: [signature] };
+
+  it('spoils no proof if the recorded run had it beside its own finding', () => {
+    expect(judged(stuck, asBefore).verdict).toBe('held');
+  });
+
+  it.each<[string, Partial<RunResult>, Partial<Recording>]>([
+    ['the recorded run did not have it', stuck, known(signature)],
+    ['it comes before a recorded fault', stuck, { ...asBefore, missedFault: 'crash-server' }],
+    ['the run ends at once', { ...stuck, endedEarly: true }, asBefore],
+  ])('is no pass if %s', (_, facts, changes) => {
+    expect(judged(facts, changes)).toMatchObject({
+      verdict: 'unknown',
+      questions: [{ reason: 'another finding has ended the run' }],
+    });
+  });
+});
+
+describe('another finding in variations', () => {
+  const variationsWith = (count: number, changes: Partial<Recording>) =>
+    Array.from({ length: 8 }, (_, nth) => judged(nth < count ? losses('other') : {}, changes));
+
+  function verdictOf(countBefore: number, countNow: number, changes: Partial<Recording> = { shownBefore: ['other'] }) {
+    const variations = variationsWith(countNow, changes);
+    const before = countsOfVariations(variationsWith(countBefore, {}), 'recorded');
+    const now = countsOfVariations(variations, 'recorded');
+    return judgeFix({ recorded: judged({}), variations, before, now, isInterrupted: false, isRegression: false })
+      .verdict;
+  }
+
+  it.each([
+    [8, 8, 'held'],
+    [3, 6, 'held'],
+    [1, 5, 'held'],
+    [1, 6, 'violated'],
+    [3, 8, 'violated'],
+  ])('%i times before and %i times now is %s', (before, now, verdict) => {
+    expect(verdictOf(before, now)).toBe(verdict);
+  });
+
+  it('may become frequent if it is known', () => {
+    expect(verdictOf(1, 8, known('other'))).toBe('held');
+  });
+
+  it('does not keep a variation from counting', () => {
+    const counts = countsOfVariations([judged(losses('other', 'recorded')), judged(losses('other'))], 'recorded');
+    expect(counts).toEqual({ tried: 2, counted: 2, failed: 1, others: [{ signature: 'other', count: 2 }] });
+    expect(isWeakEvidence(counts, 8)).toBe(true);
+  });
+});
