@@ -4,7 +4,7 @@
  */
 import { resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { nameOfKind, unwaivedKinds } from '../../src/judge/index.ts';
+import { nameOfKind, unwaivedKinds, unwaivedSignatures } from '../../src/judge/index.ts';
 import { reportSchema } from '../../src/report/index.ts';
 import { tutti } from './command.ts';
 import { temporaryFolder } from './temporary-folder.ts';
@@ -38,7 +38,6 @@ export const sabotages: readonly Sabotage[] = [
   { bug: 'stops-saving-at-a-large-message', finding: 'lost' },
   { bug: 'drops-large-messages', finding: 'lost' },
   { bug: 'truncates-large-messages', finding: 'altered' },
-  // The known bug ends the first run before it has measured the sizes that the service takes.
   { bug: 'truncates-huge-messages', finding: 'altered', needs: ['huge-messages', 'crashes'] },
   { bug: 'stores-upper-case', finding: 'altered' },
   { bug: 'reverses-its-log', finding: 'out-of-order' },
@@ -49,10 +48,28 @@ export const sabotages: readonly Sabotage[] = [
 ];
 
 const knownBug = 'repeats-after-restart';
-const knownIn = (name: string) => ({ finding: 'duplicated', class: name, reason: 'A restart repeats a message.' });
+
+let signaturesOfKnownBug: Promise<readonly string[]> | undefined;
+
+/** If `bugs` has the known one: its entries, as a search with no other bug reports them. */
+async function knownFor(bugs: readonly string[]) {
+  if (!bugs.includes(knownBug)) return [];
+  signaturesOfKnownBug ??= exploreSabotaged([knownBug]).then(({ report }) =>
+    report.scenarios.flatMap(unwaivedSignatures),
+  );
+  return (await signaturesOfKnownBug).map((finding) => ({
+    finding,
+    faults: 'any',
+    reason: 'A restart repeats a message.',
+  }));
+}
 
 /** The exit code of `explore`, and its JSON report. */
-export async function exploreSabotaged(bugs: readonly string[], sabotage: Partial<Sabotage> = {}) {
+export async function exploreSabotaged(
+  bugs: readonly string[],
+  sabotage: Partial<Sabotage> = {},
+  known: readonly object[] = [],
+) {
   const { needs, hasShortList, hasOneSender } = sabotage;
   const [situation = 'single-messages', faultClass = 'crashes'] = needs ?? [];
   const scriptOf = (name: string) => resolve(`test/fixtures/programs/sabotage/${name}.mjs`);
@@ -68,7 +85,7 @@ export async function exploreSabotaged(bugs: readonly string[], sabotage: Partia
     },
     heal: { within: '30s' },
     chaos,
-    ...(bugs.includes(knownBug) && { known: chaos.map(knownIn) }),
+    known,
   };
   const folder = temporaryFolder({ 'tutti.yaml': JSON.stringify(scenario) });
   const options = ['--situation', situation, '--workers', '0', '--no-shrink', '--self-check', '0', '--json'];
@@ -83,7 +100,7 @@ export function testSabotages(chosen: readonly Sabotage[]): void {
       ['alone', [bug]],
       ['beside a known bug', [bug, knownBug]],
     ])('%s', async (_, bugs) => {
-      const { code, report } = await exploreSabotaged(bugs, sabotage);
+      const { code, report } = await exploreSabotaged(bugs, sabotage, await knownFor(bugs));
       const reported = report.scenarios.flatMap(unwaivedKinds).map(nameOfKind);
       expect({ code, reported, errors: report.errors }).toEqual({
         code: finding === undefined ? 3 : 1,
@@ -100,7 +117,11 @@ export function testControls(): void {
     ['no bug', [], []],
     ['only the known bug', [knownBug], ['duplicated']],
   ])('explore passes a service with %s', async (_, bugs, waived) => {
-    const { code, report } = await exploreSabotaged(bugs, { needs: ['write-fails', 'disk-errors'] });
+    const { code, report } = await exploreSabotaged(
+      bugs,
+      { needs: ['write-fails', 'disk-errors'] },
+      await knownFor(bugs),
+    );
     expect([code, report.scenarios[0]?.findings.map(({ kind }) => kind)]).toEqual([0, waived]);
   });
 }

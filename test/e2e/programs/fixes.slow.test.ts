@@ -1,9 +1,8 @@
-/** From a finding to a proven fix, a regression and a known finding, with the built command. */
+/** From a finding to a proven fix and a regression, with the built command. */
 import { cpSync, existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import type { Failure } from '../../../src/failures/failure.ts';
-import { type Report, reportSchema } from '../../../src/report/index.ts';
 import { tutti } from '../../support/command.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
@@ -139,58 +138,4 @@ it('a known finding excuses a new one in a replay only if the run has its situat
   };
   expect(await replayWith('hard-texts')).toBe(4);
   expect(await replayWith('crashes-when-idle')).toBe(0);
-});
-
-describe('known findings', () => {
-  const scenario = `${programs('off')}chaos: [crashes]\n`;
-  const knownIn = (where: string) =>
-    `known:\n${['lost', 'not-delivered', 'stuck'].map((finding) => `  - { finding: ${finding}, ${where}, reason: no disk }\n`).join('')}`;
-
-  async function reportOf(text: string, ...words: readonly string[]): Promise<Report> {
-    const { out } = await tutti(projectWith(text), [...words, '--json']);
-    return reportSchema.parse(JSON.parse(out));
-  }
-
-  it('are accepted by the lines that the report prints, and stay in the table', async () => {
-    const folder = projectWith(scenario);
-    const explore = () =>
-      tutti(folder, ['explore', '--situation', 'crashes-when-idle', '--no-shrink', '--workers', '1']);
-    const first = await explore();
-    expect(first.code).toBe(1);
-    const lines = /^( +)known:\n(\1 {2}- .*\n)+/m.exec(first.out)!;
-    writeFileSync(join(folder, 'tutti.yaml'), scenario + lines[0].replaceAll(lines[1]!, ''));
-    const second = await explore();
-    expect(second.out).toMatch(/crashes when idle +known: /);
-    expect(second.code).toBe(0);
-  });
-
-  it('match a random run that holds without their situations, and change no run', async () => {
-    const words = ['run', '--seed', '2', '--seeds', '4'];
-    const plain = await reportOf(scenario, ...words);
-    const known = await reportOf(scenario + knownIn('class: crashes'), ...words);
-    const elsewhere = await reportOf(scenario + knownIn('class: crashes, program: client'), ...words);
-    expect([plain.exitCode, known.exitCode, elsewhere.exitCode]).toEqual([1, 0, 1]);
-    const digests = ({ runs }: Report) => runs.map(({ digest }) => digest);
-    expect(digests(known)).toEqual(expect.arrayContaining(digests(plain)));
-  });
-
-  it('only warn once they are stale', async () => {
-    const text = 'protocol: chat-server\nchaos: []\nknown: [{ finding: lost, situation: hard-texts, reason: old }]';
-    const { code, out } = await tutti(temporaryFolder({ 'tutti.yaml': text }), ['explore', '--workers', '0']);
-    expect(out).toContain('the known finding "lost in hard-texts" did not happen');
-    expect(code).toBe(0);
-  });
-
-  it.each([
-    ['finding: lost, situation: crashes-at-each-step/server/3, reason: x', 'write crashes-at-each-step'],
-    ['finding: lost, situation: hard-text, reason: x', 'did you mean "hard-texts"?'],
-    ['finding: lots, class: crashes, reason: x', 'did you mean "lost"?'],
-    ['finding: lost, class: crashes, program: sever, reason: x', 'did you mean "server"?'],
-    ['finding: lost, reason: x', 'expected either situation or class'],
-    ['finding: lost, class: crashes', 'reason'],
-  ])('reject { %s }', async (entry, message) => {
-    const { code, err } = await tutti(projectWith(`${scenario}known: [{ ${entry} }]`), ['explore']);
-    expect(err).toMatch(/^tutti\.yaml:8:/);
-    expect([code, err]).toEqual([2, expect.stringContaining(message)]);
-  });
 });

@@ -1,0 +1,102 @@
+/** One search lists each bug once. With those known, it is a gate that only new bugs fail. */
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { expect, it } from 'vitest';
+import { type Report, reportSchema } from '../../../src/report/index.ts';
+import { tutti } from '../../support/command.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
+
+const scriptOf = (name: string) => resolve(`test/fixtures/programs/sabotage/${name}.mjs`);
+
+function projectWith(bugs: string): string {
+  return temporaryFolder({
+    'tutti.yaml': `# Our chat.
+programs:
+  server: { run: ${scriptOf('server')}, restart: 1s, files: { /data/: '' }, env: { BUGS: ${bugs} } }
+  client: { run: ${scriptOf('client')}, role: client, count: 2, after: [server] }
+workload: { size: 40B }
+heal: { within: 30s }
+chaos: [disconnects, deploys, crashes]
+`,
+  });
+}
+
+const situations = ['crashes-when-idle', 'crashes-twice', 'is-deployed-when-idle', 'is-away-with-a-backlog'];
+const search = [...situations.flatMap((name) => ['--situation', name]), '--no-shrink', '--self-check', '0'];
+
+async function explore(folder: string, ...words: readonly string[]): Promise<Report> {
+  const { out } = await tutti(folder, ['explore', 'tutti.yaml', '--json', ...words]);
+  return reportSchema.parse(JSON.parse(out));
+}
+
+const digestsOf = ({ runs }: Report) => runs.map(({ digest }) => digest);
+const filesOf = ({ failures = [] }: Report) => failures.flatMap(({ file }) => file ?? []);
+
+it('a bug has one entry and one file, costs no further run of the plan, and once accepted hides no other', async () => {
+  const folder = projectWith('repeats-after-restart');
+  const first = await explore(folder, ...search, '--workers', '1');
+  expect(first.failures).toMatchObject([{ number: 1, faults: ['deploys', 'crashes'] }]);
+  expect(first.failures?.[0]?.situations.length).toBeGreaterThan(2);
+  expect(readdirSync(join(folder, 'failures'))).toHaveLength(1);
+  expect(first.runs).toHaveLength(new Set(first.plans?.[0]?.situations.map(({ group }) => group)).size);
+
+  expect((await tutti(folder, ['accept', ...filesOf(first), '--reason', 'Ticket 7.'])).code).toBe(0);
+  const second = await explore(folder, ...search, '--workers', '2', '--stop-on-first');
+  expect(second).toMatchObject({ exitCode: 0, failures: [], known: [{ situations: first.failures?.[0]?.situations }] });
+  expect(digestsOf(second)).toEqual(digestsOf(first));
+
+  const twoBugs = ['--set', 'programs.server.env.BUGS=repeats-after-restart skips-one-in-catch-up'];
+  const third = await explore(folder, ...search, ...twoBugs, '--workers', '1');
+  expect(third.exitCode).toBe(1);
+  expect(third.failures?.flatMap((failure) => failure.situations)).toContain('is-away-with-a-backlog/c2');
+
+  const scenario = join(folder, 'tutti.yaml');
+  writeFileSync(scenario, readFileSync(scenario, 'utf8').replace('[deploys, crashes]', '[crashes]'));
+  const { code, out } = await tutti(folder, ['explore', 'tutti.yaml', ...search, '--workers', '1']);
+  expect([code, out]).toEqual([1, expect.stringContaining('under deploys; k1 accepts it only under other faults')]);
+  expect(out).toMatch(/crashes when idle +k1\n/);
+});
+
+it('a known finding holds in random runs, without a control run', async () => {
+  const folder = projectWith('repeats-after-restart');
+  const run = async () => {
+    const { out } = await tutti(folder, ['run', '--seed', '2', '--seeds', '2', '--json']);
+    return reportSchema.parse(JSON.parse(out));
+  };
+  const first = await run();
+  await tutti(folder, ['accept', ...filesOf(first), '--reason', 'Ticket 7.']);
+  const second = await run();
+  expect([first.exitCode, second.exitCode]).toEqual([1, 0]);
+  expect(digestsOf(second)).toEqual(digestsOf(first));
+});
+
+it('the entries do not depend on workers and shards', async () => {
+  const folder = projectWith('repeats-after-restart skips-one-in-catch-up');
+  const whole = await explore(folder, ...search, '--workers', '1');
+  expect(whole.failures?.length).toBeGreaterThan(1);
+  expect((await explore(folder, ...search, '--workers', '2')).failures).toEqual(whole.failures);
+  for (const shard of ['2/2', '1/2']) await explore(folder, ...search, '--shard', shard, '--reporter', 'blob');
+  const { out } = await tutti(folder, ['merge', 'failures', '--json']);
+  expect(reportSchema.parse(JSON.parse(out)).failures).toEqual(whole.failures);
+});
+
+const withKnown = (entry: string) =>
+  temporaryFolder({ 'tutti.yaml': `protocol: chat-server\nchaos: []\nknown: [{ ${entry} }]` });
+
+it('a stale entry only warns', async () => {
+  const folder = withKnown('finding: an old bug, faults: any, reason: old');
+  const { code, out } = await tutti(folder, ['explore', '--workers', '0']);
+  expect([code, out]).toEqual([0, expect.stringMatching(/k1 {2}an old bug\n +warning: stale/)]);
+});
+
+it.each([
+  ['finding: x, faults: [crash], reason: x', 'did you mean "crashes"?'],
+  ['finding: x, faults: [], reason: x', 'expected at least one class of faults, or any'],
+  ['finding: x, faults: crashes, reason: x', 'expected any, or a list of classes of faults'],
+  ['finding: x, reason: x', 'faults'],
+  ['finding: x, faults: any', 'reason'],
+])('known rejects { %s }', async (entry, message) => {
+  const { code, err } = await tutti(withKnown(entry), ['explore']);
+  expect(err).toMatch(/^tutti\.yaml:3:/);
+  expect([code, err]).toEqual([2, expect.stringContaining(message)]);
+});
