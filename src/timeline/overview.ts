@@ -22,7 +22,7 @@ export function overviewLines(story: Story): readonly Line[] {
   const faults = [...exits, ...injected]
     .filter(({ index }) => index < healIndex && !isPacketEntry(itemAt(entries, index)))
     .sort((a, b) => a.index - b.index);
-  const requests = indicesOf(story, (entry) => broadcastOf(entry) !== undefined);
+  const requests = indicesOf(story, (entry) => broadcastOf(entry) !== undefined && !broadcastOf(entry)?.isProbe);
   const neighbours = (faults.length === 0 ? [0] : faults.map(({ index }) => index)).flatMap((faultIndex) =>
     [requests.findLast((index) => index < faultIndex), requests.find((index) => index >= faultIndex)].flatMap(
       (index) => {
