@@ -46,7 +46,8 @@ function givenOf(trace: Trace, finding: TimelineFinding): Given {
     return `the process of ${Array.from(new Set([processOf(id), ...victim]), nameOf).join(' and ')}`;
   };
   const isClient = (id: NodeId) => nodes[Math.abs(id)]?.isClient === true;
-  return { finding, entries, nameOf, isClient, processOf: processOfUser };
+  const isNewReader = (id: NodeId) => trace.nodes[id]?.isNewReader === true;
+  return { isNewReader, finding, entries, nameOf, isClient, processOf: processOfUser };
 }
 
 /** A client may read a message only after it has skipped it. */

@@ -17,6 +17,12 @@ interface Span {
   readonly to: number;
 }
 
+/** An entry that the story cannot do without. A fault may last. */
+interface Step {
+  readonly index: number;
+  readonly endIndex?: number | undefined;
+}
+
 export class HealthyTraffic {
   /** Whether the trace shows what programs do for a message that arrives. A shrunk run may not. */
   readonly hasMessages: boolean;
@@ -26,16 +32,17 @@ export class HealthyTraffic {
   /** 1 for each healthy entry. */
   readonly #healthy: Uint8Array;
 
-  /** `entries` may go on after those of the story. `moments` are the entries that the story cannot do without. */
-  constructor(story: Story, entries: readonly TraceEntry[], moments: readonly number[]) {
+  /** `entries` may go on after those of the story. */
+  constructor(story: Story, entries: readonly TraceEntry[], ofFinding: readonly Step[]) {
     const lastIndex = story.entries.length - 1;
-    const steps = moments.length === 0 ? [lastIndex] : moments;
-    const arrivals = arrivalsOf(story, entries).filter((span) => !steps.some((index) => contains(span, index)));
+    const given = ofFinding.length === 0 ? [{ index: lastIndex }] : ofFinding;
+    const steps = given.map(({ index, endIndex = index }: Step) => ({ from: index, to: endIndex }));
+    const arrivals = arrivalsOf(story, entries).filter((span) => !steps.some((step) => overlaps(span, step)));
     this.hasMessages = arrivals.length > 0;
     this.bootEndIndex = entries.findIndex((entry) => isFault(entry) || broadcastOf(entry) !== undefined);
-    this.#suspect = steps.map((index) => ({
-      from: arrivals.reduce((from, { to }) => (to < index ? Math.max(from, to + 1) : from), 0),
-      to: arrivals.reduce((to, { from }) => (from > index ? Math.min(to, from - 1) : to), lastIndex),
+    this.#suspect = steps.map((step) => ({
+      from: arrivals.reduce((from, { to }) => (to < step.from ? Math.max(from, to + 1) : from), 0),
+      to: arrivals.reduce((to, { from }) => (from > step.to ? Math.min(to, from - 1) : to), lastIndex),
     }));
     const onsetIndex = Math.max(Math.min(...this.#suspect.map(({ from }) => from)), this.bootEndIndex);
     this.#healthy = new Uint8Array(entries.length).fill(1, 0, onsetIndex);
@@ -49,12 +56,12 @@ export class HealthyTraffic {
 
   /** Whether any entry from `from` to `to` is suspect. */
   isSuspect(from: number, to = from): boolean {
-    return this.#suspect.some((span) => from <= span.to && to >= span.from);
+    return this.#suspect.some((span) => overlaps(span, { from, to }));
   }
 }
 
-function contains({ from, to }: Span, index: number): boolean {
-  return from <= index && index <= to;
+function overlaps(one: Span, other: Span): boolean {
+  return one.from <= other.to && one.to >= other.from;
 }
 
 /**

@@ -2,7 +2,7 @@
 
 import { itemAt } from '../base/lists.ts';
 import type { MessageId } from '../contract/index.ts';
-import { broadcastOf, deliveredId, isPacketEntry, sidesOf } from '../simulator/index.ts';
+import { broadcastOf, isPacketEntry, sidesOf } from '../simulator/index.ts';
 import { diskLines } from './disk-lines.ts';
 import { describeOmitted, faultsOf } from './fault-lines.ts';
 import { pathLines, pathOf } from './path-lines.ts';
@@ -17,10 +17,10 @@ const maxDiskLines = 2;
 /** In the order of the trace. Without a fault, it follows the first message. */
 export function overviewLines(story: Story): readonly Line[] {
   const { entries } = story;
-  const healIndex = healIndexOf(story);
+  const auditIndex = entries.findIndex(({ what, node }) => what === 'boot' && story.isNewReader(node));
   const { exits, faults: injected } = faultsOf(story);
   const faults = [...exits, ...injected]
-    .filter(({ index }) => index < healIndex && !isPacketEntry(itemAt(entries, index)))
+    .filter(({ index }) => (auditIndex < 0 || index < auditIndex) && !isPacketEntry(itemAt(entries, index)))
     .sort((a, b) => a.index - b.index);
   const requests = indicesOf(story, (entry) => broadcastOf(entry) !== undefined && !broadcastOf(entry)?.isProbe);
   const neighbours = (faults.length === 0 ? [0] : faults.map(({ index }) => index)).flatMap((faultIndex) =>
@@ -45,21 +45,12 @@ export function overviewLines(story: Story): readonly Line[] {
 
 /** The way to a client that the fault hits, or else to the client that gets the message last. */
 function messageLines(whole: Story, id: MessageId, faultIndex: number): readonly Line[] {
-  const { entries, finding } = whole;
-  const { receivers } = pathOf(whole, id);
+  const { entries, finding, isNewReader } = whole;
+  const receivers = [...pathOf(whole, id).receivers].filter((node) => !isNewReader(node));
   const hit = sidesOf(itemAt(entries, faultIndex)).flat();
-  const healIndex = healIndexOf(whole);
-  const beforeAudit = entries.findLast((entry, index) => index < healIndex && deliveredId(entry) === id)?.node;
-  const [firstReceiver = 0] = receivers;
-  const victim = hit.find((node) => receivers.has(node)) ?? beforeAudit ?? firstReceiver;
+  const victim = hit.find((node) => receivers.includes(node)) ?? receivers.at(-1) ?? 0;
   const story = { ...whole, followed: [id], victim, finding: { ...finding, nodes: [victim] } };
   const path = pathOf(story, id);
   const stored = diskLines(story, path).toSorted((a, b) => a.index - b.index);
   return [...pathLines(story, path).filter(({ rank }) => rank <= Rank.important), ...stored.slice(0, maxDiskLines)];
-}
-
-/** Later crashes and readers belong to the audit. */
-function healIndexOf({ entries }: Story): number {
-  const index = entries.findLastIndex(({ what }) => what === 'heal');
-  return index < 0 ? entries.length : index;
 }

@@ -1,4 +1,4 @@
-/** The input of the three rules, and the lines that they propose. */
+/** The input of the four rules, and the lines that they propose. */
 
 import { itemAt, lastOf } from '../base/lists.ts';
 import type { Message, MessageId, NodeId, Violation } from '../contract/index.ts';
@@ -24,6 +24,8 @@ export interface Story {
   readonly isMissing: boolean;
   readonly nameOf: NameOf;
   isClient(node: NodeId): boolean;
+  /** Whether the client starts in the audit, to read the history. */
+  isNewReader(node: NodeId): boolean;
   /** The process that a user shares with others; otherwise the node itself. See `shared-processes.ts`. */
   processOf(node: NodeId): NodeId;
 }

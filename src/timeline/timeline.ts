@@ -31,7 +31,7 @@ const roomByRank = [20, 13, 10, 7];
 /** Within their rank, this many lines of rule 4 come first, and the others last. */
 const promisedUnusualLines = 3;
 
-export type Given = Pick<Story, 'finding' | 'entries' | 'nameOf' | 'isClient' | 'processOf'>;
+export type Given = Pick<Story, 'finding' | 'entries' | 'nameOf' | 'isClient' | 'isNewReader' | 'processOf'>;
 
 /** `given` has all entries that were kept. `dropEvent` is the read of a client that has not delivered the message. */
 export function sliceOf(given: Given, dropEvent = 0): readonly TimelineStep[] {
@@ -48,20 +48,12 @@ export function overviewOf(given: Given): readonly TimelineStep[] {
   return lines.map((line) => stepOf(story, line, line.text + (tags.get(line) ?? '')));
 }
 
-/** The audit says nothing about a client that was stuck before it. Its readers are the clients that boot last. */
-function lastEventOf({ entries, finding, isClient }: Given): number {
-  const {
-    kind,
-    event,
-    nodes: [victim = 0],
-  } = finding;
-  if (kind !== 'stuck' || !isClient(victim)) return event;
-  const healEvent = entries.findLast(({ what }) => what === 'heal')?.event ?? event;
-  const boots = entries.filter(({ what, node }) => what === 'boot' && isClient(node));
-  const firstBoots = groupBy(boots, ({ node }) => node).map(([first]) => first);
-  const readers = firstBoots.filter((boot) => boot.event > healEvent);
-  if (readers[0] === undefined || readers.some(({ node }) => node === victim)) return event;
-  return Math.min(event, readers[0].event - 1);
+/** The audit says nothing about a client that was stuck before it. */
+function lastEventOf({ entries, finding, isClient, isNewReader }: Given): number {
+  const [victim = 0] = finding.nodes;
+  const isStuckMember = finding.kind === 'stuck' && isClient(victim) && !isNewReader(victim);
+  const audit = isStuckMember ? entries.find(({ what, node }) => what === 'boot' && isNewReader(node)) : undefined;
+  return audit === undefined ? finding.event : Math.min(finding.event, audit.event - 1);
 }
 
 /**
@@ -106,9 +98,11 @@ function stepsOf(story: Story, whole: Story): readonly TimelineStep[] {
     for (const entry of entries) if (deliveredId(entry) !== undefined) nodes.add(entry.node);
   for (const shared of Array.from(nodes, story.processOf)) nodes.add(shared);
   // Something that never comes is missing until the end.
-  const steps = finding.kind === 'stuck' ? [...moments, entries.length - 1] : moments;
-  const healthy = new HealthyTraffic(story, whole.entries, steps);
-  const faults = faultLines(story, moments, nodes, healthy);
+  const steps = (finding.kind === 'stuck' ? [...moments, entries.length - 1] : moments).map((index) => ({ index }));
+  const faults = faultLines(story, moments, nodes, new HealthyTraffic(story, whole.entries, steps));
+  // Other messages may get through during a fault, while it does its damage.
+  const suspectFaults = faults.filter(({ rank }) => rank === Rank.essential);
+  const healthy = new HealthyTraffic(story, whole.entries, [...steps, ...suspectFaults]);
   const unusual = unusualLines(story, { whole, healthy, nodes, moments, faults });
   // If a disk has lost the message, the network explains little.
   const demotion = ofDisks.some(({ rank, isFault }) => isFault && rank === Rank.essential) ? Rank.useful : 0;

@@ -368,6 +368,18 @@ describe('rule 4: the differences from healthy traffic', () => {
     ]);
   });
 
+  it('have a new command in a fault, although other jobs get through meanwhile', () => {
+    const other = socket(c3, server);
+    const job = (id: string) => [...uploaded(id), ...other.answers(text(id)), delivers(c3, id)];
+    const taken = [...uploaded('c1-2'), ...first.answers(text('c1-2'))];
+    const deploy: Entry[] = [{ node: c2, what: 'signal', name: 'SIGTERM' }, ...first.asks('delete consumer')];
+    const meanwhile = [...uploaded('c1-4'), ...deploy, ...other.answers(text('c1-4')), delivers(c3, 'c1-4')];
+    const trace = [start, other.connect, job('c1-1'), taken, job('c1-3'), meanwhile, job('c1-5'), heal];
+    expect(unusual(trace, { kind: 'lost', messageId: 'c1-2', nodes: [c1], atUs: 9e6 })).toEqual([
+      'c2 sends to server: delete consumer  (new)',
+    ]);
+  });
+
   it('leave out what happens in another situation', () => {
     const other = (word: string) => [...restart(db), prints(`${word} failed`)];
     const trace = [
