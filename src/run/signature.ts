@@ -5,10 +5,10 @@
  * Each check has a phrase. For programs, `evidence/` replaces it by a more exact one, and adds facts to the headline.
  */
 import type { MessageCheck } from '../checker/index.ts';
-import type { ContractViolation, NodeId, Violation } from '../contract/index.ts';
+import type { ContractViolation, MessageId, NodeId, Violation } from '../contract/index.ts';
 import { allowedExitProperty } from '../simulator/diagnosis.ts';
 import type { Simulator } from '../simulator/index.ts';
-import type { StoredFile } from './evidence/disks.ts';
+import type { DiskFate, StoredFile } from './evidence/disks.ts';
 import { Evidence, type Explanation } from './evidence/explanation.ts';
 import { explainMissing } from './evidence/missing.ts';
 import { explainExit, explainStall } from './evidence/stalls.ts';
@@ -101,10 +101,15 @@ function subjectOf(node: NodeId | undefined, simulator: Simulator): string {
   return spec === undefined ? 'the system' : (spec.program?.name ?? `a ${spec.role}`);
 }
 
-/** Only some runs of a protocol keep their trace, so its signatures must not depend on it. */
-function explain(violation: Violation, { trace, system, simulator }: Execution): Explanation {
-  const isTraced = trace !== undefined && system.cost.keepsTrace && violation.event <= trace.lastEvent;
-  return isTraced && violation.nodes.length > 0 ? explainFinding(evidenceOf(trace, simulator), violation) : {};
+function explain(violation: Violation, execution: Execution): Explanation {
+  const evidence = evidenceOf(execution);
+  const isTraced = evidence !== undefined && violation.event <= evidence.trace.lastEvent;
+  return isTraced && violation.nodes.length > 0 ? explainFinding(evidence, violation) : {};
+}
+
+/** Undefined if neither the disks nor the trace can tell. */
+export function diskFateOf(messageId: MessageId, execution: Execution): DiskFate | undefined {
+  return evidenceOf(execution)?.disks.fateOf(messageId);
 }
 
 export function explainFinding(evidence: Evidence, violation: Violation): Explanation {
@@ -122,7 +127,9 @@ export function explainFinding(evidence: Evidence, violation: Violation): Explan
 
 const evidenceByTrace = new WeakMap<Trace, Evidence>();
 
-function evidenceOf(trace: Trace, simulator: Simulator): Evidence {
+/** Only some runs of a protocol keep their trace, so its findings must not depend on it. */
+function evidenceOf({ trace, system, simulator }: Execution): Evidence | undefined {
+  if (trace === undefined || !system.cost.keepsTrace) return undefined;
   const evidence = evidenceByTrace.get(trace) ?? new Evidence(trace, simulator.events, filesOfServers(simulator));
   evidenceByTrace.set(trace, evidence);
   return evidence;

@@ -167,7 +167,7 @@ export class Situations {
       stranded: this.#stranded,
       leftovers: this.#leftovers,
       startEvent: begun.startEvent,
-      isLast: this.#begun.length === this.#options.situations.length,
+      isAlone: this.#options.situations.length === 1,
       createProbes: () => {
         probes = new Probes({ ...this.#options, requests: { perform: this.#perform } }, `probe${this.#begun.length}`);
         return probes;

@@ -4,7 +4,7 @@
  */
 import { getOrCreate } from '../../base/maps.ts';
 import type { MessageId, NodeId } from '../../contract/index.ts';
-import type { EntryOf, LostData } from '../../simulator/index.ts';
+import type { EntryOf, TraceEntry } from '../../simulator/index.ts';
 import { idFinder, isOpaque } from '../trace/mentions.ts';
 import type { Trails } from './trails.ts';
 
@@ -23,12 +23,14 @@ interface Place {
 }
 
 export type DiskFate =
-  | ({ readonly state: 'stored' | 'removed' | 'disk-lost' } & Place)
+  | ({ readonly state: 'stored' | 'removed' } & Place)
+  | ({ readonly state: 'disk-lost'; readonly atUs: number } & Place)
   | PowerLoss
   | { readonly state: 'never-written' };
 
 interface PowerLoss extends Place {
   readonly state: 'power-loss';
+  readonly atUs: number;
   readonly weakness: Weakness | undefined;
   /** False if the power loss has damaged another part of the file, and the recovery has discarded the message. */
   readonly isDirect: boolean;
@@ -91,8 +93,8 @@ class DiskHistory {
     const ofServers = trails.entries.slice(first?.sentIndex).filter(({ node }) => !trails.isClient(node));
     for (const entry of ofServers) {
       if (entry.what === 'disk') this.#onOperation(entry);
-      else if (entry.what === 'data-loss') this.#onDataLoss(entry.node, entry.detail);
-      else if (entry.what === 'wipe' || entry.what === 'retire') this.#onDiskLoss(entry.node);
+      else if (entry.what === 'data-loss') this.#onDataLoss(entry);
+      else if (entry.what === 'wipe' || entry.what === 'retire') this.#onDiskLoss(entry);
     }
     const hasOpaqueWrite = () =>
       ofServers.some((entry) => entry.what === 'disk' && entry.diskArguments.some(isOpaqueArgument));
@@ -159,10 +161,10 @@ class DiskHistory {
     }
   }
 
-  #onDataLoss(node: NodeId, { file, isNameLost, ranges }: LostData): void {
+  #onDataLoss({ node, atUs, detail: { file, isNameLost, ranges } }: EntryOf<'data-loss'>): void {
     const state = this.#stateOf(node, file);
     const weakness = isNameLost ? 'unsynced-name' : state.weakness;
-    const loss = { state: 'power-loss', node, file, weakness } as const;
+    const loss = { state: 'power-loss', atUs, node, file, weakness } as const;
     const kept = new Set(ranges.flatMap(({ after }) => this.#idsIn(after)));
     for (const id of ranges.flatMap(({ before }) => this.#idsIn(before))) {
       if (kept.has(id)) continue;
@@ -173,9 +175,9 @@ class DiskHistory {
     state.weakness = undefined;
   }
 
-  #onDiskLoss(node: NodeId): void {
+  #onDiskLoss({ node, atUs }: TraceEntry): void {
     for (const [file, { messages }] of this.#filesOf(node))
-      for (const id of messages.keys()) this.fates.set(id, { state: 'disk-lost', node, file });
+      for (const id of messages.keys()) this.fates.set(id, { state: 'disk-lost', atUs, node, file });
     this.#files.delete(node);
   }
 }

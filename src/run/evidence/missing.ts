@@ -15,21 +15,33 @@ const weaknesses: Readonly<Record<Weakness, string>> = {
   'renamed-before-sync': 'that was renamed before its sync',
 };
 
-export function explainMissing(evidence: Evidence, violation: Violation, trail: Trail): Explanation {
+export function explainMissing(evidence: Evidence, violation: Violation, whole: Trail): Explanation {
   const { trails } = evidence;
   const { nodes, kind, description, event } = violation;
   const victim = itemAt(nodes, 0);
-  const miss = { trail, victim, untilIndex: trails.endOfWait(victim, event) };
+  const untilIndex = trails.endOfWait(victim, event);
+  // A later situation may bring the message. That must not change the signature.
+  const arrivesLater = whole.reports.some(({ node, index }) => node === victim && index >= untilIndex);
+  const isRepaired = arrivesLater && !trails.isNewReader(victim);
+  const miss = { trail: isRepaired ? trailUntil(whole, untilIndex) : whole, victim, untilIndex };
   const [, copy] = nodes;
   if (trails.isNewReader(victim) && copy !== undefined) {
     const lack = kind === 'lost' ? 'lacks a message that another copy has' : 'lags behind another copy';
     return { signature: `a copy of ${trails.programOf(copy)} ${lack}` };
   }
-  if (kind === 'lost') return explainLost(evidence, description, miss);
+  if (kind === 'lost') {
+    const fate = isRepaired ? undefined : evidence.disks.fateOf(whole.message.id);
+    return explainLost(evidence, description, miss, fate);
+  }
   return {
     signature: signatureOfMiss(evidence, violation, miss),
     describe: () => withFacts(description, describeWay(evidence, miss)),
   };
+}
+
+function trailUntil(trail: Trail, untilIndex: number): Trail {
+  const isEarlier = ({ index }: { readonly index: number }) => index < untilIndex;
+  return { ...trail, carriers: trail.carriers.filter(isEarlier), reports: trail.reports.filter(isEarlier) };
 }
 
 /** How far the message has come on its way to the victim. */
@@ -57,10 +69,9 @@ function signatureOfMiss({ trails, reconnects }: Evidence, { check }: Violation,
   return holder && `a connected client misses a message that gets as far as ${trails.programOf(holder.node)}`;
 }
 
-function explainLost(evidence: Evidence, description: string, miss: Miss): Explanation {
+function explainLost(evidence: Evidence, description: string, miss: Miss, fate: DiskFate | undefined): Explanation {
   const { trails } = evidence;
-  const { message, reports, sender } = miss.trail;
-  const fate = evidence.disks.fateOf(message.id);
+  const { reports, sender } = miss.trail;
   const wasDelivered = reports.some(({ node }) => node !== sender);
   const describe = () => {
     const isTaken = fate?.state === 'power-loss' || fate?.state === 'disk-lost';

@@ -3,6 +3,7 @@ import type { Operation, Violation } from '../../contract/index.ts';
 import { type FaultClass, faultClasses } from '../../faults/index.ts';
 import { classOfFault } from '../../scenario/fault-catalogue.ts';
 import type { Execution } from '../execution.ts';
+import { diskFateOf } from '../signature.ts';
 
 /** A situation, from its start to that of the next one. */
 interface Period {
@@ -75,11 +76,14 @@ export class Circumstances {
     return messageId === undefined || simulator.standbyNodes.some(({ id }) => id === nodes[0]);
   }
 
-  /** A delivered message that only the history lacks was fine in its own situation, if a later restart has taken it. */
+  /** A delivered message that only the history lacks was fine in its own situation, if a later fault has taken it. */
   #takenUsOf(violation: Violation): number | undefined {
     const { messages, history } = this.#execution.checker;
     const message = this.#messageOf(violation);
     if (violation.kind !== 'lost' || message?.firstReceiver === undefined) return undefined;
+    const fate = diskFateOf(message.id, this.#execution);
+    if (fate?.state === 'stored') return undefined;
+    if (fate?.state === 'power-loss' || fate?.state === 'disk-lost') return fate.atUs;
     const takenSeq = messages.historyLosses.takenSeqOf(message) ?? never;
     return takenSeq === never ? undefined : history.moments.of(takenSeq).atUs;
   }

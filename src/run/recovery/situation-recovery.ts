@@ -30,7 +30,8 @@ interface RecoveryOptions extends StrandedOptions {
   readonly stranded: StrandedWatch;
   /** The number of the last event before the situation. */
   readonly startEvent: number;
-  readonly isLast: boolean;
+  /** The run has no other situation. */
+  readonly isAlone: boolean;
   /** The probes of earlier situations that a failure has left under way. The recovery adds its own. */
   readonly leftovers: Set<MessageId>;
   createProbes(): Probes;
@@ -160,11 +161,11 @@ export class SituationRecovery {
   }
 
   /**
-   * Replicas may catch up without any report. The last situation has no later one to protect, and a shrunk run, which
-   * has no situations, must find its stranded message again.
+   * Replicas may catch up without any report. A situation that runs alone is shrunk, and a shrunk run has no
+   * situations. It must find a stranded message again.
    */
   get #leavesWaitToEnd(): boolean {
-    return this.#options.replicas !== undefined || this.#options.isLast;
+    return this.#options.replicas !== undefined || this.#options.isAlone;
   }
 
   /** Random faults may never pause. The heal ends such a wait. */
@@ -176,13 +177,13 @@ export class SituationRecovery {
 
   /** Probes have got through. */
   #finish(): RecoveryState {
-    const { checker, stranded, leftovers, heal, isLast } = this.#options;
+    const { checker, stranded, leftovers, heal, isAlone } = this.#options;
     if (stranded.doubtfulProbesUs !== undefined) return 'doubtful';
     const awaitedIds = this.#awaited.map(({ messageId }) => messageId);
     const pending = checker.history.pendingMessages();
     const unprovenIds = new Set(pending.awaited.map(({ messageId }) => messageId));
     const skippedIds = [...pending.messageIds].filter((id) => !unprovenIds.has(id));
-    if (isLast || awaitedIds.length + skippedIds.length === 0) {
+    if (isAlone || awaitedIds.length + skippedIds.length === 0) {
       stranded.reset();
       return 'recovered';
     }

@@ -95,7 +95,9 @@ export class StrandedWatch {
     }
     // Without an order, or before its confirmation, a message may be overtaken.
     const canProveLoss = guarantees.order !== 'none' && itemAt(awaited, 0).check !== 'unresolved';
-    const probesEarly = readBack.finalReaders().length > 0 && !this.isControlling;
+    // After a stranded message, early probes would probably need a control run, which costs more than the wait.
+    const waitsInFull = this.isControlling || this.#earlier.length > 0;
+    const probesEarly = readBack.finalReaders().length > 0 && !waitsInFull;
     if (!isImpatient || !probesEarly || !canProveLoss) return false;
     const awaitedIds = awaited.map(({ messageId }) => messageId);
     this.#earlyProbes = { event: simulator.events, atUs: simulator.nowUs, awaitedIds };

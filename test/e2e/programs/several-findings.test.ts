@@ -88,6 +88,7 @@ describe('a later situation', () => {
       { in: 'b', at: '2s', crash: 'c2', restart: '100ms' },
     ]);
     expect(findingsOf(result)).toEqual(['a: not-delivered disconnects']);
+    expect(result.violations[0]?.signature).toBe('a client that reconnects misses a message');
   });
 
   it('owns the messages that its restart takes from the history, and hides no earlier miss of them', () => {
@@ -97,6 +98,18 @@ describe('a later situation', () => {
     ]);
     expect(findingsOf(result)).toEqual(['a: not-delivered disconnects', 'b: lost deploys']);
   });
+});
+
+it('a message without a sync belongs to the power loss that took it, and not to its own situation', () => {
+  const planted = (name: string) => ({ run: resolve(`test/bugs/planted/${name}.mjs`), env: { VARIANT: 'no-fsync' } });
+  const server = { ...planted('server'), restart: '300ms', files: { '/data/': '' } };
+  const faults = [
+    { in: 'a', at: '0s', crash: 'server', restart: '100ms' },
+    { in: 'b', at: '0s', 'power-loss': 'server', restart: '100ms' },
+    { in: 'c', at: '0s', crash: 'server', restart: '100ms' },
+  ];
+  const result = run({ server, client: { ...planted('client'), role: 'client', count: 2 } }, { faults });
+  expect(findingsOf(result)).toEqual(['b: lost power-loss']);
 });
 
 it('a situation without faults gets the classes of the earlier ones', () => {
