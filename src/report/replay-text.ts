@@ -53,6 +53,7 @@ export function replayText(
   }
   if (listing !== undefined && listing.length > 0) lines.push('', ...timelineStepLines(listing, colors), '');
   lines.push(
+    ...section('signature', replay.hasRecordedFinding ? [failure.violation.signature] : [], colors.strong),
     ...section('variations', variationLines(replay), colors.strong),
     ...section('weak', weakLines(replay), colors.warn),
     ...section('also', otherFindingLines(replay, file), colors.warn),

@@ -3,6 +3,7 @@ import { cpSync, existsSync, readdirSync, readFileSync, renameSync, writeFileSyn
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import type { Failure } from '../../../src/failures/failure.ts';
+import type { Judgement } from '../../../src/judge/index.ts';
 import { tutti } from '../../support/command.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
@@ -123,19 +124,19 @@ it('a failure is replayed with its own project, also from a folder that has file
   expect([code, out]).toEqual([1, expect.stringMatching(/^✗ {2}violated {2}reproduced /)]);
 });
 
-it('a known finding excuses a new one in a replay only if the run has its situation', async () => {
+it('a known finding excuses a new one in a replay only under its classes of faults', async () => {
   const scenario = `${programs('off')}chaos: [crashes]\n`;
   const folder = projectWith(scenario);
   await tutti(folder, ['run', '--situation', 'crashes-when-idle']);
   const file = readdirSync(join(folder, 'failures')).find((name) => name.includes('-lost-'));
   writeFileSync(join(folder, packageFile), 'module.exports = 2;');
-  const replayWith = async (situation: string) => {
-    writeFileSync(
-      join(folder, 'tutti.yaml'),
-      `${scenario}known: [{ finding: duplicated, situation: ${situation}, reason: x }]`,
-    );
-    return (await tutti(folder, ['replay', `failures/${file}`, '--set', 'programs.server.env.DISK=on'])).code;
+  const replay = () => tutti(folder, ['replay', `failures/${file}`, '--set', 'programs.server.env.DISK=on', '--json']);
+  const { findings } = JSON.parse((await replay()).out) as Judgement;
+  const replayWith = async (faults: unknown) => {
+    const known = findings.map(({ signature }) => ({ finding: signature, faults, reason: 'x' }));
+    writeFileSync(join(folder, 'tutti.yaml'), `${scenario}known: ${JSON.stringify(known)}`);
+    return (await replay()).code;
   };
-  expect(await replayWith('hard-texts')).toBe(4);
-  expect(await replayWith('crashes-when-idle')).toBe(0);
+  expect(await replayWith(['clocks'])).toBe(4);
+  expect(await replayWith('any')).toBe(0);
 });

@@ -151,6 +151,7 @@ describe('tutti replay', () => {
     expect(code).toBe(1);
     expect(printed).toMatch(/^✗ {2}violated {2}reproduced {2}power-loss {2}chat-server\+ack-before-sync {2}seed 1\n/);
     expect(printed).toContain('  ! 0.060s  chat1 loses power');
+    expect(printed).toContain(`signature   ${failure.violation.signature}\n`);
     expect(printed).not.toMatch(/^ {2}(recorded|differs|changed) |, was /m);
   });
 
