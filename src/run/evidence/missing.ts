@@ -89,15 +89,15 @@ function signatureOfLoss(trails: Trails, miss: Miss, fate: DiskFate | undefined,
     const holder = droppingRead(trails, miss)?.to ?? lastHolder(trails, miss)?.node;
     return holder === undefined ? loss : `${loss} that gets as far as ${trails.programOf(holder)}`;
   }
+  // Several programs may have it, and a queue among them only for a while.
+  if (fate.state === 'stored') return `${loss} that a disk still has`;
   const program = trails.programOf(fate.node);
   if (fate.state === 'power-loss') {
     const weakness = fate.weakness === undefined ? '' : ` ${weaknesses[fate.weakness]}`;
     return `a power loss takes a message from a file of ${program}${weakness}`;
   }
   if (fate.state === 'disk-lost') return `a message is lost with a disk of ${program}`;
-  return fate.state === 'stored'
-    ? `${loss} that a disk of ${program} has`
-    : `a message vanishes from the disk of ${program}`;
+  return `a message vanishes from the disk of ${program}`;
 }
 
 function describeFate(trails: Trails, fate: DiskFate): string {

@@ -51,6 +51,7 @@ export class Trails {
   readonly #inbound = new Map<NodeId, Carried[]>();
   /** By client, the writes to it that carry only its own messages. They may be mere confirmations. */
   readonly #echoes = new Map<NodeId, Carried[]>();
+  readonly #withList = new Set<NodeId>();
   readonly #auditIndex: number;
   readonly #opaqueWrites = new Map<NodeId, readonly number[]>();
 
@@ -91,6 +92,11 @@ export class Trails {
 
   isNewReader(node: NodeId): boolean {
     return this.#nodes[Math.abs(node)]?.isNewReader === true;
+  }
+
+  /** Whether the client reports the list that its user sees, and so places each message by itself. */
+  showsList(node: NodeId): boolean {
+    return this.#withList.has(node);
   }
 
   /** The process that a user shares with others; otherwise the node itself. */
@@ -144,6 +150,7 @@ export class Trails {
         const { message } = operation;
         this.byId.set(message.id, { message, sender: node, sentIndex: index, carriers: [], reports: [] });
       }
+      if (isObservation(entry, 'listed')) this.#withList.add(node);
       const beginsPass = entry.what === 'boot' || (isObservation(entry, 'readReturned') && entry.detail[1] === 1);
       if (beginsPass) passes.set(node, (passes.get(node) ?? 0) + 1);
       for (const message of reportedIn(entry))

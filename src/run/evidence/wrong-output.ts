@@ -4,7 +4,7 @@ import type { Message, NodeId, Violation } from '../../contract/index.ts';
 import { hasText } from '../trace/mentions.ts';
 import { chainTo, type Transfer } from '../trace/transfers.ts';
 import { type Evidence, type Explanation, withFacts } from './explanation.ts';
-import { isRead, lastReadBy, type ReadTransfer, type Trail, type Trails } from './trails.ts';
+import { isRead, lastReadBy, type ReadTransfer, type Report, type Trail, type Trails } from './trails.ts';
 
 export function explainDuplicate({ trails }: Evidence, violation: Violation, trail: Trail): Explanation {
   const { description, nodes, event } = violation;
@@ -18,9 +18,8 @@ export function explainDuplicate({ trails }: Evidence, violation: Violation, tra
   if (trails.isUnreadable) return {};
   const untilIndex = trails.endOf(event);
   const reports = trail.reports.filter(({ node, index }) => node === victim && index < untilIndex);
-  const [first, second] = reports.slice(-2).map(({ index }) => lastReadBy(trail, victim, index));
-  const isReadOnce =
-    first !== undefined && first === second && first.ids.filter((id) => id === message.id).length === 1;
+  const [first, second] = readsOfCopies(trail, reports.slice(-2));
+  const isReadOnce = first !== undefined && first === second && namesOnce(first, message);
   const isInOneQueue = reports.length < 2;
   const isForAll = !isInOneQueue && isRepeatedForAll(trails, trail);
   const uploads = carriers.filter((each) => each.from === sender && isRead(each) && each.index < untilIndex);
@@ -51,6 +50,19 @@ export function explainDuplicate({ trails }: Evidence, violation: Violation, tra
   return explanation('a client gets a message twice on one connection', `${server} sent it twice on one connection`);
 }
 
+/** The reads that have brought the two copies of a message. A list may gain both at once, and from two reads. */
+function readsOfCopies(trail: Trail, reports: readonly Report[]): readonly (ReadTransfer | undefined)[] {
+  const reads = reports.map(({ node, index }) => lastReadBy(trail, node, index));
+  const [, second] = reads;
+  const isOneReport = reports[0]?.index === reports[1]?.index;
+  if (second === undefined || !isOneReport || !namesOnce(second, trail.message)) return reads;
+  return [lastReadBy(trail, second.to, second.readIndex) ?? second, second];
+}
+
+function namesOnce({ ids }: Transfer, message: Message): boolean {
+  return ids.filter((id) => id === message.id).length === 1;
+}
+
 /** New readers decide, because all members may repeat a message when their server restarts. */
 function isRepeatedForAll(trails: Trails, { reports }: Trail): boolean {
   const seen = new Set<string>();
@@ -79,10 +91,23 @@ interface Inversion {
 
 /** `early` has overtaken `late` at the first node of the finding. A second node has the opposite order. */
 export function explainOrder({ trails }: Evidence, violation: Violation, late: Trail, early: Trail): Explanation {
+  const explanation = explainInversion(trails, violation, late, early);
+  // Whether a list shows the order of its reads depends on where its pages end. Only the headline can name a program.
+  const isInList = violation.nodes.some((node) => trails.showsList(node));
+  return isInList ? { ...explanation, signature: undefined } : explanation;
+}
+
+function explainInversion(trails: Trails, violation: Violation, late: Trail, early: Trail): Explanation {
   const { description, nodes, check } = violation;
   const [victim = 0, witness] = nodes;
-  const ofVictim = trails.isUnreadable ? undefined : findInversion(victim, early, late);
-  const ofWitness = witness === undefined ? undefined : findInversion(witness, late, early);
+  const inversionAt = (client: NodeId, first: Trail, second: Trail) => {
+    const inversion = findInversion(client, first, second);
+    // A list rightly puts an older page above, and reverses a page that begins with the newest message.
+    const isPlacedByList = inversion?.node === client && trails.showsList(client);
+    return isPlacedByList ? undefined : inversion;
+  };
+  const ofVictim = trails.isUnreadable ? undefined : inversionAt(victim, early, late);
+  const ofWitness = witness === undefined ? undefined : inversionAt(witness, late, early);
   // Either client may be the one with the wrong order.
   const isAtWitness = ofVictim?.cause === 'merged' && ofWitness !== undefined && ofWitness.cause !== 'merged';
   const inversion = isAtWitness ? ofWitness : ofVictim;

@@ -45,6 +45,8 @@ function explain(steps: Steps, finding: Partial<Violation>, log = '') {
 
 const backend = socket(server, db);
 const noise = '\x17\x03\x03\0\x14\x9a\xe1k\xc4\x85\xfb\x90+\xd7\xa3\xee\xb2q\xf6\x8c\xc9\xd0Z\xab\xf1';
+const shows = (node: number, ...ids: string[]) =>
+  report(node, 'listed', 'general', { entries: ids.map((id) => ({ message: message(id) })) });
 const reconnect = [first.call(c2, 'close'), second.connect, ...second.asks('subscribe general after 2')];
 
 describe('a message that a client misses', () => {
@@ -123,7 +125,7 @@ describe('a message that a new reader misses', () => {
 
   it('is not blamed on a restart while a disk has it', () => {
     expect(lost([stored, restart(server)], text('c1-2'))).toEqual({
-      signature: 'a new reader misses a delivered message that a disk of server has',
+      signature: 'a new reader misses a delivered message that a disk still has',
       facts: 'the file log of server still has it',
     });
   });
@@ -167,6 +169,11 @@ describe('a duplicate', () => {
     ['a client gets a message again on another connection', [reconnect, again(second)]],
     ['a message that its sender retries is delivered twice', [retry, reconnect, again(second), read, read]],
     ['a client gets a message again on another connection', [retry, reconnect, again(second), read]],
+    ['client delivers a message twice that it reads once', [shows(c2, 'c1-1', 'c1-1')]],
+    [
+      'a message that its sender retries is delivered twice',
+      [retry, first.answers(text('c1-1')), shows(c2, 'c1-1', 'c1-1')],
+    ],
     ['the history has a message twice that was sent once', [again(), read, read]],
   ])('has the signature: %s', (signature, steps) => {
     expect(explain([passed('c1-1'), ...steps], { kind: 'duplicated', messageId: 'c1-1', nodes: [c2] }).signature).toBe(
@@ -212,6 +219,15 @@ describe('a wrong order names the first program whose output has it', () => {
       nodes: [c2],
     } as const;
     expect(explain(all, finding)).toEqual({ signature, facts });
+  });
+
+  it.each([
+    ['server is the first program that wrote c1-2 before c1-1', swapped],
+    ['', inOrder],
+  ])('only in the headline if the client shows a list, and never that client: %s', (facts, page) => {
+    const steps = [uploaded('c1-1'), uploaded('c1-2'), first.answers(page), shows(c2, 'c1-2', 'c1-1')];
+    const finding = { kind: 'out-of-order', messageId: 'c1-1', related: 'c1-2', nodes: [c2] } as const;
+    expect(explain(steps, finding)).toEqual({ signature: undefined, facts });
   });
 });
 
