@@ -147,7 +147,9 @@ export class Conversation {
     const message = this.#messages.findLast(({ index }) => path === undefined || index < path.sentIndex);
     const last = this.#commands.at(-1);
     const isUnanswered =
-      last?.isRequest && !this.#transfers.some((each) => each.index > last.index && each.ids.length > 0);
+      last?.isRequest &&
+      last.readIndex !== undefined &&
+      !this.#transfers.some((each) => each.index > last.index && each.ids.length > 0);
     return [
       ...(message === undefined ? [] : [transferLine(story, message, Rank.important)]),
       ...(message === undefined ? [] : connectionEnd(story, message, Rank.important)),

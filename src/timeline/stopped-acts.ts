@@ -1,6 +1,6 @@
 /**
  * Finds the requests and the output that a node has given up. Silence alone proves nothing: acknowledgements end with
- * the workload, logins with the reconnects, errors with the faults, and migrations with the boot.
+ * the workload, logins with the reconnects, errors with the faults, and migrations and banners with the boot.
  */
 import { itemAt, lastOf } from '../base/lists.ts';
 import type { NodeId } from '../contract/index.ts';
@@ -8,7 +8,7 @@ import { isBetween, type Transfer } from '../run/trace/transfers.ts';
 import { eventKinds, isPacketEntry } from '../simulator/index.ts';
 import type { Act } from './acts.ts';
 import type { FaultLine } from './fault-lines.ts';
-import { groupBy, type Story } from './story.ts';
+import { groupBy, indicesOf, type Story } from './story.ts';
 import { promptUs } from './transfer-text.ts';
 
 /** An act that has come this often needs no fault to explain why it stops. */
@@ -17,10 +17,10 @@ const minHabit = 8;
 /** The least number of periods, or of occasions, that an act has missed. */
 const minMissed = 3;
 
-/** A consumer may work on a message for this long. */
+/** A consumer may work on a message for this long, and a program may print about its start. */
 const handlingUs = 5_000_000;
 
-/** A time in which an act may be the reaction to a message, a new connection, or a fault. */
+/** A time in which an act may be the reaction to a message, a new connection, a boot, or a fault. */
 interface Occasion {
   readonly fromUs: number;
   readonly toUs: number;
@@ -63,11 +63,16 @@ class Sequence {
   readonly #faults: readonly Occasion[];
   readonly #messages: readonly Occasion[];
   readonly #handshakes: readonly Occasion[];
+  /** Only for output. The requests of a boot belong to its handshakes. */
+  readonly #boots: readonly Occasion[];
 
   constructor(story: Story, acts: readonly Act[], faults: readonly Occasion[]) {
     const { node, peer } = itemAt(acts, 0);
     const own = story.transfers.filter((each) => (peer === 0 ? each.to === node : isBetween(each, [node, peer])));
-    const lasting = (us: number) => (each: Transfer) => ({ fromUs: this.#timeOf(each), toUs: this.#timeOf(each) + us });
+    const lasting = (us: number) => (each: Pick<Act, 'index'>) => ({
+      fromUs: this.#timeOf(each),
+      toUs: this.#timeOf(each) + us,
+    });
     this.#story = story;
     this.#acts = acts;
     this.#faults = faults;
@@ -79,6 +84,8 @@ class Sequence {
     // A connection that begins with a message is an upload.
     const starts = this.#connections.map((each) => itemAt(each, 0)).filter(({ ids }) => ids.length === 0);
     this.#handshakes = starts.map(lasting(promptUs));
+    const boots = indicesOf(story, (entry) => peer === 0 && entry.what === 'boot' && entry.node === node);
+    this.#boots = boots.map((index) => lasting(handlingUs)({ index }));
   }
 
   /** `usual` are the patterns that any node has shown before the first fault. */
@@ -99,12 +106,14 @@ class Sequence {
     const hasMetFault = this.#faults.some(
       ({ fromUs, toUs }) => fromUs <= lastUs + 2 * periodUs && toUs >= lastUs - periodUs,
     );
-    return (isHabit || hasMetFault) && !this.#isOutOfOccasions(timesUs);
+    const isBurst = lastUs - itemAt(timesUs, 0) < promptUs;
+    const isPreparation = isBurst && this.#messages.every(({ fromUs }) => fromUs > lastUs);
+    return (isHabit || hasMetFault) && !isPreparation && !this.#isOutOfOccasions(timesUs);
   }
 
   /** Whether the act has come only on kinds of occasions that have ended too. */
   #isOutOfOccasions(timesUs: readonly number[]): boolean {
-    const ended = [this.#messages, this.#handshakes, this.#faults]
+    const ended = [this.#messages, this.#handshakes, this.#boots, this.#faults]
       .filter((kind) => kind.filter(({ fromUs }) => fromUs > lastOf(timesUs)).length < minMissed)
       .flat();
     return timesUs.every((us) => ended.some(({ fromUs, toUs }) => fromUs <= us && us <= toUs));

@@ -433,6 +433,24 @@ describe('rule 4: the differences from healthy traffic', () => {
     ]);
   });
 
+  it('have neither the banner of each boot, nor a migration just before a fault', () => {
+    const banner = (pid: number) => [{ what: 'boot' } as const, prints(`pid ${pid} listens`)];
+    const migrations = seconds(0, 9).flatMap((nth) => at(nth / 100, backend.asks(`migrate to ${nth}`)));
+    const retries = seconds(2, 6).flatMap((nth) =>
+      at(nth, socket(server, db, nth).connect, socket(server, db, nth).asks('ping')),
+    );
+    const trace = [
+      at(0, banner(1), start, backend.connect),
+      migrations,
+      at(0.09, uploaded('c1-2'), { what: 'crash' }),
+      at(1, banner(2)),
+      retries,
+      seconds(6, 10).flatMap((second) => at(second, passed(`c1-1${second}`))),
+      at(60, heal),
+    ];
+    expect(unusual(trace, { kind: 'not-delivered', messageId: 'c1-2', nodes: [c2], atUs: 99e6 })).toEqual([]);
+  });
+
   it('have the request of a handshake that a stuck client never repeats', () => {
     const trace = [start, passed('c1-1'), outage(c2), second.connect, second.asks('hello'), uploaded('c1-2')];
     expectInOrder(unusual(trace), /subscribe general.*never repeated/, /hello.*new/);
