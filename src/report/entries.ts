@@ -62,7 +62,7 @@ function detailLines(found: FoundFailure, known: readonly KnownEntry[], { out, u
   const remarks = [
     struckText(found),
     ...namesakes.map(({ number }) => `${knownLabel(number)} accepts it only under other faults`),
-    ...(recorded.needsOthers ? ['its situation holds alone, so repeat it with the file'] : []),
+    ...(recorded.needsOthers ? ['its situation alone does not show it, so use the file'] : []),
   ];
   const isPartlyShrunk = counterexample?.isMinimal === false;
   const fileLine = isPartlyShrunk ? `to shrink further: ${commandLine({ command: 'shrink', file })}` : file;

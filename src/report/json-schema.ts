@@ -70,7 +70,7 @@ const failureSchema = z.strictObject({
   seed: z.string().describe('the seed of the failure file'),
   planned: plannedSchema,
   ...extentFields,
-  needsOthers: z.boolean().describe('its situation holds if it runs alone'),
+  needsOthers: z.boolean().describe('its situation does not show it if it runs alone'),
   file: z.string().nullable().describe('failure file; null if the seed did not fail again'),
   counterexample: z
     .strictObject({
