@@ -50,6 +50,6 @@ it('run writes the failure and the page to --out', async () => {
 
 it('replay of a seed that reaches a limit is no pass', async () => {
   const folder = temporaryFolder({ 'short.yaml': '{ protocol: chat-server, limits: { events: 60 } }' });
-  const { code, err } = await tutti(folder, ['replay', 'short.yaml:3']);
-  expect([code, err]).toEqual([3, expect.stringMatching(/is unknown with seed 3.*raise `limits.events`/s)]);
+  const { code, out } = await tutti(folder, ['replay', 'short.yaml:3']);
+  expect([code, out]).toEqual([3, expect.stringMatching(/unknown .*seed 3.*raise `limits.events`/s)]);
 });
