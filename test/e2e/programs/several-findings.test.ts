@@ -126,6 +126,25 @@ it('each situation has its own exit', () => {
   expect(findingsOf(result).filter((each) => each.includes('exit'))).toEqual(['a: exit', 'c: exit']);
 });
 
+it('an exit hides the exit of a program that depends on it, and no other', () => {
+  const job = (code: string) => ({ run: resolve(temporaryFolder({ 'job.cjs': code }), 'job.cjs'), restart: '1s' });
+  const programs = {
+    server: {
+      run: fixture('feed/mistakes'),
+      restart: '100ms',
+      env: { MISTAKES: JSON.stringify({ '^c1-s2 ': 'exits' }) },
+    },
+    watcher: { ...job(`require('net').connect(3000, 'server').on('close', () => process.exit(1))`), after: ['server'] },
+    loner: job(
+      `setTimeout(() => process.exit(1), require('fs').existsSync('ran') ? 1e9 : 5000); require('fs').writeFileSync('ran', '')`,
+    ),
+    client: { run: fixture('feed/client'), role: 'client', count: 2, after: ['server'] },
+  };
+  const { violations, crashes } = run(programs, { guarantees: { to: 'connected' } });
+  expect(crashes.map(({ program }) => program)).toEqual(['server', 'watcher', 'loner']);
+  expect(violations.map(({ signature }) => signature.split(' ')[0])).toEqual(['server', 'loner']);
+});
+
 it('a crash without a supervisor ends no run of programs, with or without `known`', () => {
   const server = { run: fixture('feed/mistakes'), env: { MISTAKES: JSON.stringify({ '^c1-s2 ': 'exits' }) } };
   const programs = { server, client: { run: fixture('feed/client'), role: 'client', count: 2, after: ['server'] } };
