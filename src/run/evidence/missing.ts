@@ -72,7 +72,9 @@ function signatureOfMiss({ trails, reconnects }: Evidence, { check }: Violation,
 function explainLost(evidence: Evidence, description: string, miss: Miss, fate: DiskFate | undefined): Explanation {
   const { trails } = evidence;
   const { reports, sender } = miss.trail;
-  const wasDelivered = reports.some(({ node }) => node !== sender);
+  // A member may have got a message that its short list never showed.
+  const isOnlyOfHistory = trails.isNewReader(miss.victim) && droppingRead(trails, miss) !== undefined;
+  const wasDelivered = isOnlyOfHistory || reports.some(({ node }) => node !== sender);
   const describe = () => {
     const isTaken = fate?.state === 'power-loss' || fate?.state === 'disk-lost';
     // The reader is the first to show the loss only if no member has skipped the message.

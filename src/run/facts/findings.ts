@@ -92,9 +92,12 @@ function withConsequences(violations: readonly RunViolation[], properties: reado
  * if no supervisor repairs it.
  */
 function explainsExit(failure: RunViolation, exit: RunViolation, { checker, simulator, scenario }: Execution): boolean {
-  if (failure === exit || failure.event > exit.event) return false;
   const node = itemAt(exit.nodes, 0);
   const [failed = node] = failure.nodes;
+  const programOf = (id: NodeId) => simulator.node(id).spec.program?.name;
+  // A client without a listener ends first, and only then shows its misuse.
+  if (failure.check === 'misused' && programOf(failed) === programOf(node)) return true;
+  if (failure === exit || failure.event > exit.event) return false;
   const isForGood = checker.violations.some(({ event }) => event === failure.event);
   if (failed === node) return isForGood;
   const isClient = (id: NodeId) => simulator.node(id).spec.role === 'client';

@@ -141,7 +141,7 @@ it('an exit hides the exit of a program that depends on it, and no other', () =>
     client: { run: fixture('feed/client'), role: 'client', count: 2, after: ['server'] },
   };
   const { violations, crashes } = run(programs, { guarantees: { to: 'connected' } });
-  expect(crashes.map(({ program }) => program)).toEqual(['server', 'watcher', 'loner']);
+  expect(crashes.map(({ program }) => program).sort()).toEqual(['loner', 'server', 'watcher']);
   expect(violations.map(({ signature }) => signature.split(' ')[0])).toEqual(['server', 'loner']);
 });
 

@@ -102,7 +102,7 @@ describe('persistence', () => {
 
   it('says that the final read returns a stored retry twice', () => {
     const { violations } = runChat('live read store-retries late-confirm', { ...settledCrash, ...oneSender });
-    expect(violations[0]?.description).toMatch(/^the final read of c\d returns c1-\d+ twice$/);
+    expect(violations[0]?.description).toMatch(/^the final read of c\d returns c1-\d+ twice; c1 sent it 2 times$/);
   });
 
   it('covers as much of the history as is claimed', () => {
@@ -174,7 +174,7 @@ describe('a work queue', () => {
     const run = runChat('queue roles drop', queue);
     expect(run.violations).toMatchObject([
       {
-        description: expect.stringMatching(/^c1-3 is stored .* no consumer ever got it; .* 10s \(heal.within\)$/),
+        description: expect.stringMatching(/^c1-3 is stored .* no consumer ever got it; .* 10s \(heal.within\);/),
         missedBy: 'any consumer',
       },
     ]);
