@@ -23,7 +23,7 @@ const patience = { us: 10_000_000, events: 4_000 };
 const briefWaitShare = 1 / 8;
 
 /** `doubtful`: probes got through, and a control run must decide whether they have released a stranded message. */
-export type RecoveryState = 'waiting' | 'recovered' | 'doubtful' | 'given-up';
+type RecoveryState = 'waiting' | 'recovered' | 'doubtful' | 'given-up';
 
 interface RecoveryOptions extends StrandedOptions {
   readonly nemesis: Nemesis;
