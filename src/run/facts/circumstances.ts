@@ -41,14 +41,17 @@ export class Circumstances {
   /** That of its message, or else of its moment. Undefined without situations, and before the first. */
   situationOf(violation: Violation): Period | undefined {
     const atUs = this.#takenUsOf(violation) ?? this.#messageOf(violation)?.sentUs ?? violation.atUs;
-    return this.#periods.findLast(({ startUs }) => startUs <= atUs);
+    return this.#periodAt(atUs);
   }
 
   /** Those of its situation. If that has none, those of all faults before the finding showed. */
   faultsOf(violation: Violation, shown: Moment = violation): readonly FaultClass[] {
     const situation = this.situationOf(violation);
     const ofSituation = situation === undefined ? [] : this.#classesIn(situation);
-    if (ofSituation.length > 0) return ofSituation;
+    if (ofSituation.length > 0) {
+      const ofRepetition = this.#classesOfRepetition(violation);
+      return faultClasses.filter((faultClass) => ofSituation.includes(faultClass) || ofRepetition.includes(faultClass));
+    }
     const { simulator, scenario } = this.#execution;
     const earlier = [...simulator.counters.firstEvents].filter(([, event]) => event <= shown.event);
     const hasWrongClocks = scenario.clocks.skewUs > 0 || scenario.clocks.driftPpm > 0;
@@ -60,6 +63,21 @@ export class Circumstances {
     return this.#classesIn({ startUs: 0, endUs: shown.atUs + 1, faults });
   }
 
+  #periodAt(atUs: number): Period | undefined {
+    return this.#periods.findLast(({ startUs }) => startUs <= atUs);
+  }
+
+  /** A member may get a message again in a later situation. The cause is then either a timer, or a fault of that one. */
+  #classesOfRepetition(violation: Violation): readonly FaultClass[] {
+    const period = this.#periodAt(violation.atUs);
+    const isAtMember = violation.kind === 'duplicated' && !this.#isAtNewReader(violation);
+    return isAtMember && period !== undefined ? this.#classesIn(period) : [];
+  }
+
+  #isAtNewReader({ nodes }: Violation): boolean {
+    return this.#execution.simulator.standbyNodes.some(({ id }) => id === nodes[0]);
+  }
+
   /** An operator's command has no class of its own. It counts as a deploy only alone, so that it widens no waiver. */
   #classesIn({ startUs, endUs, faults }: Omit<Period, 'name'>): readonly FaultClass[] {
     const operations = this.#operations.filter(({ atUs }) => startUs <= atUs && atUs < endUs).map(({ kind }) => kind);
@@ -69,11 +87,11 @@ export class Circumstances {
   }
 
   /** Members get nothing after that crash, so only a new reader shows a finding about a message then. */
-  #followsAuditCrash({ messageId, nodes }: Violation, shown: Moment): boolean {
-    const { checker, simulator } = this.#execution;
+  #followsAuditCrash(violation: Violation, shown: Moment): boolean {
+    const { checker } = this.#execution;
     const { auditCrashSeq } = checker.messages.faults;
     if (auditCrashSeq === never || shown.atUs < checker.history.moments.of(auditCrashSeq).atUs) return false;
-    return messageId === undefined || simulator.standbyNodes.some(({ id }) => id === nodes[0]);
+    return violation.messageId === undefined || this.#isAtNewReader(violation);
   }
 
   /** A delivered message that only the history lacks was fine in its own situation, if a later fault has taken it. */

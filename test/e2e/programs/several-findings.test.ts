@@ -91,6 +91,14 @@ describe('a later situation', () => {
     expect(result.violations[0]?.signature).toBe('a client that reconnects misses a message');
   });
 
+  it('adds its class to a duplicate that shows in it', () => {
+    const result = runChat('repeats-after-restart', [
+      { in: 'a', at: '2s', disconnect: 'c2', for: '2s' },
+      { in: 'b', at: '0s', deploy: 'server' },
+    ]);
+    expect(findingsOf(result)).toEqual(['a: duplicated disconnects deploys']);
+  });
+
   it('owns the messages that its restart takes from the history, and hides no earlier miss of them', () => {
     const result = runChat('skips-one-in-catch-up never-saves', [
       { in: 'a', at: '2s', disconnect: 'c2', for: '2s' },
