@@ -151,6 +151,8 @@ export class Trails {
         this.byId.set(message.id, { message, sender: node, sentIndex: index, carriers: [], reports: [] });
       }
       if (isObservation(entry, 'listed')) this.#withList.add(node);
+      // An entry that settles in a list is also observed as a delivery.
+      if (isObservation(entry, 'delivered') && this.showsList(node)) continue;
       const beginsPass = entry.what === 'boot' || (isObservation(entry, 'readReturned') && entry.detail[1] === 1);
       if (beginsPass) passes.set(node, (passes.get(node) ?? 0) + 1);
       for (const message of reportedIn(entry))

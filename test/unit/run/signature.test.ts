@@ -174,6 +174,10 @@ describe('a duplicate', () => {
       'a message that its sender retries is delivered twice',
       [retry, first.answers(text('c1-1')), shows(c2, 'c1-1', 'c1-1')],
     ],
+    [
+      'a message that its sender retries is delivered twice',
+      [retry, first.answers(text('c1-1')), shows(c2, 'c1-1'), delivers(c2, 'c1-1')],
+    ],
     ['the history has a message twice that was sent once', [again(), read, read]],
   ])('has the signature: %s', (signature, steps) => {
     expect(explain([passed('c1-1'), ...steps], { kind: 'duplicated', messageId: 'c1-1', nodes: [c2] }).signature).toBe(
