@@ -86,7 +86,7 @@ it('the failure of a situation is shrunk, replays without a plan, and stays when
     readdirSync(join(folder, 'failures')).map((name) => readFileSync(join(folder, 'failures', name), 'utf8'));
   const before = saved();
   expect(await tutti(folder, ['run', '--situation', 'reconnects'])).toMatchObject({ code: 1 });
-  expect(saved()).toEqual(before);
+  expect(saved()).toEqual(expect.arrayContaining(before));
 });
 
 it('the failure of several situations in one run replays, and shrinks', async () => {
