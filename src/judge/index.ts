@@ -16,7 +16,6 @@ export {
   judgeLog,
   judgeRun,
   kindOfFinding,
-  knownWaiver,
   nameOfKind,
   type ReachedLimit,
   type RunFacts,
