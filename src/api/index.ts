@@ -20,13 +20,14 @@ export type {
 } from '../failures/failure.ts';
 export type { Replay, ReplayDivergence, Variations } from '../failures/replay.ts';
 export type { ShrinkOptions, ShrinkProgress } from '../failures/shrink/index.ts';
+export type { FaultClass } from '../faults/define.ts';
 export type { ChangedEntry } from '../harness/fingerprint.ts';
 export type { ChosenProtocol as LoadedProtocol } from '../harness/prepare.ts';
 export type { BatchDimension } from '../judge/batch.ts';
 export type { UnmetExpectation } from '../judge/expectations.ts';
 export type { ReachedLimit } from '../judge/run.ts';
 export type { VariationCounts } from '../judge/variation-counts.ts';
-export type { JudgedFinding, Judgement, OpenQuestion, Verdict, Waiver } from '../judge/verdict.ts';
+export type { FindingIdentity, JudgedFinding, Judgement, OpenQuestion, Verdict, Waiver } from '../judge/verdict.ts';
 export type { Colors } from '../report/format.ts';
 export type { CounterexampleTextOptions } from '../report/run-text.ts';
 export type { Batch } from '../run/batch.ts';
@@ -47,6 +48,7 @@ export type {
 } from '../run/result.ts';
 export type { DescribedEvent, FirstDifference, NonDeterminism, SelfCheck } from '../run/self-check.ts';
 export type { ScenarioError, SourceLocation } from '../scenario/errors.ts';
+export type { AcceptedFaults } from '../scenario/known.ts';
 export type { NodeOutput, ProgramUsage, RealUsage, RootCause } from '../simulator/diagnosis.ts';
 export type {
   Count,

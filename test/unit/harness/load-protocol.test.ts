@@ -127,7 +127,12 @@ describe('a banned call by module code', () => {
       reloadProtocol: expect.any(Function),
       fingerprint: expect.stringMatching(/^[0-9a-f]{16}$/),
       contractViolations: [
-        { check: 'banned', description: 'calls Date.now()', where: `${fixture('date-at-load')}:4:31` },
+        {
+          check: 'banned',
+          description: 'calls Date.now()',
+          where: `${fixture('date-at-load')}:4:31`,
+          origin: 'in date-at-load.ts',
+        },
       ],
     });
   });
@@ -135,7 +140,7 @@ describe('a banned call by module code', () => {
   it('is a contract violation, even if the error is caught', () => {
     const { protocol, contractViolations } = loadProtocol(fixture('swallowed-date-at-load'));
     expect(protocol?.name).toBe('swallowed-date-at-load');
-    expect(contractViolations).toEqual([
+    expect(contractViolations).toMatchObject([
       { check: 'banned', description: 'calls Date.now()', where: `${fixture('swallowed-date-at-load')}:6:20` },
     ]);
   });
@@ -147,7 +152,7 @@ describe('a banned call by module code', () => {
     ['export const x: number =', '  [1].map(Math.random)[0];', 'calls Math.random()', '2:7'],
   ])('is found behind %s', (first, second, description, place) => {
     const file = write('banned.ts', first, second, sound);
-    expect(loadProtocol(file).contractViolations).toEqual([
+    expect(loadProtocol(file).contractViolations).toMatchObject([
       { check: 'banned', description, where: `${file}:${place}` },
     ]);
   });

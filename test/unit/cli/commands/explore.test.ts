@@ -49,20 +49,19 @@ describe('tutti explore', () => {
     }
   });
 
-  it('keeps the failure file of other code, and writes the same failure only once', async () => {
+  it('replaces the file of the same signature from other code, and adds none', async () => {
     const { folder } = await explored(lossy, { seeds: '1' });
     const out = join(folder, 'out');
     const [name = ''] = readdirSync(out);
     const text = readFileSync(join(out, name), 'utf8');
     const earlier = JSON.stringify({ ...JSON.parse(text), fingerprint: 'f'.repeat(16), digest: 'e'.repeat(16) });
     writeFileSync(join(out, name), earlier);
-    const second = name.replace('.json', '-2.json');
     for (const _ of ['writes', 'finds']) {
       const { terminal, printed } = fakeTerminal();
       await exploreScenarios([join(folder, 'a.yaml')], { seeds: '1', workers: '0', shrink: false, out }, terminal, {});
-      expect(printed[0]).toContain(`replay ${join(out, second)}`);
-      expect(readdirSync(out).sort()).toEqual([second, name]);
-      expect([name, second].map((each) => readFileSync(join(out, each), 'utf8'))).toEqual([earlier, text]);
+      expect(printed[0]).toContain(`replay ${join(out, name)}`);
+      expect(readdirSync(out)).toEqual([name]);
+      expect(readFileSync(join(out, name), 'utf8')).toBe(text);
     }
   });
 

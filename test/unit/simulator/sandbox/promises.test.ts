@@ -13,7 +13,12 @@ function violationsOf(act: (host: Host<AnyPacket>) => void) {
 }
 
 const here = expect.stringMatching(/promises\.test\.ts:\d+:\d+$/);
-const violation = { check: 'asynchronous', description: 'n1 begins a promise; handlers are synchronous', where: here };
+const violation = {
+  check: 'asynchronous',
+  description: 'n1 begins a promise; handlers are synchronous',
+  where: here,
+  origin: expect.stringContaining('promises.test.ts'),
+};
 
 /** Everything that was left for later has happened. */
 const later = () => new Promise((resolve) => setTimeout(resolve, 0));
