@@ -22,3 +22,15 @@ export function excerptOf(names: readonly string[], indices: readonly number[]):
   });
   return `[${parts.join(', ')}]`;
 }
+
+/** Binary search for the number of leading items that pass the test. */
+export function partitionPoint<Item>(items: readonly Item[], isBefore: (item: Item) => boolean): number {
+  let low = 0;
+  let high = items.length;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (isBefore(itemAt(items, middle))) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}

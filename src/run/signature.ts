@@ -10,7 +10,7 @@ import { allowedExitProperty } from '../simulator/diagnosis.ts';
 import type { Simulator } from '../simulator/index.ts';
 import type { DiskFate, StoredFile } from './evidence/disks.ts';
 import { Evidence, type Explanation } from './evidence/explanation.ts';
-import { explainMissing } from './evidence/missing.ts';
+import { explainByLoss, explainMissing } from './evidence/missing.ts';
 import { explainExit, explainStall } from './evidence/stalls.ts';
 import { explainAlteration, explainDuplicate, explainOrder } from './evidence/wrong-output.ts';
 import type { Execution } from './execution.ts';
@@ -120,9 +120,12 @@ export function explainFinding(evidence: Evidence, violation: Violation): Explan
   const other = evidence.trails.byId.get(related);
   if (trail === undefined) return {};
   if (kind === 'lost' || kind === 'not-delivered') return explainMissing(evidence, violation, trail);
-  if (kind === 'duplicated') return explainDuplicate(evidence, violation, trail);
   if (kind === 'altered') return explainAlteration(evidence, violation, trail);
-  return kind === 'out-of-order' && other !== undefined ? explainOrder(evidence, violation, trail, other) : {};
+  if (kind === 'duplicated')
+    return explainByLoss(evidence, violation, trail) ?? explainDuplicate(evidence, violation, trail);
+  if (kind !== 'out-of-order' || other === undefined) return {};
+  const loss = explainByLoss(evidence, violation, trail) ?? explainByLoss(evidence, violation, other);
+  return loss ?? explainOrder(evidence, violation, trail, other);
 }
 
 const evidenceByTrace = new WeakMap<Trace, Evidence>();

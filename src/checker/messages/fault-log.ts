@@ -7,7 +7,7 @@
  */
 
 import { assert } from '../../base/assert.ts';
-import { itemAt } from '../../base/lists.ts';
+import { itemAt, partitionPoint } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId, RoomId } from '../../contract/index.ts';
 import { ClockSteps } from './clock-steps.ts';
@@ -18,7 +18,6 @@ import {
   type MessageCheckerOptions,
   type MessageRecord,
   never,
-  partitionPoint,
   type Receiver,
   type Room,
 } from './records.ts';

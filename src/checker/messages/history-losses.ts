@@ -9,10 +9,11 @@
  *
  * Without a restart in that time, the history has never had the message.
  */
+import { partitionPoint } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { EventOf } from './events.ts';
 import type { Fault, FaultLog } from './fault-log.ts';
-import { type MessageCheckerOptions, type MessageRecord, never, partitionPoint, type Room } from './records.ts';
+import { type MessageCheckerOptions, type MessageRecord, never, type Room } from './records.ts';
 
 export class HistoryLosses {
   readonly #options: MessageCheckerOptions;

@@ -1,7 +1,7 @@
 /**
  * The history by message id: the sender, the outcome and the deliveries of each message. Nothing is checked here.
  */
-import { itemAt } from '../../base/lists.ts';
+import { partitionPoint } from '../../base/lists.ts';
 import type { Guarantees, MessageId, NodeId, Outcome, RoomId } from '../../contract/index.ts';
 import { Deliveries, RunStore } from './deliveries.ts';
 
@@ -277,18 +277,6 @@ export class Room {
     const countUntil = (seq: number) => partitionPoint(this.applied, ({ appliedSeq }) => appliedSeq <= seq);
     return this.applied.slice(countUntil(fromSeq), countUntil(untilSeq));
   }
-}
-
-/** Binary search for the number of leading items that pass the test. */
-export function partitionPoint<Item>(items: readonly Item[], isBefore: (item: Item) => boolean): number {
-  let low = 0;
-  let high = items.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (isBefore(itemAt(items, middle))) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }
 
 const maxNameLength = 40;

@@ -10,7 +10,7 @@
  */
 
 import { defined } from '../../base/assert.ts';
-import { itemAt, lastOf } from '../../base/lists.ts';
+import { itemAt, lastOf, partitionPoint } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId } from '../../contract/index.ts';
 import type { Anomaly } from './anomalies.ts';
@@ -19,7 +19,6 @@ import {
   type MessageRecord,
   nameOfMessage,
   never,
-  partitionPoint,
   type Receiver,
   type Room,
 } from './records.ts';

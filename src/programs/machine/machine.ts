@@ -325,7 +325,8 @@ export class ProgramMachine implements Machine<Packet> {
     const where = exit.error && callSite(this.#withRealPaths(exit.error));
     const origin = this.#originOf(exit);
     diagnostics.exitOrigin = origin;
-    host.reportExitReason(`${diagnostics.exitReason}`, where ?? this.#describeFrame(diagnostics.exitFrame));
+    const frame = where ?? this.#describeFrame(diagnostics.exitFrame);
+    host.reportExitReason(`${diagnostics.exitReason}`, frame, exit.code === 0 ? undefined : origin);
     if (mayExit) {
       // The deliveries of a final reader are its read, so only one without any can begin again.
       const beginsAgain = restartUs !== undefined && diagnostics.deliveredIds.size === 0;

@@ -1,10 +1,11 @@
 /** When clients have reconnected, and whether a program had asked for a message, as far as the socket calls show it. */
+import { partitionPoint } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId } from '../../contract/index.ts';
 import { eventKinds, operationOf } from '../../simulator/index.ts';
 import { decodeBytes } from '../trace/traffic/describe-bytes.ts';
 import type { Transfer } from '../trace/transfers.ts';
-import { countWhile, type Trail, type Trails } from './trails.ts';
+import type { Trail, Trails } from './trails.ts';
 
 /** A client subscribes and catches up within this time after it has connected. */
 const catchUpUs = 1_000_000;
@@ -19,12 +20,13 @@ export class Reconnects {
 
   /**
    * A client reconnects if it opens a connection that brings messages, and has no other such connection. A pool that
-   * grows is no reconnect, and neither is a connection from before the first message.
+   * grows is no reconnect, and neither is the first connection, or one from before the first message.
    */
   constructor(trails: Trails) {
     this.#trails = trails;
     const bringsMessages = new Map<NodeId, ReadonlySet<string | undefined>>();
     const open = new Map<NodeId, Set<string>>();
+    const interrupted = new Set<NodeId>();
     const firstIndex = firstSentIndex(trails);
     for (const [index, entry] of trails.entries.entries()) {
       const { node } = entry;
@@ -32,12 +34,17 @@ export class Reconnects {
       const connections = getOrCreate(open, node, () => new Set());
       const asked = operationOf(entry)?.kind;
       let beginsAgain = asked === 'connect' || asked === 'join';
-      if (eventKinds[entry.what].endsProcess) connections.clear();
-      if (entry.what === 'socket' && isEnd(entry.name)) connections.delete(entry.detail.connection);
+      if (eventKinds[entry.what].endsProcess) {
+        connections.clear();
+        interrupted.add(node);
+      } else if (entry.what === 'socket' && isEnd(entry.name)) {
+        connections.delete(entry.detail.connection);
+        interrupted.add(node);
+      }
       if (entry.what === 'socket' && entry.name === 'connect') {
         const inbound = getOrCreate(bringsMessages, node, () => connectionsOf(trails.inboundOf(node)));
         if (!inbound.has(entry.detail.connection)) continue;
-        beginsAgain = connections.size === 0;
+        beginsAgain = connections.size === 0 && interrupted.has(node);
         connections.add(entry.detail.connection);
       }
       if (beginsAgain && index > firstIndex) getOrCreate(this.#indices, node, () => []).push(index);
@@ -47,7 +54,7 @@ export class Reconnects {
   /** Whether the client has reconnected or joined after the message was sent, or just before. */
   isAround({ sentIndex }: Trail, client: NodeId, untilIndex: number): boolean {
     const indices = this.#indices.get(client) ?? [];
-    const last = indices[countWhile(indices, (index) => index < untilIndex) - 1];
+    const last = indices[partitionPoint(indices, (index) => index < untilIndex) - 1];
     return last !== undefined && this.#trails.timeOf(last) + catchUpUs > this.#trails.timeOf(sentIndex);
   }
 }

@@ -28,7 +28,7 @@ export type DiskFate =
   | PowerLoss
   | { readonly state: 'never-written' };
 
-interface PowerLoss extends Place {
+export interface PowerLoss extends Place {
   readonly state: 'power-loss';
   readonly atUs: number;
   readonly weakness: Weakness | undefined;
@@ -48,8 +48,10 @@ interface FileState {
 export class Disks {
   readonly #trails: Trails;
   readonly #idsIn: (bytes: Uint8Array) => readonly MessageId[];
-  readonly #stored = new Map<MessageId, Place>();
+  readonly #files: Iterable<StoredFile>;
   readonly #isTraceComplete: boolean;
+  readonly #hasDataLoss: boolean;
+  #stored: ReadonlyMap<MessageId, Place> | undefined;
   #history: DiskHistory | undefined;
 
   /** `files` are those of the servers at the end of the run. */
@@ -57,21 +59,39 @@ export class Disks {
     this.#trails = trails;
     this.#idsIn = idFinder(trails.byId.keys());
     this.#isTraceComplete = isTraceComplete;
-    for (const { node, file, bytes } of files)
-      for (const id of this.#idsIn(bytes)) getOrCreate(this.#stored, id, () => ({ node, file }));
+    this.#files = files;
+    this.#hasDataLoss = trails.entries.some(({ what }) => what === 'data-loss');
   }
 
   /** Undefined if neither the disks nor the trace can tell. */
   fateOf(id: MessageId): DiskFate | undefined {
-    const stored = this.#stored.get(id);
+    const stored = this.#findStored().get(id);
     if (stored !== undefined) return { state: 'stored', ...stored };
     if (!this.#isTraceComplete) return undefined;
-    this.#history ??= new DiskHistory(this.#trails, this.#idsIn, this.#stored);
-    const { fates, isReadable } = this.#history;
+    const { fates, isReadable } = this.#followFiles();
     const fate = fates.get(id);
     const isTakenByFault = fate !== undefined && fate.state !== 'removed';
     if (!isReadable && !isTakenByFault) return undefined;
     return fate ?? { state: 'never-written' };
+  }
+
+  /** The first power loss after which no disk had the message. A retry may have brought it back. */
+  lossOfLastCopy(id: MessageId): PowerLoss | undefined {
+    return this.#hasDataLoss ? this.#followFiles().lastCopyLosses.get(id) : undefined;
+  }
+
+  #findStored(): ReadonlyMap<MessageId, Place> {
+    if (this.#stored !== undefined) return this.#stored;
+    const stored = new Map<MessageId, Place>();
+    for (const { node, file, bytes } of this.#files)
+      for (const id of this.#idsIn(bytes)) getOrCreate(stored, id, () => ({ node, file }));
+    this.#stored = stored;
+    return stored;
+  }
+
+  #followFiles(): DiskHistory {
+    this.#history ??= new DiskHistory(this.#trails, this.#idsIn, this.#findStored());
+    return this.#history;
   }
 }
 
@@ -79,6 +99,7 @@ export class Disks {
 class DiskHistory {
   /** For each message that was ever written: its fate, provided that no disk has it at the end. */
   readonly fates = new Map<MessageId, DiskFate>();
+  readonly lastCopyLosses = new Map<MessageId, PowerLoss>();
   readonly isReadable: boolean;
   readonly #idsIn: (bytes: Uint8Array) => readonly MessageId[];
   readonly #files = new Map<NodeId, Map<string, FileState>>();
@@ -157,7 +178,7 @@ class DiskHistory {
     for (const [id, endOffset] of messages) {
       if (endOffset <= keptBytes) continue;
       messages.delete(id);
-      if (damage !== undefined) this.fates.set(id, damage);
+      if (damage !== undefined) this.#lose(id, damage);
     }
   }
 
@@ -169,10 +190,18 @@ class DiskHistory {
     for (const id of ranges.flatMap(({ before }) => this.#idsIn(before))) {
       if (kept.has(id)) continue;
       state.messages.delete(id);
-      this.fates.set(id, { ...loss, isDirect: true });
+      this.#lose(id, { ...loss, isDirect: true });
     }
     state.damage = { ...loss, isDirect: false };
     state.weakness = undefined;
+  }
+
+  #lose(id: MessageId, loss: PowerLoss): void {
+    this.fates.set(id, loss);
+    const hasCopy = [...this.#files.values()].some((files) =>
+      [...files.values()].some(({ messages }) => messages.has(id)),
+    );
+    if (!hasCopy) getOrCreate(this.lastCopyLosses, id, () => loss);
   }
 
   #onDiskLoss({ node, atUs }: TraceEntry): void {

@@ -2,9 +2,11 @@
  * Explains a message that is lost or not delivered. The signature leaves out the facts that depend on where a fault
  * has met the message, such as the last holder for a client that was away. The headline has them.
  */
+
 import { itemAt } from '../../base/lists.ts';
 import type { Violation } from '../../contract/index.ts';
-import type { DiskFate, Weakness } from './disks.ts';
+import { printable } from '../trace/describe.ts';
+import type { DiskFate, PowerLoss, Weakness } from './disks.ts';
 import { type Evidence, type Explanation, withFacts } from './explanation.ts';
 import { describeDrop, describeHolder, droppingRead, lastHolder, type Miss } from './last-holder.ts';
 import type { Trail, Trails } from './trails.ts';
@@ -75,6 +77,14 @@ function explainLost(evidence: Evidence, description: string, miss: Miss, fate: 
   // A member may have got a message that its short list never showed.
   const isOnlyOfHistory = trails.isNewReader(miss.victim) && droppingRead(trails, miss) !== undefined;
   const wasDelivered = isOnlyOfHistory || reports.some(({ node }) => node !== sender);
+  const crash = trails.crashOf(miss.victim);
+  if (crash !== undefined && (fate === undefined || fate.state === 'stored')) {
+    const fact = `${trails.nameOf(miss.victim)} crashed with ${printable(crash.detail)}`;
+    return {
+      signature: `${trails.programOf(miss.victim)} crashes ${crash.origin}`,
+      describe: () => withFacts(description, fate && describeFate(trails, fate), fact),
+    };
+  }
   const describe = () => {
     const isTaken = fate?.state === 'power-loss' || fate?.state === 'disk-lost';
     // The reader is the first to show the loss only if no member has skipped the message.
@@ -94,12 +104,35 @@ function signatureOfLoss(trails: Trails, miss: Miss, fate: DiskFate | undefined,
   // Several programs may have it, and a queue among them only for a while.
   if (fate.state === 'stored') return `${loss} that a disk still has`;
   const program = trails.programOf(fate.node);
-  if (fate.state === 'power-loss') {
-    const weakness = fate.weakness === undefined ? '' : ` ${weaknesses[fate.weakness]}`;
-    return `a power loss takes a message from a file of ${program}${weakness}`;
-  }
+  if (fate.state === 'power-loss') return signatureOfPowerLoss(trails, fate);
   if (fate.state === 'disk-lost') return `a message is lost with a disk of ${program}`;
   return `a message vanishes from the disk of ${program}`;
+}
+
+function signatureOfPowerLoss(trails: Trails, { node, weakness }: PowerLoss): string {
+  const file = `a file of ${trails.programOf(node)}`;
+  return `a power loss takes a message from ${weakness === undefined ? file : `${file} ${weaknesses[weakness]}`}`;
+}
+
+/**
+ * A duplicate or a wrong order may be a loss that a retry has covered up:
+ *
+ * 1. The server writes m1 without a sync, and sends it to c2.
+ * 2. A power loss takes m1, before c1 has a confirmation.
+ * 3. c1 retries. c2 gets m1 again, and the history has it in a later place.
+ */
+export function explainByLoss(
+  { trails, disks }: Evidence,
+  { description, atUs }: Violation,
+  trail: Trail,
+): Explanation | undefined {
+  const { id } = trail.message;
+  const loss = disks.lossOfLastCopy(id);
+  if (loss === undefined || loss.atUs > atUs) return undefined;
+  const wasPassedOn = trail.carriers.some(({ to, index }) => trails.isClient(to) && trails.timeOf(index) <= loss.atUs);
+  if (!wasPassedOn) return undefined;
+  const fact = `${id} was passed on, and then ${describeFate(trails, loss)}`;
+  return { signature: signatureOfPowerLoss(trails, loss), describe: () => withFacts(description, fact) };
 }
 
 function describeFate(trails: Trails, fate: DiskFate): string {

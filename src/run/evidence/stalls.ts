@@ -1,11 +1,10 @@
 /** Adds the facts of the trace to the headline of an exit or a stuck run. Their signatures need no trace. */
-import { itemAt } from '../../base/lists.ts';
+import { itemAt, partitionPoint } from '../../base/lists.ts';
 import type { Violation } from '../../contract/index.ts';
 import type { Trace } from '../trace/recorder.ts';
 import { firstStalledMessage } from '../trace/stalled-message.ts';
 import { type Evidence, type Explanation, withFacts } from './explanation.ts';
 import { describeWay } from './missing.ts';
-import { countWhile } from './trails.ts';
 
 export function explainStall(evidence: Evidence, violation: Violation): Explanation {
   const { trails } = evidence;
@@ -27,7 +26,7 @@ export function explainExit({ trace }: Evidence, violation: Violation): Explanat
 
 /** The innermost frame of the node's last exit, unless the description has it. */
 function describeFrame({ entries }: Trace, { nodes, event, where, description }: Violation): string | undefined {
-  for (let index = countWhile(entries, (entry) => entry.event <= event) - 1; index >= 0; index--) {
+  for (let index = partitionPoint(entries, (entry) => entry.event <= event) - 1; index >= 0; index--) {
     const exit = itemAt(entries, index);
     if (exit.what !== 'exit-reason' || exit.node !== nodes[0]) continue;
     const isNamed = where !== undefined && description.includes(where);

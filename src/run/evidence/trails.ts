@@ -2,10 +2,10 @@
  * The trace of a run of programs, by message: the writes that carry it, and the reports of clients about it. One pass
  * builds this index, because a run may have a thousand affected messages.
  */
-import { itemAt } from '../../base/lists.ts';
+import { itemAt, partitionPoint } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { Message, MessageId, NodeId } from '../../contract/index.ts';
-import { isObservation, operationOf, type TraceEntry } from '../../simulator/index.ts';
+import { type EntryOf, isObservation, operationOf, type TraceEntry } from '../../simulator/index.ts';
 import { isOpaque } from '../trace/mentions.ts';
 import type { Trace } from '../trace/recorder.ts';
 import { attributeToUsers, processOf } from '../trace/shared-processes.ts';
@@ -51,6 +51,7 @@ export class Trails {
   readonly #inbound = new Map<NodeId, Carried[]>();
   /** By client, the writes to it that carry only its own messages. They may be mere confirmations. */
   readonly #echoes = new Map<NodeId, Carried[]>();
+  readonly #lastExits = new Map<NodeId, EntryOf<'exit-reason'>>();
   readonly #withList = new Set<NodeId>();
   readonly #auditIndex: number;
   readonly #opaqueWrites = new Map<NodeId, readonly number[]>();
@@ -99,6 +100,12 @@ export class Trails {
     return this.#withList.has(node);
   }
 
+  /** The failing exit of a new reader, unless it has started again. */
+  crashOf(reader: NodeId): EntryOf<'exit-reason'> | undefined {
+    const exit = this.isNewReader(reader) ? this.#lastExits.get(reader) : undefined;
+    return exit?.origin === undefined ? undefined : exit;
+  }
+
   /** The process that a user shares with others; otherwise the node itself. */
   processOf(node: NodeId): NodeId {
     const machine = this.#nodes[node]?.machine;
@@ -107,7 +114,7 @@ export class Trails {
 
   /** The index behind the entries of this event. */
   endOf(event: number): number {
-    return countWhile(this.entries, (entry) => entry.event <= event);
+    return partitionPoint(this.entries, (entry) => entry.event <= event);
   }
 
   /** The same for a client that waits for a message. The reads of the audit do not bring it any closer to a member. */
@@ -127,7 +134,7 @@ export class Trails {
   /** The hops from the first server to the client that the next message after this entry took, or else the last. */
   usualRoute(client: NodeId, index: number): readonly Transfer[] {
     const inbound = this.#inbound.get(client) ?? this.#echoes.get(client) ?? [];
-    const example = inbound[countWhile(inbound, ({ transfer }) => transfer.index < index)] ?? inbound.at(-1);
+    const example = inbound[partitionPoint(inbound, ({ transfer }) => transfer.index < index)] ?? inbound.at(-1);
     if (example === undefined) return [];
     const chain = chainTo(example.transfer, example.trail.carriers);
     return chain.slice(chain.findLastIndex(({ from }) => this.isClient(from)) + 1);
@@ -138,7 +145,7 @@ export class Trails {
     const hides = ({ from, ids, content }: Transfer) =>
       from === node && ids.length === 0 && content instanceof Uint8Array && isOpaque(content);
     const indices = getOrCreate(this.#opaqueWrites, node, () => this.transfers.filter(hides).map(({ index }) => index));
-    return (indices[countWhile(indices, (index) => index < fromIndex)] ?? untilIndex) < untilIndex;
+    return (indices[partitionPoint(indices, (index) => index < fromIndex)] ?? untilIndex) < untilIndex;
   }
 
   #addReports(): void {
@@ -151,6 +158,8 @@ export class Trails {
         this.byId.set(message.id, { message, sender: node, sentIndex: index, carriers: [], reports: [] });
       }
       if (isObservation(entry, 'listed')) this.#withList.add(node);
+      if (entry.what === 'exit-reason') this.#lastExits.set(node, entry);
+      if (entry.what === 'boot') this.#lastExits.delete(node);
       // An entry that settles in a list is also observed as a delivery.
       if (isObservation(entry, 'delivered') && this.showsList(node)) continue;
       const beginsPass = entry.what === 'boot' || (isObservation(entry, 'readReturned') && entry.detail[1] === 1);
@@ -185,17 +194,6 @@ export function isRead(transfer: Transfer): transfer is ReadTransfer {
 export function lastReadBy({ carriers }: Trail, node: NodeId, index: number): ReadTransfer | undefined {
   const reads = carriers.filter(isRead).filter(({ to, readIndex }) => to === node && readIndex < index);
   return reads.sort((one, other) => one.readIndex - other.readIndex).at(-1);
-}
-
-/** The length of the prefix that passes the test. No later item may pass it. */
-export function countWhile<Item>(items: readonly Item[], test: (item: Item) => boolean): number {
-  let low = 0;
-  for (let high = items.length; low < high; ) {
-    const middle = (low + high) >> 1;
-    if (test(itemAt(items, middle))) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }
 
 function reportedIn(entry: TraceEntry): readonly Message[] {

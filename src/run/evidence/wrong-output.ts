@@ -155,11 +155,12 @@ function findInversion(client: NodeId, first: Trail, second: Trail): Inversion |
   );
   while (firstIndex !== undefined && secondIndex !== undefined) {
     const source = lastReadBy(first, node, firstIndex)?.from;
-    const otherSource = lastReadBy(second, node, secondIndex)?.from;
-    if (source === undefined || otherSource === undefined) return undefined;
-    if (source !== otherSource) return node === client ? undefined : { node, cause: 'merged' };
+    const lastOfSecond = lastReadBy(second, node, secondIndex);
+    if (source === undefined || lastOfSecond === undefined) return undefined;
+    if (source !== lastOfSecond.from) return node === client ? undefined : { node, cause: 'merged' };
     const one = firstReadOnHop(first, source, node);
-    const other = firstReadOnHop(second, source, node);
+    // The first mention of a client's own message may be its confirmation.
+    const other = node === client ? lastOfSecond : firstReadOnHop(second, source, node);
     if (!isWrittenBefore([one, first], [other, second]))
       return one.readIndex < other.readIndex ? { node: source, cause: 'raced' } : { node, cause: 'swapped' };
     if (source === first.sender && source === second.sender) return { node: source, cause: 'swapped' };

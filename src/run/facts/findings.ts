@@ -69,11 +69,14 @@ function keyOf(situation: string | null, signature: string): string {
   return JSON.stringify([situation, signature]);
 }
 
-/** Keeps the first finding of each situation and signature, with the messages of all. */
+/**
+ * Keeps the first finding of each situation and signature, with the messages of all. Two kinds with one signature stay
+ * apart, because `expect` waives a kind.
+ */
 function withoutRepetitions(violations: readonly RunViolation[]): readonly RunViolation[] {
   const byKey = new Map<string, RunViolation>();
   for (const violation of violations) {
-    const key = keyOf(violation.situation, violation.signature);
+    const key = `${violation.kind} ${keyOf(violation.situation, violation.signature)}`;
     const first = byKey.get(key) ?? violation;
     const messageIds = new Set([first, violation].flatMap(({ affectedMessageIds = [] }) => affectedMessageIds));
     byKey.set(key, first.affectedMessageIds === undefined ? first : { ...first, affectedMessageIds: [...messageIds] });

@@ -123,7 +123,8 @@ export class NodeControl {
         this.#log.observer.commandStarted(user);
         return () => this.#log.observer.commandEnded(user);
       },
-      reportExitReason: (reason: string, frame?: string) => ProcessHost.reportExitReason(base, reason, frame),
+      reportExitReason: (reason: string, frame?: string, origin?: string) =>
+        ProcessHost.reportExitReason(base, reason, frame, origin),
       traceSocket: this.#log.tracer && ((call: SocketCall, peer: NodeId) => this.#log.trace(call, node.id, peer)),
       traceOutput:
         this.#log.tracer &&

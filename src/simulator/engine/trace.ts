@@ -107,6 +107,8 @@ interface ExitReason {
   readonly detail: string;
   /** The innermost frame of the program's error: `server.py:3, in parse`. */
   readonly frame?: string | undefined;
+  /** Its `Finding.origin`, unless the exit code is 0. */
+  readonly origin?: string | undefined;
 }
 
 /** The changes of one file that a power loss has undone. */

@@ -53,7 +53,7 @@ export interface MachineHost<Packet extends AnyPacket = AnyPacket> extends Host<
   /** An operator's command runs for a user of the machine, until the returned function is called. */
   startCommand(user: NodeId): () => void;
   /** Traces why the process has ended, such as `exit code 3`. */
-  reportExitReason(reason: string, frame?: string): void;
+  reportExitReason(reason: string, frame?: string, origin?: string): void;
   /** Undefined unless the run is traced. The digest ignores these calls. */
   readonly traceSocket?: ((call: SocketCall, peer: NodeId) => void) | undefined;
   readonly traceOutput?: ((text: string, command?: string) => void) | undefined;

@@ -271,10 +271,10 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
   }
 
   /** Static, to hide it from protocols. The digest and the count of reports take it as a line of output. */
-  static reportExitReason(host: ProcessHost, reason: string, frame?: string): void {
+  static reportExitReason(host: ProcessHost, reason: string, frame?: string, origin?: string): void {
     const { log } = host.#parts;
     log.reports++;
-    log.trace({ what: 'exit-reason', detail: reason, frame }, host.id);
+    log.trace({ what: 'exit-reason', detail: reason, frame, origin }, host.id);
     host.#addToDigest('printed', 0, hashString(`ends with ${reason}`));
   }
 

@@ -7,6 +7,7 @@ import {
   asked,
   c1,
   c2,
+  c3,
   db,
   delivers,
   first,
@@ -38,7 +39,13 @@ function explain(steps: Steps, finding: Partial<Violation>, log = '') {
   const event = entries.length;
   const files = [{ node: server, file: 'log', bytes: Buffer.from(log) }];
   const evidence = new Evidence({ entries, nodes, lastEvent: event }, event, files);
-  const violation = { ...violationOf('all-or-nothing/undelivered'), description: '', event, ...finding };
+  const violation = {
+    ...violationOf('all-or-nothing/undelivered'),
+    description: '',
+    event,
+    atUs: event * 10_000,
+    ...finding,
+  };
   const { signature, describe: headline } = explainFinding(evidence, violation);
   return { signature, facts: headline?.().replace(/^; /, '') ?? '' };
 }
@@ -99,6 +106,12 @@ describe('a message that a client misses', () => {
     );
   });
 
+  it('does not take the first connection for a reconnect', () => {
+    const late = socket(c3, server);
+    const steps = [uploaded('c1-2'), late.connect, uploaded('c1-3'), late.answers(text('c1-3')), delivers(c3, 'c1-3')];
+    expect(explain(steps, { ...skipped, nodes: [c3] }).facts).toBe('c1-2 got as far as server');
+  });
+
   it('has no holder if encrypted bytes may have carried it, or another message has come unseen', () => {
     const nothing = { signature: undefined, facts: '' };
     expect(missed(uploaded('c1-2'), backend.asks(noise), passed('c1-3'))).toEqual(nothing);
@@ -144,6 +157,23 @@ describe('a message that a new reader misses', () => {
     ],
   ])('has the signature: %s', (signature, steps) => {
     expect(lost(steps).signature).toBe(signature);
+  });
+
+  it('has the signature of the crash, if the reader crashes before it', () => {
+    const exit = { what: 'exit-reason', node: reader, detail: 'SyntaxError', origin: 'in parse of lines.js' } as const;
+    expect(lost([stored, exit], text('c1-2'))).toEqual({
+      signature: 'client crashes in parse of lines.js',
+      facts: 'the file log of server still has it; reader crashed with SyntaxError',
+    });
+  });
+
+  it('comes twice, and has the signature of its loss, if a power loss takes it after it was passed on', () => {
+    const again = [...sender.asks(text('c1-2')), stored, ...first.answers(text('c1-2')), delivers(c2, 'c1-2')];
+    const signatureAfter = (...steps: Steps) =>
+      explain([...steps, again], { kind: 'duplicated', messageId: 'c1-2', nodes: [c2] }, text('c1-2')).signature;
+    expect(signatureAfter(passed('c1-2'), stored, powerLoss('c1-2'))).toBe(taken);
+    expect(signatureAfter(passed('c1-2'), write(text('c1-2'), 'wal'), stored, powerLoss('c1-2'))).not.toBe(taken);
+    expect(signatureAfter(uploaded('c1-2'), stored, powerLoss('c1-2'), again)).not.toBe(taken);
   });
 
   it('belongs to a power loss that has damaged its file, only if the recovery discards it', () => {
@@ -232,6 +262,13 @@ describe('a wrong order names the first program whose output has it', () => {
     const steps = [uploaded('c1-1'), uploaded('c1-2'), first.answers(page), shows(c2, 'c1-2', 'c1-1')];
     const finding = { kind: 'out-of-order', messageId: 'c1-1', related: 'c1-2', nodes: [c2] } as const;
     expect(explain(steps, finding)).toEqual({ signature: undefined, facts });
+  });
+
+  it('is not a sender that has read its confirmations in the right order', () => {
+    const answers = [sender.answers(inOrder), sender.answers(text('c1-2')), delivers(c1, 'c1-2')];
+    const steps = [uploaded('c1-1'), uploaded('c1-2'), ...answers, sender.answers(text('c1-1')), delivers(c1, 'c1-1')];
+    const finding = { kind: 'out-of-order', messageId: 'c1-1', related: 'c1-2', nodes: [c1] } as const;
+    expect(explain(steps, finding).signature).toBe('server passes messages on in the wrong order');
   });
 });
 
