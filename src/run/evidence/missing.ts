@@ -76,7 +76,7 @@ function explainLost(evidence: Evidence, description: string, miss: Miss, fate: 
   const { reports, sender } = miss.trail;
   // A member may have got a message that its short list never showed.
   const isOnlyOfHistory = trails.isNewReader(miss.victim) && droppingRead(trails, miss) !== undefined;
-  const wasDelivered = isOnlyOfHistory || reports.some(({ node }) => node !== sender);
+  const wasDelivered = isOnlyOfHistory || reports.some(({ node }) => node !== sender && !trails.isNewReader(node));
   const crash = trails.crashOf(miss.victim);
   if (crash !== undefined && (fate === undefined || fate.state === 'stored')) {
     const fact = `${trails.nameOf(miss.victim)} crashed with ${printable(crash.detail)}`;

@@ -1,10 +1,12 @@
 /** Adds the facts of the trace to the headline of an exit or a stuck run. Their signatures need no trace. */
+
 import { itemAt, partitionPoint } from '../../base/lists.ts';
 import type { Violation } from '../../contract/index.ts';
 import type { Trace } from '../trace/recorder.ts';
 import { firstStalledMessage } from '../trace/stalled-message.ts';
 import { type Evidence, type Explanation, withFacts } from './explanation.ts';
 import { describeWay } from './missing.ts';
+import type { Trail } from './trails.ts';
 
 export function explainStall(evidence: Evidence, violation: Violation): Explanation {
   const { trails } = evidence;
@@ -15,7 +17,16 @@ export function explainStall(evidence: Evidence, violation: Violation): Explanat
     const untilIndex = trails.endOfWait(victim, event);
     const id = messageId ?? firstStalledMessage(trails.entries.slice(0, untilIndex), victim, true);
     const trail = id === undefined ? undefined : trails.byId.get(id);
-    return withFacts(description, trail && describeWay(evidence, { trail, victim, untilIndex }));
+    if (trail === undefined) return description;
+    if (messageId !== undefined || !evidence.reconnects.isAround(trail, victim, untilIndex))
+      return withFacts(description, describeWay(evidence, { trail, victim, untilIndex }));
+    // A message that was under way when a connection broke does not show why no later one arrives.
+    const isOwed = ({ sentIndex, room, sender }: Trail) =>
+      sentIndex < untilIndex && room === trail.room && sender !== victim;
+    const latest = [...trails.byId.values()].findLast(isOwed) ?? trail;
+    const way = describeWay(evidence, { trail: latest, victim, untilIndex });
+    if (evidence.reconnects.isAround(latest, victim, untilIndex)) return withFacts(description, way);
+    return withFacts(description, `${trails.nameOf(victim)} had reconnected`, way);
   };
   return { describe };
 }

@@ -4,7 +4,7 @@
  */
 import { itemAt, partitionPoint } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
-import type { Message, MessageId, NodeId } from '../../contract/index.ts';
+import type { Message, MessageId, NodeId, RoomId } from '../../contract/index.ts';
 import { type EntryOf, isObservation, operationOf, type TraceEntry } from '../../simulator/index.ts';
 import { isOpaque } from '../trace/mentions.ts';
 import type { Trace } from '../trace/recorder.ts';
@@ -13,6 +13,7 @@ import { chainTo, type Transfer, transfersOf } from '../trace/transfers.ts';
 
 export interface Trail {
   readonly message: Message;
+  readonly room: RoomId;
   readonly sender: NodeId;
   /** The entry in which the sender is asked to send it. */
   readonly sentIndex: number;
@@ -140,6 +141,22 @@ export class Trails {
     return chain.slice(chain.findLastIndex(({ from }) => this.isClient(from)) + 1);
   }
 
+  /** The bytes of a write, and at least `extraBytes` of its connection's next writes, if these precede an entry. */
+  bytesFrom(first: Transfer, extraBytes: number, untilIndex: number): Uint8Array {
+    const { transfers } = this;
+    const parts: Uint8Array[] = [];
+    let missingBytes = extraBytes;
+    for (let nth = partitionPoint(transfers, ({ index }) => index < first.index); missingBytes > 0; nth++) {
+      const each = transfers[nth];
+      if (each === undefined || each.index > untilIndex) break;
+      const isOfStream = each.connection === first.connection && each.from === first.from;
+      if (!isOfStream || !(each.content instanceof Uint8Array)) continue;
+      parts.push(each.content);
+      if (each !== first) missingBytes -= each.content.length;
+    }
+    return Buffer.concat(parts);
+  }
+
   /** Whether the node has written compressed or encrypted bytes between two entries. */
   hasOpaqueWrite(node: NodeId, fromIndex: number, untilIndex: number): boolean {
     const hides = ({ from, ids, content }: Transfer) =>
@@ -154,8 +171,8 @@ export class Trails {
       const { node } = entry;
       const operation = operationOf(entry);
       if (operation?.kind === 'broadcast') {
-        const { message } = operation;
-        this.byId.set(message.id, { message, sender: node, sentIndex: index, carriers: [], reports: [] });
+        const { message, room } = operation;
+        this.byId.set(message.id, { message, room, sender: node, sentIndex: index, carriers: [], reports: [] });
       }
       if (isObservation(entry, 'listed')) this.#withList.add(node);
       if (entry.what === 'exit-reason') this.#lastExits.set(node, entry);

@@ -193,7 +193,9 @@ export function explainAlteration({ trails }: Evidence, violation: Violation, tr
   const report = trail.reports.findLast(({ node, index }) => node === victim && index < untilIndex);
   const read = report && lastReadBy(trail, victim, report.index);
   if (report === undefined || read === undefined) return {};
-  const has = ({ content }: Transfer, { bytes }: Message) => content instanceof Uint8Array && hasText(content, bytes);
+  // A long text takes several writes, and only the first has the id.
+  const has = (hop: Transfer, { bytes }: Message) =>
+    hasText(trails.bytesFrom(hop, 2 * bytes.length, report.index), bytes);
   const chain = chainTo(read, trail.carriers);
   const lastIntact = chain.findLastIndex((hop) => has(hop, trail.message));
   const next = chain[lastIntact + 1];

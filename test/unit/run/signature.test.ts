@@ -273,13 +273,25 @@ describe('a wrong order names the first program whose output has it', () => {
 });
 
 it.each([
-  ['server alters the text of a message', 'c1-1 SOME words'],
-  ['client alters the text of a message', 'c1-1 some words'],
-  [undefined, 'c1-1 in an unknown encoding'],
-])('an alteration has the signature: %s', (signature, written) => {
+  ['server alters the text of a message', ['c1-1 SOME words']],
+  ['client alters the text of a message', ['c1-1 some words']],
+  ['client alters the text of a message', ['c1-1 so', 'me words']],
+  [undefined, ['c1-1 in an unknown encoding']],
+])('an alteration has the signature: %s', (signature, writes) => {
   const altered = report(c2, 'delivered', 'general', 0, makeMessage('c1-1', 'SOME words'));
   const finding = { kind: 'altered', messageId: 'c1-1', nodes: [c2] } as const;
-  expect(explain([uploaded('c1-1'), first.answers(written), altered], finding).signature).toBe(signature);
+  expect(explain([uploaded('c1-1'), ...writes.map(first.answers), altered], finding).signature).toBe(signature);
+});
+
+it('a stuck client is explained by a message after its reconnect', () => {
+  const inFlight = [uploaded('c1-2'), first.write(server, text('c1-2'))];
+  const later = uploaded('c1-3').map((entry) => ({ ...entry, atUs: 9_000_000 }));
+  expect(
+    explain([passed('c1-1'), ...inFlight, reconnect, second.answers(text('c1-1')), later], {
+      kind: 'stuck',
+      nodes: [c2],
+    }).facts,
+  ).toMatch(/^c2 had reconnected; .*c1-3/);
 });
 
 it.each([
