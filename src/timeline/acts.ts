@@ -1,10 +1,11 @@
-/** What nodes do apart from passing messages on: commands, replies and output. Equal acts share a pattern. */
+/** What nodes do apart from passing messages on: commands, replies, output, and closes. Equal acts share a pattern. */
 import type { NodeId } from '../contract/index.ts';
 import { isRoutine, templateOf } from '../programs/routine-output.ts';
-import { printable } from '../run/trace/describe.ts';
+import { describeEvent, printable } from '../run/trace/describe.ts';
 import type { Transfer } from '../run/trace/transfers.ts';
-import { isObservation } from '../simulator/index.ts';
-import type { Story } from './story.ts';
+import { isFault, isObservation } from '../simulator/index.ts';
+import { endings } from './path-lines.ts';
+import { groupBy, type Story } from './story.ts';
 import { commandsOf, shapeOf } from './transfer-text.ts';
 
 export interface Act {
@@ -15,7 +16,7 @@ export interface Act {
   /** Equal for acts that differ only in numbers, random ids and messages. */
   readonly pattern: string;
   readonly text: string;
-  /** Undefined for output. */
+  /** Undefined for output, and for the end of a connection. */
   readonly transfer?: Transfer;
   readonly isHeartbeat?: boolean | undefined;
 }
@@ -45,4 +46,24 @@ export function commandActsOf(story: Story, transfers: readonly Transfer[]): rea
       return { index, node, peer, pattern, text, transfer, isHeartbeat };
     });
   });
+}
+
+/** The first side to close each connection, or to lose it. The line of a fault stands for those that the fault ends. */
+export function connectionEndsOf({ entries, transfers, isClient, nameOf }: Story): readonly Act[] {
+  const sideOf = (node: NodeId) => (isClient(node) ? 'client' : node);
+  // A connection that begins with a message is an upload, and ends when it is idle.
+  const uploads = groupBy(transfers, ({ connection }) => connection).filter(([first]) => first.ids.length > 0);
+  const ended = new Set(uploads.map(([first]) => first.connection));
+  const acts: Act[] = [];
+  let faultUs = -1;
+  for (const [index, entry] of entries.entries()) {
+    if (isFault(entry)) faultUs = entry.atUs;
+    if (entry.what !== 'socket' || !endings.includes(entry.name) || ended.has(entry.detail.connection)) continue;
+    ended.add(entry.detail.connection);
+    const { node, other: peer, name, atUs } = entry;
+    const pattern = `${sideOf(node)} ${name} ${sideOf(peer)}`;
+    if (name !== 'eof' && atUs !== faultUs)
+      acts.push({ index, node, peer, pattern, text: describeEvent(entry, nameOf) });
+  }
+  return acts;
 }

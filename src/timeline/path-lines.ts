@@ -149,11 +149,13 @@ export function connectionEnd(story: Story, transfer: Transfer, rank: number): r
   return entries.slice(0, index).some(isCause) ? [] : [{ index, rank, text: describeEvent(end, nameOf) }];
 }
 
+/** The socket calls that show the end of a connection. */
+export const endings = ['close', 'eof', 'error'];
+
 /** The first entry in which either side closes the transfer's connection, or loses it. -1 if there is none. */
 export function endOfConnection({ entries }: Story, { connection }: Transfer): number {
   return entries.findIndex(
-    ({ what, name, detail }) =>
-      what === 'socket' && detail.connection === connection && ['close', 'eof', 'error'].includes(name),
+    ({ what, name, detail }) => what === 'socket' && detail.connection === connection && endings.includes(name),
   );
 }
 

@@ -8,6 +8,7 @@ import { isBetween, type Transfer } from '../run/trace/transfers.ts';
 import { eventKinds, isPacketEntry } from '../simulator/index.ts';
 import type { Act } from './acts.ts';
 import type { FaultLine } from './fault-lines.ts';
+import { endOfConnection } from './path-lines.ts';
 import { groupBy, indicesOf, type Story } from './story.ts';
 import { promptUs } from './transfer-text.ts';
 
@@ -42,7 +43,7 @@ export function stoppedActs(
   const firstFaultUs = outages.reduce((first, { fromUs }) => Math.min(first, fromUs), Number.POSITIVE_INFINITY);
   const early = acts.filter(({ index }) => itemAt(entries, index).atUs < firstFaultUs);
   const beforeFaults = new Set(early.map(({ pattern }) => pattern));
-  const initiatives = acts.filter(({ transfer }) => transfer?.isRequest !== false);
+  const initiatives = acts.filter(({ peer, transfer }) => peer === 0 || transfer?.isRequest);
   return groupBy(initiatives, ({ node, peer }) => `${node} ${peer}`)
     .filter(([{ node }]) => isUp(story, node))
     .flatMap((own) => new Sequence(story, own, outages).stopped(beforeFaults))
@@ -119,14 +120,17 @@ class Sequence {
     return timesUs.every((us) => ended.some(({ fromUs, toUs }) => fromUs <= us && us <= toUs));
   }
 
-  /** Whether a request was part of a handshake, and a later connection lacks it. In a stuck run, one is enough. */
+  /** Whether a request was part of a handshake, and its connection has been lost or replaced. Only for a stuck run. */
   #isUnrenewed(history: readonly Act[]): boolean {
     const transfersOn = ({ transfer }: Act) =>
       this.#connections.find(([first]) => first?.connection === transfer?.connection) ?? [];
     const first = itemAt(history, 0);
     const isInHandshake = transfersOn(first).every(({ index, ids }) => index > first.index || ids.length === 0);
     const last = transfersOn(lastOf(history)).findLast(({ readIndex }) => readIndex !== undefined);
-    return isInHandshake && last !== undefined && this.#handshakes.some(({ fromUs }) => fromUs > this.#timeOf(last));
+    if (!isInHandshake || last === undefined) return false;
+    const end = this.#story.entries[endOfConnection(this.#story, last)];
+    const isLost = end !== undefined && this.#faults.some(({ fromUs }) => fromUs <= end.atUs);
+    return isLost || this.#handshakes.some(({ fromUs }) => fromUs > this.#timeOf(last));
   }
 
   #timeOf({ index }: Pick<Act, 'index'>): number {

@@ -6,7 +6,7 @@ import { itemAt, lastOf } from '../base/lists.ts';
 import type { NodeId } from '../contract/index.ts';
 import { isBetween } from '../run/trace/transfers.ts';
 import { isFault } from '../simulator/index.ts';
-import { type Act, commandActsOf, outputOf } from './acts.ts';
+import { type Act, commandActsOf, connectionEndsOf, outputOf } from './acts.ts';
 import type { FaultLine } from './fault-lines.ts';
 import type { HealthyTraffic } from './healthy-traffic.ts';
 import { stoppedActs } from './stopped-acts.ts';
@@ -41,8 +41,16 @@ export function unusualLines(story: Story, comparison: Comparison): readonly Lin
   const { whole, healthy, nodes, faults } = comparison;
   // A server off the path may have a say, such as the one with the locks. Another client has none.
   const isHeard = (node: NodeId) => nodes.has(node) || !story.isClient(node);
-  const transfers = whole.transfers.filter(({ from, to }) => nodes.has(from) || nodes.has(to));
-  const acts = [...commandActsOf(whole, transfers), ...outputOf(whole, nodes)].sort((a, b) => a.index - b.index);
+  const touchesPath = (one: NodeId, other: NodeId) => nodes.has(one) || nodes.has(other);
+  const transfers = whole.transfers.filter(({ from, to }) => touchesPath(from, to));
+  // Other clients close idle connections all the time.
+  const isInvolved = (node: NodeId) => node === story.victim || !story.isClient(node);
+  const ends = connectionEndsOf(whole).filter(
+    ({ node, peer }) => touchesPath(node, peer) && [node, peer].every(isInvolved),
+  );
+  const acts = [...commandActsOf(whole, transfers), ...outputOf(whole, nodes), ...ends].sort(
+    (a, b) => a.index - b.index,
+  );
   const own = acts.filter(({ index, node, peer }) => index < story.entries.length && isHeard(node) && isHeard(peer));
   const isBooting = bootingTest(whole);
   const usual = new Set(acts.filter((act) => healthy.isHealthy(act.index) || isBooting(act)).map((act) => act.pattern));
@@ -117,6 +125,7 @@ function answersMessage({ transfers, entries }: Story, { index, node, peer }: Ac
 function lineOf(story: Story, remarked: readonly { act: Act; remark: string }[], rank: number): Line {
   const { act, remark } = itemAt(remarked, 0);
   const { index, node, peer, transfer } = act;
+  if (transfer === undefined && peer !== 0) return { index, rank, text: `${act.text}  (${remark})` };
   const verb = transfer === undefined ? 'prints' : `sends to ${story.nameOf(peer)}`;
   const all = transfer === undefined ? [act.text] : commandsOf(story, transfer).map(({ text }) => text);
   const unusual = all.filter((text) => remarked.some((each) => each.act.text === text));

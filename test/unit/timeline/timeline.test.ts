@@ -451,6 +451,15 @@ describe('rule 4: the differences from healthy traffic', () => {
     expect(unusual(trace, { kind: 'not-delivered', messageId: 'c1-2', nodes: [c2], atUs: 99e6 })).toEqual([]);
   });
 
+  it('have a new close, and the request that was on that connection', () => {
+    const listening = [backend.connect, ...backend.asks('listen general')];
+    const trace = [listening, start, passed('c1-1'), restart(db), backend.call(server, 'close'), uploaded('c1-2')];
+    expect(unusual(trace)).toEqual([
+      'server sends to db: listen general  (never repeated)',
+      'server closes its connection to db  (new)',
+    ]);
+  });
+
   it('have the request of a handshake that a stuck client never repeats', () => {
     const trace = [start, passed('c1-1'), outage(c2), second.connect, second.asks('hello'), uploaded('c1-2')];
     expectInOrder(unusual(trace), /subscribe general.*never repeated/, /hello.*new/);
