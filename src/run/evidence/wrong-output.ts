@@ -50,13 +50,16 @@ export function explainDuplicate({ trails }: Evidence, violation: Violation, tra
   return explanation('a client gets a message twice on one connection', `${server} sent it twice on one connection`);
 }
 
-/** The reads that have brought the two copies of a message. A list may gain both at once, and from two reads. */
+/** The writes that have brought the two copies of a message. One read may get two writes, and one list two reads. */
 function readsOfCopies(trail: Trail, reports: readonly Report[]): readonly (ReadTransfer | undefined)[] {
   const reads = reports.map(({ node, index }) => lastReadBy(trail, node, index));
-  const [, second] = reads;
+  const [first, second] = reads;
+  if (second === undefined || first !== second || !namesOnce(second, trail.message)) return reads;
+  const others = { ...trail, carriers: trail.carriers.filter((each) => each !== second) };
+  const previous = lastReadBy(others, second.to, second.readIndex + 1);
+  const isOneRead = previous?.readIndex === second.readIndex;
   const isOneReport = reports[0]?.index === reports[1]?.index;
-  if (second === undefined || !isOneReport || !namesOnce(second, trail.message)) return reads;
-  return [lastReadBy(trail, second.to, second.readIndex) ?? second, second];
+  return previous !== undefined && (isOneRead || isOneReport) ? [previous, second] : reads;
 }
 
 function namesOnce({ ids }: Transfer, message: Message): boolean {

@@ -192,10 +192,13 @@ describe('a duplicate', () => {
   const history = socket(reader, server);
   const read = [...history.answers(text('c1-1')), delivers(reader, 'c1-1')];
   const retry = sender.asks(text('c1-1'));
+  const write = first.write(server, text('c1-1'));
+  const inOneRead = [write, write, first.read(c2, text('c1-1').repeat(2))];
 
   it.each<[string, Steps]>([
     ['client delivers a message twice that it reads once', [delivers(c2, 'c1-1')]],
     ['a client gets a message twice on one connection', [again()]],
+    ['a client gets a message twice on one connection', [inOneRead, delivers(c2, 'c1-1'), delivers(c2, 'c1-1')]],
     ['a client gets a message again on another connection', [reconnect, again(second)]],
     ['a message that its sender retries is delivered twice', [retry, reconnect, again(second), read, read]],
     ['a client gets a message again on another connection', [retry, reconnect, again(second), read]],
