@@ -2,7 +2,7 @@
 import { escapeLineBreaks } from '../base/escape.ts';
 import { type Extent, type FoundFailure, type KnownEntry, worstFirst } from '../search/entries.ts';
 import type { TestCase } from '../search/results.ts';
-import { commandLine, pathInFolder } from './command.ts';
+import { commandLine, pathInFolder, repeatCall } from './command.ts';
 import { type Colors, pluralize } from './format.ts';
 import { failureTitle, neededLines } from './violation.ts';
 
@@ -62,14 +62,24 @@ function detailLines(found: FoundFailure, known: readonly KnownEntry[], { out, u
   const remarks = [
     struckText(found),
     ...namesakes.map(({ number }) => `${knownLabel(number)} accepts it only under other faults`),
-    ...(recorded.needsOthers ? ['its situation alone does not show it, so use the file'] : []),
+    ...(found.needsOthers ? ['its situation alone does not show it, so use the file'] : []),
   ];
   const isPartlyShrunk = counterexample?.isMinimal === false;
   const fileLine = isPartlyShrunk ? `to shrink further: ${commandLine({ command: 'shrink', file })}` : file;
   return [
     remarks.join('; '),
     ...(counterexample === undefined ? [] : neededLines(failureTitle(found.report), counterexample)),
+    ...onlyAloneLines(found),
     ...(unwritten.has(name) ? [] : [fileLine]),
+  ];
+}
+
+function onlyAloneLines({ onlyAlone, testCase, planned, seed }: FoundFailure): string[] {
+  if (onlyAlone.length === 0) return [];
+  const call = repeatCall(testCase.file, { seed, planned: planned.slice(0, 1) }, { set: testCase.sets });
+  return [
+    ...onlyAlone.map((signature) => `alone, its situation also shows: ${escapeLineBreaks(signature)}`),
+    `for the file: ${commandLine(call)}`,
   ];
 }
 

@@ -79,6 +79,7 @@ export function exhaustiveJson(
         situations: [],
         seeds: ['defaults'],
         needsOthers: false,
+        onlyAlone: [],
         file,
         counterexample: counterexampleJson(failure.counterexample),
       };

@@ -71,6 +71,7 @@ const failureSchema = z.strictObject({
   planned: plannedSchema,
   ...extentFields,
   needsOthers: z.boolean().describe('its situation does not show it if it runs alone'),
+  onlyAlone: z.array(z.string()).readonly().describe('signatures that only that run has shown'),
   file: z.string().nullable().describe('failure file; null if the seed did not fail again'),
   counterexample: z
     .strictObject({

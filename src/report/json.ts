@@ -185,7 +185,20 @@ export function explorationReport(exploration: ExplorationSummary, context: Repo
 }
 
 function failureJson(
-  { testCase, number, signature, faults, description, seed, planned, situations, seeds, file }: FoundFailure,
+  {
+    testCase,
+    number,
+    signature,
+    faults,
+    description,
+    seed,
+    planned,
+    situations,
+    seeds,
+    needsOthers,
+    onlyAlone,
+    file,
+  }: FoundFailure,
   { out, unwritten }: ReportContext,
 ): NonNullable<Report['failures']>[number] {
   return {
@@ -200,7 +213,8 @@ function failureJson(
     planned,
     situations,
     seeds,
-    needsOthers: file.recorded.needsOthers,
+    needsOthers,
+    onlyAlone,
     file: unwritten?.has(file.name) ? null : pathInFolder(out, file.name),
     counterexample: counterexampleJson(file.recorded.failure.counterexample),
   };

@@ -27,6 +27,10 @@ export interface FoundFailure extends Extent {
   readonly report: FailureReport;
   readonly seed: string;
   readonly planned: RecordedFailure['planned'];
+  /** Its situation does not show it if it runs alone. */
+  readonly needsOthers: boolean;
+  /** Signatures that only that run has shown. They have no entries, because the run is no part of the results. */
+  readonly onlyAlone: readonly string[];
   readonly file: { readonly name: string; readonly recorded: RecordedFailure };
 }
 
@@ -51,6 +55,19 @@ export function extentOf(
   return {
     situations: plan?.outcomes.filter(hasStruck).map(({ name }) => name) ?? [],
     seeds: others.filter(({ result }) => hasStruck(result)).map(labelOfRecord),
+  };
+}
+
+export function factsOfRunAlone(
+  { testCase, failure, signaturesAlone }: RecordedFailure,
+  { recorded }: Pick<ExplorationResults, 'recorded'>,
+): Pick<FoundFailure, 'needsOthers' | 'onlyAlone'> {
+  // The later findings of a mutant follow from its first.
+  if (signaturesAlone === undefined || failure.mutant !== undefined) return { needsOthers: false, onlyAlone: [] };
+  const listed = recorded.flatMap((each) => (each.testCase === testCase ? each.failure.violation.signature : []));
+  return {
+    needsOthers: !signaturesAlone.includes(failure.violation.signature),
+    onlyAlone: signaturesAlone.filter((signature) => !listed.includes(signature)),
   };
 }
 

@@ -133,8 +133,8 @@ export interface RecordedFailure extends ExplainedFailure, JobId {
   readonly seed: string;
   /** The situations of the plan in its run. The one that has failed comes first. */
   readonly planned: readonly string[];
-  /** Its situation has run alone, and did not show the finding. */
-  readonly needsOthers: boolean;
+  /** Set if its situation has run alone: the signatures without a waiver in that run. */
+  readonly signaturesAlone?: readonly string[];
 }
 
 /** Real time, which differs between executions. */

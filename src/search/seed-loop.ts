@@ -9,6 +9,7 @@ import { getOrCreate } from '../base/maps.ts';
 import type { Profile } from '../chaos/index.ts';
 import type { ExplainedFailure } from '../failures/failure.ts';
 import type { Deadline } from '../harness/deadline.ts';
+import { unwaivedSignatures } from '../judge/index.ts';
 import type { RunResult } from '../run/index.ts';
 import { formatDuration, type ScenarioError } from '../scenario/index.ts';
 import { firstFailures, isFinding, keyOfFailure, numberOf } from './first-failures.ts';
@@ -324,7 +325,8 @@ export class SeedLoop {
     if (reply.kind === 'bug') this.bug = reply;
     if (reply.kind !== 'ran') return found;
     const alone = reply.failures.map((each) => recordOf(each, request));
-    return alone.find((each) => keyOfFailure(each) === keyOfFailure(found)) ?? { ...found, needsOthers: true };
+    const smaller = alone.find((each) => keyOfFailure(each) === keyOfFailure(found)) ?? found;
+    return { ...smaller, signaturesAlone: unwaivedSignatures(reply.result) };
   }
 
   async #selfCheck(worker: number, ran: RunRecord, deadline: Deadline): Promise<void> {
@@ -390,7 +392,6 @@ function recordOf(found: ExplainedFailure, request: RunRequest): RecordedFailure
     jobIndex,
     seed: runLabel({ seed, syncPoint }),
     planned: failedFirst,
-    needsOthers: false,
   };
 }
 

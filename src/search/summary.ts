@@ -21,6 +21,7 @@ import { type Batch, batchOf, nameOfRun } from '../run/index.ts';
 import {
   extentOf,
   type FoundFailure,
+  factsOfRunAlone,
   isNewWith,
   type KnownEntry,
   knownEntriesOf,
@@ -171,7 +172,7 @@ function failuresOf(results: ExplorationResults, save: SaveFailure): readonly Fo
     const { failure, report, seed, planned } = recorded;
     const { signature, description } = failure.violation;
     const testCase = defined(results.testCases[first.testCase], 'the test case of a failure');
-    const extent = extentOf(results, first.testCase, isNewWith(signature));
+    const extent = { ...extentOf(results, first.testCase, isNewWith(signature)), ...factsOfRunAlone(first, results) };
     const file = { name: save(recordedFileName(recorded, testCase), failure), recorded };
     const number = numberOf(first, results.recorded);
     return { testCase, number, signature, faults: failure.faults, ...extent, description, report, seed, planned, file };

@@ -98,7 +98,6 @@ export function recordedAt(ran: RunRecord, acts?: readonly string[]): RecordedFa
     jobIndex,
     seed: result.seed,
     planned: result.planned,
-    needsOthers: false,
     report: result,
     failure: {
       format: 4,

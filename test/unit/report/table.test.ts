@@ -174,6 +174,14 @@ describe('the list of findings', () => {
     ]);
   });
 
+  it('names a finding that only the run of one situation has shown', () => {
+    const states = { 'pauses/db': 'lost' } as const;
+    const recorded = summaryOf(states).results.recorded.map((each) => ({ ...each, signaturesAlone: ['another bug'] }));
+    expect(textOf(states, [], { recorded })).toMatch(
+      /alone does not show it.*\n.*also shows: another bug\n.*tutti run chat.yaml --situation pauses\/db/,
+    );
+  });
+
   it('has one annotation for each signature', () => {
     expect(annotations(summaryOf({ ...calm, 'pauses/db': 'lost', 'pauses/api': 'lost' }), [], 'f')).toHaveLength(1);
   });

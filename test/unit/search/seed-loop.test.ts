@@ -147,7 +147,8 @@ describe('a seed loop', () => {
     const pool = new HeldPool();
     const shown: string[] = [];
     const loop = loopOn(pool, false, {
-      onShow: ({ planned, needsOthers }, _, number) => shown.push(`#${number} ${planned.join('')} ${needsOthers}`),
+      onShow: ({ planned, signaturesAlone }, _, number) =>
+        shown.push(`#${number} ${planned.join('')} ${signaturesAlone}`),
     });
     const jobs = ['ab', 'cd'].map((group, jobIndex): Job => {
       const request = { testCase: 0, jobIndex, seed: '1', deadline };
@@ -175,7 +176,7 @@ describe('a seed loop', () => {
     while (pool.open.length > 0) await pool.answer(0, reply);
     await done;
     expect(runs).toEqual(['cd', 'ab', 'b']);
-    expect(shown).toEqual(['#1 b false', '#2 ba true']);
+    expect(shown).toEqual(['#1 b ordered/alone', '#2 ba ordered/alone']);
     expect(loop.runs).toHaveLength(2);
   });
 
