@@ -17,9 +17,9 @@ it('a shrunk failure has a few clients even if the original has a hundred thousa
   const { related: _, ...overwritten } = failure.violation;
   const kind = {
     rule: 'all-or-nothing/undelivered',
+    signature: 'a client misses a message',
     kind: 'not-delivered',
     nodes: ['c1'],
-    role: 'client',
   } as const;
   const violation = { ...overwritten, ...kind, event: 5_000_000 };
   const small = shrink(prepared, { ...failure, schedule: scheduleOfSeed('1'), violation }) as Failure;
