@@ -53,9 +53,17 @@ export class Reconnects {
 
   /** Whether the client has reconnected or joined after the message was sent, or just before. */
   isAround({ sentIndex }: Trail, client: NodeId, untilIndex: number): boolean {
-    const indices = this.#indices.get(client) ?? [];
-    const last = indices[partitionPoint(indices, (index) => index < untilIndex) - 1];
+    const last = this.#lastBefore(client, untilIndex);
     return last !== undefined && this.#trails.timeOf(last) + catchUpUs > this.#trails.timeOf(sentIndex);
+  }
+
+  isBetween(client: NodeId, fromIndex: number, untilIndex: number): boolean {
+    return (this.#lastBefore(client, untilIndex) ?? -1) > fromIndex;
+  }
+
+  #lastBefore(client: NodeId, untilIndex: number): number | undefined {
+    const indices = this.#indices.get(client) ?? [];
+    return indices[partitionPoint(indices, (index) => index < untilIndex) - 1];
   }
 }
 

@@ -60,10 +60,12 @@ export function describeWay({ trails, reconnects }: Evidence, miss: Miss): strin
 }
 
 function signatureOfMiss({ trails, reconnects }: Evidence, { check }: Violation, miss: Miss): string | undefined {
-  const dropped = droppingRead(trails, miss);
-  if (dropped !== undefined) return `${trails.programOf(dropped.to)} reads a message, and does not deliver it`;
-  if (check !== 'undelivered') return undefined;
   const { trail, victim, untilIndex } = miss;
+  const dropped = droppingRead(trails, miss);
+  // A client may crash with a message in hand. It is then the catch-up that leaves the message out.
+  const isDropped = dropped !== undefined && !reconnects.isBetween(victim, dropped.readIndex, untilIndex);
+  if (isDropped) return `${trails.programOf(dropped.to)} reads a message, and does not deliver it`;
+  if (check !== 'undelivered') return undefined;
   if (trail.reports.some(({ node }) => node === victim)) return 'a message vanishes from the list of a client';
   if (trails.isUnreadable) return undefined;
   if (reconnects.isAround(trail, victim, untilIndex)) return 'a client that reconnects misses a message';

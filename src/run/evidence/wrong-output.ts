@@ -205,8 +205,11 @@ export function explainAlteration({ trails }: Evidence, violation: Violation, tr
   if (next !== undefined && !has(next, report.message)) return {};
   const node = next?.from ?? victim;
   const action = next === undefined ? 'read the original text' : 'is the first program that wrote the altered text';
+  // The last server may have framed the text so that no client can read it, as with a line break in an event stream.
+  const change =
+    next === undefined ? 'reads the original text of a message, and delivers another' : 'alters the text of a message';
   return {
-    signature: `${trails.programOf(node)} alters the text of a message`,
+    signature: `${trails.programOf(node)} ${change}`,
     describe: () => withFacts(violation.description, `${trails.nameOf(node)} ${action}`),
   };
 }

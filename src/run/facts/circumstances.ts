@@ -55,12 +55,10 @@ export class Circumstances {
     const { simulator, scenario } = this.#execution;
     const earlier = [...simulator.counters.firstEvents].filter(([, event]) => event <= shown.event);
     const hasWrongClocks = scenario.clocks.skewUs > 0 || scenario.clocks.driftPpm > 0;
-    const faults = [
-      ...earlier.map(([name]) => name),
-      ...(hasWrongClocks ? ['clock-skew'] : []),
-      ...(this.#followsAuditCrash(violation, shown) ? ['crash'] : []),
-    ];
-    return this.#classesIn({ startUs: 0, endUs: shown.atUs + 1, faults });
+    const faults = [...earlier.map(([name]) => name), ...(hasWrongClocks ? ['clock-skew'] : [])];
+    const classes = this.#classesIn({ startUs: 0, endUs: shown.atUs + 1, faults });
+    // The audit's crash mostly uncovers what another fault has done, so it counts only alone.
+    return classes.length === 0 && this.#followsAuditCrash(violation, shown) ? ['crashes'] : classes;
   }
 
   #periodAt(atUs: number): Period | undefined {

@@ -26,10 +26,10 @@ function runFeed(mistakes: object, keys: object = {}, env: object = {}): RunResu
   return run({ server, client }, { guarantees: { to: 'connected' }, ...keys });
 }
 
-function runChat(bugs: string, faults: readonly object[]): RunResult {
+function runChat(bugs: string, faults: readonly object[], keys: object = {}): RunResult {
   const server = { run: fixture('sabotage/server'), restart: '1s', files: { '/data/': '' }, env: { BUGS: bugs } };
   const client = { run: fixture('sabotage/client'), role: 'client', count: 3, after: ['server'] };
-  return run({ server, client }, { faults });
+  return run({ server, client }, { faults, ...keys });
 }
 
 const findingsOf = ({ violations }: RunResult) =>
@@ -106,6 +106,21 @@ describe('a later situation', () => {
     ]);
     expect(findingsOf(result)).toEqual(['a: not-delivered disconnects', 'b: lost deploys']);
   });
+});
+
+it("the audit's crash gives a finding its class only if no other fault has one", () => {
+  const keys = { situations: [], operations: [], workload: { broadcasts: 2 }, audit: { crash: true } };
+  const classesWith = (faults: readonly object[]) => runChat('stores-upper-case', faults, keys).violations[0]?.faults;
+  expect(classesWith([])).toEqual(['crashes']);
+  expect(classesWith([{ at: '0s', disconnect: 'c2', for: '1s' }])).toEqual(['disconnects']);
+});
+
+it('a client that crashes with a message in hand has not dropped it', () => {
+  const faults = [
+    { in: 'a', at: '2s', 'slow-handler': 'c2', for: '2s' },
+    { in: 'a', at: '3500ms', crash: 'c2', restart: '1s' },
+  ];
+  expect(runChat('has-no-history', faults).violations[0]?.signature).toBe('a client that reconnects misses a message');
 });
 
 it('a message without a sync belongs to the power loss that took it, and not to its own situation', () => {

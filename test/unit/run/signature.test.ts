@@ -277,8 +277,8 @@ describe('a wrong order names the first program whose output has it', () => {
 
 it.each([
   ['server alters the text of a message', ['c1-1 SOME words']],
-  ['client alters the text of a message', ['c1-1 some words']],
-  ['client alters the text of a message', ['c1-1 so', 'me words']],
+  ['client reads the original text of a message, and delivers another', ['c1-1 some words']],
+  ['client reads the original text of a message, and delivers another', ['c1-1 so', 'me words']],
   [undefined, ['c1-1 in an unknown encoding']],
 ])('an alteration has the signature: %s', (signature, writes) => {
   const altered = report(c2, 'delivered', 'general', 0, makeMessage('c1-1', 'SOME words'));
