@@ -40,8 +40,6 @@ type Events = Observations & EnvironmentEvents;
 export class Checker implements Events {
   /** Whether a violation was found that ends the run. */
   isDecided = false;
-  /** The same, or a program has crashed for good. The system then owes no progress. */
-  isBroken = false;
   /** Whether damage beyond the fault budget explains that something is late or missing. Such a finding is dropped. */
   isBeyondBudget: (finding: Pick<Finding, 'nodes' | 'room'>) => boolean = () => false;
   /** Checks that are not possible because the protocol reports too little: "persisted: …". */
@@ -54,6 +52,8 @@ export class Checker implements Events {
   readonly #facts: RunFacts;
   readonly #outlastsCrashes: boolean;
   readonly #violations = new ViolationLog();
+  /** The first violation of each node that no check of messages has found. */
+  readonly #failures = new Map<NodeId | undefined, Violation>();
   readonly #listeners: Property[] = [];
   /** One for each forwarded event. Most listeners ignore most events, so each event keeps its own list. */
   readonly #subscriptions: ((listener: Property) => void)[] = [];
@@ -82,9 +82,14 @@ export class Checker implements Events {
     for (const factory of properties) this.addObserver(this.#createProperty(factory, cluster));
   }
 
+  /** The first broken invariant or fatal error. From then on, the system owes no progress. */
+  get breakage(): Violation | undefined {
+    return [...this.#failures.values()].find((failure) => !this.#isOfBystander(failure));
+  }
+
   /** Missing messages do not count here. */
   get hasViolation(): boolean {
-    return this.isBroken || this.messages.hasViolation;
+    return this.#failures.size > 0 || this.messages.hasViolation;
   }
 
   /** The violations of invariants, of the contract and of the protocol's properties: the first few of each check. */
@@ -126,7 +131,10 @@ export class Checker implements Events {
       groupOfMessage,
     );
     const violations = this.#violations
-      .findingsWith(findings.map((finding) => this.#violationOf(finding)))
+      .findingsWith(
+        findings.map((finding) => this.#violationOf(finding)),
+        (failure) => !this.#isOfBystander(failure),
+      )
       .map((violation) => (this.#isAboutProbes(violation) ? { ...violation, isAboutProbes: true } : violation));
     const violated = { ...counts.violated };
     for (const { kind, affectedMessageIds } of violations) {
@@ -291,9 +299,20 @@ export class Checker implements Events {
   }
 
   #report(violation: Omit<Violation, 'event' | 'atUs'>, origin: Origin): void {
-    this.isBroken = true;
+    const found = { ...violation, ...this.#now() };
+    if (!this.#failures.has(found.nodes[0])) this.#failures.set(found.nodes[0], found);
     this.isDecided ||= !(this.#outlastsCrashes && violation.check === 'threw');
-    this.#violations.add({ ...violation, ...this.#now() }, origin);
+    this.#violations.add(found, origin);
+  }
+
+  /** Whether it is the crash of a program that no client has needed, such as a job that reports metrics. */
+  #isOfBystander({ check, nodes: [node] }: Violation): boolean {
+    const isCrash = this.#outlastsCrashes && check === 'threw';
+    if (!isCrash || node === undefined || this.messages.deliveryCount === 0) return false;
+    const clients = this.#facts.nodes.flatMap((each) => (each?.role === 'client' ? each.id : []));
+    const needs = (client: NodeId) =>
+      client === node || this.messages.faults.dependsOn({ node: client, isClient: true }, node);
+    return !clients.some(needs);
   }
 
   #now(): Pick<Violation, 'event' | 'atUs'> {

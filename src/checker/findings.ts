@@ -45,7 +45,10 @@ export class ViolationLog {
   }
 
   /** In order of events. The first finding lists the properties of the violations that are left out. */
-  findingsWith(ofMessages: readonly Violation[]): readonly Violation[] {
+  findingsWith(
+    ofMessages: readonly Violation[],
+    explainsStalls: (own: Violation) => boolean = () => true,
+  ): readonly Violation[] {
     const of = (wanted: Origin) =>
       this.#entries.flatMap(({ violation, origin }) => (origin === wanted ? [violation] : []));
     const firstOf = (origin: Origin) =>
@@ -53,11 +56,12 @@ export class ViolationLog {
         .slice(0, 1)
         .map((first) => this.#withAffected(first));
     const own = of('own');
+    const causesOfStalls = own.filter(explainsStalls);
     const safety = firstOf('safety');
     const isStalled = ({ kind }: Violation) => kind === 'stuck' || kind === 'late';
     const isRootCause = (finding: Violation) =>
       !safety.some((root) => explains(root, finding)) &&
-      !(isStalled(finding) && own.some((each) => byMoment(each, finding) <= 0));
+      !(isStalled(finding) && causesOfStalls.some((each) => byMoment(each, finding) <= 0));
     const causes = [...safety, ...own, ...ofMessages.filter(isRootCause)].sort(byMoment);
     const [first, ...others] = causes.length > 0 ? causes : firstOf('symptom');
     if (first === undefined) return [];

@@ -71,6 +71,8 @@ function doubtsOf(runs: readonly BatchRun[], nameRuns: NameRuns): readonly OpenQ
 function coverageGapsOf(all: readonly BatchRun[], { unit }: BatchOptions): readonly OpenQuestion[] {
   // A run that was halted might have met each expectation later.
   const runs = all.filter((run) => !isCutShort(run));
+  const isKnown = ({ waiver }: JudgedFinding) => waiver?.by === 'known';
+  if (runs.length === 0 && all.every(({ findings }) => findings.some(isKnown))) return [alwaysHalted];
   const keyOf = ({ kind, name, wanted, ofPpm }: UnmetExpectation) =>
     kind === 'at-least' ? `${kind} ${name} ${wanted} ${ofPpm}` : `${kind} ${name}`;
   const unmet = groupsOf(runs, (run) => run.unmet, keyOf).flatMap(({ first, runs: lacking }) => {
@@ -83,6 +85,12 @@ function coverageGapsOf(all: readonly BatchRun[], { unit }: BatchOptions): reado
   const withoutEffect = runs.flatMap(({ questions }) => questions.find(({ kind }) => kind === 'no-effect') ?? []);
   return withoutEffect.length === runs.length ? [...withoutEffect.slice(0, 1), ...unmet] : unmet;
 }
+
+const alwaysHalted: OpenQuestion = {
+  kind: 'no-effect',
+  reason: 'a known finding has ended each run before its audit',
+  remedy: 'fix that finding, or leave out the faults that cause it',
+};
 
 function tooFewRuns(atLeast: UnmetExpectation, metCount: number, runCount: number, unit: BatchDimension) {
   // With one run per sync, the added power loss may prevent the expected fault, so one run is enough.

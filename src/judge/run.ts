@@ -86,6 +86,8 @@ export function knownWaiver(known: readonly KnownFinding[], { signature, faults 
   return entry < 0 ? null : { by: 'known', entry };
 }
 
+const classesFromMildest = ['clocks', ...faultClasses.filter((faultClass) => faultClass !== 'clocks')] as const;
+
 /**
  * The `faults` of an entry that accepts all these findings. A finding under several classes adds a class only if no
  * other finding has one of them, and then the harshest.
@@ -93,7 +95,7 @@ export function knownWaiver(known: readonly KnownFinding[], { signature, faults 
 export function acceptedFaultsOf(findings: readonly Pick<FindingIdentity, 'faults'>[]): AcceptedFaults {
   const accepted = new Set<string>();
   for (const { faults } of findings.toSorted((one, other) => one.faults.length - other.faults.length)) {
-    const harshest = faultClasses.findLast((faultClass) => faults.includes(faultClass));
+    const harshest = classesFromMildest.findLast((faultClass) => faults.includes(faultClass));
     if (harshest === undefined) return 'any';
     if (!faults.some((faultClass) => accepted.has(faultClass))) accepted.add(harshest);
   }

@@ -92,11 +92,17 @@ export function struckText(found: FoundFailure): string {
 
 function extentText({ situations, seeds }: Extent, { hasChaos }: TestCase): string {
   const counts = [
-    ...(situations.length === 0 ? [] : [pluralize(situations.length, 'situation')]),
+    ...(situations.length === 0 ? [] : [`${pluralize(situations.length, 'situation')} (${firstNames(situations)})`]),
     ...(seeds.length === 0 ? [] : [pluralize(seeds.length, hasChaos ? 'random run' : 'run')]),
   ];
   // The first run of a plan may be made again with other senders, and then decides no situation.
   return `in ${counts.join(' and ') || 'the first run'}`;
+}
+
+const maxNames = 2;
+
+function firstNames(names: readonly string[]): string {
+  return [...names.slice(0, maxNames), ...(names.length > maxNames ? ['…'] : [])].join(', ');
 }
 
 function knownText(entry: KnownEntry, colors: Colors): string {

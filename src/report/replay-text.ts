@@ -161,7 +161,7 @@ function weakLines({ variations, failure, verdict }: Replay): string[] {
 
 function knownLines({ isKnown, verdict }: Replay): string[] {
   if (!isKnown) return [];
-  if (verdict === 'held') return ['the entry for the recorded finding can go: remove it from `known` in the scenario'];
+  if (verdict === 'held') return ['its entry in `known` can go once a whole search calls it stale'];
   return ['the recorded finding is known, so it fails no search; a replay still reports it'];
 }
 

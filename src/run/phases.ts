@@ -400,7 +400,7 @@ export class RunPhases {
   /** A system that is damaged, or still owes something, may retry for ever. */
   get #mustBecomeQuiescent(): boolean {
     const { simulator, checker, replicas } = this.#options;
-    if (checker.isBroken) return false;
+    if (checker.breakage !== undefined) return false;
     const isDamaged = replicas?.budget.isExceeded || simulator.nodes.some((node) => node?.retired);
     const hasMissingMessages = checker.messages.hasWriteOffs || checker.history.pendingFinding() !== undefined;
     const isBehind = this.#hasTimedOut || hasMissingMessages;

@@ -72,7 +72,9 @@ function outcomesOf(names: readonly string[], { result, why }: Attempt, context:
     return { outcomes: names.map((name) => withoutFigures(name, judgement)), again: [] };
   }
   const begun = result.situations.map(({ name }) => name);
-  if (begun.length === 0 && isCutShort(result)) {
+  // A run with a single situation may list none.
+  const hasStarted = begun.length > 0 || (names.length === 1 && result.broadcasts > 0);
+  if (!hasStarted && isCutShort(result)) {
     // A system that fails at its start would do so in each further run.
     return { outcomes: [withoutFigures(itemAt(names, 0), merge(result, { questions: [notStarted] }))], again: [] };
   }

@@ -34,7 +34,7 @@ export function runChat(traits: string, keys: object = {}): RunResult {
 
 /** The kinds of findings, or else the verdict. */
 export function outcomeOf({ violations, verdict }: RunResult): string {
-  return violations.map(({ kind, description }) => kind ?? description).join(', ') || verdict;
+  return [...new Set(violations.map(({ kind, description }) => kind ?? description))].join(', ') || verdict;
 }
 
 export const offline = { faults: [{ at: '450ms', disconnect: 'c2', for: '400ms' }] };

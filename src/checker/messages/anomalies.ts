@@ -34,6 +34,9 @@ export const causesOfKinds: Readonly<Partial<Record<FindingKind, readonly Findin
   stuck: ['lost', 'not-delivered', 'unexpected'],
 };
 
+/** A large room has a duplicate for each member. */
+const maxLaterDuplicates = 8;
+
 export class Anomalies {
   /** Whether counting has stopped before the end. */
   isLowerBound = false;
@@ -42,9 +45,12 @@ export class Anomalies {
   readonly #violated = new Map<FindingKind, Map<MessageId, Anomaly>>();
   readonly #excused = new Map<FindingKind, Map<ExcuseReason, Set<MessageId>>>();
   readonly #dropped = new Set<Anomaly>();
+  /** By message, its duplicates after the first. Another bug may have caused them. */
+  readonly #laterDuplicates: Map<MessageId, readonly Anomaly[]>;
 
   /** Starts as a copy of `earlier`. */
   constructor(earlier?: Anomalies) {
+    this.#laterDuplicates = new Map(earlier === undefined ? [] : earlier.#laterDuplicates);
     if (earlier === undefined) return;
     for (const check of earlier.failedChecks) this.failedChecks.add(check);
     for (const [kind, anomalies] of earlier.#violated) this.#violated.set(kind, new Map(anomalies));
@@ -61,6 +67,12 @@ export class Anomalies {
     const known = getOrCreate(this.#violated, messageChecks[anomaly.check].kind, () => new Map<MessageId, Anomaly>());
     const earlier = known.get(anomaly.message.id);
     if (earlier === undefined || byEvent(anomaly, earlier) < 0) known.set(anomaly.message.id, anomaly);
+    else if (anomaly.check === 'delivered-twice') this.#addLaterDuplicate(anomaly);
+  }
+
+  #addLaterDuplicate(anomaly: Anomaly): void {
+    const later = this.#laterDuplicates.get(anomaly.message.id) ?? [];
+    if (later.length < maxLaterDuplicates) this.#laterDuplicates.set(anomaly.message.id, [...later, anomaly]);
   }
 
   /** Counts an anomaly that is no finding. */
@@ -110,7 +122,8 @@ export class Anomalies {
     const groups = new Map<string, Anomaly[]>();
     for (const kind of this.#violated.keys()) {
       const causes = this.#causesOf(kind).filter((anomaly) => !this.#dropped.has(anomaly));
-      for (const anomaly of causes.sort((a, b) => probesLast(a, b) || byEvent(a, b))) {
+      const later = kind === 'duplicated' && groupOf !== undefined ? [...this.#laterDuplicates.values()].flat() : [];
+      for (const anomaly of [...causes, ...later].sort((a, b) => probesLast(a, b) || byEvent(a, b))) {
         const key = groupOf === undefined ? kind : `${kind} ${groupOf(findingOf([anomaly]))}`;
         getOrCreate(groups, key, () => []).push(anomaly);
       }
@@ -164,7 +177,7 @@ function findingOf(anomalies: readonly Anomaly[]): MessageFinding {
     nodes: [...new Set(nodes)].filter((node) => node !== undefined),
     messageId: message.id,
     ...(related !== undefined && { related: related.id }),
-    affectedMessageIds: anomalies.map((each) => each.message.id),
+    affectedMessageIds: [...new Set(anomalies.map((each) => each.message.id))],
   };
 }
 

@@ -1,6 +1,8 @@
 /** `tutti accept`: writes the findings of failure files into the `known` section of their scenarios. */
+
 import { realpathSync } from 'node:fs';
 import { escapeControls } from '../../base/escape.ts';
+import { itemAt } from '../../base/lists.ts';
 import type { Failure } from '../../failures/failure.ts';
 import { findScenarioFile, readFailure } from '../../failures/file.ts';
 import { readText } from '../../files/read.ts';
@@ -44,8 +46,7 @@ function acceptFailures(
   /** By real path. */
   const editedTexts = new Map<string, string>();
   const lines: string[] = [];
-  for (const file of files) {
-    const failure = readAcceptable(file);
+  for (const { file, failure } of withoutAllowedExits(files.map((file) => ({ file, failure: readAcceptable(file) })))) {
     const scenarioFile = writableScenarioOf(failure, file);
     const path = realpathSync(scenarioFile);
     const entry = { finding: failure.violation.signature, faults: failure.faults, reason: reason.trim() };
@@ -64,6 +65,17 @@ function isOneLine(text: string): boolean {
   return text.trim() !== '' && !hasControls;
 }
 
+/** A search writes their files beside those of its findings. @throws InputError if there are no others. */
+function withoutAllowedExits(all: readonly { readonly file: string; readonly failure: Failure }[]) {
+  const findings = all.filter(({ failure }) => !isAllowedExit(failure.violation));
+  if (findings.length > 0) return findings;
+  throw InputError.of(
+    itemAt(all, 0).file,
+    'is an exit that a fault allows, so it fails no search',
+    'leave this file out',
+  );
+}
+
 /** @throws InputError unless an entry of `known` can waive the file's finding. */
 function readAcceptable(file: string): Failure {
   const failure = readFailure(readText(file), file);
@@ -72,8 +84,6 @@ function readAcceptable(file: string): Failure {
     const remedy = 'to live with its bug again, delete the regression, and accept the failure of a new search';
     throw InputError.of(file, 'is a regression, and no known finding excuses a regression', remedy);
   }
-  if (isAllowedExit(failure.violation))
-    throw InputError.of(file, 'is an exit that a fault allows, so it fails no search', 'leave this file out');
   if (!isOneLine(failure.violation.signature))
     throw InputError.of(file, 'the signature is not one line of text', 'use the file as tutti wrote it');
   return failure;

@@ -66,7 +66,10 @@ export class Disks {
   /** Undefined if neither the disks nor the trace can tell. */
   fateOf(id: MessageId): DiskFate | undefined {
     const stored = this.#findStored().get(id);
-    if (stored !== undefined) return { state: 'stored', ...stored };
+    const isTraced = this.#hasDataLoss && this.#isTraceComplete;
+    // The id of a torn message may still be in its file.
+    if (stored !== undefined)
+      return (isTraced ? this.#followFiles().torn.get(id) : undefined) ?? { state: 'stored', ...stored };
     if (!this.#isTraceComplete) return undefined;
     const { fates, isReadable } = this.#followFiles();
     const fate = fates.get(id);
@@ -100,7 +103,10 @@ class DiskHistory {
   /** For each message that was ever written: its fate, provided that no disk has it at the end. */
   readonly fates = new Map<MessageId, DiskFate>();
   readonly lastCopyLosses = new Map<MessageId, PowerLoss>();
+  /** The messages that were written only once, and whose end a power loss has taken. */
+  readonly torn = new Map<MessageId, PowerLoss>();
   readonly isReadable: boolean;
+  readonly #rewritten = new Set<MessageId>();
   readonly #idsIn: (bytes: Uint8Array) => readonly MessageId[];
   readonly #files = new Map<NodeId, Map<string, FileState>>();
 
@@ -169,6 +175,8 @@ class DiskHistory {
         if (this.fates.has(id)) each.messages.delete(id);
         else each.damage = undefined;
       }
+      if (this.fates.has(id)) this.#rewritten.add(id);
+      this.torn.delete(id);
       state.messages.set(id, endOffset);
       this.fates.set(id, { state: 'removed', ...place });
     }
@@ -191,6 +199,10 @@ class DiskHistory {
       if (kept.has(id)) continue;
       state.messages.delete(id);
       this.#lose(id, { ...loss, isDirect: true });
+    }
+    for (const [id, endOffset] of state.messages) {
+      const hasLostEnd = ranges.some(({ offset, before }) => offset < endOffset && endOffset <= offset + before.length);
+      if (hasLostEnd && !this.#rewritten.has(id)) this.torn.set(id, { ...loss, isDirect: true });
     }
     state.damage = { ...loss, isDirect: false };
     state.weakness = undefined;

@@ -38,8 +38,7 @@ export function findingsOf(execution: Execution): ExecutionFindings {
   const ownExits = exits.filter((exit) => !failures.some((failure) => explainsExit(failure, exit, execution)));
   const unnamedExits = ownExits.filter((exit) => !stuck.some((each) => namesExit(each, exit)));
   // After a broken invariant or a fatal error, a system owes no progress.
-  const brokenUs =
-    checker.isBroken && ofChecker.length > 0 ? itemAt(checker.violations, 0).atUs : Number.POSITIVE_INFINITY;
+  const brokenUs = (ofChecker.length > 0 ? checker.breakage?.atUs : undefined) ?? Number.POSITIVE_INFINITY;
   const isOwed = ({ atUs }: RunViolation) => atUs < brokenUs;
   const consequences = stuck.filter((each) => !isOwed(each)).map(({ property }) => property);
   const violations = [...withConsequences(ofChecker, consequences), ...unnamedExits, ...stuck.filter(isOwed)];

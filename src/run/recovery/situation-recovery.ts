@@ -90,7 +90,7 @@ export class SituationRecovery {
     const { nemesis, checker, stranded, heal } = this.#options;
     this.#observe();
     if (nemesis.hasActiveFaults) return 'waiting';
-    if (checker.isBroken) return 'given-up';
+    if (checker.breakage !== undefined) return 'given-up';
     if (this.#isBusy) {
       this.#silence.restart();
       return this.#isStalled ? 'given-up' : 'waiting';

@@ -1,5 +1,5 @@
 /** A run goes on after a finding, and has one finding for each situation and signature. */
-import { resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { type RunResult, simulate } from '../../../src/api/index.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
@@ -121,6 +121,26 @@ it('a client that crashes with a message in hand has not dropped it', () => {
     { in: 'a', at: '3500ms', crash: 'c2', restart: '1s' },
   ];
   expect(runChat('has-no-history', faults).violations[0]?.signature).toBe('a client that reconnects misses a message');
+});
+
+it('a duplicate hides no other bug that repeats the same message', () => {
+  const { violations } = runChat('repeats-for-c1 repeats-after-restart', [{ in: 'b', at: '0s', deploy: 'server' }]);
+  expect(violations.map(({ signature }) => signature)).toEqual(
+    expect.arrayContaining([
+      'a client gets a message twice on one connection',
+      'a client gets a message again on another connection',
+    ]),
+  );
+});
+
+it('the crash of a program that no client needs hides no deadlock', () => {
+  const job = {
+    run: join(temporaryFolder({ 'job.mjs': "setTimeout(() => { throw new Error('no metrics'); }, 2000);" }), 'job.mjs'),
+  };
+  const server = { run: fixture('sabotage/server'), files: { '/data/': '' }, env: { BUGS: 'hangs-after-restart' } };
+  const client = { run: fixture('sabotage/client'), role: 'client', count: 2, after: ['server'] };
+  const result = run({ server, client, job }, { faults: [{ in: 'b', at: '0s', crash: 'server', restart: '1s' }] });
+  expect(findingsOf(result)).toEqual(['a: exit', 'b: stuck crashes']);
 });
 
 it('a message without a sync belongs to the power loss that took it, and not to its own situation', () => {

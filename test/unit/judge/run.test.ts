@@ -1,11 +1,18 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { exitCodeOf } from '../../../src/judge/exit-codes.ts';
-import { type Judgement, merge, questionKinds, waive } from '../../../src/judge/index.ts';
-import type { RunResult } from '../../../src/run/index.ts';
+import { acceptedFaultsOf, type Judgement, merge, questionKinds, waive } from '../../../src/judge/index.ts';
+import { batchOf, type RunResult } from '../../../src/run/index.ts';
 import type { RunViolation } from '../../../src/run/result.ts';
 import { expectSchema } from '../../../src/scenario/expect.ts';
-import { identityOf, resultWith, undecidedFor, withoutDeliveries } from '../../support/results.ts';
+import {
+  identityOf,
+  resultWith,
+  scenarioWith,
+  stuckFor,
+  undecidedFor,
+  withoutDeliveries,
+} from '../../support/results.ts';
 
 describe('merge', () => {
   const finding = fc
@@ -111,4 +118,16 @@ it.each<[string, unknown, Partial<RunResult>, number]>([
   const result = resultWith(facts, expectSchema.parse(written));
   expect(exitCodeOf(result)).toBe(exitCode);
   for (const { reason, remedy } of result.questions) expect(reason && remedy).not.toBe('');
+});
+
+it('accepts the harshest class of a finding, unless another finding has one of its classes alone', () => {
+  expect(acceptedFaultsOf([{ faults: ['power-loss', 'clocks'] }])).toEqual(['power-loss']);
+  expect(acceptedFaultsOf([{ faults: ['network', 'crashes'] }, { faults: ['network'] }])).toEqual(['network']);
+  expect(acceptedFaultsOf([{ faults: ['network'] }, { faults: [] }])).toBe('any');
+});
+
+it('a known finding that halts each run is no pass', () => {
+  const halted = waive(resultWith(stuckFor('no answer')), () => ({ by: 'known', entry: 0 }));
+  const verdictOf = (...runs: RunResult[]) => batchOf(scenarioWith({ kind: 'held' }), runs).verdict;
+  expect([verdictOf(halted, halted), verdictOf(halted, resultWith())]).toEqual(['unknown', 'held']);
 });

@@ -169,7 +169,7 @@ describe('the list of findings', () => {
       'in 3 random runs, under crashes, power-loss',
       'FILE',
       '#1  duplicated/x',
-      'in 2 situations, and needs no fault',
+      'in 2 situations (restarts/client, pauses/db), and needs no fault',
       'FILE',
     ]);
   });

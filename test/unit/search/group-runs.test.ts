@@ -122,6 +122,11 @@ it('a system that fails at its start gets no second run, and no waiver makes tha
   });
 });
 
+it('a system that dies in a run with one unlisted situation has started', async () => {
+  const { states } = await decide('a', { a: { ...stuckFor('no answer'), situations: [] } }, { known: 'stuck' });
+  expect(states).toEqual({ a: 'held: known: stuck' });
+});
+
 it('a run without a result decides nothing', async () => {
   const { states } = await decide('ab', { ab: 'timeout' });
   expect(states).toEqual({ a: 'unknown: no-result', b: 'unknown: no-result' });

@@ -56,7 +56,6 @@ it.each([' ', 'a\nb', 'a\u001b[2J'])('rejects the reason %j', async (reason) => 
 
 it.each<[string, Partial<Failure>]>([
   ['is a regression', { expect: 'held' }],
-  ['is an exit that a fault allows', { violation: { ...found.violation, property: allowedExitProperty } }],
   ['is not one line', withSignature('a\nprograms: {}')],
   ['is not one line', withSignature('a\u202eb')],
   ['is no file of your project', { scenarioFile: 'gone.yaml' }],
@@ -67,6 +66,13 @@ it.each<[string, Partial<Failure>]>([
   const { accept, text } = project({}, change);
   expect(await accept()).toMatchObject({ code: 2, err: expect.stringContaining(message) });
   expect(text()).toBe(scenario);
+});
+
+it('skips the file of an allowed exit, unless it is the only one', async () => {
+  const exit = { violation: { ...found.violation, signature: 'an exit', property: allowedExitProperty } };
+  const { accept, text } = project({}, exit);
+  expect([(await accept()).code, text().includes('an exit')]).toEqual([0, false]);
+  expect(await project(exit).accept()).toMatchObject({ code: 2, err: expect.stringContaining('a fault allows') });
 });
 
 it('writes no file outside the project, also through a link', async () => {
