@@ -201,7 +201,9 @@ class DiskHistory {
       this.#lose(id, { ...loss, isDirect: true });
     }
     for (const [id, endOffset] of state.messages) {
-      const hasLostEnd = ranges.some(({ offset, before }) => offset < endOffset && endOffset <= offset + before.length);
+      const hasLostEnd = ranges.some(
+        ({ offset, before, after }) => before[endOffset - 1 - offset] !== after[endOffset - 1 - offset],
+      );
       if (hasLostEnd && !this.#rewritten.has(id)) this.torn.set(id, { ...loss, isDirect: true });
     }
     state.damage = { ...loss, isDirect: false };

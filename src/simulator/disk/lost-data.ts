@@ -29,6 +29,6 @@ function changedRanges(before: SparseBytes, after: SparseBytes, sectorBytes: num
   }
   return ranges.map(({ from, to }) => {
     const read = (bytes: SparseBytes) => bytes.read(from * sectorBytes, (to - from) * sectorBytes);
-    return { before: read(before), after: read(after) };
+    return { offset: from * sectorBytes, before: read(before), after: read(after) };
   });
 }

@@ -117,7 +117,7 @@ export interface LostData {
   /** The name is gone, or refers to an older file again: its directory was not synced. */
   readonly isNameLost: boolean;
   /** The parts that differ, as a process would read them. `after` may be shorter. */
-  readonly ranges: readonly { readonly before: Uint8Array; readonly after: Uint8Array }[];
+  readonly ranges: readonly { readonly offset: number; readonly before: Uint8Array; readonly after: Uint8Array }[];
 }
 
 /** Why a program ends, other than by an injected crash. */
