@@ -5,9 +5,7 @@ import { type RunResult, type ScenarioData, simulate } from '../../src/api/index
 import { prepareScenario } from '../../src/api/inputs.ts';
 import { Deadline } from '../../src/harness/deadline.ts';
 import { nameOfRun } from '../../src/run/index.ts';
-import { classOfFault } from '../../src/scenario/fault-catalogue.ts';
 import { defaultOptions, explore } from '../../src/search/explore.ts';
-import type { RecordedFailure } from '../../src/search/results.ts';
 import type { Bug } from './catalogue.ts';
 
 export interface Find {
@@ -30,7 +28,7 @@ function usedSeconds(): number {
   return own + (Number(fields[13]) + Number(fields[14])) / 100;
 }
 
-/** Undefined if the time ends first. A finding counts when the search reports it, so after its situation has run alone. */
+/** Undefined if the time ends first. */
 export async function search(bug: Bug, firstSeed: number, maxSeconds: number): Promise<Find | undefined> {
   const log = (text: string) => console.error(`${bug.name}: ${text}`);
   let startSeconds = usedSeconds();
@@ -51,11 +49,8 @@ export async function search(bug: Bug, firstSeed: number, maxSeconds: number): P
   const listener = {
     onRun({ result }: { readonly result: RunResult }) {
       runs.push(result);
-      if (result.planned.length <= 1) examine(result);
+      examine(result);
       if (usedSeconds() - startSeconds > maxSeconds) deadline.interrupt();
-    },
-    onFailure({ planned, failure }: RecordedFailure) {
-      if (planned.length > 1) examine(runs.findLast(({ digest }) => digest === failure.digest) ?? runs.at(-1)!);
     },
   };
   const options = {
@@ -79,10 +74,12 @@ export async function search(bug: Bug, firstSeed: number, maxSeconds: number): P
 /** The findings that the bug can cause, and that go away with its fix. */
 function findingsOf(bug: Bug, run: RunResult): readonly string[] {
   const { kinds, only, needs, fixed } = bug;
-  const classes = Array.from(run.faults.keys(), classOfFault).filter((name) => name !== undefined);
-  if (only !== undefined && !classes.every((name) => only.includes(name))) return [];
-  if (needs !== undefined && !classes.some((name) => needs.includes(name))) return [];
-  const possible = kindsOf(run).filter((kind) => kinds?.some((each) => each === kind) ?? true);
+  const fitsFaults = ({ faults }: RunResult['violations'][number]) => {
+    const hasOnlyThose = only === undefined || faults.every((name) => only.includes(name));
+    return hasOnlyThose && (needs === undefined || faults.some((name) => needs.includes(name)));
+  };
+  const fitting = kindsOf({ violations: run.violations.filter(fitsFaults) });
+  const possible = fitting.filter((kind) => kinds?.some((each) => each === kind) ?? true);
   if (fixed === undefined || possible.length === 0) return possible;
   const remaining = kindsWith(folderOf(bug), fixed, run.generatedScenario!, run.seed);
   return possible.filter((kind) => !remaining.includes(kind));
@@ -100,6 +97,6 @@ function kindsWith(folder: string, set: readonly string[], generated: ScenarioDa
   }
 }
 
-function kindsOf({ violations }: RunResult): readonly string[] {
-  return violations.map(({ kind, property }) => kind ?? property);
+function kindsOf({ violations }: Pick<RunResult, 'violations'>): readonly string[] {
+  return [...new Set(violations.map(({ kind, property }) => kind ?? property))];
 }
