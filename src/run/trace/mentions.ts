@@ -107,7 +107,7 @@ class IdSearch {
         const certain = encoded.slice(characters, Math.floor(((bytes + prefix.length) * 8) / 6));
         return certain.replaceAll('-', '[+-]').replaceAll('_', '[/_]');
       });
-      return new RegExp(`(?=${starts.join('|')})`, 'g');
+      return new RegExp(starts.join('|'), 'g');
     });
     this.#windowCharacters = 2 * ids.reduce((longest, id) => Math.max(longest, id.length), 0) + 8;
   }
@@ -129,7 +129,7 @@ class IdSearch {
 
   #inBase64(text: string): readonly Occurrence[] {
     return alignments.flatMap(({ bytes, characters }, nth) =>
-      [...text.matchAll(itemAt(this.#base64Starts, nth))].flatMap(({ index }) => {
+      indicesOfMatches(text, itemAt(this.#base64Starts, nth)).flatMap((index) => {
         const offset = index - characters;
         const [encoded = ''] = /^[\w+/-]*/.exec(text.slice(offset, offset + this.#windowCharacters)) ?? [];
         const decoded = Buffer.from(encoded, 'base64').toString('latin1', bytes);
@@ -138,6 +138,17 @@ class IdSearch {
       }),
     );
   }
+}
+
+/** Matches may overlap. A lookahead would find them too, but tests each position of the text. */
+function indicesOfMatches(text: string, pattern: RegExp): readonly number[] {
+  const indices: number[] = [];
+  pattern.lastIndex = 0;
+  for (let match = pattern.exec(text); match !== null; match = pattern.exec(text)) {
+    indices.push(match.index);
+    pattern.lastIndex = match.index + 1;
+  }
+  return indices;
 }
 
 /**
