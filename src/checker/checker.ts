@@ -22,7 +22,7 @@ import { Cluster } from './cluster/cluster.ts';
 import { type Origin, type RunFindings, ViolationLog } from './findings.ts';
 import { invariants } from './invariants/index.ts';
 import type { Invariant } from './invariants/invariant.ts';
-import type { GroupOf, MessageFinding } from './messages/findings.ts';
+import type { Grouping, MessageFinding } from './messages/findings.ts';
 import type { MessageChecker } from './messages/message-checker.ts';
 import type { RunFacts } from './run-facts.ts';
 import { RunFaults } from './run-faults.ts';
@@ -121,14 +121,15 @@ export class Checker implements Events {
 
   /**
    * The result of a run that has ended. `isFinished`: the run has waited long enough for all pending messages. Without
-   * `groupOf`, the messages of each kind give one finding.
+   * `grouping`, the messages of each kind give one finding.
    */
-  findings(isFinished: boolean, groupOf?: GroupOf<Violation>): RunFindings {
-    const groupOfMessage = groupOf && ((finding: MessageFinding) => groupOf(this.#violationOf(finding)));
+  findings(isFinished: boolean, grouping?: Grouping<Violation>): RunFindings {
+    const ofMessages =
+      grouping && ((singles: readonly MessageFinding[]) => grouping(singles.map((each) => this.#violationOf(each))));
     const { findings, counts, persistence, ...others } = this.messages.findings(
       isFinished,
       this.violations,
-      groupOfMessage,
+      ofMessages,
     );
     const violations = this.#violations
       .findingsWith(

@@ -4,10 +4,12 @@
  *
  * Each check has a phrase. For programs, `evidence/` replaces it by a more exact one, and adds facts to the headline.
  */
+
 import type { MessageCheck } from '../checker/index.ts';
 import type { ContractViolation, MessageId, NodeId, Violation } from '../contract/index.ts';
 import { allowedExitProperty } from '../simulator/diagnosis.ts';
 import type { Simulator } from '../simulator/index.ts';
+import { followUpsOf } from './evidence/cursors.ts';
 import type { DiskFate, StoredFile } from './evidence/disks.ts';
 import { Evidence, type Explanation } from './evidence/explanation.ts';
 import { explainByLoss, explainMissing } from './evidence/missing.ts';
@@ -105,6 +107,16 @@ function explain(violation: Violation, execution: Execution): Explanation {
   const evidence = evidenceOf(execution);
   const isTraced = evidence !== undefined && violation.event <= evidence.trace.lastEvent;
   return isTraced && violation.nodes.length > 0 ? explainFinding(evidence, violation) : {};
+}
+
+/** Maps the findings that only follow from another one to that one. All are about single messages. */
+export function followUpsAmong(
+  findings: readonly Violation[],
+  execution: Execution,
+): ReadonlyMap<Violation, Violation> {
+  const evidence = evidenceOf(execution);
+  const traced = findings.filter(({ event }) => event <= (evidence?.trace.lastEvent ?? -1));
+  return evidence === undefined ? new Map() : followUpsOf(evidence, traced);
 }
 
 /** Undefined if neither the disks nor the trace can tell. */

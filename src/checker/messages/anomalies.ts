@@ -1,12 +1,12 @@
 /** Groups the anomalies of single messages into findings. Leaves out those that another anomaly causes. */
 
-import { defined } from '../../base/assert.ts';
-import { itemAt } from '../../base/lists.ts';
+import { assert } from '../../base/assert.ts';
+import { itemAt, partitionPoint } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { Finding, FindingKind, MessageId, NodeId, RoomId } from '../../contract/index.ts';
 import { messageChecks } from './checks.ts';
 import type { ExcuseReason } from './excuses.ts';
-import type { AnomalyCounts, ExcusedCount, GroupOf, MessageFinding, Pending } from './findings.ts';
+import type { AnomalyCounts, ExcusedCount, Grouping, MessageFinding, Pending } from './findings.ts';
 import { type MessageRecord, never } from './records.ts';
 
 /** A message that nobody sent has no record. */
@@ -22,7 +22,7 @@ export interface Anomaly {
   readonly seq: number | undefined;
   /** For a message that a restart has taken from the history: that restart. The loss explains nothing before it. */
   readonly takenSeq?: number | undefined;
-  /** Without a `GroupOf`, called only for the first anomaly of a finding. */
+  /** Without a `Grouping`, called only for the first anomaly of a finding. */
   describe(): Pick<Finding, 'description' | 'difference'> & { readonly nodes: readonly (NodeId | undefined)[] };
 }
 
@@ -34,23 +34,21 @@ export const causesOfKinds: Readonly<Partial<Record<FindingKind, readonly Findin
   stuck: ['lost', 'not-delivered', 'unexpected'],
 };
 
-/** A large room has a duplicate for each member. */
-const maxLaterDuplicates = 8;
+/** Another bug may cause these at another receiver, or later. A large room has one for each member. */
+const repeatedKinds: ReadonlySet<FindingKind> = new Set(['not-delivered', 'duplicated', 'altered']);
+const maxPerMessage = 8;
 
 export class Anomalies {
   /** Whether counting has stopped before the end. */
   isLowerBound = false;
   /** Every check that an anomaly violates, also if no finding names it. */
   readonly failedChecks = new Set<Anomaly['check']>();
-  readonly #violated = new Map<FindingKind, Map<MessageId, Anomaly>>();
+  /** The anomalies of a message are in order of events. */
+  readonly #violated = new Map<FindingKind, Map<MessageId, readonly Anomaly[]>>();
   readonly #excused = new Map<FindingKind, Map<ExcuseReason, Set<MessageId>>>();
-  readonly #dropped = new Set<Anomaly>();
-  /** By message, its duplicates after the first. Another bug may have caused them. */
-  readonly #laterDuplicates: Map<MessageId, readonly Anomaly[]>;
 
   /** Starts as a copy of `earlier`. */
   constructor(earlier?: Anomalies) {
-    this.#laterDuplicates = new Map(earlier === undefined ? [] : earlier.#laterDuplicates);
     if (earlier === undefined) return;
     for (const check of earlier.failedChecks) this.failedChecks.add(check);
     for (const [kind, anomalies] of earlier.#violated) this.#violated.set(kind, new Map(anomalies));
@@ -61,18 +59,15 @@ export class Anomalies {
     return this.#violated.size > 0;
   }
 
-  /** Keeps the earliest anomaly of each kind and message. */
+  /** Keeps the earliest anomalies of each kind and message. */
   add(anomaly: Anomaly): void {
     this.failedChecks.add(anomaly.check);
-    const known = getOrCreate(this.#violated, messageChecks[anomaly.check].kind, () => new Map<MessageId, Anomaly>());
-    const earlier = known.get(anomaly.message.id);
-    if (earlier === undefined || byEvent(anomaly, earlier) < 0) known.set(anomaly.message.id, anomaly);
-    else if (anomaly.check === 'delivered-twice') this.#addLaterDuplicate(anomaly);
-  }
-
-  #addLaterDuplicate(anomaly: Anomaly): void {
-    const later = this.#laterDuplicates.get(anomaly.message.id) ?? [];
-    if (later.length < maxLaterDuplicates) this.#laterDuplicates.set(anomaly.message.id, [...later, anomaly]);
+    const { kind } = messageChecks[anomaly.check];
+    const byMessage = getOrCreate(this.#violated, kind, () => new Map<MessageId, readonly Anomaly[]>());
+    const known = byMessage.get(anomaly.message.id) ?? [];
+    const maxCount = repeatedKinds.has(kind) ? maxPerMessage : 1;
+    const place = partitionPoint(known, (each) => byEvent(each, anomaly) <= 0);
+    if (place < maxCount) byMessage.set(anomaly.message.id, known.toSpliced(place, 0, anomaly).slice(0, maxCount));
   }
 
   /** Counts an anomaly that is no finding. */
@@ -97,14 +92,9 @@ export class Anomalies {
     return this.#violated.get(kind)?.has(id) === true;
   }
 
-  /** The anomalies that are no consequence of another. */
+  /** The first anomaly of each kind and message, unless it is a consequence of another. */
   get causes(): readonly Anomaly[] {
     return [...this.#violated.keys()].flatMap((kind) => this.#causesOf(kind));
-  }
-
-  /** The messages with an anomaly of this kind that is no consequence of another. */
-  messagesOf(kind: FindingKind): readonly MessageId[] {
-    return this.#causesOf(kind).map(({ message }) => message.id);
   }
 
   get counts(): AnomalyCounts {
@@ -112,32 +102,31 @@ export class Anomalies {
     return Object.fromEntries(counts.filter(([, count]) => count > 0));
   }
 
-  /** Leaves an anomaly out of the findings. It is still counted. */
-  drop(kind: FindingKind, id: MessageId): void {
-    this.#dropped.add(defined(this.#violated.get(kind)?.get(id), 'the anomaly to drop'));
-  }
-
   /** One for each kind and group, in order of events. A finding describes a probe only if it affects no other message. */
-  findings(groupOf?: GroupOf<MessageFinding>): readonly MessageFinding[] {
+  findings(grouping?: Grouping<MessageFinding>): readonly MessageFinding[] {
+    const anomalies = [...this.#violated].flatMap(([kind, byMessage]) =>
+      [...byMessage.values()]
+        .flat()
+        .filter((anomaly) => !this.#isConsequence(kind, anomaly))
+        .sort((a, b) => probesLast(a, b) || byEvent(a, b)),
+    );
+    const names = grouping?.(anomalies.map((anomaly) => findingOf([anomaly]))) ?? anomalies.map(() => '');
     const groups = new Map<string, Anomaly[]>();
-    for (const kind of this.#violated.keys()) {
-      const causes = this.#causesOf(kind).filter((anomaly) => !this.#dropped.has(anomaly));
-      const later = kind === 'duplicated' && groupOf !== undefined ? [...this.#laterDuplicates.values()].flat() : [];
-      for (const anomaly of [...causes, ...later].sort((a, b) => probesLast(a, b) || byEvent(a, b))) {
-        const key = groupOf === undefined ? kind : `${kind} ${groupOf(findingOf([anomaly]))}`;
-        getOrCreate(groups, key, () => []).push(anomaly);
-      }
+    for (const [index, anomaly] of anomalies.entries()) {
+      const name = names[index];
+      if (name !== undefined)
+        getOrCreate(groups, `${messageChecks[anomaly.check].kind} ${name}`, () => []).push(anomaly);
     }
+    assert(groups.size > 0 || anomalies.length === 0, 'a follow-up has a cause');
     return Array.from(groups.values(), findingOf).sort(byEvent);
   }
 
   /** For a collection of missing deliveries and outcomes. */
   asPending(): Pending {
-    const all = [...this.#violated.values()].flatMap((byMessage) => [...byMessage.values()]);
     const unproven = this.causes.filter(({ seq }) => seq === undefined);
     return {
       first: this.findings()[0],
-      messageIds: new Set(all.map(({ message }) => message.id)),
+      messageIds: new Set([...this.#violated.values()].flatMap((byMessage) => [...byMessage.keys()])),
       awaited: unproven.map((anomaly) => ({
         messageId: anomaly.message.id,
         check: anomaly.check,
@@ -147,12 +136,13 @@ export class Anomalies {
   }
 
   #causesOf(kind: FindingKind): Anomaly[] {
-    return [...(this.#violated.get(kind)?.values() ?? [])].filter((anomaly) => !this.#isConsequence(kind, anomaly));
+    const firsts = Array.from(this.#violated.get(kind)?.values() ?? [], (anomalies) => itemAt(anomalies, 0));
+    return firsts.filter((anomaly) => !this.#isConsequence(kind, anomaly));
   }
 
   #isConsequence(kind: FindingKind, { message, seq = never }: Anomaly): boolean {
     return (causesOfKinds[kind] ?? []).some((causeKind) => {
-      const cause = this.#violated.get(causeKind)?.get(message.id);
+      const cause = this.#violated.get(causeKind)?.get(message.id)?.[0];
       if (cause === undefined || this.#isConsequence(causeKind, cause)) return false;
       return cause.takenSeq === undefined || cause.takenSeq < seq;
     });

@@ -4,8 +4,11 @@ import type { ExcuseReason } from './excuses.ts';
 import type { Ledger } from './ledger.ts';
 import type { Outage } from './outages.ts';
 
-/** Gets the finding of a single message. Those of one kind, for which it returns the same name, become one finding. */
-export type GroupOf<Single> = (finding: Single) => string;
+/**
+ * Gets a finding for each anomaly, and names the group of each. Those of one kind and group become one finding. One
+ * without a group is a follow-up of another, and is left out.
+ */
+export type Grouping<Single> = (findings: readonly Single[]) => readonly (string | undefined)[];
 
 /** All violations of one kind and group. Everything but `affectedMessageIds` describes the first. */
 export interface MessageFinding extends Finding {

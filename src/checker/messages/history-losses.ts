@@ -10,10 +10,9 @@
  * Without a restart in that time, the history has never had the message.
  */
 import { partitionPoint } from '../../base/lists.ts';
-import { getOrCreate } from '../../base/maps.ts';
 import type { EventOf } from './events.ts';
 import type { Fault, FaultLog } from './fault-log.ts';
-import { type MessageCheckerOptions, type MessageRecord, never, type Room } from './records.ts';
+import { type MessageCheckerOptions, type MessageRecord, never } from './records.ts';
 
 export class HistoryLosses {
   readonly #options: MessageCheckerOptions;
@@ -44,31 +43,6 @@ export class HistoryLosses {
     return this.#takenSeqs.get(message);
   }
 
-  /**
-   * Those of `missed` that are only a consequence of the losses:
-   *
-   * 1. c2 gets m1, at position 1.
-   * 2. The server crashes, and loses m1.
-   * 3. m2 gets position 1. c2 asks only for later positions, and so never gets m2.
-   *
-   * Each lost message frees one position, and so explains the miss of one of the first messages after the restart.
-   */
-  missesAfter(lost: readonly MessageRecord[], missed: readonly MessageRecord[]): readonly MessageRecord[] {
-    const byRoom = new Map<Room, Map<number, MessageRecord[]>>();
-    for (const message of lost) {
-      const byRestart = getOrCreate(byRoom, message.room, () => new Map<number, MessageRecord[]>());
-      getOrCreate(byRestart, this.takenSeqOf(message) ?? never, () => []).push(message);
-    }
-    const isMissed = new Set(missed);
-    return [...byRoom].flatMap(([room, byRestart]) =>
-      [...byRestart].flatMap(([takenSeq, taken]) => {
-        if (taken.every(({ firstReceiver }) => firstReceiver === undefined)) return [];
-        const misses = successorsOf(room, takenSeq, taken.length).filter((message) => isMissed.has(message));
-        return misses.slice(0, taken.length);
-      }),
-    );
-  }
-
   /** The same server may have lost the message in the same way before. */
   #findRestart({ sentSeq }: MessageRecord, untilSeq: number): Fault | undefined {
     const crashes = this.#faults.crashes.filter(({ startSeq, endSeq }) => endSeq > sentSeq && startSeq < untilSeq);
@@ -77,14 +51,4 @@ export class HistoryLosses {
     const isPowerLoss = (crash: Fault) => crash.node !== undefined && this.#options.lostPower?.(crash.node, crash);
     return crashes.find((crash) => crash.node === last.node && isPowerLoss(crash) === isPowerLoss(last));
   }
-}
-
-/** The messages that may have the first `count` positions after an event. One that was under way may have had its own. */
-function successorsOf({ messages }: Room, seq: number, count: number): readonly MessageRecord[] {
-  const later = messages.filter(({ committedSeq }) => seq < committedSeq && committedSeq !== never);
-  const sentLater = later
-    .filter(({ sentSeq }) => sentSeq > seq)
-    .sort((one, other) => one.committedSeq - other.committedSeq);
-  const lastSeq = sentLater[count - 1]?.committedSeq ?? never;
-  return later.filter(({ sentSeq }) => sentSeq < lastSeq);
 }

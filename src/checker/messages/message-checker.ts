@@ -7,20 +7,13 @@
 
 import { assert, defined } from '../../base/assert.ts';
 import { getOrCreate } from '../../base/maps.ts';
-import {
-  allowsMissedMessages,
-  type Finding,
-  type FindingKind,
-  type MessageId,
-  type NodeId,
-  type RoomId,
-} from '../../contract/index.ts';
+import { allowsMissedMessages, type Finding, type MessageId, type NodeId, type RoomId } from '../../contract/index.ts';
 import { Anomalies, type Anomaly, type MessageName } from './anomalies.ts';
 import { describeDifference, firstDifference } from './difference.ts';
 import type { EventOf, HistoryEvent, MessageCopy, Moment } from './events.ts';
 import { type Excuse, excuseByFault, isUnanswered } from './excuses.ts';
 import { type Fault, FaultLog } from './fault-log.ts';
-import type { GroupOf, MessageFinding, MessageFindings, Pending, Persistence } from './findings.ts';
+import type { Grouping, MessageFinding, MessageFindings, Pending, Persistence } from './findings.ts';
 import { HistoryLosses } from './history-losses.ts';
 import { LatencyCheck } from './latency.ts';
 import { isClean, LedgerBuilder } from './ledger.ts';
@@ -146,6 +139,14 @@ export class MessageChecker {
     return this.#losses.isAwaited(message, receiver);
   }
 
+  /** Whether the message has come through the system, and no receiver that is stuck lacks it. */
+  hasArrived(id: MessageId): boolean {
+    const message = this.#messages.get(id);
+    if (message?.firstReceiver === undefined) return false;
+    if (this.#options.guarantees.to === 'one') return true;
+    return message.room.receivers.every(({ state, deliveries }) => state !== 'stuck' || deliveries.has(message));
+  }
+
   /** A message must be `sent`, and a client `joined`, before other events name them. */
   record(event: HistoryEvent): void {
     this.#nowUs = event.atUs ?? this.#nowUs;
@@ -218,13 +219,13 @@ export class MessageChecker {
 
   /**
    * `isFinished`: all pending messages have had enough time to arrive. Changes nothing, so more events may follow.
-   * The messages of `otherFindings`, those of invariants, are not counted as excused too. Without `groupOf`, each kind
+   * The messages of `otherFindings`, those of invariants, are not counted as excused too. Without `grouping`, each kind
    * gives one finding.
    */
   findings(
     isFinished: boolean,
     otherFindings: readonly Finding[] = [],
-    groupOf?: GroupOf<MessageFinding>,
+    grouping?: Grouping<MessageFinding>,
   ): MessageFindings {
     const anomalies = new Anomalies(this.#anomalies);
     const ledger = this.#account(isFinished ? 'finished' : 'unfinished', anomalies).close(this.#pairCount);
@@ -232,12 +233,9 @@ export class MessageChecker {
     assert(ledger.findings === 0 || anomalies.hasViolation, 'each finding of the ledger is reported');
     if (isClean(ledger)) assert(!this.#hasFailedProbe, 'the ledger shows the probe that a stuck receiver lacks');
     for (const { kind, messageId } of otherFindings) if (kind && messageId) anomalies.withdrawExcuses(kind, messageId);
-    const recordsOf = (kind: FindingKind) => anomalies.messagesOf(kind).flatMap((id) => this.#messages.get(id) ?? []);
-    const followUps = this.historyLosses.missesAfter(recordsOf('lost'), recordsOf('not-delivered'));
-    for (const { id } of followUps) anomalies.drop('not-delivered', id);
     const messages = [...this.#messages.values()];
     return {
-      findings: anomalies.findings(groupOf),
+      findings: anomalies.findings(grouping),
       failedChecks: [...anomalies.failedChecks].sort(),
       counts: {
         sent: messages.length,

@@ -53,15 +53,16 @@ export class Reconnects {
 
   /** Whether the client has reconnected or joined after the message was sent, or just before. */
   isAround({ sentIndex }: Trail, client: NodeId, untilIndex: number): boolean {
-    const last = this.#lastBefore(client, untilIndex);
+    const last = this.lastBefore(client, untilIndex);
     return last !== undefined && this.#trails.timeOf(last) + catchUpUs > this.#trails.timeOf(sentIndex);
   }
 
   isBetween(client: NodeId, fromIndex: number, untilIndex: number): boolean {
-    return (this.#lastBefore(client, untilIndex) ?? -1) > fromIndex;
+    return (this.lastBefore(client, untilIndex) ?? -1) > fromIndex;
   }
 
-  #lastBefore(client: NodeId, untilIndex: number): number | undefined {
+  /** The entry in which the client has last begun to receive again. */
+  lastBefore(client: NodeId, untilIndex: number): number | undefined {
     const indices = this.#indices.get(client) ?? [];
     return indices[partitionPoint(indices, (index) => index < untilIndex) - 1];
   }

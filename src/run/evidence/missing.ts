@@ -9,7 +9,7 @@ import { printable } from '../trace/describe.ts';
 import type { DiskFate, PowerLoss, Weakness } from './disks.ts';
 import { type Evidence, type Explanation, withFacts } from './explanation.ts';
 import { describeDrop, describeHolder, droppingRead, lastHolder, type Miss } from './last-holder.ts';
-import type { Trail, Trails } from './trails.ts';
+import { lastReadBy, type Report, type Trail, type Trails } from './trails.ts';
 
 const weaknesses: Readonly<Record<Weakness, string>> = {
   'unsynced-name': 'whose name was not synced',
@@ -78,7 +78,12 @@ function explainLost(evidence: Evidence, description: string, miss: Miss, fate: 
   const { reports, sender } = miss.trail;
   // A member may have got a message that its short list never showed.
   const isOnlyOfHistory = trails.isNewReader(miss.victim) && droppingRead(trails, miss) !== undefined;
-  const wasDelivered = isOnlyOfHistory || reports.some(({ node }) => node !== sender && !trails.isNewReader(node));
+  // A sender may show its message upon a mere confirmation. Only a stored message can have come back to it.
+  const isDelivery = ({ node, index }: Report) =>
+    node === sender
+      ? fate?.state === 'stored' && lastReadBy(miss.trail, node, index) !== undefined
+      : !trails.isNewReader(node);
+  const wasDelivered = isOnlyOfHistory || reports.some(isDelivery);
   const crash = trails.crashOf(miss.victim);
   if (crash !== undefined && (fate === undefined || fate.state === 'stored')) {
     const fact = `${trails.nameOf(miss.victim)} crashed with ${printable(crash.detail)}`;

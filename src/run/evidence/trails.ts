@@ -26,6 +26,7 @@ export interface Report {
   readonly node: NodeId;
   readonly index: number;
   readonly message: Message;
+  readonly room: RoomId;
   /** Counts the boots of the client and its reads from the start. Each may repeat all messages. */
   readonly pass: number;
 }
@@ -52,6 +53,7 @@ export class Trails {
   readonly #inbound = new Map<NodeId, Carried[]>();
   /** By client, the writes to it that carry only its own messages. They may be mere confirmations. */
   readonly #echoes = new Map<NodeId, Carried[]>();
+  readonly #reports = new Map<NodeId, Report[]>();
   readonly #lastExits = new Map<NodeId, EntryOf<'exit-reason'>>();
   readonly #withList = new Set<NodeId>();
   readonly #auditIndex: number;
@@ -127,6 +129,11 @@ export class Trails {
     return itemAt(this.entries, index).atUs;
   }
 
+  /** In order. */
+  reportsOf(client: NodeId): readonly Report[] {
+    return this.#reports.get(client) ?? [];
+  }
+
   /** The writes to a client that carry a message of another client. */
   inboundOf(client: NodeId): readonly Transfer[] {
     return (this.#inbound.get(client) ?? []).map(({ transfer }) => transfer);
@@ -181,9 +188,16 @@ export class Trails {
       if (isObservation(entry, 'delivered') && this.showsList(node)) continue;
       const beginsPass = entry.what === 'boot' || (isObservation(entry, 'readReturned') && entry.detail[1] === 1);
       if (beginsPass) passes.set(node, (passes.get(node) ?? 0) + 1);
-      for (const message of reportedIn(entry))
-        this.byId.get(message.id)?.reports.push({ node, index, message, pass: passes.get(node) ?? 0 });
+      for (const message of reportedIn(entry)) this.#addReport({ node, index, message, pass: passes.get(node) ?? 0 });
     }
+  }
+
+  #addReport(given: Omit<Report, 'room'>): void {
+    const trail = this.byId.get(given.message.id);
+    if (trail === undefined) return;
+    const report = { ...given, room: trail.room };
+    trail.reports.push(report);
+    getOrCreate(this.#reports, report.node, () => []).push(report);
   }
 
   #addCarrier(transfer: Transfer): void {
@@ -207,9 +221,9 @@ export function isRead(transfer: Transfer): transfer is ReadTransfer {
   return transfer.readIndex !== undefined;
 }
 
-/** The last write with the message that the node has read before this entry. */
+/** The last write with the message that the node has begun to read before this entry. Its rest may be another message. */
 export function lastReadBy({ carriers }: Trail, node: NodeId, index: number): ReadTransfer | undefined {
-  const reads = carriers.filter(isRead).filter(({ to, readIndex }) => to === node && readIndex < index);
+  const reads = carriers.filter(isRead).filter(({ to, reads }) => to === node && itemAt(reads, 0) < index);
   return reads.sort((one, other) => one.readIndex - other.readIndex).at(-1);
 }
 

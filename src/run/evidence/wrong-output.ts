@@ -41,11 +41,11 @@ export function explainDuplicate({ trails }: Evidence, violation: Violation, tra
   if (first === undefined || second === undefined) return {};
   const server = trails.nameOf(second.from);
   if (isForAll && trail.reports.some(({ node }) => trails.isNewReader(node)))
-    return explanation('the history has a message twice that was sent once', `${trails.nameOf(sender)} sent it once`);
+    return explanation('a new reader gets a message twice that was sent once', `${trails.nameOf(sender)} sent it once`);
   if (first.connection !== second.connection)
     return explanation(
       'a client gets a message again on another connection',
-      `${server} sent it again on another connection`,
+      `${name} read it from ${server} on each of two connections`,
     );
   return explanation('a client gets a message twice on one connection', `${server} sent it twice on one connection`);
 }
@@ -57,7 +57,7 @@ function readsOfCopies(trail: Trail, reports: readonly Report[]): readonly (Read
   if (second === undefined || first !== second || !namesOnce(second, trail.message)) return reads;
   const others = { ...trail, carriers: trail.carriers.filter((each) => each !== second) };
   const previous = lastReadBy(others, second.to, second.readIndex + 1);
-  const isOneRead = previous?.readIndex === second.readIndex;
+  const isOneRead = previous !== undefined && second.reads.includes(previous.readIndex);
   const isOneReport = reports[0]?.index === reports[1]?.index;
   return previous !== undefined && (isOneRead || isOneReport) ? [previous, second] : reads;
 }

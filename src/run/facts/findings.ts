@@ -9,7 +9,7 @@ import type { NodeId, Violation } from '../../contract/index.ts';
 import type { JudgedExits } from '../../simulator/diagnosis.ts';
 import type { Execution } from '../execution.ts';
 import type { RunViolation } from '../result.ts';
-import { headlineOfFinding, signatureOfFinding } from '../signature.ts';
+import { followUpsAmong, headlineOfFinding, signatureOfFinding } from '../signature.ts';
 import { Circumstances } from './circumstances.ts';
 import type { StuckReason } from './stuck.ts';
 
@@ -22,9 +22,13 @@ export function findingsOf(execution: Execution): ExecutionFindings {
   const { checker, phases } = execution;
   const circumstances = new Circumstances(execution);
   const identified = (violation: Violation) => identify(violation, execution, circumstances);
-  const found = checker.findings(phases.isFinished, (violation) =>
-    keyOf(circumstances.situationOf(violation)?.name ?? null, signatureOfFinding(violation, execution)),
-  );
+  let followUps: ReadonlyMap<Violation, Violation> = new Map();
+  const groupOf = (violation: Violation) =>
+    keyOf(circumstances.situationOf(violation)?.name ?? null, signatureOfFinding(violation, execution));
+  const found = checker.findings(phases.isFinished, (singles) => {
+    followUps = followUpsAmong(singles, execution);
+    return singles.map((single) => (followUps.has(single) ? undefined : groupOf(single)));
+  });
   const stuck = phases.stuckReasons.map((reason) => {
     const violation = stuckFinding(reason, execution);
     return { ...identified(violation), faults: circumstances.faultsOf(violation, reason.noticed) };
@@ -32,7 +36,9 @@ export function findingsOf(execution: Execution): ExecutionFindings {
   // The reason of a stuck run says more than an overdue message.
   const isExplained = ({ check, situation }: RunViolation) =>
     check === 'overdue' && stuck.some((each) => each.situation === situation);
-  const ofChecker = found.violations.map(identified).filter((violation) => !isExplained(violation));
+  const ofChecker = found.violations
+    .map((violation) => withFollowUp(identified(violation), followUps, execution))
+    .filter((violation) => !isExplained(violation));
   const exits = judgeExits(execution).fatal.map(identified);
   const failures = [...ofChecker, ...exits].filter(({ property }) => property === 'contract');
   const ownExits = exits.filter((exit) => !failures.some((failure) => explainsExit(failure, exit, execution)));
@@ -58,6 +64,22 @@ export function identify(
     situation: circumstances.situationOf(violation)?.name ?? null,
     faults: circumstances.faultsOf(violation),
   };
+}
+
+/** A waiver of a finding also accepts its follow-ups, so its headline names one. */
+function withFollowUp(
+  violation: RunViolation,
+  followUps: ReadonlyMap<Violation, Violation>,
+  { simulator }: Execution,
+): RunViolation {
+  const { kind, affectedMessageIds = [], description } = violation;
+  const isOwn = ([, cause]: readonly [Violation, Violation]) =>
+    cause.kind === kind && affectedMessageIds.includes(cause.messageId ?? '');
+  const [followUp] = [...followUps].find(isOwn) ?? [];
+  if (followUp === undefined) return violation;
+  const { name } = simulator.node(itemAt(followUp.nodes, 0)).spec;
+  const effect = followUp.kind === 'duplicated' ? `got ${followUp.messageId} again` : `missed ${followUp.messageId}`;
+  return { ...violation, description: `${description}; ${name} later resumed from a wrong count, and ${effect}` };
 }
 
 export function judgeExits({ diagnosis, checker }: Execution): JudgedExits {

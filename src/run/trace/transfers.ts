@@ -3,7 +3,7 @@
  * segments are left out, because no program sees their order, loss or retransmission.
  */
 
-import { itemAt } from '../../base/lists.ts';
+import { itemAt, lastOf } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { AnyPacket, Message, MessageId, NodeId } from '../../contract/index.ts';
 import { type EntryOf, isPacketEntry, type PacketEntry, type TraceEntry } from '../../simulator/index.ts';
@@ -30,10 +30,18 @@ export interface Transfer {
   readonly faults: number[];
 }
 
+/** The calls of a program that make up one transfer. */
+interface Write {
+  readonly transfer: Transfer;
+  readonly parts: Uint8Array[];
+  /** The offsets in its stream. */
+  readonly start: number;
+  end: number;
+}
+
 /** One direction of a connection. */
 interface Stream {
-  /** Each with the offset of its end. */
-  readonly writes: { readonly transfer: Transfer; end: number }[];
+  readonly writes: Write[];
   readBytes: number;
   /** The index of the first write that is not read completely. */
   firstUnread: number;
@@ -74,13 +82,19 @@ export function transfersOf(
   };
 
   /** A header and its body are often two calls in a row. Long content is written in parts, which may split an id. */
-  const continues = ({ index, ids, content }: Transfer, bytes: Uint8Array, event: number, isInRow: boolean) => {
-    const written = content as Uint8Array;
+  const continues = ({ transfer, parts, start, end }: Write, bytes: Uint8Array, event: number, isInRow: boolean) => {
+    const { index, ids } = transfer;
     if (ids.length === 0 && isInRow && itemAt(entries, index).event === event) return true;
     const messageBytes = messages.get(ids.at(-1) ?? '')?.bytes.length ?? 0;
-    if (written.length > largeWriteBytes && written.length < messageBytes) return true;
-    const edges = [written.subarray(-maxIdBytes), bytes.subarray(0, maxIdBytes)];
+    if (end - start > largeWriteBytes && end - start < messageBytes) return true;
+    const edges = [lastOf(parts).subarray(-maxIdBytes), bytes.subarray(0, maxIdBytes)];
     return idsIn(Buffer.concat(edges)).some((id) => !idsIn(edges).includes(id) && !ids.includes(id));
+  };
+
+  const join = ({ transfer, parts }: Write) => {
+    transfer.content = Buffer.concat(parts);
+    transfer.ids = idsIn(transfer.content);
+    parts.splice(0, parts.length, transfer.content);
   };
 
   const onSocketCall = (index: number, { name, node, other, event, detail }: EntryOf<'socket'>) => {
@@ -93,15 +107,16 @@ export function transfersOf(
     previousStream = stream;
     if (name === 'read') return read(stream, index, detail.length);
     const last = stream.writes.at(-1);
-    const end = (last?.end ?? 0) + detail.bytes.length;
-    if (last === undefined || !continues(last.transfer, detail.bytes, event, isInRow)) {
-      stream.writes.push({ transfer: add(index, detail.bytes, connection), end });
+    const start = last?.end ?? 0;
+    const end = start + detail.bytes.length;
+    if (last === undefined || !continues(last, detail.bytes, event, isInRow)) {
+      stream.writes.push({ transfer: add(index, detail.bytes, connection), parts: [detail.bytes], start, end });
       return;
     }
-    const { transfer } = last;
-    transfer.content = Buffer.concat([transfer.content as Uint8Array, detail.bytes]);
-    transfer.ids = idsIn(transfer.content);
-    transfer.readIndex = undefined;
+    last.parts.push(detail.bytes);
+    // Searching megabytes again after each part would take quadratic time.
+    if (start - last.start <= largeWriteBytes) join(last);
+    last.transfer.readIndex = undefined;
     stream.firstUnread = Math.min(stream.firstUnread, stream.writes.length - 1);
     last.end = end;
   };
@@ -110,6 +125,7 @@ export function transfersOf(
     if (entry.what === 'socket') onSocketCall(index, entry);
     else if (isPacketEntry(entry) && !isTcpPacket(entry.detail)) onPacket(index, entry);
   }
+  for (const { writes } of streams.values()) writes.filter(({ parts }) => parts.length > 1).forEach(join);
   return transfers;
 }
 

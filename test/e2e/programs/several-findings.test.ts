@@ -32,6 +32,12 @@ function runChat(bugs: string, faults: readonly object[], keys: object = {}): Ru
   return run({ server, client }, { faults, ...keys });
 }
 
+function runPlanted(variant: string, faults: readonly object[]): RunResult {
+  const planted = (name: string) => ({ run: resolve(`test/bugs/planted/${name}.mjs`), env: { VARIANT: variant } });
+  const server = { ...planted('server'), restart: '300ms', files: { '/data/': '' } };
+  return run({ server, client: { ...planted('client'), role: 'client', count: 2 } }, { faults });
+}
+
 const findingsOf = ({ violations }: RunResult) =>
   violations.map(({ situation, kind = 'exit', faults }) => [`${situation}:`, kind, ...faults].join(' '));
 const recovered = (result: RunResult) => result.situations.filter((each) => each.hasRecovered).map(({ name }) => name);
@@ -133,6 +139,15 @@ it('a duplicate hides no other bug that repeats the same message', () => {
   );
 });
 
+it('a miss hides no other bug that keeps the same message from another client', () => {
+  const faults = [{ in: 'a', at: '2s', disconnect: 'c2', for: '2s' }];
+  const { violations } = runChat('skips-second-for-c3 skips-one-in-catch-up', faults);
+  expect(violations.map(({ signature }) => signature).sort()).toEqual([
+    'a client that reconnects misses a message',
+    'a connected client misses a message that gets as far as server',
+  ]);
+});
+
 it('the crash of a program that no client needs hides no deadlock', () => {
   const job = {
     run: join(temporaryFolder({ 'job.mjs': "setTimeout(() => { throw new Error('no metrics'); }, 2000);" }), 'job.mjs'),
@@ -144,15 +159,24 @@ it('the crash of a program that no client needs hides no deadlock', () => {
 });
 
 it('a message without a sync belongs to the power loss that took it, and not to its own situation', () => {
-  const planted = (name: string) => ({ run: resolve(`test/bugs/planted/${name}.mjs`), env: { VARIANT: 'no-fsync' } });
-  const server = { ...planted('server'), restart: '300ms', files: { '/data/': '' } };
   const faults = [
     { in: 'a', at: '0s', crash: 'server', restart: '100ms' },
     { in: 'b', at: '0s', 'power-loss': 'server', restart: '100ms' },
     { in: 'c', at: '0s', crash: 'server', restart: '100ms' },
   ];
-  const result = run({ server, client: { ...planted('client'), role: 'client', count: 2 } }, { faults });
-  expect(findingsOf(result)).toEqual(['b: lost power-loss']);
+  expect(findingsOf(runPlanted('no-fsync', faults))).toEqual(['b: lost power-loss']);
+});
+
+it('a miss that only follows from a wrong count belongs to the loss, also if a later fault takes that message too', () => {
+  const faults = [
+    { in: 'b', at: '0s', 'power-loss': 'server', restart: '100ms' },
+    { in: 'b', at: '2s', disconnect: 'c2', for: '2s' },
+  ];
+  for (const later of [[], [{ in: 'c', at: '0s', 'power-loss': 'server', restart: '100ms' }]]) {
+    const { violations } = runPlanted('no-fsync', [...faults, ...later]);
+    expect(violations.filter(({ kind }) => kind !== 'lost')).toEqual([]);
+    expect(violations[0]?.description).toMatch(/c2 later resumed from a wrong count, and missed c1-s\d$/);
+  }
 });
 
 it('a situation without faults gets the classes of the earlier ones', () => {

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { makeMessage, type Violation } from '../../../src/contract/index.ts';
+import { followUpsOf } from '../../../src/run/evidence/cursors.ts';
 import { Evidence } from '../../../src/run/evidence/explanation.ts';
 import { explainFinding } from '../../../src/run/signature.ts';
 import { originOf } from '../../../src/simulator/sandbox/stack-trace.ts';
@@ -31,14 +32,19 @@ import { type PartialEntry as Entry, entryWith } from '../../support/trace.ts';
 
 type Steps = readonly (Entry | readonly Entry[])[];
 
-/** The finding shows in the last entry. `log` is the server's file at the end. */
-function explain(steps: Steps, finding: Partial<Violation>, log = '') {
+/** `log` is the server's file at the end. */
+function evidenceOf(steps: Steps, log = ''): Evidence {
   const entries = [start, ...steps]
     .flat()
     .map((entry, at) => entryWith({ event: at + 1, atUs: at * 10_000, ...entry }));
-  const event = entries.length;
   const files = [{ node: server, file: 'log', bytes: Buffer.from(log) }];
-  const evidence = new Evidence({ entries, nodes, lastEvent: event }, event, files);
+  return new Evidence({ entries, nodes, lastEvent: entries.length }, entries.length, files);
+}
+
+/** The finding shows in the last entry. */
+function explain(steps: Steps, finding: Partial<Violation>, log = '') {
+  const evidence = evidenceOf(steps, log);
+  const event = evidence.trace.lastEvent;
   const violation = {
     ...violationOf('all-or-nothing/undelivered'),
     description: '',
@@ -159,6 +165,13 @@ describe('a message that a new reader misses', () => {
     expect(lost(steps).signature).toBe(signature);
   });
 
+  it('counts as delivered if it is stored, and has come back only to its sender', () => {
+    const echoed = [uploaded('c1-2'), stored, sender.answers(text('c1-2')), delivers(c1, 'c1-2')];
+    const finding = { kind: 'lost', messageId: 'c1-2', nodes: [reader] } as const;
+    expect(explain(echoed, finding, text('c1-2')).signature).toMatch(/^a new reader misses a delivered message/);
+    expect(explain(echoed.slice(0, 2), finding, text('c1-2')).signature).toMatch(/^no client gets a message/);
+  });
+
   it('has the signature of the crash, if the reader crashes before it', () => {
     const exit = { what: 'exit-reason', node: reader, detail: 'SyntaxError', origin: 'in parse of lines.js' } as const;
     expect(lost([stored, exit], text('c1-2'))).toEqual({
@@ -193,12 +206,19 @@ describe('a duplicate', () => {
   const read = [...history.answers(text('c1-1')), delivers(reader, 'c1-1')];
   const retry = sender.asks(text('c1-1'));
   const write = first.write(server, text('c1-1'));
+  const beforeEndOfWrite = [
+    first.write(server, `${text('c1-1')}rest`),
+    first.read(c2, text('c1-1')),
+    delivers(c2, 'c1-1'),
+    first.read(c2, 'rest'),
+  ];
   const inOneRead = [write, write, first.read(c2, text('c1-1').repeat(2))];
 
   it.each<[string, Steps]>([
     ['client delivers a message twice that it reads once', [delivers(c2, 'c1-1')]],
     ['a client gets a message twice on one connection', [again()]],
     ['a client gets a message twice on one connection', [inOneRead, delivers(c2, 'c1-1'), delivers(c2, 'c1-1')]],
+    ['a client gets a message twice on one connection', [beforeEndOfWrite]],
     ['a client gets a message again on another connection', [reconnect, again(second)]],
     ['a message that its sender retries is delivered twice', [retry, reconnect, again(second), read, read]],
     ['a client gets a message again on another connection', [retry, reconnect, again(second), read]],
@@ -211,11 +231,76 @@ describe('a duplicate', () => {
       'a message that its sender retries is delivered twice',
       [retry, first.answers(text('c1-1')), shows(c2, 'c1-1'), delivers(c2, 'c1-1')],
     ],
-    ['the history has a message twice that was sent once', [again(), read, read]],
+    ['a new reader gets a message twice that was sent once', [again(), read, read]],
   ])('has the signature: %s', (signature, steps) => {
     expect(explain([passed('c1-1'), ...steps], { kind: 'duplicated', messageId: 'c1-1', nodes: [c2] }).signature).toBe(
       signature,
     );
+  });
+});
+
+describe('a client that resumes from a count', () => {
+  const history = socket(reader, server);
+  const read = (...ids: string[]) => ids.flatMap((id) => [...history.answers(text(id)), delivers(reader, id)]);
+  const gets = (id: string, on = first) => [...on.answers(text(id)), delivers(c2, id)];
+  const resumes = (cursor: string) => [first.call(c2, 'close'), second.connect, ...second.asks(`after ${cursor}`)];
+  const checks = { lost: 'accepted-lost', 'not-delivered': 'undelivered', duplicated: 'delivered-twice' } as const;
+
+  /** A string among the steps is a finding, such as `lost c1-2`, which shows in the step before it. */
+  function followUps(...steps: readonly (readonly Entry[] | string)[]): readonly string[] {
+    const entries: Entry[] = [];
+    const names = new Map<Violation, string>();
+    for (const step of steps) {
+      if (typeof step !== 'string') {
+        entries.push(...step);
+        continue;
+      }
+      const [kind, messageId] = step.split(' ') as [keyof typeof checks, string];
+      const place = {
+        event: start.length + entries.length,
+        room: 'general',
+        nodes: [kind === 'lost' ? reader : c2, c3],
+      };
+      names.set({ ...violationOf(`any/${checks[kind]}`), kind, messageId, ...place }, step);
+    }
+    const found = followUpsOf(evidenceOf(entries), [...names.keys()]);
+    return Array.from(found, ([followUp, cause]) => `${names.get(followUp)} follows ${names.get(cause)}`);
+  }
+
+  const missesThird = (cursor: string) => [
+    uploaded('c1-3'),
+    resumes(cursor),
+    passed('c1-4', second),
+    'not-delivered c1-3',
+  ];
+
+  it('misses a message whose position a lost one had', () => {
+    const resumingAt = (cursor: string, ...ids: string[]) =>
+      followUps(passed('c1-1'), passed('c1-2'), ...missesThird(cursor), read(...ids), 'lost c1-2');
+    expect(resumingAt('2', 'c1-1', 'c1-3', 'c1-4')).toEqual(['not-delivered c1-3 follows lost c1-2']);
+    expect(resumingAt('c1-2', 'c1-1', 'c1-3', 'c1-4')).toEqual([]);
+  });
+
+  it('misses a message after a duplicate, only if it has counted the duplicate', () => {
+    const twice = [passed('c1-1'), passed('c1-2'), gets('c1-2'), 'duplicated c1-2'];
+    const resumingAt = (cursor: string) =>
+      followUps(...twice, ...missesThird(cursor), read('c1-1', 'c1-2', 'c1-3', 'c1-4'));
+    expect(resumingAt('3')).toEqual(['not-delivered c1-3 follows duplicated c1-2']);
+    expect(resumingAt('2')).toEqual([]);
+  });
+
+  it('has a finding of its own for a message that it has asked for', () => {
+    const steps = [passed('c1-1'), passed('c1-2'), uploaded('c1-0'), ...missesThird('2'), 'not-delivered c1-0'];
+    expect(followUps(...steps, read('c1-1', 'c1-0', 'c1-3', 'c1-4'), 'lost c1-2')).toEqual([
+      'not-delivered c1-0 follows lost c1-2',
+    ]);
+  });
+
+  it('gets one more copy after a miss, and only of the messages that it asks for', () => {
+    const missed = [passed('c1-1'), uploaded('c1-2'), passed('c1-3'), 'not-delivered c1-2', resumes('2')];
+    const repeats = (id: string) => [gets(id, second), `duplicated ${id}`];
+    const steps = [...missed, ...repeats('c1-1'), ...repeats('c1-3'), ...repeats('c1-3')];
+    expect(followUps(...steps, read('c1-1', 'c1-2', 'c1-3'))).toEqual(['duplicated c1-3 follows not-delivered c1-2']);
   });
 });
 

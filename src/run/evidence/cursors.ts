@@ -1,0 +1,158 @@
+/**
+ * Many clients resume from the number of messages that they have got. One finding then causes others:
+ *
+ * 1. c2 gets m1 and m2. A power loss takes m2 from the server.
+ * 2. m3 gets position 2.
+ * 3. c2 reconnects, and asks for the messages after 2. It never gets m3.
+ *
+ * A duplicate also puts the count ahead. A miss puts it behind, so that the client gets a message again. Such a
+ * follow-up is no bug of its own. The evidence is the client's request, which must have that very number.
+ */
+import { defined } from '../../base/assert.ts';
+import { itemAt, partitionPoint } from '../../base/lists.ts';
+import { getOrCreate } from '../../base/maps.ts';
+import type { MessageId, NodeId, RoomId, Violation } from '../../contract/index.ts';
+import { hasNumber } from '../trace/mentions.ts';
+import type { Evidence } from './explanation.ts';
+import type { Report, Trail } from './trails.ts';
+
+/** A reconnect in which a client has sent the number of its deliveries. */
+interface Resumption {
+  readonly count: number;
+  /** The loss or the duplicate of a message that it has counted. */
+  readonly surplus: Violation | undefined;
+  /** The miss of the oldest message that it has not counted. */
+  readonly deficit: { readonly finding: Violation; readonly position: number } | undefined;
+}
+
+/** Maps each follow-up to the finding that has first moved the count. All findings are about single messages. */
+export function followUpsOf(evidence: Evidence, findings: readonly Violation[]): ReadonlyMap<Violation, Violation> {
+  const cursors = new Cursors(evidence, findings);
+  const causes = new Map<Violation, Violation>();
+  const rootOf = (finding: Violation): Violation => {
+    const cause = causes.get(finding);
+    return cause === undefined ? finding : rootOf(cause);
+  };
+  for (const finding of findings) {
+    const cause = cursors.causeOf(finding);
+    // Two findings must not explain each other.
+    if (cause !== undefined && rootOf(cause) !== finding) causes.set(finding, rootOf(cause));
+  }
+  return new Map(Array.from(causes.keys(), (followUp) => [followUp, rootOf(followUp)]));
+}
+
+class Cursors {
+  readonly #evidence: Evidence;
+  readonly #findings: readonly Violation[];
+  /** By client and room, in order. */
+  readonly #reports = new Map<string, readonly Report[]>();
+  /** By the entry of the reconnect, and room. */
+  readonly #resumptions = new Map<string, Resumption | undefined>();
+
+  constructor(evidence: Evidence, findings: readonly Violation[]) {
+    this.#evidence = evidence;
+    this.#findings = findings;
+  }
+
+  causeOf(finding: Violation): Violation | undefined {
+    const { check, messageId = '', nodes, event } = finding;
+    if (check !== 'undelivered' && check !== 'delivered-twice') return undefined;
+    const { trails, reconnects } = this.#evidence;
+    const client = itemAt(nodes, 0);
+    const trail = trails.byId.get(messageId);
+    const index = reconnects.lastBefore(client, trails.endOfWait(client, event));
+    if (trail === undefined || index === undefined) return undefined;
+    const { room } = trail;
+    const resumption = getOrCreate(this.#resumptions, `${index} ${room}`, () =>
+      this.#resumptionAt(index, client, room),
+    );
+    if (resumption === undefined) return undefined;
+    const position = this.#positionOf(trail) ?? this.#positionBeforeLoss(trail, nodes[1]);
+    if (position === undefined) return undefined;
+    const isAskedFor = position > resumption.count;
+    if (check === 'undelivered') return isAskedFor ? undefined : resumption.surplus;
+    const { deficit } = resumption;
+    const isShifted = isAskedFor && deficit !== undefined && deficit.position < position;
+    return isShifted && isFirstRepetition(trail, index, client, trails.endOf(event)) ? deficit.finding : undefined;
+  }
+
+  #resumptionAt(index: number, client: NodeId, room: RoomId): Resumption | undefined {
+    const { transfers } = this.#evidence.trails;
+    const reports = this.#reportsOf(client, room);
+    const before = reports.filter((report) => report.index < index);
+    const deliveries = before.filter(({ pass }) => pass === before.at(-1)?.pass);
+    const untilIndex = reports[before.length]?.index ?? Number.POSITIVE_INFINITY;
+    const meanwhile = transfers.slice(
+      partitionPoint(transfers, (each) => each.index < index),
+      partitionPoint(transfers, (each) => each.index < untilIndex),
+    );
+    const hasSentCount = meanwhile.some(
+      ({ from, content }) => from === client && content instanceof Uint8Array && hasNumber(content, deliveries.length),
+    );
+    if (!hasSentCount) return undefined;
+    const counts = countsOf(deliveries);
+    const isSurplus = ({ kind, messageId = '' }: Violation) => {
+      const count = counts.get(messageId) ?? 0;
+      return kind === 'lost' ? count > 0 : kind === 'duplicated' && count > 1;
+    };
+    const uncounted = this.#findings.filter(
+      (each) => each.kind === 'not-delivered' && each.room === room && !counts.has(each.messageId ?? ''),
+    );
+    return { count: deliveries.length, surplus: this.#findings.find(isSurplus), deficit: this.#oldestOf(uncounted) };
+  }
+
+  #oldestOf(misses: readonly Violation[]): Resumption['deficit'] {
+    const placed = misses.flatMap((finding) => {
+      const position = this.#positionOf(this.#trailOf(finding.messageId ?? ''));
+      return position === undefined ? [] : { finding, position };
+    });
+    return placed.sort((one, other) => one.position - other.position)[0];
+  }
+
+  /** In the history that the first new reader with this message has got, from 1. */
+  #positionOf({ reports, room }: Trail): number | undefined {
+    const read = reports.find(({ node }) => this.#evidence.trails.isNewReader(node));
+    if (read === undefined) return undefined;
+    const history = this.#reportsOf(read.node, room).filter(({ pass }) => pass === read.pass);
+    return history.indexOf(read) + 1;
+  }
+
+  /** A later fault may take a missed message from the history. It has followed the one that the witness got before it. */
+  #positionBeforeLoss({ reports, room, sentIndex }: Trail, witness: NodeId | undefined): number | undefined {
+    const { trails, disks } = this.#evidence;
+    const report = reports.find(({ node }) => node === witness);
+    if (report === undefined) return undefined;
+    const ofWitness = this.#reportsOf(report.node, room);
+    let distance = 0;
+    for (const { message } of ofWitness.slice(0, ofWitness.indexOf(report) + 1).reverse()) {
+      const loss = disks.lossOfLastCopy(message.id);
+      if (loss !== undefined && loss.atUs < trails.timeOf(sentIndex)) continue;
+      const position = loss === undefined ? this.#positionOf(this.#trailOf(message.id)) : undefined;
+      if (position !== undefined) return position + distance;
+      distance++;
+    }
+    return distance;
+  }
+
+  #trailOf(id: MessageId): Trail {
+    return defined(this.#evidence.trails.byId.get(id), 'the trail of a message');
+  }
+
+  #reportsOf(client: NodeId, room: RoomId): readonly Report[] {
+    return getOrCreate(this.#reports, `${client} ${room}`, () =>
+      this.#evidence.trails.reportsOf(client).filter((report) => report.room === room),
+    );
+  }
+}
+
+/** The count explains one more copy of a message that the client had before, and no further one. */
+function isFirstRepetition({ reports }: Trail, index: number, client: NodeId, untilIndex: number): boolean {
+  const own = reports.filter((report) => report.node === client && report.index < untilIndex);
+  return own.filter((report) => report.index > index).length === 1;
+}
+
+function countsOf(deliveries: readonly Report[]): ReadonlyMap<MessageId, number> {
+  const counts = new Map<MessageId, number>();
+  for (const { message } of deliveries) counts.set(message.id, (counts.get(message.id) ?? 0) + 1);
+  return counts;
+}
