@@ -17,7 +17,7 @@ import {
 import { countsOfVariations, type Judgement, judgementOf, judgeRecordedRun } from '../judge/index.ts';
 import type { RunResult } from '../run/index.ts';
 import { isOfFault, type Schedule, seedOf } from '../simulator/random/index.ts';
-import { asFound, type Failure } from './failure.ts';
+import { asFound, type Failure, type FailureViolation } from './failure.ts';
 
 export const variationCount = 8;
 
@@ -31,7 +31,7 @@ export function asRecordedRun(
   { scenario }: PreparedScenario,
   varied?: Failure,
 ): RunResult {
-  const { schedule, struckFaults = [], otherSignatures = [] } = varied ?? failure;
+  const { schedule, violation, struckFaults = [], otherSignatures = [] } = varied ?? failure;
   const { faultCounts, labels } = execution.nemesis;
   const isShrunk = seedOf(schedule) === undefined;
   const hasMessages = schedule.operations?.some(({ operation }) => operation.kind === 'broadcast') !== false;
@@ -41,6 +41,7 @@ export function asRecordedRun(
     schedule: isShrunk ? ofShrunk : 'seed',
     lacksFaults: plannedFaults > 0 && faultCounts.every((count) => count === 0),
     missedFault: labels.find((label, rule) => struckFaults.includes(label) && faultCounts[rule] === 0),
+    isMessageUntested: isMessageUntested(violation, { result, execution }),
     isVariation: varied !== undefined,
     signature: failure.violation.signature,
     otherSignatures,
@@ -48,6 +49,15 @@ export function asRecordedRun(
     known: scenario.known,
   });
   return { ...result, ...judgement };
+}
+
+function isMessageUntested(
+  { kind, messageId }: FailureViolation,
+  { result, execution }: Pick<ExecutedRun, 'result' | 'execution'>,
+): boolean {
+  if (messageId === undefined) return false;
+  const isUnread = kind === 'lost' && result.audit?.isHistoryUnchecked === true;
+  return isUnread || !execution.checker.messages.hasArrived(messageId);
 }
 
 /** The other signatures that the code with the bug has shown: in the recorded run, as found, and in variations. */

@@ -25,6 +25,8 @@ export interface Recording {
   readonly lacksFaults: boolean;
   /** A fault of the recorded run that this run lacks. */
   readonly missedFault: string | undefined;
+  /** The message of the recorded finding has not reached all receivers, or no reader has looked for it. */
+  readonly isMessageUntested: boolean;
   readonly isVariation: boolean;
   /** Of the recorded finding. */
   readonly signature: string;
@@ -38,7 +40,8 @@ export interface Recording {
 /** `held` means that the run shows that the recorded finding is absent, and has no new one. */
 export function judgeRecordedRun(run: RunFacts, recording: Recording): Judgement {
   const { findings } = judgeRun(run, { kind: 'held' });
-  const doubts = mayHaltHideFinding(run, recording) ? [haltedByOther] : doubtsOf(run);
+  const isEarlier = recording.missedFault !== undefined || recording.isMessageUntested;
+  const doubts = mayHaltHideFinding(run, recording.otherSignatures, isEarlier) ? [haltedByOther] : doubtsOf(run);
   const gaps = doubts.length > 0 ? [] : coverageGapsOf(run, recording);
   return waive(merge({ findings, questions: [...doubts, ...gaps] }), (finding) => waiverOf(finding, recording));
 }
@@ -49,13 +52,13 @@ function waiverOf(finding: JudgedFinding, { signature, known, shownBefore }: Rec
   return knownWaiver(known, finding) ?? (shownBefore.includes(finding.signature) ? { by: 'recorded' } : null);
 }
 
-/** A halt hides nothing if the recorded run got stuck in the same way, after the same faults, and showed its finding. */
-function mayHaltHideFinding(
-  run: RunFacts,
-  { otherSignatures, missedFault }: Pick<Recording, 'otherSignatures' | 'missedFault'>,
-): boolean {
+/**
+ * A halt hides nothing if the recorded run got stuck in the same way and showed its finding, and if this run has come as
+ * far: past the same faults, and past the message of that finding.
+ */
+function mayHaltHideFinding(run: RunFacts, otherSignatures: readonly string[], isEarlier = false): boolean {
   if (!isHalted(run) || run.violations.length === 0) return false;
-  if (run.endedEarly || missedFault !== undefined) return true;
+  if (run.endedEarly || isEarlier) return true;
   const stuck = run.violations.filter(({ kind }) => kind === 'stuck');
   return stuck.length === 0 || stuck.some(({ signature }) => !otherSignatures.includes(signature));
 }
@@ -80,7 +83,7 @@ function coverageGapsOf(run: RunFacts, recording: Recording): readonly OpenQuest
  */
 export function judgeTrial(run: RunFacts, otherSignatures: readonly string[]): Judgement {
   const { findings } = judgeRun(run, { kind: 'held' });
-  const mayHide = mayHaltHideFinding(run, { otherSignatures, missedFault: undefined });
+  const mayHide = mayHaltHideFinding(run, otherSignatures);
   const judgement = merge({ findings, questions: mayHide ? [haltedByOther] : doubtsOf(run) });
   return waive(judgement, ({ signature }) => (otherSignatures.includes(signature) ? { by: 'recorded' } : null));
 }

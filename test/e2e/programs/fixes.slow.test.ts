@@ -7,21 +7,7 @@ import type { Judgement } from '../../../src/judge/index.ts';
 import { tutti } from '../../support/command.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
-const client = `
-import { setTimeout as sleep } from 'node:timers/promises';
-import { defineClient } from 'tutti/user';
-
-defineClient({
-  async send(_, { text }) {
-    await fetch('http://server:3000', { method: 'POST', body: text });
-  },
-  async *receive(_, { after = 0 }) {
-    for (; ; await sleep(4000)) {
-      const texts = await (await fetch('http://server:3000')).json();
-      for (const text of texts.slice(after)) yield { text, cursor: ++after };
-    }
-  },
-});`;
+const client = readFileSync('test/fixtures/programs/polling-client.mjs', 'utf8');
 
 const server = `
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';

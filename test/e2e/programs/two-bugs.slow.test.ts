@@ -7,21 +7,7 @@ import { failureText } from '../../../src/failures/file.ts';
 import { tuttiHere } from '../../support/scenario-folder.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
-const client = `
-import { setTimeout as sleep } from 'node:timers/promises';
-import { defineClient } from 'tutti/user';
-
-defineClient({
-  async send(_, { text }) {
-    await fetch('http://server:3000', { method: 'POST', body: text });
-  },
-  async *receive(_, { after = 0 }) {
-    for (; ; await sleep(4000)) {
-      const texts = await (await fetch('http://server:3000')).json();
-      for (const text of texts.slice(after)) yield { text, cursor: ++after };
-    }
-  },
-});`;
+const client = readFileSync('test/fixtures/programs/polling-client.mjs', 'utf8');
 
 /** Each bug hits one message. `drops` and `hides` both lose theirs, but only `hides` leaves it on the disk. */
 const server = `
@@ -41,6 +27,8 @@ createServer(async (request, response) => {
   const log = () => readFileSync('/data/log', 'utf8').split('\\n').slice(0, -1);
   if (request.method === 'GET') return response.end(JSON.stringify(log()));
   const message = await text(request);
+  const hangsFrom = /hangs-from-(\\S+)/.exec(process.env.BUGS)?.[1];
+  if (hangsFrom !== undefined && message >= hangsFrom) return;
   try {
     store(message);
   } catch (error) {
@@ -116,6 +104,13 @@ it('a fix of one loss is proved beside the other, and kept once the other is kno
   const regression = join(folder, 'regressions', readdirSync(join(folder, 'regressions'))[0]!);
   setBugs('drops hides');
   expect((await tuttiHere('replay', regression)).code).toBe(1);
+});
+
+it('a halt that moves before the message of a finding fixes nothing', async () => {
+  const { fileOf } = await projectWith('drops hangs-from-c1-3');
+  const file = fileOf('c1-2');
+  expect((await replayWith(file, 'hangs-from-c1-3')).code).toBe(0);
+  expect((await replayWith(file, 'drops hangs-from-c1-2')).code).toBe(3);
 });
 
 it('swallowing an error fixes nothing', async () => {

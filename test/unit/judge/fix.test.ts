@@ -8,6 +8,7 @@ const recording: Recording = {
   schedule: 'seed',
   lacksFaults: false,
   missedFault: undefined,
+  isMessageUntested: false,
   isVariation: false,
   signature: 'recorded',
   otherSignatures: [],
@@ -48,6 +49,7 @@ describe('a known finding that halts the run', () => {
   it.each<[string, Partial<RunResult>, Partial<Recording>]>([
     ['the recorded run did not have it', stuck, known(signature)],
     ['it comes before a recorded fault', stuck, { ...asBefore, missedFault: 'crash-server' }],
+    ['it comes before the recorded message', stuck, { ...asBefore, isMessageUntested: true }],
     ['the run ends at once', { ...stuck, endedEarly: true }, asBefore],
   ])('is no pass if %s', (_, facts, changes) => {
     expect(judged(facts, changes)).toMatchObject({
