@@ -88,7 +88,8 @@ export class Circumstances {
   #followsAuditCrash(violation: Violation, shown: Moment): boolean {
     const { checker } = this.#execution;
     const { auditCrashSeq } = checker.messages.faults;
-    if (auditCrashSeq === never || shown.atUs < checker.history.moments.of(auditCrashSeq).atUs) return false;
+    // The crash comes at the very time at which the read before it ends.
+    if (auditCrashSeq === never || shown.atUs <= checker.history.moments.of(auditCrashSeq).atUs) return false;
     return violation.messageId === undefined || this.#isAtNewReader(violation);
   }
 

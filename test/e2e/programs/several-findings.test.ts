@@ -121,6 +121,11 @@ it("the audit's crash gives a finding its class only if no other fault has one",
   expect(classesWith([{ at: '0s', disconnect: 'c2', for: '1s' }])).toEqual(['disconnects']);
 });
 
+it("the audit's crash is no class of a finding that the read before it shows", () => {
+  const keys = { situations: [], operations: [], workload: { broadcasts: 3 }, audit: { crash: true } };
+  expect(findingsOf(runChat('starts-history-at-second', [], keys))).toEqual(['null: lost']);
+});
+
 it('a client that crashes with a message in hand has not dropped it', () => {
   const faults = [
     { in: 'a', at: '2s', 'slow-handler': 'c2', for: '2s' },
