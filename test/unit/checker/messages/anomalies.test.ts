@@ -24,11 +24,11 @@ it('reports the disorder of duplicated messages', () => {
   expect(kindsOf([...sent('ab'), ...got('bbaa')])).toEqual(['duplicated', 'out-of-order']);
 });
 
-it.each([
-  ['cd', ['lost']],
-  ['d', ['lost', 'not-delivered']],
-])('lets one loss explain one missed message: c2 gets "%s" of "bcd"', (messages, kinds) => {
+it('takes no miss for the consequence of a loss, since a log shows no cursor', () => {
   const crash = ['fault', 'recovered'].map((event) => ({ event, scope: 'crash', node: 'server' }));
   const read = { event: 'read', node: 'c1', messages: [...'bcd'] };
-  expect(kindsOf([...sent('a'), ...got('a'), ...crash, ...sent('bcd'), ...got(messages), read])).toEqual(kinds);
+  expect(kindsOf([...sent('a'), ...got('a'), ...crash, ...sent('bcd'), ...got('cd'), read])).toEqual([
+    'lost',
+    'not-delivered',
+  ]);
 });

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { type HistoryFact, MessageChecker } from '../../../../src/checker/index.ts';
+import type { Grouping, MessageFinding } from '../../../../src/checker/messages/findings.ts';
 import { completeGuarantees } from '../../../../src/contract/index.ts';
 
 const room = 'general';
@@ -15,7 +16,7 @@ const restart: HistoryFact[] = [
 ];
 
 /** The final read returns the messages `kept`. */
-function check(history: readonly HistoryFact[], kept: readonly string[]) {
+function check(history: readonly HistoryFact[], kept: readonly string[], grouping: Grouping<MessageFinding>) {
   const checker = new MessageChecker({
     guarantees: completeGuarantees({}),
     latencyLimitUs: 0,
@@ -39,29 +40,14 @@ function check(history: readonly HistoryFact[], kept: readonly string[]) {
     },
   ];
   for (const [seq, fact] of facts.entries()) checker.record({ ...fact, seq });
-  return checker.findings(true);
+  return checker.findings(true, [], grouping);
 }
 
-it.each([
-  ['after', [...restart, ...broadcast('missed', [1])], ['lost']],
-  ['before', [...broadcast('missed', [1]), ...restart], ['lost', 'not-delivered']],
-])('counts a message that is missed %s a crash that loses another', (_, middle, kinds) => {
-  const { findings, counts } = check([...broadcast('gone', [1, 2]), ...middle], ['missed']);
-  expect(findings.map(({ kind }) => kind)).toEqual(kinds);
+it('leaves out a follow-up, and still counts it', () => {
+  const history = [...broadcast('gone', [1, 2]), ...restart, ...broadcast('missed', [1])];
+  const { findings, counts } = check(history, ['missed'], (singles) =>
+    singles.map(({ kind }) => (kind === 'lost' ? 'loss' : undefined)),
+  );
+  expect(findings.map(({ kind }) => kind)).toEqual(['lost']);
   expect(counts.violated).toEqual({ lost: 1, 'not-delivered': 1 });
-});
-
-it('each loss explains a miss right after its own crash, and no later one', () => {
-  const loss = (nth: number, receivers: number[]) => [
-    ...broadcast(`gone${nth}`, [1, 2]),
-    ...restart,
-    ...broadcast(`next${nth}`, receivers),
-    ...broadcast(`fine${nth}`, [1, 2]),
-  ];
-  const history = [...loss(1, [1]), ...loss(2, [1]), ...loss(3, [1, 2]), ...broadcast('missed', [1])];
-  const kept = [...[1, 2, 3].flatMap((nth) => [`next${nth}`, `fine${nth}`]), 'missed'];
-  expect(check(history, kept).findings.map(({ affectedMessageIds }) => affectedMessageIds)).toEqual([
-    ['gone1', 'gone2', 'gone3'],
-    ['missed'],
-  ]);
 });
