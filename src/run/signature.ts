@@ -9,7 +9,7 @@ import type { MessageCheck } from '../checker/index.ts';
 import type { ContractViolation, MessageId, NodeId, Violation } from '../contract/index.ts';
 import { allowedExitProperty } from '../simulator/diagnosis.ts';
 import type { Simulator } from '../simulator/index.ts';
-import { followUpsOf } from './evidence/cursors.ts';
+import { followUpsOf, type TakenUsOf } from './evidence/cursors.ts';
 import type { DiskFate, StoredFile } from './evidence/disks.ts';
 import { Evidence, type Explanation } from './evidence/explanation.ts';
 import { explainByLoss, explainMissing } from './evidence/missing.ts';
@@ -113,10 +113,11 @@ function explain(violation: Violation, execution: Execution): Explanation {
 export function followUpsAmong(
   findings: readonly Violation[],
   execution: Execution,
+  takenUsOf: TakenUsOf,
 ): ReadonlyMap<Violation, Violation> {
   const evidence = evidenceOf(execution);
   const traced = findings.filter(({ event }) => event <= (evidence?.trace.lastEvent ?? -1));
-  return evidence === undefined ? new Map() : followUpsOf(evidence, traced);
+  return evidence === undefined ? new Map() : followUpsOf(evidence, traced, takenUsOf);
 }
 
 /** Undefined if neither the disks nor the trace can tell. */

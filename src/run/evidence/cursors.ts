@@ -8,7 +8,6 @@
  * A duplicate also puts the count ahead. A miss puts it behind, so that the client gets a message again. Such a
  * follow-up is no bug of its own. The evidence is the client's request, which must have that very number.
  */
-import { defined } from '../../base/assert.ts';
 import { itemAt, partitionPoint } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { MessageId, NodeId, RoomId, Violation } from '../../contract/index.ts';
@@ -25,9 +24,16 @@ interface Resumption {
   readonly deficit: { readonly finding: Violation; readonly position: number } | undefined;
 }
 
+/** The time of the fault that has taken the message of a loss. Undefined if none has, so that its position stays in use. */
+export type TakenUsOf = (loss: Violation) => number | undefined;
+
 /** Maps each follow-up to the finding that has first moved the count. All findings are about single messages. */
-export function followUpsOf(evidence: Evidence, findings: readonly Violation[]): ReadonlyMap<Violation, Violation> {
-  const cursors = new Cursors(evidence, findings);
+export function followUpsOf(
+  evidence: Evidence,
+  findings: readonly Violation[],
+  takenUsOf: TakenUsOf,
+): ReadonlyMap<Violation, Violation> {
+  const cursors = new Cursors(evidence, findings, takenUsOf);
   const causes = new Map<Violation, Violation>();
   const rootOf = (finding: Violation): Violation => {
     const cause = causes.get(finding);
@@ -44,14 +50,17 @@ export function followUpsOf(evidence: Evidence, findings: readonly Violation[]):
 class Cursors {
   readonly #evidence: Evidence;
   readonly #findings: readonly Violation[];
+  readonly #takenUs = new Map<MessageId | undefined, number | undefined>();
+  readonly #positions = new Map<Trail, number | undefined>();
   /** By client and room, in order. */
   readonly #reports = new Map<string, readonly Report[]>();
   /** By the entry of the reconnect, and room. */
   readonly #resumptions = new Map<string, Resumption | undefined>();
 
-  constructor(evidence: Evidence, findings: readonly Violation[]) {
+  constructor(evidence: Evidence, findings: readonly Violation[], takenUsOf: TakenUsOf) {
     this.#evidence = evidence;
     this.#findings = findings;
+    for (const each of findings) if (each.kind === 'lost') this.#takenUs.set(each.messageId, takenUsOf(each));
   }
 
   causeOf(finding: Violation): Violation | undefined {
@@ -67,7 +76,7 @@ class Cursors {
       this.#resumptionAt(index, client, room),
     );
     if (resumption === undefined) return undefined;
-    const position = this.#positionOf(trail) ?? this.#positionBeforeLoss(trail, nodes[1]);
+    const position = this.#positionOf(trail);
     if (position === undefined) return undefined;
     const isAskedFor = position > resumption.count;
     if (check === 'undelivered') return isAskedFor ? undefined : resumption.surplus;
@@ -93,7 +102,7 @@ class Cursors {
     const counts = countsOf(deliveries);
     const isSurplus = ({ kind, messageId = '' }: Violation) => {
       const count = counts.get(messageId) ?? 0;
-      return kind === 'lost' ? count > 0 : kind === 'duplicated' && count > 1;
+      return kind === 'lost' ? count > 0 && this.#isTakenBefore(messageId, index) : kind === 'duplicated' && count > 1;
     };
     const uncounted = this.#findings.filter(
       (each) => each.kind === 'not-delivered' && each.room === room && !counts.has(each.messageId ?? ''),
@@ -103,39 +112,42 @@ class Cursors {
 
   #oldestOf(misses: readonly Violation[]): Resumption['deficit'] {
     const placed = misses.flatMap((finding) => {
-      const position = this.#positionOf(this.#trailOf(finding.messageId ?? ''));
+      const trail = this.#evidence.trails.byId.get(finding.messageId ?? '');
+      const position = trail && this.#positionOf(trail);
       return position === undefined ? [] : { finding, position };
     });
     return placed.sort((one, other) => one.position - other.position)[0];
   }
 
-  /** In the history that the first new reader with this message has got, from 1. */
-  #positionOf({ reports, room }: Trail): number | undefined {
-    const read = reports.find(({ node }) => this.#evidence.trails.isNewReader(node));
-    if (read === undefined) return undefined;
-    const history = this.#reportsOf(read.node, room).filter(({ pass }) => pass === read.pass);
-    return history.indexOf(read) + 1;
+  /** From 1, in the room's log at the time of its sending. Undefined if no client has got the message. */
+  #positionOf(trail: Trail): number | undefined {
+    return getOrCreate(this.#positions, trail, () => {
+      const { room, sentIndex, reports } = trail;
+      const [firstReport] = reports;
+      if (firstReport === undefined) return undefined;
+      const { byId } = this.#evidence.trails;
+      const history = this.#historyOf(room);
+      const isEarlier = (id: MessageId) => (byId.get(id)?.reports[0]?.index ?? firstReport.index) < firstReport.index;
+      const place = history.indexOf(trail.message.id);
+      const readCount = place < 0 ? history.filter(isEarlier).length : place;
+      // A later fault, a retention or a bug of the read may have kept earlier messages from the reader.
+      const read = new Set(history);
+      const unread = [...byId].flatMap(([id, other]) => (other.room === room && !read.has(id) ? id : []));
+      return readCount + unread.filter((id) => isEarlier(id) && !this.#isTakenBefore(id, sentIndex)).length + 1;
+    });
   }
 
-  /** A later fault may take a missed message from the history. It has followed the one that the witness got before it. */
-  #positionBeforeLoss({ reports, room, sentIndex }: Trail, witness: NodeId | undefined): number | undefined {
-    const { trails, disks } = this.#evidence;
-    const report = reports.find(({ node }) => node === witness);
-    if (report === undefined) return undefined;
-    const ofWitness = this.#reportsOf(report.node, room);
-    let distance = 0;
-    for (const { message } of ofWitness.slice(0, ofWitness.indexOf(report) + 1).reverse()) {
-      const loss = disks.lossOfLastCopy(message.id);
-      if (loss !== undefined && loss.atUs < trails.timeOf(sentIndex)) continue;
-      const position = loss === undefined ? this.#positionOf(this.#trailOf(message.id)) : undefined;
-      if (position !== undefined) return position + distance;
-      distance++;
-    }
-    return distance;
+  /** As the first new reader has got it. A list may load its pages in any order, and does not count. */
+  #historyOf(room: RoomId): readonly MessageId[] {
+    const { trails } = this.#evidence;
+    const reader = trails.reporters.find((node) => trails.isNewReader(node) && this.#reportsOf(node, room).length > 0);
+    if (reader === undefined || trails.showsList(reader)) return [];
+    const reports = this.#reportsOf(reader, room);
+    return reports.filter(({ pass }) => pass === reports.at(-1)?.pass).map(({ message }) => message.id);
   }
 
-  #trailOf(id: MessageId): Trail {
-    return defined(this.#evidence.trails.byId.get(id), 'the trail of a message');
+  #isTakenBefore(id: MessageId, index: number): boolean {
+    return (this.#takenUs.get(id) ?? Number.POSITIVE_INFINITY) <= this.#evidence.trails.timeOf(index);
   }
 
   #reportsOf(client: NodeId, room: RoomId): readonly Report[] {

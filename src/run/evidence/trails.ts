@@ -129,6 +129,11 @@ export class Trails {
     return itemAt(this.entries, index).atUs;
   }
 
+  /** The clients, in the order of their first reports. */
+  get reporters(): readonly NodeId[] {
+    return [...this.#reports.keys()];
+  }
+
   /** In order. */
   reportsOf(client: NodeId): readonly Report[] {
     return this.#reports.get(client) ?? [];

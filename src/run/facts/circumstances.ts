@@ -40,7 +40,7 @@ export class Circumstances {
 
   /** That of its message, or else of its moment. Undefined without situations, and before the first. */
   situationOf(violation: Violation): Period | undefined {
-    const atUs = this.#takenUsOf(violation) ?? this.#messageOf(violation)?.sentUs ?? violation.atUs;
+    const atUs = this.takenUsOf(violation) ?? this.#messageOf(violation)?.sentUs ?? violation.atUs;
     return this.#periodAt(atUs);
   }
 
@@ -59,6 +59,18 @@ export class Circumstances {
     const classes = this.#classesIn({ startUs: 0, endUs: shown.atUs + 1, faults });
     // The audit's crash mostly uncovers what another fault has done, so it counts only alone.
     return classes.length === 0 && this.#followsAuditCrash(violation, shown) ? ['crashes'] : classes;
+  }
+
+  /** A delivered message that only the history lacks was fine in its own situation, if a later fault has taken it. */
+  takenUsOf(violation: Violation): number | undefined {
+    const { messages, history } = this.#execution.checker;
+    const message = this.#messageOf(violation);
+    if (violation.kind !== 'lost' || message?.firstReceiver === undefined) return undefined;
+    const fate = diskFateOf(message.id, this.#execution);
+    if (fate?.state === 'stored') return undefined;
+    if (fate?.state === 'power-loss' || fate?.state === 'disk-lost') return fate.atUs;
+    const takenSeq = messages.historyLosses.takenSeqOf(message) ?? never;
+    return takenSeq === never ? undefined : history.moments.of(takenSeq).atUs;
   }
 
   #periodAt(atUs: number): Period | undefined {
@@ -91,18 +103,6 @@ export class Circumstances {
     // The crash comes at the very time at which the read before it ends.
     if (auditCrashSeq === never || shown.atUs <= checker.history.moments.of(auditCrashSeq).atUs) return false;
     return violation.messageId === undefined || this.#isAtNewReader(violation);
-  }
-
-  /** A delivered message that only the history lacks was fine in its own situation, if a later fault has taken it. */
-  #takenUsOf(violation: Violation): number | undefined {
-    const { messages, history } = this.#execution.checker;
-    const message = this.#messageOf(violation);
-    if (violation.kind !== 'lost' || message?.firstReceiver === undefined) return undefined;
-    const fate = diskFateOf(message.id, this.#execution);
-    if (fate?.state === 'stored') return undefined;
-    if (fate?.state === 'power-loss' || fate?.state === 'disk-lost') return fate.atUs;
-    const takenSeq = messages.historyLosses.takenSeqOf(message) ?? never;
-    return takenSeq === never ? undefined : history.moments.of(takenSeq).atUs;
   }
 
   #messageOf({ messageId }: Violation) {

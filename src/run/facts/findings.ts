@@ -26,7 +26,7 @@ export function findingsOf(execution: Execution): ExecutionFindings {
   const groupOf = (violation: Violation) =>
     keyOf(circumstances.situationOf(violation)?.name ?? null, signatureOfFinding(violation, execution));
   const found = checker.findings(phases.isFinished, (singles) => {
-    followUps = followUpsAmong(singles, execution);
+    followUps = followUpsAmong(singles, execution, (loss) => circumstances.takenUsOf(loss));
     return singles.map((single) => (followUps.has(single) ? undefined : groupOf(single)));
   });
   const stuck = phases.stuckReasons.map((reason) => {

@@ -263,7 +263,8 @@ describe('a client that resumes from a count', () => {
       };
       names.set({ ...violationOf(`any/${checks[kind]}`), kind, messageId, ...place }, step);
     }
-    const found = followUpsOf(evidenceOf(entries), [...names.keys()]);
+    const takenUsOf = (loss: Violation) => (names.get(loss)?.endsWith('by a fault') ? 0 : undefined);
+    const found = followUpsOf(evidenceOf(entries), [...names.keys()], takenUsOf);
     return Array.from(found, ([followUp, cause]) => `${names.get(followUp)} follows ${names.get(cause)}`);
   }
 
@@ -276,9 +277,20 @@ describe('a client that resumes from a count', () => {
 
   it('misses a message whose position a lost one had', () => {
     const resumingAt = (cursor: string, ...ids: string[]) =>
-      followUps(passed('c1-1'), passed('c1-2'), ...missesThird(cursor), read(...ids), 'lost c1-2');
-    expect(resumingAt('2', 'c1-1', 'c1-3', 'c1-4')).toEqual(['not-delivered c1-3 follows lost c1-2']);
+      followUps(passed('c1-1'), passed('c1-2'), ...missesThird(cursor), read(...ids), 'lost c1-2 by a fault');
+    expect(resumingAt('2', 'c1-1', 'c1-3', 'c1-4')).toEqual(['not-delivered c1-3 follows lost c1-2 by a fault']);
     expect(resumingAt('c1-2', 'c1-1', 'c1-3', 'c1-4')).toEqual([]);
+  });
+
+  it('has a finding of its own if only the reader lacks an earlier message', () => {
+    const steps = [passed('c1-1'), passed('c1-2'), ...missesThird('2'), read('c1-1', 'c1-3', 'c1-4'), 'lost c1-2'];
+    expect(followUps(...steps)).toEqual([]);
+  });
+
+  it('has a finding of its own if a bounded history has only moved the message to the front', () => {
+    const before = [passed('c1-1'), passed('c1-2'), passed('c1-5'), uploaded('c1-0'), delivers(c3, 'c1-0')].flat();
+    const steps = [before, ...missesThird('3'), read('c1-3', 'c1-4'), 'lost c1-2 by a fault'];
+    expect(followUps(...steps)).toEqual([]);
   });
 
   it('misses a message after a duplicate, only if it has counted the duplicate', () => {
@@ -291,8 +303,8 @@ describe('a client that resumes from a count', () => {
 
   it('has a finding of its own for a message that it has asked for', () => {
     const steps = [passed('c1-1'), passed('c1-2'), uploaded('c1-0'), ...missesThird('2'), 'not-delivered c1-0'];
-    expect(followUps(...steps, read('c1-1', 'c1-0', 'c1-3', 'c1-4'), 'lost c1-2')).toEqual([
-      'not-delivered c1-0 follows lost c1-2',
+    expect(followUps(...steps, read('c1-1', 'c1-0', 'c1-3', 'c1-4'), 'lost c1-2 by a fault')).toEqual([
+      'not-delivered c1-0 follows lost c1-2 by a fault',
     ]);
   });
 
