@@ -1,6 +1,7 @@
 /** The bugs that `npm run bugs` searches for, and how a finding is traced to each. */
 import type { FindingKind } from '../../src/contract/index.ts';
 import type { FaultClass } from '../../src/scenario/index.ts';
+import { unseen } from './unseen.ts';
 
 export interface Bug {
   readonly name: string;
@@ -280,5 +281,5 @@ const fresh: readonly Bug[] = [
  */
 export const catalogue: Readonly<Record<'tuned' | 'unseen', Readonly<Record<string, readonly Bug[]>>>> = {
   tuned: { packages, planted, limits, timers, servers, fresh },
-  unseen: {},
+  unseen: { unseen },
 };

@@ -1,0 +1,16 @@
+programs:
+  etcd:
+    count: 3
+    exec: >
+      exec installed/$VERSION/bin/etcd --name $HOSTNAME --data-dir /data --bcrypt-cost 4
+      --listen-peer-urls http://0.0.0.0:2380 --initial-advertise-peer-urls http://$HOSTNAME:2380
+      --listen-client-urls http://0.0.0.0:2379 --advertise-client-urls http://$HOSTNAME:2379
+      --initial-cluster etcd1=http://etcd1:2380,etcd2=http://etcd2:2380,etcd3=http://etcd3:2380
+    ready: http://localhost:2379/health
+    restart: 1s
+    commands: { grant: "sh grant.sh --user root:secret" }
+    env: { VERSION: buggy }
+  users: { exec: sh -e users.sh, after: [etcd], reliable: true, env: { VERSION: fixed } }
+  client: { run: ./client.mjs, role: client, count: 2, after: { users: completed } }
+topology: { rooms: [general] }
+chaos: everything
