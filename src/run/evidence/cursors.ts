@@ -123,12 +123,15 @@ class Cursors {
   #positionOf(trail: Trail): number | undefined {
     return getOrCreate(this.#positions, trail, () => {
       const { room, sentIndex, reports } = trail;
-      const [firstReport] = reports;
-      if (firstReport === undefined) return undefined;
+      if (reports.length === 0) return undefined;
       const { byId } = this.#evidence.trails;
+      const firstReportOf = (id: MessageId) => byId.get(id)?.reports[0]?.index ?? Number.POSITIVE_INFINITY;
       const history = this.#historyOf(room);
-      const isEarlier = (id: MessageId) => (byId.get(id)?.reports[0]?.index ?? firstReport.index) < firstReport.index;
       const place = history.indexOf(trail.message.id);
+      // Perhaps only the reader has got this message, but members have got the next ones.
+      const fromHere = place < 0 ? [trail.message.id] : history.slice(place);
+      const shownIndex = fromHere.reduce((first, id) => Math.min(first, firstReportOf(id)), Number.POSITIVE_INFINITY);
+      const isEarlier = (id: MessageId) => firstReportOf(id) < shownIndex;
       const readCount = place < 0 ? history.filter(isEarlier).length : place;
       // A later fault, a retention or a bug of the read may have kept earlier messages from the reader.
       const read = new Set(history);

@@ -282,6 +282,13 @@ describe('a client that resumes from a count', () => {
     expect(resumingAt('c1-2', 'c1-1', 'c1-3', 'c1-4')).toEqual([]);
   });
 
+  it('misses a message that no member gets, also if a later one is lost too', () => {
+    const later = [passed('c1-5', second), read('c1-1', 'c1-3', 'c1-4'), 'lost c1-2 by a fault', 'lost c1-5'];
+    expect(followUps(passed('c1-1'), passed('c1-2'), ...missesThird('2'), ...later)).toEqual([
+      'not-delivered c1-3 follows lost c1-2 by a fault',
+    ]);
+  });
+
   it('has a finding of its own if only the reader lacks an earlier message', () => {
     const steps = [passed('c1-1'), passed('c1-2'), ...missesThird('2'), read('c1-1', 'c1-3', 'c1-4'), 'lost c1-2'];
     expect(followUps(...steps)).toEqual([]);
