@@ -50,7 +50,7 @@ export function followUpsOf(
 class Cursors {
   readonly #evidence: Evidence;
   readonly #findings: readonly Violation[];
-  readonly #takenUs = new Map<MessageId | undefined, number | undefined>();
+  readonly #takenUs = new Map<MessageId, number | undefined>();
   readonly #positions = new Map<Trail, number | undefined>();
   /** By client and room, in order. */
   readonly #reports = new Map<string, readonly Report[]>();
@@ -60,7 +60,13 @@ class Cursors {
   constructor(evidence: Evidence, findings: readonly Violation[], takenUsOf: TakenUsOf) {
     this.#evidence = evidence;
     this.#findings = findings;
-    for (const each of findings) if (each.kind === 'lost') this.#takenUs.set(each.messageId, takenUsOf(each));
+    for (const finding of findings) {
+      const { kind, messageId = '' } = finding;
+      if (kind === 'lost') this.#takenUs.set(messageId, takenUsOf(finding));
+      // A retry has brought this one back, in a new position.
+      else if (kind === 'duplicated' && !this.#takenUs.has(messageId))
+        this.#takenUs.set(messageId, evidence.disks.lossOfLastCopy(messageId)?.atUs);
+    }
   }
 
   causeOf(finding: Violation): Violation | undefined {
@@ -102,7 +108,8 @@ class Cursors {
     const counts = countsOf(deliveries);
     const isSurplus = ({ kind, messageId = '' }: Violation) => {
       const count = counts.get(messageId) ?? 0;
-      return kind === 'lost' ? count > 0 && this.#isTakenBefore(messageId, index) : kind === 'duplicated' && count > 1;
+      const isTaken = count > 0 && this.#isTakenBefore(messageId, index);
+      return kind === 'duplicated' ? isTaken || count > 1 : kind === 'lost' && isTaken;
     };
     const uncounted = this.#findings.filter(
       (each) => each.kind === 'not-delivered' && each.room === room && !counts.has(each.messageId ?? ''),
@@ -119,10 +126,10 @@ class Cursors {
     return placed.sort((one, other) => one.position - other.position)[0];
   }
 
-  /** From 1, in the room's log at the time of its sending. Undefined if no client has got the message. */
+  /** From 1, in the room's log when clients first got it. Undefined if no client has got the message. */
   #positionOf(trail: Trail): number | undefined {
     return getOrCreate(this.#positions, trail, () => {
-      const { room, sentIndex, reports } = trail;
+      const { room, reports } = trail;
       if (reports.length === 0) return undefined;
       const { byId } = this.#evidence.trails;
       const firstReportOf = (id: MessageId) => byId.get(id)?.reports[0]?.index ?? Number.POSITIVE_INFINITY;
@@ -136,7 +143,7 @@ class Cursors {
       // A later fault, a retention or a bug of the read may have kept earlier messages from the reader.
       const read = new Set(history);
       const unread = [...byId].flatMap(([id, other]) => (other.room === room && !read.has(id) ? id : []));
-      return readCount + unread.filter((id) => isEarlier(id) && !this.#isTakenBefore(id, sentIndex)).length + 1;
+      return readCount + unread.filter((id) => isEarlier(id) && !this.#isTakenBefore(id, shownIndex)).length + 1;
     });
   }
 

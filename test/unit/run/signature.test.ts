@@ -263,7 +263,9 @@ describe('a client that resumes from a count', () => {
       };
       names.set({ ...violationOf(`any/${checks[kind]}`), kind, messageId, ...place }, step);
     }
-    const takenUsOf = (loss: Violation) => (names.get(loss)?.endsWith('by a fault') ? 0 : undefined);
+    // The fault comes just before the reconnect.
+    const faultUs = (start.length + entries.findIndex(({ name }) => name === 'close')) * 10_000;
+    const takenUsOf = (loss: Violation) => (names.get(loss)?.endsWith('by a fault') ? faultUs : undefined);
     const found = followUpsOf(evidenceOf(entries), [...names.keys()], takenUsOf);
     return Array.from(found, ([followUp, cause]) => `${names.get(followUp)} follows ${names.get(cause)}`);
   }
