@@ -91,12 +91,6 @@ export function transfersOf(
     return idsIn(Buffer.concat(edges)).some((id) => !idsIn(edges).includes(id) && !ids.includes(id));
   };
 
-  const join = ({ transfer, parts }: Write) => {
-    transfer.content = Buffer.concat(parts);
-    transfer.ids = idsIn(transfer.content);
-    parts.splice(0, parts.length, transfer.content);
-  };
-
   const onSocketCall = (index: number, { name, node, other, event, detail }: EntryOf<'socket'>) => {
     const { connection } = detail;
     if (name === 'connect') openers.set(connection, node);
@@ -115,7 +109,7 @@ export function transfersOf(
     }
     last.parts.push(detail.bytes);
     // Searching megabytes again after each part would take quadratic time.
-    if (start - last.start <= largeWriteBytes) join(last);
+    if (start - last.start <= largeWriteBytes) join(last, idsIn);
     last.transfer.readIndex = undefined;
     stream.firstUnread = Math.min(stream.firstUnread, stream.writes.length - 1);
     last.end = end;
@@ -125,13 +119,20 @@ export function transfersOf(
     if (entry.what === 'socket') onSocketCall(index, entry);
     else if (isPacketEntry(entry) && !isTcpPacket(entry.detail)) onPacket(index, entry);
   }
-  for (const { writes } of streams.values()) writes.filter(({ parts }) => parts.length > 1).forEach(join);
+  for (const write of [...streams.values()].flatMap(({ writes }) => writes)) join(write, idsIn);
   return transfers;
 }
 
 /** A smaller write that names a message is complete, even if the message is longer: it may be an acknowledgement. */
 const largeWriteBytes = 4_000;
 const maxIdBytes = 40;
+
+function join({ transfer, parts }: Write, idsIn: (bytes: Uint8Array) => readonly MessageId[]): void {
+  if (parts.length === 1) return;
+  transfer.content = Buffer.concat(parts);
+  transfer.ids = idsIn(transfer.content);
+  parts.splice(0, parts.length, transfer.content);
+}
 
 function read(stream: Stream, index: number, length: number): void {
   stream.readBytes += length;
