@@ -8,16 +8,20 @@
  * A duplicate also puts the count ahead. A miss puts it behind, so that the client gets a message again. Such a
  * follow-up is no bug of its own. The evidence is the client's request, which must have that very number.
  */
+
 import { itemAt, partitionPoint } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { MessageId, NodeId, RoomId, Violation } from '../../contract/index.ts';
 import { hasNumber } from '../trace/mentions.ts';
 import type { Evidence } from './explanation.ts';
+import { positionsIn } from './positions.ts';
 import type { Report, Trail } from './trails.ts';
 
 /** A reconnect in which a client has sent the number of its deliveries. */
 interface Resumption {
   readonly count: number;
+  /** The highest position among those messages that the log still has. */
+  readonly lastPosition: number;
   /** The loss or the duplicate of a message that it has counted. */
   readonly surplus: Violation | undefined;
   /** The miss of the oldest message that it has not counted. */
@@ -50,8 +54,8 @@ export function followUpsOf(
 class Cursors {
   readonly #evidence: Evidence;
   readonly #findings: readonly Violation[];
-  readonly #takenUs = new Map<MessageId, number | undefined>();
-  readonly #positions = new Map<Trail, number | undefined>();
+  readonly #takenUs = new Map<MessageId, number>();
+  readonly #positions = new Map<RoomId, ReadonlyMap<MessageId, number>>();
   /** By client and room, in order. */
   readonly #reports = new Map<string, readonly Report[]>();
   /** By the entry of the reconnect, and room. */
@@ -62,10 +66,10 @@ class Cursors {
     this.#findings = findings;
     for (const finding of findings) {
       const { kind, messageId = '' } = finding;
-      if (kind === 'lost') this.#takenUs.set(messageId, takenUsOf(finding));
-      // A retry has brought this one back, in a new position.
-      else if (kind === 'duplicated' && !this.#takenUs.has(messageId))
-        this.#takenUs.set(messageId, evidence.disks.lossOfLastCopy(messageId)?.atUs);
+      // A retry has brought a duplicate back, in a new position.
+      const ofDuplicate = kind === 'duplicated' ? evidence.disks.lossOfLastCopy(messageId)?.atUs : undefined;
+      const takenUs = kind === 'lost' ? takenUsOf(finding) : ofDuplicate;
+      if (takenUs !== undefined) this.#takenUs.set(messageId, takenUs);
     }
   }
 
@@ -82,10 +86,11 @@ class Cursors {
       this.#resumptionAt(index, client, room),
     );
     if (resumption === undefined) return undefined;
-    const position = this.#positionOf(trail);
+    const position = this.#positionsIn(room).get(messageId);
     if (position === undefined) return undefined;
     const isAskedFor = position > resumption.count;
-    if (check === 'undelivered') return isAskedFor ? undefined : resumption.surplus;
+    const isSkipped = !isAskedFor && position > resumption.lastPosition;
+    if (check === 'undelivered') return isSkipped ? resumption.surplus : undefined;
     const { deficit } = resumption;
     const isShifted = isAskedFor && deficit !== undefined && deficit.position < position;
     return isShifted && isFirstRepetition(trail, index, client, trails.endOf(event)) ? deficit.finding : undefined;
@@ -111,49 +116,23 @@ class Cursors {
       const isTaken = count > 0 && this.#isTakenBefore(messageId, index);
       return kind === 'duplicated' ? isTaken || count > 1 : kind === 'lost' && isTaken;
     };
-    const uncounted = this.#findings.filter(
-      (each) => each.kind === 'not-delivered' && each.room === room && !counts.has(each.messageId ?? ''),
-    );
-    return { count: deliveries.length, surplus: this.#findings.find(isSurplus), deficit: this.#oldestOf(uncounted) };
-  }
-
-  #oldestOf(misses: readonly Violation[]): Resumption['deficit'] {
-    const placed = misses.flatMap((finding) => {
-      const trail = this.#evidence.trails.byId.get(finding.messageId ?? '');
-      const position = trail && this.#positionOf(trail);
+    const positions = this.#positionsIn(room);
+    const kept = [...counts.keys()].filter((id) => !this.#isTakenBefore(id, index));
+    const uncounted = this.#findings.flatMap((finding) => {
+      const { kind, messageId = '' } = finding;
+      const position = kind === 'not-delivered' && !counts.has(messageId) ? positions.get(messageId) : undefined;
       return position === undefined ? [] : { finding, position };
     });
-    return placed.sort((one, other) => one.position - other.position)[0];
+    return {
+      count: deliveries.length,
+      lastPosition: kept.reduce((last, id) => Math.max(last, positions.get(id) ?? 0), 0),
+      surplus: this.#findings.find(isSurplus),
+      deficit: uncounted.sort((one, other) => one.position - other.position)[0],
+    };
   }
 
-  /** From 1, in the room's log when clients first got it. Undefined if no client has got the message. */
-  #positionOf(trail: Trail): number | undefined {
-    return getOrCreate(this.#positions, trail, () => {
-      const { room, reports } = trail;
-      if (reports.length === 0) return undefined;
-      const { byId } = this.#evidence.trails;
-      const firstReportOf = (id: MessageId) => byId.get(id)?.reports[0]?.index ?? Number.POSITIVE_INFINITY;
-      const history = this.#historyOf(room);
-      const place = history.indexOf(trail.message.id);
-      // Perhaps only the reader has got this message, but members have got the next ones.
-      const fromHere = place < 0 ? [trail.message.id] : history.slice(place);
-      const shownIndex = fromHere.reduce((first, id) => Math.min(first, firstReportOf(id)), Number.POSITIVE_INFINITY);
-      const isEarlier = (id: MessageId) => firstReportOf(id) < shownIndex;
-      const readCount = place < 0 ? history.filter(isEarlier).length : place;
-      // A later fault, a retention or a bug of the read may have kept earlier messages from the reader.
-      const read = new Set(history);
-      const unread = [...byId].flatMap(([id, other]) => (other.room === room && !read.has(id) ? id : []));
-      return readCount + unread.filter((id) => isEarlier(id) && !this.#isTakenBefore(id, shownIndex)).length + 1;
-    });
-  }
-
-  /** As the first new reader has got it. A list may load its pages in any order, and does not count. */
-  #historyOf(room: RoomId): readonly MessageId[] {
-    const { trails } = this.#evidence;
-    const reader = trails.reporters.find((node) => trails.isNewReader(node) && this.#reportsOf(node, room).length > 0);
-    if (reader === undefined || trails.showsList(reader)) return [];
-    const reports = this.#reportsOf(reader, room);
-    return reports.filter(({ pass }) => pass === reports.at(-1)?.pass).map(({ message }) => message.id);
+  #positionsIn(room: RoomId): ReadonlyMap<MessageId, number> {
+    return getOrCreate(this.#positions, room, () => positionsIn(room, this.#evidence.trails, this.#takenUs));
   }
 
   #isTakenBefore(id: MessageId, index: number): boolean {

@@ -291,6 +291,19 @@ describe('a client that resumes from a count', () => {
     ]);
   });
 
+  it('has a finding of its own for a message before one that it had, which may show only at the end', () => {
+    const before = [passed('c1-1'), uploaded('c1-2'), passed('c1-3'), gets('c1-3'), 'duplicated c1-3'];
+    expect(
+      followUps(
+        ...before,
+        resumes('3'),
+        passed('c1-4', second),
+        'not-delivered c1-2',
+        read('c1-1', 'c1-2', 'c1-3', 'c1-4'),
+      ),
+    ).toEqual([]);
+  });
+
   it('has a finding of its own if only the reader lacks an earlier message', () => {
     const steps = [passed('c1-1'), passed('c1-2'), ...missesThird('2'), read('c1-1', 'c1-3', 'c1-4'), 'lost c1-2'];
     expect(followUps(...steps)).toEqual([]);
