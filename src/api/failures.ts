@@ -5,9 +5,9 @@ import type { Failure } from '../failures/failure.ts';
 import { failureText, findProgramsFolder, readFailure } from '../failures/file.ts';
 import { availableFileName } from '../failures/file-names.ts';
 import { withCurrentScenario } from '../failures/regressions.ts';
-import { needsVariations, type Replay, replay as replayOf, tryVariation, withVariations } from '../failures/replay.ts';
+import { needsVariations, type Replay, replay as replayOf, tryVariations, withVariations } from '../failures/replay.ts';
 import { type ShrinkOptions, shrink as shrinkFailure } from '../failures/shrink/index.ts';
-import { variationCount, withVariationCounts } from '../failures/variations.ts';
+import { withVariationCounts } from '../failures/variations.ts';
 import { markOutputPath } from '../files/output-marker.ts';
 import { createFolder, writeAtomically } from '../files/write.ts';
 import { registry } from '../harness/built-in-protocols.ts';
@@ -48,7 +48,7 @@ export function loadFailure(file: string | URL): Failure {
 
 /**
  * Repeats the run of a failure. `isReproduced` tells whether it fails in the same way. If it holds after a change of the
- * code, eight variations decide whether the bug is fixed.
+ * code, its variations decide whether the bug is fixed.
  *
  * @throws InputError if the protocol is missing, or scenario, protocol and recorded run no longer fit each other.
  * @example
@@ -61,10 +61,7 @@ export function replay(failure: Failure | string | URL, options: FailureOptions 
   return withInputErrors(prepared, () => {
     const replayed = replayOf(loaded, prepared);
     if (!needsVariations(replayed)) return replayed;
-    const tried = Array.from({ length: variationCount }, (_, index) =>
-      tryVariation(replayed, prepared, index + 1, toolVersion),
-    );
-    return withVariations(replayed, tried);
+    return withVariations(replayed, [...tryVariations(replayed, prepared, toolVersion)]);
   });
 }
 

@@ -18,7 +18,7 @@ export type {
   FailureViolation,
   NodeCounts,
 } from '../failures/failure.ts';
-export type { Replay, ReplayDivergence, Variations } from '../failures/replay.ts';
+export type { HarderVariation, Replay, ReplayDivergence, Variations } from '../failures/replay.ts';
 export type { ShrinkOptions, ShrinkProgress } from '../failures/shrink/index.ts';
 export type { FaultClass } from '../faults/define.ts';
 export type { ChangedEntry } from '../harness/fingerprint.ts';

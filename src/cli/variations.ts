@@ -2,8 +2,13 @@
 import { dirname } from 'node:path';
 import type { ExplainedFailure } from '../failures/failure.ts';
 import { failureFileName, fileNamePartsOf } from '../failures/file-names.ts';
-import { needsVariations, type Replay, type TriedVariation, tryVariation, withVariations } from '../failures/replay.ts';
-import { variationCount } from '../failures/variations.ts';
+import {
+  needsVariations,
+  type Replay,
+  type TriedVariation,
+  tryVariations,
+  withVariations,
+} from '../failures/replay.ts';
 import { type ExitCode, exitCodeOfReplay } from '../judge/exit-codes.ts';
 import { formatError } from '../scenario/index.ts';
 import { describeSeed } from '../simulator/random/index.ts';
@@ -28,8 +33,8 @@ export async function decideReplay(
 ): Promise<DecidedReplay> {
   if (!needsVariations(recorded)) return { replayed: recorded, saved: new Map(), exitCode: exitCodeOfReplay(recorded) };
   const { file, failure, prepared } = opened;
-  const tried = await tryVariations(opened, recorded, terminal);
-  const replayed = withVariations(recorded, tried);
+  const { tried, isInterrupted } = await tryUntilInterrupt(opened, recorded, terminal);
+  const replayed = withVariations(recorded, tried, isInterrupted);
   const folder = failure.expect === 'held' ? defaultFolder : dirname(file);
   const output = new OutputFolder(folder, (problem) => terminal.log(formatError(problem)), prepared.system.projects);
   const saved = new Map<ExplainedFailure, string>();
@@ -39,24 +44,23 @@ export async function decideReplay(
     const name = failureFileName(found.failure, { ...fileNamePartsOf(prepared), run });
     saved.set(found, output.pathOf(saveFailure(output, name, found.failure)));
   }
-  const mishaps = { isInterrupted: tried.length < variationCount, hasErrors: output.problems.length > 0 };
+  const mishaps = { isInterrupted, hasErrors: output.problems.length > 0 };
   const exitCode = exitCodeOfReplay(replayed, mishaps);
   return { replayed, saved, exitCode };
 }
 
-async function tryVariations(opened: PreparedFailure, recorded: Replay, terminal: Terminal): Promise<TriedVariation[]> {
+async function tryUntilInterrupt(opened: PreparedFailure, recorded: Replay, terminal: Terminal) {
   const interrupts = await watchInterruptsDuringRuns();
+  const variations = tryVariations(recorded, opened.prepared, toolVersion);
   const tried: TriedVariation[] = [];
   try {
-    for (let nth = 1; nth <= variationCount; nth++) {
-      terminal.progress(`${opened.file}  the recorded run holds; variation ${nth} of ${variationCount}`);
-      const run = () => withErrorsInFile(opened, () => tryVariation(recorded, opened.prepared, nth, toolVersion));
-      const variation = interrupts.withInterrupts(run);
-      if (variation === undefined) break;
-      tried.push(variation);
+    for (;;) {
+      terminal.progress(`${opened.file}  the recorded run holds; variation ${tried.length + 1}`);
+      const step = interrupts.withInterrupts(() => withErrorsInFile(opened, () => variations.next()));
+      if (step === undefined || step.done) return { tried, isInterrupted: step === undefined };
+      tried.push(step.value);
     }
   } finally {
     interrupts.stop();
   }
-  return tried;
 }

@@ -32,6 +32,8 @@ export interface FailureViolation extends Omit<Finding, 'nodes' | 'difference'>,
   readonly rule: string;
   /** Equal signatures mean the same bug. */
   readonly signature: string;
+  /** Undefined if the run has no situations. */
+  readonly situation?: string;
   /** The violating event; for a stuck run, the last one. */
   readonly event: number;
   readonly atUs: number;
@@ -82,6 +84,8 @@ export interface Failure {
   readonly digest?: string;
   /** Set by shrinking: how the variations ended with the code that has the bug. */
   readonly variations?: VariationCounts;
+  /** Set by shrinking: the other signatures that the harder variations had with that code. */
+  readonly harderSignatures?: readonly string[];
   /** Set by `tutti keep`: the verdict must be `held`. The file is then a regression test. */
   readonly expect?: 'held';
   /** Set by shrinking. */
@@ -238,6 +242,7 @@ export function violationOf(result: RunResult, simulator: Simulator): FailureVio
     property,
     rule: `${property}/${check}`,
     signature: first.signature,
+    ...(first.situation !== null && { situation: first.situation }),
     ...(kind !== undefined && { kind }),
     description,
     event,

@@ -72,6 +72,7 @@ const violationSchema = z.strictObject({
   property: z.string(),
   rule: z.string(),
   signature: z.string(),
+  situation: z.string().optional(),
   kind: z.enum(findingKinds).optional(),
   description: z.string(),
   event: countSchema,
@@ -161,6 +162,7 @@ export const failureSchema = z.strictObject({
   events: eventsSchema.optional(),
   digest: digestSchema.optional(),
   variations: variationsSchema.optional(),
+  harderSignatures: z.array(z.string()).optional().describe('the other findings of harder variations, before any fix'),
   expect: z
     .literal('held', { error: ({ input }) => `expected held, found ${quoteValue(input)}` })
     .optional()

@@ -2,6 +2,7 @@
  * A regression is the failure file of a fixed bug. It lies in a folder `regressions` beside its scenario. It keeps its
  * own faults and messages, but takes the programs, their claims and the known findings from the scenario as it is now.
  */
+
 import { basename, join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { kindOf, readFolder, readText } from '../files/read.ts';
@@ -11,6 +12,7 @@ import { trustProjectAround } from '../harness/trust.ts';
 import { errorAt, InputError } from '../scenario/errors.ts';
 import type { Expectation, InvalidScenario, ScenarioError } from '../scenario/index.ts';
 import { readSections } from '../scenario/parse.ts';
+import { isMapping } from '../values/fields.ts';
 import { systemSections } from './changes.ts';
 import { asFound, type Failure } from './failure.ts';
 import {
@@ -112,8 +114,10 @@ export function prepareRegression(failureFile: FailureFile): Regression | Invali
 }
 
 /**
- * Updates a failure with the `known` section of its current scenario file. A regression also gets the `systemSections`
- * and the protocol's path. `set` applies to the scenario file. If that file is gone, the failure stays as it is.
+ * Updates a failure with `known` and the limits of variations from its current scenario file. A regression also gets the
+ * `systemSections` and the protocol's path.
+ *
+ * `set` applies to the scenario file. If that file is gone, the failure stays as it is.
  *
  * @throws FileError; InputError if the scenario of a regression cannot be read.
  */
@@ -139,6 +143,7 @@ export function withCurrentScenario(failureFile: FailureFile, set: readonly stri
     Object.fromEntries([
       ...Object.entries(scenario).filter(([key]) => !keys.includes(key)),
       ...Object.entries(current).filter(([key]) => keys.includes(key)),
+      ...Object.entries(currentLimitsOf(scenario, current)),
     ]);
   const updated: Failure = {
     ...failure,
@@ -148,6 +153,24 @@ export function withCurrentScenario(failureFile: FailureFile, set: readonly stri
   };
   // Errors give line numbers, so an unchanged failure keeps its original text.
   return isDeepStrictEqual(updated, failure) ? failureFile : { file, text: failureText(updated), failure: updated };
+}
+
+/**
+ * The sections with the two keys that bound harder variations. Their other keys may be generated for the failure's run.
+ * The size would also change the messages of a generated workload.
+ */
+function currentLimitsOf(stored: Failure['scenario'], current: Failure['scenario']): Failure['scenario'] {
+  const sectionOf = (data: Failure['scenario'], key: string) => (data[key] ?? {}) as Failure['scenario'];
+  const { absence } = sectionOf(current, 'limits');
+  const { size } = sectionOf(current, 'workload');
+  const workload = sectionOf(stored, 'workload');
+  const operations = Array.isArray(stored.operations) ? stored.operations : [];
+  const isScripted = operations.some((entry) => isMapping(entry) && 'size' in entry);
+  const generatesMessages = 'broadcasts' in workload ? workload.broadcasts !== 0 : 'every' in workload;
+  return {
+    ...(absence !== undefined && { limits: { ...sectionOf(stored, 'limits'), absence } }),
+    ...(size !== undefined && isScripted && !generatesMessages && { workload: { ...workload, size } }),
+  };
 }
 
 /**

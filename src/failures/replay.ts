@@ -15,6 +15,7 @@ import {
   judgeFix,
   judgementOf,
   type VariationCounts,
+  type Verdict,
   withUnexplainedDifference,
 } from '../judge/index.ts';
 import { type Execution, execute, type RunOptions } from '../run/execution.ts';
@@ -43,7 +44,14 @@ import {
   violationOf,
   withUnwaivedFirst,
 } from './failure.ts';
-import { asRecordedRun, keepsGoing, runVariation, variationCount } from './variations.ts';
+import {
+  asRecordedRun,
+  harderRuns,
+  keepsGoing,
+  runVariation,
+  type VariationRun,
+  variationCount,
+} from './variations.ts';
 
 /** `held`: the recorded finding is gone after a change, also from the variations, and no new one has come. */
 export interface Replay extends Changes, Judgement {
@@ -76,9 +84,19 @@ export interface Variations extends VariationCounts {
   readonly isWeak: boolean;
   /** For the first variation that does not count. */
   readonly whyNotCounted: string | null;
+  /** They run only if none of the others has the recorded finding. */
+  readonly harder: readonly HarderVariation[];
   /** The first variation with the recorded finding, and the first with a new one. */
   readonly sameFinding: ExplainedFailure | undefined;
   readonly newFinding: ExplainedFailure | undefined;
+}
+
+export interface HarderVariation {
+  /** Such as `10 times the messages and lengths`. */
+  readonly change: string;
+  readonly verdict: Verdict;
+  /** Null unless it is `unknown`. */
+  readonly whyNotCounted: string | null;
 }
 
 /** The first difference between the two runs is later than event `after`, and no later than event `by`. */
@@ -178,34 +196,50 @@ function hasChange({ fingerprint }: Failure, changes: Changes): boolean {
 /** The result of one variation. */
 export interface TriedVariation {
   readonly result: Judgement;
+  /** Only for a harder one. */
+  readonly change: string | undefined;
   /** Set if it is violated: the recorded finding, or else a new one. */
   readonly found: ExplainedFailure | undefined;
 }
 
-/** `nth` counts from 1. @throws SetupError */
-export function tryVariation(
+/** Makes each run when it is asked for. The harder ones end at the first with the recorded finding. @throws SetupError */
+export function* tryVariations(
   { failure }: Replay,
   prepared: PreparedScenario,
-  nth: number,
   toolVersion: string,
-): TriedVariation {
-  const ran = runVariation(failure, prepared, nth);
+): Generator<TriedVariation, void> {
+  let hasFailed = false;
+  const tried = (ran: VariationRun) => {
+    hasFailed ||= hasSignature(ran.result, failure.violation.signature);
+    return triedVariationOf(ran, failure, toolVersion);
+  };
+  for (let nth = 1; nth <= variationCount; nth++) yield tried(runVariation(failure, prepared, nth));
+  if (hasFailed) return;
+  for (const ran of harderRuns(failure, prepared)) {
+    yield tried(ran);
+    if (hasFailed) return;
+  }
+}
+
+function triedVariationOf(ran: VariationRun, failure: Failure, toolVersion: string): TriedVariation {
+  const { change } = ran;
   const result = judgementOf(ran.result);
-  if (result.verdict !== 'violated') return { result, found: undefined };
+  if (result.verdict !== 'violated') return { result, change, found: undefined };
   const failed = withUnwaivedFirst(ran.result, failure.violation.signature);
   const found = defined(
     failureOfRun(ran.prepared, ran.schedule, toolVersion, { ...ran, result: failed }),
     'the failure of a variation',
   );
   const report = failureReportOf({ ...failed, timeline: ran.timelineOf(failed) });
-  return { result, found: { failure: found, report } };
+  return { result, change, found: { failure: found, report } };
 }
 
-/** Decides the replay. `tried` may have fewer than all variations, after an interrupt. */
-export function withVariations(replayed: Replay, tried: readonly TriedVariation[]): Replay {
+/** Decides the replay. */
+export function withVariations(replayed: Replay, tried: readonly TriedVariation[], isInterrupted = false): Replay {
   const { failure } = replayed;
   const { signature } = failure.violation;
-  const results = tried.map(({ result }) => result);
+  const results = tried.flatMap(({ result, change }) => (change === undefined ? result : []));
+  const harder = tried.flatMap(({ result, change }) => (change === undefined ? [] : { ...result, change }));
   const counts = countsOfVariations(results, signature);
   const allFound = tried.flatMap(({ found }) => found ?? []);
   const same = allFound.find((found) => found.failure.violation.signature === signature);
@@ -213,16 +247,22 @@ export function withVariations(replayed: Replay, tried: readonly TriedVariation[
     ...counts,
     isWeak: isWeakEvidence(failure.variations, counts.counted),
     whyNotCounted: results.find((result) => !isCounted(result, signature))?.questions[0]?.reason ?? null,
-    // These counts were made with the bug, so they serve the next fix.
-    sameFinding: same && { ...same, failure: { ...same.failure, variations: counts } },
+    harder: harder.map(({ change, verdict, questions }) => ({
+      change,
+      verdict,
+      whyNotCounted: verdict === 'unknown' ? (questions[0]?.reason ?? null) : null,
+    })),
+    // These counts were made with the bug and the same scenario, so they serve the next fix.
+    sameFinding: same && harder.length === 0 ? { ...same, failure: { ...same.failure, variations: counts } } : same,
     newFinding: allFound.find((found) => found.failure.violation.signature !== signature),
   };
   const judgement = judgeFix({
     recorded: replayed,
     variations: results,
+    harder,
     before: failure.variations,
     now: counts,
-    isInterrupted: tried.length < variationCount,
+    isInterrupted,
     isRegression: failure.expect === 'held',
   });
   return { ...replayed, ...judgement, variations, isOtherFinding: replayed.isOtherFinding && same === undefined };

@@ -1,6 +1,7 @@
 /**
  * Variations test a fix. One replay cannot, because any edit can move a race out of the recorded run. A variation is the
- * failure's scenario with another seed: the same faults, but other latencies and thread orders.
+ * failure's scenario with another seed: the same faults, but other latencies and thread orders. Harder variations
+ * follow them, and change the scenario.
  *
  * It varies the run as it was found. A shrunk run has only the one message that hit the race, and misses it after an edit.
  */
@@ -18,6 +19,7 @@ import { countsOfVariations, type Judgement, judgementOf, judgeRecordedRun } fro
 import type { RunResult } from '../run/index.ts';
 import { isOfFault, type Schedule, seedOf } from '../simulator/random/index.ts';
 import { asFound, type Failure, type FailureViolation } from './failure.ts';
+import { harderScenariosOf } from './harder-variations.ts';
 
 export const variationCount = 8;
 
@@ -67,8 +69,8 @@ export function signaturesShownBefore({ otherSignatures = [], found, variations 
 }
 
 /** Whether all variations have run with the code that has the bug. */
-export function hasBaseline({ variations }: Failure): boolean {
-  return variations?.tried === variationCount;
+export function hasBaseline({ variations, harderSignatures }: Failure): boolean {
+  return variations?.tried === variationCount && harderSignatures !== undefined;
 }
 
 /** `nth` counts from 1. A failure of a variation has the same variations as the failure that it came from. */
@@ -79,6 +81,8 @@ export function variationSeed(failure: Failure, nth: number): string {
 
 export interface VariationRun extends ExecutedRun {
   readonly schedule: Schedule;
+  /** How a harder variation differs from the failure. */
+  readonly change?: string;
 }
 
 /** `prepared` is the scenario of the failure, or any other with the same system. @throws SetupError */
@@ -88,10 +92,7 @@ export function runVariation(
   nth: number,
   extra: ExtraRunOptions = {},
 ): VariationRun {
-  const found = asFound(failure);
-  // A value of `--set` may fit only the shrunk scenario.
-  const asFoundScenario = prepareWith(prepared, found.scenario, prepared.sets);
-  const [varied, own] = asFoundScenario === undefined ? [failure, prepared] : [found, asFoundScenario];
+  const [varied, own] = toVary(failure, prepared);
   const schedule: Schedule = {
     ...varied.schedule,
     base: { seed: variationSeed(failure, nth) },
@@ -101,6 +102,34 @@ export function runVariation(
   const ran = executePrepared(withLeadingSignature(own, varied.violation), schedule, options);
   const result = asRecordedRun(ran, failure, own, varied);
   return { ...ran, result, schedule };
+}
+
+/** Makes each run when it is asked for. They keep the failure's seed. @throws SetupError */
+export function* harderRuns(
+  failure: Failure,
+  prepared: PreparedScenario,
+  extra: ExtraRunOptions = {},
+): Generator<VariationRun, void> {
+  const [varied, own] = toVary(failure, prepared);
+  const { schedule } = varied;
+  const options = { ...extra, keepGoing: keepsGoing(varied, own) };
+  const measure = (changed: PreparedScenario) => executePrepared(changed, schedule, { ...options, keepsTrace: true });
+  // A finding that the old code had only in these runs excuses none in the others.
+  const judged = {
+    ...failure,
+    otherSignatures: [failure.otherSignatures ?? [], failure.harderSignatures ?? []].flat(),
+  };
+  for (const { change, prepared: changed } of harderScenariosOf(varied, failure.struckFaults ?? [], own, measure)) {
+    const ran = executePrepared(withLeadingSignature(changed, varied.violation), schedule, options);
+    yield { ...ran, result: asRecordedRun(ran, judged, own, varied), schedule, change };
+  }
+}
+
+/** The failure as it was found, with its scenario. A value of `--set` may fit only the shrunk one. */
+function toVary(failure: Failure, prepared: PreparedScenario): readonly [Failure, PreparedScenario] {
+  const found = asFound(failure);
+  const asFoundScenario = prepareWith(prepared, found.scenario, prepared.sets);
+  return asFoundScenario === undefined ? [failure, prepared] : [found, asFoundScenario];
 }
 
 /** Whether a run of the failure continues after a violation. A known finding must not hide the recorded one. */
@@ -121,17 +150,28 @@ export function withVariationCounts(
   // Without a digest, each run would last until a limit of real time.
   if (hasBaseline(failure) || failure.digest === undefined) return failure;
   const all: Judgement[] = [];
-  for (let nth = 1; nth <= variationCount && !deadline?.hasPassed; nth++) {
-    const poll = () => {
-      onProgress?.(nth);
-      deadline?.abortIfPassed();
-    };
-    const ran = unlessAborted(() => runVariation(failure, prepared, nth, { onProgress: poll }));
-    if (ran !== undefined) all.push(judgementOf(ran.result));
-  }
-  if (all.length <= (failure.variations?.tried ?? 0)) return failure;
+  const harder: Judgement[] = [];
+  const poll = () => {
+    onProgress?.(all.length + harder.length + 1);
+    deadline?.abortIfPassed();
+  };
+  const isComplete = unlessAborted(() => {
+    for (let nth = 1; nth <= variationCount; nth++) {
+      poll();
+      all.push(judgementOf(runVariation(failure, prepared, nth, { onProgress: poll }).result));
+    }
+    for (const { result } of harderRuns(failure, prepared, { onProgress: poll })) harder.push(judgementOf(result));
+    return true;
+  });
+  if (!isComplete && all.length <= (failure.variations?.tried ?? 0)) return failure;
   // `checkpoints` stay the last key of the failure file.
   const { checkpoints, ...fields } = failure;
-  const variations = countsOfVariations(all, failure.violation.signature);
-  return { ...fields, variations, ...(checkpoints && { checkpoints }) };
+  const { signature } = failure.violation;
+  const harderSignatures = countsOfVariations(harder, signature).others.map((other) => other.signature);
+  return {
+    ...fields,
+    variations: countsOfVariations(all, signature),
+    ...(isComplete && { harderSignatures }),
+    ...(checkpoints && { checkpoints }),
+  };
 }

@@ -124,6 +124,8 @@ export function conclusiveRuns<Run extends Judgement>(runs: readonly Run[]): rea
 export interface FixFacts {
   readonly recorded: Judgement;
   readonly variations: readonly Judgement[];
+  /** They are no sample of the same runs, so they have no counts. */
+  readonly harder: readonly Judgement[];
   /** Of the variations with the code that has the bug, if they were counted, and with today's code. */
   readonly before: VariationCounts | undefined;
   readonly now: VariationCounts;
@@ -142,7 +144,7 @@ export function judgeFix(facts: FixFacts): Judgement {
   } else if (!hasConclusiveVariation && !isRegression) {
     questions.push(unmet('no variation counts', exploreAgain));
   }
-  return merge(...conclusiveRuns([recorded, ...variations]), { questions });
+  return merge(...conclusiveRuns([recorded, ...variations, ...facts.harder]), { questions });
 }
 
 /**

@@ -37,8 +37,10 @@ function statusOf(signature: string, { findings, failure, result }: Replay): Sta
   return hasSignature(result, signature) || hasBaseline(failure) ? 'new' : 'new or old';
 }
 
-function countsOf(signature: string, { variations: now, failure: { variations: before } }: Replay): string {
+function countsOf(signature: string, { result, variations: now, failure: { variations: before } }: Replay): string {
   if (now === undefined) return '';
+  const isOnlyHarder = countOfOther(now, signature) === 0 && !hasSignature(result, signature);
+  if (isOnlyHarder) return ' (in a harder variation)';
   const ofNow = `${countOfOther(now, signature)} of ${now.tried}`;
   if (before === undefined) return ` (in ${ofNow} variations)`;
   return ` (in ${countOfOther(before, signature)} of ${before.tried} variations before, ${ofNow} now)`;

@@ -1,10 +1,10 @@
 /** Replays and shrunk failures as text. */
 
-import type { ExplainedFailure } from '../failures/failure.ts';
+import { asFound, type ExplainedFailure } from '../failures/failure.ts';
 import type { Replay } from '../failures/replay.ts';
 import { unwaivedSignatures, type VariationCounts } from '../judge/index.ts';
 import { signatureOf, type TimelineStep } from '../run/index.ts';
-import { describeSeed } from '../simulator/random/index.ts';
+import { describeSeed, seedOf } from '../simulator/random/index.ts';
 import { commandLine } from './command.ts';
 import { type Colors, columnWidths, formatCount, formatRow, formatTimestamp, pluralize } from './format.ts';
 import { otherFindingLines } from './other-findings.ts';
@@ -48,13 +48,15 @@ export function replayText(
     lines.push(...findingLines(listing === undefined ? one : { ...one, timeline: [] }, colors), '');
   if (shown.length > 0) lines.push(...countsSection(result, colors));
   for (const [variation, path] of saved ?? []) {
-    const source = `variation ${describeSeed(variation.failure.schedule)}`;
+    const isHarder = seedOf(variation.failure.schedule) === seedOf(asFound(failure).schedule);
+    const source = isHarder ? 'a harder variation' : `variation ${describeSeed(variation.failure.schedule)}`;
     lines.push(...findingLines(variation.report, colors, { source, repeat: { command: 'replay', file: path } }), '');
   }
   if (listing !== undefined && listing.length > 0) lines.push('', ...timelineStepLines(listing, colors), '');
   lines.push(
     ...section('signature', replay.hasRecordedFinding ? [failure.violation.signature] : [], colors.strong),
     ...section('variations', variationLines(replay), colors.strong),
+    ...section('harder', harderLines(replay), colors.strong),
     ...section('weak', weakLines(replay), colors.warn),
     ...section('also', otherFindingLines(replay, file), colors.warn),
     ...section('known', knownLines(replay), colors.warn),
@@ -147,6 +149,18 @@ export function variationLines({ variations, failure }: Replay): string[] {
     `${before}${countsText(variations)} ${before === '' ? 'fail now' : 'now'} (the same faults, with other timing)`,
     ...(counted < tried ? [`${tried - counted} more did not count: ${whyNotCounted}`] : []),
   ];
+}
+
+function harderLines({ variations }: Replay): string[] {
+  const outcomes = { held: 'held', unknown: 'did not count', violated: 'failed' } as const;
+  const lines = (variations?.harder ?? []).map(
+    ({ change, verdict, whyNotCounted }) =>
+      `${change}: ${[outcomes[verdict], whyNotCounted ?? []].flat().join(', since ')}`,
+  );
+  return [...new Set(lines)].map((line) => {
+    const count = lines.filter((each) => each === line).length;
+    return count === 1 ? line : `${line} (${count} runs)`;
+  });
 }
 
 function weakLines({ variations, failure, verdict }: Replay): string[] {

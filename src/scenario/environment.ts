@@ -303,7 +303,9 @@ export const limitsSchema = mapping({
   virtual: quantity(duration).prefault('30m').describe('Longest virtual time. Unless it is stated, chaos raises it.'),
   absence: quantity(duration)
     .prefault('14d')
-    .describe('For chaos with programs: longest fault, such as the absence of a client, and longest silence.'),
+    .describe(
+      'For chaos with programs, and for variations: longest fault, such as the absence of a client, and longest silence.',
+    ),
   'clock-step': quantity(duration).prefault('14d').describe('For chaos: largest step of a wall clock.'),
   handler: quantity(duration)
     .refine((us) => us >= 1_000 && us % 1_000 === 0, 'expected whole milliseconds, at least 1ms')

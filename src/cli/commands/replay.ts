@@ -70,6 +70,7 @@ export const replayCommand = defineCommand({
   options: replayOptions,
   example: 'tutti replay failures/FILE.json --follow c3',
   details: `If the recorded run holds after a change, eight variations follow: the same faults, with other timing.
+Harder ones then move the fault to each step of a message, and raise counts, lengths and sizes.
 For a scenario whose run holds, it shows the faults and the messages next to them.
 
 Exit codes:

@@ -172,6 +172,7 @@ function shrunkFailureOf(run: FailingRun, original: Failure, { verdictWithout, .
   const files = isSameCode && original.files ? { ...original.files, ...fields.files } : fields.files;
   const folders = isSameCode && original.folders ? { ...original.folders, ...fields.folders } : fields.folders;
   const variations = isSameCode ? original.variations : undefined;
+  const harderSignatures = isSameCode ? original.harderSignatures : undefined;
   return {
     ...fields,
     // The search may have seen the finding under further classes.
@@ -179,6 +180,7 @@ function shrunkFailureOf(run: FailingRun, original: Failure, { verdictWithout, .
     ...(files && { files }),
     ...(folders && { folders }),
     ...(variations && { variations }),
+    ...(harderSignatures && { harderSignatures }),
     counterexample,
     found: failureAsFound(original),
     ...(checkpoints && { checkpoints }),

@@ -67,8 +67,15 @@ describe('another finding in variations', () => {
     const variations = variationsWith(countNow, changes);
     const before = countsOfVariations(variationsWith(countBefore, {}), 'recorded');
     const now = countsOfVariations(variations, 'recorded');
-    return judgeFix({ recorded: judged({}), variations, before, now, isInterrupted: false, isRegression: false })
-      .verdict;
+    return judgeFix({
+      recorded: judged({}),
+      variations,
+      harder: [],
+      before,
+      now,
+      isInterrupted: false,
+      isRegression: false,
+    }).verdict;
   }
 
   it.each([

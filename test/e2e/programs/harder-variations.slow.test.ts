@@ -1,0 +1,76 @@
+/** A change that only narrows the window of a bug, or raises its limit, is no fix. */
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { expect, it } from 'vitest';
+import { tuttiHere } from '../../support/scenario-folder.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
+
+const scriptOf = (name: string) => resolve(`test/fixtures/programs/sabotage/${name}.mjs`);
+
+/** `extent` is the number that the bug has. */
+async function failureWith(bug: string, extent: number, keys: string) {
+  const folder = temporaryFolder({
+    'tutti.yaml': `programs:
+  server:
+    run: ${scriptOf('server')}
+    restart: 100ms
+    files: { /data/: '' }
+    env: { BUGS: ${bug}, EXTENT: ${extent} }
+  client: { run: ${scriptOf('client')}, role: client, count: 2, after: [server] }
+topology: { rooms: [general] }
+heal: { within: 10s }
+${keys}
+`,
+  });
+  const scenario = join(folder, 'tutti.yaml');
+  const out = join(folder, 'failures');
+  expect((await tuttiHere('run', scenario, '--out', out)).code).toBe(1);
+  const file = join(out, readdirSync(out).find((name) => name.endsWith('.json'))!);
+  return {
+    replayWith: (setting: string) => tuttiHere('replay', file, '--set', `programs.server.env.${setting}`),
+    addToScenario: (line: string) => writeFileSync(scenario, `${readFileSync(scenario, 'utf8')}${line}\n`),
+  };
+}
+
+const notFixed = (change: string) => ({
+  code: 1,
+  out: expect.stringMatching(new RegExp(`not fixed.*0 of 8 fail now.*${change}: failed`, 's')),
+});
+
+const message = 'operations: [{ at: 1s, client: c1, broadcast: general, text: hi }]';
+
+it.each([
+  ['before a harmless one', '{ at: 1.2s, crash: server, restart: 100ms }, { at: 3s, disconnect: c2 }'],
+  [
+    'after an event',
+    '{ after: { sent: data, from: server }, from: 1s, until: 2s, wait: 200ms, crash: it, restart: 100ms }',
+  ],
+])('a fault %s moves to each step of the message', async (_, fault) => {
+  const { replayWith } = await failureWith('saves-late', 500, `${message}\nfaults: [${fault}]`);
+  expect(await replayWith('EXTENT=1')).toMatchObject(notFixed('crash-\\w+ at a step of c1-s1'));
+  expect(await replayWith('BUGS=none')).toMatchObject({
+    code: 0,
+    out: expect.stringMatching(/at a step of c1-s1: held \(\d runs\).*10 times the messages and lengths: held/s),
+  });
+});
+
+it('counts and lengths grow, also default ones, within the limits of the current scenario', async () => {
+  const backlog = 'workload: { broadcasts: 40, every: 30ms, senders: [c1] }\nfaults: [{ at: 0.1s, disconnect: c2 }]';
+  const { replayWith, addToScenario } = await failureWith('replays-only-the-newest', 2, backlog);
+  expect(await replayWith('EXTENT=45')).toMatchObject(notFixed('10 times the messages and lengths'));
+  addToScenario('limits: { absence: 1s }');
+  expect((await replayWith('EXTENT=45')).code).toBe(0);
+});
+
+it('a large size grows, up to the one that the current scenario states', async () => {
+  const large =
+    'operations: [{ at: 1s, client: c1, broadcast: general, size: 10kB }]\nfaults: [{ at: 2s, disconnect: c2 }]';
+  const { replayWith, addToScenario } = await failureWith('drops-large-messages', 8_000, large);
+  addToScenario('limits: { absence: 3s }');
+  const replayed = await replayWith('EXTENT=16000');
+  expect(replayed).toMatchObject(notFixed('larger messages'));
+  // The message comes after a silence of one second.
+  expect(replayed.out).toContain('3 times the messages and lengths: held');
+  addToScenario('workload: { size: 16B..12kB }');
+  expect((await replayWith('EXTENT=16000')).code).toBe(0);
+});
