@@ -6,7 +6,8 @@
  * 3. c2 reconnects, and asks for the messages after 2. It never gets m3.
  *
  * A duplicate also puts the count ahead. A miss puts it behind, so that the client gets a message again. Such a
- * follow-up is no bug of its own. The evidence is the client's request, which must have that very number.
+ * follow-up is no bug of its own. The evidence is the client's request, which must have that very number, or
+ * for a miss the next position.
  */
 
 import { itemAt, partitionPoint } from '../../base/lists.ts';
@@ -17,7 +18,7 @@ import type { Evidence } from './explanation.ts';
 import { positionsIn } from './positions.ts';
 import type { Report, Trail } from './trails.ts';
 
-/** A reconnect in which a client has sent the number of its deliveries. */
+/** A reconnect in which a client has sent the number of its deliveries, or the next one. */
 interface Resumption {
   readonly count: number;
   /** The highest position among those messages that the log still has. */
@@ -106,10 +107,12 @@ class Cursors {
       partitionPoint(transfers, (each) => each.index < index),
       partitionPoint(transfers, (each) => each.index < untilIndex),
     );
-    const hasSentCount = meanwhile.some(
-      ({ from, content }) => from === client && content instanceof Uint8Array && hasNumber(content, deliveries.length),
-    );
-    if (!hasSentCount) return undefined;
+    const hasSent = (number: number) =>
+      meanwhile.some(
+        ({ from, content }) => from === client && content instanceof Uint8Array && hasNumber(content, number),
+      );
+    const hasSentCount = hasSent(deliveries.length);
+    if (!hasSentCount && !hasSent(deliveries.length + 1)) return undefined;
     const counts = countsOf(deliveries);
     const isSurplus = ({ kind, messageId = '' }: Violation) => {
       const count = counts.get(messageId) ?? 0;
@@ -127,7 +130,8 @@ class Cursors {
       count: deliveries.length,
       lastPosition: kept.reduce((last, id) => Math.max(last, positions.get(id) ?? 0), 0),
       surplus: this.#findings.find(isSurplus),
-      deficit: uncounted.sort((one, other) => one.position - other.position)[0],
+      // After one miss, the next number is also the correct position of the last message.
+      deficit: hasSentCount ? uncounted.sort((one, other) => one.position - other.position)[0] : undefined,
     };
   }
 

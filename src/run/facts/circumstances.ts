@@ -40,7 +40,7 @@ export class Circumstances {
 
   /** That of its message, or else of its moment. Undefined without situations, and before the first. */
   situationOf(violation: Violation): Period | undefined {
-    const atUs = this.takenUsOf(violation) ?? this.#messageOf(violation)?.sentUs ?? violation.atUs;
+    const atUs = this.#destroyedUsOf(violation) ?? this.#messageOf(violation)?.sentUs ?? violation.atUs;
     return this.#periodAt(atUs);
   }
 
@@ -61,16 +61,23 @@ export class Circumstances {
     return classes.length === 0 && this.#followsAuditCrash(violation, shown) ? ['crashes'] : classes;
   }
 
-  /** A delivered message that only the history lacks was fine in its own situation, if a later fault has taken it. */
+  /** The time of the fault that has taken a delivered message from the history. A replica's disk may still have it. */
   takenUsOf(violation: Violation): number | undefined {
     const { messages, history } = this.#execution.checker;
     const message = this.#messageOf(violation);
     if (violation.kind !== 'lost' || message?.firstReceiver === undefined) return undefined;
     const fate = diskFateOf(message.id, this.#execution);
-    if (fate?.state === 'stored') return undefined;
     if (fate?.state === 'power-loss' || fate?.state === 'disk-lost') return fate.atUs;
     const takenSeq = messages.historyLosses.takenSeqOf(message) ?? never;
     return takenSeq === never ? undefined : history.moments.of(takenSeq).atUs;
+  }
+
+  /** A message that only the history lacks was fine in its own situation, if a later fault has taken it from all disks. */
+  #destroyedUsOf(violation: Violation): number | undefined {
+    const takenUs = this.takenUsOf(violation);
+    const isStored =
+      takenUs !== undefined && diskFateOf(violation.messageId ?? '', this.#execution)?.state === 'stored';
+    return isStored ? undefined : takenUs;
   }
 
   #periodAt(atUs: number): Period | undefined {

@@ -281,6 +281,7 @@ describe('a client that resumes from a count', () => {
     const resumingAt = (cursor: string, ...ids: string[]) =>
       followUps(passed('c1-1'), passed('c1-2'), ...missesThird(cursor), read(...ids), 'lost c1-2 by a fault');
     expect(resumingAt('2', 'c1-1', 'c1-3', 'c1-4')).toEqual(['not-delivered c1-3 follows lost c1-2 by a fault']);
+    expect(resumingAt('3', 'c1-1', 'c1-3', 'c1-4')).toEqual(['not-delivered c1-3 follows lost c1-2 by a fault']);
     expect(resumingAt('c1-2', 'c1-1', 'c1-3', 'c1-4')).toEqual([]);
   });
 

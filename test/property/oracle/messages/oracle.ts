@@ -55,7 +55,7 @@ export function expectedFindings(view: View): Partial<Record<FindingKind, readon
   const findings = {
     unexpected,
     lost,
-    'not-delivered': followsLoss(view, undelivered, lost) ? [] : undelivered,
+    'not-delivered': undelivered,
     'out-of-order': inverted,
     duplicated: ids((message) => isDuplicated(view, message)),
     altered: ids(({ id }) => delivered.some(({ message, content }) => message === id && content !== 'as sent')),
@@ -79,17 +79,6 @@ export function expectedUncertain(view: View): { readonly undecided: number; rea
   );
   const undecided = uncertain.filter(({ isEchoed }) => isEchoed).length;
   return { undecided, tolerated: uncertain.length - undecided };
-}
-
-/** Whether a crash lies between a delivered message that is lost, and all undelivered ones. */
-function followsLoss({ messages, faults }: View, undelivered: readonly string[], lost: readonly string[]): boolean {
-  if (undelivered.length > lost.length) return false;
-  return faults.some(
-    ({ scope, from }) =>
-      scope === 'crash' &&
-      messages.some(({ id, arrivals, commit }) => lost.includes(id) && arrivals.length > 0 && commit.seq < from.seq) &&
-      messages.every(({ id, commit }) => !undelivered.includes(id) || commit.seq > from.seq),
-  );
 }
 
 function exists({ read }: View, { id, arrivals }: Message): boolean {
