@@ -1,7 +1,6 @@
-/** The runs that `tutti run` makes of each scenario: one for each seed, situation or disk sync. */
+/** The runs that `tutti run` makes of each scenario: one for each seed or situation. */
 
 import type { Regression } from '../failures/regressions.ts';
-import { parseSyncPoint, syncPointsOf } from '../failures/sync-points.ts';
 import { variationCount, variationSeed } from '../failures/variations.ts';
 import { planOf, type SituationPlan, situationsMeant } from '../harness/generated.ts';
 import { asScenarioError, type PreparedScenario } from '../harness/prepare.ts';
@@ -12,14 +11,12 @@ import type { ExplorePlan } from '../search/explore.ts';
 import type { PlannedRun } from '../search/results.ts';
 import { describeSeed } from '../simulator/random/index.ts';
 import type { Plan } from './inputs.ts';
-import { conflictError, maxSeeds, parseCount } from './options.ts';
+import { maxSeeds, parseCount } from './options.ts';
 
 interface RunSelection {
   readonly seed?: string;
   readonly seeds?: string;
   readonly situation?: readonly string[];
-  readonly everySync?: boolean;
-  readonly atSync?: string;
 }
 
 /** A scenario with its runs, or a regression with its recorded run and its variations. */
@@ -33,7 +30,7 @@ export interface ScenarioRuns {
   readonly plan: ExplorePlan;
 }
 
-/** @throws InputError for a wrong seed or sync point. */
+/** @throws InputError for a wrong seed. */
 export function planRuns({ regressions, scenarios }: Plan, options: RunSelection): readonly ScenarioRuns[] {
   return [
     ...regressions.map((regression) => {
@@ -53,38 +50,15 @@ export function planRuns({ regressions, scenarios }: Plan, options: RunSelection
   ];
 }
 
-function runsOf(
-  prepared: PreparedScenario,
-  seed: string,
-  { situation, everySync, atSync }: RunSelection,
-): readonly PlannedRun[] {
-  if (situation !== undefined) {
-    if (everySync === true || atSync !== undefined)
-      throw conflictError('--situation', everySync ? '--every-sync' : '--at-sync');
-    const plan = measurePlan(prepared, '--situation');
-    return situationsMeant(situation, plan).map((name) => ({
-      seed,
-      planned: [name],
-      effect: plan.effectOf(name),
-      generated: plan.scenarioOf([name]),
-    }));
-  }
-  if (atSync !== undefined) {
-    if (everySync === true) throw conflictError('--at-sync', '--every-sync');
-    const syncPoint = parseSyncPoint(atSync);
-    if (syncPoint === undefined) {
-      const message = `expected the sync of a node, found ${JSON.stringify(atSync)}`;
-      throw InputError.of('--at-sync', message, 'r1#17 is the 17th sync of r1');
-    }
-    return [{ seed, syncPoint }];
-  }
-  if (everySync !== true) return [{ seed }];
-  const points = syncPointsOf(prepared, seed);
-  if (points.length === 0) {
-    const message = `no node of ${prepared.scenario.name} syncs its disk with seed ${seed}`;
-    throw InputError.of('--every-sync', message);
-  }
-  return points.map((syncPoint) => ({ seed, syncPoint }));
+function runsOf(prepared: PreparedScenario, seed: string, { situation }: RunSelection): readonly PlannedRun[] {
+  if (situation === undefined) return [{ seed }];
+  const plan = measurePlan(prepared, '--situation');
+  return situationsMeant(situation, plan).map((name) => ({
+    seed,
+    planned: [name],
+    effect: plan.effectOf(name),
+    generated: plan.scenarioOf([name]),
+  }));
 }
 
 /** @throws InputError unless the scenario has a plan. `what` is the option or command that needs one. */

@@ -18,8 +18,8 @@ import {
   withoutCoverageGaps,
 } from './verdict.ts';
 
-/** The runs of a batch differ by their `seed`, or by the disk `sync` after which a node loses power. `run`: some are of a plan. */
-export type BatchDimension = 'seed' | 'sync' | 'run';
+/** The runs of a batch differ by their `seed`. `run`: some are of a plan. */
+export type BatchDimension = 'seed' | 'run';
 
 export interface BatchRun extends Judgement, RunFacts {
   readonly persistence: Persistence;
@@ -93,8 +93,7 @@ const alwaysHalted: OpenQuestion = {
 };
 
 function tooFewRuns(atLeast: UnmetExpectation, metCount: number, runCount: number, unit: BatchDimension) {
-  // With one run per sync, the added power loss may prevent the expected fault, so one run is enough.
-  const needed = unit === 'sync' ? 1 : Math.ceil((runCount * atLeast.ofPpm) / 1_000_000);
+  const needed = Math.ceil((runCount * atLeast.ofPpm) / 1_000_000);
   if (metCount >= needed) return [];
   const { name, wanted } = atLeast;
   return [tooRare(`"${name}" reached ${wanted} with ${metCount} of ${runCount} ${unit}s, ${needed} required`)];

@@ -29,7 +29,7 @@ export function reportOf(outcome: {
     exitCode,
     interrupted,
     errors: [...errors],
-    // `unit` is internal: whether each run has another seed, or loses power after another fsync.
+    // `unit` is internal: the word that the text uses for the runs.
     scenarios: batches.map(({ runs: _, unit: __, selfChecks, ...rest }) => ({
       ...rest,
       selfChecks: selfChecks.map(selfCheckJson),

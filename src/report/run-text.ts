@@ -45,7 +45,7 @@ export interface BatchOutline {
   readonly protocol: string;
   readonly mutant: string | null;
   readonly seeds: readonly string[];
-  /** `seed`: each run has another seed. `sync`: each run cuts a node's power after another fsync. */
+  /** `seed`: each run has another seed. `run`: some are of a plan. */
   readonly unit?: BatchDimension;
 }
 

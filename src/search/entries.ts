@@ -1,9 +1,9 @@
 /** The entries of a report: one for each signature without a waiver, and one for each entry of `known`. */
 import type { Failure } from '../failures/failure.ts';
 import { acceptedFaultsOf, isUnwaived, type JudgedFinding, type Judgement } from '../judge/index.ts';
-import type { FailureReport } from '../run/index.ts';
+import { type FailureReport, labelOfRun } from '../run/index.ts';
 import type { AcceptedFaults, KnownFinding } from '../scenario/index.ts';
-import { type ExplorationResults, labelOfRecord, type RecordedFailure, type TestCase } from './results.ts';
+import type { ExplorationResults, RecordedFailure, TestCase } from './results.ts';
 
 /** Where the findings of an entry have struck. */
 export interface Extent {
@@ -54,7 +54,7 @@ export function extentOf(
   const others = runs.filter((ran) => ran.testCase === testCase && (!plan || ran.result.planned.length === 0));
   return {
     situations: plan?.outcomes.filter(hasStruck).map(({ name }) => name) ?? [],
-    seeds: others.filter(({ result }) => hasStruck(result)).map(labelOfRecord),
+    seeds: others.filter(({ result }) => hasStruck(result)).map(({ result }) => labelOfRun(result)),
   };
 }
 

@@ -3,17 +3,9 @@
 import type { GeneratedScenario, PlanEntry } from '../chaos/index.ts';
 import type { ExplainedFailure } from '../failures/failure.ts';
 import { inputHashOf } from '../failures/file-names.ts';
-import { formatSyncPoint, type SyncPoint } from '../failures/sync-points.ts';
 import type { PreparedScenario } from '../harness/prepare.ts';
 import type { Effect, Judgement } from '../judge/index.ts';
-import {
-  labelOfRun,
-  type RunIdentity,
-  type RunResult,
-  type RunUsage,
-  type SelfCheck,
-  type Stuck,
-} from '../run/index.ts';
+import type { RunIdentity, RunResult, RunUsage, SelfCheck, Stuck } from '../run/index.ts';
 import type { Expectation, KnownFinding, ScenarioError } from '../scenario/index.ts';
 import type { RunCost } from '../simulator/index.ts';
 import type { TestedCode } from './tested-code.ts';
@@ -72,17 +64,6 @@ export interface PlannedRun extends RunIdentity {
   readonly generated?: GeneratedScenario | undefined;
   /** If it is one situation of the plan: what must happen in it. */
   readonly effect?: Effect | undefined;
-  /** The sync at which a node loses power, for `--every-sync` and `--at-sync`. */
-  readonly syncPoint?: SyncPoint | undefined;
-}
-
-/** The name of a run in reports. */
-export function runLabel(run: PlannedRun): string {
-  return run.syncPoint === undefined ? labelOfRun(run) : `${run.seed} ${formatSyncPoint(run.syncPoint)}`;
-}
-
-export function labelOfRecord({ result, syncPoint }: RunRecord): string {
-  return runLabel({ seed: result.seed, planned: result.planned, syncPoint });
 }
 
 /** A seed, or a group of the plan with all its runs. Workers and shards take whole jobs. */
@@ -93,7 +74,7 @@ export interface JobId {
   readonly jobIndex: number;
 }
 
-export interface RunRecord extends JobId, Pick<PlannedRun, 'syncPoint'> {
+export interface RunRecord extends JobId {
   readonly result: RunResult;
   /** Set if the run was repeated to check that it is deterministic. */
   readonly selfCheck: SelfCheck | undefined;
@@ -129,7 +110,6 @@ export interface PlanResults {
 
 /** A failure with its report, which has a timeline. Shrinking replaces the failure, and at its end the report. */
 export interface RecordedFailure extends ExplainedFailure, JobId {
-  /** The seed with its sync point. */
   readonly seed: string;
   /** The situations of the plan in its run. The one that has failed comes first. */
   readonly planned: readonly string[];

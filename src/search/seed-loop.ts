@@ -13,15 +13,7 @@ import { unwaivedSignatures } from '../judge/index.ts';
 import type { RunResult } from '../run/index.ts';
 import { formatDuration, type ScenarioError } from '../scenario/index.ts';
 import { firstFailures, isFinding, keyOfFailure, numberOf } from './first-failures.ts';
-import {
-  type JobId,
-  type PlannedRun,
-  type RecordedFailure,
-  type RunRecord,
-  type RunWithoutResult,
-  runLabel,
-  type TestCase,
-} from './results.ts';
+import type { JobId, PlannedRun, RecordedFailure, RunRecord, RunWithoutResult, TestCase } from './results.ts';
 import type { Pool } from './workers/pool.ts';
 import type { RanReply, RunRequest, SeedReply } from './workers/seed-tasks.ts';
 import type { TaskResult } from './workers/tasks.ts';
@@ -262,11 +254,11 @@ export class SeedLoop {
   }
 
   #addRun(job: Job, request: RunRequest, reply: RanReply): Attempt {
-    const { testCase, jobIndex, syncPoint, generated } = request;
+    const { testCase, jobIndex, generated } = request;
     const result = shareEqualLists(reply.result, this.#firstResults.get(testCase));
     if (!this.#firstResults.has(testCase)) this.#firstResults.set(testCase, result);
     if (generated !== undefined) this.#generated.set(result, generated);
-    const ran = { testCase, jobIndex, result, selfCheck: undefined, ...(syncPoint && { syncPoint }) };
+    const ran = { testCase, jobIndex, result, selfCheck: undefined };
     this.#runs.push(ran);
     const filesRead = getOrCreate(this.filesRead, testCase, () => new Set());
     for (const path of reply.filesRead) filesRead.add(path);
@@ -330,10 +322,10 @@ export class SeedLoop {
   }
 
   async #selfCheck(worker: number, ran: RunRecord, deadline: Deadline): Promise<void> {
-    const { testCase, jobIndex, syncPoint } = ran;
+    const { testCase, jobIndex } = ran;
     const { seed, planned, digest, violations, limit, endedEarly } = ran.result;
     const timeoutMs = this.#timeoutMsOf(ran);
-    const run = { testCase, jobIndex, seed, planned, syncPoint, generated: this.#generated.get(ran.result) };
+    const run = { testCase, jobIndex, seed, planned, generated: this.#generated.get(ran.result) };
     const task = { ...run, digest, violations, limit, endedEarly, deadline, timeoutMs };
     const reply = await this.#pool.run({ kind: 'self-check', ...task }, worker);
     if (reply.kind === 'bug') this.bug = reply;
@@ -383,14 +375,14 @@ export class SeedLoop {
 }
 
 function recordOf(found: ExplainedFailure, request: RunRequest): RecordedFailure {
-  const { testCase, jobIndex, seed, syncPoint, planned = [] } = request;
+  const { testCase, jobIndex, seed, planned = [] } = request;
   const situation = found.report.violations[0]?.situation;
   const failedFirst = planned.toSorted((one, other) => Number(other === situation) - Number(one === situation));
   return {
     ...found,
     testCase,
     jobIndex,
-    seed: runLabel({ seed, syncPoint }),
+    seed,
     planned: failedFirst,
   };
 }

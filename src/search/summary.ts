@@ -17,7 +17,7 @@ import {
   unwaivedSignatures,
   withQuestions,
 } from '../judge/index.ts';
-import { type Batch, batchOf, nameOfRun } from '../run/index.ts';
+import { type Batch, batchOf, labelOfRun, nameOfRun } from '../run/index.ts';
 import {
   extentOf,
   type FoundFailure,
@@ -29,15 +29,7 @@ import {
 } from './entries.ts';
 import { isFinding, keyOfFailure, numberOf } from './first-failures.ts';
 import { type PlanTable, planTableOf } from './plan-table.ts';
-import {
-  type ExplorationResults,
-  labelOfRecord,
-  type RecordedFailure,
-  type RunRecord,
-  type RunWithoutResult,
-  runLabel,
-  type TestCase,
-} from './results.ts';
+import type { ExplorationResults, RecordedFailure, RunRecord, RunWithoutResult, TestCase } from './results.ts';
 
 export interface ExplorationSummary extends Judgement {
   readonly results: ExplorationResults;
@@ -111,7 +103,7 @@ function assertEachFindingIsReported({ testCases, runs, recorded }: ExplorationR
     const needsFiles = testCases[testCase]?.isRegression === false && result.mutant === null;
     for (const signature of unwaivedSignatures(result)) {
       const isReported = reported.includes(signature) && (!needsFiles || files.has(`${testCase} ${signature}`));
-      assert(isReported, `"${signature}" in ${labelOfRecord(ran)} is reported or waived`);
+      assert(isReported, `"${signature}" in ${labelOfRun(ran.result)} is reported or waived`);
     }
   }
 }
@@ -142,14 +134,12 @@ function conclusiveRecords(records: readonly RunRecord[]): readonly RunRecord[] 
 
 /** `records` has at least one. `isPartial`: some runs are missing. */
 function batchOfRecords(testCase: TestCase, records: readonly RunRecord[], isPartial: boolean): Batch {
-  const runs = records.map((ran) => (ran.syncPoint ? { ...ran.result, seed: labelOfRecord(ran) } : ran.result));
+  const runs = records.map((ran) => ran.result);
   return batchOf(testCase, runs, {
     isPartial,
-    unit: records[0]?.syncPoint ? 'sync' : records[0]?.result.planned.length || testCase.isRegression ? 'run' : 'seed',
+    unit: records[0]?.result.planned.length || testCase.isRegression ? 'run' : 'seed',
     selfChecks: records.flatMap((ran) =>
-      ran.selfCheck
-        ? { ...ran.selfCheck, seed: runLabel({ ...ran, seed: ran.result.seed }), planned: ran.result.planned }
-        : [],
+      ran.selfCheck ? { ...ran.selfCheck, seed: ran.result.seed, planned: ran.result.planned } : [],
     ),
   });
 }

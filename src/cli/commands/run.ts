@@ -6,7 +6,6 @@
 import { dirname } from 'node:path';
 import { InputError } from '../../api/inputs.ts';
 import { defined } from '../../base/assert.ts';
-import { formatSyncPoint } from '../../failures/sync-points.ts';
 import { markOutputFile } from '../../files/output-marker.ts';
 import { runOptionsOf } from '../../harness/prepare.ts';
 import type { ExitCode } from '../../judge/exit-codes.ts';
@@ -23,12 +22,19 @@ import {
   shortDuration,
 } from '../../report/index.ts';
 import { section } from '../../report/sections.ts';
-import { type Batch, nodeNamesOf, type RunResult, signatureOf, withEachSignatureFirst } from '../../run/index.ts';
+import {
+  type Batch,
+  labelOfRun,
+  nodeNamesOf,
+  type RunResult,
+  signatureOf,
+  withEachSignatureFirst,
+} from '../../run/index.ts';
 import { formatError, type ScenarioError } from '../../scenario/index.ts';
 import type { FoundFailure } from '../../search/entries.ts';
 import { defaultOptions, type ExplorationOptions, explore } from '../../search/explore.ts';
 import { joinSummaries } from '../../search/join-summaries.ts';
-import { type ExplorationResults, type PlannedRun, runLabel } from '../../search/results.ts';
+import type { ExplorationResults } from '../../search/results.ts';
 import { type ExplorationSummary, savedFileNames, summarize } from '../../search/summary.ts';
 import { largeRunFlags } from '../../search/workers/engine-options.ts';
 import { scenarioOfRun } from '../../search/workers/seed-tasks.ts';
@@ -78,8 +84,6 @@ const runOptions = {
     reporter: reporterOption,
   }),
   ...optionGroup('Runs:', {
-    everySync: { help: 'make one run per disk sync, in which the node loses power just before the sync is reported' },
-    atSync: { value: 'node#n', help: 'make one of these runs: r1#17 is the 17th sync of r1' },
     keepGoing: { short: 'k', help: 'continue after a violation, and report all of them' },
   }),
   ...optionGroup('Files of a single run:', {
@@ -301,15 +305,13 @@ function runsToDraw(one: ScenarioRuns, { runs }: Batch, isOnlyRun: boolean, requ
 }
 
 function rerunOf(
-  { prepared: { file }, regression, runs }: ScenarioRuns,
+  { prepared: { file }, regression }: ScenarioRuns,
   result: RunResult,
   options: RunRequest,
 ): CommandCall {
   if (regression !== undefined) return { command: 'replay', file };
-  const run: PlannedRun = runs.find((each) => each.syncPoint && runLabel(each) === result.seed) ?? result;
-  const { syncPoint } = run;
   const repeated = Object.entries(options).filter(([name]) => name in scenarioOptions || name === 'keepGoing');
-  return repeatCall(file, run, { atSync: syncPoint && formatSyncPoint(syncPoint), ...Object.fromEntries(repeated) });
+  return repeatCall(file, result, Object.fromEntries(repeated));
 }
 
 function batchPrinter(planned: readonly ScenarioRuns[], options: RunRequest, output: OutputFolder, terminal: Terminal) {
@@ -321,8 +323,8 @@ function batchPrinter(planned: readonly ScenarioRuns[], options: RunRequest, out
         scenario: name,
         protocol: system.name,
         mutant,
-        seeds: runs.map(runLabel),
-        unit: runs[0]?.syncPoint ? 'sync' : runs[0]?.planned || regression ? 'run' : 'seed',
+        seeds: runs.map(labelOfRun),
+        unit: runs[0]?.planned || regression ? 'run' : 'seed',
       };
     }),
   );

@@ -7,7 +7,6 @@ import { assert } from '../../base/assert.ts';
 import type { Profile } from '../../chaos/index.ts';
 import { type ExplainedFailure, failureOfRun } from '../../failures/failure.ts';
 import type { Regression } from '../../failures/regressions.ts';
-import { withPowerLossAt } from '../../failures/sync-points.ts';
 import { asRecordedRun, keepsGoing, runVariation } from '../../failures/variations.ts';
 import { type Deadline, nowMs, unlessAborted } from '../../harness/deadline.ts';
 import { withGenerated } from '../../harness/generated.ts';
@@ -105,8 +104,7 @@ export function runSeedTask(task: SeedTask, loaded: LoadedTestCase, hooks: TaskH
   const startedMs = nowMs();
   const timeout = task.deadline.endingIn(task.timeoutMs ?? Number.POSITIVE_INFINITY);
   let deadline = task.deadline.within(task.timeoutMs);
-  const isGiven = task.syncPoint !== undefined || task.generated !== undefined;
-  const testCase = isGiven ? { prepared: scenarioOfRun(loaded.prepared, task) } : loaded;
+  const testCase = task.generated === undefined ? loaded : { prepared: scenarioOfRun(loaded.prepared, task) };
   let reached: Reached = { virtualUs: 0, events: 0, usage: undefined, output: [] };
   const onProgress = (progress: Progress) => {
     hooks.onProgress(progress);
@@ -124,13 +122,9 @@ export function runSeedTask(task: SeedTask, loaded: LoadedTestCase, hooks: TaskH
   return deadline.isInterrupted ? { kind: 'given-up' } : { kind: 'timed-out', wallMs: nowMs() - startedMs, ...reached };
 }
 
-/** The scenario of one run: as `chaos` has generated it, and the power loss at the sync point. */
-export function scenarioOfRun(
-  prepared: PreparedScenario,
-  { seed, generated, syncPoint }: PlannedRun,
-): PreparedScenario {
-  const own = generated ? withGenerated(prepared, generated) : scenarioForSchedule(prepared, scheduleOfSeed(seed));
-  return syncPoint === undefined ? own : withPowerLossAt(own, syncPoint);
+/** The scenario of one run, as `chaos` has generated it. */
+export function scenarioOfRun(prepared: PreparedScenario, { seed, generated }: PlannedRun): PreparedScenario {
+  return generated ? withGenerated(prepared, generated) : scenarioForSchedule(prepared, scheduleOfSeed(seed));
 }
 
 function run(task: RunTask, testCase: LoadedTestCase, hooks: TaskHooks): SeedReply {

@@ -9,7 +9,6 @@ import type { ExplainedFailure, Failure } from '../../failures/failure.ts';
 import { setupErrorIn } from '../../failures/file.ts';
 import { prepareRegression, type Regression, readRegression } from '../../failures/regressions.ts';
 import { shrinkAndSave } from '../../failures/shrink-and-save.ts';
-import { isInAtSyncRule } from '../../failures/sync-points.ts';
 import { withVariationCounts } from '../../failures/variations.ts';
 import type { Deadline } from '../../harness/deadline.ts';
 import {
@@ -21,7 +20,6 @@ import {
   type ScenarioInput,
 } from '../../harness/prepare.ts';
 import { SetupError } from '../../run/index.ts';
-import { errorAt } from '../../scenario/errors.ts';
 import type { InvalidScenario, ScenarioError } from '../../scenario/index.ts';
 import { type Branch, type BranchOptions, type Expansion, expandBranch } from '../exhaustive/branch.ts';
 import { type LoadedTestCase, runSeedTask, type SeedReply, type SeedTask, type TaskWrapper } from './seed-tasks.ts';
@@ -102,7 +100,7 @@ export function openTaskRunner(sources: readonly TestCaseSource[], wrapTask?: Ta
       try {
         return runTask(task, testCase(), report, wrapTask);
       } catch (error) {
-        if (error instanceof SetupError) return { kind: 'setup-error', error: locate(error, task, testCase()) };
+        if (error instanceof SetupError) return { kind: 'setup-error', error: locate(error, testCase()) };
         const { message, stack = message } = error instanceof Error ? error : new Error(String(error));
         return { kind: 'bug', message, stack };
       }
@@ -142,9 +140,7 @@ function shrink(task: ShrinkTask, { prepared }: LoadedTestCase, report: (status:
 }
 
 /** Finds the file and line of the error. */
-function locate(error: SetupError, task: Task, testCase: LoadedTestCase): ScenarioError {
-  if (task.kind === 'run' && task.syncPoint !== undefined && isInAtSyncRule(testCase.prepared, error.path))
-    return errorAt({ file: '--at-sync', line: 0, column: 0 }, error.message);
+function locate(error: SetupError, testCase: LoadedTestCase): ScenarioError {
   const inFailureFile = 'failureFile' in testCase ? setupErrorIn(testCase.failureFile, error) : undefined;
   return inFailureFile ?? asScenarioError(error, testCase.prepared);
 }

@@ -55,7 +55,7 @@ describe('a batch', () => {
       'persisted/lost with 1 of 4 seeds (3)',
       'stuck with 1 of 4 seeds (4)',
     ]);
-    expect(judge(held, [loss, {}], { unit: 'sync' })[1]).toBe('persisted/lost with 1 of 2 syncs (1)');
+    expect(judge(held, [loss, {}], { unit: 'run' })[1]).toBe('persisted/lost with 1 of 2 runs (1)');
     expect(judge(held, Array(6).fill(loss))[1]).toContain('6 of 6 seeds (1, 2, 3, 4, 5, …)');
   });
 
@@ -102,14 +102,6 @@ describe('a gap in coverage', () => {
     expect(judge(held, [ofHalf])).toEqual(['held']);
     expect(judge(held, [{}, ofHalf])).toEqual(['held']);
     expect(judge(held, [{}, ofHalf, ofHalf])[1]).toBe('"crash" reached 1 with 1 of 3 seeds, 2 required');
-  });
-
-  it('of a count needs only one run if each has its own power loss', () => {
-    const lacking = unmet('at-least', 'crash');
-    expect(judge(held, [lacking, {}], { unit: 'sync' })).toEqual(['held']);
-    expect(judge(held, [lacking, lacking], { unit: 'sync' })[1]).toBe(
-      '"crash" reached 1 with 0 of 2 syncs, 1 required',
-    );
   });
 
   it('is neither opened nor closed by a run that a violation has ended', () => {

@@ -4,7 +4,7 @@ import { commandLine, optionFlag, shellQuoted } from '../../../src/report/comman
 
 describe('commandLine', () => {
   it('contains the given file and options', () => {
-    const options = { seed: '7', atSync: undefined, protocol: './my room.ts', keepGoing: true, shrink: false };
+    const options = { seed: '7', mutant: undefined, protocol: './my room.ts', keepGoing: true, shrink: false };
     expect(commandLine({ command: 'run', file: 'scenarios/a.yaml', options })).toBe(
       `npx tutti run scenarios/a.yaml --seed 7 --protocol './my room.ts' --keep-going --no-shrink`,
     );

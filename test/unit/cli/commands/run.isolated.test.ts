@@ -50,27 +50,6 @@ afterEach(() => {
 });
 
 describe('tutti run', () => {
-  it('refuses --every-sync with --at-sync, and syncs that cannot exist', async () => {
-    const { terminal, logged } = fakeTerminal();
-    const refused = (options: RunRequest) => runScenarios([fileWith(small)], options, terminal).catch(String);
-    expect(await refused({ everySync: true, atSync: 'chat1#1' })).toContain('cannot go with --every-sync');
-    expect(await refused({ atSync: 'chat1' })).toContain('expected the sync of a node');
-    expect(await refused({ atSync: 'q7#1' })).toBe(2);
-    expect(logged.join()).toMatch(/^--at-sync: there is no node "q7"; nodes are chat1, /);
-  });
-
-  it('reports a count of syncs, not of seeds', async () => {
-    const { terminal, printed } = fakeTerminal();
-    const set = ['topology.replicas=1', 'workload.broadcasts=2'];
-    await runScenarios(
-      [fileWith(small)],
-      { everySync: true, protocol: 'rooms', mutant: 'ack-before-sync', set },
-      terminal,
-    );
-    expect(printed.join('\n')).toMatch(/^✗ {2}violated {2}small .* {2}(\d+) syncs .*\n.* of \1 syncs \(\d+ s1r1#/m);
-    expect(printed.join('\n')).not.toContain('seeds');
-  });
-
   it('skips the large scenarios of a folder, and says so', async () => {
     const folder = temporaryFolder({ 'small.yaml': small, 'huge.yaml': `large: true\n${small.trimStart()}` });
     const { terminal, printed, logged } = fakeTerminal();
