@@ -10,7 +10,7 @@ workload: { broadcasts: 400, every: 4ms..10ms, reads: 10 }
 # Requests arrive, but answers do not, until other clients have sent more than the room remembers.
 faults:
   - { every: 300ms..600ms, partition: { from: gateways, to: client }, for: 300ms..1500ms, at-least: 3 }
-  - { every: 500ms..1s, half-open: client, for: 300ms..1s }
+  - { every: 500ms..1s, partition: { from: client, to: servers }, for: 300ms..1s }
   - { every: 1s..2s, crash: leader, restart: 50ms..300ms }
 
 at-least: { partition: 3 }

@@ -9,7 +9,7 @@ workload: { broadcasts: 500, every: 4ms..8ms, membership: 10, reads: 20 }
 
 faults:
   - { every: 400ms..900ms, stop-reading: client, for: 500ms..2s, at-least: 2 }
-  - { every: 400ms..900ms, slow-reader: client, cost: 10ms..80ms, for: 500ms..2s, at-least: 2 }
+  - { every: 400ms..900ms, slow: client, cost: 10ms..80ms, for: 500ms..2s, at-least: 2 }
   - { every: 500ms..1s, disconnect: client, for: 50ms..300ms }
 
 sometimes: [truncated-reader, page-fetched]

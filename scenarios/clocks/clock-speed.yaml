@@ -12,6 +12,5 @@ workload: { broadcasts: 200, every: 10ms..20ms, reads: 60 }
 faults:
   - { every: 500ms..1s, clock-freeze: leader, clock: monotonic, for: 200ms..1500ms, at-least: 1 }
   - { every: 500ms..1s, clock-freeze: node, clock: monotonic, for: 100ms..1s }
-  - { every: 500ms..1s, clock-rate: node, by: 5%..40%, for: 300ms..1s, at-least: 1 }
   # Another replica leads before the old leader's clock goes on.
   - { every: 1s..2s, partition: { isolate: leader }, for: 400ms..1s }

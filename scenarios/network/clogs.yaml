@@ -10,10 +10,6 @@ faults:
   # The other replicas elect a new leader. Then all packets of the old one arrive.
   - { every: 1s..2s, clog: { isolate: leader }, for: 200ms..1s, at-least: 1 }
   - { every: 500ms..1s, clog: { from: gateway, to: clients }, for: 100ms..500ms }
-  # Clogs nodes one by one and releases them in another order.
-  - { every: 1s..2s, swizzle: nodes, for: 500ms..1500ms, at-least: 1 }
-  # A gate: the packets wait until s1r3 has applied a message, or 400 ms at most.
-  - { at: 300ms, hold: { from: s1r2, to: s1r1 }, release-on: { observed: applied, of: s1r3 }, for: 400ms, at-least: 1 }
 
-at-least: { clog: 2, swizzle: 1, held: 50 }
+at-least: { clog: 2, held: 50 }
 sometimes: [duplicate-dropped]

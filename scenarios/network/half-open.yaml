@@ -7,5 +7,6 @@ network: { latency: zone, loss: 1% }
 workload: { broadcasts: 300, every: 10ms..20ms }
 
 faults:
-  - { every: 200ms..500ms, half-open: client, for: 300ms..3s, at-least: 4 }
+  - { every: 400ms..1s, partition: { from: client, to: servers }, for: 300ms..3s, at-least: 2 }
+  - { every: 400ms..1s, partition: { from: servers, to: client }, for: 300ms..3s, at-least: 2 }
   - { every: 500ms..1s, partition: { from: gateway, to: client }, for: 300ms..2s }

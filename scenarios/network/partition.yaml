@@ -12,6 +12,6 @@ faults:
   # Each replica hears only one other, so each sees another majority.
   - { every: 1s..2s, partition: { ring: replicas }, for: 200ms..800ms, at-least: 1 }
   # Cut and mended again faster than an election takes.
-  - { every: 1s..2s, flap: { isolate: replica }, down: 20ms..100ms, up: 20ms..100ms, for: 300ms..1s, at-least: 1 }
+  - { every: 100ms..200ms, from: 1s, until: 2s, partition: { isolate: s1r2 }, for: 20ms..100ms, at-least: 4 }
 
-at-least: { partition: 2, flap: 1, cut: 20 }
+at-least: { partition: 2, cut: 20 }

@@ -146,7 +146,7 @@ export interface Mutant<Packet extends AnyPacket> {
 /**
  * The damage that a protocol claims to survive. It must also survive any number of crashes, power losses, disk errors,
  * stalls, full disks and torn sectors. In a shard with more damage, only safety is checked. Syncs that falsely report
- * success, misdirected writes, rolled-back files and bit rot in the last synced data exceed every budget.
+ * success and bit rot in the last synced data exceed every budget.
  */
 export interface FaultBudget {
   /** The number of a shard's current voters on which a log entry or a vote record may be corrupted. */

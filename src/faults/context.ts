@@ -1,11 +1,8 @@
-/** The state that all faults of a run share, and the timers and events that end them. */
+/** The state that all faults of a run share, and the timers that end them. */
 
 import { getOrCreate } from '../base/maps.ts';
 import type { NodeId } from '../contract/index.ts';
-import type { TraceEntry } from '../simulator/index.ts';
-import type { EventPattern } from '../values/targets.ts';
 import type { SimulatorControl } from './control.ts';
-import { matchesEvent } from './match-event.ts';
 import { type ClusterView, TargetResolver } from './target-resolver.ts';
 
 export interface BadCopyBudget {
@@ -29,9 +26,6 @@ export class FaultContext {
   readonly badCopies: BadCopyBudget;
   readonly nodesByRegion: ReadonlyMap<string, readonly NodeId[]>;
   readonly #affected = new Map<string, Map<NodeId, number>>();
-  readonly #waiting = new Set<{ readonly pattern: EventPattern; readonly callback: () => void }>();
-  /** Awaited patterns that have matched an event. */
-  readonly #occurred = new Set<EventPattern>();
   #pendingCount = 0;
   #isFrozen = false;
 
@@ -71,33 +65,8 @@ export class FaultContext {
 
   /** Runs `callback` after this time, at least one microsecond. */
   runAfter(delayUs: number, callback: () => void): void {
-    this.#runAt(this.simulator.nowUs + Math.max(1, delayUs), callback);
-  }
-
-  /** Runs `callback` after the first matching event. */
-  runOnEvent(pattern: EventPattern, callback: () => void): void {
-    this.#waiting.add({ pattern, callback });
-  }
-
-  /** Whether an event has matched this pattern since it was passed to `runOnEvent`. */
-  hasOccurred(pattern: EventPattern): boolean {
-    return this.#occurred.has(pattern);
-  }
-
-  onEvent(entry: TraceEntry): void {
-    if (this.#waiting.size === 0) return;
-    for (const awaited of this.#waiting) {
-      if (!matchesEvent(awaited.pattern, entry, (target, node) => this.userTargets.matchesTarget(target, node)))
-        continue;
-      this.#waiting.delete(awaited);
-      this.#occurred.add(awaited.pattern);
-      this.#runAt(this.simulator.nowUs, awaited.callback);
-    }
-  }
-
-  #runAt(timeUs: number, callback: () => void): void {
     this.#pendingCount++;
-    this.simulator.schedule(timeUs, () => {
+    this.simulator.schedule(this.simulator.nowUs + Math.max(1, delayUs), () => {
       this.#pendingCount--;
       if (!this.#isFrozen) callback();
     });

@@ -33,7 +33,7 @@ export interface SimulatorControl {
   /** Whether more events are due in this microsecond. */
   readonly hasMoreEventsNow: boolean;
   readonly nodeControl: Omit<NodeControl, 'heal' | 'afterDiskError' | 'freeze' | 'startsBy' | 'unmetDependenciesOf'>;
-  readonly clocks: Pick<ClockControl, 'step' | 'freeze' | 'unfreeze' | 'setDrift'>;
+  readonly clocks: Pick<ClockControl, 'step' | 'freeze' | 'unfreeze'>;
   readonly links: Pick<LinkControl, 'cut' | 'clog' | 'grey' | 'end'>;
   readonly disks: Omit<DiskControl, 'heal'>;
   /** Asks a node to do something, such as disconnect; false if it is down or paused. */

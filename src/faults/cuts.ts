@@ -9,7 +9,7 @@ import type { FaultDecisions } from './decisions.ts';
 import type { Injection } from './define.ts';
 
 /** Packets from the first nodes to the second do not pass. */
-export type OneWayLinks = readonly [from: readonly NodeId[], to: readonly NodeId[]];
+type OneWayLinks = readonly [from: readonly NodeId[], to: readonly NodeId[]];
 
 /** `other` picks the second side, `side` the half of a node, `place` its position in a ring, and `zone` any zone. */
 export const cutDecisions = ['other', 'side NODE', 'place NODE', 'zone'];
@@ -43,15 +43,15 @@ export function linksOf(cut: CutShape, { context, draw }: Injection): readonly O
 }
 
 /** A single node is drawn among running ones. A group includes nodes that are down. */
-export function canBeCutOff(target: Target, node: FaultTarget): boolean {
+function canBeCutOff(target: Target, node: FaultTarget): boolean {
   return !isSingleNode(target) || isRunning(node);
 }
 
-export function drawSide(target: Target, draw: FaultDecisions): readonly FaultTarget[] {
+function drawSide(target: Target, draw: FaultDecisions): readonly FaultTarget[] {
   return draw.nodes(target, (node) => canBeCutOff(target, node));
 }
 
-export function drawOtherSide(target: Target, first: readonly NodeId[], draw: FaultDecisions): readonly FaultTarget[] {
+function drawOtherSide(target: Target, first: readonly NodeId[], draw: FaultDecisions): readonly FaultTarget[] {
   const taken = new Set(first);
   return draw.nodes(target, (node) => !taken.has(node.id) && canBeCutOff(target, node), 'other');
 }

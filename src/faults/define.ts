@@ -41,8 +41,6 @@ export interface FaultDescription {
 export interface Injection {
   readonly context: FaultContext;
   readonly draw: FaultDecisions;
-  /** A fault with `beginsLater` calls this when it begins. */
-  onBegin(): void;
 }
 
 export type PlannedNode = Pick<FaultTarget['spec'], 'stop'> & { readonly name: string };
@@ -51,12 +49,10 @@ export interface FaultKind<Action extends { readonly verb: string }> extends Fau
   readonly verb: Action['verb'];
   /** The value of the verb. Default: a target. */
   readonly takes?: keyof Subjects;
-  /** Its keys, beside the verb and those of timing. A key `release-on` is an event that the fault waits for. */
+  /** Its keys, beside the verb and those of timing. */
   readonly keys: z.core.$ZodShape;
   /** For the catalogue: the names of its decisions, beside `happens`, `gap` and `target`. */
   readonly decisions: readonly string[];
-  /** The fault may begin after `inject` has returned, or never if the heal comes first. */
-  readonly beginsLater?: true;
   /** A reason to refuse the rule, and the key to blame. */
   check?(action: Action, scenario: { readonly hasPrograms: boolean }): (Issue & { readonly key: string }) | undefined;
   /** The longest time until the fault has ended. Default: the largest value of its key `for`, or 0. */

@@ -13,7 +13,6 @@ export const anyRunPpm = 0;
  * - `persistence`: a server restarted, but nothing could show whether messages survived.
  * - `fault-rule`: an entry of the scenario's `faults` never happened.
  * - `fault-setting`: a fault of another section never happened, such as `network.loss`.
- * - `trigger`: the event that ends a `hold` fault never happened.
  * - `sometimes`: a coverage point was never reached.
  * - `refused`: too many messages were refused.
  * - `at-least`: a fault happened fewer than `wanted` times.
@@ -30,7 +29,6 @@ export interface UnmetExpectation {
     | 'sometimes'
     | 'fault-rule'
     | 'fault-setting'
-    | 'trigger'
     | 'at-least';
   readonly name: string;
   readonly found: number;
@@ -59,8 +57,6 @@ export function questionOfUnmet({ kind, name, found, wanted }: UnmetExpectation)
       return unmet(`fault "${name}" never happened`, allowMiss);
     case 'fault-setting':
       return unmet(`fault "${name}" never happened`, `to allow this, write \`at-least: { ${name}: 0 }\``);
-    case 'trigger':
-      return unmet(`the event that "${name}" waits for never happened`, allowMiss);
     case 'at-least':
       return tooRare(`"${name}" happened ${found} times, at least ${wanted} required`);
   }

@@ -272,7 +272,6 @@ export const diskSchema = mapping({
     .optional()
     .describe('After this many failed reads, writes and syncs, a disk works again. Default: no limit.'),
   lie: diskFraction('Fraction of syncs that report success but write nothing.'),
-  misdirect: diskFraction('Fraction of writes that go to a wrong offset in the file.'),
   tear: diskFraction('Fraction of unsynced sectors that a power loss leaves half written.'),
 }).transform((input) => ({
   latency: input.latency,
@@ -282,7 +281,6 @@ export const diskSchema = mapping({
   failSyncPpm: input['fail-sync'],
   ...(input['max-errors'] !== undefined && { maxErrors: input['max-errors'] }),
   liePpm: input.lie,
-  misdirectPpm: input.misdirect,
   tearPpm: input.tear,
 }));
 

@@ -127,13 +127,13 @@ const networkFaults = entriesOf('network', [
   {
     name: 'cut',
     summary: 'A packet is lost to a partition.',
-    causes: ['partition', 'flap', 'half-open'],
+    causes: ['partition'],
     scenario: 'partition',
   },
   {
     name: 'held',
     summary: 'A packet is held by a clog.',
-    causes: ['clog', 'hold', 'swizzle'],
+    causes: ['clog'],
     scenario: 'clogs',
   },
   {
@@ -165,7 +165,7 @@ const nodeFaults = entriesOf('node', [
   {
     name: 'restart',
     summary: 'A new process boots on a node that was down.',
-    causes: ['crash', 'power-loss', 'roll-back', 'signal', 'deploy', 'upgrade'],
+    causes: ['crash', 'power-loss', 'signal', 'deploy', 'upgrade'],
     scenario: 'leader-crash',
   },
   {
@@ -211,27 +211,27 @@ const diskFaults = entriesOf('disk', [
     summary: 'An unsynced sector is lost in a power loss.',
     keys: ['disk.sector'],
     decisionId: 'write NODE FILES #n sector i kept, truncate NODE FILES #n kept',
-    causes: ['power-loss', 'roll-back'],
+    causes: ['power-loss'],
     scenario: 'power-loss',
   },
   {
     name: 'kept-sector',
     summary: 'An unsynced sector survives a power loss.',
     decisionId: 'write NODE FILES #n sector i kept, truncate NODE FILES #n kept',
-    causes: ['power-loss', 'roll-back'],
+    causes: ['power-loss'],
     scenario: 'power-loss',
   },
   {
     name: 'torn-write',
     summary: 'Some sectors of a write survive a power loss, others are lost.',
-    causes: ['power-loss', 'roll-back'],
+    causes: ['power-loss'],
     scenario: 'power-loss',
   },
   {
     name: 'lost-directory-entry',
     summary: 'A power loss undoes creating, renaming or removing a file, because the directory was not synced.',
     decisionId: 'write NODE FILES #n name kept, rename …, remove …',
-    causes: ['power-loss', 'roll-back'],
+    causes: ['power-loss'],
     scenario: 'small-log',
   },
   {
@@ -270,17 +270,6 @@ const diskFaults = entriesOf('disk', [
     decisionId: 'sync NODE FILES #n lie',
     budget: 'beyond',
     scenario: 'lying-sync',
-  },
-  {
-    name: 'misdirected-write',
-    summary:
-      'A write goes to a wrong offset in the file; until the next power loss, reads do not show it. Exceeds every fault budget.',
-    keys: ['disk.misdirect'],
-    rate: ({ disk }) => disk.misdirectPpm,
-    chaosClass: 'disk-errors',
-    decisionId: 'write NODE FILES #n misdirected',
-    budget: 'beyond',
-    scenario: 'misdirected-write',
   },
   {
     name: 'torn-sector',

@@ -29,7 +29,7 @@ export function targetsOf(rule: FaultRule): readonly (readonly [Target, keyPath:
   return found;
 }
 
-/** The events of `after`, `between` and `release-on`. */
+/** The events of `after` and `between`. */
 export function triggerEventsOf(rule: FaultRule): readonly (readonly [EventPattern, keyPath: Path])[] {
   const found: (readonly [EventPattern, Path])[] = [];
   mapEvents(rule, (event, keyPath) => {
@@ -46,8 +46,7 @@ function mapEvents(rule: FaultRule, replace: Replace<EventPattern>): FaultRule {
     const [since, until] = timing.between;
     timing = { ...timing, between: [replace(since, ['between', 0]), replace(until, ['between', 1])] };
   }
-  if (!('release-on' in rule)) return { ...rule, timing };
-  return { ...rule, timing, 'release-on': replace(rule['release-on'], ['release-on']) };
+  return { ...rule, timing };
 }
 
 function mapEvent(event: EventPattern, replace: Replace<Target>): EventPattern {

@@ -87,7 +87,7 @@ export class Simulator {
       completions,
       durableChangeListener,
       onDamage: (node, name, file) => {
-        if (name === 'lying-sync' || name === 'misdirected-write') log.trace({ what: 'disk-damage', name }, node);
+        if (name === 'lying-sync') log.trace({ what: 'disk-damage', name }, node);
         onDiskDamage?.(node, name, file);
       },
     });

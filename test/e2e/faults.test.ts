@@ -59,7 +59,7 @@ it('the usage of a fault has the defaults of the schema', () => {
     ['for', 'Time until it continues. Default: 100ms..1s.'],
   ]);
   expect(usage('lost-sector')).toEqual([
-    ['follows from', 'power-loss, roll-back'],
+    ['follows from', 'power-loss'],
     ['disk.sector', expect.stringMatching(/ Default: 512B\.$/)],
   ]);
 });

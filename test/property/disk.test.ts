@@ -129,13 +129,13 @@ describe('with operations that fail and syncs that lie', () => {
     );
   });
 
-  it('the disk reader does not learn of misdirected writes and rot, and sees synced content as it was written', () => {
+  it('the disk reader does not learn of rot, and sees synced content as it was written', () => {
     fc.assert(
       fc.property(everything, fc.nat(), fc.nat(), (acts, salt, byte) => {
-        const world = new FakeDiskContext(undefined, sectorBytes, { misdirectPpm: 500_000 });
+        const world = new FakeDiskContext(undefined, sectorBytes);
         world.draws = (decisionId) => hashText(`${salt} ${decisionId}`) >>> 0;
         const last = acts.findLastIndex(({ act }) => act === 'losePower' || act === 'crash');
-        // From a power loss on a process may see what rot or a misdirected write has left: so there is none.
+        // From a power loss on a process may see what rot has left: so there is none.
         for (const act of acts.slice(last + 1)) take(world, act);
         const meant = twin(salt, acts.slice(last + 1));
         for (const file of world.disk.durableFiles()) {

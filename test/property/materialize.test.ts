@@ -55,8 +55,8 @@ describe('a materialized schedule', () => {
   it.each([
     ['an act as another is undone', '{ every: 50ms, clog: { isolate: replica }, for: 50ms }'],
     [
-      'an act as a gate is given up',
-      '{ every: 50ms, hold: { from: replicas, to: client }, release-on: { observed: connected }, for: 100ms }, { every: 50ms, clock-rate: node, by: 20%, for: 100ms }',
+      'two acts as others are undone',
+      '{ every: 50ms, clog: { from: replicas, to: client }, for: 100ms }, { every: 50ms, clock-freeze: node, for: 100ms }',
     ],
     [
       'an act as something is asked for',

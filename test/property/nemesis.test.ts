@@ -19,12 +19,11 @@ const faults = [
   '{ every: 300ms..700ms, clock-step: node, by: 500ms..2m }',
   '{ every: 500ms..1s, clock-freeze: node, clock: wall, for: 300ms..2s }',
   '{ every: 500ms..1s, clock-freeze: node, clock: monotonic, for: 100ms..1s }',
-  '{ every: 500ms..1s, clock-rate: node, by: 5%..40%, for: 300ms..1s }',
   '{ every: 400ms..900ms, crash: client, restart: 10ms..100ms }',
   '{ every: 700ms..1500ms, storm: clients, for: 200ms..600ms }',
   '{ every: 400ms..900ms, storm: clients, fraction: 70%, for: 1ms..20ms }',
   '{ every: 400ms..900ms, stop-reading: client, for: 300ms..2s }',
-  '{ every: 400ms..900ms, slow-reader: client, cost: 10ms..80ms, for: 500ms..2s }',
+  '{ every: 400ms..900ms, slow: client, cost: 10ms..80ms, for: 500ms..2s }',
   '{ every: 400ms..800ms, slow: replica, cost: 1ms..20ms, for: 200ms..1s }',
 ];
 const scenario = shipped('slow-readers', [

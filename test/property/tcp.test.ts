@@ -105,11 +105,8 @@ const linkFaults = [
   'partition: { isolate: server }, for: 500ms',
   'partition: { from: server, to: c1 }, for: 500ms',
   'clog: { isolate: server }, for: 500ms',
-  'hold: { from: c1, to: server }, release-on: { observed: broadcast }, for: 500ms',
-  'swizzle: nodes, for: 500ms',
-  'flap: { isolate: server }, down: 50ms, up: 50ms, for: 500ms',
   'grey: server, loss: 20%, delay: 10ms..100ms, for: 500ms',
-  'half-open: client, for: 500ms',
+  'partition: { from: c1, to: server }, for: 500ms',
   'disconnect: client, silent: true, for: 500ms',
   'stop-reading: client, for: 500ms',
 ];

@@ -35,8 +35,7 @@ export function overrideOf(id: string, value: Override['value']): Override {
 
 /** `crash-leader/2 #3`. */
 export function faultOf(name: string): FaultId {
-  const shape =
-    /^(power-loss|half-open|stop-reading|slow-reader|roll-back|(?:disk|clock)-\w+|\w+)-([^/]+)(?:\/(\d+))? #(\d+)$/;
+  const shape = /^(power-loss|stop-reading|(?:disk|clock)-\w+|\w+)-([^/]+)(?:\/(\d+))? #(\d+)$/;
   const [, verb = '', target = '', copy, nth] = shape.exec(name) ?? assert.fail(`"${name}" is no name of a fault`);
   return { verb, target, ...(copy !== undefined && { copy: Number(copy) }), nth: Number(nth) };
 }

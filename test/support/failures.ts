@@ -76,7 +76,7 @@ function chosenOf(protocol: Protocol | undefined): ChosenProtocol {
 }
 
 /** Contrasts: sound protocols or not, they fail in these scenarios as they are. */
-export const contrasts = ['chat-server-forgets', 'newsfeed', 'lying-sync', 'roll-back', 'rot-of-last-batch'] as const;
+export const contrasts = ['chat-server-forgets', 'newsfeed', 'lying-sync', 'rot-of-last-batch'] as const;
 
 export function failureOfSeed(prepared: PreparedScenario, seed: string): Failure | undefined {
   return failureOf(prepared, scheduleOfSeed(seed), 'tutti 0');

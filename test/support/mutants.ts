@@ -217,7 +217,12 @@ export const aims: Readonly<Record<string, Aim>> = {
   'rooms resume-from-newest': { in: 'test/fixtures/scenarios/pages.yaml', by: 'all-or-nothing', within: rare },
   'rooms short-page-is-end': { in: 'test/fixtures/scenarios/pages.yaml', by: 'all-or-nothing' },
   'rooms old-link-delivers': { in: 'slow-readers', by: 'exactly-once' },
-  'rooms two-links-share': { in: 'half-open', by: 'all-or-nothing' },
+  'rooms two-links-share': {
+    in: 'half-open',
+    // Each client returns to the gateway that knows its old connection.
+    set: ['topology={ replicas: 1, gateways: 1, clients: 4, rooms: 1 }'],
+    by: 'all-or-nothing',
+  },
   'rooms drop-when-full': { in: 'slow-readers', by: 'all-or-nothing' },
   'rooms votes-for-stale-logs': { ...staleCandidate, by: 'persisted' },
   'rooms counts-before-own-sync': { in: 'leader-crash', by: 'persisted' },

@@ -144,7 +144,6 @@ export function scenarioWith(expect: Scenario['expect'], seed = '1'): Scenario {
       failWritePpm: 0,
       failSyncPpm: 0,
       liePpm: 0,
-      misdirectPpm: 0,
       tearPpm: 0,
     },
     clocks: { skewUs: 0, driftPpm: 0 },

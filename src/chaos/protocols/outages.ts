@@ -44,10 +44,11 @@ const lasting =
 const partition = ({ cut, length }: Outage) => ({ partition: cut, for: length });
 const clog = ({ cut, length }: Outage) => ({ clog: cut, for: length });
 
-const flap = ({ random, cut, length, timerUs }: Outage) => {
-  const period = random.durations(Math.max(1_100, timerUs / 10), timerUs / 2);
-  return { flap: cut, down: period, up: period, for: length };
-};
+/** The link of a client fails in one direction. */
+const oneWayPartition = ({ random, target, length }: Outage) => ({
+  partition: random.chance(50) ? { from: target, to: 'servers' } : { from: 'servers', to: target },
+  for: length,
+});
 
 /** A round trip on the grey link takes about as long as the timer. */
 const delay = ({ random, target, length, timerUs }: Outage) => ({
@@ -71,12 +72,9 @@ export const outageKinds: Readonly<Record<FaultClass, readonly OutageKind[]>> = 
     { weight: 2, hits: 'client', rule: lasting('stop-reading') },
     { weight: 3, hits: 'client', rule: partition },
     { weight: 11, hits: 'server', rule: partition },
-    { weight: 2, hits: 'client', rule: lasting('half-open') },
+    { weight: 2, hits: 'client', rule: oneWayPartition },
     { weight: 4, hits: 'server', rule: clog },
     { weight: 2, hits: 'server', rule: delay },
-    { weight: 1, hits: 'client', rule: lasting('slow-reader', { cost: '20ms..200ms' }) },
-    { weight: 1, hits: 'server', rule: flap },
-    { weight: 1, hits: 'server', rule: lasting('swizzle', { swizzle: 'nodes' }) },
   ],
   disconnects: [
     { weight: 4, hits: 'client', rule: lasting('disconnect') },
@@ -99,7 +97,6 @@ export const outageKinds: Readonly<Record<FaultClass, readonly OutageKind[]>> = 
     { weight: 2, hits: 'server', rule: clockStep },
     { weight: 3, hits: 'server', rule: lasting('pause') },
     { weight: 1, hits: 'client', rule: lasting('pause') },
-    { weight: 1, hits: 'server', rule: lasting('clock-rate', { by: '5%..40%' }) },
     { weight: 2, hits: 'server', rule: lasting('clock-freeze', { clock: 'wall' }) },
     { weight: 1, hits: 'server', rule: lasting('clock-freeze', { clock: 'monotonic' }) },
     { weight: 1, hits: 'server', rule: lasting('slow', { cost: '1ms..5ms' }) },

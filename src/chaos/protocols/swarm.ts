@@ -19,12 +19,12 @@ interface FeatureSpec {
 /** The first five are rare extras, because two of them seldom leave a cluster the time to accept a message. */
 const specs = {
   restarts: { extraPercent: 5, faults: ['crash', 'power-loss'] },
-  cuts: { extraPercent: 6, faults: ['partition', 'clog', 'disconnect', 'half-open'] },
+  cuts: { extraPercent: 6, faults: ['partition', 'clog', 'disconnect'] },
   stalls: { extraPercent: 6, faults: ['pause', 'disk-stall', 'stop-reading'] },
   failovers: { extraPercent: 3, faults: ['crash', 'power-loss', 'partition'] },
   /** Each new leader is cut off soon after its election. */
   'short-terms': { extraPercent: 0, faults: ['partition'], observes: 'becameLeader' },
-  clocks: { extraPercent: 4, faults: ['clock-step', 'clock-freeze', 'clock-rate'] },
+  clocks: { extraPercent: 4, faults: ['clock-step', 'clock-freeze'] },
   /** A fault hits the recovery from another one. */
   'second-fault': { extraPercent: 15 },
   'slow-links': { extraPercent: 8, faults: ['grey'] },

@@ -151,8 +151,6 @@ function describeDiskDecision(decision: DiskDecision, value: number | string): s
       return `${operation} fails`;
     case 'lie':
       return `${operation} writes nothing but reports success`;
-    case 'misdirected':
-      return `${operation} writes to the wrong place of the file`;
     case 'landed': // Whether the operation reached the disk.
       return `${operation} was in progress at a crash and never takes effect`;
     case 'torn':

@@ -1,7 +1,7 @@
 /** Faults of clocks. A clock belongs to the machine, so the node's process need not run. */
-import { keyword, quantityRange } from '../../values/fields.ts';
+import { keyword } from '../../values/fields.ts';
 import type { Target } from '../../values/targets.ts';
-import { fraction, maxDriftPpm, type Range } from '../../values/units.ts';
+import type { Range } from '../../values/units.ts';
 import type { FaultTarget } from '../control.ts';
 import { type FaultDecisions, perNode } from '../decisions.ts';
 import { defineFault, durationKey } from '../define.ts';
@@ -20,7 +20,7 @@ export const clockFaults = [
     decisions: ['direction', 'by'],
     inject(action, { context, draw }) {
       const nodes = draw.nodes(action.target, ({ retired }) => !retired);
-      for (const node of nodes) context.simulator.clocks.step(node.id, drawChange(action, node, draw));
+      for (const node of nodes) context.simulator.clocks.step(node.id, drawStep(action, node, draw));
       return nodes.length > 0;
     },
   }),
@@ -53,51 +53,18 @@ export const clockFaults = [
       return nodes.length > 0;
     },
   }),
-
-  defineFault({
-    verb: 'clock-rate',
-    summary: 'Both clocks of a node, and its timers, run fast or slow for a while.',
-    category: 'clock',
-    chaosClass: 'clocks',
-    scenario: 'clock-speed',
-    keys: {
-      by: quantityRange(fraction)
-        .refine(({ max }) => max <= maxDriftPpm, 'a clock runs fast or slow by at most 40%')
-        .prefault('1%..10%')
-        .describe('Change of the rate, in addition to its drift. At most 40%.'),
-      direction: keyword(['fast', 'slow', 'either']).prefault('either').describe('Direction.'),
-      for: durationKey('500ms..3s', 'Time until the normal rate.'),
-    },
-    decisions: ['direction', 'by', 'lasts'],
-    inject(action, { context, draw }) {
-      const { clocks } = context.simulator;
-      const changed = context.affectedBy('clock-rate');
-      const nodes = draw.nodes(action.target, ({ id, retired }) => !retired && !changed.has(id));
-      for (const node of nodes) {
-        clocks.setDrift(node.id, drawChange(action, node, draw));
-        changed.set(node.id, node.incarnation);
-        context.runAfter(draw.inRange(perNode('lasts', action.target, node), action.for), () => {
-          changed.delete(node.id);
-          clocks.setDrift(node.id, 0);
-        });
-      }
-      return nodes.length > 0;
-    },
-  }),
 ];
 
-interface ClockChange {
+interface ClockStep {
   readonly target: Target;
   readonly by: Range;
-  readonly direction: 'forward' | 'back' | 'fast' | 'slow' | 'either';
+  readonly direction: 'forward' | 'back' | 'either';
 }
 
-/** Negative if the clock goes back or runs slow. */
-function drawChange({ target, by, direction }: ClockChange, node: FaultTarget, draw: FaultDecisions): number {
+/** Negative if the clock goes back. */
+function drawStep({ target, by, direction }: ClockStep, node: FaultTarget, draw: FaultDecisions): number {
   const isNegative =
-    direction === 'either'
-      ? draw.below(perNode('direction', target, node), 2) === 0
-      : direction === 'back' || direction === 'slow';
+    direction === 'either' ? draw.below(perNode('direction', target, node), 2) === 0 : direction === 'back';
   const amount = draw.inRange(perNode('by', target, node), by);
   return isNegative ? -amount : amount;
 }

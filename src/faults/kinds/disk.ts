@@ -1,4 +1,4 @@
-/** Faults of disks: stalls, full disks, I/O errors, bit rot, and rolled-back files. */
+/** Faults of disks: stalls, full disks, I/O errors and bit rot. */
 import type { NodeId } from '../../contract/index.ts';
 import { storesMessages } from '../../contract/values.ts';
 import { uniformBelow } from '../../simulator/random/index.ts';
@@ -8,7 +8,6 @@ import type { FaultContext } from '../context.ts';
 import type { FaultTarget } from '../control.ts';
 import type { FaultDecisions } from '../decisions.ts';
 import { defineFault, durationKey, type Injection } from '../define.ts';
-import { restartAfter } from './node.ts';
 
 export const diskFaults = [
   defineFault({
@@ -114,39 +113,6 @@ export const diskFaults = [
         return true;
       });
       return rotten.length > 0;
-    },
-  }),
-
-  defineFault({
-    verb: 'roll-back',
-    summary: 'A node loses power, and one of its files returns to an older state. Exceeds every fault budget.',
-    category: 'disk',
-    budget: 'beyond',
-    scenario: 'roll-back',
-    keys: {
-      age: durationKey('100ms..1s', 'Age of that state.'),
-      restart: durationKey('50ms..500ms', 'Time until power returns.'),
-    },
-    decisions: ['file', 'age', 'lasts'],
-    longestUs: ({ age, restart }) => age.max + restart.max,
-    inject({ target, age, restart }, injection) {
-      const { context } = injection;
-      const { disks, nodeControl } = context.simulator;
-      const copied = drawDisks(target, (id) => disks.files(id).length > 0, injection).filter((node) => {
-        const draw = injection.draw.ofNode(target, node);
-        const file = drawFile(disks.files(node.id), draw);
-        // The older state is that of now: the power loss comes `age` later.
-        const copy = file === undefined ? undefined : disks.durableBytes(node.id, file);
-        if (file === undefined || copy === undefined) return false;
-        context.runAfter(draw.inRange('age', age), () => {
-          if (node.retired) return;
-          nodeControl.powerLoss([node.id]);
-          disks.rollBack(node.id, file, copy);
-          restartAfter(draw.inRange('lasts', restart), node, context);
-        });
-        return true;
-      });
-      return copied.length > 0;
     },
   }),
 ];

@@ -122,7 +122,7 @@ function restartOrRetire(nodes: readonly FaultTarget[], { target, restart }: Out
   }
 }
 
-export function restartAfter(delayUs: number, node: FaultTarget, context: FaultContext): void {
+function restartAfter(delayUs: number, node: FaultTarget, context: FaultContext): void {
   const { incarnation } = node;
   context.runAfter(delayUs, () => {
     if (node.state === 'down' && node.incarnation === incarnation) context.simulator.nodeControl.restart(node.id);

@@ -15,7 +15,10 @@ export const slowdownFaults = [
     chaosClass: 'clocks',
     scenario: 'slow-nodes',
     keys: {
-      cost: costKey('1ms..5ms', 'Time per handler.'),
+      cost: quantityRange(duration)
+        .refine(({ min }) => min > 0, 'expected at least 1us')
+        .prefault('1ms..5ms')
+        .describe('Time per handler.'),
       for: durationKey('200ms..2s', 'Time until normal speed.'),
     },
     decisions: ['cost', 'lasts'],
@@ -30,20 +33,6 @@ export const slowdownFaults = [
     scenario: 'slow-readers',
     keys: { for: durationKey('300ms..2s', 'Time until it receives all queued packets at once.') },
     decisions: ['lasts'],
-    inject: (action, injection) => slowDown(action, isRunningClient, injection),
-  }),
-
-  defineFault({
-    verb: 'slow-reader',
-    summary: 'A client receives its packets one at a time, slowly.',
-    category: 'client',
-    chaosClass: 'network',
-    scenario: 'slow-readers',
-    keys: {
-      cost: costKey('5ms..50ms', 'Time per packet.'),
-      for: durationKey('500ms..3s', 'Time until normal speed.'),
-    },
-    decisions: ['cost', 'lasts'],
     inject: (action, injection) => slowDown(action, isRunningClient, injection),
   }),
 
@@ -65,13 +54,6 @@ export const slowdownFaults = [
   }),
 ];
 
-function costKey(defaultText: string, description: string) {
-  return quantityRange(duration)
-    .refine(({ min }) => min > 0, 'expected at least 1us')
-    .prefault(defaultText)
-    .describe(description);
-}
-
 function isRunningClient(node: FaultTarget): boolean {
   return isRunning(node) && node.spec.role === 'client';
 }
@@ -83,7 +65,7 @@ function canHold(node: FaultTarget): boolean {
 
 type Slowdown = { readonly target: Target; readonly for: Range } & (
   | { readonly verb: 'stop-reading' | 'slow-handler' }
-  | { readonly verb: 'slow' | 'slow-reader'; readonly cost: Range }
+  | { readonly verb: 'slow'; readonly cost: Range }
 );
 
 function slowDown(action: Slowdown, isEligible: IsEligible, { context, draw }: Injection): boolean {

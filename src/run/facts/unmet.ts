@@ -18,7 +18,7 @@ export interface RunCounts {
   readonly isPersistenceUntestable?: boolean;
   readonly faults: ReadonlyMap<string, number>;
   readonly sometimes: ReadonlyMap<string, number>;
-  readonly nemesis: Pick<Nemesis, 'faultCounts' | 'labels' | 'neverTriggered'>;
+  readonly nemesis: Pick<Nemesis, 'faultCounts' | 'labels'>;
 }
 
 /** A fault that the scenario configures, and that should therefore happen. */
@@ -54,10 +54,6 @@ export function unmetExpectations(scenario: Scenario, runCounts: RunCounts): rea
   const hasFaults = configured.some(({ found }) => found > 0);
   for (const { kind, name, found, isRandom } of configured) {
     require(kind, name, found, 1, isRandom && hasFaults ? anyRunPpm : allRunsPpm);
-  }
-  for (const [rule, label] of labels.entries()) {
-    const isRequired = scenario.faults[rule]?.atLeast?.count !== 0;
-    if (isRequired && nemesis.neverTriggered(rule)) require('trigger', label, 0);
   }
   for (const [rule, { atLeast }] of scenario.faults.entries()) {
     if (atLeast !== undefined) {

@@ -7,9 +7,8 @@
  * `minority`, the remaining voters must be a majority, and every majority must include an undamaged voter: then each
  * committed entry has a good copy.
  *
- * Some faults exceed every budget: a sync that falsely reports success, a misdirected write, a file rolled back, and
- * bit rot in the latest sync. They lose the data synced last, and look like a torn write. The loss of a fixed leader
- * also exceeds every budget.
+ * Two faults exceed every budget: a sync that falsely reports success, and bit rot in the latest sync. They lose the
+ * data synced last, and look like a torn write. The loss of a fixed leader also exceeds every budget.
  */
 
 import type { ClusterStatus } from '../../checker/index.ts';
@@ -18,12 +17,7 @@ import type { DiskDamage, SimNodeSpec } from '../../simulator/index.ts';
 
 type BudgetNode = Pick<SimNodeSpec, 'role' | 'shard' | 'isFixedLeader'>;
 
-const alwaysExceeding: ReadonlySet<DiskDamage> = new Set([
-  'lying-sync',
-  'misdirected-write',
-  'roll-back',
-  'rot-of-last-batch',
-]);
+const alwaysExceeding: ReadonlySet<DiskDamage> = new Set(['lying-sync', 'rot-of-last-batch']);
 
 /** `requiredVoterSets` are the sets whose majority a shard may still need: several during a reconfiguration. */
 type BudgetStatus = Pick<ClusterStatus, 'requiredVoterSets' | 'shardsOf'>;

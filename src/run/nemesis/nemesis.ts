@@ -102,12 +102,6 @@ export class Nemesis {
     return this.#faultCounts;
   }
 
-  /** Whether the rule waits for an event of `release-on` that never came. */
-  neverTriggered(rule: number): boolean {
-    const faultRule = this.#rules[rule] as FaultRule;
-    return 'release-on' in faultRule && !this.#context.hasOccurred(faultRule['release-on']);
-  }
-
   /** The names of the rules, as used in decision IDs. */
   get labels(): readonly string[] {
     return this.#ruleIds.map(ruleName);
@@ -160,7 +154,6 @@ export class Nemesis {
     // Save this event's name first: injecting a fault causes newer events.
     const event = this.#eventNames?.latest ?? '';
     const scheduledName = this.#translate?.(event, this.#eventNames?.latestSeries ?? '') ?? event;
-    this.#context.onEvent(entry);
     if (this.#scheduled === undefined) {
       const originOf = (rule: number) => this.#periods.get(rule)?.startUs;
       this.#triggers.onEvent(entry, (...trigger) => this.#onTriggered(event, ...trigger), originOf);
@@ -245,12 +238,9 @@ export class Nemesis {
     const eventCountBefore = this.#simulator.events;
     const faultRule = this.#rules[rule] as FaultRule;
     const kind = kindOf(faultRule);
-    const onBegin = () => {
-      this.#faultCounts[rule] = (this.#faultCounts[rule] as number) + 1;
-    };
     this.#context.setEventNode(eventNode);
-    if (!kind.inject(faultRule, { context: this.#context, draw: this.#decisionsOf(rule, nth), onBegin })) return;
-    if (!kind.beginsLater) onBegin();
+    if (!kind.inject(faultRule, { context: this.#context, draw: this.#decisionsOf(rule, nth) })) return;
+    this.#faultCounts[rule] = itemAt(this.#faultCounts, rule) + 1;
     this.#injectedFaults.push({
       fault: { ...itemAt(this.#ruleIds, rule), nth },
       when,

@@ -8,7 +8,7 @@ import {
   observations,
   type RoomId,
 } from '../../contract/index.ts';
-import { formatDuration, formatFraction } from '../../scenario/index.ts';
+import { formatDuration } from '../../scenario/index.ts';
 import type { ClockChange, EntryOf, Links, LostData, SocketCall, TraceEntry } from '../../simulator/index.ts';
 import { summaryOf } from './traffic/summary.ts';
 
@@ -37,7 +37,7 @@ export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
     case 'data-loss':
       return `${node} loses ${describeLostData(entry.detail)}`;
     case 'disk-damage':
-      return `the disk of ${node} ${entry.name === 'lying-sync' ? 'reports a sync, and makes nothing durable' : 'writes to the wrong sector'}`;
+      return `the disk of ${node} reports a sync, and makes nothing durable`;
     case 'timer':
     case 'disk':
       return `${node}: ${describeAtNode(entry, nameOf)}`;
@@ -158,8 +158,6 @@ function describeDiskFault({ name, detail }: EntryOf<'disk-fault'>, node: string
       return `the next ${detail} on the disk of ${node} will fail`;
     case 'rot':
       return `bits rot on ${node} in ${detail}`;
-    case 'roll-back':
-      return `${node} gets back an older copy of ${detail}`;
   }
 }
 
@@ -171,8 +169,7 @@ function describeSlowdown({ what, name, detail }: EntryOf<'degrade' | 'slowdown-
   }
   if (what === 'slowdown-end') return name === 'slow' ? `${node} is fast again` : `${node} reads again`;
   if (name === 'stop-reading') return `${node} stops reading`;
-  const each = `each ${name === 'slow' ? 'handler' : 'packet'} takes ${formatDuration(detail.costUs)}`;
-  return `${node} ${name === 'slow' ? 'is slow' : 'reads slowly'}: ${each}`;
+  return `${node} is slow: each handler takes ${formatDuration(detail.costUs)}`;
 }
 
 function describeClockChange(change: ClockChange, node: string): string {
@@ -185,10 +182,6 @@ function describeClockChange(change: ClockChange, node: string): string {
       return `${node}'s ${change.clock} clock stands still`;
     case 'unfreeze':
       return `${node}'s ${change.clock} clock runs again`;
-    case 'drift': {
-      if (change.byPpm === 0) return `${node}'s clocks run at their normal rate`;
-      return `${node}'s clocks run ${formatFraction(Math.abs(change.byPpm))} ${change.byPpm < 0 ? 'slow' : 'fast'}`;
-    }
   }
 }
 

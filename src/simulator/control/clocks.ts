@@ -56,22 +56,11 @@ export class ClockControl {
     this.#log.observer.recovered(id);
   }
 
-  /** Sets how fast both clocks run beyond the node's own drift. Negative is slow; 0 is normal. */
-  setDrift(id: NodeId, extraPpm: number): void {
-    const node = this.#node(id);
-    if (node.clock.extraPpm === extraPpm) return;
-    if (extraPpm !== 0) this.#log.counters.count('clock-rate', id);
-    this.#recordChange(id, { what: 'drift', byPpm: extraPpm });
-    node.clock.setDrift(extraPpm, this.#queue.nowUs);
-    node.timers?.reschedule();
-  }
-
-  /** Ends freezes and extra drift, except on retired nodes. The offset that a clock has built up stays. */
+  /** Ends freezes, except on retired nodes. The offset that a clock has built up stays. */
   heal(): void {
     for (const node of this.#nodes) {
       if (node === undefined || node.retired) continue;
       for (const clock of ['wall', 'monotonic'] as const) this.unfreeze(node.id, clock);
-      this.setDrift(node.id, 0);
     }
   }
 
@@ -80,11 +69,8 @@ export class ClockControl {
   }
 
   #recordChange(id: NodeId, change: ClockChange): void {
-    const argument = 'clock' in change ? change.clock : change.what === 'step' ? change.byUs : change.byPpm;
-    const contentHash = hashAppend(
-      hashString(change.what),
-      typeof argument === 'string' ? hashString(argument) : hashNumber(argument),
-    );
+    const argumentHash = change.what === 'step' ? hashNumber(change.byUs) : hashString(change.clock);
+    const contentHash = hashAppend(hashString(change.what), argumentHash);
     this.#log.recordEvent({ what: 'clock', detail: change }, id, 0, contentHash);
   }
 }

@@ -80,17 +80,6 @@ export class DiskControl {
     this.#disk(id).rot(target, nth, bits);
   }
 
-  /** The durable bytes of a file; undefined if the file does not exist. */
-  durableBytes(id: NodeId, file: string): Uint8Array | undefined {
-    return this.#disk(id).durableBytes(file);
-  }
-
-  /** Replaces a file by an older copy. The node has no power, and finds the copy at its next boot. */
-  rollBack(id: NodeId, file: string, bytes: Uint8Array): void {
-    this.#recordFault(id, 'roll-back', file);
-    this.#disk(id).rollBack(file, bytes);
-  }
-
   /** Ends all disk faults, except on retired nodes. Lost or corrupted data is not repaired. */
   heal(): void {
     const isActive = (id: NodeId) => !nodeWithId(this.#nodes, id).retired;

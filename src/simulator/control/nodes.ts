@@ -245,7 +245,7 @@ export class NodeControl {
     this.#serviceQueues.resume(node, 'work');
   }
 
-  /** `costUs` is the time to handle one event (`work`), or to read one packet (`inbox`); at least 1. */
+  /** `costUs` is the time that a `slow` node takes to handle one event; at least 1. */
   slowDown(id: NodeId, slowdown: Slowdown, costUs = 1): void {
     const node = this.#node(id);
     if (node.state === 'down' || isSlowed(node, slowdown)) return;
@@ -253,7 +253,7 @@ export class NodeControl {
     this.#log.counters.count(slowdown);
     if (slowdown === 'slow-handler') this.#holdMessages(node, true);
     else if (slowdown === 'stop-reading') this.#serviceQueues.stop(node, 'inbox');
-    else this.#serviceQueues.setCost(node, slowdown === 'slow' ? 'work' : 'inbox', costUs);
+    else this.#serviceQueues.setCost(node, costUs);
     this.#log.observer.degraded(id, slowdown);
   }
 
@@ -265,7 +265,7 @@ export class NodeControl {
     this.#log.observer.recovered(id);
     if (slowdown === 'slow-handler') this.#holdMessages(node, false);
     else if (slowdown === 'stop-reading') this.#serviceQueues.resume(node, 'inbox');
-    else this.#serviceQueues.clearCost(node, slowdown === 'slow' ? 'work' : 'inbox');
+    else this.#serviceQueues.clearCost(node);
   }
 
   #holdMessages(node: SimNode, isOn: boolean): void {

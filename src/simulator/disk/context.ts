@@ -31,10 +31,10 @@ export interface DurableChangeListener {
 }
 
 /**
- * Damage that the process gets no error for. A lying sync reports success and makes nothing durable. `roll-back`
- * returns a file to an older state. `wipe` loses the whole disk.
+ * Damage that the process gets no error for. A lying sync reports success and makes nothing durable. `wipe` loses
+ * the whole disk.
  */
-export type DiskDamage = 'lying-sync' | 'misdirected-write' | 'rot' | 'rot-of-last-batch' | 'roll-back' | 'wipe';
+export type DiskDamage = 'lying-sync' | 'rot' | 'rot-of-last-batch' | 'wipe';
 
 /** The outcome of a disk operation, for the process that issued it. */
 export interface DiskOutcome {

@@ -69,7 +69,6 @@ export interface PowerLossDecisions {
  * - `write s2 log-# #17 failure`, also for every other operation: 0, or the failure mode. A failed write has no effect
  *   (1) or its full effect (2); a failed sync keeps its sectors in the cache (1) or evicts them (2)
  * - `sync s2 log-# #5 lie`: whether it reports success and makes nothing durable
- * - `write s2 log-# #17 misdirected`: 0, or 1 + the sector that is written instead
  */
 export class SimDisk {
   readonly #node: DiskOwner;
@@ -273,21 +272,6 @@ export class SimDisk {
       this.#context.onDamage?.(this.#node.id, 'rot-of-last-batch', target.file);
     }
     file.rot(sector.from + left, bits);
-  }
-
-  /** Undefined if no durable file has this name. */
-  durableBytes(name: string): Uint8Array | undefined {
-    return this.#volume?.durable().get(name)?.durableBytes();
-  }
-
-  /** Replaces the durable bytes of a file while the power is off; false if no durable file has this name. */
-  rollBack(name: string, bytes: Uint8Array): boolean {
-    const file = this.#volume?.durable().get(name);
-    if (file === undefined) return false;
-    file.rollBack(bytes);
-    this.#context.counters.count('roll-back');
-    this.#context.onDamage?.(this.#node.id, 'roll-back');
-    return true;
   }
 
   /** Sectors that may rot, ascending, with their lengths. */

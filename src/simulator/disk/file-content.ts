@@ -10,10 +10,7 @@ import type { PowerLoss } from './context.ts';
 import { SparseBytes } from './sparse-bytes.ts';
 import { type CachedWrite, type Constraints, sectorDecision, survivingSectors } from './surviving-sectors.ts';
 
-/**
- * The checker, and the fault that rolls a file back to old content, see only this much of a file, because they need its
- * bytes in one piece.
- */
+/** The checker sees only this much of a file, because it needs the bytes in one piece. */
 const maxContiguousBytes = 64 * 2 ** 20;
 
 /** A write or a truncation. */
@@ -35,7 +32,7 @@ export interface Snapshot {
   readonly sectors: readonly { readonly sector: number; readonly write: Write; readonly bytes: Uint8Array }[];
 }
 
-/** The effect of a sync or a power loss on the durable bytes, as if no write were misdirected. */
+/** The effect of a sync or a power loss on the durable bytes. */
 export interface DurableUpdate {
   /** First the file is truncated to this size, which may be infinite. */
   readonly truncatedTo: number;
@@ -129,14 +126,13 @@ export class FileContent {
     return offset + length <= cache.size && cache.sectorsOf(offset, length).every((each) => cache.sectors.has(each));
   }
 
-  /** `targetSector` is set for a misdirected write: correct in the cache, but in the wrong sector on the disk. */
-  write(offset: number, bytes: Uint8Array, operationId: OperationId, targetSector?: number): void {
+  write(offset: number, bytes: Uint8Array, operationId: OperationId): void {
     if (bytes.length === 0) return;
     this.#cache.write(offset, bytes);
     this.mirror?.write(offset, bytes);
     const firstSector = Math.floor(offset / this.#sectorBytes);
     const { size } = this;
-    const write = { nth: ++this.#nth, operationId, size, firstSector, targetSector: targetSector ?? firstSector };
+    const write = { nth: ++this.#nth, operationId, size, firstSector };
     for (const sector of this.#cache.sectorsOf(offset, bytes.length)) this.#dirty.set(sector, write);
   }
 
@@ -165,7 +161,7 @@ export class FileContent {
     const truncatedTo = this.#makeTruncationsDurable(snapshot.nth);
     this.#durable.resize(snapshot.size);
     for (const { sector, write, bytes } of snapshot.sectors) {
-      this.#store(sector, write, bytes);
+      this.#durable.sectors.set(sector, bytes);
       if (this.#dirty.get(sector) === write) this.#dirty.delete(sector);
     }
     if (snapshot.sectors.length > 0) this.lastBatch = snapshot.sectors.map(({ sector }) => sector);
@@ -200,7 +196,7 @@ export class FileContent {
     for (const { sector, bytes } of sectors) {
       const write = defined(this.#dirty.get(sector), 'the write of a surviving sector');
       this.#durable.resize(Math.max(this.#durable.size, Math.min((sector + 1) * this.#sectorBytes, write.size)));
-      this.#store(sector, write, bytes);
+      this.#durable.sectors.set(sector, bytes);
     }
     if (constraints !== undefined) this.#durable.resize(constraints.size);
     this.#dirty.clear();
@@ -259,13 +255,6 @@ export class FileContent {
     if (isClean) this.mirror?.write(offset, this.read(offset, 1));
   }
 
-  /** Replaces the durable bytes with those of an older state. Called without power, when there is no cache. */
-  rollBack(bytes: Uint8Array): void {
-    if (bytes.length < maxContiguousBytes) this.#durable.resize(0);
-    this.#durable.write(0, bytes);
-    this.#cache = this.#durable.clone();
-  }
-
   /** Up to and including change `nth`. Returns the smallest of their sizes. */
   #makeTruncationsDurable(nth: number): number {
     let smallestSize = Infinity;
@@ -277,13 +266,6 @@ export class FileContent {
     }
     this.#durableNth = nth;
     return smallestSize;
-  }
-
-  /** A misdirected sector does not extend the file. */
-  #store(sector: number, { firstSector, targetSector }: Write, bytes: Uint8Array): void {
-    const offset = (sector - firstSector + targetSector) * this.#sectorBytes;
-    if (targetSector === firstSector) this.#durable.sectors.set(sector, bytes);
-    else this.#durable.write(offset, bytes.subarray(0, Math.max(0, this.#durable.size - offset)));
   }
 
   /** `half` is set for a torn sector: only its first (1) or second (2) half is new. */

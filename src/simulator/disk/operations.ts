@@ -236,8 +236,6 @@ export interface DiskFaults {
   readonly maxErrors?: number;
   /** Syncs report success and make nothing durable. */
   readonly liePpm: number;
-  /** Writes go to a wrong offset in the file. */
-  readonly misdirectPpm: number;
   /** Half of an unsynced sector survives a power loss. */
   readonly tearPpm: number;
 }
@@ -247,7 +245,6 @@ export const noFaults: DiskFaults = {
   failWritePpm: 0,
   failSyncPpm: 0,
   liePpm: 0,
-  misdirectPpm: 0,
   tearPpm: 0,
 };
 
@@ -328,19 +325,6 @@ export class DiskFaultInjector {
     this.#context.counters.count('lying-sync');
     this.#context.onDamage?.(this.#node.id, 'lying-sync');
     return true;
-  }
-
-  /** The sector that a write to sector `own` hits instead; undefined if the write is not misdirected. */
-  misdirectedSector(operationId: OperationId, own: number, sectors: number): number | undefined {
-    const { misdirectPpm } = this.#faults;
-    if (misdirectPpm === 0 || sectors === 0) return undefined;
-    const decision = this.#context.decisions.decide(diskDecision(operationId, 'misdirected'), 0, (word) =>
-      bernoulli(word, misdirectPpm) ? 1 + uniformBelow(Math.imul(word, 0x9e3779b1) >>> 0, sectors) : 0,
-    );
-    if (decision === 0 || decision === own + 1) return undefined;
-    this.#context.counters.count('misdirected-write');
-    this.#context.onDamage?.(this.#node.id, 'misdirected-write');
-    return decision - 1;
   }
 
   /** The only half of a sector that survives: 1 or 2; 0 if the sector is not torn. */

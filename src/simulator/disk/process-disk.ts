@@ -78,7 +78,6 @@ export class ProcessDisk implements Disk {
   readonly write = (file: string, offset: number, bytes: Uint8Array, done: DiskCallback): void => {
     this.#check('write');
     const volume = this.#volume();
-    const { sectorBytes, faultInjector } = volume.device;
     const maskedName = volume.names.maskedNameOf(file);
     checkCount('offset', offset);
     if (!(bytes instanceof Uint8Array)) throw new TypeError(`the data written to ${file} is not a Uint8Array`);
@@ -88,13 +87,7 @@ export class ProcessDisk implements Disk {
       let found = volume.cached().get(file);
       if (volume.device.isFull && offset + copy.length > (found?.size ?? -1)) return this.#refuseGrowth(file);
       found ??= volume.create(file, operationId);
-      const intendedSector = Math.floor(offset / sectorBytes);
-      const wrongSector = faultInjector.misdirectedSector(
-        operationId,
-        intendedSector,
-        Math.ceil(found.size / sectorBytes),
-      );
-      found.write(offset, copy, operationId, wrongSector);
+      found.write(offset, copy, operationId);
       return succeeded(undefined);
     };
     this.#issue(

@@ -7,8 +7,6 @@ export interface CachedWrite {
   readonly nth: number;
   readonly operationId: OperationId;
   readonly firstSector: number;
-  /** Where the device puts the first sector. Differs from `firstSector` when the write is misdirected. */
-  readonly targetSector: number;
 }
 
 /** A file system that guarantees more than fsync(2) leaves fewer choices to a power loss. */

@@ -1,6 +1,6 @@
 /**
- * The durable bytes of a file as they would be without bit rot, misdirected writes and rollbacks. Disk readers get the
- * changes of this copy, because the checker asks what a protocol has synced, not what the device has kept.
+ * The durable bytes of a file as they would be without bit rot. Disk readers get the changes of this copy, because the
+ * checker asks what a protocol has synced, not what the device has kept.
  */
 import { copyOf, InMemoryFile, newBytes } from '../../contract/bytes/index.ts';
 import type { DurableUpdate } from './file-content.ts';

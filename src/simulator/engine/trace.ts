@@ -34,7 +34,7 @@ export type Happening =
   | DiskCompleted
   | SocketCall
   | Unnamed<'data-loss', LostData>
-  | Named<'disk-damage', 'lying-sync' | 'misdirected-write'>
+  | Named<'disk-damage', 'lying-sync'>
   | Named<'timer' | 'signal', string>
   | Named<'power-loss', 'ext4' | 'posix'>
   | Unnamed<'boot' | 'pause' | 'resume' | 'wipe' | 'retire' | 'upgrade' | 'heal'>
@@ -123,21 +123,19 @@ export interface LostData {
 /** Why a program ends, other than by an injected crash. */
 export type ProgramEnding = 'exit' | 'SIGKILL';
 
-export type Slowdown = 'slow' | 'stop-reading' | 'slow-reader' | 'slow-handler';
+export type Slowdown = 'slow' | 'stop-reading' | 'slow-handler';
 
 export interface Links {
   readonly from: readonly NodeId[];
   readonly to: readonly NodeId[];
 }
 
-/** The `detail` of `rot` and `roll-back` is the file. */
-export type DiskEvent = 'stall' | 'stall-end' | 'full' | 'full-end' | 'fail-next' | 'rot' | 'roll-back';
+/** The `detail` of `rot` is the file. */
+export type DiskEvent = 'stall' | 'stall-end' | 'full' | 'full-end' | 'fail-next' | 'rot';
 
-/** `drift` is in addition to that of the node's own clock. */
 export type ClockChange =
   | { readonly what: 'step'; readonly byUs: number }
-  | { readonly what: 'freeze' | 'unfreeze'; readonly clock: ClockName }
-  | { readonly what: 'drift'; readonly byPpm: number };
+  | { readonly what: 'freeze' | 'unfreeze'; readonly clock: ClockName };
 
 export type EntryOf<What extends Happening['what']> = Extract<TraceEntry, { readonly what: What }>;
 
@@ -203,14 +201,9 @@ export function isFault({ what, name, detail }: TraceEntry): boolean {
   // `fail-next`: the fault is the operation that fails later, if one does.
   if (what === 'disk-fault') return name !== 'stall-end' && name !== 'full-end' && name !== 'fail-next';
   if (what === 'disk') return detail === 'io' || detail === 'full';
-  if (what === 'clock') return !isClockRestored(detail);
+  if (what === 'clock') return detail.what !== 'unfreeze';
   if (what === 'operation') return ['disconnect', 'command'].includes(detail.kind);
   return eventKinds[what].fault !== undefined;
-}
-
-/** A drift of 0 is the normal rate. */
-function isClockRestored(change: ClockChange): boolean {
-  return change.what === 'unfreeze' || (change.what === 'drift' && change.byPpm === 0);
 }
 
 /** The two ends of the links, or the one node. */

@@ -22,19 +22,12 @@ export class NodeClock {
   readonly #driftPpm: number;
   readonly #wall: LinearClock;
   readonly #monotonic: LinearClock;
-  #ratePpm: number;
 
   constructor(node: string, model: ClockModel, decisions: Decisions) {
     const skewUs = drawOffset({ about: 'clock', node, what: 'skew' }, model.skewUs, decisions);
     this.#driftPpm = drawOffset({ about: 'clock', node, what: 'drift' }, model.driftPpm, decisions);
-    this.#ratePpm = this.#driftPpm;
-    this.#wall = new LinearClock(wallStartUs + skewUs, this.#ratePpm);
-    this.#monotonic = new LinearClock(0, this.#ratePpm);
-  }
-
-  /** How fast the oscillator runs beyond the node's own drift. */
-  get extraPpm(): number {
-    return this.#ratePpm - this.#driftPpm;
+    this.#wall = new LinearClock(wallStartUs + skewUs, this.#driftPpm);
+    this.#monotonic = new LinearClock(0, this.#driftPpm);
   }
 
   wallClockUs(nowUs: number): number {
@@ -66,13 +59,7 @@ export class NodeClock {
   }
 
   start(clock: ClockName, nowUs: number): void {
-    this.#clock(clock).setRate(nowUs, this.#ratePpm);
-  }
-
-  /** Sets how fast both clocks run beyond the node's own drift. A frozen clock stays frozen. */
-  setDrift(extraPpm: number, nowUs: number): void {
-    this.#ratePpm = this.#driftPpm + extraPpm;
-    for (const clock of ['wall', 'monotonic'] as const) if (!this.isFrozen(clock)) this.start(clock, nowUs);
+    this.#clock(clock).setRate(nowUs, this.#driftPpm);
   }
 
   #clock(clock: ClockName): LinearClock {

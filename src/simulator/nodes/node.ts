@@ -43,7 +43,7 @@ export class SimNode {
   holdsMessages = false;
   incarnation = 0;
   retired = false;
-  /** Packets that its application has not read yet. */
+  /** Packets that its application has not read yet. Defined only while it does not read. */
   inbox: ServiceQueue | undefined;
   /** Events that its process has not handled yet, because it is paused or slow. */
   work: ServiceQueue | undefined;
@@ -86,14 +86,13 @@ export function nodeWithId(nodes: SimNodes, id: NodeId): SimNode {
 
 /**
  * The ways to slow down a running process. `slow`: each handler takes time, and other events queue behind it.
- * `stop-reading`: the process reads no packets, while its other events continue. `slow-reader`: it reads packets
- * one at a time, and each takes time. `slow-handler`: a client program holds each message before it reports and
- * acknowledges the message.
+ * `stop-reading`: the process reads no packets, while its other events continue. `slow-handler`: a client program holds
+ * each message before it reports and acknowledges the message.
  */
-export const slowdowns: readonly Slowdown[] = ['slow', 'stop-reading', 'slow-reader', 'slow-handler'];
+export const slowdowns: readonly Slowdown[] = ['slow', 'stop-reading', 'slow-handler'];
 
 export function isSlowed({ work, inbox, holdsMessages }: SimNode, slowdown: Slowdown): boolean {
   if (slowdown === 'slow-handler') return holdsMessages;
   if (slowdown === 'stop-reading') return inbox?.isStopped === true;
-  return ((slowdown === 'slow' ? work : inbox)?.costUs ?? 0) > 0;
+  return (work?.costUs ?? 0) > 0;
 }

@@ -59,7 +59,6 @@ export class RunQueue {
       this.#queueOf(task).shift();
       // On a slow node each task costs time, which delays the next one.
       this.#node.work?.charge(this.#queue.nowUs);
-      if (task.readsNetwork) this.#node.inbox?.charge(this.#queue.nowUs);
       task.run();
     }
   }

@@ -27,10 +27,7 @@ export class ServiceQueues {
   enqueue(node: SimNode, kindAndNode: number, slot: number): void {
     const inbox = kindOf(kindAndNode) === QueuedEvent.packet ? node.inbox : undefined;
     if (inbox === undefined) this.#enqueueWork(node, kindAndNode, slot);
-    else
-      this.#serveOrWait(inbox, kindAndNode, slot, (nextKindAndNode, nextSlot) =>
-        this.#serveInbox(node, inbox, nextKindAndNode, nextSlot),
-      );
+    else inbox.add(kindAndNode, slot);
   }
 
   /** An operation keeps a slow node busy for as long as an event does. */
@@ -48,14 +45,14 @@ export class ServiceQueues {
     this.#advance(node);
   }
 
-  /** Slows the node down: `costUs` is the service time of each event in the queue. */
-  setCost(node: SimNode, queue: 'work' | 'inbox', costUs: number): void {
-    this.#queueOf(node, queue).costUs = costUs;
+  /** Slows the node down: `costUs` is the service time of each event. */
+  setCost(node: SimNode, costUs: number): void {
+    this.#queueOf(node, 'work').costUs = costUs;
     node.mayQueueEvents = node.machine === undefined;
   }
 
-  clearCost(node: SimNode, queue: 'work' | 'inbox'): void {
-    this.#queueOf(node, queue).costUs = 0;
+  clearCost(node: SimNode): void {
+    this.#queueOf(node, 'work').costUs = 0;
     this.#advance(node);
   }
 
@@ -63,8 +60,7 @@ export class ServiceQueues {
     for (const queue of [node.inbox, node.work]) {
       if (queue === undefined || queue.isStopped) continue;
       if (queue.costUs === 0) queue.requeueAll(this.#queue);
-      else if (!queue.isEmpty)
-        this.#scheduleNext(queue, (kindAndNode, slot) => this.#serve(node, queue, kindAndNode, slot));
+      else if (!queue.isEmpty) this.#scheduleNext(node, queue);
     }
     if (node.inbox?.isPassThrough === true) node.inbox = undefined;
     if (node.work?.isPassThrough === true) node.work = undefined;
@@ -72,23 +68,14 @@ export class ServiceQueues {
     node.machine?.runQueue.scheduleNextTask();
   }
 
-  #serve(node: SimNode, queue: ServiceQueue, kindAndNode: number, slot: number): void {
-    if (queue === node.inbox) this.#serveInbox(node, queue, kindAndNode, slot);
-    else this.#serveWork(node, queue, kindAndNode, slot);
-  }
-
-  #serveInbox(node: SimNode, inbox: ServiceQueue, kindAndNode: number, slot: number): void {
-    inbox.charge(this.#queue.nowUs);
-    this.#enqueueWork(node, kindAndNode, slot);
-  }
-
   #enqueueWork(node: SimNode, kindAndNode: number, slot: number): void {
     const { work } = node;
     if (work === undefined) this.#handle(node, kindAndNode, slot);
-    else
-      this.#serveOrWait(work, kindAndNode, slot, (nextKindAndNode, nextSlot) =>
-        this.#serveWork(node, work, nextKindAndNode, nextSlot),
-      );
+    else if (work.isEmpty && work.isReady(this.#queue.nowUs)) this.#serveWork(node, work, kindAndNode, slot);
+    else {
+      work.add(kindAndNode, slot);
+      if (!work.isStopped) this.#scheduleNext(node, work);
+    }
   }
 
   /** Only an event that is handled takes time; a stale timer does not. */
@@ -98,22 +85,8 @@ export class ServiceQueues {
     if (this.#log.event !== eventCountBefore) work.charge(this.#queue.nowUs);
   }
 
-  #serveOrWait(
-    queue: ServiceQueue,
-    kindAndNode: number,
-    slot: number,
-    serve: (kindAndNode: number, slot: number) => void,
-  ): void {
-    if (queue.isEmpty && queue.isReady(this.#queue.nowUs)) {
-      serve(kindAndNode, slot);
-      return;
-    }
-    queue.add(kindAndNode, slot);
-    if (!queue.isStopped) this.#scheduleNext(queue, serve);
-  }
-
   /** Serves the first waiting event as soon as the queue is ready. */
-  #scheduleNext(queue: ServiceQueue, serve: (kindAndNode: number, slot: number) => void): void {
+  #scheduleNext(node: SimNode, queue: ServiceQueue): void {
     const { nowUs } = this.#queue;
     const atUs = Math.max(queue.readyUs, nowUs);
     if (queue.wakeUs === atUs) return;
@@ -122,8 +95,9 @@ export class ServiceQueues {
       if (queue.wakeUs !== atUs) return;
       queue.wakeUs = -1;
       if (queue.isEmpty || queue.isStopped) return;
-      if (queue.isReady(this.#queue.nowUs)) queue.takeFirst(serve);
-      if (!queue.isEmpty) this.#scheduleNext(queue, serve);
+      if (queue.isReady(this.#queue.nowUs))
+        queue.takeFirst((kindAndNode, slot) => this.#serveWork(node, queue, kindAndNode, slot));
+      if (!queue.isEmpty) this.#scheduleNext(node, queue);
     });
   }
 

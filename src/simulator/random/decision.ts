@@ -59,17 +59,7 @@ export interface OperationId {
 }
 
 /** `landed`: an operation in flight takes effect at a crash. `kept`, `torn` and `name kept` are about a power loss. */
-export const diskDecisionKinds = [
-  'latency',
-  'order',
-  'failure',
-  'lie',
-  'misdirected',
-  'landed',
-  'kept',
-  'torn',
-  'name kept',
-] as const;
+export const diskDecisionKinds = ['latency', 'order', 'failure', 'lie', 'landed', 'kept', 'torn', 'name kept'] as const;
 
 export interface DiskDecision extends OperationId {
   readonly about: 'disk';

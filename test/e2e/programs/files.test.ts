@@ -16,7 +16,7 @@ const latency = latencyDistribution({
 });
 const disk = { latency, sectorBytes: 16 };
 const defaults = { base: 'defaults', overrides: [] } as const;
-const faults = { failReadPpm: 0, failWritePpm: 0, failSyncPpm: 0, liePpm: 0, misdirectPpm: 0, tearPpm: 0 };
+const faults = { failReadPpm: 0, failWritePpm: 0, failSyncPpm: 0, liePpm: 0, tearPpm: 0 };
 
 const exit = 'ends with exit code 0';
 

@@ -111,7 +111,6 @@ export class FakeSimulator implements SimulatorControl {
     step: (id, byUs) => this.#note(`step by ${byUs}`, [id]),
     freeze: (id, clock) => this.#note(`freeze ${clock}`, [id]),
     unfreeze: (id, clock) => this.#note(`thaw ${clock}`, [id]),
-    setDrift: (id, extraPpm) => this.#note(`hurry by ${extraPpm}`, [id]),
   };
 
   readonly links: SimulatorControl['links'] = {
@@ -146,8 +145,6 @@ export class FakeSimulator implements SimulatorControl {
     rottableBytes: (id, { file, excludesLastBatch }) =>
       (this.files.get(id)?.get(file) ?? 0) - (excludesLastBatch ? 4 : 0),
     rot: (id, { file }, nth, bits) => void this.#disk(`rot ${file} ${nth} ${bits} of`, id),
-    durableBytes: (id, file) => (this.files.get(id)?.has(file) ? Uint8Array.of(this.nowUs / 100) : undefined),
-    rollBack: (id, file, [copiedUs]) => void this.#disk(`roll ${file} back to ${copiedUs} on`, id),
   };
 
   #disk(what: string, id: NodeId, _changed?: unknown): void {

@@ -334,7 +334,7 @@ describe('a fault', () => {
       '{ after: { from: q1, recieved: append }, crash: it }',
       '4:14: this pattern does not say which kind of event it waits for; did you mean "received"?',
     ],
-    ['{ at: 1s, hold: { from: q1, to: clients }, release-on: { synced: c99 } }', '4:70: there is no client c99'],
+    ['{ after: { synced: c99 }, crash: it }', '4:24: there is no client c99'],
     [
       '{ every: 1s, between: [{ observed: becameLeader, of: c99 }, { observed: becameLeader }], crash: q1 }',
       '4:58: there is no client c99',
@@ -343,10 +343,6 @@ describe('a fault', () => {
     [
       '{ every: 1s, between: [{ observed: becameLeader }, { sometimes: torn }], crash: q1 }',
       '4:69: unknown "sometimes" name "torn"',
-    ],
-    [
-      '{ at: 1s, hold: { from: q1, to: clients }, release-on: { sometimes: gap-filed } }',
-      '4:73: unknown "sometimes" name "gap-filed"; did you mean "gap-filled"?',
     ],
     ['{ at: 31m, crash: leader }', '4:11: 31m is past the end: limits.virtual is 30m'],
     ['{ every: 1s, crash: leadr }', '4:25: unknown target "leadr"; did you mean "leader"?'],
@@ -377,14 +373,10 @@ describe('a fault', () => {
       '{ every: 1s, clog: { isolate: q1 }, for: 10us..1s }',
       '4:46: expected at least 1ms, the shortest time that a link keeps its state',
     ],
-    [
-      '{ every: 1s, flap: { isolate: q1 }, down: 0s }',
-      '4:47: expected at least 1ms, the shortest time that a link keeps its state',
-    ],
     ['{ every: 1s, partition: { zone: eu } }', '4:37: there is no region "eu"'],
     ['{ every: 1s, partition: { zone: any } }', '4:37: there are no regions'],
     ['{ every: 1s, gray: replica }', '4:18: unknown verb "gray"; did you mean "grey"?'],
-    ['{ every: 1s, half-open: c99 }', '4:29: there is no client c99'],
+    ['{ every: 1s, grey: c99 }', '4:24: there is no client c99'],
     ['{ every: 1s, partition: { betwen: [q1, q2] } }', '4:31: unknown key "betwen"; did you mean "between"?'],
     ['{ every: 1s, partition: { between: [q1] } }', '4:40: expected a list of two targets, found a list'],
     ['{ every: 1s, partition: { from: q1 } }', '4:29: "to" is missing'],

@@ -51,7 +51,6 @@ describe('a scenario file', () => {
         failWritePpm: 0,
         failSyncPpm: 0,
         liePpm: 0,
-        misdirectPpm: 0,
         tearPpm: 0,
       },
       clocks: { skewUs: 0, driftPpm: 0 },
@@ -216,7 +215,7 @@ it('disks, clocks, limits and heal are read in their units', () => {
     'disk: { latency: hdd, sector: 4KiB }\nclocks: { skew: 100ms, drift: 50ppm }\nlimits: { events: 9, virtual: 1m, handler: 1.5s }\nheal: { within: 3s, mode: quorum }\ndeadlines: { response: 2s, delivery: 800ms }',
   );
   expect(told.disk).toMatchObject({ latency: 'hdd', sectorBytes: 4_096, failSyncPpm: 0 });
-  const often = 'fail-read: 1%, fail-write: 2%, fail-sync: 3%, lie: 4%, misdirect: 5%, tear: 6%';
+  const often = 'fail-read: 1%, fail-write: 2%, fail-sync: 3%, lie: 4%, tear: 6%';
   expect(scenario(`disk: { ${often} }`).disk).toEqual({
     latency: 'ssd',
     sectorBytes: 512,
@@ -224,7 +223,6 @@ it('disks, clocks, limits and heal are read in their units', () => {
     failWritePpm: 20_000,
     failSyncPpm: 30_000,
     liePpm: 40_000,
-    misdirectPpm: 50_000,
     tearPpm: 60_000,
   });
   expect(told.clocks).toEqual({ skewUs: 100_000, driftPpm: 50 });
@@ -296,10 +294,6 @@ describe('a fault of its own kind', () => {
     ],
     ['stop-reading: q1, for: 1ms', { verb: 'stop-reading', for: { min: 1_000, max: 1_000 } }],
     [
-      'slow-reader: q1, cost: 3ms, for: 1s',
-      { verb: 'slow-reader', cost: { min: 3_000, max: 3_000 }, for: { min: 1_000_000, max: 1_000_000 } },
-    ],
-    [
       'clock-step: q1, by: 1ms, direction: back',
       { verb: 'clock-step', by: { min: 1_000, max: 1_000 }, direction: 'back' },
     ],
@@ -307,21 +301,11 @@ describe('a fault of its own kind', () => {
       'clock-freeze: q1, clock: monotonic, for: 1ms',
       { verb: 'clock-freeze', clock: 'monotonic', for: { min: 1_000, max: 1_000 } },
     ],
-    [
-      'clock-rate: q1, by: 1%..2%, for: 1ms',
-      {
-        verb: 'clock-rate',
-        by: { min: 10_000, max: 20_000 },
-        direction: 'either',
-        for: { min: 1_000, max: 1_000 },
-      },
-    ],
   ])('{ at: 1s, %s }', (told, act) => {
     expect(rule(told)).toMatchObject({ ...act, target: { kind: 'named', names: ['q1'] } });
   });
 
   it.each([
-    ['clock-rate: q1, by: 41%', 'at most 40%'],
     ['slow: q1, cost: 0ms', 'at least 1us'],
     ['crash: q1, restart: nver', 'expected a duration, found "nver"'],
     ['pause: q1, for: never', 'expected a duration'],
@@ -351,14 +335,9 @@ describe('a fault', () => {
     });
   });
 
-  it('rots a disk except for the exempt data, or rolls back a file', () => {
+  it('rots a disk except for the exempt data', () => {
     expect(rule('at: 1s, rot: q1')).toMatchObject({ verb: 'rot', exempt: 'budget' });
     expect(rule('at: 1s, rot: q1, exempt: last-batch')).toMatchObject({ exempt: 'last-batch' });
-    expect(rule('at: 1s, roll-back: q1, age: 1ms..3ms, restart: 5ms')).toMatchObject({
-      verb: 'roll-back',
-      age: { min: 1_000, max: 3_000 },
-      restart: { min: 5_000, max: 5_000 },
-    });
   });
 
   it.each([

@@ -51,7 +51,7 @@ describe('the JSON Schema of scenarios', () => {
 
   it('writes every key in lower case, with hyphens between words', () => {
     const keys = within(schema).flatMap((part) => Object.keys(part.properties ?? {}));
-    expect(keys).toContain('release-on');
+    expect(keys).toContain('stop-grace');
     expect(keys.filter((key) => !/^[a-z][a-z0-9]*(-[a-z]+)*$/.test(key))).toEqual([]);
   });
 

@@ -133,12 +133,9 @@ export class OpenFile {
   }
 
   #writeToCache(content: FileContent, offset: number, bytes: Uint8Array, operationId: OperationId): void {
-    const { sectorBytes, faultInjector } = this.#mounts.device;
-    const sectors = this.#mounts.takesFaults(this.node) ? Math.ceil(content.size / sectorBytes) : 0;
-    const targetSector = faultInjector.misdirectedSector(operationId, Math.floor(offset / sectorBytes), sectors);
     this.#overlay.writeBack.addFile(content);
     const oldSize = content.size;
-    content.write(offset, bytes, operationId, targetSector);
+    content.write(offset, bytes, operationId);
     this.#overlay.ext4.addWrite(this.#original, operationId, offset, oldSize);
     this.#changes.contentChanged(this.#original);
   }

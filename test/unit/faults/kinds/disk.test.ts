@@ -82,24 +82,10 @@ describe('disk faults', () => {
     expect(strike(rot('budget', replicas), [], [1]).log).toEqual(['500 rot log 0 1 of s1']);
   });
 
-  it('roll a file back to an older state, with a power loss', () => {
-    const act: DiskAction = { verb: 'roll-back', target: s2, age: { min: 100, max: 100 }, restart: exactly(50) };
-    expect(strike(act, [['s2 file', 2 ** 31]]).log).toEqual([
-      '600 power-loss s2',
-      '600 roll vote back to 5 on s2',
-      '650 restart s2',
-    ]);
-  });
-
   it('do not hit nodes without files', () => {
-    const act: DiskAction = {
-      verb: 'roll-back',
-      target: { kind: 'named', names: ['s3'] },
-      age: { min: 1, max: 1 },
-      restart: exactly(1),
-    };
+    const act = rot('nothing', s3);
     expect(strike({ ...act, target: s2 }).acts).toBe(1);
-    const simulator = new FakeSimulator('s1 s2 s3', byHand([['fault roll-back-s3 #1 happens', 1]]));
+    const simulator = new FakeSimulator('s1 s2 s3', byHand([['fault rot-s3 #1 happens', 1]]));
     const rule = { timing: { kind: 'at', atUs: 5 }, atLeast: undefined, ...act } as const;
     const made = new Nemesis({ simulator, rules: [rule], leaderOf: () => undefined, chaosEndUs: 90 });
     made.start();

@@ -36,11 +36,10 @@ describe('a power loss under the rules of POSIX', () => {
     expect(outcomes(content, rewrite)).toEqual(['', 'NEW', 'old text']);
   });
 
-  it('keeps a write with O_DSYNC, unless the disk lies or misdirects', () => {
+  it('keeps a write with O_DSYNC, unless the disk lies', () => {
     const write: Use<void> = (files) => files.write(files.open('/f', O_WRONLY | O_DSYNC), 'NEW');
     expect(outcomes(content, write)).toEqual(['NEW text']);
     expect(outcomes(content, write, { liePpm: always })).toEqual(['NEW text', 'old text']);
-    expect(outcomes(content, write, { misdirectPpm: always })).toEqual(['NEW text', 'old NEW ']);
   });
 
   it('keeps a new name for certain only after a sync of its own directory', () => {
@@ -106,12 +105,10 @@ describe('disk faults', () => {
     expect(() => files.open('/g')).toThrow('ENOSPC');
   });
 
-  it('rot and roll back files by their real names', () => {
+  it('rot files by their real names', () => {
     const files = new TestFileSystem({ '/app/data/my log': 'abc' });
     files.context.disk.rot({ file: 'data/my log', excludesLastBatch: true }, 1, 0x20);
     expect(files.read('/app/data/my log')).toBe('aBc');
-    files.context.disk.rollBack('data/my log', bytes('a'));
-    expect(files.read('/app/data/my log')).toBe('a');
   });
 
   it('never let the stalled write of a dead process surprise the next one', () => {

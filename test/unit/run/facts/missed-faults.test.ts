@@ -17,10 +17,8 @@ const acts: readonly FaultAction[] = [
   { verb: 'storm', target: replica, fraction: 1_000_000, jitter: some, for: some },
   { verb: 'storm', target: { kind: 'all', role: 'client' }, fraction: 0, jitter: some, for: some },
   { verb: 'stop-reading', target: replica, for: some },
-  { verb: 'slow-reader', target: replica, ...timed },
   { verb: 'clock-step', target: nobody, by: some, direction: 'back' },
   { verb: 'clock-freeze', target: nobody, clock: 'wall', for: some },
-  { verb: 'clock-rate', target: nobody, by: some, direction: 'fast', for: some },
 ];
 
 const outcome = (keys: string) =>
@@ -52,26 +50,6 @@ describe('a run whose fault hits no node is unknown', () => {
         },
       ],
     });
-  });
-});
-
-describe('packets that are held until something happens', () => {
-  const held = (releaseOn: string, more = '') =>
-    outcome(
-      `protocol: rooms, faults: [{ at: 100ms, hold: { from: s1r2, to: s1r1 }, release-on: ${releaseOn}${more} }]`,
-    );
-  const reason = 'the event that "hold-s1r2-to-s1r1" waits for never happened';
-
-  it.each(['{ received: appendd }', '{ synced: c1 }'])(
-    'make the run unknown where only time lets them go: %s',
-    (releaseOn) => {
-      expect(held(releaseOn)).toMatchObject({ verdict: 'unknown', questions: [{ reason }] });
-      expect(held(releaseOn, ', at-least: 0')).toMatchObject({ verdict: 'held' });
-    },
-  );
-
-  it('are fine if the event happens', () => {
-    expect(held('{ synced: s1r3 }')).toMatchObject({ verdict: 'held', questions: [] });
   });
 });
 

@@ -13,7 +13,7 @@ describe('unmet expectations', () => {
     isSilent: false,
     faults: new Map(),
     sometimes: new Map(),
-    nemesis: { faultCounts: [], labels: [], isDisabled: () => false, neverTriggered: () => false },
+    nemesis: { faultCounts: [], labels: [], isDisabled: () => false },
   };
   const told = (broadcasts: number, refused: number) =>
     unmetExpectations(scenarioWith({ kind: 'held' }), { ...shown, broadcasts, refused }).map(describeUnmet);
@@ -65,7 +65,6 @@ describe('unmet expectations', () => {
       faultCounts: [0, 0],
       labels: ['crash', 'crash/2'],
       isDisabled: () => false,
-      neverTriggered: () => false,
     };
     const lacks = unmetExpectations({ ...scenario, atLeast }, { ...shown, nemesis, broadcasts: 0, refused: 0 });
     expect(lacks.map(({ kind, name }) => `${kind} ${name}`)).toEqual([

@@ -131,14 +131,11 @@ describe('the fault budget', () => {
     expect(generous.exceededBy).toEqual(['wipe']);
   });
 
-  it.each(['lying-sync', 'misdirected-write', 'roll-back', 'rot-of-last-batch'] as const)(
-    'is always exceeded by %s',
-    (fault) => {
-      const generous = budget(3);
-      generous.recordDamage(1, fault);
-      expect(generous.exceededBy).toEqual([fault]);
-    },
-  );
+  it.each(['lying-sync', 'rot-of-last-batch'] as const)('is always exceeded by %s', (fault) => {
+    const generous = budget(3);
+    generous.recordDamage(1, fault);
+    expect(generous.exceededBy).toEqual([fault]);
+  });
 });
 
 describe('a lone replica that falls silent because its disk rots', () => {

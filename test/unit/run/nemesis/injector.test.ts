@@ -40,16 +40,10 @@ describe('slowdowns', () => {
   it('of reading only hit clients, and no client twice', () => {
     const node: Target = { kind: 'one', role: 'node' };
     const stop: FaultAction = { verb: 'stop-reading', target: node, for: exactly(50) };
-    const crawl: FaultAction = { verb: 'slow-reader', target: node, cost: exactly(3), for: exactly(50) };
     const world = new FakeSimulator('s1 c1');
-    const { log, acts } = strike(world, once(10, stop), once(20, stop), once(30, crawl));
-    expect(log).toEqual([
-      '10 stop-reading c1',
-      '30 slow-reader at 3 c1',
-      '60 no more stop-reading c1',
-      '80 no more slow-reader c1',
-    ]);
-    expect(acts).toEqual([1, 0, 1]);
+    const { log, acts } = strike(world, once(10, stop), once(20, stop));
+    expect(log).toEqual(['10 stop-reading c1', '60 no more stop-reading c1']);
+    expect(acts).toEqual([1, 0]);
   });
 
   it('end with a restart, which leaves later ones alone', () => {
@@ -133,17 +127,6 @@ describe('clock faults', () => {
     );
     expect(log).toEqual(['10 freeze wall s1', '30 freeze monotonic s1', '60 thaw wall s1', '80 thaw monotonic s1']);
     expect(acts).toEqual([1, 0, 1]);
-  });
-
-  it('change the rate for a while', () => {
-    const rate: FaultAction = {
-      verb: 'clock-rate',
-      target: named('s1'),
-      by: exactly(9),
-      direction: 'slow',
-      for: exactly(50),
-    };
-    expect(strike(new FakeSimulator('s1'), once(10, rate)).log).toEqual(['10 hurry by -9 s1', '60 hurry by 0 s1']);
   });
 });
 

@@ -186,33 +186,6 @@ describe('a window', () => {
   });
 });
 
-describe('a hold', () => {
-  const gate: FaultRule = {
-    timing: { kind: 'at', atUs: 10 },
-    atLeast: undefined,
-    verb: 'hold',
-    cut: { kind: 'one-way', from: leader, to: { kind: 'named', names: ['s2'] } },
-    'release-on': { kind: 'observed', name: 'applied', of: { kind: 'named', names: ['s2'] } },
-    for: { min: 100, max: 100 },
-  };
-
-  it('ends once, with its event', () => {
-    const { world, happens } = watching(gate);
-    happens('observe', 2, { name: 'applied' });
-    world.runUntil(20);
-    happens('observe', 1, { name: 'applied' });
-    world.runUntil(30);
-    happens('observe', 2, { name: 'applied' });
-    happens('observe', 2, { name: 'applied' });
-    expect(world.runUntil(200)).toEqual(['10 clog s1 > s2', '30 restore s1 > s2']);
-  });
-
-  it('ends after its time without the event', () => {
-    const { world } = watching(gate);
-    expect(world.runUntil(200)).toEqual(['10 clog s1 > s2', '110 restore s1 > s2']);
-  });
-});
-
 it('rules that wait for nothing need no events', () => {
   expect(needsEvents([crashing({ kind: 'at', atUs: 1 })])).toBe(false);
   expect(needsEvents([crashing(awaiting({ kind: 'synced', of: leader }))])).toBe(true);

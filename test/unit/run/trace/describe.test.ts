@@ -17,14 +17,11 @@ it('describes every fault of nodes and clocks, and its end', () => {
     const { nodeControl, clocks } = simulator;
     nodeControl.slowDown(1, 'slow', 2_500);
     nodeControl.endSlowdown(1, 'slow');
-    nodeControl.slowDown(1, 'slow-reader', 20_000);
     nodeControl.slowDown(1, 'stop-reading');
     clocks.step(1, 2_000_000);
     clocks.step(1, -500_000);
     clocks.freeze(1, 'wall');
     clocks.freeze(1, 'monotonic');
-    clocks.setDrift(1, 50_000);
-    clocks.setDrift(1, -50_000);
     simulator.heal();
     nodeControl.wipe(1);
   });
@@ -33,19 +30,14 @@ it('describes every fault of nodes and clocks, and its end', () => {
     'n1 boots',
     'n1 is slow: each handler takes 2.5ms',
     'n1 is fast again',
-    'n1 reads slowly: each packet takes 20ms',
     'n1 stops reading',
     "n1's wall clock is set forward by 2s",
     "n1's wall clock is set back by 500ms",
     "n1's wall clock stands still",
     "n1's monotonic clock stands still",
-    "n1's clocks run 5% fast",
-    "n1's clocks run 5% slow",
     'everything is healed, except retired nodes',
     "n1's wall clock runs again",
     "n1's monotonic clock runs again",
-    "n1's clocks run at their normal rate",
-    'n1 reads again',
     'n1 reads again',
     'the disk of n1 is wiped, and n1 never comes back',
   ]);

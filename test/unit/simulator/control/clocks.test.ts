@@ -118,38 +118,9 @@ describe('a frozen monotonic clock', () => {
   });
 });
 
-describe('a changed clock rate', () => {
-  const hurry = (ppm: number) => (world: Simulator) => {
-    world.schedule(100, () => world.clocks.setDrift(1, ppm));
-    world.schedule(300, () => world.clocks.setDrift(1, 0));
-  };
-
-  it('affects both clocks until it ends', () => {
-    const { shown, facts, counted } = watch(400, hurry(250_000));
-    expect(shown).toEqual(['100/100', '225/225', '350/350', '450/450']);
-    expect(facts).toEqual(['booted 1 1']);
-    expect(counted).toEqual({ 'clock-rate': 1 });
-  });
-
-  it('affects timers that are already armed, faster and slower', () => {
-    expect(timed([50, 225, 450], hurry(250_000))).toEqual(['50 at 50', '225 at 200', '450 at 400']);
-    expect(timed([50, 150, 350], hurry(-250_000))).toEqual(['50 at 50', '150 at 166', '350 at 400']);
-  });
-
-  it('adds to the normal drift of the clock', () => {
-    const at = overrideOf('clock n1 drift', 100_000);
-    const decisions = new Decisions({ base: 'defaults', overrides: [at] }, { nameOf: () => 'n1' });
-    const drifting = { decisions, clocks: { skewUs: 0, driftPpm: 200_000 } };
-    const hurried = (world: Simulator) => world.schedule(100, () => world.clocks.setDrift(1, 150_000));
-    expect(timed([1_110], hurried, drifting)).toEqual(['1110 at 900']);
-  });
-
-  it('begins when a frozen clock continues', () => {
-    const { shown } = watch(400, (world) => {
-      world.schedule(100, () => world.clocks.freeze(1, 'monotonic'));
-      world.schedule(200, () => world.clocks.setDrift(1, 400_000));
-      world.schedule(300, () => world.clocks.unfreeze(1, 'monotonic'));
-    });
-    expect(shown).toEqual(['100/100', '200/100', '340/100', '480/240']);
-  });
+it('the drift of a clock moves its timers', () => {
+  const drift = overrideOf('clock n1 drift', 250_000);
+  const decisions = new Decisions({ base: 'defaults', overrides: [drift] }, { nameOf: () => 'n1' });
+  const drifting = { decisions, clocks: { skewUs: 0, driftPpm: 250_000 } };
+  expect(timed([1_000], () => {}, drifting)).toEqual(['1000 at 800']);
 });

@@ -11,7 +11,6 @@ const faultless = {
   failWritePpm: 0,
   failSyncPpm: 0,
   liePpm: 0,
-  misdirectPpm: 0,
   tearPpm: 0,
 };
 
@@ -93,24 +92,17 @@ describe('disks', () => {
     expect(facts).toEqual(['degraded 1 disk-full', ...error, ...error, 'recovered 1', 'crashed 1 false']);
   });
 
-  it('rot and are rolled back, and the observer learns of both', () => {
+  it('rot, and the observer learns of it', () => {
     const world = worldOf([]);
     const { disks, nodeControl } = world.simulator;
     at(world, 1.5, () => nodeControl.powerLoss([1]));
     at(world, 1.5, () => {
       const [file = ''] = disks.files(1);
-      const copy = disks.durableBytes(1, file);
       disks.rot(1, { file, excludesLastBatch: false }, 0, 3);
-      expect(disks.durableBytes(1, file)).toEqual(Uint8Array.of(2));
-      disks.rollBack(1, file, copy!);
-      expect(disks.durableBytes(1, file)).toEqual(copy);
       world.simulator.stop();
     });
     world.simulator.run();
-    expect(world.told()).toEqual([
-      ['rot', 'log'],
-      ['roll-back', 'log'],
-    ]);
+    expect(world.told()).toEqual([['rot', 'log']]);
   });
 
   it('restart at heal only processes that report a failure', () => {

@@ -118,35 +118,6 @@ describe('a lying sync', () => {
   });
 });
 
-describe('a misdirected write', () => {
-  it('looks right until the cache is gone, and was never told to the reader', () => {
-    const world = diskThat({ misdirectPpm: often }, 'aaaabbbbcccc');
-    world.decided.set('write s1 a #1 misdirected', 3);
-    world.write('a', 0, 'xxxx');
-    world.sync('a');
-    expect([world.files(), world.durableFiles()]).toEqual([{ a: 'xxxxbbbbcccc' }, { a: 'xxxxbbbbcccc' }]);
-    world.losePower();
-    expect([world.files(), world.durableFiles()]).toEqual([{ a: 'aaaabbbbxxxx' }, { a: 'xxxxbbbbcccc' }]);
-    expect([world.counters.get('misdirected-write'), world.damages]).toEqual([1, ['misdirected-write']]);
-  });
-
-  it('leaves the file as long as it should be', () => {
-    const world = diskThat({ misdirectPpm: often });
-    world.decided.set('write s1 a #1 misdirected', 1);
-    world.write('a', 8, 'xxxxyy');
-    world.sync('a');
-    world.losePower();
-    expect(world.files()).toEqual({ a: 'xxxxyy........' });
-  });
-
-  it('is none where it would land in its own place', () => {
-    const world = diskThat({ misdirectPpm: often });
-    world.decided.set('write s1 a #1 misdirected', 2);
-    world.write('a', 4, 'xxxx');
-    expect(world.damages).toEqual([]);
-  });
-});
-
 describe('a torn sector', () => {
   it.each([
     [1, 'xxaabbbb'],
@@ -212,22 +183,6 @@ describe('rot', () => {
   });
 });
 
-describe('a file rolled back', () => {
-  it('is what the platter held, and takes nothing from what the reader was told', () => {
-    const world = diskThat({}, 'aaaa');
-    const copy = world.disk.durableBytes('a')!;
-    world.write('a', 4, 'bbbbcccc');
-    world.sync('a');
-    world.losePower();
-    expect(world.disk.rollBack('a', copy)).toBe(true);
-    expect([world.files(), world.durableFiles()]).toEqual([{ a: 'aaaa' }, { a: 'aaaabbbbcccc' }]);
-    world.write('a', 4, 'dd');
-    world.sync('a');
-    expect(world.durableFiles()).toEqual({ a: 'aaaadd..cccc' });
-    expect(world.damages).toEqual(['roll-back']);
-  });
-});
-
 describe('a disk that stalls', () => {
   it('completes nothing until it goes on, and then all, in order', () => {
     const world = diskThat({});
@@ -272,7 +227,7 @@ describe('a full disk', () => {
 });
 
 it('nothing goes wrong by itself on a disk that was healed', () => {
-  const all = { failReadPpm: 1e6, failWritePpm: 1e6, failSyncPpm: 1e6, liePpm: 1e6, misdirectPpm: 1e6, tearPpm: 1e6 };
+  const all = { failReadPpm: 1e6, failWritePpm: 1e6, failSyncPpm: 1e6, liePpm: 1e6, tearPpm: 1e6 };
   const world = diskThat(all);
   world.draws = () => 1;
   world.disk.heal();

@@ -128,26 +128,14 @@ describe('a client that stops reading', () => {
     });
     expect(crashed.log).toEqual(['66 timer']);
   });
-});
 
-describe('a slow reader', () => {
-  it('handles one packet at a time, while timers continue', () => {
-    const { log, counted } = runWith([10, 11, 12], (world) => {
-      world.schedule(15, () => world.nodeControl.slowDown(2, 'slow-reader', 50));
-      world.schedule(130, () => world.nodeControl.endSlowdown(2, 'slow-reader'));
-    });
-    expect(log).toEqual(['20 p10', '35 timer', '70 p11', '120 p12']);
-    expect(counted).toEqual({ 'slow-reader': 1 });
-  });
-
-  it('can also stop reading, and be slow at the same time', () => {
+  it('can be slow at the same time', () => {
     const { log } = runWith([10, 11, 12], (world) => {
-      world.schedule(15, () => world.nodeControl.slowDown(2, 'slow-reader', 50));
       world.schedule(16, () => world.nodeControl.slowDown(2, 'slow', 20));
-      world.schedule(40, () => world.nodeControl.slowDown(2, 'stop-reading'));
+      world.schedule(17, () => world.nodeControl.slowDown(2, 'stop-reading'));
       world.schedule(100, () => world.nodeControl.endSlowdown(2, 'stop-reading'));
     });
-    expect(log).toEqual(['20 p10', '40 timer', '100 p11', '150 p12']);
+    expect(log).toEqual(['35 timer', '100 p10', '120 p11', '140 p12']);
   });
 });
 
