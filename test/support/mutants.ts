@@ -52,7 +52,7 @@ const figure8 = {
   ],
 } as const;
 
-/** One replica falls behind. Then all lose power and forget their commit index, so none refuses to be overwritten. */
+/** One replica falls behind. Then all lose power and forget their commit index. */
 const staleCandidate = {
   in: 'figure-8',
   set: [

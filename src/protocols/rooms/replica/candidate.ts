@@ -20,6 +20,7 @@ export class Candidate implements Role {
 
   /** `isTransferee`: the leader has sent it TimeoutNow, so it skips the pre-vote (thesis, section 3.10). */
   constructor(replica: ReplicaState, onElected: () => void, isTransferee = false) {
+    replica.options.rules.assert(replica.mayCampaign, 'a candidate is a voter with an undamaged log');
     this.#replica = replica;
     this.#onElected = onElected;
     if (isTransferee) this.#campaign(isTransferee);
@@ -72,8 +73,13 @@ export class Candidate implements Role {
   }
 
   #addVote(voter: NodeId): void {
-    if (!this.#countVote(this.#votes, voter, { term: this.#replica.hardState.term, isPreVote: false })) return;
-    if (this.#isTransferee) this.#replica.host.observe.sometimes('transferee-elected');
+    const { hardState, host, options } = this.#replica;
+    const { term, vote } = hardState.current;
+    options.rules.assert(!this.#isStopped, 'only a candidate counts votes');
+    options.rules.assert(term === this.#campaignTerm, 'a candidate counts only votes of its current term');
+    options.rules.assert(vote === host.id, 'a candidate has voted for itself');
+    if (!this.#countVote(this.#votes, voter, { term, isPreVote: false })) return;
+    if (this.#isTransferee) host.observe.sometimes('transferee-elected');
     this.#onElected();
   }
 

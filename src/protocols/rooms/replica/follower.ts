@@ -78,7 +78,8 @@ export class Follower implements Role {
     from: NodeId,
     { term, round, prevLogIndex, prevLogTerm, leaderCommit, entries }: PacketOf<'appendEntries'>,
   ): void {
-    const { host, log, options } = this.#replica;
+    const { hardState, host, log, options } = this.#replica;
+    options.rules.assert(term === hardState.term, 'a follower accepts entries only in its current term');
     options.rules.assert(this.#leader === 0 || this.#leader === from, 'one leader per term');
     this.#leader = from;
     this.#heardUs = host.monotonicUs();
@@ -98,6 +99,8 @@ export class Follower implements Role {
       });
       return;
     }
+    const firstIndex = entries[0]?.index ?? prevLogIndex + 1;
+    options.rules.assert(firstIndex === prevLogIndex + 1, 'new entries follow the compared entry');
     for (const entry of entries) {
       options.rules.assert(entry.term <= term, 'no entry is newer than the term of its leader');
       const own = log.termAt(entry.index);
@@ -107,6 +110,7 @@ export class Follower implements Role {
     }
     const followsSnapshot = prevLogIndex > 0 && prevLogIndex === log.base.index;
     const verified = options.rules.verifiedThrough(prevLogIndex + entries.length, log.last, followsSnapshot);
+    options.rules.assert(verified <= log.last, 'the log has every entry of an accepted append');
     this.#verifiedThrough = Math.max(this.#verifiedThrough, verified);
     this.#commitThrough(leaderCommit, verified);
     this.#reads.answerReady();
@@ -123,8 +127,7 @@ export class Follower implements Role {
 
   #truncateFrom(index: number): void {
     const { host, log, options, commitIndex } = this.#replica;
-    if (!options.rules.mayTruncate(index, commitIndex))
-      throw new Error(`entry ${index} is committed and must not be replaced`);
+    options.rules.assert(index > commitIndex, 'committed entries are never truncated');
     host.observe.sometimes('divergent-tail-cut');
     log.truncateFrom(index);
   }
@@ -134,6 +137,7 @@ export class Follower implements Role {
     const { hardState, log, options } = this.#replica;
     const comparedIndex = this.#verifiedThrough;
     const index = options.rules.followerMatchIndex(comparedIndex, log.durable);
+    options.rules.assert(index <= log.durable, 'a follower acknowledges only durable entries');
     const { term } = hardState;
     this.#replica.sendWhenDurable(this.#leader, {
       kind: 'appendEntriesResponse',

@@ -87,6 +87,7 @@ export class Leader implements Role {
   }
 
   receive(from: NodeId, packet: Packet): void {
+    this.#assertOwnTerm();
     this.#replica.options.rules.assert(packet.kind !== 'appendEntries', 'one leader per term');
     switch (packet.kind) {
       case 'snapshotChunkResponse':
@@ -152,6 +153,11 @@ export class Leader implements Role {
     }
   }
 
+  #assertOwnTerm(): void {
+    const { hardState, options } = this.#replica;
+    options.rules.assert(hardState.term === this.#term, 'a leader acts only in its own term');
+  }
+
   /** Whether the leader's disk is up to date or has made progress within that time. */
   #syncsWithin(us: number): boolean {
     const { host, log } = this.#replica;
@@ -162,6 +168,7 @@ export class Leader implements Role {
   }
 
   #heartbeat(): void {
+    this.#assertOwnTerm();
     const { host, options, voterSets } = this.#replica;
     const { electionUs } = options.settings;
     // A leader with a stuck disk does not count itself.
@@ -197,7 +204,9 @@ export class Leader implements Role {
 
   #proposeConfiguration(configuration: Configuration | undefined): void {
     if (configuration === undefined) return;
-    this.#propose(() => this.#replica.log.propose(this.#term, { kind: 'configuration', configuration }));
+    const { commitIndex, log, options } = this.#replica;
+    options.rules.assert(log.configurations.current.index <= commitIndex, 'one uncommitted configuration at a time');
+    this.#propose(() => log.propose(this.#term, { kind: 'configuration', configuration }));
   }
 
   /** Transfers leadership to this voter; if it is 0, to the most up-to-date one. */
@@ -245,6 +254,7 @@ export class Leader implements Role {
 
   /** Writes and sends all new entries. The disk and the followers work at the same time (thesis, section 10.2.1). */
   #sendBatch(): void {
+    this.#assertOwnTerm();
     const { host, log, options } = this.#replica;
     if (this.#hasBatchTimer) host.clearTimer('batch');
     this.#hasBatchTimer = false;
@@ -256,6 +266,7 @@ export class Leader implements Role {
   }
 
   #advance(): void {
+    this.#assertOwnTerm();
     this.#advanceCommitIndex();
     this.#sendBatchIfDue();
     this.#reads.answerReady();
@@ -274,8 +285,9 @@ export class Leader implements Role {
    */
   #advanceCommitIndex(): void {
     const { commitIndex, host, log, options } = this.#replica;
-    if (log.last === commitIndex) return;
     const { rules } = options;
+    rules.assert(commitIndex <= log.last, 'a leader has every committed entry');
+    if (log.last === commitIndex) return;
     let index = log.last;
     const holds = (node: NodeId) =>
       node === host.id ? rules.leaderMatchIndex(log.durable, log.last) >= index : this.#progress.matches(node, index);

@@ -132,8 +132,6 @@ export interface Rules extends DeliveryRules {
   initialLeaderState<State>(applied: State, fresh: () => State): State;
   /** Whether an appended entry replaces the one at its index: only if their terms differ (Raft, section 5.3). */
   conflicts(ownTerm: number | undefined, appendedTerm: number, isCommitted: boolean): boolean;
-  /** Whether the log may be truncated from `index` on. Committed entries stay (Raft, section 5.4.3). */
-  mayTruncate(index: number, commit: number): boolean;
   /** Whether a completed write covers the entry that is now at its index. Another entry may have replaced it. */
   isSyncCurrent(writtenTerm: number, term: number): boolean;
   /**
@@ -216,7 +214,6 @@ export const correctRules: Rules = {
   leaderApplyIndex: (committed) => committed,
   initialLeaderState: (applied) => applied,
   conflicts: (ownTerm, appendedTerm) => ownTerm !== undefined && ownTerm !== appendedTerm,
-  mayTruncate: (index, commit) => index > commit,
   isSyncCurrent: (writtenTerm, term) => writtenTerm === term,
   knowsCommitIndex: (commitTerm, term) => commitTerm === term,
   transitionalVoters: (voters, target) => [voters, target],

@@ -97,7 +97,7 @@ describe('a follower', () => {
 
   it('would rather stop than delete what is committed (section 5.4.3)', () => {
     const replica = new ReplicaUnderTest({ log: '11' }).hears(2, append(2, 1, '', 2));
-    expect(() => replica.hears(2, append(1, 1, '4'))).toThrow('entry 2 is committed');
+    expect(() => replica.hears(2, append(1, 1, '4'))).toThrow('committed entries are never truncated');
     expect(replica.log).toBe('11');
   });
 

@@ -1,5 +1,8 @@
 /** A replica stops if another one sends what no correct replica would. */
 import { expect, it } from 'vitest';
+import { rooms } from '../../../../../src/protocols/rooms/index.ts';
+import { mutants } from '../../../../../src/protocols/rooms/mutants.ts';
+import type { Rules } from '../../../../../src/protocols/rooms/state/rules.ts';
 import { entries, ReplicaUnderTest } from '../../raft-paper/replica-under-test.ts';
 
 const append = (term: number, terms = '') =>
@@ -32,4 +35,21 @@ it('a leader asserts that a follower acknowledges only its entries', () => {
   expect(() => new ReplicaUnderTest().stands(2).hears(2, { ...response, index: 9 })).toThrow(
     'only entries that the leader has',
   );
+});
+
+it('a follower asserts that new entries follow the compared one', () => {
+  const withGap = { ...append(1), entries: entries(1, '1') };
+  expect(() => new ReplicaUnderTest({ log: '1' }).hears(2, withGap)).toThrow('new entries follow the compared entry');
+});
+
+it('every mutant runs without assertions', () => {
+  const rulesOfMutants: Rules[] = [];
+  const roomsWith = (rules: Rules) => {
+    rulesOfMutants.push(rules);
+    return rooms;
+  };
+  const all = Object.values(mutants(roomsWith));
+  for (const mutant of all) mutant.apply(rooms);
+  expect(rulesOfMutants).toHaveLength(all.length);
+  for (const rules of rulesOfMutants) expect(() => rules.assert(false, 'anything')).not.toThrow();
 });

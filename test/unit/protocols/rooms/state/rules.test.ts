@@ -37,12 +37,10 @@ describe('an entry', () => {
     expect(rules.followerCommitIndex(3, 2, 5, 12)).toBe(3);
   });
 
-  it('is replaced by one of another term, unless it is committed', () => {
+  it('is replaced by one of another term', () => {
     expect(rules.conflicts(2, 3, false)).toBe(true);
     expect(rules.conflicts(3, 3, false)).toBe(false);
     expect(rules.conflicts(undefined, 3, false)).toBe(false);
-    expect(rules.mayTruncate(6, 5)).toBe(true);
-    expect(rules.mayTruncate(5, 5)).toBe(false);
   });
 });
 
