@@ -66,7 +66,7 @@ export interface Exploration extends Judgement {
 /** The plan of a scenario, with the verdict of each situation. */
 export interface ExploredPlan {
   readonly scenario: string;
-  /** A name is such as `crashes-in-traffic/server`. */
+  /** A name is such as `crashes/server`. */
   readonly situations: readonly (Judgement & { readonly name: string })[];
 }
 

@@ -1,5 +1,7 @@
 /** The two stages of a scenario under `chaos`: before its first run, and with the profile that this run has measured. */
+
 import { defined } from '../base/assert.ts';
+import { getOrCreate } from '../base/maps.ts';
 import { buildNodeLayout, SetupError, topologyOf } from '../run/index.ts';
 import { randomFaultRates } from '../scenario/fault-catalogue.ts';
 import type { Scenario } from '../scenario/index.ts';
@@ -13,12 +15,14 @@ import { drawProtocolRun } from './protocols/scenario.ts';
 import { drawProgramRun } from './random-run.ts';
 import { RandomStream } from './random-stream.ts';
 import type { Sender } from './script.ts';
+import { clients } from './situations/subjects.ts';
 import type { System } from './situations/system.ts';
 
 export class Chaos {
   readonly #input: ChaosInput;
-  /** The scenario with the topology of the plan's runs. */
+  /** The scenario with the topology of the plan's first run. */
   readonly #scenario: Scenario;
+  readonly #generators = new WeakMap<Profile, Generator>();
 
   constructor(input: ChaosInput) {
     this.#input = input;
@@ -26,13 +30,13 @@ export class Chaos {
   }
 
   /**
-   * Only the first group of this plan is valid. Its run measures the profile. It takes every client for a sender,
+   * This plan has only the first run, which measures the profile. It takes every client for a sender,
    * unless an `earlier` run has shown which ones are.
    *
    * @throws SetupError if the scenario does not fit its protocol, or its limits allow no situation.
    */
   firstPlan(earlier?: Profile): Plan {
-    const plan = this.plan(this.#guess(earlier), () => false);
+    const plan = this.plan(this.#guess(earlier), []);
     if (plan.entries.length === 0) throw new SetupError('these limits are too small for the plan of chaos', ['limits']);
     return plan;
   }
@@ -42,9 +46,8 @@ export class Chaos {
     const guessed = this.#generatorOf(this.#guess()).system;
     const real = this.#generatorOf(measured).system;
     const subjectsOf = (system: System) =>
-      system
-        .clients()
-        .map(({ name }) => name)
+      clients(system)
+        .flatMap(({ nodes }) => nodes)
         .join();
     const hasSent = ({ client, room }: Sender) =>
       guessed.senders.some((each) => each.client === client && each.room === room);
@@ -64,15 +67,18 @@ export class Chaos {
         isReliable: spec.isReliable ?? false,
       }));
     const guess = guessProfile(nodes);
-    return { ...guess, nodes: earlier?.nodes ?? guess.nodes };
+    // The rooms have a run of their own.
+    const known = earlier?.nodes.map((node) => ({ ...node, takesAnyRoom: false }));
+    return { ...guess, nodes: known ?? guess.nodes };
   }
 
   #generatorOf(profile: Profile): Generator {
-    return new Generator(this.#input, this.#scenario, profile);
+    return getOrCreate(this.#generators, profile, () => new Generator(this.#input, this.#scenario, profile));
   }
 
-  plan(profile: Profile, isWanted?: (name: string) => boolean): Plan {
-    return new Plan(this.#generatorOf(profile), isWanted);
+  /** With a `selection` of names, only those situations follow the runs that measure the profile. */
+  plan(profile: Profile, selection?: readonly string[]): Plan {
+    return new Plan(this.#generatorOf(profile), selection);
   }
 
   /**

@@ -1,19 +1,15 @@
 /** Turns situations into scripts, estimates their cost, and writes scripts as the data of a scenario file. */
-import {
-  allowedClasses,
-  clientCopiesOf,
-  clientNumber,
-  type FaultClass,
-  formatDuration,
-  type Scenario,
-} from '../scenario/index.ts';
-import { formatSize } from '../values/units.ts';
+import { getOrCreate } from '../base/maps.ts';
+import { allowedClasses, clientCopiesOf, clientNumber, type FaultClass, type Scenario } from '../scenario/index.ts';
+import { declaredOf } from './declared.ts';
 import { type ChaosInput, isStated, withDrawn } from './input.ts';
 import { type Parameters, usualParameters } from './parameters.ts';
 import { type Profile, smallBytes } from './profile.ts';
 import { duration, type ScenarioFragment } from './random-stream.ts';
-import { lengthOf, Script, type TimedFault, type TimedOperation } from './script.ts';
-import type { Situation, SituationKind } from './situations/define.ts';
+import { type Fault, Script, type TimedOperation } from './script.ts';
+import { faultData, operationData } from './script-data.ts';
+import type { Situation } from './situations/combine.ts';
+import { type Kind, kindsOf } from './situations/order.ts';
 import { System } from './situations/system.ts';
 import { singleMessages } from './situations/traffic.ts';
 
@@ -24,9 +20,9 @@ export interface GeneratedScenario {
 }
 
 /** One entry of a scenario's `situations`. */
-export interface NamedScript extends Pick<Script, 'operations' | 'faults' | 'specialMessages'> {
+export interface NamedScript {
   readonly name: string;
-  readonly hasCrowd?: boolean | undefined;
+  readonly script: Script;
 }
 
 /** So many bytes of a message take as much processor time as one event. */
@@ -39,6 +35,8 @@ const crowdEvents = { login: 10, delivery: 3 };
 const deadlineRestarts = 40;
 const minDeadlineUs = 20_000_000;
 
+const restartVerbs: readonly Fault['verb'][] = ['crash', 'deploy', 'upgrade', 'power-loss', 'posix-power-loss'];
+
 /** A protocol gets no signals, and its disk always keeps only what POSIX guarantees. */
 export function classesOf({ chaos = 'everything', programs }: Scenario): readonly FaultClass[] {
   return allowedClasses(chaos).filter(
@@ -46,15 +44,14 @@ export function classesOf({ chaos = 'everything', programs }: Scenario): readonl
   );
 }
 
+/** The value of `topology.rooms`. */
+type Rooms = readonly string[] | Readonly<Record<string, { readonly members: 'all' | readonly string[] }>>;
+
 /**
- * The data with the topology of the plan's runs. Unless the scenario states them, one room is enough, and so are three
- * clients of a protocol. Of `users`, only a few take part.
+ * The data with the topology of the plan's runs. Unless the scenario states them, a protocol has three clients, and
+ * there is one room, or `rooms`. Of `users`, only a few take part.
  */
-export function withSmallTopology(
-  data: ScenarioFragment,
-  scenario: Scenario,
-  rooms?: readonly string[],
-): ScenarioFragment {
+export function withSmallTopology(data: ScenarioFragment, scenario: Scenario, rooms?: Rooms): ScenarioFragment {
   const isNamed = scenario.operations.length + scenario.faults.length > 0 || isStated(data, 'workload', 'senders');
   const namesRooms = scenario.operations.some(({ operation }) => 'room' in operation);
   const namesClients = isNamed || isStated(data, 'topology', 'rooms') || isStated(data, 'topology', 'members');
@@ -84,27 +81,59 @@ function fewClientsOf({ programs = [], operations, faults, network }: Scenario, 
   return Math.max(clientCopiesOf(programs), lastClientIn([operations, faults, workload, topology, network], ''));
 }
 
+function hasOutsiders({ topology: { rooms, clients } }: Scenario): boolean {
+  return rooms.some(({ members }) => members.length < clients);
+}
+
+/** The rooms of the default world. Of three or more clients, one that only reads is outside the second room. */
+function twoRooms(system: System): Rooms {
+  const [first = 'general'] = system.rooms;
+  const members = system.membersOf(first);
+  const onlyReads = (name: string) => system.senders.every(({ client }) => client !== name);
+  const outsider = members.length < 3 ? undefined : members.findLast(onlyReads);
+  return { [first]: { members: 'all' }, random: { members: members.filter((name) => name !== outsider) } };
+}
+
 export class Generator {
   readonly system: System;
   readonly usual: Parameters;
-  /** The scenario that the user has written, with a small topology. */
+  /** The scenario that the user has written. */
   readonly #data: ScenarioFragment;
+  /** The same, with a small topology. */
+  readonly #scenario: Scenario;
+  /** Undefined if the rooms are stated, or if there is only one. */
+  readonly #rooms: Rooms | undefined;
+  readonly #scripts = new WeakMap<Situation, Script>();
+  #kinds: readonly Kind[] | undefined;
 
   constructor(input: ChaosInput, scenario: Scenario, profile: Profile) {
     // Situations need their messages, so an empty list of operations does not exclude them.
     const { chaos: _, operations, ...others } = input.data;
     const data: ScenarioFragment = scenario.operations.length > 0 ? { ...others, operations } : others;
+    const namesRooms = isStated(data, 'topology', 'rooms') || scenario.topology.rooms.length > 1;
     const stated = {
-      rooms:
-        isStated(data, 'topology', 'rooms') || scenario.topology.rooms.length > 1 || scenario.operations.length > 0,
+      rooms: namesRooms || scenario.operations.length > 0,
+      members: isStated(data, 'topology', 'members') || hasOutsiders(input.scenario),
       size: isStated(data, 'workload', 'size'),
       alphabet: isStated(data, 'workload', 'alphabet'),
       clients: input.scenario.topology.clients,
     };
     const hasNoFaults = Array.isArray(data.faults) && data.faults.length === 0;
-    this.system = new System(scenario, profile, stated, hasNoFaults ? [] : classesOf(input.scenario));
+    const options = {
+      profile,
+      stated,
+      declared: declaredOf(input),
+      classes: hasNoFaults ? [] : classesOf(input.scenario),
+    };
+    const inOneRoom = new System({ ...options, scenario });
+    const hasTwoRooms = profile.keepsRoomsApart && inOneRoom.takesAnyRoom && !stated.members;
+    const rooms = hasTwoRooms ? twoRooms(inOneRoom) : undefined;
+    const inTwoRooms = rooms && input.parse(withSmallTopology(input.data, input.scenario, rooms));
+    this.system = inTwoRooms === undefined ? inOneRoom : new System({ ...options, scenario: inTwoRooms });
     this.usual = usualParameters(profile, scenario);
     this.#data = data;
+    this.#scenario = scenario;
+    this.#rooms = inTwoRooms && rooms;
   }
 
   /** The most virtual time and events that the scripts of one run may need. The rest is for the boot and the audit. */
@@ -116,90 +145,91 @@ export class Generator {
     };
   }
 
+  /** All that the scenario allows. */
+  get kinds(): readonly Kind[] {
+    this.#kinds ??= kindsOf(this.system, (situation) => this.isWithinLimits(situation));
+    return this.#kinds;
+  }
+
   get #auditsCrash(): boolean {
     const { scenario, profile } = this.system;
     const claimsPersistence = scenario.programs !== undefined && scenario.guarantees.persisted;
     return claimsPersistence && this.system.allows('crashes') && profile.survivesCrash;
   }
 
-  /** Leaves out those that the scenario does not allow, and those that exceed its limits. */
-  situationsOf(kind: SituationKind): readonly Situation[] {
-    const { system, limits } = this;
-    if (!kind.classes.every((name) => system.allows(name))) return [];
-    return kind.situationsOf(system).filter((situation) => {
-      const script = this.scriptOf(situation);
-      // The user has asked for a crowd. If it exceeds the limit, its run says so.
-      return endOf(script) <= limits.virtualUs && (kind.hasCrowd || this.costOf(script) <= limits.events);
-    });
+  isWithinLimits(situation: Situation): boolean {
+    const { virtualUs, events } = this.limits;
+    const script = this.scriptOf(situation);
+    // The user has asked for a crowd. If it exceeds the limit, its run says so.
+    return script.endUs <= virtualUs && (script.world.clients !== undefined || this.costOf(script) <= events);
   }
 
-  /** `startUs` shifts the script, so that it can overlap with another. */
-  scriptOf(situation: Situation, parameters = this.usual, startUs = 0): NamedScript {
+  newScript(parameters = this.usual): Script {
     const { scenario, stated } = this.system;
     const sizeBytes = stated.size ? scenario.workload.sizeBytes : { min: 0, max: Number.POSITIVE_INFINITY };
-    const script = new Script({ ...parameters, limits: { ...scenario.limits, sizeBytes } });
-    script.nowUs = startUs;
-    situation.write(script, parameters);
-    const { operations, faults, specialMessages } = script;
-    return { name: situation.name, operations, faults, specialMessages, hasCrowd: situation.kind.hasCrowd };
+    return new Script({ ...parameters, limits: { ...scenario.limits, sizeBytes } });
+  }
+
+  /** With the usual parameters. */
+  scriptOf(situation: Situation): Script {
+    return getOrCreate(this.#scripts, situation, () => this.#write(situation, this.newScript()));
   }
 
   /** The script of a situation that begins a run. It must meet clients that are connected. */
-  firstScriptOf(situation: Situation): NamedScript {
+  firstScriptOf(situation: Situation): Script {
     const { senders, profile } = this.system;
-    if (situation.name === singleMessages.name || situation.kind.rooms !== undefined) return this.scriptOf(situation);
-    const write: Situation['write'] = (script, parameters) => {
+    const { world, placeInRun } = this.scriptOf(situation);
+    const needsWarmUp = situation.name !== singleMessages.name && world.rooms === undefined && placeInRun !== 'alone';
+    const script = this.newScript();
+    if (needsWarmUp) {
       script.talk(senders);
       script.wait(profile.warmUpUs);
-      situation.write(script, parameters);
-    };
-    return this.scriptOf({ ...situation, write });
+    }
+    return this.#write(situation, script);
+  }
+
+  #write(situation: Situation, script: Script): Script {
+    situation.write({ script, parameters: this.usual, system: this.system });
+    return script;
   }
 
   /** An estimate, in events. */
-  costOf(script: NamedScript): number {
+  costOf(script: Script): number {
     const { events } = this.system.profile;
-    const users = script.hasCrowd ? this.system.stated.clients : 0;
+    const users = script.world.clients ?? 0;
     const costOfMessage = (size: number) =>
       events.message + users * crowdEvents.delivery + ((1 + users) * size) / bytesPerEvent;
     const costOfMessages = (operation: TimedOperation) =>
-      'broadcast' in operation ? (operation.count ?? 1) * costOfMessage(operation.size) : 0;
+      operation.kind === 'broadcast' ? operation.count * costOfMessage(operation.sizeBytes) : 0;
     const messages = script.operations.reduce((sum, operation) => sum + costOfMessages(operation), 0);
-    const restarts = script.faults.filter((fault) => 'restart' in fault).length;
-    return Math.ceil(
-      users * crowdEvents.login +
-        messages +
-        restarts * events.restart +
-        (endOf(script) / 1_000_000) * events.idleSecond,
-    );
+    const restarts = script.faults.filter(({ fault }) => restartVerbs.includes(fault.verb)).length;
+    const idle = (script.endUs / 1_000_000) * events.idleSecond;
+    return Math.ceil(users * crowdEvents.login + messages + restarts * events.restart + idle);
   }
 
-  /** `kinds` are those of the scripts. Keys that the user has written take precedence over `environment`. */
-  scenarioOf(
-    scripts: readonly NamedScript[],
-    kinds: readonly Situation['kind'][],
-    environment: ScenarioFragment = {},
-  ): GeneratedScenario {
+  /** The scripts have equal worlds. Keys that the user has written take precedence over `environment`. */
+  scenarioOf(scripts: readonly NamedScript[], environment: ScenarioFragment = {}): GeneratedScenario {
     const data = this.#data;
     const { scenario, stated, profile } = this.system;
     // A single script needs no `situations`, unless it begins a run whose senders are not known yet.
     const isSequence = scripts.length > 1 || profile.links.length === 0;
-    const entriesOf = (key: 'operations' | 'faults', extra = {}) =>
-      scripts.flatMap((script) =>
-        script[key].map((entry) => ({ ...(isSequence && { in: script.name }), ...withUnits(entry), ...extra })),
+    const entriesOf = (dataOf: (script: Script) => readonly ScenarioFragment[]) =>
+      scripts.flatMap(({ name, script }) =>
+        dataOf(script).map((entry) => ({ ...(isSequence && { in: name }), ...entry })),
       );
     const hasOwnMessages = ['broadcasts', 'every'].some((key) => isStated(data, 'workload', key));
-    const rooms = kinds.find((kind) => kind.rooms !== undefined)?.rooms;
+    const { rooms = this.#rooms, clients, settings = {} } = scripts[0]?.script.world ?? {};
     const within = duration(Math.max(minDeadlineUs, deadlineRestarts * this.usual.restartUs));
     const virtualUs = scripts.reduce(
-      (sum, script) => sum + 2 * (endOf(script) + scenario.heal.withinUs),
+      (sum, { script }) => sum + 2 * (script.endUs + scenario.heal.withinUs),
       scenario.limits.virtualUs,
     );
-    const triesSizes = !stated.size && kinds.some((kind) => kind.triesSizes);
+    const triesSizes = !stated.size && scripts.some(({ script }) => script.triesSizes);
     const generated = {
       summary: scripts.map(({ name }) => name).join(', '),
       ...environment,
       'event-order': 'random',
+      settings,
       // A service may refuse messages during any outage.
       workload: {
         ...(!hasOwnMessages && { broadcasts: 0 }),
@@ -210,31 +240,10 @@ export class Generator {
       ...(this.#auditsCrash && { audit: { crash: true } }),
       limits: { virtual: duration(virtualUs) },
       situations: isSequence ? scripts.map(({ name }) => name) : [],
-      operations: entriesOf('operations'),
-      // `at-least: 0`: the run is valid even if a generated fault never happens. The plan reports that itself.
-      faults: entriesOf('faults', { 'at-least': 0 }),
+      operations: entriesOf(({ operations }) => operations.map(operationData)),
+      faults: entriesOf(({ faults }) => faults.map(faultData)),
     };
-    const small = withSmallTopology(data, scenario, rooms);
-    const sized = kinds.some(({ hasCrowd }) => hasCrowd) ? withClients(small, stated.clients) : small;
-    return { data: withDrawn(sized, generated) };
+    const small = withSmallTopology(data, this.#scenario, rooms);
+    return { data: withDrawn(clients === undefined ? small : withClients(small, clients), generated) };
   }
-}
-
-/** The time by which the last operation has happened, and the last fault has ended. */
-export function endOf({ operations, faults }: NamedScript): number {
-  const endOfOperation = (operation: TimedOperation) =>
-    operation.at + ('broadcast' in operation ? (operation.count ?? 0) * (operation.every ?? 0) : 0);
-  const endOfFault = (fault: TimedFault) => ('at' in fault ? fault.at : fault.until) + lengthOf(fault);
-  return Math.max(0, ...operations.map(endOfOperation), ...faults.map(endOfFault));
-}
-
-const durationKeys = ['at', 'from', 'until', 'every', 'for', 'restart', 'by', 'cost', 'delay'];
-
-function withUnits(entry: TimedOperation | TimedFault): ScenarioFragment {
-  const withUnit = (key: string, value: unknown) => {
-    if (typeof value !== 'number') return value;
-    if (key === 'size') return formatSize(value);
-    return durationKeys.includes(key) ? formatDuration(value) : value;
-  };
-  return Object.fromEntries(Object.entries(entry).map(([key, value]) => [key, withUnit(key, value)]));
 }

@@ -1,6 +1,16 @@
 /** Generates scenarios for the key `chaos`: first a plan of situations, then random runs. */
 export { Chaos } from './chaos.ts';
 export type { GeneratedScenario } from './generator.ts';
-export { measureProfile, type TracedRun } from './measure-profile.ts';
-export { isMeant, kindNames, type Plan, type PlanEntry } from './plan.ts';
+export { measureProfile, type TracedRun, withTriedRooms } from './measure-profile.ts';
+export {
+  isMeant,
+  type Plan,
+  type PlanEntry,
+  randomStage,
+  records,
+  roomsRow,
+  rowNames,
+  type Stage,
+  stages,
+} from './plan.ts';
 export type { Profile } from './profile.ts';

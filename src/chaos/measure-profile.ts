@@ -1,14 +1,16 @@
 /** Reads the profile from the trace of the plan's first run. Each value comes from one situation of that run. */
+
 import { defined } from '../base/assert.ts';
 import { getOrCreate } from '../base/maps.ts';
 import type { MessageId, NodeId } from '../contract/index.ts';
-import type { Execution, SituationResult } from '../run/index.ts';
+import type { Execution, RunResult, SituationResult } from '../run/index.ts';
 import { clientName, type Scenario } from '../scenario/index.ts';
 import type { SimNode, SimNodeSpec, TraceEntry } from '../simulator/index.ts';
 import { guessProfile, type Profile, type ProfiledNode, type Step, smallBytes } from './profile.ts';
 import type { EventData } from './script.ts';
-import { reconnects } from './situations/clients.ts';
-import { allCrash } from './situations/clusters.ts';
+import { kindAt } from './situations/combine.ts';
+import { crashes, reconnects } from './situations/events.ts';
+import { whenIdle } from './situations/moments.ts';
 import { idleGapUs, singleMessages } from './situations/traffic.ts';
 
 type Trace = readonly TraceEntry[];
@@ -19,9 +21,15 @@ const defaults = guessProfile([]);
 /** The start of a process costs as much processor time as this many events, in addition to its own. */
 const startEvents = 400;
 
-/** Further events of one kind are mostly those of a fan-out, or background traffic. */
-const maxStepsOfKind = 3;
-const maxTimers = 12;
+/** The processor time of an event of a protocol and of a program, and of a system call, as measured in 2026. */
+const costsUs = { protocolEvent: 20, programEvent: 400, systemCall: 60 };
+
+const allCrash = kindAt(crashes, whenIdle);
+
+/** Of the events of one kind, the first and the last ones count. Those between are mostly a fan-out. */
+const stepsAtEachEnd = 2;
+const maxBootSteps = 6;
+const maxTimers = 40;
 const maxUsersOfList = 3;
 
 export interface TracedRun {
@@ -31,7 +39,7 @@ export interface TracedRun {
 
 /** `further` runs have the situations that the first has not reached. */
 export function measureProfile(first: TracedRun, further: readonly TracedRun[]): Profile {
-  const { simulator, phases, scenario } = first.execution;
+  const { simulator, phases, scenario, diagnosis } = first.execution;
   const runs = [first, ...further];
   const trace = runs.flatMap((run) => run.trace);
   const tracesIn = (kind: string) => runs.flatMap((run) => tracesOf(kind, run));
@@ -39,12 +47,14 @@ export function measureProfile(first: TracedRun, further: readonly TracedRun[]):
   const nodes = simulator.participantsAndUsers.filter((node) => isProfiled(node.spec) && !isFinishedJob(node));
   const stepsIn = (entries: Trace) => stepsOf(entries, nodes);
   const [messages = []] = tracesIn(singleMessages.name);
-  const [restart = []] = tracesIn(allCrash.name);
+  const [restart = []] = tracesIn(allCrash);
   const path = pathOf(messages, -1);
   const answers = path.filter(isAnswer);
-  const catchUps = tracesIn(reconnects.name).map(catchUpOf);
+  const catchUps = tracesIn(kindAt(reconnects, whenIdle)).map(catchUpOf);
   const longest = (timeOf: (catchUp: CatchUp) => number) => Math.max(0, ...catchUps.map(timeOf));
   const recovery = recoveryOf(restart);
+  const startup = first.trace.filter(({ what, atUs }) => what === 'disk' && atUs < (phases.workloadStartUs ?? 0));
+  const ownCostUs = scenario.programs === undefined ? costsUs.protocolEvent : costsUs.programEvent;
   const load = (node: SimNode) => path.filter((entry) => entry.node === node.id).length;
   return {
     nodes: nodes
@@ -54,8 +64,9 @@ export function measureProfile(first: TracedRun, further: readonly TracedRun[]):
       )
       .map((node) => profileOfNode(node, trace, messages)),
     links: linksOf(trace, nodes),
-    messageSteps: commonSteps(stepsIn(path), stepsIn(pathOf(messages, -2))),
-    reconnectSteps: catchUps.flatMap(({ entries }) => stepsIn(entries)),
+    messageSteps: outerSteps(commonSteps(stepsIn(path), stepsIn(pathOf(messages, -2)))),
+    reconnectSteps: catchUps.flatMap(({ entries }) => outerSteps(stepsIn(entries).filter(isStepOfNode))),
+    bootSteps: sampleOfEachProgram(stepsIn(startup)),
     messageUs: spanOf(path.slice(0, path.findIndex(isAnswer) + 1)) || defaults.messageUs,
     confirmationLagUs: spanOf(answers.slice(0, answers.findIndex(({ name }) => name === 'outcome') + 1)),
     deliveryUs: spanOf(path) || defaults.deliveryUs,
@@ -66,6 +77,8 @@ export function measureProfile(first: TracedRun, further: readonly TracedRun[]):
     timersUs: roundestOf(nodes.flatMap(({ spec }) => [...(spec.program?.timersUs ?? [simulator.longestTimerUs])])),
     maxBytes: trace.reduce((max, entry) => Math.max(max, deliveredBytesOf(entry)), smallBytes),
     survivesCrash: survivesCrash(phases.audit.crash, phases.situations.results()),
+    keepsRoomsApart: false,
+    eventCostUs: ownCostUs + Math.floor((costsUs.systemCall * diagnosis.systemCallCount()) / (simulator.events || 1)),
     events: {
       message: Math.max(5, eventsIn(path)),
       restart: startEvents + eventsIn(recovery),
@@ -74,13 +87,20 @@ export function measureProfile(first: TracedRun, further: readonly TracedRun[]):
   };
 }
 
+/** `trial` is the run with several rooms. A service that ignores rooms, or lacks them, would fail each later run. */
+export function withTriedRooms(profile: Profile, trial: RunResult | undefined): Profile {
+  const isAboutRooms = ({ kind }: RunResult['violations'][number]) => kind === 'unexpected' || kind === 'stuck';
+  const hasWorked = trial !== undefined && trial.deliveries > 0 && trial.verdict !== 'unknown';
+  return { ...profile, keepsRoomsApart: hasWorked && !trial.violations.some(isAboutRooms) };
+}
+
 /** A run that is stuck after its own crash of all servers may never get to the audit's. */
 function survivesCrash(
   auditCrash: Execution['phases']['audit']['crash'],
   situations: readonly SituationResult[],
 ): boolean {
   if (auditCrash !== 'none') return auditCrash === 'survived';
-  return situations.every(({ name, hasRecovered }) => hasRecovered || name !== allCrash.name);
+  return situations.every(({ name, hasRecovered }) => hasRecovered || kindOf(name) !== allCrash);
 }
 
 /** All machines are profiled. Of further users, only the first senders and members are, since copies may be neither. */
@@ -131,8 +151,12 @@ function tracesOf(kind: string, { trace, execution }: TracedRun): readonly Trace
   const healUs = trace.find(({ what }) => what === 'heal')?.atUs ?? Number.POSITIVE_INFINITY;
   return situations.flatMap(({ name, startUs }, index) => {
     const endUs = situations[index + 1]?.startUs ?? healUs;
-    return name.split('/')[0] === kind ? [trace.filter(({ atUs }) => atUs >= startUs && atUs < endUs)] : [];
+    return kindOf(name) === kind ? [trace.filter(({ atUs }) => atUs >= startUs && atUs < endUs)] : [];
   });
+}
+
+function kindOf(situation: string): string | undefined {
+  return situation.split('/')[0];
 }
 
 function spanOf(entries: Trace): number {
@@ -253,8 +277,7 @@ function linksOf(trace: Trace, nodes: readonly SimNode[]): Profile['links'] {
 }
 
 /**
- * A step names all copies of a program, because the leader may be another one in a later run. A fault comes when the
- * handler has returned, so only the first step of each handler is kept.
+ * A step names all copies of a program, because the leader may be another one in a later run.
  */
 function stepsOf(entries: Trace, nodes: readonly SimNode[]): readonly Step[] {
   const counts = new Map<string, { nth: number }>();
@@ -267,7 +290,26 @@ function stepsOf(entries: Trace, nodes: readonly SimNode[]): readonly Step[] {
     if (entry.what === 'send') handlers.add(entry.event);
     const node = nodes.find(({ id }) => id === entry.node);
     const program = programOf(defined(node, 'the node of a step').spec);
-    return isFirstOfHandler && nth <= maxStepsOfKind ? { program, event, nth } : [];
+    return { program, event, nth, isFirstOfHandler };
+  });
+}
+
+function isStepOfNode({ isFirstOfHandler }: Step): boolean {
+  return isFirstOfHandler;
+}
+
+function outerSteps(steps: readonly Step[]): readonly Step[] {
+  const lastNths = new Map(steps.map(({ event, nth }) => [JSON.stringify(event), nth]));
+  const isLast = ({ event, nth }: Step) => nth > (lastNths.get(JSON.stringify(event)) ?? 0) - stepsAtEachEnd;
+  return steps.filter((step) => step.nth <= stepsAtEachEnd || isLast(step));
+}
+
+/** Evenly spaced, and with the last step. */
+function sampleOfEachProgram(steps: readonly Step[]): readonly Step[] {
+  return [...new Set(steps.map(({ program }) => program))].flatMap((name) => {
+    const own = steps.filter(({ program }) => program === name);
+    const shareOf = (count: number) => Math.floor((count * maxBootSteps) / own.length);
+    return own.filter((_, index) => shareOf(index + 1) > shareOf(index));
   });
 }
 

@@ -1,94 +1,185 @@
 /**
- * The plan: all situations that apply to a system, breadth first, in groups that share a run. It depends only on the
- * scenario and the profile.
+ * The plan: the core, and then the steps and pairs, in groups that share a run. Random runs alternate with the groups
+ * after the core. The plan depends only on the scenario and the profile.
  */
 
 import { defined } from '../base/assert.ts';
+import { itemAt, lastOf } from '../base/lists.ts';
 import type { Effect } from '../judge/index.ts';
-import type { GeneratedScenario, Generator, NamedScript } from './generator.ts';
-import { endOf } from './generator.ts';
-import type { TimedFault } from './script.ts';
-import type { Situation, SituationKind } from './situations/define.ts';
-import { families, profilingKinds } from './situations/index.ts';
+import type { GeneratedScenario, Generator } from './generator.ts';
+import { maxRandomRunCost } from './random-run.ts';
+import type { Script } from './script.ts';
+import { effectOf } from './script-data.ts';
+import { causes, pairsRow, type Situation, situationsAt, strikesOf, trafficSituations } from './situations/combine.ts';
+import { conditions } from './situations/conditions.ts';
+import type { PlanRecord } from './situations/define.ts';
+import { crashes, events, reconnects } from './situations/events.ts';
+import { moments, whenIdle } from './situations/moments.ts';
+import { coreOf, restOf, strongest } from './situations/order.ts';
+import { largeMessages, similarRooms, singleMessages, traffic } from './situations/traffic.ts';
+
+export const stages = ['core', 'steps', 'pairs'] as const;
+
+export type Stage = (typeof stages)[number];
+
+/** In a selection, this name means the random runs. */
+export const randomStage = 'random';
 
 /** A situation as reports know it. */
 export interface PlanEntry {
-  /** Such as `crashes-in-traffic/db2`. */
+  /** Such as `crashes-when-idle/db2`. */
   readonly name: string;
-  /** The name of its kind, which is its row in the table. */
-  readonly kind: string;
-  /** Its column in the table. Null for a situation of the whole system. */
+  /** Its row in the table. */
+  readonly row: string;
+  /** Its column in the table. Null for a situation of several programs. */
   readonly program: string | null;
+  readonly stage: Stage;
   readonly hasFaults: boolean;
-  /** All `users` take part. */
+  /** Further `users` take part. */
   readonly hasCrowd: boolean;
-  /** The number of its group, from 0. */
-  readonly group: number;
-  /** An estimate, in events. */
-  readonly cost: number;
+  /** The number of its job, from 0. */
+  readonly job: number;
+  /** An estimate of its processor time. */
+  readonly costUs: number;
 }
+
+/** The situations of one run, or else the number of a random run. Both numbers count from 0, and add to the first seed. */
+export type PlanJob =
+  | { readonly names: readonly string[]; readonly seedOffset: number }
+  | { readonly randomRun: number };
+
+/** The rows of the table, in order. */
+export const rowNames: readonly string[] = [...traffic, ...causes].map(({ name }) => name).concat(pairsRow);
+
+/** The row of the run that tries several rooms. */
+export const roomsRow = similarRooms.name;
+
+/** All records, by their part in a situation. */
+export const records: Readonly<Record<string, readonly PlanRecord[]>> = { traffic, conditions, events, moments };
 
 /** More situations in a run save little, and cost more runs after a finding. */
 const maxGroupSize = 8;
 
-/** A group ends once its situations cost this many restarts of all servers. The boot and the audit cost about four. */
-const groupRestarts = 12;
+/** The boot and the audit cost as much as so many restarts of all servers. */
+const restartsPerRun = 4;
+
+/** The situations of a group may cost so many boots and audits. Early groups are short, so that findings come early. */
+const groupCostsInRuns = [2, 3, 3, 4, 4, 5, 6];
+
+/** The processor time of a search without a stated budget. */
+const defaultBudgetUs = 300_000_000;
+
+/** The events of an average random run of a protocol, with its own profiling run. */
+const protocolRandomRunCost = 10_000;
+
+/** After the core, so many of each four jobs are random runs. Those of a protocol find more than its steps and pairs. */
+const randomJobsOfFour = { programs: 1, protocol: 3 };
 
 export class Plan {
   /** In the order in which they run. */
   readonly entries: readonly PlanEntry[];
+  /** The first job has the run that measures the profile, and the one that tries several rooms, if that applies. */
+  readonly profilingGroups: readonly (readonly string[])[];
+  /** The core, and as many further jobs as the default budget buys. A small plan ends earlier, after its last situation. */
+  readonly defaultJobCount: number;
   readonly #generator: Generator;
   readonly #situations: ReadonlyMap<string, Situation>;
+  /** Random runs follow without end, unless the selection leaves them out. */
+  readonly #jobs: readonly PlanJob[];
+  readonly #hasRandomRuns: boolean;
 
-  /** `isWanted` chooses among the situations after those of the first run. */
-  constructor(generator: Generator, isWanted: (name: string) => boolean = () => true) {
-    const first = profilingKinds.flatMap((kind) => generator.situationsOf(kind));
-    const others = breadthFirst(generator).filter(({ name }) => isWanted(name));
-    const groups = [first, ...groupsOf(others, generator)];
+  /** A `selection` has names of situations or stages. It chooses among the situations after those of the first job. */
+  constructor(generator: Generator, selection?: readonly string[]) {
+    const profiling = profilingGroupsOf(generator);
+    const { core, rest, stageOf } = laterGroupsOf(generator, profiling.flat(), selection);
     this.#generator = generator;
-    this.#situations = new Map(groups.flat().map((situation) => [situation.name, situation]));
-    this.entries = groups.flatMap((situations, group) =>
-      situations.map((situation) => {
-        const { name, kind, program = null } = situation;
+    this.#hasRandomRuns = selection?.includes(randomStage) ?? true;
+    const share = this.#hasRandomRuns ? randomJobsOfFour[generator.system.hasPrograms ? 'programs' : 'protocol'] : 0;
+    const groups = [profiling.flat(), ...core, ...withGaps(rest, share)];
+    let randomRuns = 0;
+    this.#jobs = groups.map((group, job) =>
+      // A selection that fits one run gets the first seed, as in `tutti run`.
+      group === undefined ? { randomRun: randomRuns++ } : { names: namesOf(group), seedOffset: Math.max(0, job - 1) },
+    );
+    this.profilingGroups = profiling.map(namesOf);
+    this.#situations = new Map(groups.flatMap((group = []) => group.map((situation) => [situation.name, situation])));
+    this.entries = groups.flatMap((group = [], job) =>
+      group.map((situation) => {
+        const { name, row, program = null } = situation;
         const script = generator.scriptOf(situation);
-        return {
-          name,
-          kind: kind.name,
-          program,
-          hasFaults: script.faults.length > 0,
-          hasCrowd: kind.hasCrowd === true,
-          group,
-          cost: generator.costOf(script),
-        };
+        const costUs = this.#usOf(generator.costOf(script) + this.#runCost / group.length);
+        const traits = { hasFaults: script.faults.length > 0, hasCrowd: script.world.clients !== undefined };
+        return { name, row, program, stage: stageOf(situation), ...traits, job, costUs };
       }),
     );
+    this.defaultJobCount = this.#countDefaultJobs();
   }
 
-  /** The names of the situations in each group. */
+  /** The names of the situations in each run. */
   get groups(): readonly (readonly string[])[] {
-    const count = (this.entries.at(-1)?.group ?? 0) + 1;
-    return Array.from({ length: count }, (_, index) =>
-      this.entries.filter(({ group }) => group === index).map(({ name }) => name),
-    );
+    return [...this.profilingGroups, ...this.#jobs.slice(1).flatMap((job) => ('names' in job ? [job.names] : []))];
+  }
+
+  /** The records that the plan uses, each with the number of its situations. */
+  get parts() {
+    const situations = [...this.#situations.values()];
+    const counted = (record: PlanRecord) => ({
+      ...record,
+      count: situations.filter((situation) => situation.records.includes(record)).length,
+    });
+    return Object.entries(records)
+      .map(([title, all]) => ({ title, records: all.map(counted).filter(({ count }) => count > 0) }))
+      .filter((part) => part.records.length > 0);
+  }
+
+  get jobCount(): number {
+    return this.#hasRandomRuns ? Number.POSITIVE_INFINITY : this.#jobs.length;
+  }
+
+  #countDefaultJobs(): number {
+    if (!this.#hasRandomRuns) return this.#jobs.length;
+    const costsUs = this.#jobs.map((job) => ('names' in job ? 0 : this.#randomRunUs));
+    for (const { job, costUs } of this.entries) costsUs[job] = itemAt(costsUs, job) + costUs;
+    const hasOnlyRandomRuns = this.#jobs.length === 1;
+    const maxCount = hasOnlyRandomRuns ? 1 + defaultRandomRuns : this.#jobs.length;
+    const coreCount = 1 + (this.entries.findLast(({ stage }) => stage === 'core')?.job ?? 0);
+    let count = 0;
+    let spentUs = 0;
+    while (count < maxCount && (count < Math.max(2, coreCount) || spentUs < defaultBudgetUs))
+      spentUs += costsUs[count++] ?? this.#randomRunUs;
+    return count;
+  }
+
+  jobAt(index: number): PlanJob {
+    const randomRuns = () => this.#jobs.filter((job) => 'randomRun' in job).length;
+    return this.#jobs[index] ?? { randomRun: randomRuns() + index - this.#jobs.length };
   }
 
   /** The scenario in which these situations run, in this order. */
   scenarioOf(names: readonly string[]): GeneratedScenario {
-    const situations = names.map((name) => this.#situation(name));
-    const scripts = situations.map((situation, index) =>
-      index === 0 ? this.#generator.firstScriptOf(situation) : this.#generator.scriptOf(situation),
-    );
-    const kinds = situations.map(({ kind }) => kind);
-    return this.#generator.scenarioOf(scripts, kinds);
+    const generator = this.#generator;
+    const scripts = names.map((name, index) => {
+      const situation = this.#situation(name);
+      return { name, script: index === 0 ? generator.firstScriptOf(situation) : generator.scriptOf(situation) };
+    });
+    return generator.scenarioOf(scripts);
   }
 
-  /** Each fault of the situation must strike, and traffic must meet it. */
   effectOf(name: string): Effect {
-    const { faults, specialMessages } = this.#generator.scriptOf(this.#situation(name));
-    const signs = faults.map(evidenceOf);
-    const struck = signs.map(([fault]) => fault);
-    const met = new Set(signs.flatMap(([, sign]) => sign ?? []));
-    return { faults: [...struck, ...met], specialMessages };
+    return effectOf(this.#generator.scriptOf(this.#situation(name)));
+  }
+
+  get #runCost(): number {
+    return restartsPerRun * this.#generator.system.profile.events.restart;
+  }
+
+  get #randomRunUs(): number {
+    const { hasPrograms } = this.#generator.system;
+    return this.#usOf(hasPrograms ? this.#runCost + maxRandomRunCost(this.#generator) : protocolRandomRunCost);
+  }
+
+  #usOf(events: number): number {
+    return Math.ceil(events * this.#generator.system.profile.eventCostUs);
   }
 
   #situation(name: string): Situation {
@@ -96,76 +187,125 @@ export class Plan {
   }
 }
 
-/** Whether a name from the user means this situation: its whole name, or the parts up to a slash. */
-export function isMeant(name: string, given: string): boolean {
-  return name === given || name.startsWith(`${given}/`);
+/** The most random runs of a search that has nothing else, and no stated budget. */
+const defaultRandomRuns = 100;
+
+/** Whether a name from the user means this situation: its stage, or its name, where each part may end at a slash. */
+export function isMeant({ name, stage }: Pick<PlanEntry, 'name' | 'stage'>, given: string): boolean {
+  const parts = name.split('+');
+  const givenParts = given.split('+');
+  const begins = (part: string, index: number) => `${part}/`.startsWith(`${givenParts[index]}/`);
+  return given === stage || (parts.length === givenParts.length && parts.every(begins));
 }
 
-/** The kinds in the order of the table. */
-export const kindNames: readonly string[] = families.flat().map(({ name }) => name);
+type Group = readonly Situation[];
 
-/** By fault, the count that shows that traffic has met it. Other faults hit a process itself. */
-const signsOfTraffic: Readonly<Record<string, string>> = {
-  partition: 'cut',
-  clog: 'held',
-  'slow-handler': 'held-message',
-  'disk-full': 'refused-write',
-};
-
-const timingKeys = ['at', 'after', 'nth', 'from', 'until'];
-
-function evidenceOf(fault: TimedFault): readonly [struck: string, met: string | undefined] {
-  if ('file-system' in fault) return ['posix-power-loss', undefined];
-  if ('disk-fail' in fault) return ['disk-fail', `failed-${fault.operation}`];
-  const verb = defined(
-    Object.keys(fault).find((key) => !timingKeys.includes(key)),
-    'the verb of a fault',
-  );
-  return [verb, signsOfTraffic[verb]];
+function namesOf(group: Group): readonly string[] {
+  return group.map(({ name }) => name);
 }
 
-/** Takes one situation from each family in turn. Further copies follow all first ones, and extremes come last. */
-function breadthFirst(generator: Generator): readonly Situation[] {
-  const tierOf = ({ kind, isRepeat }: Situation) => (kind.isExtreme ? 2 : Number(isRepeat));
-  const isLater = (kind: SituationKind) => !profilingKinds.includes(kind);
-  const byFamily = families.map((kinds) => kinds.filter(isLater).flatMap((kind) => generator.situationsOf(kind)));
-  return [0, 1, 2].flatMap((tier) =>
-    interleave(byFamily.map((situations) => situations.filter((situation) => tierOf(situation) === tier))),
-  );
+/** A service may hang on a large message, so that comes last in the first run. */
+function profilingGroupsOf(generator: Generator): readonly Group[] {
+  const { system } = generator;
+  const ofEachProgram = strikesOf(reconnects, system).filter(({ subject }) => subject.program !== undefined);
+  const servers = system.servers.map(({ name }) => name).join();
+  const ofAllServers = strikesOf(crashes, system).filter(({ subject }) => subject.nodes.join() === servers);
+  const first = [
+    ...trafficSituations(singleMessages, system),
+    ...situationsAt(ofEachProgram, whenIdle, system),
+    ...situationsAt(ofAllServers, whenIdle, system),
+    ...trafficSituations(largeMessages, system),
+  ];
+  const groups = [first, trafficSituations(similarRooms, system)];
+  return groups
+    .map((group) => group.filter((situation) => generator.isWithinLimits(situation)))
+    .filter(({ length }) => length > 0);
 }
 
-function interleave<Item>(lists: readonly (readonly Item[])[]): readonly Item[] {
-  const placed = lists.flatMap((list) => list.map((item, place) => ({ item, place })));
-  return placed.sort((one, other) => one.place - other.place).map(({ item }) => item);
-}
-
-function groupsOf(situations: readonly Situation[], generator: Generator): readonly (readonly Situation[])[] {
-  const { limits, system } = generator;
-  const maxCost = Math.min(groupRestarts * system.profile.events.restart, limits.events);
-  const sum = (scripts: readonly NamedScript[], of: (script: NamedScript) => number) =>
-    scripts.reduce((total, script) => total + of(script), 0);
-  const fits = (group: readonly Situation[], next: Situation) => {
-    const scripts = [...group, next].map((situation) => generator.scriptOf(situation));
-    const kinds = [...group, next].map(({ kind }) => kind);
-    return (
-      group.length < maxGroupSize &&
-      kinds.every(({ rooms }) => rooms === undefined) &&
-      kinds.every(({ hasCrowd }) => hasCrowd === next.kind.hasCrowd) &&
-      kinds.filter(({ endsRun }) => endsRun).length <= 1 &&
-      sum(scripts.slice(0, -1), (script) => generator.costOf(script)) < maxCost &&
-      sum(scripts, (script) => generator.costOf(script)) <= limits.events &&
-      sum(scripts, endOf) <= limits.virtualUs
-    );
+function laterGroupsOf(generator: Generator, profiling: Group, selection: readonly string[] | undefined) {
+  const needsNoKinds = selection?.every((name) => name === randomStage) ?? false;
+  const kinds = needsNoKinds ? [] : generator.kinds;
+  const taken = new Set(namesOf(profiling));
+  const core = coreOf(kinds).filter(({ name }) => !taken.has(name));
+  const repeats = repeatsOf(kinds);
+  for (const { name } of [...core, ...repeats.flat()]) taken.add(name);
+  const restartsOf = (situation: Situation) =>
+    generator.costOf(generator.scriptOf(situation)) / generator.system.profile.events.restart;
+  const rest = restOf(kinds, ({ name }) => taken.has(name), restartsOf);
+  const stageOf = ({ name, row }: Situation): Stage =>
+    taken.has(name) ? 'core' : row === pairsRow ? 'pairs' : 'steps';
+  const isWanted = (situation: Situation) =>
+    selection?.some((given) => isMeant({ name: situation.name, stage: stageOf(situation) }, given)) ?? true;
+  const wantedRepeats = repeats.flatMap((group) => groupsOf(group.filter(isWanted), generator));
+  return {
+    core: [...groupsOf(core.filter(isWanted), generator), ...wantedRepeats],
+    rest: groupsOf(rest.filter(isWanted), generator),
+    stageOf,
   };
-  const groups: Situation[][] = [];
+}
+
+/** The strongest kinds, once for each of them, which then comes first. Each hits as many servers as it can. */
+function repeatsOf(kinds: Generator['kinds']): readonly Group[] {
+  const own = strongest.flatMap((name) => {
+    const { situations = [] } = kinds.find((kind) => kind.name === name) ?? {};
+    return situations.find(({ program }) => program === undefined) ?? situations[0] ?? [];
+  });
+  return own.map((_, round) =>
+    [...own.slice(round), ...own.slice(0, round)].map((each) => ({ ...each, name: `${each.name}#${round + 2}` })),
+  );
+}
+
+/** Of each four places, `gaps` are left for random runs. */
+function withGaps(groups: readonly Group[], gaps: number): readonly (Group | undefined)[] {
+  const groupsInTurn = 4 - gaps;
+  return groups.flatMap((group, index) =>
+    index % groupsInTurn === groupsInTurn - 1 ? [group, ...Array<undefined>(gaps).fill(undefined)] : [group],
+  );
+}
+
+interface OpenGroup {
+  readonly situations: Situation[];
+  readonly world: string;
+  readonly maxCost: number;
+  cost: number;
+  virtualUs: number;
+  hasEnd: boolean;
+}
+
+/** An earlier group that has room takes a situation, unless the situation would overtake this many groups. */
+const maxOvertakenGroups = 2;
+
+function groupsOf(situations: readonly Situation[], generator: Generator): readonly Group[] {
+  const { limits, system } = generator;
+  const maxCostAt = (place: number) =>
+    (groupCostsInRuns[place] ?? lastOf(groupCostsInRuns)) * restartsPerRun * system.profile.events.restart;
+  const fits = (group: OpenGroup, script: Script) => {
+    const hasRoom = group.situations.length < maxGroupSize && group.cost < group.maxCost;
+    const isWithinLimits =
+      group.cost + generator.costOf(script) <= limits.events && group.virtualUs + script.endUs <= limits.virtualUs;
+    const hasPlace = script.placeInRun === 'any' || (script.placeInRun === 'last' && !group.hasEnd);
+    return hasRoom && isWithinLimits && hasPlace && group.world === JSON.stringify(script.world);
+  };
+  const groups: OpenGroup[] = [];
+  const shared: OpenGroup[] = [];
   for (const situation of situations) {
-    // An earlier group that has room takes it, unless it would overtake a whole group.
-    const open = groups.slice(-2).find((group) => fits(group, situation));
-    if (open === undefined) groups.push([situation]);
-    else open.push(situation);
+    const script = generator.scriptOf(situation);
+    let group = shared.slice(-maxOvertakenGroups).find((each) => fits(each, script));
+    if (group === undefined) {
+      const maxCost = maxCostAt(groups.length);
+      group = { situations: [], world: JSON.stringify(script.world), maxCost, cost: 0, virtualUs: 0, hasEnd: false };
+      groups.push(group);
+      if (script.placeInRun !== 'alone') shared.push(group);
+    }
+    group.situations.push(situation);
+    group.cost += generator.costOf(script);
+    group.virtualUs += script.endUs;
+    group.hasEnd ||= script.placeInRun !== 'any';
   }
   // An earlier fault would excuse the exit of a program, so situations without faults come first.
-  const placeOf = (situation: Situation) =>
-    situation.kind.endsRun ? 2 : Number(generator.scriptOf(situation).faults.length > 0);
-  return groups.map((group) => group.toSorted((one, other) => placeOf(one) - placeOf(other)));
+  const placeOf = (situation: Situation) => {
+    const { placeInRun, faults } = generator.scriptOf(situation);
+    return placeInRun === 'last' ? 2 : Number(faults.length > 0);
+  };
+  return groups.map((group) => group.situations.toSorted((one, other) => placeOf(one) - placeOf(other)));
 }

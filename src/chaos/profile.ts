@@ -21,12 +21,14 @@ export interface ProfiledNode {
   readonly syncs: boolean;
 }
 
-/** One event on the path of a message, or in a reconnect: the `nth` that matches `event`. */
+/** One event on the path of a message, in a reconnect or in a boot: the `nth` that matches `event`. */
 export interface Step {
   /** The program at which the event happens. */
   readonly program: string;
   readonly event: EventData;
   readonly nth: number;
+  /** False for a packet that follows another one of the same handler. */
+  readonly isFirstOfHandler: boolean;
 }
 
 export interface Profile {
@@ -37,6 +39,8 @@ export interface Profile {
   readonly messageSteps: readonly Step[];
   /** The events at one client of each program, after it is online again. */
   readonly reconnectSteps: readonly Step[];
+  /** Some of the writes, syncs and renames of each server program before the workload. */
+  readonly bootSteps: readonly Step[];
   /** From a broadcast to its confirmation, or to its first delivery if that is sooner. */
   readonly messageUs: number;
   /** The time by which the confirmation follows the first delivery, as when a server publishes before it stores. */
@@ -57,6 +61,10 @@ export interface Profile {
   readonly maxBytes: number;
   /** False if the first run has failed at a crash of all servers. The audit's crash would then fail every run. */
   readonly survivesCrash: boolean;
+  /** True once a run has shown that the service takes rooms of tutti's choice, and keeps them apart. */
+  readonly keepsRoomsApart: boolean;
+  /** The processor time of one event, with its system calls. It follows from counts, and never from a clock. */
+  readonly eventCostUs: number;
   /** Costs in events of the simulator: of a short message, of a restart, and of a second in which nobody sends. */
   readonly events: { readonly message: number; readonly restart: number; readonly idleSecond: number };
 }
@@ -80,6 +88,7 @@ export function guessProfile(
     links: [],
     messageSteps: [],
     reconnectSteps: [],
+    bootSteps: [],
     messageUs: 10_000,
     confirmationLagUs: 0,
     deliveryUs: 100_000,
@@ -90,6 +99,8 @@ export function guessProfile(
     timersUs: [],
     maxBytes: smallBytes,
     survivesCrash: true,
+    keepsRoomsApart: false,
+    eventCostUs: 400,
     events: { message: 30, restart: 500, idleSecond: 10 },
   };
 }

@@ -1,81 +1,98 @@
 /**
- * A random run of programs draws the records of the plan with random parameters, and overlaps them. It finds what needs
- * two faults, or luck. Each seed uses only a few kinds, because faults mask each other (swarm testing: Groce et al.,
+ * A random run of programs draws the situations of the plan with random lengths, and overlaps them. It finds what needs
+ * three faults, or luck. Each seed uses only a few kinds, because faults mask each other (swarm testing: Groce et al.,
  * ISSTA 2012).
  */
 import { latencyDistribution } from '../simulator/index.ts';
-import { endOf, type GeneratedScenario, type Generator, type NamedScript } from './generator.ts';
+import type { GeneratedScenario, Generator, NamedScript } from './generator.ts';
 import { drawParameters } from './parameters.ts';
 import { metro } from './protocols/outages.ts';
 import { RandomStream, type ScenarioFragment } from './random-stream.ts';
-import type { Situation } from './situations/define.ts';
-import { families } from './situations/index.ts';
+import type { Situation } from './situations/combine.ts';
+import type { Kind } from './situations/order.ts';
 
-/** The cost of a run's situations in events, and their number. */
-const maxCost = 6_000;
+/** The processor time of a run's situations: a small share of a search. */
+const maxCostUs = 3_000_000;
+
+/** Even a dear system gets situations that cost so many restarts. */
+const minCostRestarts = 12;
+
 const maxSituations = 8;
-
 const maxKinds = 4;
-const maxOverlap = 3;
+const maxOverlap = 2;
+
+/** The most events that the situations of one random run may cost. */
+export function maxRandomRunCost({ system: { profile }, limits }: Generator): number {
+  const affordable = Math.max(maxCostUs / profile.eventCostUs, minCostRestarts * profile.events.restart);
+  return Math.min(affordable, limits.events);
+}
 
 /** Seed 1 has no faults, so `tutti run` is a first check of a scenario. */
 export function drawProgramRun(generator: Generator, seed: string): GeneratedScenario {
   const random = RandomStream.ofSeed(seed);
   const isFirst = seed === '1';
-  const candidates = families
-    .map((kinds) =>
-      kinds.filter(
-        (kind) =>
-          kind.rooms === undefined &&
-          !kind.hasCrowd &&
-          !kind.triesSizes &&
-          !(isFirst && (kind.classes.length > 0 || kind.endsRun)),
-      ),
-    )
-    .map((kinds) => kinds.map((kind) => generator.situationsOf(kind)).filter(({ length }) => length > 0))
-    .filter(({ length }) => length > 0);
   const { environment, extraUs } = isFirst
     ? { environment: {}, extraUs: 0 }
     : drawEnvironment(random.fork('environment'), generator);
-  const swarm =
-    candidates.length === 0
-      ? []
-      : Array.from({ length: random.integer(2, maxKinds) }, () => random.oneOf(random.oneOf(candidates)));
-  const ordinary = swarm.filter((situations) => !situations.some(({ kind }) => kind.endsRun || kind.isExtreme));
-  const last = swarm.find((situations) => !ordinary.includes(situations));
-  const draw = (situations: readonly Situation[], startUs = 0) => {
-    const parameters = drawParameters(random, generator.usual, generator.system.profile, extraUs);
-    return generator.scriptOf(random.oneOf(situations), parameters, startUs);
-  };
-  // Each inner list overlaps.
-  const drawn: NamedScript[][] = [];
-  const sum = (of: (script: NamedScript) => number) =>
-    drawn.reduce((total, scripts) => total + of(overlap(scripts)), 0);
-  while (ordinary.length > 0 && drawn.length < maxSituations && sum((script) => generator.costOf(script)) < maxCost) {
-    const first = draw(random.oneOf(ordinary));
-    const others = Array.from({ length: random.integer(0, maxOverlap - 1) }, () =>
-      draw(random.oneOf(ordinary), random.oneOf([random.logUniform(1, endOf(first)), random.integer(0, endOf(first))])),
-    );
-    drawn.push([first, ...others]);
+  const swarm = drawSwarm(random.fork('swarm'), generator, isFirst);
+  const scripts: NamedScript[] = [];
+  const left = { cost: maxRandomRunCost(generator), virtualUs: generator.limits.virtualUs };
+  for (let draws = 0; swarm.length > 0 && draws < 3 * maxSituations && scripts.length < maxSituations; draws++) {
+    const { name, script } = drawScript(random, generator, swarm, extraUs);
+    const cost = generator.costOf(script);
+    if (cost > left.cost || script.endUs > left.virtualUs) continue;
+    left.cost -= cost;
+    left.virtualUs -= script.endUs;
+    scripts.push({ name: `${scripts.length + 1}. ${name}`, script });
+    if (script.placeInRun === 'last') break;
   }
-  if (last !== undefined) drawn.push([draw(last)]);
-  const { limits } = generator;
-  while (
-    drawn.length > 0 &&
-    (sum(endOf) > limits.virtualUs || sum((script) => generator.costOf(script)) > limits.events)
-  )
-    drawn.pop();
-  const numbered = drawn.map(overlap).map((script, index) => ({ ...script, name: `${index + 1}. ${script.name}` }));
-  return generator.scenarioOf(numbered, [], environment);
+  return generator.scenarioOf(scripts, environment);
 }
 
-function overlap(scripts: readonly NamedScript[]): NamedScript {
-  return {
-    name: scripts.map(({ name }) => name).join(' + '),
-    operations: scripts.flatMap(({ operations }) => operations),
-    faults: scripts.flatMap(({ faults }) => faults),
-    specialMessages: scripts.reduce((sum, { specialMessages }) => sum + specialMessages, 0),
+/** The situations of a few kinds. Kinds that come early in the plan are more likely. */
+function drawSwarm(
+  random: RandomStream,
+  generator: Generator,
+  isFaultless: boolean,
+): readonly (readonly Situation[])[] {
+  const maxCost = maxRandomRunCost(generator) / 2;
+  const isOrdinary = (situation: Situation) => {
+    const script = generator.scriptOf(situation);
+    const hasOwnWorld = Object.keys(script.world).length > 0 || script.placeInRun === 'alone';
+    const isPlain = script.faults.length === 0 && script.operations.every(({ kind }) => kind === 'broadcast');
+    return !hasOwnWorld && !script.triesSizes && generator.costOf(script) <= maxCost && (isPlain || !isFaultless);
   };
+  const ordinary = generator.kinds
+    .map((kind): Kind => ({ ...kind, situations: kind.situations.filter(isOrdinary) }))
+    .filter(({ situations }) => situations.length > 0)
+    .sort((one, other) => one.rank - other.rank);
+  const pools = [true, false].map((isBasic) => ordinary.filter((kind) => kind.isBasic === isBasic));
+  const drawKind = () => {
+    const pool = random.oneOf(pools.filter(({ length }) => length > 0));
+    return random.oneOf(pool.slice(0, random.integer(1, pool.length))).situations;
+  };
+  return ordinary.length === 0 ? [] : Array.from({ length: random.integer(2, maxKinds) }, drawKind);
+}
+
+/** One situation, or two that overlap. One that ends the run happens only once. */
+function drawScript(
+  random: RandomStream,
+  generator: Generator,
+  swarm: readonly (readonly Situation[])[],
+  extraUs: number,
+): NamedScript {
+  const { system, usual } = generator;
+  const parameters = drawParameters(random, usual, system.profile, extraUs);
+  const script = generator.newScript(parameters);
+  const names: string[] = [];
+  for (let left = random.integer(1, maxOverlap); left > 0 && script.placeInRun === 'any'; left--) {
+    const situation = random.oneOf(random.oneOf(swarm));
+    const { endUs } = script;
+    script.nowUs = endUs === 0 ? 0 : random.oneOf([random.logUniform(1, endUs), random.integer(0, endUs)]);
+    situation.write({ script, parameters, system });
+    names.push(situation.name);
+  }
+  return { name: names.join(' + '), script };
 }
 
 /** Slow links and slow disks widen every race. `extraUs` is the time that they add to a message. */

@@ -1,10 +1,11 @@
 /**
- * The operations and faults of one situation. Entries have the keys of a scenario file, with microseconds for durations
- * and bytes for sizes. A script keeps each value within the limits that the scenario states.
+ * The operations and faults of one situation, and the world that they need. A script keeps each value within the limits
+ * that the scenario states.
  */
 import type { Alphabet, Range } from '../scenario/index.ts';
 
-type Nodes = string | readonly string[];
+/** Names, or `it` for the node of the event that a fault waits for. */
+export type Nodes = string | readonly string[];
 
 /** The value of a fault's key `after`. */
 export type EventData =
@@ -12,64 +13,66 @@ export type EventData =
   | { readonly received: string; readonly from: Nodes; readonly to: Nodes }
   | { readonly wrote: Nodes }
   | { readonly synced: Nodes }
-  | { readonly renamed: Nodes };
+  | { readonly renamed: Nodes }
+  | { readonly sometimes: string; readonly of: Nodes };
 
 export type Cut =
   | { readonly isolate: Nodes }
   | { readonly between: readonly [Nodes, Nodes] }
   | { readonly from: Nodes; readonly to: Nodes };
 
-/** A fault that ends a process. */
-export type Restart =
-  | { readonly crash: Nodes; readonly restart: number | 'never' }
-  | { readonly deploy: Nodes; readonly restart: number }
-  | { readonly upgrade: Nodes; readonly restart: number }
-  | { readonly 'power-loss': Nodes; readonly restart: number | 'never'; readonly 'file-system'?: 'posix' };
+type OfNodes<Verb, Keys = unknown> = { readonly verb: Verb; readonly target: Nodes } & Keys;
+
+/** `forUs` is the length of the fault, or the time until the restart. Infinite: the node never returns. */
+type LastingFault = { readonly forUs: number } & (
+  | OfNodes<'crash' | 'deploy' | 'upgrade' | 'power-loss' | 'posix-power-loss'>
+  | OfNodes<'disconnect' | 'silent-disconnect' | 'storm' | 'stop-reading' | 'slow-handler'>
+  | OfNodes<'pause' | 'disk-stall' | 'disk-full' | 'failing-syncs' | 'failing-writes'>
+  | OfNodes<'slow', { readonly costUs: number }>
+  | OfNodes<'grey', { readonly delayUs: number; readonly lossPpm: number }>
+  | { readonly verb: 'partition' | 'clog'; readonly target: Cut }
+);
 
 export type Fault =
-  | Restart
-  | { readonly 'clock-step': Nodes; readonly by: number; readonly direction: 'forward' | 'back' }
-  | ({ readonly for: number } & (
-      | { readonly disconnect: Nodes; readonly silent?: true }
-      | { readonly storm: Nodes }
-      | { readonly partition: Cut }
-      | { readonly clog: Cut }
-      | { readonly grey: Nodes; readonly loss: `${number}%`; readonly delay: number }
-      | { readonly 'stop-reading': Nodes }
-      | { readonly 'slow-handler': Nodes }
-      | { readonly pause: Nodes }
-      | { readonly slow: Nodes; readonly cost: number }
-      | { readonly 'disk-stall': Nodes }
-      | { readonly 'disk-full': Nodes }
-      | { readonly 'disk-fail': Nodes; readonly operation: 'sync' | 'write' | 'read' }
-    ));
+  | LastingFault
+  /** A negative step goes back. */
+  | OfNodes<'clock-step', { readonly byUs: number }>
+  | OfNodes<'rot'>
+  | { readonly verb: 'reset'; readonly target: Cut };
 
-type Timing =
-  | { readonly at: number }
-  | { readonly after: EventData; readonly nth: number; readonly from: number; readonly until: number };
+/** A fault waits for the `nth` such event, and then for `waitUs`. */
+export interface Trigger {
+  readonly event: EventData;
+  readonly nth: number;
+  readonly waitUs?: number;
+}
 
-export type TimedFault = Timing & Fault;
+export interface TimedFault {
+  readonly fault: Fault;
+  readonly atUs: number;
+  /** Events count from `atUs`, or from the first boot. */
+  readonly trigger: (Trigger & { readonly windowUs: number; readonly isInStartup: boolean }) | undefined;
+  /** The situation has had its effect also without this fault. */
+  readonly isOptional: boolean;
+}
 
 export interface Sender {
   readonly client: string;
   readonly room: string;
 }
 
-interface Broadcasts {
-  readonly client: string;
-  readonly broadcast: string;
-  readonly size: number;
-  readonly alphabet?: Alphabet;
-  readonly count?: number;
-  readonly every?: number;
+export interface Broadcasts extends Sender, Required<Omit<Series, 'alphabet'>> {
+  readonly kind: 'broadcast';
+  readonly alphabet: Alphabet | undefined;
 }
 
-type Request =
-  | { readonly client: string; readonly join: string }
-  | { readonly client: string; readonly leave: string }
-  | { readonly node: string; readonly command: string };
+export type CommandArguments = Readonly<Record<string, string | number | boolean>>;
 
-export type TimedOperation = { readonly at: number } & (Broadcasts | Request);
+type Request =
+  | ({ readonly kind: 'join' | 'leave' } & Sender)
+  | { readonly kind: 'command'; readonly node: string; readonly name: string; readonly arguments?: CommandArguments };
+
+export type TimedOperation = { readonly atUs: number } & (Broadcasts | Request);
 
 /** The messages of each sender. By default they are short, and come as fast as the service confirms them. */
 export interface Series {
@@ -77,6 +80,14 @@ export interface Series {
   readonly everyUs?: number;
   readonly sizeBytes?: number;
   readonly alphabet?: Alphabet;
+}
+
+/** The differences from the default world. Situations share a run only if their worlds are equal. */
+export interface World {
+  readonly rooms?: readonly string[];
+  /** The number of `users` that take part. Default: one for each copy. */
+  readonly clients?: number;
+  readonly settings?: Readonly<Record<string, number>>;
 }
 
 export interface ScriptOptions {
@@ -92,39 +103,50 @@ export interface ScriptOptions {
 const minFaultUs = 1_000;
 
 export class Script {
-  readonly operations: TimedOperation[] = [];
+  operations: TimedOperation[] = [];
   readonly faults: TimedFault[] = [];
+  world: World = {};
+  /** `last`: it changes the system for good, or makes all that follows dear. `alone`: it needs the run's first boot. */
+  placeInRun: 'any' | 'last' | 'alone' = 'any';
+  /** It tries sizes that the service need not take. */
+  triesSizes = false;
   /** How many messages have an alphabet of their own, or are larger than usual. */
   specialMessages = 0;
-  /** The time of the next entry. Only `wait`, `talk` and `outage` advance it. */
+  /** The time of the next entry. Only `wait`, `waitForEnd` and `talk` advance it. */
   nowUs = 0;
   readonly #options: ScriptOptions;
+  readonly #silentClients = new Set<string>();
+  #trigger: TimedFault['trigger'];
+  #isOptional = false;
 
   constructor(options: ScriptOptions) {
     this.#options = options;
   }
 
+  /** The time by which the last operation has happened, and the last fault has ended. */
+  get endUs(): number {
+    return Math.max(0, ...this.operations.map(endOfOperation), ...this.faults.map(endOfFault));
+  }
+
+  /** The wait is an absence of traffic, so the scenario may limit it. */
   wait(us: number): void {
     this.nowUs += Math.ceil(Math.min(us, this.#options.limits.absenceUs));
   }
 
+  waitForEnd(): void {
+    this.nowUs = Math.max(this.nowUs, this.endUs);
+  }
+
   /** Begins a series of messages. */
-  send(senders: readonly Sender[], series: Series = {}): void {
+  send(all: readonly Sender[], series: Series = {}): void {
+    const senders = all.filter(({ client }) => !this.#silentClients.has(client));
     const { messageUs, limits } = this.#options;
-    const { count = 1, everyUs = messageUs, sizeBytes = this.#options.sizeBytes, alphabet } = series;
-    const size = Math.max(limits.sizeBytes.min, Math.min(limits.sizeBytes.max, sizeBytes));
-    const isLarger = size > Math.max(this.#options.sizeBytes, limits.sizeBytes.min);
+    const { count = 1, everyUs = messageUs, sizeBytes: wanted = this.#options.sizeBytes, alphabet } = series;
+    const sizeBytes = Math.max(limits.sizeBytes.min, Math.min(limits.sizeBytes.max, wanted));
+    const isLarger = sizeBytes > Math.max(this.#options.sizeBytes, limits.sizeBytes.min);
     if (isLarger || alphabet !== undefined) this.specialMessages += count * senders.length;
-    const repetition = count > 1 && { count, every: Math.ceil(everyUs) };
-    for (const { client, room } of senders)
-      this.operations.push({
-        at: this.nowUs,
-        client,
-        broadcast: room,
-        size,
-        ...(alphabet && { alphabet }),
-        ...repetition,
-      });
+    const broadcasts = { kind: 'broadcast', count, everyUs: Math.ceil(everyUs), sizeBytes, alphabet } as const;
+    for (const sender of senders) this.operations.push({ atUs: this.nowUs, ...sender, ...broadcasts });
   }
 
   /** Begins a series of messages that lasts for `spanUs`. */
@@ -140,41 +162,72 @@ export class Script {
     this.nowUs += Math.ceil((count - 1) * Math.max(everyUs, messageUs) + settleUs);
   }
 
+  /** The client sends no message in this script. A service need not answer one from outside the room. */
+  silence(client: string): void {
+    this.#silentClients.add(client);
+    this.operations = this.operations.filter((each) => each.kind !== 'broadcast' || each.client !== client);
+  }
+
   request(request: Request): void {
-    this.operations.push({ at: this.nowUs, ...request });
+    this.operations.push({ atUs: this.nowUs, ...request });
   }
 
   /** Begins a fault. */
   fault(fault: Fault): void {
-    this.faults.push({ at: this.nowUs, ...this.#withinLimits(fault) });
+    const timing = { atUs: this.nowUs, trigger: this.#trigger, isOptional: this.#isOptional };
+    this.faults.push({ fault: this.#withinLimits(fault), ...timing });
   }
 
-  /** Begins a fault, and waits for its end. */
-  outage(fault: Fault): void {
-    this.fault(fault);
-    this.wait(lengthOf(fault));
+  /** The faults of `write` wait for the trigger, at most for `windowUs`. */
+  after(trigger: Trigger, windowUs: number, write: () => void): void {
+    this.#trigger = { ...trigger, windowUs: Math.ceil(windowUs), isInStartup: false };
+    write();
+    this.#trigger = undefined;
   }
 
-  /** Begins a fault at the `nth` such event within `windowUs` from now. */
-  faultAfter(
-    { event, nth }: { readonly event: EventData; readonly nth: number },
-    windowUs: number,
-    fault: Fault,
-  ): void {
-    const until = this.nowUs + Math.ceil(windowUs);
-    this.faults.push({ after: event, nth, from: this.nowUs, until, ...this.#withinLimits(fault) });
+  /** The faults of `write` wait for an event of the first boot. */
+  inStartup(trigger: Trigger, write: () => void): void {
+    this.placeInRun = 'alone';
+    this.#trigger = { ...trigger, windowUs: 0, isInStartup: true };
+    write();
+    this.#trigger = undefined;
+  }
+
+  /** The faults of `write` are no part of the situation's effect. */
+  optional(write: () => void): void {
+    const wasOptional = this.#isOptional;
+    this.#isOptional = true;
+    write();
+    this.#isOptional = wasOptional;
+  }
+
+  /** No other situation follows in the run. */
+  endRun(): void {
+    if (this.placeInRun === 'any') this.placeInRun = 'last';
+  }
+
+  /** Entries that `write` begins at another time. The time of the script stays. */
+  at(atUs: number, write: () => void): void {
+    const { nowUs } = this;
+    this.nowUs = Math.ceil(atUs);
+    write();
+    this.nowUs = nowUs;
   }
 
   #withinLimits(fault: Fault): Fault {
     const { absenceUs, clockStepUs } = this.#options.limits;
-    const allowed = (us: number) => Math.max(minFaultUs, Math.min(Math.ceil(us), absenceUs));
-    if ('by' in fault) return { ...fault, by: Math.min(fault.by, clockStepUs) };
-    if ('for' in fault) return { ...fault, for: allowed(fault.for) };
-    return fault.restart === 'never' ? fault : { ...fault, restart: allowed(fault.restart) };
+    if (fault.verb === 'clock-step')
+      return { ...fault, byUs: Math.sign(fault.byUs) * Math.min(Math.abs(fault.byUs), clockStepUs) };
+    if (!('forUs' in fault) || fault.forUs === Number.POSITIVE_INFINITY) return fault;
+    return { ...fault, forUs: Math.max(minFaultUs, Math.min(Math.ceil(fault.forUs), absenceUs)) };
   }
 }
 
-export function lengthOf(fault: Fault): number {
-  if ('for' in fault) return fault.for;
-  return 'restart' in fault && fault.restart !== 'never' ? fault.restart : 0;
+function endOfOperation(operation: TimedOperation): number {
+  return operation.atUs + (operation.kind === 'broadcast' ? (operation.count - 1) * operation.everyUs : 0);
+}
+
+function endOfFault({ atUs, trigger, fault }: TimedFault): number {
+  const lengthUs = 'forUs' in fault && Number.isFinite(fault.forUs) ? fault.forUs : 0;
+  return atUs + (trigger?.windowUs ?? 0) + lengthUs;
 }

@@ -185,7 +185,7 @@ export const runAndExploreOptions = {
     situation: {
       value: 'name',
       isList: true,
-      help: 'only this situation of the plan, or all that begin with NAME/; explore adds the first run (repeatable; see tutti plan)',
+      help: 'only this situation, all that begin with NAME/, or core, steps, pairs or random; explore adds the first run (repeatable)',
     },
   }),
   ...scenarioOptions,

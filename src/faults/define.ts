@@ -41,6 +41,8 @@ export interface FaultDescription {
 export interface Injection {
   readonly context: FaultContext;
   readonly draw: FaultDecisions;
+  /** The connection of the packet that has triggered the fault. */
+  readonly connection?: string | undefined;
 }
 
 export type PlannedNode = Pick<FaultTarget['spec'], 'stop'> & { readonly name: string };

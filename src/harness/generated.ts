@@ -1,4 +1,5 @@
 /** Joins `chaos` with a prepared scenario: its plan, its profile, and the scenarios that it generates. */
+
 import { defined } from '../base/assert.ts';
 import { getOrCreate } from '../base/maps.ts';
 import {
@@ -8,10 +9,14 @@ import {
   measureProfile,
   type Plan,
   type Profile,
+  randomStage,
+  stages,
   type TracedRun,
+  withTriedRooms,
 } from '../chaos/index.ts';
 import { execute } from '../run/execution.ts';
 import { knownNamesOf, type RunOptions, traceOf } from '../run/index.ts';
+import { runWithDetails } from '../run/run.ts';
 import { errorAt, InputError, type ScenarioError } from '../scenario/errors.ts';
 import { type ParsedScenario, parseScenario } from '../scenario/index.ts';
 import { sourceOfData } from '../scenario/source.ts';
@@ -65,7 +70,7 @@ export function withGenerated<Prepared extends Source>(prepared: Prepared, { dat
 const profiles = new WeakMap<object, Profile>();
 
 /**
- * Makes the plan's first run, unless this thread has made it before. A search gets the profile from its own first run.
+ * Makes the plan's first job, unless this thread has made it before. A search gets the profile from its own first job.
  *
  * @throws SetupError if the scenario does not fit its system.
  */
@@ -76,14 +81,25 @@ export function profileOf(
   const known = profiles.get(prepared.data);
   if (known !== undefined) return known;
   const chaos = chaosOf(prepared);
+  const optionsOf = (plan: Plan, group: readonly string[] = []) => {
+    const { scenario, system, mutant } = withGenerated(prepared, plan.scenarioOf(group));
+    return {
+      scenario,
+      system,
+      mutant,
+      schedule: scheduleOfSeed(scenario.seed),
+      onProgress: whileProfiling(onProgress),
+    };
+  };
   const measure = (plan: Plan) => {
-    const { scenario, system, mutant } = withGenerated(prepared, plan.scenarioOf(plan.groups[0] ?? []));
-    const schedule = scheduleOfSeed(scenario.seed);
-    const options = { scenario, system, mutant, schedule, onProgress: whileProfiling(onProgress) };
+    const options = optionsOf(plan, plan.profilingGroups[0]);
     return completeProfile(tracedRun({ ...options, onNotice }), options);
   };
-  const first = measure(chaos.firstPlan());
-  const profile = chaos.hasGuessedWrong(first) ? measure(chaos.firstPlan(first)) : first;
+  const guessed = measure(chaos.firstPlan());
+  const measured = chaos.hasGuessedWrong(guessed) ? measure(chaos.firstPlan(guessed)) : guessed;
+  const ofFirstJob = chaos.plan(measured, []);
+  const [, rooms] = ofFirstJob.profilingGroups;
+  const profile = withTriedRooms(measured, rooms && runWithDetails(optionsOf(ofFirstJob, rooms), {}).result);
   profiles.set(prepared.data, profile);
   return profile;
 }
@@ -120,16 +136,19 @@ export function planOf(prepared: Source): Plan {
 
 /** In the order of the plan. @throws InputError if a name means no situation. */
 export function situationsMeant(given: readonly string[], plan: Plan): readonly string[] {
+  if (given.includes(randomStage))
+    throw InputError.of('--situation', 'random runs have no names', 'use tutti explore, or tutti run --seed 7');
   const error = unknownSituationError(given, plan);
   if (error !== undefined) throw new InputError([error]);
-  return plan.entries.map(({ name }) => name).filter((name) => given.some((word) => isMeant(name, word)));
+  return plan.entries.filter((entry) => given.some((word) => isMeant(entry, word))).map(({ name }) => name);
 }
 
 /** For the first name that means no situation of the plan. */
 export function unknownSituationError(given: readonly string[], { entries }: Plan): ScenarioError | undefined {
-  const unknown = given.find((word) => !entries.some(({ name }) => isMeant(name, word)));
+  const unknown = given.find((word) => word !== randomStage && !entries.some((entry) => isMeant(entry, word)));
   if (unknown === undefined) return undefined;
-  const known = entries.flatMap(({ name, kind }) => [name, kind]);
+  const kindOf = (name: string) => name.replace(/\/[^+]*/g, '');
+  const known = [...new Set(entries.flatMap(({ name }) => [name, kindOf(name)])), ...stages, randomStage];
   const message = `the plan has no situation "${unknown}"${didYouMean(unknown, known)}`;
   return errorAt({ file: '--situation', line: 0, column: 0 }, message, 'tutti plan lists the names');
 }

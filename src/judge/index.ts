@@ -27,6 +27,7 @@ export {
   judgeSearch,
   noResult,
   outOfTime,
+  questionsOfCore,
   questionsOfPlan,
 } from './search.ts';
 export { type Effect, judgeSituation, notRun, notStarted, type SituationFacts, withEffect } from './situation.ts';

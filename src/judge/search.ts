@@ -26,6 +26,19 @@ export function questionsOfPlan(
   return [];
 }
 
+/** The question that a whole search leaves open until each situation of its core has run. */
+export function questionsOfCore({
+  ran,
+  total,
+}: {
+  readonly ran: number;
+  readonly total: number;
+}): readonly OpenQuestion[] {
+  if (ran >= total) return [];
+  const reason = `only ${ran} of the ${total} situations of the core have run`;
+  return [{ kind: 'no-core', reason, remedy: 'raise --for or --seeds, or choose a part with --situation' }];
+}
+
 export interface SearchFacts {
   /** Of each scenario or regression with a result. */
   readonly batches: readonly Judgement[];

@@ -7,12 +7,15 @@ export interface Effect {
   readonly faults: readonly string[];
   /** How many of its messages have a special size or alphabet. */
   readonly specialMessages: number;
+  /** Its faults come in the first boot. Other faults count only once there is something to lose. */
+  readonly isInStartup: boolean;
 }
 
 /** What has happened in a situation. */
 export interface SituationFacts {
-  /** Without those that came before the first confirmation or delivery, when there was nothing to lose. */
   readonly faults: ReadonlyMap<string, number>;
+  /** Those of `faults` that came before the first confirmation or delivery. */
+  readonly earlyFaults: ReadonlyMap<string, number>;
   readonly refused: number;
   /** The run has ended in it, perhaps before its effect. */
   readonly isCutShort: boolean;
@@ -30,7 +33,9 @@ export function judgeSituation(run: Omit<Judgement, 'verdict'>, effect: Effect, 
 /** Empty if the situation has had its effect. */
 function missingEffect(effect: Effect, facts: SituationFacts): readonly OpenQuestion[] {
   const wantedOf = (name: string) => effect.faults.filter((other) => other === name).length;
-  if (effect.faults.some((name) => (facts.faults.get(name) ?? 0) < wantedOf(name))) return [missedFault];
+  const tooEarlyOf = (name: string) => (effect.isInStartup ? 0 : (facts.earlyFaults.get(name) ?? 0));
+  const struckOf = (name: string) => (facts.faults.get(name) ?? 0) - tooEarlyOf(name);
+  if (effect.faults.some((name) => struckOf(name) < wantedOf(name))) return [missedFault];
   const isAllRefused = effect.specialMessages > 0 && facts.refused >= effect.specialMessages;
   return isAllRefused ? [allRefused] : [];
 }

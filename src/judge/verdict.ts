@@ -37,6 +37,8 @@ export const questionKinds = [
   'limit',
   // A run has no result, or was not made.
   'no-result',
+  // A whole search has ended before its core.
+  'no-core',
   // Two executions of one run differ.
   'diverged',
   // The last four are gaps in coverage: the run shows nothing wrong, but has tested too little.

@@ -27,6 +27,7 @@ const crashLoopUs = 30_000_000;
 const maxNodesWithOutput = 4;
 
 export class ProgramDiagnosis implements Diagnosis {
+  readonly systemCallCount: () => number;
   /** The programs that can be a cause. A final reader starts too late for that, and may exit. */
   readonly #programs: readonly ProgramNode[];
   readonly #nodes: readonly ProgramNode[];
@@ -42,7 +43,8 @@ export class ProgramDiagnosis implements Diagnosis {
   readonly #startMs = cpuClock.read();
 
   /** `nodes` are in the order of their ids. */
-  constructor(nodes: readonly ProgramNode[], finalReaders: readonly NodeId[]) {
+  constructor(nodes: readonly ProgramNode[], finalReaders: readonly NodeId[], systemCallCount: () => number) {
+    this.systemCallCount = systemCallCount;
     this.#nodes = nodes;
     this.#programs = nodes.filter(({ id, runsOn }) => runsOn === undefined && !finalReaders.includes(id));
   }

@@ -169,7 +169,7 @@ function layoutOf(
     },
     readBack: programReadBack({ programs, nodes, finalReaders, hosts }),
     dependenciesOf: (server) => dependencies.of(server),
-    diagnosis: new ProgramDiagnosis(nodes, finalReaders),
+    diagnosis: new ProgramDiagnosis(nodes, finalReaders, () => shared.preemptionBudget.systemCallCount),
   };
 }
 

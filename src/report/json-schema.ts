@@ -8,6 +8,7 @@ import { excuseReasons } from '../checker/index.ts';
 import { findingKinds, guaranteeValues } from '../contract/index.ts';
 import { questionKinds } from '../judge/index.ts';
 import { faultClasses } from '../scenario/index.ts';
+import { stages } from '../search/plan-table.ts';
 
 const countSchema = z.int().nonnegative();
 const countsSchema = z.record(z.string(), countSchema);
@@ -105,18 +106,22 @@ const coverageSchema = z.strictObject({
 
 const planSchema = z.strictObject({
   scenario: z.string(),
-  situations: z.array(
-    z.strictObject({
-      name: z.string(),
-      kind: z.string().describe('its row in the table'),
-      program: z.string().nullable().describe('its column; null for the whole system'),
-      group: countSchema.describe('the situations of one group share a run'),
-      hasRun: z.boolean(),
-      ...judgementFields,
-      refused: countSchema.describe('how many of its messages were refused'),
-      failures: z.array(countSchema).describe('the numbers of its `failures`'),
-    }),
-  ),
+  situations: z
+    .array(
+      z.strictObject({
+        name: z.string(),
+        row: z.string().describe('its row in the table'),
+        program: z.string().nullable().describe('its column; null for the whole system'),
+        stage: z.enum(stages),
+        job: countSchema.describe('the situations of one job share a run'),
+        hasRun: z.boolean(),
+        ...judgementFields,
+        refused: countSchema.describe('how many of its messages were refused'),
+        failures: z.array(countSchema).describe('the numbers of its `failures`'),
+      }),
+    )
+    .describe('those that have run, and the others of the core or of --situation'),
+  sizes: z.record(z.string(), countSchema).describe('by stage, the number of situations in the whole plan'),
   randomRuns: countSchema,
 });
 

@@ -5,7 +5,7 @@ import type { Counterexample } from '../failures/failure.ts';
 import { type Judgement, judgementOf } from '../judge/index.ts';
 import type { Batch, RunResult, SelfCheck } from '../run/index.ts';
 import type { FoundFailure } from '../search/entries.ts';
-import { entriesOf } from '../search/plan-table.ts';
+import { entriesOf, stages } from '../search/plan-table.ts';
 import type { RunWithoutResult } from '../search/results.ts';
 import type { ExplorationSummary } from '../search/summary.ts';
 import { pathInFolder } from './command.ts';
@@ -161,10 +161,11 @@ export function explorationReport(exploration: ExplorationSummary, context: Repo
     plans: exploration.tables.map((table) => ({
       scenario: table.testCase.name,
       situations: table.situations.map((situation) => {
-        const { name, kind, program, group, hasRun, refused } = situation;
+        const { name, row, program, stage, job, hasRun, refused } = situation;
         const failures = entriesOf(table, situation).map(({ number }) => number);
-        return { name, kind, program, group, hasRun, ...judgementOf(situation), refused, failures };
+        return { name, row, program, stage, job, hasRun, ...judgementOf(situation), refused, failures };
       }),
+      sizes: Object.fromEntries(stages.map((stage) => [stage, table.totals?.[stage].count ?? 0])),
       randomRuns: table.randomRuns.length,
     })),
     coverage: {

@@ -104,12 +104,13 @@ export class ExplorationProgress {
 
   /** Undefined unless a plan is under way. The bar and the time left go by the estimated costs of the situations. */
   #planParts(elapsedMs: number): string[] | undefined {
-    const situations = [...this.#plans.values()].flatMap(({ entries, outcomes }) =>
-      entries.map(({ name, cost }) => ({ cost, isDone: outcomes.some((outcome) => outcome.name === name) })),
-    );
+    const situations = [...this.#plans.values()].flatMap(({ entries, outcomes }) => {
+      const decided = new Set(outcomes.map(({ name }) => name));
+      return entries.map(({ name, costUs }) => ({ costUs, isDone: decided.has(name) }));
+    });
     const done = situations.filter(({ isDone }) => isDone);
     if (done.length === situations.length) return undefined;
-    const costOf = (list: typeof situations) => list.reduce((sum, { cost }) => sum + cost, 0);
+    const costOf = (list: typeof situations) => list.reduce((sum, { costUs }) => sum + costUs, 0);
     const share = costOf(done) / costOf(situations);
     const filled = Math.floor(share * barWidth);
     const leftMs = Math.min(elapsedMs / share - elapsedMs, (this.#forMs ?? Number.POSITIVE_INFINITY) - elapsedMs);

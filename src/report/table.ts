@@ -9,7 +9,7 @@ import { itemAt } from '../base/lists.ts';
 import { getOrCreate } from '../base/maps.ts';
 import { type Judgement, merge, type Verdict, withoutCoverageGaps } from '../judge/index.ts';
 import type { RunResult } from '../run/index.ts';
-import { entriesOf, type PlanTable, type TriedSituation } from '../search/plan-table.ts';
+import { entriesOf, type PlanTable, roomsRow, type Stage, stages, type TriedSituation } from '../search/plan-table.ts';
 import { triedLines } from './bounds.ts';
 import { type CommandCall, commandLine, pathInFolder } from './command.ts';
 import { entryLabel, entryLines, knownLabel } from './entries.ts';
@@ -33,7 +33,7 @@ export interface ResultTable {
 }
 
 interface TableRow {
-  /** A kind of situation, or `random runs`. */
+  /** A traffic, a condition or an event, or `pairs`, or `random runs`. */
   readonly name: string;
   readonly cells: readonly TableCell[];
 }
@@ -41,6 +41,8 @@ interface TableRow {
 interface TableCell {
   /** Empty if no such situation applies. */
   readonly text: string;
+  /** The number of runs behind a tick. 0 for any other text. */
+  readonly runs: number;
   /** `warn`: unknown, or only waived findings. `faint`: not all has run. */
   readonly mark: 'good' | 'warn' | 'bad' | 'faint';
   /** The path of the failure file of each number in `text`. */
@@ -55,6 +57,8 @@ interface Advice {
 }
 
 const wholeSystem = 'all';
+const randomRow = 'random runs';
+const ownLines = ['pairs', randomRow];
 const maxAdvice = 5;
 const maxReasons = 4;
 
@@ -62,8 +66,8 @@ const maxReasons = 4;
 export function resultTable(table: PlanTable, out: string): ResultTable {
   const { testCase, runs, situations } = table;
   const programs = [null, ...new Set(situations.flatMap(({ program }) => program ?? []))];
-  const rows = table.kinds.flatMap((kind) => {
-    const own = situations.filter((situation) => situation.kind === kind);
+  const rows = table.rows.flatMap((row) => {
+    const own = situations.filter((situation) => situation.row === row);
     const cells = programs.map((program) =>
       cellOf(
         own.filter((situation) => situation.program === program),
@@ -71,10 +75,10 @@ export function resultTable(table: PlanTable, out: string): ResultTable {
         out,
       ),
     );
-    return own.every(({ hasRun }) => !hasRun) ? [] : { name: kindInWords(kind), cells };
+    return own.every(({ hasRun }) => !hasRun) ? [] : { name: kindInWords(row), cells };
   });
   const random = {
-    name: 'random runs',
+    name: randomRow,
     cells: programs.map((program) => (program === null ? randomCellOf(table, out) : cellOf([], table, out))),
   };
   return {
@@ -99,27 +103,30 @@ function withVerdict(situations: readonly TriedSituation[], verdict: Verdict): r
   return situations.filter((situation) => situation.hasRun && situation.verdict === verdict);
 }
 
-/** `✓`, `3/4` held, the numbers of findings, or `unknown`. */
+function tickOf(runs: number): TableCell {
+  return { text: `✓ ${formatCount(runs)}`, runs, mark: 'good', files: [] };
+}
+
+function otherCellOf(text: string, mark: TableCell['mark'], files: readonly string[] = []): TableCell {
+  return { text, runs: 0, mark, files };
+}
+
+/** A tick with the number of situations that have held, the numbers of findings, or `unknown`. */
 function cellOf(situations: readonly TriedSituation[], table: PlanTable, out: string): TableCell {
   const { length } = situations;
   const ran = situations.filter(({ hasRun }) => hasRun);
-  if (ran.length === 0) return { text: length === 0 ? '' : 'not run', mark: 'faint', files: [] };
+  if (ran.length === 0) return otherCellOf(length === 0 ? '' : 'not run', 'faint');
   const held = withVerdict(ran, 'held').length;
   const cell = merge(...ran);
   const isInDoubt = held === 0 || cell.questions.some(({ kind }) => kind !== 'no-effect');
-  const remarkable = remarkableCellOf(cell, isInDoubt, table, out);
-  if (remarkable !== undefined) return remarkable;
-  if (held === length) return { text: length === 1 ? '✓' : `${held}/${length}`, mark: 'good', files: [] };
-  return { text: `${held}/${length}`, mark: ran.length === length ? 'warn' : 'faint', files: [] };
+  return remarkableCellOf(cell, isInDoubt, table, out) ?? tickOf(held);
 }
 
 function randomCellOf(table: PlanTable, out: string): TableCell {
   const { randomRuns } = table;
   const held = randomRuns.filter(({ verdict }) => verdict === 'held').length;
   const cell = merge(...randomRuns.map(withoutCoverageGaps));
-  const text = `${formatCount(held)}/${formatCount(randomRuns.length)}`;
-  const counted: TableCell = { text, mark: held > 0 ? 'good' : 'warn', files: [] };
-  return remarkableCellOf(cell, cell.verdict === 'unknown', table, out) ?? counted;
+  return remarkableCellOf(cell, cell.verdict === 'unknown' || held === 0, table, out) ?? tickOf(held);
 }
 
 /** Undefined for a cell without findings and doubts. New findings hide a doubt, and a doubt hides waived findings. */
@@ -128,23 +135,40 @@ function remarkableCellOf(cell: Judgement, isInDoubt: boolean, table: PlanTable,
     const entries = entriesOf(table, cell);
     const files = entries.map(({ file }) => pathInFolder(out, file.name));
     // The later findings of a mutant have no entries.
-    return { text: entries.map(({ number }) => entryLabel(number)).join(' ') || 'violated', mark: 'bad', files };
+    return otherCellOf(entries.map(({ number }) => entryLabel(number)).join(' ') || 'violated', 'bad', files);
   }
-  if (isInDoubt) return { text: 'unknown', mark: 'warn', files: [] };
+  if (isInDoubt) return otherCellOf('unknown', 'warn');
   const labels = cell.findings.map(({ waiver }) =>
     waiver?.by === 'known' ? knownLabel(waiver.entry + 1) : 'expected',
   );
-  return labels.length === 0 ? undefined : { text: [...new Set(labels)].sort().join(' '), mark: 'warn', files: [] };
+  return labels.length === 0 ? undefined : otherCellOf([...new Set(labels)].sort().join(' '), 'warn');
 }
 
-/** Such as `41 of 58 situations, 3 random runs`. A situation counts only if it is not `unknown`. */
-export function extentText({ situations, size, randomRuns }: PlanTable): string {
-  const decided = situations.filter(({ verdict }) => verdict !== 'unknown').length;
-  const ofPlan = size === undefined ? 'no plan' : `${decided} of ${pluralize(size, 'situation')}`;
-  return randomRuns.length === 0 ? ofPlan : `${ofPlan}, ${pluralize(randomRuns.length, 'random run')}`;
+/**
+ * Such as `core 58 of 58, steps 40 of 310, pairs 21 of 420, 3 random runs; the rest would take about 12m`. A situation
+ * without effect has run too. The line `plan` counts those.
+ */
+export function extentText(table: PlanTable): string {
+  const { situations, totals, randomRuns, isSelection } = table;
+  const ranOf = (stage: Stage) => situations.filter((each) => each.hasRun && each.stage === stage).length;
+  const ofPlan = totals ? stages.map((stage) => `${stage} ${ranOf(stage)} of ${totals[stage].count}`) : ['no plan'];
+  const parts = [...ofPlan, ...(randomRuns.length === 0 ? [] : [pluralize(randomRuns.length, 'random run')])];
+  const seconds = restSecondsOf(table);
+  const time = seconds < 90 ? `${seconds}s` : `${formatCount(Math.round(seconds / 60))} minutes`;
+  const rest = seconds === 0 ? '' : `; the rest would take about ${time}`;
+  return `${isSelection ? 'a selection: ' : ''}${parts.join(', ')}${rest}`;
 }
 
-function planLines({ situations, runs, randomRuns }: PlanTable): string[] {
+/** The processor time of the situations that have not run, at the speed of those that have. 0 after a finding. */
+function restSecondsOf({ situations, totals, runs }: PlanTable): number {
+  if (totals === undefined || runs.some(({ verdict }) => verdict === 'violated')) return 0;
+  const doneUs = situations.reduce((sum, { hasRun, costUs }) => sum + (hasRun ? costUs : 0), 0);
+  const leftUs = stages.reduce((sum, stage) => sum + totals[stage].costUs, 0) - doneUs;
+  const spentMs = runs.reduce((sum, { planned, wallMs }) => sum + (planned.length > 0 ? wallMs : 0), 0);
+  return Math.ceil((leftUs * spentMs) / Math.max(1, doneUs) / 1_000);
+}
+
+function planLines({ situations, runs }: PlanTable): string[] {
   const held = withVerdict(situations, 'held');
   const notRun = situations.filter(({ hasRun }) => !hasRun);
   const waived = held.filter(({ findings }) => findings.length > 0);
@@ -156,15 +180,7 @@ function planLines({ situations, runs, randomRuns }: PlanTable): string[] {
   ] as const;
   const states = counts.flatMap(([count, words]) => (count === 0 ? [] : `${count} ${words}`));
   const planRuns = runs.filter(({ planned }) => planned.length > 0);
-  const costOf = (list: readonly TriedSituation[]) => list.reduce((sum, { cost }) => sum + cost, 0);
-  const restCost = costOf(notRun);
-  const msPerCost = planRuns.reduce((sum, { wallMs }) => sum + wallMs, 0) / Math.max(1, costOf(situations) - restCost);
-  const rest = shortDuration(Number((Math.ceil((restCost * msPerCost) / 1_000) * 1_000_000).toPrecision(2)));
-  const canEstimate = restCost > 0 && held.length > 0;
-  return [
-    `${states.join(', ')}, in ${pluralize(planRuns.length, 'run')}${randomRuns.length === 0 ? '; no random runs' : ''}`,
-    ...(canEstimate ? [`the rest would take about ${rest} on one core`] : []),
-  ];
+  return [`${states.join(', ')}, in ${pluralize(planRuns.length, 'run')}`];
 }
 
 /** `hard-texts and 2 more` */
@@ -206,19 +222,23 @@ function slowestWithoutFaults(situations: readonly TriedSituation[]): string[] {
     : [`without faults, slowest delivery ${shortDuration(slowest.slowestDeliveryUs)} (${slowest.name})`];
 }
 
-function adviceOf({ testCase, runs, situations, size, randomRuns, weakerGuarantees }: PlanTable): Advice[] {
+function adviceOf({ testCase, runs, situations, totals, randomRuns, weakerGuarantees }: PlanTable): Advice[] {
   const withCommand = (text: string, command: CommandCall['command'], options: CommandCall['options']) => ({
     text,
     command: commandLine({ command, file: testCase.file, options: { ...options, set: testCase.sets } }),
   });
-  const [unknown] = withVerdict(situations, 'unknown');
+  const unknown = withVerdict(situations, 'unknown').find(({ stage }) => stage === 'core');
   const unknownRuns = randomRuns.filter(({ verdict }) => verdict === 'unknown');
   const claims = Object.entries(weakerGuarantees ?? {}).map(([key, value]) => `\`${key}: ${value}\``);
   const slowness = slownessLines(runs);
   const isGreen = runs.every(({ verdict }) => verdict !== 'violated');
-  const isComplete = situations.filter(({ hasRun }) => hasRun).length === size;
+  const hasCore = situations.filter(({ hasRun, stage }) => hasRun && stage === 'core').length === totals?.core.count;
+  const failsWithRooms = withVerdict(situations, 'violated').some(({ row }) => row === roomsRow);
   const advice = [
     claims.length > 0 && { text: `If these findings are by design, claim ${claims.join(' and ')} in \`guarantees\`.` },
+    failsWithRooms && {
+      text: 'If the service has only certain rooms, or ignores rooms, state them in `topology.rooms`.',
+    },
     unknown !== undefined && withCommand('To see an unknown situation:', 'run', { situation: unknown.name }),
     unknownRuns[0] !== undefined &&
       withCommand(`${pluralize(unknownRuns.length, 'random run is', 'random runs are')} unknown. See why:`, 'run', {
@@ -227,15 +247,11 @@ function adviceOf({ testCase, runs, situations, size, randomRuns, weakerGuarante
     slowness.length > 0 && { text: `Slow: ${slowness.join('; ')}.` },
     isPowerLossHarmless(runs) && { text: 'Not tested: recovery from lost writes (no power loss hit unsynced data).' },
     isGreen &&
-      isComplete &&
+      hasCore &&
       runs.some(({ protocol }) => protocol === 'programs') &&
       situations.every(({ hasCrowd }) => !hasCrowd) && {
         text: 'Not tested: a crowd. Add `users: 1000` to a client of `defineClient`.',
       },
-    isGreen &&
-      isComplete &&
-      randomRuns.length === 0 &&
-      withCommand('Random runs overlap these situations, and find rarer bugs:', 'explore', { for: '10m' }),
   ];
   return advice.filter((each) => each !== false);
 }
@@ -250,31 +266,45 @@ function isPowerLossHarmless(runs: readonly RunResult[]): boolean {
   return own.length > 0 && own.every(isHarmless);
 }
 
-/** A table with findings that is longer than this is folded. */
+/** A longer table is folded. */
 const maxUnfoldedRows = 20;
 const maxNamesLength = 60;
 
-/** One bug may strike most rows, so rows with equal cells share a line. */
+/**
+ * Rows whose cells differ only in their counts share those cells. Their names fill as many lines as they need, so that
+ * none is hidden.
+ */
 function folded(rows: readonly TableRow[]): readonly TableRow[] {
-  const hasFindings = rows.some(({ cells }) => cells.some(({ mark }) => mark === 'bad'));
-  if (!hasFindings || rows.length <= maxUnfoldedRows) return rows;
-  const byCells = new Map<string, { readonly names: string[]; readonly cells: readonly TableCell[] }>();
+  if (rows.length <= maxUnfoldedRows) return rows;
+  const byCells = new Map<string, TableRow[]>();
   for (const row of rows) {
-    const cells = row.cells.map((cell) => (cell.mark === 'good' ? { ...cell, text: '✓' } : cell));
-    const key = cells.map(({ text }) => text).join();
-    getOrCreate(byCells, key, () => ({ names: [] as string[], cells })).names.push(row.name);
+    const key = row.cells.map(({ text, runs }) => (runs > 0 ? '✓' : text)).join();
+    getOrCreate(byCells, ownLines.includes(row.name) ? row.name : key, () => []).push(row);
   }
-  return Array.from(byCells.values(), ({ names, cells }) => {
-    const fits = (index: number) => names.slice(0, index + 1).join(', ').length <= maxNamesLength;
-    const shown = names.filter((_, index) => index === 0 || fits(index));
-    const more = names.length - shown.length;
-    return { name: `${shown.join(', ')}${more === 0 ? '' : `, ${more} more`}`, cells };
+  return [...byCells.values()].flatMap((equal) => {
+    const cells = itemAt(equal, 0).cells.map((cell, column) => {
+      const runs = equal.reduce((sum, row) => sum + itemAt(row.cells, column).runs, 0);
+      return runs > 0 ? tickOf(runs) : cell;
+    });
+    const lines = wrapNames(equal.map(({ name }) => name));
+    return lines.map((name, line) => (line === 0 ? { name, cells } : { name: `  ${name}`, cells: [] }));
   });
+}
+
+function wrapNames(names: readonly string[]): readonly string[] {
+  const lines: string[] = [];
+  for (const name of names) {
+    const line = lines.pop();
+    if (line === undefined) lines.push(name);
+    else if (line.length + name.length < maxNamesLength) lines.push(`${line}, ${name}`);
+    else lines.push(`${line},`, name);
+  }
+  return lines;
 }
 
 /** Without the title, the entries, and a final line end. */
 export function tableText({ columns, rows, facts, advice }: ResultTable, colors: Colors): string {
-  const header = { name: '', cells: columns.map((text): TableCell => ({ text, mark: 'faint', files: [] })) };
+  const header = { name: '', cells: columns.map((text) => otherCellOf(text, 'faint')) };
   const grid = rows.length === 0 ? [] : [header, ...folded(rows)];
   const widths = columnWidths(grid.map(({ name, cells }) => [name, ...cells.map(({ text }) => text)]));
   const widthOf = (column: number) => defined(widths[column], 'the width of a column');

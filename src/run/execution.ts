@@ -416,5 +416,6 @@ function recoveryRulesOf(scenario: Scenario) {
     maxVirtualUs: scenario.limits.virtualUs,
     auditsCrash: scenario.audit.crash,
     probeText: probeTextOf(scenario),
+    senders: scenario.workload.senders,
   };
 }

@@ -230,7 +230,7 @@ export interface RunResult extends Judgement {
 
 export type RunIdentity = Pick<RunResult, 'seed'> & { readonly planned?: readonly string[] | undefined };
 
-/** The seed, or the situations of the plan: `7`, `crashes-in-traffic/db`, `long-silence and 7 more`. */
+/** The seed, or the situations of the plan: `7`, `crashes/db`, `long-silence and 7 more`. */
 export function labelOfRun({ seed, planned: [first, ...others] = [] }: RunIdentity): string {
   if (first === undefined) return seed;
   return others.length === 0 ? first : `${first} and ${others.length} more`;

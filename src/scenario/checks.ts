@@ -1,8 +1,10 @@
 /** Cross-checks the sections of a scenario: every client, room, shard and time that they refer to must exist. */
+
 import { itemAt } from '../base/lists.ts';
 import { kindOf } from '../faults/index.ts';
 import { joinShortened } from '../values/fields.ts';
 import { targetKeywords, targetRemedy } from '../values/targets.ts';
+import { startupSituation } from '../values/timing.ts';
 import { formatDuration } from '../values/units.ts';
 import { didYouMean, nearest } from '../values/wording.ts';
 import { clientNumber, unknownClient } from './clients.ts';
@@ -112,6 +114,8 @@ class SectionChecker {
     const { situations = [] } = this.#scenario;
     for (const [index, name] of situations.entries()) {
       if (situations.indexOf(name) < index) this.#addError(['situations', index], `"${name}" is listed twice`);
+      if (name === startupSituation)
+        this.#addError(['situations', index], `"${name}" means the first boot`, 'choose another name');
     }
     if (situations.length > 0 && this.#source.has(['chaos']))
       this.#addError(['situations'], '`chaos` chooses its own situations', 'remove one of the two keys');
@@ -132,7 +136,9 @@ class SectionChecker {
 
   checkFault(rule: FaultRule, path: Path): void {
     const { timing } = rule;
-    this.#checkSituation(rule.situation, path);
+    if (rule.situation !== startupSituation) this.#checkSituation(rule.situation, path);
+    else if (timing.kind !== 'after')
+      this.#addError([...path, 'in'], 'a fault in the startup must wait for an event', 'add after: { synced: db }');
     if (timing.kind === 'at') this.#checkTime(timing.atUs, [...path, 'at']);
     else if (timing.kind === 'every') this.#checkTime(timing.fromUs, [...path, 'from']);
     for (const [target, keyPath] of targetsOf(rule)) {

@@ -2,6 +2,7 @@
 
 export { faultClasses } from '../faults/index.ts';
 export { defaultGraceUs } from '../faults/kinds/program.ts';
+export { startupSituation } from '../values/timing.ts';
 export { formatDuration, formatFraction } from '../values/units.ts';
 export { nearest } from '../values/wording.ts';
 export { allowedClasses } from './chaos.ts';

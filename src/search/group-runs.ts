@@ -31,6 +31,8 @@ export type Outcome = Omit<SituationOutcome, keyof JobId>;
 
 export interface GroupContext {
   effectOf(name: string): Effect;
+  /** Whether a situation without effect is worth another run. */
+  isRetried(name: string): boolean;
   /** Undefined if the search has ended. */
   attempt(names: readonly string[]): Promise<Attempt | undefined>;
   /** A later outcome of a situation replaces an earlier one. */
@@ -74,7 +76,7 @@ function outcomesOf(names: readonly string[], { result, why }: Attempt, context:
   const begun = result.situations.map(({ name }) => name);
   // A run with a single situation may list none.
   const hasStarted = begun.length > 0 || (names.length === 1 && result.broadcasts > 0);
-  if (!hasStarted && isCutShort(result)) {
+  if (!hasStarted && isCutShort(result) && !context.effectOf(itemAt(names, 0)).isInStartup) {
     // A system that fails at its start would do so in each further run.
     return { outcomes: [withoutFigures(itemAt(names, 0), merge(result, { questions: [notStarted] }))], again: [] };
   }
@@ -87,7 +89,7 @@ function outcomesOf(names: readonly string[], { result, why }: Attempt, context:
   });
   // An earlier situation may have moved the leader, and so have taken the effect from a later one.
   const lacksEffect = ({ name, questions }: Outcome) =>
-    name !== decided[0] && questions.some(({ kind }) => kind === 'no-effect');
+    name !== decided[0] && context.isRetried(name) && questions.some(({ kind }) => kind === 'no-effect');
   const withoutEffect = outcomes.filter(lacksEffect).map(({ name }) => name);
   return { outcomes, again: names.filter((name) => !decided.includes(name) || withoutEffect.includes(name)) };
 }

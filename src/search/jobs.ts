@@ -1,21 +1,21 @@
 /**
- * The jobs of one scenario, in order: under `chaos` the groups of its plan, and then seeds. The budget decides only
+ * The jobs of one scenario, in order: under `chaos` those of its plan, and else seeds. The budget decides only
  * where the list ends.
  */
 import { defined } from '../base/assert.ts';
 import { itemAt } from '../base/lists.ts';
-import { type Chaos, isMeant, type Plan, type Profile } from '../chaos/index.ts';
+import { type Chaos, type Plan, type Profile, type Stage, withTriedRooms } from '../chaos/index.ts';
 import { chaosOf, unknownSituationError } from '../harness/generated.ts';
 import { asScenarioError, type PreparedScenario } from '../harness/prepare.ts';
 import { SetupError } from '../run/index.ts';
 import { decideGroup, type GroupContext } from './group-runs.ts';
 import type { PlannedRun, PlanResults, SituationOutcome } from './results.ts';
-import type { Job, JobRunner } from './seed-loop.ts';
+import type { Attempt, Job, JobRunner } from './seed-loop.ts';
 import type { RunRequest } from './workers/seed-tasks.ts';
 
 /**
- * A number of jobs for each scenario, or exactly these runs. `default`: the plan, and 100 seeds unless programs have a
- * plan. Undefined: no limit.
+ * A number of jobs for each scenario, or exactly these runs. `default`: the plan's own budget, or else 100 seeds.
+ * Undefined: no limit.
  */
 export type JobBudget = number | readonly PlannedRun[] | 'default' | undefined;
 
@@ -25,7 +25,7 @@ export interface JobOptions {
   readonly seeds: JobBudget;
   /** Default: 1 for seeds, and the scenario's own seed for the plan. */
   readonly firstSeed?: number | undefined;
-  /** Of the plan, only these situations, and those of its first run. */
+  /** Of the plan, only these situations or stages, and the situations of its first job. */
   readonly situations?: readonly string[] | undefined;
   readonly listener: PlanListener;
 }
@@ -44,7 +44,7 @@ export class Jobs {
   readonly #outcomes = new Map<string, SituationOutcome>();
   #plan: Plan | undefined;
   #profile: Profile | undefined;
-  #size: number | undefined;
+  #totals: PlanResults['totals'];
   /** The system has failed before its first situation, or its first run has no result. */
   #isHopeless = false;
   #onProfiled = () => {};
@@ -72,18 +72,20 @@ export class Jobs {
     const { seeds } = this.#options;
     if (this.#isHopeless) return 1;
     if (typeof seeds === 'object') return seeds.length;
-    if (seeds !== 'default') return seeds ?? Number.POSITIVE_INFINITY;
-    if (this.#chaos === undefined) return defaultSeeds;
-    const endsWithPlan = this.#prepared.scenario.programs !== undefined || this.#options.situations !== undefined;
-    return this.#groups.length + (endsWithPlan ? 0 : defaultSeeds) || 1;
+    if (seeds === 'default') return this.#chaos === undefined ? defaultSeeds : (this.#plan?.defaultJobCount ?? 1);
+    return Math.min(seeds ?? Number.POSITIVE_INFINITY, this.#plan?.jobCount ?? Number.POSITIVE_INFINITY);
   }
 
   /** Undefined without a plan. */
   results(): PlanResults | undefined {
     if (this.#plan === undefined) return undefined;
-    const { entries } = this.#plan;
+    const { entries, defaultJobCount } = this.#plan;
+    const defaultSize = entries.filter(({ job }) => job < defaultJobCount).length;
     const outcomes = entries.flatMap(({ name }) => this.#outcomes.get(name) ?? []);
-    return { testCase: this.testCase, entries, outcomes, size: this.#size };
+    const { testCase, count } = this;
+    const isSelection = this.#options.situations !== undefined;
+    const jobCount = Number.isFinite(count) ? count : undefined;
+    return { testCase, entries, outcomes, totals: this.#totals, isSelection, defaultSize, jobCount };
   }
 
   jobAt(jobIndex: number, limits: Pick<RunRequest, 'deadline' | 'finishesIfHealed'>): Job {
@@ -92,88 +94,107 @@ export class Jobs {
     if (typeof seeds === 'object')
       return { ...id, run: (runner) => runner.attempt({ ...itemAt(seeds, jobIndex), ...id }) };
     if (this.#chaos !== undefined && jobIndex === 0) return this.#firstJob(id, this.#chaos);
-    const group = this.#groups[jobIndex];
-    if (group !== undefined) {
+    const job = this.#plan?.jobAt(jobIndex) ?? { randomRun: jobIndex };
+    if ('names' in job) {
+      const seed = this.#seedOf(job.seedOffset);
       const run = async (runner: JobRunner) => {
-        const context = this.#contextOf(runner, id);
-        await decideGroup(group, await context.attempt(group), context);
+        const context = this.#contextOf(runner, { ...id, seed });
+        await decideGroup(job.names, await context.attempt(job.names), context);
       };
-      return { ...id, run, requestAlone: (name) => this.#requestOf([name], id) };
+      return { ...id, run, requestAlone: (name) => this.#requestOf([name], { ...id, seed }) };
     }
-    const seed = String(firstSeed + jobIndex - this.#groups.length);
+    const seed = String(firstSeed + job.randomRun);
     // A protocol's random run has a profiling run of its own, which belongs on a worker.
     const generated = this.#prepared.scenario.programs && this.#chaos?.randomRun(seed, this.#profile);
     return { ...id, run: (runner) => runner.attempt({ ...id, seed, generated }) };
   }
 
-  get #groups(): readonly (readonly string[])[] {
-    return this.#plan?.groups ?? [];
+  /** Each run of the plan has a seed of its own, so that no two begin with the same leader and timing by construction. */
+  #seedOf(offset: number): string {
+    const first = String(this.#options.firstSeed ?? this.#prepared.scenario.seed);
+    if (offset === 0) return first;
+    return String(offset + (/^[1-9]\d{0,11}$/.test(first) ? Number(first) : 0));
   }
 
   #firstJob(id: Omit<RunRequest, 'seed'>, chaos: Chaos): Job {
     this.#profiling = new Promise((resolve) => (this.#onProfiled = resolve));
+    const request = { ...id, seed: this.#seedOf(0) };
     const run = async (runner: JobRunner) => {
-      const attempt = await this.#measureProfile(runner, id, chaos).finally(() => {
+      const attempts = await this.#measureProfile(runner, id, chaos).finally(() => {
         this.#profiling = undefined;
         this.#onProfiled();
       });
-      const [group = []] = this.#groups;
-      const context = this.#contextOf(runner, id);
-      // The profile may rule out a situation of the first run, such as the crash of a job that has finished.
-      const isOfGroup = attempt === undefined || attempt.request.planned?.join() === group.join();
-      await decideGroup(group, isOfGroup ? attempt : await context.attempt(group), context);
+      for (const [index, attempt] of attempts.entries()) {
+        const context = this.#contextOf(runner, request);
+        const group = this.#plan?.profilingGroups[index] ?? [];
+        // The profile may rule out a situation of the first run, such as the crash of a job that has finished.
+        const isOfGroup = attempt.request.planned?.join() === group.join();
+        await decideGroup(group, isOfGroup ? attempt : await context.attempt(group), context);
+      }
     };
     // The first run may have had a situation that its profile rules out.
-    const requestAlone = (name: string) => (this.#groups[0]?.includes(name) ? this.#requestOf([name], id) : undefined);
+    const requestAlone = (name: string) =>
+      this.#plan?.profilingGroups.flat().includes(name) ? this.#requestOf([name], request) : undefined;
     return { ...id, measuresProfile: true, run, requestAlone };
   }
 
-  async #measureProfile(runner: JobRunner, id: Omit<RunRequest, 'seed'>, chaos: Chaos) {
+  /** Returns the run of each profiling group. The list ends early if the search does. */
+  async #measureProfile(runner: JobRunner, id: Omit<RunRequest, 'seed'>, chaos: Chaos): Promise<readonly Attempt[]> {
     this.#isHopeless = true;
+    const attemptGroup = (plan: Plan, index: number) => {
+      const planned = itemAt(plan.profilingGroups, index);
+      const { seed } = this.#prepared.scenario;
+      return runner.attempt({
+        ...id,
+        seed,
+        planned,
+        generated: plan.scenarioOf(planned),
+        measuresProfile: index === 0,
+      });
+    };
     try {
       this.#plan = chaos.firstPlan();
     } catch (error) {
       if (!(error instanceof SetupError)) throw error;
       runner.reject(asScenarioError(error, this.#prepared));
-      return undefined;
+      return [];
     }
-    const measure = (plan: Plan) => {
-      const [planned = []] = plan.groups;
-      const { seed } = this.#prepared.scenario;
-      return runner.attempt({ ...id, seed, planned, generated: plan.scenarioOf(planned), measuresProfile: true });
-    };
-    let attempt = await measure(this.#plan);
-    if (
-      attempt?.profile !== undefined &&
-      attempt.result?.situations.length !== 0 &&
-      chaos.hasGuessedWrong(attempt.profile)
-    ) {
-      this.#plan = chaos.firstPlan(attempt.profile);
-      attempt = await measure(this.#plan);
+    let first = await attemptGroup(this.#plan, 0);
+    const hasStarted = first?.result?.situations.length !== 0;
+    if (first?.profile !== undefined && hasStarted && chaos.hasGuessedWrong(first.profile)) {
+      this.#plan = chaos.firstPlan(first.profile);
+      first = await attemptGroup(this.#plan, 0);
     }
-    if (attempt?.profile === undefined) return attempt;
+    if (first?.profile === undefined) return first === undefined ? [] : [first];
+    const ofFirstJob = chaos.plan(first.profile, []);
+    const triesRooms = hasStarted && ofFirstJob.profilingGroups.length > 1;
+    const trial = triesRooms ? await attemptGroup(ofFirstJob, 1) : undefined;
+    this.#isHopeless = first.result?.situations.length === 0;
+    this.#adopt(withTriedRooms(first.profile, trial?.result), runner, chaos);
+    return trial === undefined ? [first] : [first, trial];
+  }
+
+  #adopt(profile: Profile, runner: JobRunner, chaos: Chaos): void {
     const { situations } = this.#options;
-    this.#profile = attempt.profile;
-    const whole = chaos.plan(attempt.profile);
-    this.#size = whole.entries.length;
-    this.#plan = situations
-      ? chaos.plan(attempt.profile, (name) => situations.some((given) => isMeant(name, given)))
-      : whole;
-    this.#isHopeless = attempt.result?.situations.length === 0;
+    const whole = chaos.plan(profile);
+    this.#profile = profile;
+    this.#plan = situations ? chaos.plan(profile, situations) : whole;
+    this.#totals = totalsOf(whole);
     const error = situations && unknownSituationError(situations, whole);
     if (error !== undefined && !this.#isHopeless) runner.reject(error);
     this.#report();
-    return attempt;
   }
 
-  #requestOf(planned: readonly string[], id: Omit<RunRequest, 'seed'>): RunRequest {
-    const seed = String(this.#options.firstSeed ?? this.#prepared.scenario.seed);
-    return { ...id, seed, planned, generated: defined(this.#plan, 'the plan').scenarioOf(planned) };
+  #requestOf(planned: readonly string[], request: RunRequest): RunRequest {
+    return { ...request, planned, generated: defined(this.#plan, 'the plan').scenarioOf(planned) };
   }
 
-  #contextOf(runner: JobRunner, id: Omit<RunRequest, 'seed'>): GroupContext {
+  #contextOf(runner: JobRunner, id: RunRequest): GroupContext {
+    const plan = defined(this.#plan, 'the plan');
     return {
-      effectOf: (name) => defined(this.#plan, 'the plan').effectOf(name),
+      effectOf: (name) => plan.effectOf(name),
+      // Many pairs cannot have an effect, because their condition stops the traffic that their event needs.
+      isRetried: (name) => plan.entries.some((entry) => entry.name === name && entry.stage !== 'pairs'),
       attempt: (planned) => runner.attempt(this.#requestOf(planned, id)),
       settle: (outcome) => {
         this.#outcomes.set(outcome.name, { ...outcome, testCase: id.testCase, jobIndex: id.jobIndex });
@@ -186,4 +207,12 @@ export class Jobs {
     const results = this.results();
     if (results !== undefined) this.#options.listener.onPlan?.(results);
   }
+}
+
+function totalsOf({ entries }: Plan): PlanResults['totals'] {
+  const totalOf = (stage: Stage) => {
+    const own = entries.filter((entry) => entry.stage === stage);
+    return { count: own.length, costUs: own.reduce((sum, { costUs }) => sum + costUs, 0) };
+  };
+  return { core: totalOf('core'), steps: totalOf('steps'), pairs: totalOf('pairs') };
 }

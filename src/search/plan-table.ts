@@ -1,5 +1,5 @@
 /** What a scenario under `chaos` has been through: each situation of its plan, and its random runs. */
-import { kindNames, type PlanEntry } from '../chaos/index.ts';
+import { type PlanEntry, rowNames } from '../chaos/index.ts';
 import type { Guarantees } from '../contract/index.ts';
 import { type Judgement, notRun } from '../judge/index.ts';
 import type { RunResult } from '../run/index.ts';
@@ -8,16 +8,19 @@ import { withoutFigures } from './group-runs.ts';
 import type { JobId, PlanResults, SituationOutcome, TestCase } from './results.ts';
 import { weakerGuarantees } from './weaker-guarantees.ts';
 
+export { roomsRow, type Stage, stages } from '../chaos/index.ts';
+
 export interface TriedSituation extends PlanEntry, Omit<SituationOutcome, keyof JobId> {
   readonly hasRun: boolean;
 }
 
-export interface PlanTable extends Pick<PlanResults, 'size'> {
+export interface PlanTable extends Pick<PlanResults, 'totals' | 'isSelection'> {
   readonly testCase: TestCase;
   /** All runs, of the plan and random. */
   readonly runs: readonly RunResult[];
-  /** The kinds of situations, in the order of the rows. */
-  readonly kinds: readonly string[];
+  /** In order. */
+  readonly rows: readonly string[];
+  /** Those that have run, and the others of the core or of a selection. */
   readonly situations: readonly TriedSituation[];
   readonly randomRuns: readonly RunResult[];
   /** The cells have the numbers of these entries. */
@@ -28,20 +31,23 @@ export interface PlanTable extends Pick<PlanResults, 'size'> {
 
 export function planTableOf(
   testCase: TestCase,
-  { entries, outcomes, size }: PlanResults,
+  { entries, outcomes, totals, isSelection }: PlanResults,
   runs: readonly RunResult[],
   { failures, known }: Pick<PlanTable, 'failures' | 'known'>,
 ): PlanTable {
-  const situations = entries.map((entry): TriedSituation => {
-    const outcome = outcomes.find(({ name }) => name === entry.name);
-    return { ...entry, ...(outcome ?? withoutFigures(entry.name, notRun)), hasRun: outcome !== undefined };
+  const byName = new Map(outcomes.map((outcome) => [outcome.name, outcome]));
+  const situations = entries.flatMap((entry): TriedSituation[] => {
+    const outcome = byName.get(entry.name);
+    if (outcome === undefined && entry.stage !== 'core' && !isSelection) return [];
+    return [{ ...entry, ...(outcome ?? withoutFigures(entry.name, notRun)), hasRun: outcome !== undefined }];
   });
   return {
     testCase,
     runs,
-    kinds: kindNames,
+    rows: rowNames,
     situations,
-    size,
+    totals,
+    isSelection,
     randomRuns: runs.filter(({ planned }) => planned.length === 0),
     failures: failures.filter((found) => found.testCase === testCase),
     known: known.filter((entry) => entry.testCase === testCase),

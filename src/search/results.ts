@@ -1,6 +1,6 @@
 /** The results of an exploration as data, from one machine or merged from several. `summary.ts` evaluates them. */
 
-import type { GeneratedScenario, PlanEntry } from '../chaos/index.ts';
+import type { GeneratedScenario, PlanEntry, Stage } from '../chaos/index.ts';
 import type { ExplainedFailure } from '../failures/failure.ts';
 import { inputHashOf } from '../failures/file-names.ts';
 import type { PreparedScenario } from '../harness/prepare.ts';
@@ -104,8 +104,14 @@ export interface PlanResults {
   readonly entries: readonly PlanEntry[];
   /** A situation without an outcome has not run. */
   readonly outcomes: readonly SituationOutcome[];
-  /** The number of situations in the whole plan, of which `entries` may be a choice. Undefined without a profile. */
-  readonly size: number | undefined;
+  /** Of the whole plan, of which `entries` may be a selection. Undefined without a profile. */
+  readonly totals: Readonly<Record<Stage, { readonly count: number; readonly costUs: number }>> | undefined;
+  /** The user has chosen situations or stages, so the search is judged on those. */
+  readonly isSelection: boolean;
+  /** The number of situations within the default budget. */
+  readonly defaultSize: number;
+  /** The number of jobs that the budget asks for. Undefined: no limit. */
+  readonly jobCount: number | undefined;
 }
 
 /** A failure with its report, which has a timeline. Shrinking replaces the failure, and at its end the report. */

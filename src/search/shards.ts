@@ -137,9 +137,10 @@ function onceEach<Item extends JobId>(byShard: readonly (readonly Item[])[]): It
 function joinPlans(all: readonly PlanResults[]): readonly PlanResults[] {
   return [...new Set(all.map(({ testCase }) => testCase))].map((testCase) => {
     const own = all.filter((plan) => plan.testCase === testCase);
-    const plan = own.find(({ size }) => size !== undefined) ?? itemAt(own, 0);
+    const plan = own.find(({ totals }) => totals !== undefined) ?? itemAt(own, 0);
     const outcomes = onceEach(own.map((each) => each.outcomes));
-    return { ...plan, outcomes: plan.entries.flatMap(({ name }) => outcomes.filter((each) => each.name === name)) };
+    const byName = new Map(outcomes.map((outcome) => [outcome.name, outcome]));
+    return { ...plan, outcomes: plan.entries.flatMap(({ name }) => byName.get(name) ?? []) };
   });
 }
 

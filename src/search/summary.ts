@@ -13,6 +13,7 @@ import {
   judgeSearch,
   noResult,
   type OpenQuestion,
+  questionsOfCore,
   questionsOfPlan,
   unwaivedSignatures,
   withQuestions,
@@ -29,7 +30,14 @@ import {
 } from './entries.ts';
 import { isFinding, keyOfFailure, numberOf } from './first-failures.ts';
 import { type PlanTable, planTableOf } from './plan-table.ts';
-import type { ExplorationResults, RecordedFailure, RunRecord, RunWithoutResult, TestCase } from './results.ts';
+import type {
+  ExplorationResults,
+  PlanResults,
+  RecordedFailure,
+  RunRecord,
+  RunWithoutResult,
+  TestCase,
+} from './results.ts';
 
 export interface ExplorationSummary extends Judgement {
   readonly results: ExplorationResults;
@@ -67,9 +75,12 @@ export function summarize(results: ExplorationResults, save: SaveFailure = (name
     );
     if (isAborted && batch.verdict === 'held') return [];
     const unfinished = results.runsWithoutResult.filter((run) => run.testCase === index).map(questionOfUnfinished);
-    const outcomes = results.plans.flatMap((plan) => (plan.testCase === index ? plan.outcomes : []));
+    const plan = results.plans.find((each) => each.testCase === index);
+    // A shard, and a search that has stopped early, say that they are a part.
+    const owesCore = plan?.isSelection === false && shard === undefined && ended === 'done';
+    const ofPlan = [...questionsOfPlan(plan?.outcomes ?? []), ...(owesCore ? questionsOfCore(coreCountsOf(plan)) : [])];
     const lacksRuns = batch.verdict === 'held' && (ended === 'interrupted' || ended === 'partial');
-    const questions = [...unfinished, ...questionsOfPlan(outcomes), ...(lacksRuns ? [incomplete] : [])];
+    const questions = [...unfinished, ...ofPlan, ...(lacksRuns ? [incomplete] : [])];
     return { testCase, batch: withQuestions(batch, questions) };
   });
   const saved = failuresOf(results, save);
@@ -90,6 +101,11 @@ export function summarize(results: ExplorationResults, save: SaveFailure = (name
   });
   assertEachFindingIsReported(results, judgement);
   return { ...judgement, results, batches, failures, known, allowedExits, coverage: coverageOf(results), tables };
+}
+
+function coreCountsOf({ entries, outcomes }: PlanResults) {
+  const core = new Set(entries.filter(({ stage }) => stage === 'core').map(({ name }) => name));
+  return { ran: outcomes.filter(({ name }) => core.has(name)).length, total: core.size };
 }
 
 /** Each finding of each run has a waiver, or else fails the search and has a failure file of its signature. */

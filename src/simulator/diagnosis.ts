@@ -47,6 +47,8 @@ export interface Diagnosis {
   judgeExits(isAllowed: ExitRule): JudgedExits;
   remarks(): Remarks;
   usage(): RealUsage | undefined;
+  /** Of all Linux programs so far. Unlike `usage`, it is equal in each execution of a run. */
+  systemCallCount(): number;
 }
 
 /** Whether a recent fault allows the program to exit at this time. */
@@ -100,5 +102,6 @@ export const noDiagnosis: Diagnosis = {
   takeNotices: () => [],
   judgeExits: () => ({ fatal: [], allowed: [] }),
   usage: () => undefined,
+  systemCallCount: () => 0,
   remarks: () => ({ warnings: [], crashes: [] }),
 };

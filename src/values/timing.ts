@@ -59,8 +59,13 @@ export const atLeastSchema = oneOf<AtLeast>([inEverySeed, inSomeSeeds], (value) 
 
 export const situationKey = text().optional().describe('One of the situations. Times then count from its start.');
 
+/** The value of `in` for a fault that waits for an event of the first boot. */
+export const startupSituation = 'startup';
+
 export const timingKeys = {
-  in: situationKey,
+  in: situationKey.describe(
+    'One of the situations, or startup with after. Times and events then count from its start.',
+  ),
   at: quantity(duration).optional().describe('Once, at this virtual time.'),
   every: quantityRange(duration)
     .refine((gap) => gap.min > 0, 'expected a gap of at least 1us')

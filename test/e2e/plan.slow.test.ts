@@ -9,25 +9,36 @@ import { temporaryFolder } from '../support/temporary-folder.ts';
 const files = { 'tutti.yaml': 'protocol: chat-server\nchaos: [power-loss]\n' };
 /** It loses the messages that a client misses. */
 const lossy = { 'tutti.yaml': 'protocol: newsfeed\nchaos: [disconnects]\n' };
-const situation = 'loses-power-in-traffic/chat1';
+const situation = 'loses-power/chat1';
 
 async function reportOf(folder: string, ...words: readonly string[]): Promise<Report> {
   return reportSchema.parse(JSON.parse((await tutti(folder, [...words, '--json'])).out));
 }
 
-it('tutti plan lists the situations that explore tries, and random runs follow them', async () => {
+it('tutti plan lists the situations that explore tries, and random runs alternate with those after the core', async () => {
   const folder = temporaryFolder(files);
-  const lines = (await tutti(folder, ['plan'])).out.trimEnd().split('\n');
-  const names = lines.slice(0, -2).map((line) => line.split(' ').at(-1));
-  const groups = Number(/^\d+ situations in (\d+) runs$/.exec(lines.at(-1)!)?.[1]);
-  const { exitCode, plans, runs } = await reportOf(folder, 'explore', '--seeds', `${groups + 2}`, '--workers', '0');
+  expect((await tutti(folder, ['plan'])).out).toMatch(
+    /loses-power +\d+ +the server confirms a message before its sync/,
+  );
+  const core = (await tutti(folder, ['plan', '--list', 'core'])).out.trimEnd().split('\n');
+  const { exitCode, plans, runs } = await reportOf(folder, 'explore', '--seeds', '20', '--workers', '0');
   expect(exitCode).toBe(0);
-  expect(plans?.[0]?.situations.map(({ name }) => name)).toEqual(names);
   const situations = plans?.[0]?.situations ?? [];
+  expect(situations.filter(({ stage }) => stage === 'core').map(({ name }) => name)).toEqual(core);
+  expect(situations.length).toBeGreaterThan(core.length);
   expect(situations.flatMap(({ findings }) => findings)).toEqual([]);
   expect(situations.flatMap(({ questions }) => questions).filter(({ kind }) => kind !== 'no-effect')).toEqual([]);
-  expect(plans?.[0]?.randomRuns).toBe(2);
-  expect((await reportOf(folder, 'run', '--seed', '2')).runs[0]?.digest).toBe(runs.at(-1)?.digest);
+  const second = runs.filter(({ planned }) => planned.length === 0)[1];
+  expect((await reportOf(folder, 'run', '--seed', '2')).runs[0]?.digest).toBe(second?.digest);
+});
+
+it('a search is unknown until its core has run, unless it is a selection', async () => {
+  const explore = (words: string) => tutti(temporaryFolder(files), `explore --workers 0 ${words}`.split(' '));
+  expect(await explore('--seeds 2')).toMatchObject({ code: 3, out: expect.stringContaining('of the core have run') });
+  expect(await explore('--seeds 3 --situation random')).toMatchObject({
+    code: 0,
+    out: expect.stringMatching(/a selection: .*, 2 random runs/),
+  });
 });
 
 it('a situation is the same run in explore, in run, and as a printed scenario', async () => {
@@ -74,9 +85,9 @@ it('one worker, two workers and three merged shards make the same runs, and deci
 
 it('the failure of a situation is shrunk, replays without a plan, and stays when `run` finds it again', async () => {
   const folder = temporaryFolder(lossy);
-  const { failures = [] } = await reportOf(folder, 'explore', '--situation', 'reconnects', '--workers', '0');
+  const { failures = [] } = await reportOf(folder, 'explore', '--situation', 'line-breaks', '--workers', '0');
   expect(failures).toMatchObject(
-    failures.map(() => ({ planned: ['reconnects/c2'], counterexample: { isMinimal: true } })),
+    failures.map(() => ({ planned: ['reconnects-when-idle/client'], counterexample: { isMinimal: true } })),
   );
   const file = failures[0]!.file!;
   expect(JSON.parse(readFileSync(join(folder, file), 'utf8')).scenario).not.toHaveProperty('chaos');
@@ -85,7 +96,7 @@ it('the failure of a situation is shrunk, replays without a plan, and stays when
   const saved = () =>
     readdirSync(join(folder, 'failures')).map((name) => readFileSync(join(folder, 'failures', name), 'utf8'));
   const before = saved();
-  expect(await tutti(folder, ['run', '--situation', 'reconnects'])).toMatchObject({ code: 1 });
+  expect(await tutti(folder, ['run', '--situation', 'reconnects-when-idle/client'])).toMatchObject({ code: 1 });
   expect(saved()).toEqual(expect.arrayContaining(before));
 });
 
@@ -123,10 +134,10 @@ it('the first run is made again if it has taken a consumer for a sender', async 
   };
   const guarantees = { to: 'one', delivery: 'at-least-once', persisted: false };
   const folder = temporaryFolder({ 'tutti.yaml': JSON.stringify({ programs, guarantees, chaos: ['disconnects'] }) });
-  const { exitCode, plans } = await reportOf(folder, 'explore', '--seeds', '1', '--workers', '0');
+  const { exitCode, plans } = await reportOf(folder, 'explore', '--situation', 'single-messages', '--workers', '0');
   expect(exitCode).toBe(0);
   expect(plans?.[0]?.situations).toContainEqual(
-    expect.objectContaining({ name: 'reconnects/worker1', verdict: 'held' }),
+    expect.objectContaining({ name: 'reconnects-when-idle/worker', verdict: 'held' }),
   );
 });
 

@@ -11,8 +11,8 @@ it('`npm start` shows the table of a plan, a lost message, its proven fix, and a
   const env = { PATH: process.env.PATH, HOME: process.env.HOME, TMPDIR: folder, NO_COLOR: '1' };
   const out = execFileSync('npm', ['start'], { cwd: folder, env, encoding: 'utf8' });
 
-  expect(out).toMatch(/all servers crash +✓/);
-  expect(out).toMatch(/loses power in traffic +#1/);
+  expect(out).toMatch(/crashes +✓/);
+  expect(out).toMatch(/loses power +#1/);
   expect(out).toMatch(/✗ lost .*\(persisted\)/);
   expect(readFileSync(/in a browser: (.*)/.exec(out)![1]!, 'utf8')).toContain('c2-s1');
   expect(out).toMatch(/✓ +held +no longer fails +chat.*\n.*[4-8] of 8 failed before, 0 of 8 now/);

@@ -31,10 +31,15 @@ export const clusterProfile: Profile = {
     ['db1', 'db3'],
   ],
   messageSteps: [
-    { program: 'client', event: { sent: 'data', from: clients, to: servers }, nth: 1 },
-    { program: 'db', event: { synced: servers }, nth: 1 },
+    { program: 'client', event: { sent: 'data', from: clients, to: servers }, nth: 1, isFirstOfHandler: true },
+    { program: 'db', event: { synced: servers }, nth: 1, isFirstOfHandler: true },
+    { program: 'db', event: { sent: 'data', from: servers, to: servers }, nth: 1, isFirstOfHandler: true },
   ],
-  reconnectSteps: [{ program: 'client', event: { sent: 'data', from: clients, to: servers }, nth: 1 }],
+  reconnectSteps: [
+    { program: 'client', event: { sent: 'data', from: clients, to: servers }, nth: 1, isFirstOfHandler: true },
+  ],
+  bootSteps: [{ program: 'db', event: { renamed: servers }, nth: 1, isFirstOfHandler: true }],
+  keepsRoomsApart: true,
   timersUs: [1_000_000],
   maxBytes: 66_000,
 };

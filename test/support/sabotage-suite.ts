@@ -83,6 +83,7 @@ export async function exploreSabotaged(
       server: { run: scriptOf('server'), restart: '1s', files: { '/data/': '' }, env: { BUGS: bugs.join(' ') } },
       ...clients,
     },
+    topology: { rooms: ['general'] },
     heal: { within: '30s' },
     chaos,
     known,

@@ -96,7 +96,7 @@ function tryCluster(data: ScenarioFragment, input: ChaosInput): Cluster | undefi
 }
 
 /** Whether the protocol accepts the cluster, and creates every node that the scenario names. */
-function hasNamedNodes({ scenario, system }: ChaosInput): boolean {
+export function hasNamedNodes({ scenario, system }: ChaosInput): boolean {
   try {
     const layout = buildNodeLayout(system, topologyOf(scenario, system));
     checkNodeNames(scenario, layout);

@@ -1,61 +1,113 @@
-/** The record that defines a kind of situation. Its entries in the plan, and its row in the table, follow from it. */
+/**
+ * The records of which situations are made. A situation is plain traffic, or an event or a condition at a moment, or a
+ * pair of an event and a condition. No record knows a product, a bug, or another record.
+ */
 import type { FaultClass } from '../../scenario/index.ts';
 import type { Parameters } from '../parameters.ts';
 import type { Script } from '../script.ts';
-import type { Subject, System } from './system.ts';
+import type { Subject } from './subjects.ts';
+import type { System } from './system.ts';
 
-interface Traits {
-  /** Read with spaces, it is the row of the table. */
+export interface PlanRecord {
   readonly name: string;
+  /** A mistake that the record exposes. The systems of `test/witnesses` have it under the record's name. */
+  readonly witness: string;
   /** The scenario's `chaos` must allow each of these. */
   readonly classes: readonly FaultClass[];
-  /** It comes at the end of the plan. */
+}
+
+/** All that a record needs to write its part of a script. */
+export interface Context {
+  readonly script: Script;
+  readonly parameters: Parameters;
+  readonly system: System;
+}
+
+/** One of the variants of a record. Its label follows the name: `gaps-around-a-timer/30s`. It may be empty. */
+export interface Variant {
+  readonly label: string;
+}
+
+export interface Traffic extends PlanRecord {
+  /** It is too dear for the core. */
   readonly isExtreme?: true;
-  /** It changes the system for good, so no other situation follows or overlaps it. */
-  readonly endsRun?: true;
-  /** It tries sizes that the service need not take. */
-  readonly triesSizes?: true;
-  /** All `users` take part, so it shares a run only with its like. Other situations have one client per copy. */
-  readonly hasCrowd?: true;
-  /** It needs these rooms, and so a run of its own. */
-  readonly rooms?: readonly string[];
+  /** Empty if the record does not apply. */
+  variants(system: System): readonly (Variant & { write(context: Context): void })[];
 }
 
-export interface Situation extends Omit<Subject, 'label'> {
-  readonly name: string;
-  readonly kind: Traits;
-  write(script: Script, parameters: Parameters): void;
+export function defineTraffic<Own extends Variant>({
+  variants,
+  write,
+  ...record
+}: Pick<Traffic, 'name' | 'witness' | 'isExtreme'> & {
+  variants(system: System): readonly Own[];
+  write(context: Context, variant: NoInfer<Own>): void;
+}): Traffic {
+  return {
+    ...record,
+    classes: [],
+    variants: (system) =>
+      variants(system).map((variant) => ({ label: variant.label, write: (context) => write(context, variant) })),
+  };
 }
 
-export interface SituationKind extends Traits {
-  situationsOf(system: System): readonly Situation[];
+/** A condition or an event. */
+export interface Cause extends PlanRecord {
+  /** A condition is wrong for a while. An event happens, and may be followed by a short outage. */
+  readonly role: 'condition' | 'event';
+  /** Its nodes handle nothing while it lasts. */
+  readonly stopsNodes?: true;
+  /** Traffic hides its effect, so the core has it when the system is idle. */
+  readonly needsIdleness?: true;
+  /** It consists of requests, which cannot wait for a step. */
+  readonly isRequest?: true;
+  /** It changes the system for good, so it happens once, and last. */
+  readonly isFinal?: true;
+  /** Empty if the record does not apply. */
+  subjects(system: System): readonly Subject[];
+  /** The usual length of the condition, or of the outage after the event. */
+  lengthUs(parameters: Parameters): number;
+  /** Begins it at the time of the script, and leaves that time as it is. */
+  begin(context: Context, subject: Subject, lengthUs: number): void;
+  /** Brings damage to light that memory or a healthy leader would hide. It follows the end of the script. */
+  expose?(context: Context, subject: Subject): void;
 }
 
-export function defineSituation<Own extends Subject>(
-  definition: Traits & {
-    /** Empty if the situation does not apply. */
-    subjects(system: System): readonly Own[];
-    script(script: Script, subject: NoInfer<Own>, parameters: Parameters, system: System): void;
-  },
-): SituationKind {
-  const { subjects, script: write, ...kind } = definition;
-  const situationsOf = (system: System) =>
-    subjects(system).map(
-      (subject): Situation => ({
-        name: subject.label === '' ? kind.name : `${kind.name}/${subject.label}`,
-        kind,
-        program: subject.program,
-        isRepeat: subject.isRepeat ?? false,
-        write: (script, parameters) => write(script, subject, parameters, system),
-      }),
-    );
-  return { ...kind, situationsOf };
+/** A condition or an event, with the nodes that it hits. */
+export interface Strike {
+  readonly cause: Cause;
+  readonly subject: Subject;
 }
 
-export function wholeSystemIf(applies: boolean): readonly Subject[] {
+/** When a strike comes, and the traffic around it. */
+export interface Moment extends PlanRecord {
+  /** Empty if the moment does not exist for this strike. */
+  variants(strike: Strike, system: System): readonly (Variant & { write(context: Context): void })[];
+}
+
+export function defineMoment<Own extends Variant>({
+  variants,
+  write,
+  ...record
+}: PlanRecord & {
+  variants(strike: Strike, system: System): readonly Own[];
+  write(context: Context, strike: Strike, variant: NoInfer<Own>): void;
+}): Moment {
+  return {
+    ...record,
+    variants: (strike, system) =>
+      variants(strike, system).map((variant) => ({
+        label: variant.label,
+        write: (context) => write(context, strike, variant),
+      })),
+  };
+}
+
+/** The variants of a record that has only one. */
+export function onceIf(applies: boolean): readonly Variant[] {
   return applies ? [{ label: '' }] : [];
 }
 
-export function wholeSystem(): readonly Subject[] {
-  return wholeSystemIf(true);
+export function once(): readonly Variant[] {
+  return onceIf(true);
 }

@@ -1,73 +1,82 @@
-/** The system as situations see it: who can send, and which nodes faults may hit. */
+/** The system as records see it: who sends, who only reads, and which nodes faults may hit. */
 import { clientName, clientNumber, type FaultClass, type Scenario } from '../../scenario/index.ts';
 import type { ProgramPlan } from '../../scenario/types.ts';
+import type { SystemUnderTest } from '../../simulator/index.ts';
 import type { Profile, ProfiledNode } from '../profile.ts';
-import type { Sender } from '../script.ts';
-
-/** One thing to which a kind of situation applies: a node, a link, a step, or the whole system. */
-export interface Subject {
-  /** Follows the name of the kind: `crashes-in-traffic/db2`. Empty for the whole system. */
-  readonly label: string;
-  /** Its column in the table. Undefined for the whole system. */
-  readonly program?: string | undefined;
-  /** A further copy of a program, or a further link between the same programs. */
-  readonly isRepeat?: boolean;
-}
-
-export interface NodeSubject extends Subject {
-  readonly program: string;
-  readonly node: ProfiledNode;
-  /** The name of the node. */
-  readonly name: string;
-}
-
-export interface ClientSubject extends NodeSubject {
-  readonly room: string;
-  /** The client itself, if it can send. */
-  readonly own: readonly Sender[];
-  /** Other senders in its room. */
-  readonly peers: readonly Sender[];
-}
+import type { Sender, World } from '../script.ts';
 
 /** The keys of the scenario that the user has written, and that situations must keep. */
 export interface Stated {
+  /** The rooms, their members, or operations in them. */
   readonly rooms: boolean;
+  readonly members: boolean;
   readonly size: boolean;
   readonly alphabet: boolean;
   /** With all `users`. */
   readonly clients: number;
 }
 
+/** What the tested code says about itself. */
+export interface Declared extends Pick<SystemUnderTest, 'commands' | 'faultBudget'> {
+  readonly sometimes: readonly string[];
+  /** The smallest values of a protocol's settings that work together. */
+  readonly smallSettings: NonNullable<World['settings']>;
+}
+
+interface SystemOptions {
+  readonly scenario: Scenario;
+  readonly profile: Profile;
+  readonly stated: Stated;
+  readonly declared: Declared;
+  /** The classes of faults that situations may use. */
+  readonly classes: readonly FaultClass[];
+}
+
 /** More senders make a situation dearer, and find no more. */
 const maxSendersPerProgram = 2;
-const maxCopies = 3;
 
 export class System {
   readonly scenario: Scenario;
   readonly profile: Profile;
   readonly stated: Stated;
-  /** The classes of faults that situations may use. */
-  readonly #classes: readonly FaultClass[];
+  readonly declared: Declared;
   /** A few senders in the first room that has any. */
   readonly senders: readonly Sender[];
   /** The first of `senders` from each program. */
   readonly oneSender: readonly Sender[];
+  /** One sender in a second room. Empty if there is none. */
+  readonly secondRoom: readonly Sender[];
+  readonly #classes: readonly FaultClass[];
 
-  constructor(scenario: Scenario, profile: Profile, stated: Stated, classes: readonly FaultClass[]) {
+  constructor({ scenario, profile, stated, declared, classes }: SystemOptions) {
     this.#classes = classes;
     this.scenario = scenario;
     this.profile = profile;
     this.stated = stated;
-    this.senders = this.rooms.map((room) => this.sendersIn(room)).find(({ length }) => length > 0) ?? [];
+    this.declared = declared;
+    const inRooms = this.rooms.map((room) => this.sendersIn(room)).filter(({ length }) => length > 0);
+    this.senders = inRooms[0] ?? [];
     this.oneSender = this.#firstOfEachProgram(this.senders, 1);
+    this.secondRoom = inRooms[1]?.slice(0, 1) ?? [];
   }
 
-  allows(faultClass: FaultClass): boolean {
-    return this.#classes.includes(faultClass);
+  allows(...classes: readonly FaultClass[]): boolean {
+    return classes.every((faultClass) => this.#classes.includes(faultClass));
   }
 
   get hasPrograms(): boolean {
     return this.scenario.programs !== undefined;
+  }
+
+  get isQueue(): boolean {
+    return this.scenario.guarantees.to === 'one';
+  }
+
+  /** Whether tutti may choose the rooms: the scenario names none, and each receiver subscribes to any room. A queue has one. */
+  get takesAnyRoom(): boolean {
+    const receivers = this.profile.nodes.filter(({ hasDelivered }) => hasDelivered);
+    const isFree = !this.stated.rooms && !this.isQueue;
+    return isFree && receivers.length > 0 && receivers.every(({ takesAnyRoom }) => takesAnyRoom);
   }
 
   /** The client programs that have more users than copies. */
@@ -83,53 +92,40 @@ export class System {
     return this.scenario.topology.rooms.map(({ name }) => name);
   }
 
-  /** If no client handles `broadcast`, all are senders, and the run reports the mistake. */
+  /** The senders of ordinary traffic. */
+  get talkers(): readonly Sender[] {
+    return [...this.senders, ...this.secondRoom];
+  }
+
+  /** One sender in each of two rooms. A client whose send fails reconnects, which may cure it, so the others only read. */
+  get fewTalkers(): readonly Sender[] {
+    return [...this.oneSender, ...this.secondRoom];
+  }
+
   sendersIn(room: string): readonly Sender[] {
+    return this.#firstOfEachProgram(this.allSendersIn(room), maxSendersPerProgram);
+  }
+
+  /** If no client handles `broadcast`, all are senders, and the run reports the mistake. */
+  allSendersIn(room: string): readonly Sender[] {
     const { senders } = this.scenario.workload;
-    const listed = typeof senders === 'string' ? undefined : senders.map((number) => this.#clientName(number));
+    const listed = typeof senders === 'string' ? undefined : senders.map((number) => this.clientName(number));
     const able = this.profile.nodes.filter(({ requests }) => requests.includes('broadcast')).map(({ name }) => name);
     const allowed = listed ?? (able.length > 0 ? able : undefined);
-    const members = this.#membersOf(room).filter((client) => allowed?.includes(client) ?? true);
-    return this.#firstOfEachProgram(
-      members.map((client) => ({ client, room })),
-      maxSendersPerProgram,
-    );
+    const members = this.membersOf(room).filter((client) => allowed?.includes(client) ?? true);
+    return members.map((client) => ({ client, room }));
   }
 
-  /** All servers that faults may hit. */
-  get serverNames(): readonly string[] {
-    return this.#targets.filter(({ isClient }) => !isClient).map(({ name }) => name);
+  /** The servers that faults may hit. Those that a message uses most come first. */
+  get servers(): readonly ProfiledNode[] {
+    return this.profile.nodes.filter(({ isClient, isReliable }) => !isClient && !isReliable);
   }
 
-  /** Includes reliable ones. */
-  get hasSeveralServers(): boolean {
-    return this.profile.nodes.filter(({ isClient }) => !isClient).length > 1;
-  }
-
-  /** The first copies of each server program. */
-  servers(): readonly NodeSubject[] {
-    return this.#subjectsOf(this.#targets.filter(({ isClient }) => !isClient));
-  }
-
-  /** The consumers of a work queue are part of the service. */
-  serversAndWorkers(): readonly NodeSubject[] {
-    const isQueue = this.scenario.guarantees.to === 'one';
-    return [...this.servers(), ...this.clients().filter(({ node }) => isQueue && node.hasDelivered)];
-  }
-
-  /** One member of a room from each client program. It is not the first sender, if there is a choice. */
-  clients(): readonly ClientSubject[] {
-    const clients = this.#targets.filter(({ isClient, name }) => isClient && this.#roomOf(name) !== undefined);
-    const isFirstSender = ({ name }: ProfiledNode) => Number(this.oneSender.some(({ client }) => client === name));
-    const firsts = this.#subjectsOf(clients.toSorted((one, other) => isFirstSender(one) - isFirstSender(other)));
-    return firsts.filter(({ isRepeat }) => !isRepeat).map((subject) => this.#withSenders(subject));
-  }
-
-  /** The clients that faults may hit, and that get messages. */
-  get receiverNames(): readonly string[] {
-    const receivers = this.#targets.filter(({ hasDelivered }) => hasDelivered).map(({ name }) => name);
-    const others = receivers.filter((name) => this.oneSender.every(({ client }) => client !== name));
-    return others.slice(0, maxCopies);
+  /** The clients that faults may hit, and that are in a room with a sender. */
+  get clients(): readonly ProfiledNode[] {
+    const rooms = this.rooms.filter((room) => this.sendersIn(room).length > 0);
+    const members = new Set(rooms.flatMap((room) => this.membersOf(room)));
+    return this.profile.nodes.filter(({ name, isClient, isReliable }) => isClient && !isReliable && members.has(name));
   }
 
   node(name: string): ProfiledNode | undefined {
@@ -140,39 +136,23 @@ export class System {
     return this.profile.nodes.filter((node) => node.program === program).map(({ name }) => name);
   }
 
-  get #targets(): readonly ProfiledNode[] {
-    return this.profile.nodes.filter(({ isReliable }) => !isReliable);
+  areLinked(one: string, other: string): boolean {
+    return one !== other && this.profile.links.some((link) => link.includes(one) && link.includes(other));
   }
 
-  #subjectsOf(nodes: readonly ProfiledNode[]): readonly NodeSubject[] {
-    return nodes.flatMap((node) => {
-      const { name, program } = node;
-      const copy = nodes.filter((other) => other.program === program).indexOf(node);
-      return copy < maxCopies ? { label: name, program, isRepeat: copy > 0, node, name } : [];
-    });
+  /** Whether the copies of a server program talk to each other. */
+  isReplicated(program: string): boolean {
+    const copies = this.copiesOf(program);
+    return copies.some((one) => copies.some((other) => this.areLinked(one, other)));
   }
 
-  #withSenders(subject: NodeSubject): ClientSubject {
-    const { name, node } = subject;
-    const room = this.#roomOf(name) ?? '';
-    const { senders } = this.scenario.workload;
-    const isListed = typeof senders === 'string' || senders.some((number) => this.#clientName(number) === name);
-    const own = isListed && node.requests.includes('broadcast') ? [{ client: name, room }] : [];
-    const others = this.sendersIn(room).filter(({ client }) => client !== name);
-    return { ...subject, room, own, peers: this.#firstOfEachProgram(others, 1) };
-  }
-
-  /** The first room of the client that has a sender. */
-  #roomOf(client: string): string | undefined {
-    return this.rooms.find((room) => this.#membersOf(room).includes(client) && this.sendersIn(room).length > 0);
-  }
-
-  #membersOf(room: string): readonly string[] {
+  /** Of the profiled clients. */
+  membersOf(room: string): readonly string[] {
     const { members = [] } = this.scenario.topology.rooms.find(({ name }) => name === room) ?? {};
-    return members.map((number) => this.#clientName(number)).filter((name) => this.node(name) !== undefined);
+    return members.map((number) => this.clientName(number)).filter((name) => this.node(name) !== undefined);
   }
 
-  #clientName(number: number): string {
+  clientName(number: number): string {
     return clientName(number, this.scenario.programs);
   }
 

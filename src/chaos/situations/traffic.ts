@@ -1,8 +1,8 @@
-/** Situations without faults. */
+/** Plain traffic: situations without faults. */
 import { formatDuration } from '../../scenario/index.ts';
+import { affordableTimers, longestAffordableTimerUs } from '../parameters.ts';
 import { smallBytes } from '../profile.ts';
-import type { Script } from '../script.ts';
-import { defineSituation, wholeSystem, wholeSystemIf } from './define.ts';
+import { type Context, defineTraffic, once, onceIf, type Traffic } from './define.ts';
 import type { System } from './system.ts';
 
 /**
@@ -11,14 +11,14 @@ import type { System } from './system.ts';
  */
 export const idleGapUs = 2_137_000;
 
-export const singleMessages = defineSituation({
+export const singleMessages = defineTraffic({
   name: 'single-messages',
-  classes: [],
-  subjects: wholeSystem,
-  script(script, _, { settleUs }, { senders }) {
+  witness: 'a message waits in a buffer until the next one comes',
+  variants: once,
+  write({ script, parameters, system: { senders } }) {
     for (const sender of senders) script.talk([sender]);
     script.talk(senders.slice(0, 1));
-    script.wait(settleUs + idleGapUs);
+    script.wait(parameters.settleUs + idleGapUs);
     script.talk(senders.slice(0, 1));
   },
 });
@@ -27,12 +27,11 @@ export const singleMessages = defineSituation({
 const largeSizes = [300, 1_100, 4_200, 8_300, 17_000, 66_000];
 const hugeSizes = [110_000, 270_000, 1_100_000, 4_300_000];
 
-export const largeMessages = defineSituation({
+export const largeMessages = defineTraffic({
   name: 'large-messages',
-  classes: [],
-  triesSizes: true,
-  subjects: (system) => wholeSystemIf(maxBytesOf(system) > smallBytes),
-  script: (script, _, __, system) => sendSizes(script, largeSizes, system),
+  witness: 'the server cuts a message at 4 KiB',
+  variants: (system) => onceIf(maxBytesOf(system) > smallBytes),
+  write: (context) => sendSizes(context, largeSizes),
 });
 
 function maxBytesOf({ stated, scenario }: System): number {
@@ -40,33 +39,49 @@ function maxBytesOf({ stated, scenario }: System): number {
 }
 
 /** The script lowers a size to the stated one, so the series ends there. */
-function sendSizes(script: Script, sizes: readonly number[], system: System): void {
+function sendSizes({ script, system }: Context, sizes: readonly number[]): void {
+  script.triesSizes = true;
   for (const sizeBytes of sizes) {
     script.talk(system.oneSender, { sizeBytes });
     if (sizeBytes >= maxBytesOf(system)) return;
   }
 }
 
-const similarRooms = ['team-1', 'team-12', 'team-1-2'];
+const similarNames = ['team-1', 'team-12', 'team-1-2'];
 
-/** More timers than these mostly belong to libraries that the messages never meet. */
-const maxTimers = 4;
+export const similarRooms = defineTraffic({
+  name: 'rooms-with-similar-names',
+  witness: 'the server matches a room by its prefix',
+  variants: ({ takesAnyRoom }) => onceIf(takesAnyRoom),
+  write({ script, parameters: { count }, system: { oneSender } }) {
+    script.world = { rooms: similarNames };
+    script.talk(
+      similarNames.flatMap((room) => oneSender.map(({ client }) => ({ client, room }))),
+      { count },
+    );
+  },
+});
 
-export const trafficSituations = [
+export const traffic: readonly Traffic[] = [
   singleMessages,
+  largeMessages,
+  similarRooms,
 
-  defineSituation({
+  defineTraffic({
     name: 'all-send-at-once',
-    classes: [],
-    subjects: wholeSystem,
-    script: (script, _, { count }, { senders }) => script.talk(senders, { count: 3 * count, everyUs: 0 }),
+    witness: 'a batch of concurrent messages goes to the room of the first',
+    variants: once,
+    write({ script, parameters, system }) {
+      const senders = system.rooms.slice(0, 5).flatMap((room) => system.sendersIn(room));
+      script.talk(senders, { count: Math.ceil((8 * parameters.count) / Math.max(1, senders.length)), everyUs: 0 });
+    },
   }),
 
-  defineSituation({
+  defineTraffic({
     name: 'hard-texts',
-    classes: [],
-    subjects: ({ stated }) => wholeSystemIf(!stated.alphabet),
-    script(script, _, { count, largeBytes }, { oneSender }) {
+    witness: 'a character that is split between two reads is garbled',
+    variants: ({ stated }) => onceIf(!stated.alphabet),
+    write({ script, parameters: { count, largeBytes }, system: { oneSender } }) {
       script.talk(oneSender, { count, alphabet: 'punctuation' });
       // These need several segments, which may split a character.
       script.talk(oneSender, { count, alphabet: 'punctuation', sizeBytes: Math.ceil(largeBytes / 2) });
@@ -74,34 +89,37 @@ export const trafficSituations = [
     },
   }),
 
-  defineSituation({
+  defineTraffic({
+    name: 'line-breaks',
+    witness: 'the server cuts a text at its first line break',
+    variants: ({ stated }) => onceIf(!stated.alphabet),
+    write: ({ script, parameters: { count }, system }) =>
+      script.talk(system.oneSender, { count, alphabet: 'multiline' }),
+  }),
+
+  defineTraffic({
     name: 'steady-traffic',
-    classes: [],
-    subjects: wholeSystem,
-    script(script, _, { messagesFor, messageUs }, { senders }) {
+    witness: 'the server loses the messages that trigger a compaction of its log',
+    variants: once,
+    write({ script, parameters: { messagesFor, messageUs }, system: { senders } }) {
       script.talk(senders, { count: Math.ceil(messagesFor(3_000) / senders.length), everyUs: 1.3 * messageUs });
     },
   }),
 
-  defineSituation({
+  defineTraffic({
     // A client that waits for each confirmation sends them back to back.
     name: 'pipelined-sends',
-    classes: [],
-    subjects: wholeSystem,
-    script: (script, _, { count }, { oneSender }) => script.talk(oneSender, { count: 15 * count, everyUs: 0 }),
+    witness: 'a client takes the answer of a rate limit for a confirmation',
+    variants: once,
+    write: ({ script, parameters, system }) =>
+      script.talk(system.oneSender, { count: 20 * parameters.count, everyUs: 0 }),
   }),
 
-  defineSituation({
+  defineTraffic({
     name: 'gaps-around-a-timer',
-    classes: [],
-    subjects({ profile: { timersUs, events }, scenario: { limits } }) {
-      const isAffordable = (us: number) => us <= limits.absenceUs && (us / 1_000_000) * events.idleSecond <= 500;
-      return timersUs
-        .filter((us) => us >= 500_000 && isAffordable(us))
-        .slice(0, maxTimers)
-        .map((timerUs) => ({ label: formatDuration(timerUs), timerUs }));
-    },
-    script(script, { timerUs }, { messageUs }, { oneSender }) {
+    witness: 'a message that arrives while the server closes an idle connection is lost',
+    variants: (system) => affordableTimers(system).map((timerUs) => ({ label: formatDuration(timerUs), timerUs })),
+    write({ script, parameters: { messageUs }, system: { oneSender } }, { timerUs }) {
       // The timer may start anywhere on the path of a message.
       for (let eighths = 0; eighths <= 9; eighths++) {
         script.send(oneSender);
@@ -111,101 +129,61 @@ export const trafficSituations = [
     },
   }),
 
-  defineSituation({
-    // A batch of them exceeds limits that each one respects.
+  defineTraffic({
     name: 'burst-of-large-messages',
-    classes: [],
-    subjects: ({ hasPrograms, profile }) => wholeSystemIf(hasPrograms && profile.maxBytes > smallBytes),
-    script(script, _, { count, largeBytes }, { oneSender }) {
-      script.talk(oneSender, { count: 5 * count, everyUs: 0, sizeBytes: largeBytes });
+    witness: 'a batch exceeds a limit that each of its messages respects',
+    variants: ({ hasPrograms, profile }) => onceIf(hasPrograms && profile.maxBytes > smallBytes),
+    write({ script, parameters: { count, largeBytes }, system }) {
+      script.talk(system.oneSender, { count: 7 * count, everyUs: 0, sizeBytes: largeBytes });
     },
   }),
 
-  defineSituation({
+  defineTraffic({
     name: 'long-silence',
-    classes: [],
-    subjects: wholeSystem,
-    script(script, _, { longUs }, { senders }) {
-      script.send(senders);
-      script.wait(longUs);
-      script.talk(senders);
+    witness: 'the server drops an idle subscription, and keeps its connection',
+    variants: once,
+    write: (context) => keepSilent(context, context.parameters.longUs),
+  }),
+
+  defineTraffic({
+    name: 'a-crowd-is-present',
+    witness: 'the server sends a message only to the first members of a room',
+    variants: ({ crowdPrograms, senders }) => onceIf(crowdPrograms.length > 0 && senders.length > 0),
+    write({ script, system }) {
+      script.world = { clients: system.stated.clients };
+      script.talk(system.senders);
     },
   }),
 
-  defineSituation({
-    name: 'line-breaks',
-    classes: [],
-    subjects: ({ stated }) => wholeSystemIf(!stated.alphabet),
-    script: (script, _, { count }, { oneSender }) => script.talk(oneSender, { count, alphabet: 'multiline' }),
-  }),
-
-  defineSituation({
-    name: 'all-rooms-at-once',
-    classes: [],
-    subjects: ({ rooms }) => wholeSystemIf(rooms.length > 1),
-    script(script, _, { count }, system) {
-      script.talk(
-        system.rooms.slice(0, 5).flatMap((room) => system.sendersIn(room)),
-        { count },
-      );
-    },
-  }),
-
-  defineSituation({
-    name: 'leaves-and-joins-late',
-    classes: [],
-    endsRun: true,
-    subjects: (system) =>
-      system
-        .clients()
-        .filter(
-          ({ node, peers }) => peers.length > 0 && node.requests.includes('join') && node.requests.includes('leave'),
-        ),
-    script(script, { name: client, room, peers }, { count, messageUs, outageUs, reconnectUs }) {
-      for (const request of [
-        { client, leave: room },
-        { client, join: room },
-      ]) {
-        script.send(peers, { count: 2 * count });
-        script.wait(count * messageUs);
-        script.request(request);
-        script.wait(outageUs + reconnectUs);
-        script.talk(peers, { count });
-      }
-    },
-  }),
-
-  defineSituation({
-    name: 'rooms-with-similar-names',
-    classes: [],
-    rooms: similarRooms,
-    subjects({ stated, profile }) {
-      const receivers = profile.nodes.filter(({ hasDelivered }) => hasDelivered);
-      return wholeSystemIf(
-        !stated.rooms && receivers.length > 0 && receivers.every(({ takesAnyRoom }) => takesAnyRoom),
-      );
-    },
-    script(script, _, { count }, { oneSender }) {
-      script.talk(
-        similarRooms.flatMap((room) => oneSender.map(({ client }) => ({ client, room }))),
-        { count },
-      );
-    },
-  }),
-
-  largeMessages,
-
-  defineSituation({
-    name: 'huge-messages',
-    classes: [],
+  defineTraffic({
+    name: 'outlives-each-timer',
+    witness: 'the refresh of a token drops the subscriptions of its connection',
     isExtreme: true,
-    endsRun: true,
-    triesSizes: true,
-    subjects(system) {
-      const largest = Math.max(...largeSizes);
-      return wholeSystemIf(system.hasPrograms && system.profile.maxBytes >= largest && maxBytesOf(system) > largest);
+    variants: once,
+    write(context) {
+      const { system, parameters } = context;
+      keepSilent(context, Math.max(1.05 * longestAffordableTimerUs(system), 2 * parameters.longUs));
     },
-    script: (script, _, __, system) =>
-      sendSizes(script, system.stated.size ? [...hugeSizes, maxBytesOf(system)] : hugeSizes, system),
+  }),
+
+  defineTraffic({
+    name: 'huge-messages',
+    witness: 'the server drops a message above 100 KiB',
+    isExtreme: true,
+    variants(system) {
+      const largest = Math.max(...largeSizes);
+      return onceIf(system.hasPrograms && system.profile.maxBytes >= largest && maxBytesOf(system) > largest);
+    },
+    write(context) {
+      const { script, system } = context;
+      script.endRun();
+      sendSizes(context, system.stated.size ? [...hugeSizes, maxBytesOf(system)] : hugeSizes);
+    },
   }),
 ];
+
+function keepSilent({ script, system }: Context, silenceUs: number): void {
+  script.send(system.senders);
+  script.wait(silenceUs);
+  script.talk(system.senders);
+}

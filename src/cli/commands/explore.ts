@@ -52,7 +52,7 @@ const exploreOptions = {
   ...optionGroup('Seeds:', {
     for: {
       value: 'time',
-      help: 'search and shrink for this time, such as 10m; under chaos, random runs follow the plan',
+      help: 'search and shrink for this time, such as 10m',
     },
     stopOnFirst: { help: 'end with the first failure' },
     shard: { value: 'i/n', help: 'run only the i-th of n parts of the plan and the seeds (default: TUTTI_SHARD)' },
@@ -74,7 +74,7 @@ export const exploreCommand = defineCommand({
   arguments: [scenariosArgument],
   options: exploreOptions,
   example: 'tutti explore scenarios/disk --for 5m',
-  details: `Under chaos, the default is the whole plan. A protocol then gets ${defaultSeeds} random runs.
+  details: `Under chaos, the default is the core of the plan, and as much more as about five minutes of one processor buy.
 
 Exit codes:
   0    held
@@ -134,8 +134,10 @@ export async function exploreScenarios(
       listener: {
         ...watchFailures(output, terminal, json),
         onPlan: (results) => {
-          const isOwn = (group: number) => group === 0 || (isInShard(group, shard) && group < (total ?? Infinity));
-          progress.setPlan({ ...results, entries: results.entries.filter(({ group }) => isOwn(group)) });
+          const { entries, jobCount } = results;
+          // With only a time limit, the bar shows the core.
+          const due = entries.filter(({ job, stage }) => (jobCount === undefined ? stage === 'core' : job < jobCount));
+          progress.setPlan({ ...results, entries: due.filter(({ job }) => job === 0 || isInShard(job, shard)) });
         },
         onShrinkProgress: (done, total) => progress.setShrunk(done, total),
         onVariations: () => progress.startVariations(),

@@ -33,11 +33,12 @@ const chatScenario = `name: chat
 programs:
   server: { run: ./server.mjs, restart: 1s }
   client: { run: ./client.mjs, role: client, count: 2, after: [server] }
+topology: { rooms: [general] }
 chaos: [disconnects, crashes, power-loss]
 `;
 
 /** The plan's first run adds four more. */
-const situations = ['loses-power-in-traffic'];
+const situations = ['loses-power/server'];
 
 const fix = {
   before: 'appendFileSync(log, record);',

@@ -24,7 +24,7 @@ jobs:
       - run: sudo apt-get update && sudo apt-get install -y bubblewrap
       - run: npm ci${build === undefined ? '' : ` && ${build}`}
       # Add steps here that install or build the binaries of your exec: lines.
-      # Runs the regressions and the whole plan. With --for 20m, random runs fill the remaining time.
+      # Runs the regressions and about five minutes of the plan. --for 20m searches for longer.
       - run: npx tutti explore tutti.yaml
       - uses: actions/upload-artifact@v4
         if: failure()

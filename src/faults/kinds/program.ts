@@ -1,9 +1,10 @@
-/** Faults that apply only to programs: signals, rolling deploys, and upgrades. */
+/** Faults that apply only to programs: signals, rolling deploys, upgrades, and resets of connections. */
 import { keyword, quantityRange } from '../../values/fields.ts';
 import type { Target } from '../../values/targets.ts';
 import { duration, type Range } from '../../values/units.ts';
 import type { FaultContext } from '../context.ts';
 import { type FaultTarget, isRunning } from '../control.ts';
+import { cutDecisions, linksOf } from '../cuts.ts';
 import { perNode } from '../decisions.ts';
 import { defineFault, durationKey, type Injection, type PlannedNode } from '../define.ts';
 
@@ -73,6 +74,42 @@ export const programFaults = [
     summary: "A deploy after which each copy runs the version in the program's key upgrade. Its disk stays.",
     scenario: 'upgrade',
     ...rollingDeploy,
+  }),
+
+  // As a load balancer or a NAT does when it loses its state.
+  defineFault({
+    verb: 'reset',
+    takes: 'cut',
+    summary:
+      'One TCP connection is reset at both ends, or with from and to only at the second. The first learns when it sends.',
+    category: 'network',
+    chaosClass: 'network',
+    scenario: 'reset',
+    keys: {},
+    decisions: [...cutDecisions, 'connection'],
+    check({ verb }, { hasPrograms }) {
+      if (hasPrograms) return undefined;
+      return {
+        key: verb,
+        problem: 'only programs have connections, and this scenario has a protocol',
+        remedy: 'use partition',
+      };
+    },
+    inject({ verb, cut }, injection) {
+      const { nodeControl, counters } = injection.context.simulator;
+      const ends = linksOf(cut, injection).flatMap(([peers, nodes]) =>
+        nodes.flatMap((node) =>
+          peers.flatMap((peer) => nodeControl.connectionsBetween(node, peer).map((id) => ({ node, peer, id }))),
+        ),
+      );
+      const ids = [...new Set(ends.map(({ id }) => id))];
+      if (ids.length === 0) return false;
+      const chosen =
+        ids.find((id) => id === injection.connection) ?? ids[injection.draw.below('connection', ids.length)];
+      counters.count(verb);
+      for (const { node, peer, id } of ends) if (id === chosen) nodeControl.resetConnection(node, peer, id);
+      return true;
+    },
   }),
 ];
 

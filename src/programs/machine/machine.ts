@@ -10,7 +10,7 @@ import type { ExecRequest, Machine, MachineHost } from '../../simulator/index.ts
 import { OutOfResources } from '../../simulator/nodes/machine.ts';
 import { recordContractViolation, runUnguarded } from '../../simulator/sandbox/guard.ts';
 import { callOrigin, callSite, displayPath, originOf } from '../../simulator/sandbox/stack-trace.ts';
-import type { Diagnostics } from './diagnostics.ts';
+import type { Diagnostics, OpenConnection } from './diagnostics.ts';
 import { FileSystem } from './files/file-system.ts';
 import type { MachineImage } from './files/mount-table.ts';
 import type {
@@ -199,6 +199,14 @@ export class ProgramMachine implements Machine<Packet> {
 
   receive(from: NodeId, packet: Packet): void {
     this.#network.receive(from, packet);
+  }
+
+  connections(): readonly OpenConnection[] {
+    return this.#network.connections();
+  }
+
+  resetConnection(id: string): void {
+    this.#network.resetConnection(id);
   }
 
   /** Called at the end of each simulation step. */

@@ -17,6 +17,8 @@ const breakpointsPerCall = 1 / 128;
 const flowUs = 1_000_000;
 
 export class PreemptionBudget {
+  /** Of all Linux programs in the run. */
+  systemCallCount = 0;
   #steps = initialSteps;
   #breakpoints = initialBreakpoints;
   #flowsUntilUs: number;
@@ -38,6 +40,7 @@ export class PreemptionBudget {
   }
 
   onSystemCall(): void {
+    this.systemCallCount++;
     this.#steps += stepsPerCall;
     this.#breakpoints += breakpointsPerCall;
   }

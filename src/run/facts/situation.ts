@@ -8,9 +8,9 @@ export function factsOfSituation(result: RunResult, name?: string): SituationFac
   const { faults, refused } = own ?? { faults: result.faults, refused: result.outcomes.refused };
   // Only the first situation of a run can meet a system that does not work yet.
   const isFirst = own === undefined || own === result.situations[0];
-  const earlyCountOf = (fault: string) => (isFirst ? (result.faultsBeforeTraffic.get(fault) ?? 0) : 0);
   return {
-    faults: new Map(Array.from(faults, ([fault, count]) => [fault, count - earlyCountOf(fault)])),
+    faults,
+    earlyFaults: isFirst ? result.faultsBeforeTraffic : new Map(),
     refused,
     isCutShort: isCutShort(result) && own?.hasRecovered !== true,
   };

@@ -5,13 +5,13 @@
 
 import { defined } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
-import type { NodeId } from '../../contract/index.ts';
 import { FaultContext, type FaultContextOptions } from '../../faults/context.ts';
 import type { SimulatorControl } from '../../faults/control.ts';
 import { FaultDecisions } from '../../faults/decisions.ts';
 import { kindOf } from '../../faults/index.ts';
+import { startupSituation } from '../../scenario/index.ts';
 import type { CutShape, FaultRule, Target } from '../../scenario/types.ts';
-import type { TraceEntry } from '../../simulator/index.ts';
+import { packetOf, type TraceEntry } from '../../simulator/index.ts';
 import {
   type FaultTime,
   faultName,
@@ -27,6 +27,12 @@ export interface InjectedFault extends ScheduledFault {
   readonly atUs: number;
   readonly after: number;
   readonly until: number;
+}
+
+/** The event for which a fault has waited. */
+interface Trigger {
+  readonly name: string;
+  readonly entry: TraceEntry;
 }
 
 interface Period {
@@ -74,6 +80,7 @@ export class Nemesis {
   #waitingForIdle: (() => void)[] = [];
   /** By rule, the time from which its times count, and the last time for a fault of an `every` rule. */
   readonly #periods = new Map<number, Period>();
+  readonly #watchesStartup: boolean;
   #isFrozen = false;
   #workloadStartUs = 0;
 
@@ -90,6 +97,8 @@ export class Nemesis {
     this.#scheduled = options.scheduledFaults && new ScheduledFaults(options.scheduledFaults, this.labels);
     this.#eventNames = options.eventNames;
     this.#translate = options.translate;
+    this.#watchesStartup = options.rules.some(({ situation }) => situation === startupSituation);
+    this.#startRules(startupSituation, { startUs: 0, endUs: 0 });
   }
 
   /** The faults so far. Passing them as `scheduledFaults` replays them. */
@@ -115,7 +124,7 @@ export class Nemesis {
     this.#workloadStartUs = workloadStartUs;
     if (this.#scheduled !== undefined) {
       this.#scheduled.start((atUs, rule, nth) => {
-        const inject = () => this.#inject(rule, nth, 0, { atUs });
+        const inject = () => this.#inject(rule, nth, { atUs });
         this.#simulator.schedule(
           workloadStartUs + atUs,
           this.#rules[rule]?.timing.kind === 'every' ? () => this.#runLastInMicrosecond(inject) : inject,
@@ -146,19 +155,19 @@ export class Nemesis {
     }
   }
 
-  /** Needed only if a rule waits for events, or events need names. Events before the workload trigger no fault. */
+  /** Needed only if a rule waits for events, or events need names. Events before the workload trigger only `in: startup`. */
   onEvent(entry: TraceEntry, isStartup = false): void {
     if (this.#isFrozen) return;
     this.#eventNames?.onEvent(entry);
-    if (isStartup) return;
+    if (isStartup && !this.#watchesStartup) return;
     // Save this event's name first: injecting a fault causes newer events.
-    const event = this.#eventNames?.latest ?? '';
-    const scheduledName = this.#translate?.(event, this.#eventNames?.latestSeries ?? '') ?? event;
+    const name = this.#eventNames?.latest ?? '';
+    const scheduledName = this.#translate?.(name, this.#eventNames?.latestSeries ?? '') ?? name;
     if (this.#scheduled === undefined) {
       const originOf = (rule: number) => this.#periods.get(rule)?.startUs;
-      this.#triggers.onEvent(entry, (...trigger) => this.#onTriggered(event, ...trigger), originOf);
+      this.#triggers.onEvent(entry, (rule, nth) => this.#onTriggered({ name, entry }, rule, nth), originOf);
     } else {
-      this.#scheduled.onEvent(scheduledName, entry.node, (...due) => this.#onFaultDue(event, ...due));
+      this.#scheduled.onEvent(scheduledName, (...due) => this.#onFaultDue({ name, entry }, ...due));
     }
   }
 
@@ -212,34 +221,35 @@ export class Nemesis {
    * A rule waited for this event. Between two handlers the fault is injected at once, before the process handles the
    * event. During a handler it is injected as soon as the handler returns.
    */
-  #onTriggered(event: string, rule: number, nth: number, eventNode: NodeId): void {
+  #onTriggered(trigger: Trigger, rule: number, nth: number): void {
     const { timing } = this.#rules[rule] as FaultRule;
     if (timing.kind !== 'after') return;
     const delayUs = this.#decisionsOf(rule, nth).inRange('delay', timing.delayUs);
-    if (this.#happens(rule, nth)) this.#onFaultDue(event, rule, nth, eventNode, delayUs);
+    if (this.#happens(rule, nth)) this.#onFaultDue(trigger, rule, nth, delayUs);
   }
 
-  #onFaultDue(event: string, rule: number, nth: number, eventNode: NodeId, delayUs: number): void {
+  #onFaultDue({ name, entry }: Trigger, rule: number, nth: number, delayUs: number): void {
     const { nowUs, runningHost } = this.#simulator;
     const isInHandler = runningHost !== undefined;
-    const when = { after: event, delayUs };
-    const inject = () => this.#inject(rule, nth, eventNode, when);
+    const inject = () => this.#inject(rule, nth, { after: name, delayUs }, entry);
     if (delayUs === 0 && !isInHandler) inject();
     else this.#simulator.schedule(nowUs + delayUs, inject);
   }
 
   #injectIfDecided(rule: number, nth: number): void {
     if (!this.#happens(rule, nth)) return;
-    this.#inject(rule, nth, 0, { atUs: this.#simulator.nowUs - this.#workloadStartUs });
+    this.#inject(rule, nth, { atUs: this.#simulator.nowUs - this.#workloadStartUs });
   }
 
-  #inject(rule: number, nth: number, eventNode: NodeId, when: FaultTime): void {
+  #inject(rule: number, nth: number, when: FaultTime, event?: TraceEntry): void {
     if (this.#isFrozen) return;
     const eventCountBefore = this.#simulator.events;
     const faultRule = this.#rules[rule] as FaultRule;
     const kind = kindOf(faultRule);
-    this.#context.setEventNode(eventNode);
-    if (!kind.inject(faultRule, { context: this.#context, draw: this.#decisionsOf(rule, nth) })) return;
+    this.#context.setEventNode(event?.node ?? 0);
+    const draw = this.#decisionsOf(rule, nth);
+    const connection = event && connectionOf(event);
+    if (!kind.inject(faultRule, { context: this.#context, draw, connection })) return;
     this.#faultCounts[rule] = itemAt(this.#faultCounts, rule) + 1;
     this.#injectedFaults.push({
       fault: { ...itemAt(this.#ruleIds, rule), nth },
@@ -257,6 +267,11 @@ export class Nemesis {
   #decisionsOf(rule: number, nth: number): FaultDecisions {
     return new FaultDecisions(this.#context, { ...itemAt(this.#ruleIds, rule), nth });
   }
+}
+
+function connectionOf(entry: TraceEntry): string | undefined {
+  const packet = packetOf(entry);
+  return packet !== undefined && 'connection' in packet ? String(packet.connection) : undefined;
 }
 
 /**
@@ -309,8 +324,8 @@ function targetLabel(target: Target): string {
   }
 }
 
-/** Called when a fault is due after `delayUs`. `eventNode` is the node of the event that triggered it, or 0. */
-export type OnFaultDue = (rule: number, nth: number, eventNode: NodeId, delayUs: number) => void;
+/** Called when a fault is due after `delayUs`. */
+export type OnFaultDue = (rule: number, nth: number, delayUs: number) => void;
 
 export class ScheduledFaults {
   readonly #timed: { readonly atUs: number; readonly rule: number; readonly nth: number }[] = [];
@@ -346,7 +361,7 @@ export class ScheduledFaults {
     for (const { atUs, rule, nth } of this.#timed) schedule(atUs, rule, nth);
   }
 
-  onEvent(event: string, node: NodeId, due: OnFaultDue): void {
-    for (const { rule, nth, delayUs } of this.#waiting.get(event) ?? []) due(rule, nth, node, delayUs);
+  onEvent(event: string, due: OnFaultDue): void {
+    for (const { rule, nth, delayUs } of this.#waiting.get(event) ?? []) due(rule, nth, delayUs);
   }
 }

@@ -9,8 +9,8 @@ import { type MatchesTarget, matchesEvent } from '../../faults/match-event.ts';
 import { type EventPattern, type FaultRule, triggerEventsOf } from '../../scenario/index.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
 
-/** The rule with index `rule` is triggered for the `nth` time. `eventNode` is the node at which the event happened. */
-export type OnTrigger = (rule: number, nth: number, eventNode: NodeId) => void;
+/** The rule with index `rule` is triggered for the `nth` time. */
+export type OnTrigger = (rule: number, nth: number) => void;
 
 export function needsEvents(rules: readonly FaultRule[]): boolean {
   return rules.some((rule) => triggerEventsOf(rule).length > 0);
@@ -88,7 +88,7 @@ export class Triggers {
         // The rule triggers `timing.times` times, from match number `timing.nth` on.
         const nth = (this.#matchCounts[rule] as number) - timing.nth + 1;
         if (nth >= timing.times) waiting.delete(rule);
-        if (nth >= 1 && nth <= timing.times) onTrigger(rule, nth, entry.node);
+        if (nth >= 1 && nth <= timing.times) onTrigger(rule, nth);
       }
     }
   }

@@ -15,6 +15,7 @@ export interface RecoveryContext {
   readonly guarantees: Guarantees;
   readonly requests: Requests;
   readonly probeText: string;
+  readonly senders: Scenario['workload']['senders'];
   /** `clients[0]` is client 1, named `c1`. */
   readonly clients: readonly NodeId[];
 }

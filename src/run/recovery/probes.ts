@@ -135,10 +135,18 @@ export class Probes {
       .map((node) => defined(room.receiverOf(node), 'the receiver'))
       .filter((member) => member.state === 'member' && !mayBeOutside(member));
     const senders = members.filter(({ node }) => room.senders.has(node));
-    const substitute = senders.length > 0 ? undefined : members.find((member) => this.#canSend(member));
+    const substitute = senders.length > 0 ? undefined : this.#substituteAmong(members);
     if (substitute !== undefined) senders.push(substitute);
     const probers = members.length > maxProbersPerRoom ? senders.slice(0, 1) : senders;
     return { room, members, senders: new Set(senders), probers, probes: [], candidates: members };
+  }
+
+  /** The service may not take messages from others than the stated senders. */
+  #substituteAmong(members: readonly Receiver[]): Receiver | undefined {
+    const { senders, clients } = this.#context;
+    const stated = typeof senders === 'string' ? [] : senders.map((number) => clients[number - 1]);
+    const able = members.filter((member) => this.#canSend(member));
+    return able.find(({ node }) => stated.includes(node)) ?? able[0];
   }
 
   #sendIfDue(probed: ProbedRoom, node: NodeId, round: number): void {

@@ -77,6 +77,8 @@ export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
       return `links are cut: ${describeLinks(entry.detail, nameOf)}`;
     case 'link-restored':
       return `a link fault ends: ${describeLinks(entry.detail, nameOf)}`;
+    case 'reset':
+      return `the network resets ${node}'s end of a connection to ${nameOf(entry.detail.peer)}`;
     case 'disk-fault':
       return describeDiskFault(entry, node);
     case 'clog':

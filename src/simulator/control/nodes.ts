@@ -215,6 +215,22 @@ export class NodeControl {
     }
   }
 
+  /** The ids of the node's established connections to the peer. */
+  connectionsBetween(id: NodeId, peer: NodeId): readonly string[] {
+    const connections = this.#node(id).machine?.kernel.connections?.() ?? [];
+    return connections.filter((connection) => connection.peer === peer).map((connection) => connection.id);
+  }
+
+  /** The node's end of the connection gets a reset. For the checker, that is an outage of the link that ends at once. */
+  resetConnection(id: NodeId, peer: NodeId, connection: string): void {
+    const node = this.#node(id);
+    this.#log.recordEvent({ what: 'reset', detail: { connection, peer } }, id, peer, hashString(connection));
+    const outage = { from: new Set([peer]), to: new Set([id]) };
+    this.#log.observer.outageStarted(outage);
+    this.#log.observer.outageEnded(outage);
+    this.#runner.run(node, 'operation', 'reset', () => node.machine?.kernel.resetConnection?.(connection));
+  }
+
   /** Freezes a running process: packets queue, timers fire late, disk operations complete. */
   pause(id: NodeId): void {
     const node = this.#node(id);

@@ -67,6 +67,8 @@ export const eventKinds = byName({
   retire: event(20, 'retire', { fault: 'node' }),
   signal: event(21, 'signal', { fault: 'node' }),
   upgrade: event(22, 'upgrade', { fault: 'node' }),
+  /** One end of a connection gets a reset from the network. */
+  reset: event(23, 'reset', { fault: 'node' }),
   send: duringEvent('send'),
   lost: duringEvent('lost', { fault: 'packet' }),
   duplicate: duringEvent('duplicate', { fault: 'packet' }),

@@ -44,6 +44,7 @@ export type Happening =
   | Named<'degrade', Slowdown, { readonly costUs: number }>
   | Named<'slowdown-end', Slowdown>
   | Unnamed<'cut' | 'clog' | 'grey' | 'link-restored', Links>
+  | Unnamed<'reset', OnConnection & { readonly peer: NodeId }>
   | Named<'disk-fault', DiskEvent, string | undefined>
   | Unnamed<'clock', ClockChange>
   | Unnamed<'violation', ContractViolation>;

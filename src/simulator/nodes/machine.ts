@@ -11,6 +11,10 @@ export interface Machine<Packet extends AnyPacket = AnyPacket> extends Process<P
   perform?(operation: Operation, user?: NodeId): void;
   /** The machine's ends of connections to other machines. */
   readonly connectionCount?: number;
+  /** The established connections to other machines that a process holds. Both ends of a connection have its `id`. */
+  connections?(): readonly { readonly id: string; readonly peer: NodeId }[];
+  /** This end gets a reset from the network. */
+  resetConnection?(id: string): void;
   /** Called at the end of each event, after the tasks of the process. */
   endEvent(): void;
   /** A deploy gives a program with an image a new container. `isUpgraded`: the process runs the next version. */

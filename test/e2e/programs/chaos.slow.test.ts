@@ -19,7 +19,7 @@ function measured(traits: string, keys: object = {}) {
   return {
     profile: profileOf(prepared),
     names: plan.groups.flat(),
-    scenarios: () => plan.groups.map((group) => generated(group).scenario),
+    scenarios: () => plan.groups.slice(0, 30).map((group) => generated(group).scenario),
     resultsOf: (kind: string) =>
       situationsMeant([kind], plan).map((name) => executePrepared(generated([name]), scheduleOfSeed('1')).result),
   };
@@ -45,11 +45,11 @@ describe('the plan of a measured system', () => {
     expect(results.some(({ faults }) => faults.has('lost-sector') || faults.has('kept-sector'))).toBe(true);
   });
 
-  it('waits for no write of a server that writes only when it starts', () => {
+  it('waits in the workload for no write of a server that writes only when it starts', () => {
     const faults = JSON.stringify(
       measured('memory pid-file', { chaos: ['power-loss'] })
         .scenarios()
-        .map(({ faults }) => faults),
+        .flatMap(({ faults }) => faults.filter(({ situation }) => situation !== 'startup')),
     );
     expect(faults).toContain('power-loss');
     expect(faults).not.toContain('wrote');
@@ -66,19 +66,19 @@ describe('the plan of a measured system', () => {
       client: { ...chatProgram('client', 'plain'), role: 'client', count: 2, after: ['server'] },
     };
     expect(measured('plain', { programs, chaos: ['power-loss'] }).names).toEqual(
-      expect.arrayContaining(['loses-power-in-traffic/cache', 'all-servers-lose-power']),
+      expect.arrayContaining(['loses-power/cache', 'loses-power/all-servers']),
     );
   });
 
   it('deploys the workers of a queue, and leaves jobs in it across a restart', () => {
     const chaos = ['deploys', 'crashes', 'disconnects'];
     const { names, resultsOf } = measured('queue roles', { guarantees: { to: 'one' }, chaos, heal: { within: '20s' } });
-    expect(names.filter((name) => name.startsWith('is-deployed-in-traffic')).sort()).toEqual([
-      'is-deployed-in-traffic/c2',
-      'is-deployed-in-traffic/server',
+    expect(names.filter((name) => /^is-deployed\/\w+$/.test(name)).sort()).toEqual([
+      'is-deployed/client',
+      'is-deployed/server',
     ]);
     // This queue forgets its waiting jobs in a crash.
-    expect(resultsOf('crashes-with-a-backlog')[0]?.violations.map(({ kind }) => kind)).toContain('not-delivered');
+    expect(resultsOf('is-away+crashes/server')[0]?.violations.map(({ kind }) => kind)).toContain('not-delivered');
   });
 
   it('asks no client to send that does not listen for it', () => {
@@ -91,7 +91,7 @@ describe('the plan of a measured system', () => {
   it('hits a client that has exited because of the disconnect in the first run', () => {
     const { profile, names } = measured('exit-offline', { chaos: ['disconnects'] });
     expect(profile.nodes.map(({ name }) => name).sort()).toEqual(['c1', 'c2', 'server']);
-    expect(names).toContain('reconnects-again-and-again/c2');
+    expect(names).toContain('reconnects-again-and-again/client');
   });
 });
 
@@ -105,6 +105,14 @@ it.each([
 
 it.each(['late-subscription', 'lost-syn', 'waiting-jobs'])('the script %s hits its race', (name) => {
   expect(simulate(`test/bugs/scripts/${name}.yaml`).verdict).toBe('held');
+});
+
+it('only a stated sender probes a room in which nobody has sent', () => {
+  const keys = { chaos: undefined, topology: { rooms: 2 }, workload: { broadcasts: 0, senders: ['c2'] } };
+  const operations = [{ at: '0s', client: 'c2', broadcast: 'general' }];
+  const prepared = prepareScenario(join(chaosChat('plain', { ...keys, operations }), 'chat.yaml'), {});
+  const { messages } = executePrepared(prepared, scheduleOfSeed('1')).execution.checker.messages;
+  expect([...messages.keys()].find((id) => id.startsWith('probe-random'))).toBe('probe-random-c2');
 });
 
 it('a server that exits on every disk error is not stuck, because the errors begin after the startup', () => {

@@ -26,13 +26,10 @@ it('the plan finds a compaction that a crash must interrupt', async () => {
   expect([await verdictOf('compacts in-place'), await verdictOf('compacts')]).toEqual(['violated', 'held']);
 });
 
-it('the plan gives each command, also before a crash', async () => {
-  const situations = ['runs-a-command', 'crashes-after-a-command'];
-  const { plans, batches } = await explore(scenarioOf('compacts'), { situations });
-  expect(plans[0]?.situations.slice(-2)).toMatchObject(
-    situations.map((kind) => ({ name: `${kind}/server/compact`, verdict: 'held' })),
-  );
-  expect(JSON.stringify(batches[0]?.runs.at(-1)?.generatedScenario?.operations)).toContain('"command":"compact"');
+it('the plan gives each command twice', async () => {
+  const { plans, batches } = await explore(scenarioOf('compacts'), { situations: ['runs-commands'] });
+  expect(plans[0]?.situations.at(-1)).toMatchObject({ name: 'runs-commands/server', verdict: 'held' });
+  expect(JSON.stringify(batches[0]?.runs.at(-1)?.generatedScenario).match(/"command":"compact"/g)).toHaveLength(2);
 });
 
 it('a line needs exec', () => {

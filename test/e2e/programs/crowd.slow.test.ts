@@ -74,9 +74,9 @@ describe('the plan', () => {
     temporaryFolder({ 'tutti.yaml': JSON.stringify(crowd(bug, client, { chaos: 'everything' })) });
   const situations = [
     'a-crowd-is-present',
-    'a-crowd-reconnects-at-once',
-    'crashes-under-a-crowd/server',
-    'one-of-a-crowd-stops-reading/client',
+    'reconnects-in-a-crowd/all-clients',
+    'crashes-in-a-crowd/server',
+    'stops-reading-in-a-crowd/client',
   ];
   const run = async (folder: string, situation: string) =>
     JSON.parse((await tutti(folder, ['run', '--situation', situation, '--json'])).out).runs[0];
@@ -99,7 +99,7 @@ describe('the plan', () => {
 
   it.each([
     ['batch-skips', 'a-crowd-is-present', 24],
-    ['storm-sheds-catch-up', 'a-crowd-reconnects-at-once', 24],
+    ['storm-sheds-catch-up', 'reconnects-in-a-crowd/all-clients', 24],
     ['one-socket-per-user', 'steady-traffic', 3],
   ])('finds %s in %s, with %i clients', async (bug, situation, clients) => {
     const found = await run(folderOf(bug, { users: 12, devices: 2 }), situation);

@@ -25,8 +25,8 @@ it('explore ends with a table, and each report names the file of a red cell', as
     expect(existsSync(join(folder, file))).toBe(true);
     for (const text of [out, read('summary.md'), read('failures/junit.xml')]) expect(text).toContain(file);
   }
-  expect(out).toMatch(/\n {2}reconnects +✓\n/);
-  expect(read('failures/report.html')).toMatch(/<th>loses power when idle<td.*<a href="#run-0">/);
+  expect(out).toMatch(/\n {2}reconnects +✓ 1\n/);
+  expect(read('failures/report.html')).toMatch(/<th>loses power<td.*<a href="#run-0">/);
   expect(read('failures/report.html')).not.toMatch(/<td class="bad">(?!<a )/);
 });
 
@@ -62,7 +62,7 @@ it('a server that fails at its start is shown with its error, after one run', as
   const folder = chaosChat('boot-error', { heal: { within: '1s' } });
   const { code, out, err } = await tutti(folder, ['explore', 'chat.yaml', '--workers', '1', '--no-shrink']);
   expect(err).toContain('server failed at its start: Error: no configuration');
-  expect([code, out]).toEqual([1, expect.stringContaining('not run, in 1 run;')]);
+  expect([code, out]).toEqual([1, expect.stringContaining('not run, in 1 run\n')]);
 });
 
 it('a failure with large messages in its schedule replays', async () => {

@@ -137,16 +137,9 @@ describe('the crash of all servers', () => {
 
   it('is a finding of the first run, which later runs do not repeat', async () => {
     const folder = searchFolder('forgets-at-second-restart', ['crashes']);
-    const { out } = await tutti(folder, [
-      'explore',
-      '--situation',
-      'crashes-when-idle',
-      '--workers',
-      '1',
-      '--no-shrink',
-    ]);
+    const { out } = await tutti(folder, ['explore', '--situation', 'restarts', '--workers', '1', '--no-shrink']);
     expect(out).toMatch(/lost .* lacks it after the audit crashed all servers/);
-    expect(out).toMatch(/crashes when idle +✓/);
+    expect(out).toMatch(/restarts +✓/);
   });
 
   it('is omitted if the first run is stuck after its own crash', async () => {

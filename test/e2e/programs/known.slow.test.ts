@@ -14,6 +14,7 @@ function projectWith(bugs: string): string {
 programs:
   server: { run: ${scriptOf('server')}, restart: 1s, files: { /data/: '' }, env: { BUGS: ${bugs} } }
   client: { run: ${scriptOf('client')}, role: client, count: 2, after: [server] }
+topology: { rooms: [general] }
 workload: { size: 40B }
 heal: { within: 30s }
 chaos: [disconnects, deploys, crashes]
@@ -38,7 +39,7 @@ it('a bug has one entry and one file, costs no further run of the plan, and once
   expect(first.failures).toMatchObject([{ number: 1, faults: ['deploys', 'crashes'] }]);
   expect(first.failures?.[0]?.situations.length).toBeGreaterThan(2);
   expect(readdirSync(join(folder, 'failures'))).toHaveLength(1);
-  expect(first.runs).toHaveLength(new Set(first.plans?.[0]?.situations.map(({ group }) => group)).size);
+  expect(first.runs.flatMap(({ planned }) => planned)).toEqual(first.plans?.[0]?.situations.map(({ name }) => name));
 
   expect((await tutti(folder, ['accept', ...filesOf(first), '--reason', 'Ticket 7.'])).code).toBe(0);
   const second = await explore(folder, ...search, '--workers', '2', '--stop-on-first');
@@ -48,13 +49,13 @@ it('a bug has one entry and one file, costs no further run of the plan, and once
   const twoBugs = ['--set', 'programs.server.env.BUGS=repeats-after-restart skips-one-in-catch-up'];
   const third = await explore(folder, ...search, ...twoBugs, '--workers', '1');
   expect(third.exitCode).toBe(1);
-  expect(third.failures?.flatMap((failure) => failure.situations)).toContain('is-away-with-a-backlog/c2');
+  expect(third.failures?.flatMap((failure) => failure.situations)).toContain('is-away-with-a-backlog/client');
 
   const scenario = join(folder, 'tutti.yaml');
   writeFileSync(scenario, readFileSync(scenario, 'utf8').replace('[deploys, crashes]', '[crashes]'));
   const { code, out } = await tutti(folder, ['explore', 'tutti.yaml', ...search, '--workers', '1']);
   expect([code, out]).toEqual([1, expect.stringContaining('under deploys; k1 accepts it only under other faults')]);
-  expect(out).toMatch(/crashes when idle +k1\n/);
+  expect(out).toMatch(/crashes +k1\n/);
 });
 
 it('a known finding holds in random runs, without a control run', async () => {

@@ -45,7 +45,7 @@ describe.runIf(process.env.TUTTI_ALL_SERVERS)('the shipped client', () => {
       it('catches a loss under unsafe settings', options, async () => {
         const [setting, faultClass] = unsafe;
         const set = [`programs.${setting}`, `chaos=[${faultClass}, disconnects]`];
-        const situations = [`${faultClass === 'deploys' ? 'is-deployed' : 'loses-power'}-with-a-backlog`];
+        const situations = [`is-away+${faultClass === 'deploys' ? 'is-deployed' : 'loses-power'}`];
         const { batches } = await explore(file, { set, situations });
         const violations = batches.flatMap(({ runs }) => runs.flatMap((run) => run.violations));
         expect(violations.some(({ kind }) => kind === 'lost' || kind === 'not-delivered')).toBe(true);

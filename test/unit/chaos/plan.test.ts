@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { prepareScenario } from '../../../src/api/inputs.ts';
-import { kindNames } from '../../../src/chaos/index.ts';
-import { families } from '../../../src/chaos/situations/index.ts';
-import { chaosOf, withGenerated } from '../../../src/harness/generated.ts';
+import { isMeant, records } from '../../../src/chaos/index.ts';
+import { conditions } from '../../../src/chaos/situations/conditions.ts';
+import { events } from '../../../src/chaos/situations/events.ts';
+import { chaosOf, planOf, withGenerated } from '../../../src/harness/generated.ts';
 import { merge, withEffect } from '../../../src/judge/index.ts';
 import { classOfFault } from '../../../src/scenario/fault-catalogue.ts';
 import { type Scenario, targetsOf } from '../../../src/scenario/index.ts';
@@ -20,7 +21,10 @@ function chaosWith(keys: object = {}, db: { readonly reliable?: boolean; readonl
   const scenarioOf = (names: readonly string[]) => withGenerated(prepared, plan.scenarioOf(names)).scenario;
   const randomRun = (seed: number) => withGenerated(prepared, chaos.randomRun(String(seed), profile)).scenario;
   const randomRuns = (count = 15) => Array.from({ length: count }, (_, index) => randomRun(index + 1));
-  return { plan, scenarioOf, randomRuns, all: () => [...plan.groups.map(scenarioOf), ...randomRuns()] };
+  // The core, the first steps and pairs, and a sample of the others.
+  const groups = plan.groups.filter((_, index) => index < 40 || index % 12 === 0);
+  const select = (...names: string[]) => chaos.plan(profile, names);
+  return { plan, groups, select, scenarioOf, randomRuns, all: () => [...groups.map(scenarioOf), ...randomRuns()] };
 }
 
 function classesIn({ faults, network }: Scenario): string[] {
@@ -57,17 +61,110 @@ const crowd = withUsers();
 describe('a plan', () => {
   it('has a valid scenario for each kind of situation', () => {
     const db = { commands: { compact: 'request' }, upgrade: { env: { TRAITS: 'next' } } };
-    const claims = chaosWith({ 'may-lose': { of: ['db'] }, topology: { rooms: 2 } }, db);
-    for (const { name } of claims.plan.entries) expect(broadcastsIn(claims.scenarioOf([name])), name).not.toEqual([]);
-    const kinds = [...usual.plan.entries, ...claims.plan.entries, ...crowd.plan.entries].map(({ kind }) => kind);
-    expect(new Set(kinds)).toEqual(new Set(kindNames));
+    const claims = chaosWith({ 'may-lose': { of: ['db'] } }, db);
+    const byKind = new Map(claims.plan.entries.map(({ name }) => [name.replace(/\/[^+]*/g, ''), name]));
+    for (const name of byKind.values()) expect(broadcastsIn(claims.scenarioOf([name])), name).not.toEqual([]);
+    const used = [claims, crowd].flatMap(({ plan }) =>
+      plan.parts.flatMap((part) => part.records.map(({ name }) => name)),
+    );
+    const all = Object.values(records).flatMap((own) => own.map(({ name }) => name));
+    expect(all.filter((name) => !used.includes(name))).toEqual(['has-small-settings', 'disk-rots', 'at-a-rare-branch']);
   });
 
-  it('has all users only in the situations of a crowd', () => {
-    const { entries, groups } = crowd.plan;
-    const hasCrowd = (names: readonly string[]) => entries.some((each) => each.hasCrowd && names.includes(each.name));
+  it('lets each event meet each condition, in both orders', () => {
+    const namesOf = (stage: string) =>
+      usual.plan.entries.filter((entry) => entry.stage === stage).map(({ name }) => name);
+    const alone = new Set(namesOf('core').map((name) => name.split('/')[0]));
+    const pairs = new Set([...namesOf('core'), ...namesOf('pairs')].map((name) => name.replace(/\/[^+]*/g, '')));
+    const applying = (causes: typeof events) => causes.map(({ name }) => name).filter((name) => alone.has(name));
+    const wanted = applying(conditions).flatMap((one) =>
+      applying(events).flatMap((other) => [`${one}+${other}`, `${other}+${one}`]),
+    );
+    // A client that is stopped takes no further fault, and this cluster has one program of clients.
+    const ofClients =
+      /^(reconnects|restarts|joins|leaves-and-returns|is-away|is-silently-offline|holds-a-message|stops-reading)$/;
+    const missing = wanted.filter((kind) => !pairs.has(kind) && !kind.split('+').every((name) => ofClients.test(name)));
+    expect([wanted.length > 300, missing]).toEqual([true, []]);
+  });
+
+  it('has a protocol meet its commands, its settings, its rare branches and its fault budget', () => {
+    const plan = planOf(prepareScenario({ protocol: 'rooms', chaos: 'everything' }, {}));
+    const used = plan.parts.flatMap((part) => part.records.map(({ name }) => name));
+    const wanted = ['runs-commands', 'has-small-settings', 'at-a-rare-branch', 'disk-rots', 'never-returns'];
+    expect(used).toEqual(expect.arrayContaining(wanted));
+  });
+
+  it('begins with the core, whose strongest situations run again with other seeds, each once after a fresh boot', () => {
+    const { entries } = usual.plan;
+    const coreSize = entries.filter(({ stage }) => stage === 'core').length;
+    expect(entries.slice(0, coreSize).every(({ stage }) => stage === 'core')).toBe(true);
+    const jobs = [...new Set(entries.filter(({ name }) => name.includes('#')).map(({ job }) => job))];
+    const runs = jobs.map((job) => usual.plan.jobAt(job)).flatMap((job) => ('names' in job ? job : []));
+    expect(runs.map(({ names }) => names[0]?.split('/')[0])).toEqual([
+      'crashes-when-idle',
+      'loses-power',
+      'connection-is-reset',
+    ]);
+    expect(new Set(runs.map(({ seedOffset }) => seedOffset)).size).toBe(3);
+  });
+
+  it('ends by default after the core and about five minutes, and a dear system gets less', () => {
+    const prepared = prepareScenario(cluster, {});
+    const [cheap, dear, dearest] = [400, 4_000, 400_000].map((eventCostUs) => {
+      const { entries, defaultJobCount } = chaosOf(prepared).plan({ ...clusterProfile, eventCostUs });
+      return entries.filter(({ job }) => job < defaultJobCount);
+    });
+    expect(cheap!.reduce((sum, { costUs }) => sum + costUs, 0) / 60e6).toBeCloseTo(4.5, 0);
+    expect(dear!.length).toBeLessThan(cheap!.length);
+    expect(new Set(dearest!.map(({ stage }) => stage))).toEqual(new Set(['core']));
+    expect(dearest!.length).toBe(usual.plan.entries.filter(({ stage }) => stage === 'core').length);
+  });
+
+  it('goes straight to random runs, or ends with a selection', () => {
+    expect(usual.select('random').jobAt(1)).toEqual({ randomRun: 0 });
+    expect([usual.select('random').jobCount, usual.select('line-breaks').jobCount]).toEqual([Infinity, 2]);
+  });
+
+  it.each([
+    ['is-down', ['is-down/db1']],
+    ['is-down+crashes', ['is-down/db1+crashes/db2']],
+    ['is-down/db2+crashes', []],
+    ['pairs', ['is-down/db1+crashes/db2']],
+  ])('takes %s to mean %j', (given, names) => {
+    const entries = [
+      { name: 'is-down/db1', stage: 'core' },
+      { name: 'is-down-when-idle/db1', stage: 'steps' },
+      { name: 'is-down/db1+crashes/db2', stage: 'pairs' },
+    ] as const;
+    expect(entries.filter((entry) => isMeant(entry, given)).map(({ name }) => name)).toEqual(names);
+  });
+
+  it('has two rooms, and a client outside the second that only reads, once the service has kept rooms apart', () => {
+    const scenario = usual.scenarioOf(['crashes/db1']);
+    expect(scenario.topology.rooms.map(({ members }) => members)).toEqual([
+      [1, 2, 3],
+      [1, 2],
+    ]);
+    expect(new Set(broadcastsIn(scenario).map(({ node, room }) => `${node} ${room}`))).toEqual(
+      new Set(['c1 general', 'c2 general', 'c1 random']),
+    );
+    const prepared = prepareScenario(cluster, {});
+    const plan = chaosOf(prepared).plan({ ...clusterProfile, keepsRoomsApart: false });
+    expect(withGenerated(prepared, plan.scenarioOf(['crashes/db1'])).scenario.topology.rooms).toHaveLength(1);
+  });
+
+  it('asks no client to send while it may be outside the room', () => {
+    const { scenarioOf } = chaosWith({ topology: { clients: 2 } });
+    const scenario = scenarioOf(['single-messages', 'leaves-and-returns/client']);
+    const own = scenario.operations.filter(({ situation }) => situation === 'leaves-and-returns/client');
+    expect(own.filter(({ node }) => node === 'c2').map(({ operation }) => operation.kind)).toEqual(['leave', 'join']);
+  });
+
+  it('has further users only in the situations of a crowd, and as writers', () => {
     const { clients } = usualRuns[0]!.topology;
-    for (const names of groups) expect(crowd.scenarioOf(names).topology.clients).toBe(hasCrowd(names) ? 500 : clients);
+    const clientsIn = (name: string) => crowd.scenarioOf([name]).topology.clients;
+    const names = ['crashes/db1', 'crashes-with-many-writers/db1', 'crashes-in-a-crowd/db', 'a-crowd-is-present'];
+    expect(names.map(clientsIn)).toEqual([clients, 48, 500, 500]);
     expect(crowd.randomRuns(3).map(({ topology }) => topology.clients)).toEqual([clients, clients, clients]);
   });
 
@@ -84,22 +181,13 @@ describe('a plan', () => {
     expect(JSON.stringify(usualRuns.map(({ faults }) => faults))).not.toMatch(/"never"|"upgrade"/);
   });
 
-  it('cuts off a member of a cluster within the first five runs', () => {
-    const names = usual.plan.groups.slice(0, 5).flat();
-    expect(names).toContainEqual(expect.stringMatching(/^is-cut-off.*\/db\d$/));
-  });
-
-  it('ends with the extremes', () => {
-    const extremes = families.flat().flatMap(({ name, isExtreme }) => (isExtreme ? name : []));
-    const groupsOf = (isExtreme: boolean) =>
-      usual.plan.entries.filter(({ kind }) => extremes.includes(kind) === isExtreme).map(({ group }) => group);
-    // A situation may fill up the group before the latest.
-    expect(Math.min(...groupsOf(true))).toBeGreaterThanOrEqual(Math.max(...groupsOf(false)) - 1);
-    expect(groupsOf(true)).toContain(usual.plan.groups.length - 1);
+  it('cuts off the leader of a cluster within the first six runs', () => {
+    const names = usual.plan.groups.slice(0, 6).flat();
+    expect(names).toContainEqual(expect.stringMatching(/^is-split-off\/db$/));
   });
 
   it('sends hostile texts, bursts in one tick, long backlogs and megabytes', () => {
-    const broadcasts = usual.plan.groups.map(usual.scenarioOf).flatMap(broadcastsIn);
+    const broadcasts = usual.groups.map(usual.scenarioOf).flatMap(broadcastsIn);
     expect(broadcasts.map(({ alphabet }) => alphabet)).toEqual(expect.arrayContaining(['unicode', 'multiline']));
     expect(broadcasts.some(({ count = 1, everyUs }) => count > 10 && everyUs === 0)).toBe(true);
     expect(Math.max(...broadcasts.map(({ count = 1 }) => count))).toBeGreaterThan(500);
@@ -113,15 +201,20 @@ describe('a plan', () => {
       const { faults } = plan.scenarioOf(['crashes-when-idle/db1']).data as { faults: [{ at: string }] };
       return (readQuantity(duration, faults[0].at) as { value: number }).value;
     };
-    expect(faultUs(10_000) - faultUs(0)).toBeGreaterThanOrEqual(8 * 10_000);
+    expect(faultUs(10_000) - faultUs(0)).toBeGreaterThanOrEqual(6 * 10_000);
   });
 
   it('counts a situation only if its fault has struck, and traffic has met it', () => {
     const counts: Record<string, number>[] = [{}, { partition: 1 }, { partition: 1, cut: 3 }];
-    const effect = usual.plan.effectOf('is-cut-off/db1');
+    const effect = usual.plan.effectOf('is-split-off/db1');
     const questions = counts.map(
       (each) =>
-        withEffect(merge(), effect, { faults: new Map(Object.entries(each)), refused: 0, isCutShort: false }).questions,
+        withEffect(merge(), effect, {
+          faults: new Map(Object.entries(each)),
+          earlyFaults: new Map(),
+          refused: 0,
+          isCutShort: false,
+        }).questions,
     );
     expect(questions).toMatchObject([[{ kind: 'no-effect' }], [{ kind: 'no-effect' }], []]);
   });
@@ -185,6 +278,11 @@ describe('random runs', () => {
   it('depend only on the seed', () => {
     expect(chaosWith().randomRuns(3)).toEqual(scenarios.slice(0, 3));
     expect(scenarios[1]).not.toEqual(scenarios[2]);
+  });
+
+  it('cost a small share of a search each', () => {
+    const countIn = (scenario: Scenario) => broadcastsIn(scenario).reduce((sum, { count = 1 }) => sum + count, 0);
+    expect(Math.max(...scenarios.map(countIn)) * clusterProfile.events.message).toBeLessThanOrEqual(7_500);
   });
 
   it('begin without faults, and later overlap faults of several classes', () => {

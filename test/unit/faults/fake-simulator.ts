@@ -86,6 +86,8 @@ export class FakeSimulator implements SimulatorControl {
     signal: (id, name) => void this.#set(id, 'up', name),
     terminate: (id) => void this.#set(id, 'down', 'terminate'),
     upgrade: (id) => this.#note('upgrade', [id]),
+    connectionsBetween: () => [],
+    resetConnection: (id) => this.#note('reset', [id]),
     crash: (id) => void this.#set(id, 'down', 'crash'),
     restart: (id) => {
       if (this.nodes[id]?.retired !== true) this.#set(id, 'up', 'restart').incarnation++;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { RunResult } from '../../../src/api/index.ts';
-import { kindNames } from '../../../src/chaos/index.ts';
+import { type PlanEntry, rowNames } from '../../../src/chaos/index.ts';
 import type { FindingKind } from '../../../src/contract/index.ts';
 import { merge } from '../../../src/judge/index.ts';
 import {
@@ -25,16 +25,17 @@ import { resultWith, stuckFor, violationOf, withoutDeliveries } from '../../supp
 type States = Readonly<Record<string, 'held' | 'without effect' | 'undecided' | 'not run' | 'lost' | 'duplicated'>>;
 
 function planWith(states: States): PlanResults {
-  const entries = Object.keys(states).map((name) => {
-    const [kind = '', node] = name.split('/');
+  const entries = Object.keys(states).map((name): PlanEntry => {
+    const [row = '', node] = name.split('/');
     return {
       name,
-      kind,
+      row,
+      stage: row === 'long-silence' ? 'steps' : 'core',
       program: node?.replace(/\d$/, '') ?? null,
       hasFaults: node !== undefined,
       hasCrowd: false,
-      group: 0,
-      cost: 1,
+      job: 0,
+      costUs: 1,
     };
   });
   const outcomes = Object.entries(states).flatMap(([name, state], jobIndex) => {
@@ -57,7 +58,20 @@ function planWith(states: States): PlanResults {
       wallMs: 0,
     };
   });
-  return { testCase: 0, entries, outcomes, size: entries.length };
+  const totalOf = (stage: string) => {
+    const count = entries.filter((entry) => entry.stage === stage).length;
+    return { count, costUs: count };
+  };
+  const totals = { core: totalOf('core'), steps: totalOf('steps'), pairs: totalOf('pairs') };
+  return {
+    testCase: 0,
+    entries,
+    outcomes,
+    totals,
+    isSelection: false,
+    defaultSize: entries.length,
+    jobCount: undefined,
+  };
 }
 
 /** Each situation has a run of its own. */
@@ -88,13 +102,13 @@ const calm = { 'single-messages': 'held' } as const;
 const mixed = {
   ...calm,
   'long-silence': 'not run',
-  'crashes-in-traffic/db1': 'held',
-  'crashes-in-traffic/db2': 'not run',
-  'crashes-in-traffic/api': 'lost',
-  'pauses/db1': 'without effect',
-  'pauses/api': 'not run',
-  'is-cut-off/db1': 'lost',
-  'is-cut-off/api': 'undecided',
+  'crashes/db1': 'held',
+  'crashes/db2': 'not run',
+  'crashes/api': 'lost',
+  'is-paused/db1': 'without effect',
+  'is-paused/api': 'not run',
+  'is-split-off/db1': 'lost',
+  'is-split-off/api': 'undecided',
 } as const;
 
 describe('the table', () => {
@@ -103,14 +117,14 @@ describe('the table', () => {
     const rows = lines.slice(0, lines.indexOf('')).map((line) => line.trim().split(/ {2,}/).join(' | '));
     expect(header.trim().split(/ +/)).toEqual(['all', 'db', 'api']);
     expect(rows).toEqual([
-      'single messages | ✓',
-      'crashes in traffic | 1/2 | #1',
-      'pauses | unknown | not run',
-      'is cut off | #1 | unknown',
+      'single messages | ✓ 1',
+      'crashes | ✓ 1 | #1',
+      'is paused | unknown | not run',
+      'is split off | #1 | unknown',
     ]);
-    expect(lines.join('\n')).toMatch(/plan +2 held, 2 violated, 2 unknown, 3 not run, in 6 runs/);
+    expect(lines.join('\n')).toMatch(/plan +2 held, 2 violated, 2 unknown, 2 not run, in 6 runs/);
     expect(lines.join('\n')).toMatch(
-      /unknown +pauses\/db1: it is without effect\s+try again\s+is-cut-off\/api: it is undecided\n/,
+      /unknown +is-paused\/db1: it is without effect\s+try again\s+is-split-off\/api: it is undecided\n/,
     );
   });
 
@@ -120,9 +134,23 @@ describe('the table', () => {
   });
 
   it('follows a line that says how much of the plan has run', () => {
-    const states = { ...calm, 'pauses/db': 'held', 'pauses/api': 'without effect', 'long-silence': 'not run' } as const;
-    expect(textOf(states)).toMatch(/^✓ +held .* 2 of 4 situations {2}/);
-    expect(textOf(states, [{}, {}])).toMatch(/^✓ +held .* 2 of 4 situations, 2 random runs {2}/);
+    const states = {
+      ...calm,
+      'is-paused/db': 'held',
+      'is-paused/api': 'without effect',
+      'long-silence': 'not run',
+    } as const;
+    expect(textOf(states)).toMatch(/^✓ +held .* core 3 of 3, steps 0 of 1, pairs 0 of 0(; the rest .*)? {2}/);
+    expect(textOf(states, [{}, {}])).toMatch(/^✓ +held .* pairs 0 of 0, 2 random runs/);
+  });
+
+  it('is no pass until the core has run, unless the search is a shard or a selection', () => {
+    const states = { ...calm, 'is-paused/db': 'not run' } as const;
+    const selection = { plans: [{ ...planWith(states), isSelection: true }] };
+    expect(summaryOf(states).questions).toMatchObject([{ kind: 'no-core' }]);
+    expect(textOf(states)).toContain('only 1 of the 2 situations of the core have run');
+    expect(summaryOf(states, [], { shard: { index: 1, of: 2 } }).verdict).toBe('held');
+    expect(textOf(states, [], selection)).toMatch(/^✓ +held .* a selection: core 1 of 2/);
   });
 
   it('counts every finding of a random run, also after the crash of a program', () => {
@@ -133,7 +161,7 @@ describe('the table', () => {
 
   it('counts no unknown random run as held', () => {
     const text = textOf(calm, [{}, withoutDeliveries]);
-    expect(text).toMatch(/random runs +1\/2\n/);
+    expect(text).toMatch(/random runs +✓ 1\n/);
     expect(text).toContain('npx tutti run chat.yaml --seed 2');
   });
 
@@ -161,7 +189,7 @@ describe('the list of findings', () => {
   });
 
   it('ends the report, with the worst first, and says where each has struck', () => {
-    const states = { 'restarts/client': 'duplicated', 'pauses/db': 'duplicated' } as const;
+    const states = { 'restarts/client': 'duplicated', 'is-paused/db': 'duplicated' } as const;
     const random = [lostUnder('network', 'crashes'), lostUnder('crashes'), lostUnder('deploys', 'power-loss')];
     const lines = textOf(states, random).split('\n').slice(-6);
     expect(lines.map((line) => line.trim().replace(/^f\/.*json$/, 'FILE'))).toEqual([
@@ -169,40 +197,44 @@ describe('the list of findings', () => {
       'in 3 random runs, under crashes, power-loss',
       'FILE',
       '#1  duplicated/x',
-      'in 2 situations (restarts/client, pauses/db), and needs no fault',
+      'in 2 situations (restarts/client, is-paused/db), and needs no fault',
       'FILE',
     ]);
   });
 
   it('names a finding that only the run of one situation has shown', () => {
-    const states = { 'pauses/db': 'lost' } as const;
+    const states = { 'is-paused/db': 'lost' } as const;
     const recorded = summaryOf(states).results.recorded.map((each) => ({ ...each, signaturesAlone: ['another bug'] }));
     expect(textOf(states, [], { recorded })).toMatch(
-      /alone does not show it.*\n.*also shows: another bug\n.*tutti run chat.yaml --situation pauses\/db/,
+      /alone does not show it.*\n.*also shows: another bug\n.*tutti run chat.yaml --situation is-paused\/db/,
     );
   });
 
   it('has one annotation for each signature', () => {
-    expect(annotations(summaryOf({ ...calm, 'pauses/db': 'lost', 'pauses/api': 'lost' }), [], 'f')).toHaveLength(1);
+    expect(annotations(summaryOf({ ...calm, 'is-paused/db': 'lost', 'is-paused/api': 'lost' }), [], 'f')).toHaveLength(
+      1,
+    );
   });
 
-  it('calls a known entry stale only if the whole plan has run', () => {
+  it('calls a known entry stale only after a whole search', () => {
     const known = [{ finding: 'gone', faults: 'any', reason: 'old' }] as const;
     const testCases = [testCaseWith({ name: 'chat', file: 'chat.yaml', hasChaos: true, known })];
     expect(textOf(calm, [], { testCases })).toMatch(/k1 {2}gone\n +warning: stale/);
-    expect(textOf({ ...calm, 'pauses/db': 'not run' }, [], { testCases })).not.toContain('stale');
+    expect(textOf({ ...calm, 'is-paused/db': 'not run' }, [], { testCases })).not.toContain('stale');
   });
 
   it('follows a table in which many equal rows share a line', () => {
-    const states = Object.fromEntries(kindNames.slice(0, 30).map((kind, nth) => [kind, nth < 25 ? 'lost' : 'held']));
+    const states = Object.fromEntries(rowNames.slice(0, 30).map((kind, nth) => [kind, nth < 25 ? 'lost' : 'held']));
     const rows = textOf(states as States)
       .split('\n\n')[0]!
       .split('\n')
       .slice(2);
-    expect(rows).toEqual([
-      expect.stringMatching(/^ {2}single messages, .*, 2\d more +#1$/),
-      expect.stringMatching(/✓$/),
+    expect(rows.length).toBeLessThan(12);
+    expect(rows.filter((row) => /#1$|✓/.test(row))).toEqual([
+      expect.stringMatching(/#1$/),
+      expect.stringMatching(/✓ 5$/),
     ]);
+    for (const name of rowNames.slice(0, 30)) expect(rows.join('\n')).toContain(name.replaceAll('-', ' '));
   });
 });
 
@@ -223,12 +255,6 @@ describe('the advice', () => {
     ['a stuck run', [duplicated, stuckFor('no leader')], undefined],
   ])('names only a guarantee that no run breaks: %s', (_, runs, claim) => {
     expect(/claim `(.*?)`/.exec(textOf(calm, runs))?.[1]).toBe(claim);
-  });
-
-  it('names random runs only after a whole plan has held', () => {
-    const isAdvised = (states: States) => textOf(states).includes('explore chat.yaml --for');
-    const others = (['held', 'not run', 'lost'] as const).map((state) => ({ ...calm, 'pauses/db': state }));
-    expect(others.map(isAdvised)).toEqual([true, false, false]);
   });
 
   it('says so if programs have held without a crowd', () => {
@@ -253,7 +279,7 @@ describe('other reports of a plan', () => {
       ([, name, element = 'passed']) => `${name} ${element}`,
     );
 
-  it('JUnit has a test for each situation', () => {
+  it('JUnit has a test for each situation that has run, or is of the core', () => {
     const elements = {
       held: 'passed',
       lost: 'failure',
@@ -261,7 +287,8 @@ describe('other reports of a plan', () => {
       'without effect': 'skipped',
       'not run': 'skipped',
     };
-    expect(casesIn()).toEqual(Object.entries(mixed).map(([name, state]) => `${name} ${elements[state]}`));
+    const listed = Object.entries(mixed).filter(([name]) => name !== 'long-silence');
+    expect(casesIn()).toEqual(listed.map(([name, state]) => `${name} ${elements[state]}`));
   });
 
   it("a shard's JUnit leaves out the situations that it has not run", () => {

@@ -10,11 +10,20 @@ import { resultWith, stuckFor, violationOf } from '../../support/results.ts';
 /** The result of a run by its situations, each of which is a letter. Runs that are not listed hold. */
 type Results = Readonly<Record<string, Partial<RunResult> | 'timeout' | 'interrupt'>>;
 
-async function decide(group: string, results: Results = {}, { needCrash = '', known = '' } = {}) {
+async function decide(
+  group: string,
+  results: Results = {},
+  { needCrash = '', known = '', inStartup = '', pairs = '' } = {},
+) {
   const runs: string[] = [];
   const states: Record<string, string> = {};
   const context: GroupContext = {
-    effectOf: (name) => ({ faults: needCrash.includes(name) ? ['crash'] : [], specialMessages: 2 }),
+    effectOf: (name) => ({
+      faults: needCrash.includes(name) ? ['crash'] : [],
+      specialMessages: 2,
+      isInStartup: inStartup.includes(name),
+    }),
+    isRetried: (name) => !pairs.includes(name),
     async attempt(planned) {
       const given = results[planned.join('')];
       if (given === 'interrupt') return undefined;
@@ -50,12 +59,14 @@ it('a group that holds needs one run, and a situation counts only if it has happ
 
 it('a later situation without effect gets one more try', async () => {
   expect((await decide('abc', {}, { needCrash: 'b' })).runs).toEqual(['abc', 'b']);
+  expect((await decide('abc', {}, { needCrash: 'b', pairs: 'b' })).runs).toEqual(['abc']);
 });
 
 it('a fault does not count if the system has not worked before it', async () => {
   const crash = new Map([['crash', 1]]);
   const alone = { situations: [], faults: crash, faultsBeforeTraffic: crash };
   expect((await decide('a', { a: alone }, { needCrash: 'a' })).states).toEqual({ a: 'unknown: no-effect' });
+  expect((await decide('a', { a: alone }, { needCrash: 'a', inStartup: 'a' })).states).toEqual({ a: 'held' });
   const situations = situationsOf(['a', 'b']).map((each) => ({ ...each, faults: crash }));
   expect((await decide('ab', { ab: { ...alone, situations } }, { needCrash: 'ab' })).states).toEqual({
     a: 'unknown: no-effect',

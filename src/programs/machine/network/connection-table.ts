@@ -60,6 +60,14 @@ export class ConnectionTable {
     }
   }
 
+  /** Does nothing if the machine has no such connection. */
+  reset(id: string): void {
+    const connection = this.#remote.get(id)?.connection;
+    if (connection === undefined) return;
+    connection.resetByNetwork();
+    this.changed(connection);
+  }
+
   connect(peer: NodeId, sourcePort: number, port: number): TcpConnection {
     const { id } = this.#host;
     const connection = this.#addRemote(`${id}.${this.#hosts.nextSerial(`connect ${id}`)}`, peer, true);

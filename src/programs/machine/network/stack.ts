@@ -131,6 +131,10 @@ export class NetworkStack {
     this.#table.flush();
   }
 
+  resetConnection(id: string): void {
+    this.#table.reset(id);
+  }
+
   setLink(link: LinkState): void {
     this.#table.setLink(link);
   }

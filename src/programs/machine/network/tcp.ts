@@ -183,6 +183,11 @@ export class TcpConnection {
     this.#end(errno);
   }
 
+  /** A valid RST has come from a device on the path. The peer learns nothing until it sends. */
+  resetByNetwork(): void {
+    if (this.state === 'established') this.#receiveReset(this.#receiver.next);
+  }
+
   receive(packet: TcpPacket): void {
     if (this.state === 'syn-sent' && packet.kind === 'syn-ack') this.#epoch = packet.epoch;
     if (packet.kind === 'syn') {

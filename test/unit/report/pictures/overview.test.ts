@@ -7,7 +7,12 @@ import { resultWith, scenarioWith } from '../../../support/results.ts';
 const hostile = '<img src=x>\ufdd0"><img ';
 const batchNamed = (scenario: string) =>
   batchOf(scenarioWith({ kind: 'held' }), [resultWith({ scenario, warnings: [hostile] })]);
-const cells = ['drawn.json', 'other.json'].map((file) => ({ text: 'lost', mark: 'bad' as const, files: [file] }));
+const cells = ['drawn.json', 'other.json'].map((file) => ({
+  text: 'lost',
+  runs: 0,
+  mark: 'bad' as const,
+  files: [file],
+}));
 const table: ResultTable = {
   title: hostile,
   columns: ['db', 'api'],
@@ -27,7 +32,7 @@ it('a table links the cells that have a picture, and the bounds name the files o
 
 it('each finding of a cell links to its own failure', () => {
   const batch = batchNamed('chat');
-  const rows = [{ name: 'crashes', cells: [{ text: '#1 #2', mark: 'bad' as const, files: ['a', 'b'] }] }];
+  const rows = [{ name: 'crashes', cells: [{ text: '#1 #2', runs: 0, mark: 'bad' as const, files: ['a', 'b'] }] }];
   const overview = { batches: [batch], tables: new Map([[batch, { ...table, rows }]]), notes: [] };
   expect(answerOf('acme', overview, (file) => `#${file}`).text).toContain('<a href="#a">#1</a> <a href="#b">#2</a>');
 });

@@ -1,0 +1,32 @@
+/** Reads what the tested code declares: its commands, its rare branches, its fault budget and its settings. */
+import { getOrCreate } from '../base/maps.ts';
+import { type ChaosInput, isStated, withDrawn } from './input.ts';
+import { hasNamedNodes } from './protocols/scenario.ts';
+import type { ScenarioFragment } from './random-stream.ts';
+import type { Declared } from './situations/system.ts';
+
+const known = new WeakMap<ScenarioFragment, Declared>();
+
+export function declaredOf(input: ChaosInput): Declared {
+  const { commands = {}, faultBudget, sometimes, sometimesInSource } = input.system;
+  return getOrCreate(known, input.data, () => ({
+    commands,
+    ...(faultBudget && { faultBudget }),
+    sometimes: sometimes ?? sometimesInSource ?? [],
+    smallSettings: smallSettingsOf(input),
+  }));
+}
+
+/** Each setting that the scenario does not state gets its smallest value, unless the protocol then refuses the cluster. */
+function smallSettingsOf(input: ChaosInput): Declared['smallSettings'] {
+  const { settings = {} } = input.system;
+  let small: Declared['smallSettings'] = {};
+  for (const [name, setting] of Object.entries(settings).sort(([one], [other]) => (one < other ? -1 : 1))) {
+    const { min } = setting.chaos ?? setting;
+    if (min >= setting.default || isStated(input.data, 'settings', name)) continue;
+    const tried = { ...small, [name]: min };
+    const scenario = input.parse(withDrawn(input.data, { settings: tried }));
+    if (scenario !== undefined && hasNamedNodes({ ...input, scenario })) small = tried;
+  }
+  return small;
+}

@@ -1,0 +1,174 @@
+/**
+ * Makes all situations of a system from the records. Each condition and each event comes at each moment, and each event
+ * meets each condition on a common path (pairwise testing: Kuhn et al. 2004).
+ */
+import { conditions } from './conditions.ts';
+import type { Cause, Context, Moment, PlanRecord, Strike, Traffic } from './define.ts';
+import { events } from './events.ts';
+import { inTraffic } from './moments.ts';
+import type { Subject } from './subjects.ts';
+import type { System } from './system.ts';
+
+export interface Situation {
+  /** Such as `crashes-when-idle/db2`, or `is-down/db+reconnects/client`. */
+  readonly name: string;
+  /** Its row in the table: the name of its traffic, condition or event, or `pairs`. */
+  readonly row: string;
+  /** Its column in the table. Undefined for several programs. */
+  readonly program: string | undefined;
+  readonly records: readonly PlanRecord[];
+  /** It hits a further copy of a program. */
+  readonly isRepeat: boolean;
+  write(context: Context): void;
+}
+
+export const pairsRow = 'pairs';
+
+export const causes: readonly Cause[] = [...events, ...conditions];
+
+function nameOf(...parts: readonly string[]): string {
+  return parts.filter((part) => part !== '').join('/');
+}
+
+export function trafficSituations(traffic: Traffic, system: System): readonly Situation[] {
+  const { name: row } = traffic;
+  const traits = { row, program: undefined, records: [traffic], isRepeat: false };
+  return traffic.variants(system).map(({ label, write }) => ({ name: nameOf(row, label), ...traits, write }));
+}
+
+export function strikesOf(cause: Cause, system: System): readonly Strike[] {
+  return system.allows(...cause.classes) ? cause.subjects(system).map((subject) => ({ cause, subject })) : [];
+}
+
+/** Traffic is the usual moment, so names leave it out. */
+export function kindAt(cause: Cause, moment: Moment): string {
+  return moment === inTraffic ? cause.name : `${cause.name}-${moment.name}`;
+}
+
+export function situationsAt(strikes: readonly Strike[], moment: Moment, system: System): readonly Situation[] {
+  if (!system.allows(...moment.classes)) return [];
+  return strikes.flatMap((strike) => {
+    const { cause, subject } = strike;
+    return moment.variants(strike, system).map((variant) => ({
+      name: nameOf(kindAt(cause, moment), subject.label, variant.label),
+      row: cause.name,
+      program: subject.program,
+      records: [cause, moment],
+      isRepeat: subject.isRepeat,
+      write(context: Context) {
+        variant.write(context);
+        finish(context, strike);
+      },
+    }));
+  });
+}
+
+function finish(context: Context, { cause, subject }: Strike): void {
+  if (cause.isFinal) context.script.endRun();
+  if (cause.expose === undefined) return;
+  context.script.waitForEnd();
+  cause.expose(context, subject);
+}
+
+/** Further subjects of one pair of records mostly repeat the first ones. */
+const maxPairsOfKind = 6;
+
+/** In each pair, the second strike begins while the first lasts, and outlasts it. One is a condition, and one an event. */
+export function pairsOf(firsts: readonly Strike[], seconds: readonly Strike[], system: System): readonly Situation[] {
+  const all = named(firsts).flatMap((first, row) =>
+    named(seconds).flatMap((second, column) => {
+      if (!canMeet(first, second, system)) return [];
+      // One machine comes first, and further copies last. All others are in diagonal order.
+      const isSame = first.subject.label === second.subject.label;
+      const repeats = [first, second].filter(({ subject }) => subject.isRepeat).length;
+      const place = isSame ? row - firsts.length : row + column;
+      return { first, second, place: place + repeats * (firsts.length + seconds.length) };
+    }),
+  );
+  const chosen = all.sort((one, other) => one.place - other.place).slice(0, maxPairsOfKind);
+  return chosen.map(({ first, second }) => ({
+    name: [first, second].map(({ cause, subject }) => nameOf(cause.name, subject.label)).join('+'),
+    row: pairsRow,
+    program: (first.cause.role === 'event' ? first : second).subject.program,
+    records: [first.cause, second.cause],
+    isRepeat: false,
+    write: (context) => writePair(context, first, second),
+  }));
+}
+
+/** A condition may hold back the event that finds the leader, so pairs name each copy. */
+function named(strikes: readonly Strike[]): readonly Strike[] {
+  const standsForCopy = ({ subject }: Strike) =>
+    strikes.some((other) => other.subject.isRepeat && other.subject.label === subject.nodes.join());
+  return strikes.filter((strike) => strike.subject.isRepeat || !standsForCopy(strike));
+}
+
+function canMeet(first: Strike, second: Strike, system: System): boolean {
+  const isStopped = (name: string) => first.cause.stopsNodes === true && first.subject.nodes.includes(name);
+  const { target, peer = target, nodes } = second.subject;
+  const hasStoppedEnd = nodes.length > 0 && [target, peer].some((end) => [end].flat().every(isStopped));
+  const overlapsStopped = second.cause.stopsNodes === true && nodes.some(isStopped);
+  return !hasStoppedEnd && !overlapsStopped && haveCommonPath(first.subject, second.subject, system);
+}
+
+/** Both are on the path of a message, or they are neighbours. */
+function haveCommonPath(one: Subject, other: Subject, system: System): boolean {
+  const carriesMessages = (name: string) =>
+    system.profile.messageSteps.some(({ program }) => program === system.node(name)?.program);
+  const isOnPath = ({ nodes, hasClient }: Subject) => hasClient || nodes.length === 0 || nodes.some(carriesMessages);
+  const touches = (name: string) => other.nodes.some((each) => each === name || system.areLinked(each, name));
+  return (isOnPath(one) && isOnPath(other)) || one.nodes.some(touches);
+}
+
+function writePair(context: Context, first: Strike, second: Strike): void {
+  const { script, parameters, system } = context;
+  const isEventFirst = first.cause.role === 'event';
+  script.talk(system.fewTalkers);
+  if (isEventFirst) writeRecoveryInCondition(context, first, second);
+  else writeEventInCondition(context, first, second);
+  // The end of the condition meets a burst.
+  script.nowUs -= Math.ceil(parameters.messageUs);
+  script.send(system.fewTalkers, { count: parameters.count, everyUs: 0.7 * parameters.messageUs });
+  finish(context, isEventFirst ? first : second);
+}
+
+/** The nodes of the event return with a backlog, into the condition. Ends with the condition. */
+function writeRecoveryInCondition(context: Context, event: Strike, condition: Strike): void {
+  const { script, parameters, system } = context;
+  const { count, shortUs, settleUs } = parameters;
+  // Shorter than the round timers that clean up after a node.
+  const outageUs = 0.6 * Math.min(event.cause.lengthUs(parameters), parameters.outageUs);
+  event.cause.begin(context, event.subject, outageUs);
+  if (outageUs > 0) script.at(script.nowUs + outageUs / 10, () => script.spread(system.fewTalkers, 2, outageUs / 5));
+  script.wait(0.7 * outageUs);
+  const restOfEventUs = Math.max(0, script.endUs - script.nowUs);
+  const lengthUs = restOfEventUs + shortUs;
+  condition.cause.begin(context, condition.subject, lengthUs);
+  // Several nodes return one after another, and messages come between them.
+  if (restOfEventUs > 0) script.spread(system.fewTalkers, count + 1, restOfEventUs + settleUs);
+  script.at(script.nowUs + restOfEventUs + settleUs, () => script.spread(system.fewTalkers, count, shortUs));
+  script.wait(lengthUs);
+}
+
+/** The event meets the work that the condition has piled up. Ends with the condition. */
+function writeEventInCondition(context: Context, condition: Strike, event: Strike): void {
+  const { script, parameters, system } = context;
+  const { count, shortUs, settleUs, messageUs } = parameters;
+  const startUs = script.nowUs;
+  const outageUs = Math.min(event.cause.lengthUs(parameters), parameters.outageUs);
+  script.wait(Math.min(settleUs, shortUs / 10));
+  script.send(system.talkers, { count });
+  script.spread(system.fewTalkers, count, shortUs);
+  script.wait(shortUs);
+  script.send(system.fewTalkers, { count, everyUs: 0.7 * messageUs });
+  script.wait(messageUs);
+  event.cause.begin(context, event.subject, outageUs);
+  if (outageUs > 0) script.wait(outageUs / 2);
+  else {
+    script.waitForEnd();
+    script.talk(system.fewTalkers);
+    script.wait(parameters.outageUs);
+  }
+  const lengthUs = script.nowUs - startUs;
+  script.at(startUs, () => condition.cause.begin(context, condition.subject, lengthUs));
+}

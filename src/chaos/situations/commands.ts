@@ -1,0 +1,48 @@
+/** The commands that an operator may give to a node, with values for their arguments. */
+import { itemAt } from '../../base/lists.ts';
+import { type CommandArgument, type CommandSpec, roles } from '../../contract/index.ts';
+import type { CommandArguments } from '../script.ts';
+import type { Context } from './define.ts';
+import type { System } from './system.ts';
+
+/** Of a protocol, only commands that are declared as objects. One that follows another is never given alone. */
+export function commandsOf(program: string | undefined, system: System): readonly CommandSpec[] {
+  const { programs } = system.scenario;
+  if (programs !== undefined)
+    return programs.find(({ name }) => name === program)?.commands.map(({ name }) => ({ name })) ?? [];
+  const specs = specsOf(program, system);
+  return specs.filter(({ name }) => specs.every(({ followedBy }) => followedBy !== name));
+}
+
+function specsOf(program: string | undefined, { declared }: System): readonly CommandSpec[] {
+  const role = roles.find((each) => each === program);
+  return (role === undefined ? [] : (declared.commands?.[role] ?? [])).filter((spec) => typeof spec !== 'string');
+}
+
+/** `round` counts from 0. Odd rounds undo what even ones have changed, where an argument allows that. */
+export function giveCommand({ script, parameters, system }: Context, node: string, spec: CommandSpec, round: number) {
+  const request = ({ name, arguments: kinds }: CommandSpec) => {
+    const entries = Object.entries(kinds ?? {}).map(([key, kind]) => [key, argumentOf(kind, round, system)]);
+    const values: CommandArguments = Object.fromEntries(entries);
+    script.request({ kind: 'command', node, name, ...(kinds && { arguments: values }) });
+  };
+  request(spec);
+  const next = specsOf(system.node(node)?.program, system).find(({ name }) => name === spec.followedBy);
+  if (next !== undefined) script.at(script.nowUs + parameters.outageUs / 2, () => request(next));
+}
+
+function argumentOf(kind: CommandArgument, round: number, system: System): CommandArguments[string] {
+  const { shards, replicas } = system.scenario.topology;
+  const room = itemAt(system.rooms, 0);
+  if (typeof kind === 'function') return kind(room);
+  switch (kind) {
+    case 'room':
+      return room;
+    case 'shard':
+      return round % 2 === 0 ? shards : 1;
+    case 'replicas':
+      return round % 2 === 0 ? `${replicas}` : Array.from({ length: replicas }, (_, index) => index + 1).join(' ');
+    default:
+      return itemAt(kind, round % kind.length);
+  }
+}

@@ -1,0 +1,212 @@
+/** Conditions: what is wrong for a while. The most productive ones come first. */
+import type { Parameters } from '../parameters.ts';
+import type { Cause, Context } from './define.ts';
+import {
+  backEnds,
+  clients,
+  directedLinks,
+  endsOf,
+  oneClient,
+  type Subject,
+  servers,
+  undirectedLinks,
+} from './subjects.ts';
+import type { System } from './system.ts';
+
+const long = ({ longUs }: Parameters) => longUs;
+const short = ({ shortUs }: Parameters) => shortUs;
+
+const disks = (system: System) => servers(system, ({ usesDisk }) => usesDisk);
+
+/** A client that is the only sender gets no messages while it has trouble. */
+function withPeers(subjects: readonly Subject[], { senders }: System): readonly Subject[] {
+  return subjects.filter(({ nodes }) => senders.some(({ client }) => !nodes.includes(client)));
+}
+
+function defineCondition(condition: Omit<Cause, 'role'>): Cause {
+  return { ...condition, role: 'condition' };
+}
+
+/** The server's clients still reach it. Reliable servers stay on the other side, although no fault may name them. */
+export function splitOff({ script, system }: Context, target: Subject['target'], forUs: number): void {
+  const all = system.servers.map(({ name }) => name);
+  const hasReliable = system.profile.nodes.some(({ isClient, isReliable }) => !isClient && isReliable);
+  const side = [target, ...system.clients.map(({ name }) => name)].flat();
+  const others = all.filter((name) => name !== target);
+  const isNamed = target !== 'it';
+  const cut = hasReliable && isNamed ? { isolate: side } : { between: [target, others] as const };
+  script.fault({ verb: 'partition', target: cut, forUs });
+}
+
+export const conditions: readonly Cause[] = [
+  defineCondition({
+    name: 'is-down',
+    witness: 'a server gives up its back end after a few failed attempts',
+    classes: [],
+    stopsNodes: true,
+    subjects(system) {
+      if (system.allows('crashes')) return [...backEnds(system), ...servers(system)];
+      // A deploy stops one server at a time.
+      return system.allows('deploys') ? servers(system) : [];
+    },
+    lengthUs: long,
+    begin({ script, system }, { target }, forUs) {
+      script.fault({ verb: system.allows('crashes') ? 'crash' : 'deploy', target, forUs });
+    },
+  }),
+
+  defineCondition({
+    name: 'is-away',
+    witness: 'a client whose session has expired gets no catch-up',
+    classes: ['disconnects'],
+    stopsNodes: true,
+    subjects: (system) =>
+      withPeers(
+        clients(system, ({ hasDelivered }) => hasDelivered),
+        system,
+      ),
+    lengthUs: long,
+    begin: ({ script }, { target }, forUs) => script.fault({ verb: 'disconnect', target, forUs }),
+  }),
+
+  defineCondition({
+    name: 'is-paused',
+    witness: 'a process renews a lease that has ended while it was paused',
+    classes: ['clocks'],
+    stopsNodes: true,
+    subjects: (system) => [...servers(system), ...oneClient(system)],
+    lengthUs: long,
+    begin: ({ script }, { target }, forUs) => script.fault({ verb: 'pause', target, forUs }),
+  }),
+
+  defineCondition({
+    name: 'is-split-off',
+    witness: 'a server that cannot reach the others still confirms messages',
+    classes: ['network'],
+    subjects: (system) => (system.profile.nodes.filter(({ isClient }) => !isClient).length > 1 ? servers(system) : []),
+    lengthUs: long,
+    begin: (context, { target }, forUs) => splitOff(context, target, forUs),
+  }),
+
+  defineCondition({
+    name: 'disk-stalls',
+    witness: 'the server does not recognize a retry while the first write is under way',
+    classes: ['disk-errors'],
+    subjects: disks,
+    lengthUs: long,
+    begin: ({ script }, { target }, forUs) => script.fault({ verb: 'disk-stall', target, forUs }),
+  }),
+
+  defineCondition({
+    name: 'link-stalls',
+    witness: 'a request that has timed out counts as refused, and arrives after all',
+    classes: ['network'],
+    subjects: undirectedLinks,
+    lengthUs: ({ longUs }) => longUs / 2,
+    begin: ({ script }, link, forUs) => script.fault({ verb: 'clog', target: { between: endsOf(link) }, forUs }),
+  }),
+
+  defineCondition({
+    name: 'link-is-cut',
+    witness: 'a connection attempt that gets no answer is never repeated',
+    classes: ['network'],
+    subjects: undirectedLinks,
+    lengthUs: long,
+    begin: ({ script }, link, forUs) => script.fault({ verb: 'partition', target: { between: endsOf(link) }, forUs }),
+  }),
+
+  defineCondition({
+    name: 'has-slow-links',
+    witness: 'a client repeats a slow request under a new key',
+    classes: ['network'],
+    subjects: (system) => [...clients(system), ...servers(system)],
+    lengthUs: short,
+    begin({ script, parameters }, { target }, forUs) {
+      script.fault({ verb: 'grey', target, forUs, delayUs: parameters.outageUs / 10, lossPpm: 100_000 });
+    },
+  }),
+
+  defineCondition({
+    name: 'link-fails-one-way',
+    witness: 'a request whose answer is lost counts as not done',
+    classes: ['network'],
+    subjects: directedLinks,
+    lengthUs: long,
+    begin({ script }, link, forUs) {
+      const [from, to] = endsOf(link);
+      script.fault({ verb: 'partition', target: { from, to }, forUs });
+    },
+  }),
+
+  defineCondition({
+    name: 'is-silently-offline',
+    witness: "the end of a client's old connection ends its new session",
+    classes: ['disconnects'],
+    stopsNodes: true,
+    // A client that sends notices the outage.
+    needsIdleness: true,
+    subjects: (system) => (system.hasPrograms ? clients(system) : []),
+    lengthUs: long,
+    begin: ({ script }, { target }, forUs) => script.fault({ verb: 'silent-disconnect', target, forUs }),
+  }),
+
+  defineCondition({
+    name: 'holds-a-message',
+    witness: 'a message whose handler is slow is handed over again',
+    classes: ['crashes'],
+    subjects: (system) =>
+      withPeers(
+        oneClient(system, ({ hasDelivered, requests }) => hasDelivered && requests.includes('hold')),
+        system,
+      ),
+    lengthUs: long,
+    begin: ({ script }, { target }, forUs) => script.fault({ verb: 'slow-handler', target, forUs }),
+  }),
+
+  defineCondition({
+    name: 'stops-reading',
+    witness: 'the server skips a client under backpressure',
+    classes: ['network'],
+    subjects: (system) =>
+      withPeers(
+        oneClient(system, ({ hasDelivered }) => hasDelivered),
+        system,
+      ),
+    lengthUs: long,
+    begin: ({ script }, { target }, forUs) => script.fault({ verb: 'stop-reading', target, forUs }),
+  }),
+
+  defineCondition({
+    name: 'is-slow',
+    witness: 'a server that falls behind drops the requests that have waited',
+    classes: ['clocks'],
+    subjects: (system) => servers(system),
+    lengthUs: short,
+    begin({ script, parameters }, { target }, forUs) {
+      script.fault({ verb: 'slow', target, forUs, costUs: parameters.outageUs / 50 });
+    },
+  }),
+
+  defineCondition({
+    name: 'disk-is-full',
+    witness: 'the server confirms a message that it had no space for',
+    classes: ['disk-errors'],
+    subjects: disks,
+    lengthUs: ({ outageUs }) => outageUs,
+    begin: ({ script }, { target }, forUs) => script.fault({ verb: 'disk-full', target, forUs }),
+  }),
+
+  defineCondition({
+    name: 'has-small-settings',
+    witness: 'a protocol confirms and drops a message when its window is full',
+    classes: [],
+    subjects({ declared }) {
+      const all = { label: '', program: undefined, nodes: [], target: [], hasClient: false, isRepeat: false };
+      return Object.keys(declared.smallSettings).length > 0 ? [all] : [];
+    },
+    lengthUs: short,
+    begin({ script, system }) {
+      script.world = { ...script.world, settings: system.declared.smallSettings };
+    },
+  }),
+];

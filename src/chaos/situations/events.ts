@@ -1,0 +1,373 @@
+/** Events: what happens to a node, a connection or a member. The most productive ones come first. */
+import { itemAt } from '../../base/lists.ts';
+import { defaultGraceUs } from '../../scenario/index.ts';
+import type { Parameters } from '../parameters.ts';
+import type { Sender } from '../script.ts';
+import { commandsOf, giveCommand } from './commands.ts';
+import { splitOff } from './conditions.ts';
+import type { Cause, Context } from './define.ts';
+import {
+  allClients,
+  allServers,
+  clients,
+  directedLinks,
+  endsOf,
+  type Subject,
+  servers,
+  undirectedLinks,
+  withBytesUnderWay,
+  workers,
+} from './subjects.ts';
+import type { System } from './system.ts';
+
+const outage = ({ outageUs }: Parameters) => outageUs;
+const noOutage = () => 0;
+
+const eachAndAll = (system: System) => [...servers(system), ...allServers(system)];
+const disks = (system: System) => servers(system, ({ usesDisk }) => usesDisk);
+
+const clockStepUs = 30_000_000;
+const maxConnectionsPerLink = 4;
+
+function defineEvent(event: Omit<Cause, 'role'>): Cause {
+  return { ...event, role: 'event' };
+}
+
+/** A client's connection is reset only if the client may also be disconnected. */
+function connections(links: readonly Subject[], system: System): readonly Subject[] {
+  const allowed = links.filter(({ hasClient }) => !hasClient || system.allows('disconnects'));
+  return system.hasPrograms ? allowed.map((link) => withBytesUnderWay(link, system)) : [];
+}
+
+/** Each copy in turn is split off, so that each may lead. A restart would cure a hang. */
+export function forceFailovers(context: Context, program: string | undefined, rounds: number): void {
+  const { script, system, parameters } = context;
+  if (program === undefined || !system.isReplicated(program) || !system.allows('network')) return;
+  const copies = system.copiesOf(program);
+  for (const copy of Array.from({ length: rounds }, () => copies).flat()) {
+    script.optional(() => splitOff(context, copy, parameters.shortUs));
+    script.wait(parameters.shortUs);
+    script.wait(parameters.shortUs / 2);
+  }
+}
+
+/** The nodes of each claim that a server may be lost for good: its first ones, and then the others in turn. */
+function losses(system: System): readonly Subject[] {
+  const claims = system.hasPrograms ? system.scenario.mayLose : budgetOfReplicas(system);
+  const all = claims.flatMap(({ count, nodes }) => {
+    const candidates = system.servers.filter(({ name }) => nodes.includes(name));
+    return candidates.map(({ program }, first): Subject => {
+      const names = [...candidates, ...candidates].slice(first, first + count).map(({ name }) => name);
+      const isRepeat = candidates.findIndex((other) => other.program === program) < first;
+      return { label: names.join(','), program, nodes: names, target: names, hasClient: false, isRepeat };
+    });
+  });
+  return all.filter(({ label }, index) => all.findIndex((other) => other.label === label) === index);
+}
+
+function budgetOfReplicas(system: System): System['scenario']['mayLose'] {
+  const survives = system.declared.faultBudget?.lostNodes === 'minority' && system.scenario.topology.replicas >= 3;
+  return survives ? [{ count: 1, nodes: system.copiesOf('replica') }] : [];
+}
+
+function upgrades(system: System): readonly Subject[] {
+  const programs = system.scenario.programs?.filter(({ upgrade, isReliable }) => upgrade && !isReliable) ?? [];
+  return programs.flatMap(({ name: program }) => {
+    const nodes = system.copiesOf(program);
+    const hasClient = nodes.some((name) => system.node(name)?.isClient);
+    return nodes.length === 0 ? [] : { label: program, program, nodes, target: nodes, hasClient, isRepeat: false };
+  });
+}
+
+/** For each client program, a client and a room with another sender, where `isMember` is as given. */
+function memberships(system: System, isMember: boolean): readonly (Subject & Sender)[] {
+  const able = system.clients.filter(({ requests }) => requests.includes('join') && requests.includes('leave'));
+  const all = able.toReversed().flatMap(({ name: client, program }) =>
+    system.rooms
+      .filter((room) => system.membersOf(room).includes(client) === isMember)
+      .filter((room) => system.sendersIn(room).some((sender) => sender.client !== client))
+      .map((room) => {
+        return {
+          label: program,
+          program,
+          nodes: [client],
+          target: client,
+          hasClient: true,
+          isRepeat: false,
+          client,
+          room,
+        };
+      }),
+  );
+  return all.filter((each) => each === all.find(({ program }) => program === each.program));
+}
+
+/** The others talk while the membership changes, and after it. */
+function changeMembership(context: Context, subject: Subject, kinds: readonly ('join' | 'leave')[]): void {
+  const { script, system, parameters } = context;
+  const all = memberships(system, kinds[0] === 'leave').filter(({ program }) => program === subject.program);
+  const { client, room } = itemAt(all, 0);
+  const peers = system.sendersIn(room).filter((sender) => sender.client !== client);
+  script.silence(client);
+  script.at(script.nowUs, () => {
+    for (const kind of kinds) {
+      script.send(peers.slice(0, 1), { count: parameters.count });
+      script.request({ kind, client, room });
+      script.wait(parameters.outageUs + parameters.reconnectUs);
+      script.talk(peers.slice(0, 1), { count: parameters.count });
+    }
+  });
+}
+
+export const reconnects = defineEvent({
+  name: 'reconnects',
+  witness: 'a client does not catch up on the messages that it has missed',
+  classes: ['disconnects'],
+  stopsNodes: true,
+  subjects: (system) => [...clients(system), ...allClients(system)],
+  lengthUs: outage,
+  begin({ script, parameters }, { target, program }, forUs) {
+    if (program === undefined) script.fault({ verb: 'storm', target, forUs });
+    else {
+      // They leave a little apart, and return with different backlogs.
+      for (const [place, client] of [target].flat().entries())
+        script.at(script.nowUs + (place * parameters.messageUs) / 3, () =>
+          script.fault({ verb: 'disconnect', target: client, forUs: (1 + place) * forUs }),
+        );
+    }
+  },
+});
+
+export const crashes = defineEvent({
+  name: 'crashes',
+  witness: 'a new process does not recognize the retry of a stored message',
+  classes: ['crashes'],
+  stopsNodes: true,
+  subjects: (system) => [...eachAndAll(system), ...workers(system)],
+  lengthUs: outage,
+  begin: ({ script }, { target }, forUs) => script.fault({ verb: 'crash', target, forUs }),
+});
+
+export const events: readonly Cause[] = [
+  reconnects,
+
+  defineEvent({
+    name: 'loses-power',
+    witness: 'the server confirms a message before its sync',
+    classes: ['power-loss'],
+    stopsNodes: true,
+    subjects: eachAndAll,
+    lengthUs: outage,
+    begin: ({ script }, { target }, forUs) => script.fault({ verb: 'power-loss', target, forUs }),
+  }),
+
+  defineEvent({
+    name: 'runs-commands',
+    witness: 'after a compaction, the server still appends to the old file',
+    classes: [],
+    isRequest: true,
+    subjects(system) {
+      const nodes = system.profile.nodes.filter(({ program }) => commandsOf(program, system).length > 0);
+      return nodes.flatMap(({ name, program, isClient }) => {
+        const copy = system.copiesOf(program).indexOf(name);
+        const subject = { label: name, program, nodes: [name], target: name, hasClient: isClient, isRepeat: copy > 0 };
+        return copy < 3 ? subject : [];
+      });
+    },
+    lengthUs: noOutage,
+    // Each command runs twice, because the second finds the work of the first, finished or not.
+    begin(context, { nodes, program }) {
+      const { script, parameters, system } = context;
+      const specs = commandsOf(program, system).flatMap((spec) => [spec, spec]);
+      for (const [place, spec] of specs.entries())
+        script.at(script.nowUs + 1.05 * place * parameters.outageUs, () =>
+          giveCommand(context, itemAt(nodes, 0), spec, place % 2),
+        );
+    },
+    expose(context, { program }) {
+      const { script, system } = context;
+      const startUs = script.nowUs;
+      forceFailovers(context, program, 1);
+      script.at(startUs, () => script.spread(system.oneSender, 6, script.endUs - startUs));
+    },
+  }),
+
+  crashes,
+
+  defineEvent({
+    name: 'connection-is-reset',
+    witness: 'a server subscribes again, but does not fetch the message that was under way',
+    classes: ['network'],
+    subjects: (system) => connections(undirectedLinks(system), system),
+    lengthUs: noOutage,
+    begin: ({ script }, link) => script.fault({ verb: 'reset', target: { between: endsOf(link) } }),
+  }),
+
+  defineEvent({
+    name: 'is-deployed',
+    witness: 'a graceful stop confirms the messages in its queue, and drops them',
+    classes: ['deploys'],
+    stopsNodes: true,
+    subjects: (system) => [...eachAndAll(system), ...workers(system)],
+    lengthUs: outage,
+    begin: ({ script }, { target }, forUs) => script.fault({ verb: 'deploy', target, forUs }),
+  }),
+
+  defineEvent({
+    name: 'restarts',
+    witness: 'a new process of a client reuses the numbers of its old messages',
+    classes: ['crashes'],
+    stopsNodes: true,
+    subjects: (system) => clients(system),
+    lengthUs: outage,
+    begin: ({ script }, { target }, forUs) => script.fault({ verb: 'crash', target, forUs }),
+  }),
+
+  defineEvent({
+    name: 'sync-fails',
+    witness: 'the server confirms a message whose sync has failed',
+    classes: ['disk-errors'],
+    subjects: (system) => servers(system, ({ syncs }) => syncs),
+    lengthUs: outage,
+    begin: ({ script }, { target }, forUs) => script.fault({ verb: 'failing-syncs', target, forUs }),
+    // The page cache hides the loss. A restart of a replica would cure a hang, and its peers have the messages anyway.
+    expose({ script, system, parameters }, { nodes, program = '' }) {
+      if (!system.allows('power-loss') || system.isReplicated(program)) return;
+      // The error may end the server, which then starts again.
+      script.wait(2 * parameters.outageUs + 2 * parameters.restartUs);
+      script.talk(system.oneSender);
+      script.fault({ verb: 'power-loss', target: nodes, forUs: parameters.outageUs });
+    },
+  }),
+
+  defineEvent({
+    name: 'one-end-is-reset',
+    witness: 'a server that only listens on a connection never notices that its peer has lost it',
+    classes: ['network'],
+    // An end that sends learns of the reset at once.
+    needsIdleness: true,
+    subjects: (system) => connections(directedLinks(system), system),
+    lengthUs: noOutage,
+    begin({ script }, link) {
+      const [from, to] = endsOf(link);
+      const reset = () => script.fault({ verb: 'reset', target: { from, to } });
+      reset();
+      // Each reset takes another connection. The one that only listens may be any of them.
+      for (let further = 1; further < maxConnectionsPerLink; further++) script.optional(reset);
+    },
+  }),
+
+  defineEvent({
+    name: 'loses-power-on-posix',
+    witness: 'the server does not sync the directory of a new file',
+    classes: ['posix-power-loss'],
+    stopsNodes: true,
+    subjects: disks,
+    lengthUs: outage,
+    begin: ({ script }, { target }, forUs) => script.fault({ verb: 'posix-power-loss', target, forUs }),
+  }),
+
+  defineEvent({
+    name: 'clock-steps-back',
+    witness: 'messages are ordered by the wall clock',
+    classes: ['clocks'],
+    subjects: (system) => [...servers(system), ...clients(system)],
+    lengthUs: noOutage,
+    begin: ({ script }, { target }) => script.fault({ verb: 'clock-step', target, byUs: -clockStepUs }),
+  }),
+
+  defineEvent({
+    name: 'write-fails',
+    witness: 'the server confirms a message whose write has failed',
+    classes: ['disk-errors'],
+    subjects: disks,
+    lengthUs: outage,
+    begin: ({ script }, { target }, forUs) => script.fault({ verb: 'failing-writes', target, forUs }),
+  }),
+
+  defineEvent({
+    name: 'joins',
+    witness: 'the server keeps using the list of rooms from the login',
+    classes: [],
+    isRequest: true,
+    isFinal: true,
+    subjects: (system) => memberships(system, false),
+    lengthUs: noOutage,
+    begin: (context, subject) => changeMembership(context, subject, ['join']),
+  }),
+
+  defineEvent({
+    name: 'leaves-and-returns',
+    witness: "one member's leave closes the room for all",
+    classes: [],
+    isRequest: true,
+    isFinal: true,
+    subjects: (system) => memberships(system, true),
+    lengthUs: noOutage,
+    begin: (context, subject) => changeMembership(context, subject, ['leave', 'join']),
+  }),
+
+  defineEvent({
+    name: 'never-returns',
+    witness: 'a client keeps trying the one server that it has chosen',
+    classes: [],
+    stopsNodes: true,
+    isFinal: true,
+    subjects: (system) => (system.allows('power-loss') || system.allows('crashes') ? losses(system) : []),
+    lengthUs: ({ longUs }) => longUs,
+    begin({ script, system }, { target }) {
+      // A power loss is the harder fault: it resets no connection.
+      const verb = system.allows('power-loss') ? 'power-loss' : 'crash';
+      script.fault({ verb, target, forUs: Number.POSITIVE_INFINITY });
+    },
+  }),
+
+  defineEvent({
+    name: 'is-upgraded',
+    witness: 'the next version converts the log at its first start, and cannot read the result',
+    classes: ['deploys'],
+    stopsNodes: true,
+    isFinal: true,
+    subjects: upgrades,
+    lengthUs: outage,
+    begin: ({ script }, { target }, forUs) => script.fault({ verb: 'upgrade', target, forUs }),
+    // The next version may convert its files at its first start, and read the result only at its second.
+    expose({ script, system, parameters: { outageUs, restartUs, count } }, { nodes, program }) {
+      const graceUs = system.scenario.programs?.find(({ name }) => name === program)?.['stop-grace'] ?? defaultGraceUs;
+      const rolloutUs = nodes.length * (graceUs + outageUs + restartUs);
+      script.wait(rolloutUs);
+      script.fault({ verb: 'deploy', target: nodes, forUs: outageUs });
+      script.wait(rolloutUs);
+      script.talk(system.senders, { count });
+    },
+  }),
+
+  defineEvent({
+    name: 'clock-jumps-ahead',
+    witness: 'the server expires messages by the wall clock',
+    classes: ['clocks'],
+    isFinal: true,
+    subjects: (system) => servers(system),
+    lengthUs: noOutage,
+    begin({ script, system }, { target }) {
+      script.fault({ verb: 'clock-step', target, byUs: system.scenario.limits.clockStepUs });
+    },
+  }),
+
+  defineEvent({
+    name: 'disk-rots',
+    witness: 'a server takes a damaged record for the end of its log, and ignores the intact copy',
+    classes: ['disk-errors', 'crashes'],
+    isFinal: true,
+    subjects: (system) => ((system.declared.faultBudget?.badCopies ?? 0) > 0 ? disks(system) : []),
+    lengthUs: noOutage,
+    // The sectors of the last sync are spared, so the log must have others.
+    begin({ script, system, parameters: { count, outageUs, largeBytes } }, { target }) {
+      script.send(system.oneSender, { count: 2 * count, sizeBytes: Math.min(largeBytes, 1_000) });
+      script.at(script.nowUs + outageUs, () => script.fault({ verb: 'rot', target }));
+    },
+    expose({ script, system, parameters }) {
+      script.fault({ verb: 'crash', target: system.servers.map(({ name }) => name), forUs: parameters.outageUs });
+    },
+  }),
+];

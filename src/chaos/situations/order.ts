@@ -1,0 +1,184 @@
+/**
+ * The order of the plan. Measurements with `npm run bugs` have fixed the lists of this file; a search does not learn. A
+ * kind that no list names follows by the places of its records.
+ */
+import { causes, kindAt, pairsOf, type Situation, situationsAt, strikesOf, trafficSituations } from './combine.ts';
+import { conditions } from './conditions.ts';
+import { events } from './events.ts';
+import { inTraffic, moments, whenIdle } from './moments.ts';
+import type { System } from './system.ts';
+import { traffic } from './traffic.ts';
+
+/** The core begins with these kinds. It also has all other traffic, conditions and events, once for each program. */
+const firstOfCore = [
+  'all-send-at-once',
+  'hard-texts',
+  'loses-power',
+  'reconnects-again-and-again',
+  'link-is-cut',
+  'is-down',
+  'crashes',
+  'restarts',
+  'steady-traffic',
+  'is-away-with-a-backlog',
+  'is-deployed',
+  'is-split-off',
+  'loses-power-on-posix-twice',
+  'stops-reading-with-megabytes',
+  'connection-is-reset',
+  'pipelined-sends',
+  'gaps-around-a-timer',
+  'reconnects-twice',
+  'is-down-when-idle',
+  'reconnects-before-a-burst',
+  'reconnects-after-a-silence',
+  'loses-power-twice',
+  'sync-fails',
+  'is-away+crashes',
+  'holds-a-message+restarts',
+  'reconnects-in-a-crowd',
+];
+
+/** These kinds run again with other seeds, and each once right after a fresh boot. */
+export const strongest = ['crashes-when-idle', 'loses-power', 'connection-is-reset'];
+
+/** The steps and pairs begin with these kinds. */
+const firstOfRest = [
+  'reconnects-in-a-reconnect',
+  'loses-power-at-each-step',
+  'is-away-with-a-thousand-messages',
+  'reconnects+is-down',
+  'loses-power-on-posix-again-and-again',
+  'is-away-for-very-long',
+  'clock-steps-back+is-away',
+  'is-away+clock-jumps-ahead',
+  'crashes-with-megabytes',
+  'huge-messages',
+  'stops-reading-with-many-megabytes',
+  'crashes-at-each-step',
+  'is-down+is-deployed',
+  'connection-is-reset-at-each-step',
+  'outlives-each-timer',
+  'reconnects-at-each-step',
+  'restarts+is-paused',
+  'disk-stalls+sync-fails',
+  'is-upgraded-when-idle',
+  'crashes-during-a-command',
+  'link-stalls-in-a-reconnect',
+  'reconnects-with-many-writers',
+  'is-split-off-with-many-writers',
+  'is-split-off+runs-commands',
+  'loses-power-when-idle',
+  'is-deployed-when-idle',
+  'is-down-with-a-backlog',
+  'is-away+is-deployed',
+  'reconnects+has-slow-links',
+  'crashes-in-a-crowd',
+  'stops-reading-in-a-crowd',
+  'has-small-settings+loses-power',
+  'loses-power-in-a-failover',
+  'loses-power-in-the-first-boot',
+  'loses-power-during-a-command',
+];
+
+/** A further situation of a kind comes so many places later for each restart that the one before it costs. */
+const placesPerRestart = 2.5;
+
+/** In the core, the situation for a further program comes so many places later. */
+const placesPerProgram = 12;
+
+/** Traffic without faults finds less than the first conditions and events. */
+const firstRankOfTraffic = 8;
+
+export interface Kind {
+  /** The name of its situations without their subjects: `crashes-when-idle`, `is-down+reconnects`. */
+  readonly name: string;
+  readonly stage: 'steps' | 'pairs';
+  /** The core has it, whatever the lists say. */
+  readonly isBasic: boolean;
+  /** The lower, the earlier. */
+  readonly rank: number;
+  readonly situations: readonly Situation[];
+}
+
+/** All kinds that apply to the system, with the situations that `applies` accepts. */
+export function kindsOf(system: System, applies: (situation: Situation) => boolean): readonly Kind[] {
+  const strikes = new Map(causes.map((cause) => [cause, strikesOf(cause, system)]));
+  const placeOf = (cause: (typeof causes)[number]) => 2 + Math.max(events.indexOf(cause), conditions.indexOf(cause));
+  const plain = traffic.map((record, place): Kind => {
+    const situations = trafficSituations(record, system);
+    return {
+      name: record.name,
+      stage: 'steps',
+      isBasic: !record.isExtreme,
+      rank: firstRankOfTraffic + place,
+      situations,
+    };
+  });
+  const steps = causes.flatMap((cause) =>
+    moments.map((moment, place): Kind => {
+      const situations = situationsAt(strikes.get(cause) ?? [], moment, system);
+      const rank = placeOf(cause) * (1 + place);
+      return {
+        name: kindAt(cause, moment),
+        stage: 'steps',
+        isBasic: moment === (cause.needsIdleness ? whenIdle : inTraffic),
+        rank,
+        situations,
+      };
+    }),
+  );
+  const orders = conditions.flatMap((condition) =>
+    events.flatMap((event) => [[condition, event] as const, [event, condition] as const]),
+  );
+  const pairs = orders.map(([first, second]): Kind => {
+    const situations = pairsOf(strikes.get(first) ?? [], strikes.get(second) ?? [], system);
+    const rank = placeOf(first) * placeOf(second);
+    return { name: `${first.name}+${second.name}`, stage: 'pairs', isBasic: false, rank, situations };
+  });
+  return [...plain, ...steps, ...pairs]
+    .map((kind) => ({ ...kind, situations: kind.situations.filter(applies) }))
+    .filter(({ situations }) => situations.length > 0);
+}
+
+/** The first situation for each program. Of a kind that only a list has put into the core, only the very first. */
+export function coreOf(kinds: readonly Kind[]): readonly Situation[] {
+  const own = kinds.filter(({ name, isBasic }) => isBasic || firstOfCore.includes(name));
+  const firsts = own.map((kind) => {
+    const isFirst = (situation: Situation) =>
+      situation === kind.situations.find(({ program, isRepeat }) => !isRepeat && program === situation.program);
+    return { ...kind, situations: kind.isBasic ? kind.situations.filter(isFirst) : kind.situations.slice(0, 1) };
+  });
+  return inOrder(firsts, firstOfCore, () => placesPerProgram);
+}
+
+/** `restartsOf` gives the cost of a situation, as a number of restarts of all servers. */
+export function restOf(
+  kinds: readonly Kind[],
+  isTaken: (situation: Situation) => boolean,
+  restartsOf: (situation: Situation) => number,
+): readonly Situation[] {
+  const open = kinds.map((kind) => {
+    const situations = kind.situations.filter((situation) => !isTaken(situation));
+    return { ...kind, situations: situations.sort((one, other) => Number(one.isRepeat) - Number(other.isRepeat)) };
+  });
+  return inOrder(open, firstOfRest, (situation) => placesPerRestart * Math.max(1, restartsOf(situation)));
+}
+
+function inOrder(
+  kinds: readonly Kind[],
+  first: readonly string[],
+  placesAfter: (situation: Situation) => number,
+): readonly Situation[] {
+  const listed = first.flatMap((name) => kinds.find((kind) => kind.name === name) ?? []);
+  const others = kinds.filter((kind) => !listed.includes(kind)).sort((one, other) => one.rank - other.rank);
+  const placed = [...listed, ...others].flatMap(({ situations }, placeOfKind) => {
+    let next = placeOfKind;
+    return situations.map((situation) => {
+      const place = next;
+      next += placesAfter(situation);
+      return { situation, place };
+    });
+  });
+  return placed.sort((one, other) => one.place - other.place).map(({ situation }) => situation);
+}

@@ -1,0 +1,207 @@
+/** The things that a condition or an event hits: a server, several servers, clients, or a link. */
+import { defined } from '../../base/assert.ts';
+import { itemAt } from '../../base/lists.ts';
+import type { ProfiledNode, Step } from '../profile.ts';
+import type { Nodes, Trigger } from '../script.ts';
+import type { System } from './system.ts';
+
+export interface Subject {
+  /** Follows the name of the record: `crashes/db2`. */
+  readonly label: string;
+  /** Its column in the table. Undefined for several programs. */
+  readonly program: string | undefined;
+  /** The nodes that it has, or may have. */
+  readonly nodes: readonly string[];
+  /** For a link, its first end. */
+  readonly target: Nodes;
+  /** The second end of a link. */
+  readonly peer?: Nodes;
+  readonly hasClient: boolean;
+  /** A further copy of a program, or a further link between the same programs. */
+  readonly isRepeat: boolean;
+  /** An event in traffic that shows it at work, and the subject for that event. */
+  readonly atWork?: { readonly trigger: Trigger; readonly subject: Subject };
+}
+
+const maxCopies = 3;
+
+const namesOf = (nodes: readonly ProfiledNode[]) => nodes.map(({ name }) => name);
+
+function programsOf(nodes: readonly ProfiledNode[]): readonly (readonly ProfiledNode[])[] {
+  const programs = new Set(nodes.map(({ program }) => program));
+  return Array.from(programs, (name) => nodes.filter(({ program }) => program === name));
+}
+
+function nodeSubject({ name, program, isClient }: ProfiledNode, isRepeat: boolean): Subject {
+  return { label: name, program, nodes: [name], target: name, hasClient: isClient, isRepeat };
+}
+
+/** Whichever copy the trigger happens at. Outside traffic, the first copy stands for it. */
+function copyAtWork(copies: readonly ProfiledNode[], trigger: Trigger): Subject {
+  const first = itemAt(copies, 0);
+  const subject = { ...nodeSubject(first, false), label: first.program };
+  return { ...subject, atWork: { trigger, subject: { ...subject, target: 'it' } } };
+}
+
+/**
+ * The first copies of each server program. In a replicated program, the leader differs from run to run. It is the first
+ * copy that writes a new message, so that copy is a subject too, under the name of the program.
+ */
+export function servers(system: System, applies: (node: ProfiledNode) => boolean = () => true): readonly Subject[] {
+  return programsOf(system.servers.filter(applies)).flatMap((copies) => {
+    const { program, syncs } = itemAt(copies, 0);
+    const hasLeader = syncs && system.isReplicated(program);
+    const named = copies.slice(0, maxCopies).map((node, copy) => nodeSubject(node, hasLeader || copy > 0));
+    return hasLeader ? [copyAtWork(copies, { event: { wrote: namesOf(copies) }, nth: 1 }), ...named] : named;
+  });
+}
+
+function group(label: string, nodes: readonly ProfiledNode[]): readonly Subject[] {
+  const names = namesOf(nodes);
+  const hasClient = nodes.some(({ isClient }) => isClient);
+  return names.length > 1
+    ? [{ label, program: undefined, nodes: names, target: names, hasClient, isRepeat: false }]
+    : [];
+}
+
+/** Empty for a single server. */
+export function allServers(system: System): readonly Subject[] {
+  return group('all-servers', system.servers);
+}
+
+/** The servers that no client talks to. */
+export function backEnds(system: System): readonly Subject[] {
+  const clients = system.profile.nodes.filter(({ isClient }) => isClient);
+  const isFront = ({ program }: ProfiledNode) =>
+    system.copiesOf(program).some((copy) => clients.some(({ name }) => system.areLinked(name, copy)));
+  return group(
+    'back-ends',
+    system.servers.filter((node) => !isFront(node)),
+  );
+}
+
+export function allClients(system: System): readonly Subject[] {
+  return group('all-clients', system.clients);
+}
+
+/** The copies of each client program, without its first sender if there is a choice. */
+function victimsOf(system: System, applies: (node: ProfiledNode) => boolean): readonly (readonly ProfiledNode[])[] {
+  const isFirstSender = ({ name }: ProfiledNode) => system.oneSender.some(({ client }) => client === name);
+  return programsOf(system.clients.filter(applies)).map((copies) => {
+    const others = copies.filter((node) => !isFirstSender(node));
+    return (others.length > 0 ? others : copies).slice(0, maxCopies);
+  });
+}
+
+function clientSubject(nodes: readonly ProfiledNode[]): Subject {
+  const { program } = itemAt(nodes, 0);
+  return { label: program, program, nodes: namesOf(nodes), target: namesOf(nodes), hasClient: true, isRepeat: false };
+}
+
+/** Several clients of each program, because one client's trouble may harm another. */
+export function clients(system: System, applies: (node: ProfiledNode) => boolean = () => true): readonly Subject[] {
+  return victimsOf(system, applies).map(clientSubject);
+}
+
+/** The last client of each program. If there are three, it only reads. */
+export function oneClient(system: System, applies: (node: ProfiledNode) => boolean = () => true): readonly Subject[] {
+  return victimsOf(system, applies).map((nodes) => clientSubject(nodes.slice(-1)));
+}
+
+/** The consumers of a work queue are part of the service. In traffic, the subject is one that has just got a job. */
+export function workers(system: System): readonly Subject[] {
+  const consumers = system.clients.filter(({ hasDelivered }) => system.isQueue && hasDelivered);
+  const from = namesOf(system.profile.nodes.filter(({ isClient }) => !isClient));
+  return programsOf(consumers).map((copies) => {
+    const event = { received: 'data', from, to: namesOf(copies) };
+    return copyAtWork(copies, { event, nth: 1, waitUs: system.profile.messageUs });
+  });
+}
+
+/** In the order of their programs. */
+function linkEndsOf(system: System): readonly ProfiledNode[] {
+  return programsOf([...system.servers, ...system.clients]).flat();
+}
+
+/**
+ * Both directions of each link. A client may choose another server in each run, so its link leads to all copies. Of
+ * the clients of a program, those of `clients` stand for all.
+ */
+export function directedLinks(system: System): readonly Subject[] {
+  const victims = clients(system);
+  const nodes = linkEndsOf(system);
+  const pairs = nodes.flatMap((from) =>
+    nodes
+      .filter((to) => system.areLinked(from.name, to.name))
+      .map((to) => ({ from, to, programs: `${from.program} ${to.program}` })),
+  );
+  return pairs.flatMap((pair) => {
+    const { from, to } = pair;
+    const hasClient = from.isClient || to.isClient;
+    const place = pairs.filter(({ programs }) => programs === pair.programs).indexOf(pair);
+    if (place >= (hasClient ? 1 : maxCopies)) return [];
+    const endOf = (node: ProfiledNode) => {
+      const own = victims.find(({ program }) => program === node.program);
+      if (!hasClient) return { label: node.name, nodes: [node.name] };
+      return { label: node.program, nodes: own?.nodes ?? system.copiesOf(node.program) };
+    };
+    const first = endOf(from);
+    const second = endOf(to);
+    // The later program is the column, so that the first links of all columns connect the whole system.
+    const { program } = nodes.indexOf(from) < nodes.indexOf(to) ? to : from;
+    const ends = { nodes: [...first.nodes, ...second.nodes], target: first.nodes, peer: second.nodes };
+    const link = { label: `${first.label}/${second.label}`, program, ...ends, hasClient, isRepeat: place > 0 };
+    return from.program === to.program && from.syncs && place === 0 ? withLeader(link, system.copiesOf(program)) : link;
+  });
+}
+
+/** The link between two followers may be idle. In traffic, the subject is one between the leader and any other copy. */
+function withLeader(link: Subject, copies: readonly string[]): Subject {
+  const subject = { ...link, target: 'it', peer: defined(link.program, 'the program of a link') };
+  return { ...link, atWork: { trigger: { event: { wrote: copies }, nth: 1 }, subject } };
+}
+
+export function undirectedLinks(system: System): readonly Subject[] {
+  const ends = linkEndsOf(system);
+  const placeOf = (nodes: Nodes = []) => ends.findIndex(({ name }) => name === [nodes].flat()[0]);
+  return directedLinks(system).filter(({ target, peer }) => placeOf(target) < placeOf(peer));
+}
+
+/**
+ * In traffic, the subject is the connection on which one of the link's programs has just sent bytes to the other. A link
+ * that no message takes may have no connection, so it counts as a repeat, and is no part of the core.
+ */
+export function withBytesUnderWay(link: Subject, system: System): Subject {
+  const aimed = system.profile.messageSteps.flatMap((step) => {
+    const subject = atStep(link, step, system);
+    return subject === undefined ? [] : { trigger: step, subject };
+  });
+  // The last step carries the message to its receivers, and no sender retries it.
+  const atWork = aimed.at(-1);
+  return atWork === undefined ? { ...link, isRepeat: true } : { ...link, atWork };
+}
+
+/**
+ * The subject for a fault that waits for this step. Undefined if the step happens elsewhere. A step names all copies of
+ * a program, so it needs no further copies as subjects.
+ */
+export function atStep(subject: Subject, step: Step, system: System): Subject | undefined {
+  const { target, peer, program, isRepeat } = subject;
+  const hasProgram = (nodes: Nodes) => [nodes].flat().some((name) => system.node(name)?.program === step.program);
+  if (isRepeat) return undefined;
+  if (peer === undefined) {
+    // A fault comes when the handler has returned, so the handler's later packets are no further steps of the node.
+    if (!step.isFirstOfHandler || !hasProgram(target)) return undefined;
+    return program === undefined ? subject : { ...subject, target: 'it' };
+  }
+  if (!('sent' in step.event)) return undefined;
+  const { to } = step.event;
+  const leadsTo = (nodes: Nodes) => [nodes].flat().some((name) => to.includes(name));
+  if (hasProgram(target) && leadsTo(peer)) return { ...subject, target: 'it', peer: to };
+  return hasProgram(peer) && leadsTo(target) ? { ...subject, target: to, peer: 'it' } : undefined;
+}
+
+/** The ends of a link. */
+export function endsOf({ target, peer = [] }: Subject): readonly [Nodes, Nodes] {
+  return [target, peer];
+}
