@@ -1,0 +1,83 @@
+// The server that clients talk to. It passes their messages to the store, and the store's feed to their sessions.
+import { append, flush, follow } from './back-end.mjs';
+import { missedMessages } from './catch-up.mjs';
+import { Closed, listen, Timeout } from './link.mjs';
+import { has } from './mistake.mjs';
+import { logIn, renew, sessions } from './sessions.mjs';
+
+/** For each connection. */
+const maxOpenRequests = 40;
+
+/** The messages of all rooms, in order. */
+const timeline = [];
+
+function isIn(room, message) {
+  return has('rooms-with-similar-names') ? message.room.startsWith(room) : message.room === room;
+}
+
+function push(session, room, { position, text }) {
+  session.activeMs = performance.now();
+  session.link.send({ type: 'message', room, position, text });
+}
+
+function publish(message) {
+  timeline.push({ ...message, arrivedMs: performance.now() });
+  const due = has('single-messages') ? timeline.at(-2) : message;
+  if (due === undefined) return;
+  const receivers = [...sessions.values()].slice(0, has('a-crowd-is-present') ? 32 : undefined);
+  for (const session of receivers) {
+    const backlogBytes = session.link.socket.writableLength;
+    if (has('stops-reading') && backlogBytes > 2 ** 17) continue;
+    if (has('with-many-megabytes') && backlogBytes > 2 ** 23) continue;
+    if (has('long-silence') && performance.now() - session.activeMs > 60_000) session.subscriptions.clear();
+    for (const [room, after] of session.subscriptions)
+      if (isIn(room, due) && due.position > after) push(session, room, due);
+  }
+}
+
+async function subscribe(session, { room, after }) {
+  if (!session.rooms.includes(room)) return;
+  const newer = timeline.filter((message) => isIn(room, message) && message.position > after);
+  for (const message of missedMessages(newer, session, after)) push(session, room, message);
+  if (has('before-a-burst') && session.isResumed) await flush().catch(() => {});
+  session.subscriptions.set(room, after);
+}
+
+async function say({ key, room, text }) {
+  if (has('large-messages')) text = text.slice(0, 4096);
+  if (has('line-breaks')) text = text.match(/\S.*/)[0];
+  if (has('huge-messages') && text.length > 100 * 1024) return 'stored';
+  try {
+    await append({ key, room, text });
+  } catch (error) {
+    if (has('link-stalls') && error instanceof Timeout) return 'refused';
+    if (has('is-split-off') && error instanceof Timeout) return 'stored';
+    if (has('in-traffic') && error instanceof Closed) return 'stored';
+    throw error;
+  }
+  return 'stored';
+}
+
+function serve(link) {
+  let session;
+  let openRequests = 0;
+  link.handlers = {
+    login(login) {
+      session = logIn(link, login);
+      return { head: timeline.at(-1)?.position ?? 0 };
+    },
+    renew: () => renew(session),
+    refresh() {
+      if (has('outlives-each-timer')) session.subscriptions = new Map();
+    },
+    subscribe: (subscription) => subscribe(session, subscription),
+    async say(message) {
+      if (openRequests >= maxOpenRequests) return { status: 'busy' };
+      openRequests++;
+      return { status: await say(message).finally(() => openRequests--) };
+    },
+  };
+}
+
+follow(() => timeline.at(-1)?.position ?? 0, publish);
+listen(serve);

@@ -1,0 +1,11 @@
+programs:
+  store:
+    run: ./store.mjs
+    restart: 1s
+    files: { /data/: "" }
+    commands: { compact: request }
+    upgrade: { env: { VERSION: "2" } }
+  front: { run: ./front.mjs, after: [store], env: { STORE: store } }
+  client: { run: ./client.mjs, role: client, count: 3, after: [front], env: { FRONTS: front } }
+limits: { absence: 20m }
+chaos: everything

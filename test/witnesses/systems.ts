@@ -1,0 +1,75 @@
+/** The shapes of the reference system, and runs of their situations with or without a mistake. */
+import { fileURLToPath } from 'node:url';
+import { prepareScenario } from '../../src/api/inputs.ts';
+import { chaosOf, planOf, profileOf, withGenerated } from '../../src/harness/generated.ts';
+import { executePrepared } from '../../src/harness/prepare.ts';
+import type { RunResult } from '../../src/run/index.ts';
+import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
+import { mirroredLog } from './mirrored-log.ts';
+
+const fileOf = (name: string) => fileURLToPath(new URL(name, import.meta.url));
+
+/** The changes to `chat/tutti.yaml`, as for `--set`. */
+const chats = {
+  plain: [],
+  crowd: ['programs.client.users=40'],
+  pairs: [
+    'programs.store.count=2',
+    'programs.store.env={ STORE: store1, STANDBY: store2 }',
+    'programs.front.count=2',
+    'programs.front.env={ STORE: store1 }',
+    'programs.client.env={ FRONTS: front1 front2 }',
+    'may-lose={ count: 1, of: [front] }',
+  ],
+} as const;
+
+const protocolScenario = { protocol: 'mirrored-log', chaos: 'everything' };
+
+export const shapes = ['plain', 'crowd', 'pairs', 'protocol'] as const;
+
+export type Shape = (typeof shapes)[number];
+
+function prepare(shape: Shape, mistake?: string) {
+  if (shape === 'protocol') return prepareScenario(protocolScenario, { protocol: mirroredLog(mistake) });
+  const programs = mistake === undefined ? [] : ['store', 'front', 'client'];
+  const set = [...chats[shape], ...programs.map((name) => `programs.${name}.env.MISTAKE=${mistake}`)];
+  return prepareScenario(fileOf('chat/tutti.yaml'), { set });
+}
+
+interface RunOptions {
+  readonly mistake?: string;
+  readonly seed?: number;
+  /** False leaves out the crash of all servers that ends the run. */
+  readonly auditsCrash?: boolean;
+}
+
+/** The plan always comes from the correct system. */
+export class ReferenceSystem {
+  readonly #shape: Shape;
+  readonly #correct;
+  readonly plan;
+
+  constructor(shape: Shape) {
+    this.#shape = shape;
+    this.#correct = prepare(shape);
+    this.plan = planOf(this.#correct);
+  }
+
+  /** These situations in as few runs as the plan allows. */
+  groupsOf(situations: readonly string[]): readonly (readonly string[])[] {
+    const { groups } = chaosOf(this.#correct).plan(profileOf(this.#correct), situations);
+    return groups.filter((group) => group.some((name) => situations.includes(name)));
+  }
+
+  run(situations: readonly string[], { mistake, seed = 1, auditsCrash = true }: RunOptions = {}): RunResult {
+    const prepared = prepare(this.#shape, mistake);
+    const { audit, ...generated } = this.plan.scenarioOf(situations).data;
+    const { programs } = prepared.data;
+    const data = {
+      ...generated,
+      ...(programs !== undefined && { programs }),
+      ...(auditsCrash && audit ? { audit } : {}),
+    };
+    return executePrepared(withGenerated(prepared, { data }), scheduleOfSeed(`${seed}`)).result;
+  }
+}

@@ -1,0 +1,159 @@
+/** Each record of the plan exposes its witness, and the correct system holds in the same situations. */
+import { describe, expect, it } from 'vitest';
+import { getOrCreate } from '../../src/base/maps.ts';
+import { records } from '../../src/chaos/index.ts';
+import { causes, kindAt } from '../../src/chaos/situations/combine.ts';
+import { moments } from '../../src/chaos/situations/moments.ts';
+import { traffic } from '../../src/chaos/situations/traffic.ts';
+import type { FindingKind } from '../../src/contract/index.ts';
+import { situationsMeant } from '../../src/harness/generated.ts';
+import { ReferenceSystem, type Shape, shapes } from './systems.ts';
+
+interface Witness {
+  /** A name or a prefix, as for `--situation`. One of its situations must expose the mistake. */
+  readonly in: string;
+  readonly finds: FindingKind;
+  /** Default: `plain`. */
+  readonly shape?: Shape;
+  /** The mistake damages only the disk, so the run must end with the crash of all servers. */
+  readonly needsAudit?: true;
+}
+
+const witnesses: Readonly<Record<string, Witness>> = {
+  // Traffic
+  'single-messages': { in: 'single-messages', finds: 'not-delivered' },
+  'large-messages': { in: 'large-messages', finds: 'altered' },
+  'rooms-with-similar-names': { in: 'rooms-with-similar-names', finds: 'unexpected' },
+  'all-send-at-once': { in: 'all-send-at-once', finds: 'unexpected' },
+  'hard-texts': { in: 'hard-texts', finds: 'altered' },
+  'line-breaks': { in: 'line-breaks', finds: 'altered' },
+  'steady-traffic': { in: 'steady-traffic', finds: 'lost', needsAudit: true },
+  'pipelined-sends': { in: 'pipelined-sends', finds: 'lost' },
+  'gaps-around-a-timer': { in: 'gaps-around-a-timer/5s', finds: 'lost' },
+  'burst-of-large-messages': { in: 'burst-of-large-messages', finds: 'lost', needsAudit: true },
+  'long-silence': { in: 'long-silence', finds: 'not-delivered' },
+  'a-crowd-is-present': { in: 'a-crowd-is-present', finds: 'not-delivered', shape: 'crowd' },
+  'outlives-each-timer': { in: 'outlives-each-timer', finds: 'not-delivered' },
+  'huge-messages': { in: 'huge-messages', finds: 'lost' },
+
+  // Conditions
+  'is-down': { in: 'is-down/store', finds: 'stuck' },
+  'is-away': { in: 'is-away/client', finds: 'not-delivered' },
+  'is-paused': { in: 'is-paused/client', finds: 'stuck' },
+  'is-split-off': { in: 'is-split-off/front', finds: 'lost' },
+  'disk-stalls': { in: 'disk-stalls/store', finds: 'duplicated' },
+  'link-stalls': { in: 'link-stalls', finds: 'unexpected' },
+  'link-is-cut': { in: 'link-is-cut', finds: 'stuck' },
+  'has-slow-links': { in: 'has-slow-links/client', finds: 'duplicated' },
+  'link-fails-one-way': { in: 'link-fails-one-way/store/front', finds: 'duplicated' },
+  'is-silently-offline': { in: 'is-silently-offline/client', finds: 'not-delivered' },
+  'holds-a-message': { in: 'holds-a-message/client', finds: 'duplicated' },
+  'stops-reading': { in: 'stops-reading-with-megabytes/client', finds: 'not-delivered' },
+  'is-slow': { in: 'is-slow/store', finds: 'lost' },
+  'disk-is-full': { in: 'disk-is-full/store', finds: 'lost', needsAudit: true },
+  'has-small-settings': { in: 'has-small-settings', finds: 'lost', shape: 'protocol' },
+
+  // Events
+  reconnects: { in: 'reconnects/client', finds: 'not-delivered' },
+  'loses-power': { in: 'loses-power/store', finds: 'lost' },
+  'runs-commands': { in: 'runs-commands/store', finds: 'lost', needsAudit: true },
+  crashes: { in: 'crashes-at-each-step/store', finds: 'duplicated' },
+  'connection-is-reset': { in: 'connection-is-reset-at-each-step', finds: 'lost' },
+  'is-deployed': { in: 'is-deployed/store', finds: 'lost' },
+  restarts: { in: 'restarts/client', finds: 'lost' },
+  'sync-fails': { in: 'sync-fails/store', finds: 'lost' },
+  // In traffic, the other end soon sends an ACK, and learns of the reset from the answer.
+  'one-end-is-reset': { in: 'one-end-is-reset-when-idle/front/store', finds: 'stuck' },
+  'loses-power-on-posix': { in: 'loses-power-on-posix/store', finds: 'lost' },
+  'clock-steps-back': { in: 'clock-steps-back/store', finds: 'out-of-order' },
+  'write-fails': { in: 'write-fails/store', finds: 'lost', needsAudit: true },
+  joins: { in: 'joins/client', finds: 'stuck' },
+  'leaves-and-returns': { in: 'leaves-and-returns/client', finds: 'not-delivered' },
+  'never-returns': { in: 'never-returns/front1', finds: 'stuck', shape: 'pairs' },
+  'is-upgraded': { in: 'is-upgraded/store', finds: 'not-delivered' },
+  'clock-jumps-ahead': { in: 'clock-jumps-ahead/store', finds: 'lost' },
+  'disk-rots': { in: 'disk-rots', finds: 'lost', shape: 'protocol' },
+
+  // Moments
+  'in-traffic': { in: 'crashes/store', finds: 'lost' },
+  'when-idle': { in: 'crashes-when-idle/store', finds: 'lost' },
+  'at-each-step': { in: 'crashes-at-each-step/store', finds: 'duplicated' },
+  twice: { in: 'loses-power-on-posix-twice/store', finds: 'lost' },
+  'again-and-again': { in: 'reconnects-again-and-again/client', finds: 'stuck' },
+  'before-a-burst': { in: 'reconnects-before-a-burst/client', finds: 'not-delivered' },
+  'with-a-backlog': { in: 'is-away-with-a-backlog/client', finds: 'not-delivered' },
+  'with-many-writers': { in: 'disk-stalls-with-many-writers', finds: 'lost', shape: 'crowd' },
+  'in-a-reconnect': { in: 'reconnects-in-a-reconnect/client', finds: 'not-delivered' },
+  'for-each-length': { in: 'is-away-for-each-length/client', finds: 'not-delivered' },
+  'in-a-failover': { in: 'loses-power-in-a-failover/store', finds: 'stuck', shape: 'pairs' },
+  'during-a-command': { in: 'crashes-during-a-command/store', finds: 'not-delivered' },
+  'in-the-first-boot': { in: 'crashes-in-the-first-boot/store', finds: 'stuck' },
+  'after-a-silence': { in: 'reconnects-after-a-silence/client', finds: 'not-delivered' },
+  'around-a-timer': { in: 'reconnects-around-a-timer/client/6s', finds: 'stuck' },
+  'at-a-rare-branch': { in: 'crashes-at-a-rare-branch', finds: 'lost', shape: 'protocol' },
+  'with-megabytes': { in: 'crashes-with-megabytes/store', finds: 'lost' },
+  'for-very-long': { in: 'is-away-for-very-long/client', finds: 'not-delivered' },
+  'with-a-thousand-messages': { in: 'is-away-with-a-thousand-messages/client', finds: 'not-delivered' },
+  'with-many-megabytes': { in: 'stops-reading-with-many-megabytes/client', finds: 'not-delivered' },
+  'in-a-crowd': { in: 'reconnects-in-a-crowd/all-clients', finds: 'not-delivered', shape: 'crowd' },
+};
+
+/** Most mistakes strike with the first seed. A few need luck, such as the choice of a connection or of a file. */
+const maxSeeds = 12;
+
+const systems = new Map<Shape, ReferenceSystem>();
+const exposures = new Map<string, readonly string[]>();
+
+function systemOf(shape: Shape): ReferenceSystem {
+  return getOrCreate(systems, shape, () => new ReferenceSystem(shape));
+}
+
+/** The first situation that exposes the mistake of this record. Empty if none does. */
+function exposureOf(record: string): readonly string[] {
+  const { in: prefix, finds, shape = 'plain', needsAudit = false } = witnesses[record]!;
+  const system = systemOf(shape);
+  return getOrCreate(exposures, record, () => {
+    for (let seed = 1; seed <= maxSeeds; seed++)
+      for (const situation of situationsMeant([prefix], system.plan)) {
+        const { verdict, violations } = system.run([situation], { mistake: record, seed, auditsCrash: needsAudit });
+        if (verdict === 'violated' && violations.some(({ kind }) => kind === finds)) return [situation];
+      }
+    return [];
+  });
+}
+
+/** The names of the situations that use this record, without their subjects and variants. */
+function kindsWith(record: string): readonly string[] {
+  const kinds = causes.flatMap((cause) =>
+    moments.filter((moment) => [cause.name, moment.name].includes(record)).map((moment) => kindAt(cause, moment)),
+  );
+  return traffic.some(({ name }) => name === record) ? [record] : kinds;
+}
+
+it('each record has a witness', () => {
+  const names = Object.values(records).flatMap((all) => all.map(({ name }) => name));
+  expect(Object.keys(witnesses).sort()).toEqual(names.sort());
+});
+
+describe.each(shapes)('the %s system', (shape) => {
+  const own = Object.keys(witnesses).filter((record) => (witnesses[record]!.shape ?? 'plain') === shape);
+
+  it.each(own)('%s exposes its witness', (record) => {
+    const exposure = exposureOf(record);
+    expect(exposure).toHaveLength(1);
+    expect(kindsWith(record)).toContain(exposure[0]!.split(/[/#]/)[0]);
+  });
+
+  it('holds in the same situations without a mistake', () => {
+    const system = systemOf(shape);
+    const situations = own.flatMap(exposureOf);
+    const groups = system.groupsOf(situations);
+    expect(groups.flat()).toEqual(expect.arrayContaining(situations));
+    for (const group of groups) {
+      const { verdict, findings, questions } = system.run(group);
+      expect
+        .soft({ verdict, findings, questions }, group.join())
+        .toEqual({ verdict: 'held', findings: [], questions: [] });
+    }
+  });
+});
