@@ -5,6 +5,7 @@ import {
   backEnds,
   clients,
   directedLinks,
+  disks,
   endsOf,
   oneClient,
   type Subject,
@@ -15,8 +16,6 @@ import type { System } from './system.ts';
 
 const long = ({ longUs }: Parameters) => longUs;
 const short = ({ shortUs }: Parameters) => shortUs;
-
-const disks = (system: System) => servers(system, ({ usesDisk }) => usesDisk);
 
 /** A client that is the only sender gets no messages while it has trouble. */
 function withPeers(subjects: readonly Subject[], { senders }: System): readonly Subject[] {

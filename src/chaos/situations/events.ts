@@ -11,6 +11,7 @@ import {
   allServers,
   clients,
   directedLinks,
+  disks,
   endsOf,
   type Subject,
   servers,
@@ -24,7 +25,6 @@ const outage = ({ outageUs }: Parameters) => outageUs;
 const noOutage = () => 0;
 
 const eachAndAll = (system: System) => [...servers(system), ...allServers(system)];
-const disks = (system: System) => servers(system, ({ usesDisk }) => usesDisk);
 
 const clockStepUs = 30_000_000;
 const maxConnectionsPerLink = 4;

@@ -1,6 +1,6 @@
 /**
- * The order of the plan. Measurements with `npm run bugs` have fixed the lists of this file; a search does not learn. A
- * kind that no list names follows by the places of its records.
+ * The order of the plan. The lists of this file are chosen by hand, and checked with `npm run bugs`. A search does not
+ * learn. A kind that no list names follows by the places of its records.
  */
 import { causes, kindAt, pairsOf, type Situation, situationsAt, strikesOf, trafficSituations } from './combine.ts';
 import { conditions } from './conditions.ts';

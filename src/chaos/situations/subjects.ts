@@ -56,6 +56,10 @@ export function servers(system: System, applies: (node: ProfiledNode) => boolean
   });
 }
 
+export function disks(system: System): readonly Subject[] {
+  return servers(system, ({ usesDisk }) => usesDisk);
+}
+
 function group(label: string, nodes: readonly ProfiledNode[]): readonly Subject[] {
   const names = namesOf(nodes);
   const hasClient = nodes.some(({ isClient }) => isClient);
