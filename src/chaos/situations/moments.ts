@@ -7,41 +7,25 @@ import type { Sender } from '../script.ts';
 import { commandsOf, giveCommand } from './commands.ts';
 import { type Context, defineMoment, type Moment, once, onceIf, type Strike } from './define.ts';
 import { forceFailovers } from './events.ts';
-import { atStep, type Subject } from './subjects.ts';
+import {
+  inACrowd,
+  withABacklog,
+  withAThousandMessages,
+  withManyMegabytes,
+  withManyWriters,
+  withMegabytes,
+} from './loads.ts';
+import {
+  begin,
+  isLastingCondition,
+  isOfClients,
+  isRepeatable,
+  isRepeatableEvent,
+  peersOf,
+  recoveryUs,
+} from './strikes.ts';
+import { atStep } from './subjects.ts';
 import type { System } from './system.ts';
-
-function begin(context: Context, { cause, subject }: Strike, lengthUs = cause.lengthUs(context.parameters)): void {
-  cause.begin(context, subject, lengthUs);
-}
-
-/** Whether the strike has a node or a link, and may come at any time and more than once. */
-function isRepeatable({ cause, subject }: Strike): boolean {
-  return !cause.isFinal && !cause.isRequest && subject.nodes.length > 0;
-}
-
-function isRepeatableEvent(strike: Strike): boolean {
-  return isRepeatable(strike) && strike.cause.role === 'event';
-}
-
-function isLastingCondition(strike: Strike): boolean {
-  return isRepeatable(strike) && strike.cause.role === 'condition';
-}
-
-function isOfClients({ hasClient, peer }: Subject): boolean {
-  return hasClient && peer === undefined;
-}
-
-/** The senders that the strike does not hit, if there are any. */
-function peersOf({ subject }: Strike, senders: readonly Sender[]): readonly Sender[] {
-  const others = senders.filter(({ client }) => !subject.nodes.includes(client));
-  return others.length > 0 ? others : senders;
-}
-
-/** From the end of the strike until its nodes work again. */
-function recoveryUs({ parameters }: Context, { subject }: Strike): number {
-  const { reconnectUs, catchUpUs, restartUs } = parameters;
-  return subject.hasClient ? Math.max(reconnectUs, 250_000) + 2 * catchUpUs : restartUs;
-}
 
 /** The strike comes while messages are at each point of their path. Clients also send during it, and after it. */
 function writeInTraffic(context: Context, strike: Strike, lengthUs = strike.cause.lengthUs(context.parameters)): void {
@@ -104,56 +88,6 @@ function stepsOf(strike: Strike, steps: readonly Step[], system: System) {
   });
   return aimed.map((each, index) => ({ ...each, label: `${index + 1}` }));
 }
-
-/** During a condition, or before an event, one sender sends this load. */
-function defineLoad(
-  record: Pick<Moment, 'name' | 'witness'>,
-  applies: (strike: Strike, system: System) => boolean,
-  loadOf: (context: Context) => { readonly count: number; readonly sizeBytes?: number; readonly endsRun: boolean },
-): Moment {
-  return defineMoment({
-    ...record,
-    classes: [],
-    variants: (strike, system) => onceIf(applies(strike, system)),
-    write(context, strike) {
-      const { script, parameters, system } = context;
-      const { messageUs, settleUs, outageUs, restartUs, longUs } = parameters;
-      const { endsRun, ...series } = loadOf(context);
-      const peers = peersOf(strike, system.oneSender);
-      if (endsRun) script.endRun();
-      script.talk(peers);
-      const isLarge = series.sizeBytes !== undefined;
-      const everyUs = isLarge ? Math.min(longUs / 3, 3_000_000) / series.count : messageUs;
-      if (strike.cause.role === 'event') {
-        script.talk(peers, { ...series, everyUs });
-        script.wait(outageUs);
-        begin(context, strike);
-        return;
-      }
-      // The other servers must first take over.
-      const leadUs = strike.subject.hasClient ? Math.min(settleUs, outageUs / 2) : restartUs;
-      begin(context, strike, isLarge ? longUs : 2 * leadUs + outageUs + 2 * series.count * messageUs);
-      script.wait(leadUs);
-      script.send(peers, { ...series, everyUs });
-    },
-  });
-}
-
-/** A queue may limit its bytes, or the number of its messages. */
-function loadOfBytes(totalBytes: number, { parameters: { largeBytes, messagesFor } }: Context) {
-  const count = Math.min(Math.max(150, Math.ceil(totalBytes / largeBytes)), messagesFor(8_000));
-  return { count, sizeBytes: Math.min(largeBytes, Math.ceil(totalBytes / count)), endsRun: true };
-}
-
-/** Other events do not depend on the amount of data. */
-const takesLoad = (strike: Strike) => isLastingCondition(strike) || (isRepeatable(strike) && !!strike.cause.stopsNodes);
-const takesExtremeLoad = (strike: Strike) => isLastingCondition(strike) && isOfClients(strike.subject);
-
-/** The writers of one situation. More make it dearer by their square, because each also receives. */
-const maxWriters = 48;
-
-/** The bytes that all users together get in one situation. */
-const maxFanOutBytes = 100_000_000;
 
 export const moments: readonly Moment[] = [
   inTraffic,
@@ -240,33 +174,9 @@ export const moments: readonly Moment[] = [
     },
   }),
 
-  defineLoad(
-    { name: 'with-a-backlog', witness: 'a catch-up ends after its first page' },
-    takesLoad,
-    ({ parameters }) => ({ count: Math.min(120, parameters.messagesFor(4_000)), endsRun: false }),
-  ),
+  withABacklog,
 
-  defineMoment({
-    name: 'with-many-writers',
-    witness: 'a full batch leaves out the rest of the queue, which counts as stored',
-    classes: [],
-    variants: (strike, system) => onceIf(isRepeatable(strike) && writersOf(system).length > 1),
-    write(context, strike) {
-      const { script, parameters, system } = context;
-      const { count, messageUs, shortUs } = parameters;
-      const writers = writersOf(system);
-      const isCrowd = writers.some(({ client }) => system.node(client) === undefined);
-      if (isCrowd) script.world = { ...script.world, clients: writers.length };
-      const series = { count: Math.ceil((20 * count) / writers.length), everyUs: 0 };
-      const isCondition = strike.cause.role === 'condition';
-      // An event meets their requests, and their retries meet new ones. A condition lets them queue up.
-      if (!isCondition) script.send(writers, series);
-      script.wait(isCondition ? 0 : 1.7 * messageUs);
-      begin(context, strike, isCondition ? 2 * shortUs : 10_000);
-      script.wait(messageUs);
-      script.send(writers, series);
-    },
-  }),
+  withManyWriters,
 
   defineMoment({
     name: 'in-a-reconnect',
@@ -436,12 +346,7 @@ export const moments: readonly Moment[] = [
     },
   }),
 
-  defineLoad(
-    { name: 'with-megabytes', witness: 'a start reads only the first megabytes of the log' },
-    (strike, { hasPrograms }) => takesLoad(strike) && (hasPrograms || isOfClients(strike.subject)),
-    // The buffers of a busy connection grow to 3 MB.
-    (context) => loadOfBytes(3_600_000, context),
-  ),
+  withMegabytes,
 
   defineMoment({
     name: 'for-very-long',
@@ -458,66 +363,9 @@ export const moments: readonly Moment[] = [
     },
   }),
 
-  defineLoad(
-    { name: 'with-a-thousand-messages', witness: 'the server keeps only the last 1,000 messages for a client' },
-    takesExtremeLoad,
-    ({ parameters }) => ({ count: Math.min(1_100, parameters.messagesFor(40_000)), endsRun: true }),
-  ),
+  withAThousandMessages,
 
-  defineLoad(
-    { name: 'with-many-megabytes', witness: 'the server skips a client with a backlog above 8 MiB' },
-    (strike, { hasPrograms }) => hasPrograms && takesExtremeLoad(strike),
-    (context) => loadOfBytes(13_000_000, context),
-  ),
+  withManyMegabytes,
 
-  defineMoment({
-    // Each message costs a delivery per user, so there are only a few.
-    name: 'in-a-crowd',
-    witness: 'the server skips the catch-up of clients that exceed its limit of reconnects',
-    classes: [],
-    variants(strike, system) {
-      const { cause, subject } = strike;
-      // One user's event is no harder in a crowd. One user's condition may hold up all others.
-      const isOfOneUser = isOfClients(subject) && subject.program !== undefined;
-      const matters = !subject.isRepeat && !(isOfOneUser && cause.role === 'event');
-      return onceIf(system.crowdPrograms.length > 0 && isRepeatable(strike) && matters);
-    },
-    write(context, strike) {
-      const { script, parameters, system } = context;
-      const { oneSender, stated } = system;
-      const { outageUs, messageUs, largeBytes } = parameters;
-      script.world = { ...script.world, clients: stated.clients };
-      script.send(oneSender);
-      script.wait(messageUs / 2);
-      begin(context, { ...strike, subject: inCrowd(strike.subject, system) });
-      script.wait(outageUs / 2);
-      const count = 4;
-      const sizeBytes = Math.min(largeBytes, Math.ceil(maxFanOutBytes / stated.clients / count));
-      const everyUs = (outageUs + recoveryUs(context, strike)) / count;
-      script.send(oneSender, { count, everyUs, ...(isLastingCondition(strike) && { sizeBytes }) });
-    },
-  }),
+  inACrowd,
 ];
-
-/** `all-clients` then means all users but the senders. One client is a user who is no copy, and so gets a machine of its own. */
-function inCrowd(subject: Subject, system: System): Subject {
-  if (!isOfClients(subject)) return subject;
-  const programs = system.crowdPrograms.filter(({ isReliable }) => !isReliable);
-  const users = programs.flatMap(({ clients }) => clients).slice(0, system.stated.clients);
-  const sends = (name: string) => system.oneSender.some(({ client }) => client === name);
-  if (subject.program === undefined) return { ...subject, target: users.filter((name) => !sends(name)) };
-  const own = programs.find(({ name }) => name === subject.program);
-  return own === undefined ? subject : { ...subject, target: itemAt(own.clients, own.nodes.length) };
-}
-
-/** The senders of the first room. Further `users` join them, unless the scenario says who is a member or sends. */
-function writersOf(system: System): readonly Sender[] {
-  const [first] = system.senders;
-  if (first === undefined) return [];
-  const profiled = system.allSendersIn(first.room);
-  const { topology, workload } = system.scenario;
-  const isOpenToAll = profiled.length === topology.clients && typeof workload.senders === 'string';
-  const length = isOpenToAll && !system.stated.members ? Math.min(maxWriters, system.stated.clients) : 0;
-  if (length <= profiled.length) return profiled;
-  return Array.from({ length }, (_, index) => ({ client: system.clientName(index + 1), room: first.room }));
-}
