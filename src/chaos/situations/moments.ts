@@ -37,10 +37,10 @@ function writeInTraffic(context: Context, strike: Strike, lengthUs = strike.caus
     script.at(script.nowUs + (place * messageUs) / system.talkers.length, () =>
       script.send([talker], { count: count + 2, everyUs: 0.4 * messageUs }),
     );
+  if (atWork !== undefined)
+    script.after(atWork.trigger, 2 * settleUs, () => begin(context, { ...strike, subject: atWork.subject }, lengthUs));
   script.wait(1.5 * messageUs);
   if (atWork === undefined) begin(context, strike, lengthUs);
-  else
-    script.after(atWork.trigger, 2 * settleUs, () => begin(context, { ...strike, subject: atWork.subject }, lengthUs));
   script.wait(count * messageUs);
   script.spread(system.talkers, count - 1, Math.max(lengthUs, script.endUs - script.nowUs, messageUs));
   script.wait(lengthUs);

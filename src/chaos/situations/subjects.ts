@@ -19,7 +19,7 @@ export interface Subject {
   readonly hasClient: boolean;
   /** A further copy of a program, or a further link between the same programs. */
   readonly isRepeat: boolean;
-  /** An event in traffic that shows it at work, and the subject for that event. */
+  /** An event that shows it at work, counted from the start of traffic, and the subject for that event. */
   readonly atWork?: { readonly trigger: Trigger; readonly subject: Subject };
 }
 
@@ -44,15 +44,20 @@ function copyAtWork(copies: readonly ProfiledNode[], trigger: Trigger): Subject 
 }
 
 /**
- * The first copies of each server program. In a replicated program, the leader differs from run to run. It is the first
- * copy that writes a new message, so that copy is a subject too, under the name of the program.
+ * The leader differs from run to run. It is the first copy that writes when traffic begins; later, any copy may write
+ * next. The fault then waits until messages are at each point of their path.
  */
+function leaderOf(copies: readonly string[], { profile }: System): Trigger {
+  return { event: { wrote: copies }, nth: 1, waitUs: profile.messageUs };
+}
+
+/** The first copies of each server program. The leader of a replicated one is a subject too, under the program's name. */
 export function servers(system: System, applies: (node: ProfiledNode) => boolean = () => true): readonly Subject[] {
   return programsOf(system.servers.filter(applies)).flatMap((copies) => {
     const { program, syncs } = itemAt(copies, 0);
     const hasLeader = syncs && system.isReplicated(program);
     const named = copies.slice(0, maxCopies).map((node, copy) => nodeSubject(node, hasLeader || copy > 0));
-    return hasLeader ? [copyAtWork(copies, { event: { wrote: namesOf(copies) }, nth: 1 }), ...named] : named;
+    return hasLeader ? [copyAtWork(copies, leaderOf(namesOf(copies), system)), ...named] : named;
   });
 }
 
@@ -155,14 +160,15 @@ export function directedLinks(system: System): readonly Subject[] {
     const { program } = nodes.indexOf(from) < nodes.indexOf(to) ? to : from;
     const ends = { nodes: [...first.nodes, ...second.nodes], target: first.nodes, peer: second.nodes };
     const link = { label: `${first.label}/${second.label}`, program, ...ends, hasClient, isRepeat: place > 0 };
-    return from.program === to.program && from.syncs && place === 0 ? withLeader(link, system.copiesOf(program)) : link;
+    return from.program === to.program && from.syncs && place === 0 ? withLeader(link, system) : link;
   });
 }
 
 /** The link between two followers may be idle. In traffic, the subject is one between the leader and any other copy. */
-function withLeader(link: Subject, copies: readonly string[]): Subject {
-  const subject = { ...link, target: 'it', peer: defined(link.program, 'the program of a link') };
-  return { ...link, atWork: { trigger: { event: { wrote: copies }, nth: 1 }, subject } };
+function withLeader(link: Subject, system: System): Subject {
+  const program = defined(link.program, 'the program of a link');
+  const subject = { ...link, target: 'it', peer: program };
+  return { ...link, atWork: { trigger: leaderOf(system.copiesOf(program), system), subject } };
 }
 
 export function undirectedLinks(system: System): readonly Subject[] {

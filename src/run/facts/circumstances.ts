@@ -72,8 +72,9 @@ export class Circumstances {
     return takenSeq === never ? undefined : history.moments.of(takenSeq).atUs;
   }
 
-  /** A message that only the history lacks was fine in its own situation, if a later fault has taken it from all disks. */
+  /** A message was fine in its own situation, if a replica has overwritten it later, or a fault has taken it from all disks. */
   #destroyedUsOf(violation: Violation): number | undefined {
+    if (violation.check === 'overwritten') return violation.atUs;
     const takenUs = this.takenUsOf(violation);
     const isStored =
       takenUs !== undefined && diskFateOf(violation.messageId ?? '', this.#execution)?.state === 'stored';
