@@ -82,11 +82,13 @@ export function pairsOf(firsts: readonly Strike[], seconds: readonly Strike[], s
       const isSame = first.subject.label === second.subject.label;
       const repeats = [first, second].filter(({ subject }) => subject.isRepeat).length;
       const place = isSame ? row - firsts.length : row + column;
-      return { first, second, place: place + repeats * (firsts.length + seconds.length) };
+      const placeOfEvent = first.cause.role === 'event' ? row : column;
+      return { first, second, place: place + repeats * (firsts.length + seconds.length), placeOfEvent };
     }),
   );
-  const chosen = all.sort((one, other) => one.place - other.place).slice(0, maxPairsOfKind);
-  return chosen.map(({ first, second }) => ({
+  // A condition piles up work at the busier node, so the event should hit that one.
+  all.sort((one, other) => one.place - other.place || one.placeOfEvent - other.placeOfEvent);
+  return all.slice(0, maxPairsOfKind).map(({ first, second }) => ({
     name: [first, second].map(({ cause, subject }) => nameOf(cause.name, subject.label)).join('+'),
     row: pairsRow,
     program: (first.cause.role === 'event' ? first : second).subject.program,

@@ -35,6 +35,7 @@ const firstOfCore = [
   'loses-power-twice',
   'sync-fails',
   'is-away+crashes',
+  'is-down+is-deployed',
   'holds-a-message+restarts',
   'reconnects-in-a-crowd',
 ];
@@ -56,7 +57,6 @@ const firstOfRest = [
   'huge-messages',
   'stops-reading-with-many-megabytes',
   'crashes-at-each-step',
-  'is-down+is-deployed',
   'connection-is-reset-at-each-step',
   'outlives-each-timer',
   'reconnects-at-each-step',
