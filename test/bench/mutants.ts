@@ -1,16 +1,17 @@
 /**
- * `npm run bench mutants`: the processor time that `chaos: everything` needs to catch each mutant. A catch counts only
- * if the sound protocol holds with the same seed. Exits with 1 if it does not.
+ * `npm run bench mutants`: the processor time that a search with `chaos: everything` needs to catch each mutant. A catch
+ * counts only if the sound protocol holds in the same run. Exits with 1 if it does not.
  *
  * Options after `--`: `--starts 3` searches from so many places, `--seconds 60` limits each search,
- * `--only REGEX` selects mutants by name, `--first 1` is the first seed.
+ * `--only REGEX` selects mutants by name, `--first 1` is the first seed, and `--situation` is that of `tutti explore`.
  */
 import { parseArgs } from 'node:util';
+import { type RunResult, simulate } from '../../src/api/index.ts';
 import { prepareScenario } from '../../src/api/inputs.ts';
-import { type PreparedScenario, runOptionsOf } from '../../src/harness/prepare.ts';
-import { ruleOf, runWithDetails } from '../../src/run/index.ts';
+import { Deadline } from '../../src/harness/deadline.ts';
+import { nameOfRun, ruleOf } from '../../src/run/index.ts';
+import { defaultOptions, explore } from '../../src/search/explore.ts';
 import { setV8Flags } from '../../src/search/workers/engine-options.ts';
-import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import { mutants } from '../support/mutants.ts';
 
 const { values } = parseArgs({
@@ -19,6 +20,7 @@ const { values } = parseArgs({
     seconds: { type: 'string', default: '60' },
     only: { type: 'string', default: '' },
     first: { type: 'string', default: '1' },
+    situation: { type: 'string', multiple: true },
   },
 });
 
@@ -36,24 +38,36 @@ function usedSeconds(): number {
   return (user + system) / 1e6;
 }
 
-function failureOf(prepared: PreparedScenario, seed: number): string | undefined {
-  const options = runOptionsOf(prepared, scheduleOfSeed(String(seed)));
-  return ruleOf(runWithDetails({ ...options, keepGoing: false }, {}).result);
+function holdsWithoutMutant(run: RunResult): boolean {
+  const unsound = ruleOf(simulate(run.generatedScenario!, { seed: run.seed }));
+  if (unsound === undefined) return true;
+  console.log(`the sound ${run.protocol} fails in ${nameOfRun(run)}: ${unsound}`);
+  process.exitCode = 1;
+  return false;
 }
 
-function search(protocol: string, mutant: string, first: number): Search {
-  const sound = prepareScenario({ protocol, chaos: 'everything' }, {});
+async function search(protocol: string, mutant: string, firstSeed: number): Promise<Search> {
   const since = usedSeconds();
-  for (let seed = first; ; seed++) {
-    const signature = failureOf({ ...sound, mutant }, seed);
+  const prepared = prepareScenario({ protocol, chaos: 'everything' }, { mutant });
+  const deadline = new Deadline();
+  let runs = 0;
+  let caught: Search | undefined;
+  const onRun = ({ result }: { readonly result: RunResult }) => {
+    runs++;
     const seconds = usedSeconds() - since;
-    if (seconds > Number(values.seconds)) return { seconds: Infinity, text: `missed in ${seed - first} seeds` };
-    if (signature === undefined) continue;
-    const unsound = failureOf(sound, seed);
-    if (unsound === undefined) return { seconds, text: `${seconds.toFixed(1)} s (seed ${seed}, ${signature})` };
-    console.log(`the sound ${protocol} fails with seed ${seed}: ${unsound}`);
-    process.exitCode = 1;
-  }
+    const rule = ruleOf(result);
+    if (seconds > Number(values.seconds)) deadline.interrupt();
+    else if (caught === undefined && rule !== undefined && holdsWithoutMutant(result)) {
+      caught = { seconds, text: `${seconds.toFixed(1)} s (${nameOfRun(result)}, ${rule})` };
+      deadline.interrupt();
+    }
+  };
+  const options = { ...defaultOptions, seeds: undefined, shrinkRuns: 0, selfCheckPpm: 0, situations: values.situation };
+  await explore(
+    { regressions: [], scenarios: [{ input: prepared.input, prepared }] },
+    { ...options, firstSeed, deadline, listener: { onRun } },
+  );
+  return caught ?? { seconds: Infinity, text: `missed in ${runs} runs` };
 }
 
 function median(numbers: readonly number[]): number {
@@ -62,13 +76,13 @@ function median(numbers: readonly number[]): number {
 
 setV8Flags();
 const starts = Array.from({ length: Number(values.starts) }, (_, nth) => Number(values.first) + nth * stride);
-const rows = mutants
-  .filter(({ name }) => new RegExp(values.only).test(name))
-  .map(({ protocol, name }) => {
-    const searches = starts.map((first) => search(protocol.name, name, first));
-    console.log(`${protocol.name.padEnd(11)} ${name.padEnd(32)} ${searches.map(({ text }) => text).join(', ')}`);
-    return searches;
-  });
+const rows: (readonly Search[])[] = [];
+for (const { protocol, name } of mutants.filter(({ name }) => new RegExp(values.only).test(name))) {
+  const searches: Search[] = [];
+  for (const first of starts) searches.push(await search(protocol.name, name, first));
+  console.log(`${protocol.name.padEnd(11)} ${name.padEnd(32)} ${searches.map(({ text }) => text).join(', ')}`);
+  rows.push(searches);
+}
 for (const [nth, first] of starts.entries()) {
   const seconds = rows.map((searches) => searches[nth]?.seconds ?? Infinity);
   const caught = `${seconds.filter(Number.isFinite).length} of ${rows.length} caught within ${values.seconds} s`;
