@@ -7,6 +7,8 @@ export interface Effect {
   readonly faults: readonly string[];
   /** How many of its messages have a special size or alphabet. */
   readonly specialMessages: number;
+  /** How many commands an operator gives. One of them must succeed. */
+  readonly commands: number;
   /** Its faults come in the first boot. Other faults count only once there is something to lose. */
   readonly isInStartup: boolean;
 }
@@ -17,6 +19,7 @@ export interface SituationFacts {
   /** Those of `faults` that came before the first confirmation or delivery. */
   readonly earlyFaults: ReadonlyMap<string, number>;
   readonly refused: number;
+  readonly failedCommands: number;
   /** The run has ended in it, perhaps before its effect. */
   readonly isCutShort: boolean;
 }
@@ -36,6 +39,7 @@ function missingEffect(effect: Effect, facts: SituationFacts): readonly OpenQues
   const tooEarlyOf = (name: string) => (effect.isInStartup ? 0 : (facts.earlyFaults.get(name) ?? 0));
   const struckOf = (name: string) => (facts.faults.get(name) ?? 0) - tooEarlyOf(name);
   if (effect.faults.some((name) => struckOf(name) < wantedOf(name))) return [missedFault];
+  if (effect.commands > 0 && facts.failedCommands >= effect.commands) return [allFailed];
   const isAllRefused = effect.specialMessages > 0 && facts.refused >= effect.specialMessages;
   return isAllRefused ? [allRefused] : [];
 }
@@ -44,6 +48,12 @@ const missedFault: OpenQuestion = {
   kind: 'no-effect',
   reason: 'no effect: a fault did not happen, or met no traffic',
   remedy: 'try other timing, with --seed',
+};
+
+const allFailed: OpenQuestion = {
+  kind: 'no-effect',
+  reason: 'no effect: each command failed',
+  remedy: 'see the warning about the command',
 };
 
 const allRefused: OpenQuestion = {

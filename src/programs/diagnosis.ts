@@ -175,6 +175,10 @@ export class ProgramDiagnosis implements Diagnosis {
     });
   }
 
+  failedCommandCount(): number {
+    return this.#programs.reduce((sum, { status }) => sum + status.failedCommandCount, 0);
+  }
+
   remarks(): Remarks {
     const programs = this.#programs;
     const warnings = programs.flatMap(({ status }) => Array.from(status.warnings, (text) => `${status.name} ${text}`));

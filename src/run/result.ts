@@ -142,6 +142,7 @@ export interface SituationResult {
   readonly slowestDeliveryUs: number;
   /** How many of its messages were refused. */
   readonly refused: number;
+  readonly failedCommands: number;
   /** Whether probes got through after it. */
   readonly hasRecovered: boolean;
 }
@@ -193,6 +194,8 @@ export interface RunResult extends Judgement {
   readonly deliveries: number;
   /** How many sends were confirmed, were rejected, or ended without the sender learning which. */
   readonly outcomes: { readonly accepted: number; readonly refused: number; readonly unknown: number };
+  /** How many of an operator's commands failed. */
+  readonly failedCommands: number;
   /** By the name of the fault. */
   readonly faults: ReadonlyMap<string, number>;
   readonly bounds: Bounds;

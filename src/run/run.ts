@@ -98,6 +98,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     broadcasts,
     deliveries,
     outcomes,
+    failedCommands: execution.diagnosis.failedCommandCount(),
     faults,
     bounds: boundsOf(execution),
     situations: phases.situations.results(),

@@ -29,6 +29,7 @@ interface Begun extends PlannedSituation {
   readonly startUs: number;
   readonly startEvent: number;
   readonly faultsBefore: ReadonlyMap<string, number>;
+  readonly failedCommandsBefore: number;
   slowestDeliveryUs: number;
   hasRecovered: boolean;
 }
@@ -76,15 +77,19 @@ export class Situations {
 
   /** Of the situations that have begun. */
   results(): readonly SituationResult[] {
-    return this.#begun.map(({ name, startUs, faultsBefore, slowestDeliveryUs, hasRecovered }, index) => {
-      const faultsAfter = this.#begun[index + 1]?.faultsBefore ?? this.#options.simulator.counters.all;
+    const { simulator, diagnosis } = this.#options;
+    return this.#begun.map(({ name, startUs, faultsBefore, failedCommandsBefore, ...outcome }, index) => {
+      const next = this.#begun[index + 1];
+      const faultsAfter = next?.faultsBefore ?? simulator.counters.all;
       const counts = Array.from(
         faultsAfter,
         ([fault, count]) => [fault, count - (faultsBefore.get(fault) ?? 0)] as const,
       );
       const faults = new Map(counts.filter(([, count]) => count > 0));
-      const refused = this.#countRefused(startUs, this.#begun[index + 1]?.startUs ?? Number.POSITIVE_INFINITY);
-      return { name, startUs, faults, refused, slowestDeliveryUs, hasRecovered };
+      const refused = this.#countRefused(startUs, next?.startUs ?? Number.POSITIVE_INFINITY);
+      const failedCommands = (next?.failedCommandsBefore ?? diagnosis.failedCommandCount()) - failedCommandsBefore;
+      const { slowestDeliveryUs, hasRecovered } = outcome;
+      return { name, startUs, faults, refused, failedCommands, slowestDeliveryUs, hasRecovered };
     });
   }
 
@@ -112,7 +117,7 @@ export class Situations {
   }
 
   #beginNext(): void {
-    const { simulator, nemesis, situations } = this.#options;
+    const { simulator, nemesis, diagnosis, situations } = this.#options;
     const planned = situations[this.#begun.length];
     // The excuse of an oversized message would weaken all later situations.
     if (planned === undefined || findOversized(this.#options) !== undefined) {
@@ -126,6 +131,7 @@ export class Situations {
       startUs,
       startEvent: simulator.events,
       faultsBefore,
+      failedCommandsBefore: diagnosis.failedCommandCount(),
       slowestDeliveryUs: 0,
       hasRecovered: false,
     };

@@ -49,6 +49,8 @@ export interface Diagnosis {
   usage(): RealUsage | undefined;
   /** Of all Linux programs so far. Unlike `usage`, it is equal in each execution of a run. */
   systemCallCount(): number;
+  /** How many of an operator's commands have failed so far. */
+  failedCommandCount(): number;
 }
 
 /** Whether a recent fault allows the program to exit at this time. */
@@ -103,5 +105,6 @@ export const noDiagnosis: Diagnosis = {
   judgeExits: () => ({ fatal: [], allowed: [] }),
   usage: () => undefined,
   systemCallCount: () => 0,
+  failedCommandCount: () => 0,
   remarks: () => ({ warnings: [], crashes: [] }),
 };

@@ -46,6 +46,7 @@ export function situationsOf(planned: readonly string[], failing?: string): RunR
       startUs: place * 1e6,
       faults: new Map(),
       refused: 0,
+      failedCommands: 0,
       slowestDeliveryUs: 0,
       hasRecovered: name !== failing,
     };

@@ -54,6 +54,7 @@ export function resultWith(given: Partial<RunResult> = {}, expect: Scenario['exp
       ['crash', 3],
     ]),
     sometimes: new Map([['leader-changed', 3]]),
+    failedCommands: 0,
     faultsBeforeTraffic: new Map(),
     unreachedCoveragePoints: ['retry-after-failover'],
     unmet: [],

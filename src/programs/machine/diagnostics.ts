@@ -85,6 +85,7 @@ export class Diagnostics implements ProgramStatus {
   readonly persistentFailures = new Map<string, Crash>();
   /** By step, such as `command failover`: the latest reason. */
   readonly commandFailures = new Map<string, string>();
+  failedCommandCount = 0;
   failureCount = 0;
   lastFailure: string | undefined;
   hasCompleted = false;
@@ -157,9 +158,12 @@ export class Diagnostics implements ProgramStatus {
   stepFailed(step: string, reason: string): void {
     this.failureCount++;
     this.lastFailure = `${step} failed: ${quotable(reason)}`;
-    if (step.startsWith('command ')) this.commandFailures.set(step, quotable(reason));
-    else
+    if (step.startsWith('command ')) {
+      this.commandFailures.set(step, quotable(reason));
+      this.failedCommandCount++;
+    } else {
       this.stepFailures.set(step, { count: (this.stepFailures.get(step)?.count ?? 0) + 1, reason: quotable(reason) });
+    }
   }
 
   /** In addition to `stepFailed`, unless the client waits for a server that does not listen yet. */

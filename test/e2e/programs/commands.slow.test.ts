@@ -32,6 +32,13 @@ it('the plan gives each command twice', async () => {
   expect(JSON.stringify(batches[0]?.runs.at(-1)?.generatedScenario).match(/"command":"compact"/g)).toHaveLength(2);
 });
 
+it('a situation in which each command fails gets no tick', async () => {
+  const { plans } = await explore(scenarioOf(''), {
+    situations: ['runs-commands'],
+  });
+  expect(plans[0]?.situations.at(-1)).toMatchObject({ name: 'runs-commands/server', verdict: 'unknown' });
+});
+
 it('a line needs exec', () => {
   expect(() => simulate(scenarioOf('compacts', {}, { compact: 'sync' }))).toThrow('needs exec');
 });

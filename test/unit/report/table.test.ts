@@ -54,6 +54,7 @@ function planWith(states: States): PlanResults {
       name,
       ...judgement,
       refused: 0,
+      failedCommands: 0,
       slowestDeliveryUs: 0,
       wallMs: 0,
     };

@@ -21,6 +21,7 @@ async function decide(
     effectOf: (name) => ({
       faults: needCrash.includes(name) ? ['crash'] : [],
       specialMessages: 2,
+      commands: 2,
       isInStartup: inStartup.includes(name),
     }),
     isRetried: (name) => !pairs.includes(name),
