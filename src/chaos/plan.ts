@@ -236,10 +236,13 @@ function laterGroupsOf(generator: Generator, profiling: Group, selection: readon
     taken.has(name) ? 'core' : row === pairsRow ? 'pairs' : 'steps';
   const isWanted = (situation: Situation) =>
     selection?.some((given) => isMeant({ name: situation.name, stage: stageOf(situation) }, given)) ?? true;
-  const wantedRepeats = repeats.flatMap((group) => groupsOf(group.filter(isWanted), generator));
+  // The situations of any run of the plan must fit one run again, so that their names repeat it.
+  const hasOnlyNames = selection?.every((given) => stages.every((stage) => stage !== given)) ?? false;
+  const costsInRuns = hasOnlyNames ? groupCostsInRuns.slice(-1) : groupCostsInRuns;
+  const wantedGroupsOf = (all: Group) => groupsOf(all.filter(isWanted), generator, costsInRuns);
   return {
-    core: [...groupsOf(core.filter(isWanted), generator), ...wantedRepeats],
-    rest: groupsOf(rest.filter(isWanted), generator),
+    core: [...wantedGroupsOf(core), ...repeats.flatMap(wantedGroupsOf)],
+    rest: wantedGroupsOf(rest),
     stageOf,
   };
 }
@@ -275,10 +278,10 @@ interface OpenGroup {
 /** An earlier group that has room takes a situation, unless the situation would overtake this many groups. */
 const maxOvertakenGroups = 2;
 
-function groupsOf(situations: readonly Situation[], generator: Generator): readonly Group[] {
+function groupsOf(situations: Group, generator: Generator, costsInRuns: readonly number[]): readonly Group[] {
   const { limits, system } = generator;
   const maxCostAt = (place: number) =>
-    (groupCostsInRuns[place] ?? lastOf(groupCostsInRuns)) * restartsPerRun * system.profile.events.restart;
+    (costsInRuns[place] ?? lastOf(costsInRuns)) * restartsPerRun * system.profile.events.restart;
   const fits = (group: OpenGroup, script: Script) => {
     const hasRoom = group.situations.length < maxGroupSize && group.cost < group.maxCost;
     const isWithinLimits =

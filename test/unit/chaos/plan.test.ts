@@ -181,6 +181,12 @@ describe('a plan', () => {
     expect(JSON.stringify(usualRuns.map(({ faults }) => faults))).not.toMatch(/"never"|"upgrade"/);
   });
 
+  it('repeats each run from the names of its situations', () => {
+    const { groups, profilingGroups } = usual.plan;
+    for (const names of groups.slice(profilingGroups.length, 60))
+      expect(usual.select(...names).groups.slice(profilingGroups.length)).toEqual([names]);
+  });
+
   it('cuts off the leader of a cluster within the first six runs', () => {
     const names = usual.plan.groups.slice(0, 6).flat();
     expect(names).toContainEqual(expect.stringMatching(/^is-split-off\/db$/));
