@@ -1,4 +1,4 @@
-/** Public bugs that the author of the plan has not seen. UNSEEN.md describes them. */
+/** Public bugs on which the plan is not tuned. README.md describes them. */
 import type { Bug } from './catalogue.ts';
 
 export const unseen: readonly Bug[] = [
