@@ -429,7 +429,8 @@ export class MessageChecker {
     else if (incarnation !== undefined) this.#order.append(incarnation, message, seq, position);
     this.#countProgress(message, receiver, isFirst);
     if (!isFirst) return;
-    if (!message.isProbe) this.#options.onLatency?.(atUs - (message.sentUs ?? atUs));
+    // A new member may get the room's history, and has not waited for it.
+    if (!message.isProbe) this.#options.onLatency?.(atUs - Math.max(message.sentUs ?? atUs, receiver.requestedUs));
     const isStillMissed = this.#writeOffs.arrived(message);
     if (receiver.showsList) receiver.deliveries.add(message, seq);
     else if (isStillMissed) this.#order.addUnordered(receiver, message, seq);
