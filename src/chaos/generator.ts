@@ -1,6 +1,13 @@
 /** Turns situations into scripts, estimates their cost, and writes scripts as the data of a scenario file. */
 import { getOrCreate } from '../base/maps.ts';
-import { allowedClasses, clientCopiesOf, clientNumber, type FaultClass, type Scenario } from '../scenario/index.ts';
+import {
+  allowedClasses,
+  appliesToProtocols,
+  clientCopiesOf,
+  clientNumber,
+  type FaultClass,
+  type Scenario,
+} from '../scenario/index.ts';
 import { declaredOf } from './declared.ts';
 import { type ChaosInput, isStated, withDrawn } from './input.ts';
 import { type Parameters, usualParameters } from './parameters.ts';
@@ -37,11 +44,8 @@ const minDeadlineUs = 20_000_000;
 
 const restartVerbs: readonly Fault['verb'][] = ['crash', 'deploy', 'upgrade', 'power-loss', 'posix-power-loss'];
 
-/** A protocol gets no signals, and its disk always keeps only what POSIX guarantees. */
 export function classesOf({ chaos = 'everything', programs }: Scenario): readonly FaultClass[] {
-  return allowedClasses(chaos).filter(
-    (name) => programs !== undefined || !['deploys', 'posix-power-loss'].includes(name),
-  );
+  return allowedClasses(chaos).filter((name) => programs !== undefined || appliesToProtocols(name));
 }
 
 /** The value of `topology.rooms`. */
@@ -104,6 +108,7 @@ export class Generator {
   /** Undefined if the rooms are stated, or if there is only one. */
   readonly #rooms: Rooms | undefined;
   readonly #scripts = new WeakMap<Situation, Script>();
+  #allKinds: readonly Kind[] | undefined;
   #kinds: readonly Kind[] | undefined;
 
   constructor(input: ChaosInput, scenario: Scenario, profile: Profile) {
@@ -145,9 +150,17 @@ export class Generator {
     };
   }
 
+  /** Also with the situations that exceed `limits`. */
+  get allKinds(): readonly Kind[] {
+    this.#allKinds ??= kindsOf(this.system);
+    return this.#allKinds;
+  }
+
   /** All that the scenario allows. */
   get kinds(): readonly Kind[] {
-    this.#kinds ??= kindsOf(this.system, (situation) => this.isWithinLimits(situation));
+    this.#kinds ??= this.allKinds
+      .map((kind) => ({ ...kind, situations: kind.situations.filter((situation) => this.isWithinLimits(situation)) }))
+      .filter(({ situations }) => situations.length > 0);
     return this.#kinds;
   }
 

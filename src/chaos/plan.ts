@@ -82,6 +82,8 @@ export class Plan {
   readonly profilingGroups: readonly (readonly string[])[];
   /** The core, and as many further jobs as the default budget buys. A small plan ends earlier, after its last situation. */
   readonly defaultJobCount: number;
+  /** The names of the situations that the core would have, if `limits.virtual` and `limits.events` allowed them. */
+  readonly coreBeyondLimits: readonly string[];
   readonly #generator: Generator;
   readonly #situations: ReadonlyMap<string, Situation>;
   /** Random runs follow without end, unless the selection leaves them out. */
@@ -93,6 +95,9 @@ export class Plan {
     const profiling = profilingGroupsOf(generator);
     const { core, rest, stageOf } = laterGroupsOf(generator, profiling.flat(), selection);
     this.#generator = generator;
+    const hasCore = selection?.includes('core') ?? true;
+    const wholeCore = hasCore ? coreOf(generator.allKinds) : [];
+    this.coreBeyondLimits = namesOf(wholeCore.filter((situation) => !generator.isWithinLimits(situation)));
     this.#hasRandomRuns = selection?.includes(randomStage) ?? true;
     const share = this.#hasRandomRuns ? randomJobsOfFour[generator.system.hasPrograms ? 'programs' : 'protocol'] : 0;
     const groups = [profiling.flat(), ...core, ...withGaps(rest, share)];

@@ -86,11 +86,11 @@ const signs: Partial<Readonly<Record<Fault['verb'], Signs>>> = {
 };
 
 /** Each fault of the script must strike, and traffic must meet it. */
-export function effectOf({ faults, operations, specialMessages }: Script): Effect {
+export function effectOf({ faults, operations, tooManyRefusals }: Script): Effect {
   const verbs = faults.filter(({ isOptional }) => !isOptional).map(({ fault }) => fault.verb);
   const struck = verbs.map((verb) => signs[verb]?.struck ?? verb);
   const met = new Set(verbs.flatMap((verb) => signs[verb]?.met ?? []));
   const isInStartup = faults.some(({ trigger }) => trigger?.isInStartup);
   const commands = operations.filter(({ kind }) => kind === 'command').length;
-  return { faults: [...struck, ...met], specialMessages, commands, isInStartup };
+  return { faults: [...struck, ...met], tooManyRefusals, commands, isInStartup };
 }

@@ -110,12 +110,12 @@ export class Script {
   placeInRun: 'any' | 'last' | 'alone' = 'any';
   /** It tries sizes that the service need not take. */
   triesSizes = false;
-  /** How many messages have an alphabet of their own, or are larger than usual. */
-  specialMessages = 0;
   /** The time of the next entry. Only `wait`, `waitForEnd` and `talk` advance it. */
   nowUs = 0;
   readonly #options: ScriptOptions;
   readonly #silentClients = new Set<string>();
+  /** How many messages have an alphabet of their own, or are larger than usual. */
+  #specialMessages = 0;
   #trigger: TimedFault['trigger'];
   #isOptional = false;
 
@@ -126,6 +126,12 @@ export class Script {
   /** The time by which the last operation has happened, and the last fault has ended. */
   get endUs(): number {
     return Math.max(0, ...this.operations.map(endOfOperation), ...this.faults.map(endOfFault));
+  }
+
+  /** So many refusals leave its special messages without effect. A service must take each size that is stated. */
+  get tooManyRefusals(): number {
+    const triesStatedSizes = this.triesSizes && Number.isFinite(this.#options.limits.sizeBytes.max);
+    return triesStatedSizes ? 1 : this.#specialMessages || Number.POSITIVE_INFINITY;
   }
 
   /** The wait is an absence of traffic, so the scenario may limit it. */
@@ -144,7 +150,7 @@ export class Script {
     const { count = 1, everyUs = messageUs, sizeBytes: wanted = this.#options.sizeBytes, alphabet } = series;
     const sizeBytes = Math.max(limits.sizeBytes.min, Math.min(limits.sizeBytes.max, wanted));
     const isLarger = sizeBytes > Math.max(this.#options.sizeBytes, limits.sizeBytes.min);
-    if (isLarger || alphabet !== undefined) this.specialMessages += count * senders.length;
+    if (isLarger || alphabet !== undefined) this.#specialMessages += count * senders.length;
     const broadcasts = { kind: 'broadcast', count, everyUs: Math.ceil(everyUs), sizeBytes, alphabet } as const;
     for (const sender of senders) this.operations.push({ atUs: this.nowUs, ...sender, ...broadcasts });
   }

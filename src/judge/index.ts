@@ -21,6 +21,7 @@ export {
   type RunFacts,
 } from './run.ts';
 export {
+  type CoreFacts,
   divergence,
   incomplete,
   judgeExhaustiveSearch,

@@ -26,17 +26,24 @@ export function questionsOfPlan(
   return [];
 }
 
-/** The question that a whole search leaves open until each situation of its core has run. */
-export function questionsOfCore({
-  ran,
-  total,
-}: {
+export interface CoreFacts {
   readonly ran: number;
   readonly total: number;
-}): readonly OpenQuestion[] {
+  /** The names of further situations, for which the scenario's limits leave no room. */
+  readonly beyondLimits: readonly string[];
+}
+
+/** The question that a search leaves open until each situation of its core has run. */
+export function questionsOfCore({ ran, total, beyondLimits: [first, ...others] }: CoreFacts): readonly OpenQuestion[] {
+  if (first !== undefined) {
+    const reason = `the limits leave no room for ${first}${others.length > 0 ? ` and ${others.length} more` : ''} of the core`;
+    return [
+      { kind: 'no-core', reason, remedy: 'raise `limits.virtual` or `limits.events`, or lower `limits.absence`' },
+    ];
+  }
   if (ran >= total) return [];
   const reason = `only ${ran} of the ${total} situations of the core have run`;
-  return [{ kind: 'no-core', reason, remedy: 'raise --for or --seeds, or choose a part with --situation' }];
+  return [{ kind: 'no-core', reason, remedy: 'raise --for or --seeds, or choose fewer with --situation' }];
 }
 
 export interface SearchFacts {

@@ -5,8 +5,8 @@ import { type Judgement, merge, type OpenQuestion, withQuestions } from './verdi
 export interface Effect {
   /** Each fault of its script, and each sign that traffic has met one. A name may come several times. */
   readonly faults: readonly string[];
-  /** How many of its messages have a special size or alphabet. */
-  readonly specialMessages: number;
+  /** With so many refused messages, its special sizes or texts are not tested. May be infinite. */
+  readonly tooManyRefusals: number;
   /** How many commands an operator gives. One of them must succeed. */
   readonly commands: number;
   /** Its faults come in the first boot. Other faults count only once there is something to lose. */
@@ -40,8 +40,7 @@ function missingEffect(effect: Effect, facts: SituationFacts): readonly OpenQues
   const struckOf = (name: string) => (facts.faults.get(name) ?? 0) - tooEarlyOf(name);
   if (effect.faults.some((name) => struckOf(name) < wantedOf(name))) return [missedFault];
   if (effect.commands > 0 && facts.failedCommands >= effect.commands) return [allFailed];
-  const isAllRefused = effect.specialMessages > 0 && facts.refused >= effect.specialMessages;
-  return isAllRefused ? [allRefused] : [];
+  return facts.refused >= effect.tooManyRefusals ? [refusedTexts] : [];
 }
 
 const missedFault: OpenQuestion = {
@@ -56,9 +55,9 @@ const allFailed: OpenQuestion = {
   remedy: 'see the warning about the command',
 };
 
-const allRefused: OpenQuestion = {
+const refusedTexts: OpenQuestion = {
   kind: 'no-effect',
-  reason: 'no effect: the service refused all special messages',
+  reason: 'no effect: the service refused its special messages',
   remedy: 'if it should, state the texts that it takes in `workload.size` and `workload.alphabet`',
 };
 

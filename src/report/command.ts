@@ -1,6 +1,7 @@
 /** Command lines that users can paste into a shell, such as the one that repeats a run. */
 
 import type { RunIdentity } from '../run/index.ts';
+import type { TestCase } from '../search/results.ts';
 
 /** Values of a command's options by name: `keepGoing: true` is `--keep-going`. */
 type OptionValues = Readonly<Record<string, string | boolean | readonly string[] | undefined>>;
@@ -10,6 +11,11 @@ export interface CommandCall {
   readonly command: 'accept' | 'run' | 'replay' | 'explore' | 'shrink' | 'keep';
   readonly file: string;
   readonly options?: OptionValues;
+}
+
+/** The options that give another command the same scenario. */
+export function scenarioOptionsOf({ protocolSpecifier, mutant, sets }: TestCase): OptionValues {
+  return { protocol: protocolSpecifier ?? undefined, mutant: mutant ?? undefined, set: sets };
 }
 
 /** The call that makes a run again. `tutti run` gives each situation a run of its own, so a group needs `explore`. */

@@ -9,7 +9,7 @@ import { nameOfRun, type RunIdentity, type RunResult } from '../run/index.ts';
 import type { FoundFailure } from '../search/entries.ts';
 import type { RecordedFailure, RunWithoutResult, TestCase } from '../search/results.ts';
 import { type ExplorationSummary, questionOfUnfinished } from '../search/summary.ts';
-import { type CommandCall, commandLine, pathInFolder, repeatCall } from './command.ts';
+import { type CommandCall, commandLine, pathInFolder, repeatCall, scenarioOptionsOf } from './command.ts';
 import { type EntryOptions, entryLabel, entryLines } from './entries.ts';
 import { type Colors, pluralize } from './format.ts';
 import { batchesSummary, batchText, batchWidths } from './run-text.ts';
@@ -93,10 +93,9 @@ export function foundTexts({ failures }: ExplorationSummary, options: EntryOptio
 }
 
 /** The call that repeats a run. */
-function rerunOf({ file, protocolSpecifier, sets, mutant, isRegression }: TestCase, run: RunIdentity): CommandCall {
-  if (isRegression) return { command: 'replay', file };
-  const options = { protocol: protocolSpecifier ?? undefined, mutant: mutant ?? undefined, set: sets };
-  return repeatCall(file, run, options);
+function rerunOf(testCase: TestCase, run: RunIdentity): CommandCall {
+  const { file, isRegression } = testCase;
+  return isRegression ? { command: 'replay', file } : repeatCall(file, run, scenarioOptionsOf(testCase));
 }
 
 function summaryLines(

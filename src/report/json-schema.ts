@@ -341,6 +341,7 @@ const runSchema = z.strictObject({
   beyondBudget: z.array(z.string()).describe('faults that exceed what the protocol claims to survive'),
   // Checks that were not possible, and why.
   skippedChecks: z.array(z.string()),
+  failedCommands: countSchema.describe("how many of an operator's commands failed"),
   planned: plannedSchema,
   situations: z
     .array(
@@ -349,6 +350,7 @@ const runSchema = z.strictObject({
         startUs: countSchema,
         faults: countsSchema,
         refused: countSchema,
+        failedCommands: countSchema,
         slowestDeliveryUs: countSchema,
         hasRecovered: z.boolean().describe('whether probes got through after it'),
       }),

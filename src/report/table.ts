@@ -11,7 +11,7 @@ import { type Judgement, merge, type Verdict, withoutCoverageGaps } from '../jud
 import type { RunResult } from '../run/index.ts';
 import { entriesOf, type PlanTable, roomsRow, type Stage, stages, type TriedSituation } from '../search/plan-table.ts';
 import { triedLines } from './bounds.ts';
-import { type CommandCall, commandLine, pathInFolder } from './command.ts';
+import { type CommandCall, commandLine, pathInFolder, scenarioOptionsOf } from './command.ts';
 import { entryLabel, entryLines, knownLabel } from './entries.ts';
 import { kindInWords } from './finding.ts';
 import { type Colors, colorsAt, columnWidths, formatCount, pluralize, shortDuration } from './format.ts';
@@ -225,7 +225,7 @@ function slowestWithoutFaults(situations: readonly TriedSituation[]): string[] {
 function adviceOf({ testCase, runs, situations, totals, randomRuns, weakerGuarantees }: PlanTable): Advice[] {
   const withCommand = (text: string, command: CommandCall['command'], options: CommandCall['options']) => ({
     text,
-    command: commandLine({ command, file: testCase.file, options: { ...options, set: testCase.sets } }),
+    command: commandLine({ command, file: testCase.file, options: { ...options, ...scenarioOptionsOf(testCase) } }),
   });
   const unknown = withVerdict(situations, 'unknown').find(({ stage }) => stage === 'core');
   const unknownRuns = randomRuns.filter(({ verdict }) => verdict === 'unknown');

@@ -88,17 +88,15 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     guarantees: scenario.guarantees,
     deliveryDeadlineUs: scenario.deadlines.hasDeliveryDeadline ? scenario.deadlines.deliveryUs : null,
     persistence,
-    ...remarksOf(execution, judgement.verdict === 'held' && violations.length === 0),
+    ...diagnosisOf(execution, judgement.verdict === 'held' && violations.length === 0),
     failedChecks,
     digest: simulator.digest.hex(),
     events: simulator.events,
     virtualUs: simulator.nowUs,
     wallMs: 0,
-    usage: execution.diagnosis.usage(),
     broadcasts,
     deliveries,
     outcomes,
-    failedCommands: execution.diagnosis.failedCommandCount(),
     faults,
     bounds: boundsOf(execution),
     situations: phases.situations.results(),
@@ -117,10 +115,15 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
   };
 }
 
-function remarksOf({ diagnosis }: Execution, isFlawless: boolean): Pick<RunResult, 'warnings' | 'crashes'> {
+function diagnosisOf({ diagnosis }: Execution, isFlawless: boolean) {
   const { warnings, crashes } = diagnosis.remarks();
   const brokenClient = isFlawless ? undefined : diagnosis.findBrokenClient();
-  return { warnings: brokenClient === undefined ? warnings : [brokenClient.message, ...warnings], crashes };
+  return {
+    warnings: brokenClient === undefined ? warnings : [brokenClient.message, ...warnings],
+    crashes,
+    failedCommands: diagnosis.failedCommandCount(),
+    usage: diagnosis.usage(),
+  };
 }
 
 function withMissedBy(violation: RunViolation, { scenario, simulator }: Execution): RunViolation {

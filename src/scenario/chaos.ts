@@ -19,3 +19,8 @@ export const chaosSchema = oneOf([everything, someClasses], (value) =>
 export function allowedClasses(chaos: Chaos): readonly FaultClass[] {
   return faultClasses.filter((name) => chaos === 'everything' || chaos.includes(name));
 }
+
+/** A protocol gets no signals, and its disk always keeps only what POSIX guarantees. */
+export function appliesToProtocols(faultClass: FaultClass): boolean {
+  return faultClass !== 'deploys' && faultClass !== 'posix-power-loss';
+}

@@ -7,6 +7,7 @@ import { targetKeywords, targetRemedy } from '../values/targets.ts';
 import { startupSituation } from '../values/timing.ts';
 import { formatDuration } from '../values/units.ts';
 import { didYouMean, nearest } from '../values/wording.ts';
+import { allowedClasses, appliesToProtocols } from './chaos.ts';
 import { clientNumber, unknownClient } from './clients.ts';
 import { nodeGroupKeywords, regionRemedy } from './environment.ts';
 import { errorAt, type ScenarioError } from './errors.ts';
@@ -25,6 +26,7 @@ export interface UncheckedScenario {
   readonly limits: Scenario['limits'] | undefined;
   readonly network: NetworkPlan | undefined;
   readonly situations: readonly string[] | undefined;
+  readonly chaos: Scenario['chaos'];
   readonly operations: readonly (PlannedOperation | undefined)[];
   readonly faults: readonly (FaultRule | undefined)[];
 }
@@ -37,6 +39,7 @@ export function checkSections(unchecked: UncheckedScenario, source: SourceDocume
   check.checkWorkload();
   check.checkNetwork();
   check.checkSituations();
+  check.checkChaos();
   for (const [index, planned] of unchecked.operations.entries()) {
     if (planned !== undefined) check.checkOperation(planned, ['operations', index]);
   }
@@ -119,6 +122,14 @@ class SectionChecker {
     }
     if (situations.length > 0 && this.#source.has(['chaos']))
       this.#addError(['situations'], '`chaos` chooses its own situations', 'remove one of the two keys');
+  }
+
+  checkChaos(): void {
+    const { chaos } = this.#scenario;
+    const classes = chaos === undefined ? [] : allowedClasses(chaos);
+    const isProtocol = !this.#source.has(['programs']) && !this.#source.has(['compose']);
+    if (isProtocol && classes.length > 0 && !classes.some(appliesToProtocols))
+      this.#addError(['chaos'], `a protocol gets no faults of ${classes.join(' or ')}`, 'add crashes or power-loss');
   }
 
   checkOperation(planned: PlannedOperation, path: Path): void {

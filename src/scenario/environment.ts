@@ -300,6 +300,7 @@ export const limitsSchema = mapping({
   events: count(1, 1_000_000_000).prefault(20_000_000).describe('Largest number of events.'),
   virtual: quantity(duration).prefault('30m').describe('Longest virtual time. Unless it is stated, chaos raises it.'),
   absence: quantity(duration)
+    .refine((us) => us >= 1_000, 'expected at least 1ms; for a plan without faults, state `chaos: []`')
     .prefault('14d')
     .describe(
       'For chaos with programs, and for variations: longest fault, such as the absence of a client, and longest silence.',

@@ -5,7 +5,7 @@ export { defaultGraceUs } from '../faults/kinds/program.ts';
 export { startupSituation } from '../values/timing.ts';
 export { formatDuration, formatFraction } from '../values/units.ts';
 export { nearest } from '../values/wording.ts';
-export { allowedClasses } from './chaos.ts';
+export { allowedClasses, appliesToProtocols } from './chaos.ts';
 export type { KnownNames, ParseOptions, ProtocolNames } from './check-names.ts';
 export { clientCopiesOf, clientName, clientNumber } from './clients.ts';
 export { rolePairs } from './environment.ts';

@@ -79,13 +79,13 @@ export class Jobs {
   /** Undefined without a plan. */
   results(): PlanResults | undefined {
     if (this.#plan === undefined) return undefined;
-    const { entries, defaultJobCount } = this.#plan;
+    const { entries, defaultJobCount, coreBeyondLimits } = this.#plan;
     const defaultSize = entries.filter(({ job }) => job < defaultJobCount).length;
     const outcomes = entries.flatMap(({ name }) => this.#outcomes.get(name) ?? []);
     const { testCase, count } = this;
     const isSelection = this.#options.situations !== undefined;
     const jobCount = Number.isFinite(count) ? count : undefined;
-    return { testCase, entries, outcomes, totals: this.#totals, isSelection, defaultSize, jobCount };
+    return { testCase, entries, outcomes, coreBeyondLimits, totals: this.#totals, isSelection, defaultSize, jobCount };
   }
 
   jobAt(jobIndex: number, limits: Pick<RunRequest, 'deadline' | 'finishesIfHealed'>): Job {

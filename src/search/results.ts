@@ -104,6 +104,8 @@ export interface PlanResults {
   readonly entries: readonly PlanEntry[];
   /** A situation without an outcome has not run. */
   readonly outcomes: readonly SituationOutcome[];
+  /** The situations of the core for which the scenario's limits leave no room. */
+  readonly coreBeyondLimits: readonly string[];
   /** Of the whole plan, of which `entries` may be a selection. Undefined without a profile. */
   readonly totals: Readonly<Record<Stage, { readonly count: number; readonly costUs: number }>> | undefined;
   /** The user has chosen situations or stages, so the search is judged on those. */

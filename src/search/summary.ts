@@ -7,6 +7,7 @@ import { assert, defined } from '../base/assert.ts';
 import type { Failure } from '../failures/failure.ts';
 import { failureFileName } from '../failures/file-names.ts';
 import {
+  type CoreFacts,
   conclusiveRuns,
   incomplete,
   type Judgement,
@@ -77,8 +78,8 @@ export function summarize(results: ExplorationResults, save: SaveFailure = (name
     const unfinished = results.runsWithoutResult.filter((run) => run.testCase === index).map(questionOfUnfinished);
     const plan = results.plans.find((each) => each.testCase === index);
     // A shard, and a search that has stopped early, say that they are a part.
-    const owesCore = plan?.isSelection === false && shard === undefined && ended === 'done';
-    const ofPlan = [...questionsOfPlan(plan?.outcomes ?? []), ...(owesCore ? questionsOfCore(coreCountsOf(plan)) : [])];
+    const owesCore = plan !== undefined && (shard?.of ?? 1) === 1 && ended === 'done';
+    const ofPlan = [...questionsOfPlan(plan?.outcomes ?? []), ...(owesCore ? questionsOfCore(coreOf(plan)) : [])];
     const lacksRuns = batch.verdict === 'held' && (ended === 'interrupted' || ended === 'partial');
     const questions = [...unfinished, ...ofPlan, ...(lacksRuns ? [incomplete] : [])];
     return { testCase, batch: withQuestions(batch, questions) };
@@ -103,9 +104,12 @@ export function summarize(results: ExplorationResults, save: SaveFailure = (name
   return { ...judgement, results, batches, failures, known, allowedExits, coverage: coverageOf(results), tables };
 }
 
-function coreCountsOf({ entries, outcomes }: PlanResults) {
-  const core = new Set(entries.filter(({ stage }) => stage === 'core').map(({ name }) => name));
-  return { ran: outcomes.filter(({ name }) => core.has(name)).length, total: core.size };
+/** The core of a selection is its part of the plan's core, and its first run. */
+function coreOf({ entries, outcomes, isSelection, coreBeyondLimits }: PlanResults): CoreFacts {
+  const owed = entries.filter(({ stage, job }) => stage === 'core' || (isSelection && job === 1));
+  const names = new Set(owed.map(({ name }) => name));
+  const ran = outcomes.filter(({ name }) => names.has(name)).length;
+  return { ran, total: names.size, beyondLimits: coreBeyondLimits };
 }
 
 /** Each finding of each run has a waiver, or else fails the search and has a failure file of its signature. */

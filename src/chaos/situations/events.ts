@@ -26,6 +26,8 @@ const noOutage = () => 0;
 
 const eachAndAll = (system: System) => [...servers(system), ...allServers(system)];
 
+const mayStepClocks = ({ scenario }: System) => scenario.limits.clockStepUs > 0;
+
 const clockStepUs = 30_000_000;
 const maxConnectionsPerLink = 4;
 
@@ -271,7 +273,7 @@ export const events: readonly Cause[] = [
     name: 'clock-steps-back',
     witness: 'messages are ordered by the wall clock',
     classes: ['clocks'],
-    subjects: (system) => [...servers(system), ...clients(system)],
+    subjects: (system) => (mayStepClocks(system) ? [...servers(system), ...clients(system)] : []),
     lengthUs: noOutage,
     begin: ({ script }, { target }) => script.fault({ verb: 'clock-step', target, byUs: -clockStepUs }),
   }),
@@ -347,7 +349,7 @@ export const events: readonly Cause[] = [
     witness: 'the server expires messages by the wall clock',
     classes: ['clocks'],
     isFinal: true,
-    subjects: (system) => servers(system),
+    subjects: (system) => (mayStepClocks(system) ? servers(system) : []),
     lengthUs: noOutage,
     begin({ script, system }, { target }) {
       script.fault({ verb: 'clock-step', target, byUs: system.scenario.limits.clockStepUs });

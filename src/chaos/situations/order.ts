@@ -101,8 +101,8 @@ export interface Kind {
   readonly situations: readonly Situation[];
 }
 
-/** All kinds that apply to the system, with the situations that `applies` accepts. */
-export function kindsOf(system: System, applies: (situation: Situation) => boolean): readonly Kind[] {
+/** All kinds that apply to the system. */
+export function kindsOf(system: System): readonly Kind[] {
   const strikes = new Map(causes.map((cause) => [cause, strikesOf(cause, system)]));
   const placeOf = (cause: (typeof causes)[number]) => 2 + Math.max(events.indexOf(cause), conditions.indexOf(cause));
   const plain = traffic.map((record, place): Kind => {
@@ -136,9 +136,7 @@ export function kindsOf(system: System, applies: (situation: Situation) => boole
     const rank = placeOf(first) * placeOf(second);
     return { name: `${first.name}+${second.name}`, stage: 'pairs', isBasic: false, rank, situations };
   });
-  return [...plain, ...steps, ...pairs]
-    .map((kind) => ({ ...kind, situations: kind.situations.filter(applies) }))
-    .filter(({ situations }) => situations.length > 0);
+  return [...plain, ...steps, ...pairs].filter(({ situations }) => situations.length > 0);
 }
 
 /** The first situation for each program. Of a kind that only a list has put into the core, only the very first. */

@@ -1,4 +1,5 @@
 /** Plain traffic: situations without faults. */
+import { usualBodyBytes } from '../../run/index.ts';
 import { formatDuration } from '../../scenario/index.ts';
 import { affordableTimers, longestAffordableTimerUs } from '../parameters.ts';
 import { smallBytes } from '../profile.ts';
@@ -30,12 +31,19 @@ const hugeSizes = [110_000, 270_000, 1_100_000, 4_300_000];
 export const largeMessages = defineTraffic({
   name: 'large-messages',
   witness: 'the server cuts a message at 4 KiB',
-  variants: (system) => onceIf(maxBytesOf(system) > smallBytes),
+  variants: (system) => onceIf(maxBytesOf(system) > usualBodyBytes),
   write: (context) => sendSizes(context, largeSizes),
 });
 
 function maxBytesOf({ stated, scenario }: System): number {
   return stated.size ? scenario.workload.sizeBytes.max : Number.POSITIVE_INFINITY;
+}
+
+/** A shorter body has no room for a word of another alphabet. */
+const minTextBytes = 8;
+
+function takesOtherTexts(system: System): boolean {
+  return !system.stated.alphabet && maxBytesOf(system) >= minTextBytes;
 }
 
 /** The script lowers a size to the stated one, so the series ends there. */
@@ -80,7 +88,7 @@ export const traffic: readonly Traffic[] = [
   defineTraffic({
     name: 'hard-texts',
     witness: 'a character that is split between two reads is garbled',
-    variants: ({ stated }) => onceIf(!stated.alphabet),
+    variants: (system) => onceIf(takesOtherTexts(system)),
     write({ script, parameters: { count, largeBytes }, system: { oneSender } }) {
       script.talk(oneSender, { count, alphabet: 'punctuation' });
       // These need several segments, which may split a character.
@@ -92,7 +100,7 @@ export const traffic: readonly Traffic[] = [
   defineTraffic({
     name: 'line-breaks',
     witness: 'the server cuts a text at its first line break',
-    variants: ({ stated }) => onceIf(!stated.alphabet),
+    variants: (system) => onceIf(takesOtherTexts(system)),
     write: ({ script, parameters: { count }, system }) =>
       script.talk(system.oneSender, { count, alphabet: 'multiline' }),
   }),

@@ -217,6 +217,7 @@ describe('a plan', () => {
       (each) =>
         withEffect(merge(), effect, {
           faults: new Map(Object.entries(each)),
+          failedCommands: 0,
           earlyFaults: new Map(),
           refused: 0,
           isCutShort: false,
@@ -255,6 +256,25 @@ describe('the plan and the random runs', () => {
       expect(limits.virtualUs).toBe(30e6);
       expect([...lastUs.values()].reduce((sum, us) => sum + us, 0)).toBeLessThanOrEqual(15e6);
     }
+  });
+
+  it('name the core that a limit leaves out, and have room for it after a shorter absence', () => {
+    const leftOutBy = (limits: object) => chaosWith({ limits }).plan.coreBeyondLimits;
+    expect(leftOutBy({ virtual: '1m' })).toContain('is-away/client');
+    expect([leftOutBy({}), leftOutBy({ virtual: '5m', absence: '2s' })]).toEqual([[], []]);
+  });
+
+  it('try a small stated size, of which no message may be refused', () => {
+    const { plan } = chaosWith({ workload: { size: '16B..200B' } });
+    expect(plan.profilingGroups.flat()).toContain('large-messages');
+    expect([plan, usual.plan].map((each) => each.effectOf('large-messages').tooManyRefusals)).toEqual([1, 6]);
+  });
+
+  it('leave out what the limits make void', () => {
+    const { plan, all } = chaosWith({ workload: { size: '1B..7B' }, limits: { 'clock-step': '0s', absence: '1ms' } });
+    expect(plan.entries.map(({ name }) => name).join()).not.toMatch(/clock-|line-breaks|hard-texts/);
+    expect(all().length).toBeGreaterThan(0);
+    expect(() => chaosWith({ limits: { absence: '0s' } })).toThrow('expected at least 1ms');
   });
 
   it('keep the stated sizes, senders and alphabet', () => {

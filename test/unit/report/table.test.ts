@@ -69,6 +69,7 @@ function planWith(states: States): PlanResults {
     entries,
     outcomes,
     totals,
+    coreBeyondLimits: [],
     isSelection: false,
     defaultSize: entries.length,
     jobCount: undefined,
@@ -145,13 +146,19 @@ describe('the table', () => {
     expect(textOf(states, [{}, {}])).toMatch(/^✓ +held .* pairs 0 of 0, 2 random runs/);
   });
 
-  it('is no pass until the core has run, unless the search is a shard or a selection', () => {
+  it('is no pass until the core has run, unless the search is a shard', () => {
     const states = { ...calm, 'is-paused/db': 'not run' } as const;
     const selection = { plans: [{ ...planWith(states), isSelection: true }] };
     expect(summaryOf(states).questions).toMatchObject([{ kind: 'no-core' }]);
     expect(textOf(states)).toContain('only 1 of the 2 situations of the core have run');
     expect(summaryOf(states, [], { shard: { index: 1, of: 2 } }).verdict).toBe('held');
-    expect(textOf(states, [], selection)).toMatch(/^✓ +held .* a selection: core 1 of 2/);
+    expect(summaryOf(states, [], selection).questions).toMatchObject([{ kind: 'no-core' }]);
+  });
+
+  it('is no pass if the limits leave out a part of the core', () => {
+    const limited = { plans: [{ ...planWith(calm), coreBeyondLimits: ['is-away/client'] }] };
+    expect(summaryOf(calm, [], limited).verdict).toBe('unknown');
+    expect(textOf(calm, [], limited)).toContain('the limits leave no room for is-away/client of the core');
   });
 
   it('counts every finding of a random run, also after the crash of a program', () => {

@@ -491,3 +491,10 @@ it.each([
 ])('generates %i messages beside the operation "%s" and "%s"', (broadcasts, operation, more) => {
   expect(scenario(`operations: [{ at: 1s, client: c1, ${operation} }]\n${more}`).workload.broadcasts).toBe(broadcasts);
 });
+
+it('refuses chaos of which no class applies to a protocol', () => {
+  const read = (classes: string) =>
+    parseScenario(`protocol: mine\nchaos: [${classes}]`, 'x.yaml', names, { allowUnknownProtocol: true });
+  expect(read('deploys')).toMatchObject({ errors: [{ message: 'a protocol gets no faults of deploys' }] });
+  expect(read('deploys, crashes')).toHaveProperty('scenario');
+});

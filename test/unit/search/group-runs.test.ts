@@ -20,7 +20,7 @@ async function decide(
   const context: GroupContext = {
     effectOf: (name) => ({
       faults: needCrash.includes(name) ? ['crash'] : [],
-      specialMessages: 2,
+      tooManyRefusals: 2,
       commands: 2,
       isInStartup: inStartup.includes(name),
     }),
