@@ -430,7 +430,8 @@ export class MessageChecker {
     this.#countProgress(message, receiver, isFirst);
     if (!isFirst) return;
     // A new member may get the room's history, and has not waited for it.
-    if (!message.isProbe) this.#options.onLatency?.(atUs - Math.max(message.sentUs ?? atUs, receiver.requestedUs));
+    const isHistory = (message.committedUs ?? never) < receiver.requestedUs;
+    if (!message.isProbe && !isHistory) this.#options.onLatency?.(atUs - (message.sentUs ?? atUs));
     const isStillMissed = this.#writeOffs.arrived(message);
     if (receiver.showsList) receiver.deliveries.add(message, seq);
     else if (isStillMissed) this.#order.addUnordered(receiver, message, seq);

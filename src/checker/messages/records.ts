@@ -43,7 +43,7 @@ export interface MessageCheckerOptions {
   readonly lostPower?: ((node: NodeId, downtime: Interval) => boolean) | undefined;
   /** The client whose process runs this user. Default: each client has its own. */
   readonly machineOf?: ((node: NodeId) => NodeId) | undefined;
-  /** Called for the first delivery of a message to each member, except for probes. */
+  /** Called for the first delivery of a message to each member, except for probes and for a new member's history. */
   readonly onLatency?: ((latencyUs: number) => void) | undefined;
   /** False stores and examines each delivery by itself, which gives the same findings. Default: true. */
   readonly isCompressed?: boolean;

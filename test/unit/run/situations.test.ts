@@ -50,3 +50,21 @@ it.each([
 ])('%j is an error', (keys, message) => {
   expect(() => simulate({ ...scenario, ...keys })).toThrow(message);
 });
+
+it('the history that a new member gets is no slow delivery', () => {
+  const run = (name: string) => `./test/witnesses/chat/${name}.mjs`;
+  const { deliveries, latencyUs } = simulate({
+    programs: {
+      store: { run: run('store'), files: { '/data/': '' } },
+      front: { run: run('front'), after: ['store'], env: { STORE: 'store' } },
+      client: { run: run('client'), role: 'client', count: 2, after: ['front'], env: { FRONTS: 'front' } },
+    },
+    topology: { rooms: { general: { members: ['c1'] } } },
+    operations: [
+      { at: '0s', client: 'c1', broadcast: 'general' },
+      { at: '5s', client: 'c2', join: 'general' },
+    ],
+  });
+  expect(deliveries).toBe(2);
+  expect(latencyUs.max).toBeLessThan(1_000_000);
+});
