@@ -104,7 +104,7 @@ export function summarize(results: ExplorationResults, save: SaveFailure = (name
   return { ...judgement, results, batches, failures, known, allowedExits, coverage: coverageOf(results), tables };
 }
 
-/** The core of a selection is its part of the plan's core, and its first run. */
+/** A selection owes the situations that it has of the core. It also owes its first run, so that it cannot pass without any. */
 function coreOf({ entries, outcomes, isSelection, coreBeyondLimits }: PlanResults): CoreFacts {
   const owed = entries.filter(({ stage, job }) => stage === 'core' || (isSelection && job === 1));
   const names = new Set(owed.map(({ name }) => name));
