@@ -79,7 +79,7 @@ export function summarize(results: ExplorationResults, save: SaveFailure = (name
     const plan = results.plans.find((each) => each.testCase === index);
     // A shard, and a search that has stopped early, say that they are a part.
     const owesCore = plan !== undefined && (shard?.of ?? 1) === 1 && ended === 'done';
-    const ofPlan = [...questionsOfPlan(plan?.outcomes ?? []), ...(owesCore ? questionsOfCore(coreOf(plan)) : [])];
+    const ofPlan = [...questionsOfPlan(plan?.outcomes ?? []), ...(owesCore ? questionsOfCore(coreFactsOf(plan)) : [])];
     const lacksRuns = batch.verdict === 'held' && (ended === 'interrupted' || ended === 'partial');
     const questions = [...unfinished, ...ofPlan, ...(lacksRuns ? [incomplete] : [])];
     return { testCase, batch: withQuestions(batch, questions) };
@@ -105,7 +105,7 @@ export function summarize(results: ExplorationResults, save: SaveFailure = (name
 }
 
 /** A selection owes the situations that it has of the core. It also owes its first run, so that it cannot pass without any. */
-function coreOf({ entries, outcomes, isSelection, coreBeyondLimits }: PlanResults): CoreFacts {
+function coreFactsOf({ entries, outcomes, isSelection, coreBeyondLimits }: PlanResults): CoreFacts {
   const owed = entries.filter(({ stage, job }) => stage === 'core' || (isSelection && job === 1));
   const names = new Set(owed.map(({ name }) => name));
   const ran = outcomes.filter(({ name }) => names.has(name)).length;
