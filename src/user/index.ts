@@ -29,6 +29,8 @@ export type ListEntry = string | { readonly text: string; readonly pending?: boo
 export interface ListOptions {
   /** The list reaches back to the start of the room: no older page is left to load. Default: false. */
   readonly fromStart?: boolean | undefined;
+  /** Any JSON, such as reactions. A device must end with the same state as a new device of its user. */
+  readonly state?: unknown;
 }
 
 export type UserListener<Kind extends keyof UserRequests> = (request: UserRequests[Kind]) => unknown;
@@ -228,7 +230,7 @@ export function unreachable(description: string): void {
   simulation()?.assert(false, description);
 }
 
-/** Thrown by a client's `send` if the service has refused the message permanently. Nobody may ever see the message. */
+/** Thrown by a client if the service has refused a message or a change permanently. Nobody may ever see it. */
 export class Refused extends Error {
   override readonly name = 'Refused';
 }
@@ -253,6 +255,13 @@ export interface OutgoingMessage {
   readonly text: string;
   /** Aborts when the connection is closed. */
   readonly signal: AbortSignal;
+}
+
+export type Deletion = Omit<OutgoingMessage, 'text'>;
+
+export interface Removal extends Pick<OutgoingMessage, 'room' | 'signal'> {
+  /** The member to remove. */
+  readonly name: string;
 }
 
 export type OperatorCommand = UserRequests['command'] & Pick<OutgoingMessage, 'signal'>;
@@ -296,6 +305,15 @@ export interface ClientDefinition<Connection, Cursor> {
   connect?: ((login: Login) => Connection | Promise<Connection>) | undefined;
   /** Resolving confirms the message, and `Refused` refuses it. Any other error leaves its outcome unknown. */
   send?: ((connection: Connection, message: OutgoingMessage) => PromiseLike<unknown>) | undefined;
+  /**
+   * Replaces the text of the user's own message `id`. The new text begins with the same id. A change is confirmed and
+   * refused like a message, but never retried or pipelined. `edit` and `delete` need a `receive` that reports lists.
+   */
+  edit?: ((connection: Connection, message: OutgoingMessage) => PromiseLike<unknown>) | undefined;
+  /** Deletes the user's own message `id`, which an earlier process may have sent. */
+  delete?: ((connection: Connection, deletion: Deletion) => PromiseLike<unknown>) | undefined;
+  /** Removes another member from the room. */
+  kick?: ((connection: Connection, removal: Removal) => PromiseLike<unknown>) | undefined;
   /** Runs once per room and connection. Its end counts as the loss of the connection. */
   receive?:
     | ((
@@ -312,8 +330,8 @@ export interface ClientDefinition<Connection, Cursor> {
   /** Whether to call `send` for each message in order, without waiting for earlier confirmations. Default: false. */
   pipeline?: boolean | undefined;
   /**
-   * The time limit of each `connect`, `send`, `command` and `close`. Default: 5000. In a pipeline, the time of a `send`
-   * begins when all earlier ones have ended.
+   * The time limit of each `connect`, `send`, change, `command` and `close`. Default: 5000. In a pipeline, the time of
+   * a `send` begins when all earlier ones have ended.
    */
   timeoutMs?: number | undefined;
 }
@@ -378,9 +396,14 @@ const defaultTimeoutMs = 5000;
 const minDelayMs = 200;
 const maxDelayMs = 3200;
 
+const changeKinds = ['edit', 'delete', 'kick'] as const;
+
 const definitionTypes = new Map([
   ['connect', 'function'],
   ['send', 'function'],
+  ['edit', 'function'],
+  ['delete', 'function'],
+  ['kick', 'function'],
   ['receive', 'function'],
   ['command', 'function'],
   ['close', 'function'],
@@ -398,6 +421,8 @@ function mistakeIn<Connection, Cursor>(definition: ClientDefinition<Connection, 
   const { connect, send, receive } = definition;
   if (send?.length === 1 || (receive?.length === 1 && connect === undefined))
     return 'with a `send` or `receive` of one parameter; the first is the connection, as in `send(_, { text })`';
+  const short = changeKinds.find((kind) => definition[kind]?.length === 1);
+  if (short !== undefined) return `with \`${short}\` of one parameter; the first is the connection`;
   return send || receive ? undefined : 'without `send` and `receive`; define at least one';
 }
 
@@ -410,7 +435,11 @@ function isList<Cursor>(incoming: Incoming<Cursor>): incoming is IncomingList<Cu
 }
 
 /** Undefined after a misuse. */
-function reportOfMessage(room: string, message: IncomingMessage<unknown>) {
+function reportOfMessage(room: string, message: IncomingMessage<unknown> & ListOptions) {
+  if (message?.state !== undefined) {
+    misused('receives a `state` without a `list`; yield or deliver `{ list, state }`');
+    return undefined;
+  }
   if (typeof message?.text === 'string')
     return { type: 'delivered', room, text: message.text, position: message.position };
   misused('receives a message without a string as `text`; yield or deliver `{ text: String(body), cursor }`');
@@ -418,14 +447,37 @@ function reportOfMessage(room: string, message: IncomingMessage<unknown>) {
 }
 
 /** A copy, because the application changes its list. Undefined after a misuse. */
-function reportOfList(room: string, { list, fromStart }: IncomingList<unknown>) {
+function reportOfList(room: string, { list, fromStart, state }: IncomingList<unknown>) {
   const texts = Array.isArray(list) && Array.from(list, (entry) => (typeof entry === 'string' ? entry : entry?.text));
   if (!texts || texts.some((text) => typeof text !== 'string')) {
     misused('shows a list that is no array of texts; each entry is a string, or `{ text, pending }`');
     return undefined;
   }
   const pending = list.flatMap((entry, index) => (typeof entry !== 'string' && entry.pending ? index : []));
-  return { type: 'shows', room, texts, pending, fromStart: Boolean(fromStart) };
+  const report = { type: 'shows', room, texts, pending, fromStart: Boolean(fromStart) };
+  if (state === undefined) return report;
+  const copy = copyOfJson(state, 'shows a `state`');
+  return copy === undefined ? undefined : { ...report, state: copy };
+}
+
+/** Undefined after a misuse. JSON would turn a map or a set into `{}`, which equals every other. */
+function copyOfJson(value: unknown, subject: string): unknown {
+  const check = (_key: string, part: unknown) => {
+    if (part instanceof Map || part instanceof Set) throw new Error(`it has a ${part.constructor.name}`);
+    return part;
+  };
+  try {
+    return JSON.parse(JSON.stringify(value, check));
+  } catch (error) {
+    misused(`${subject} that is no JSON (${textOf(error)}); use plain objects, arrays, strings and numbers`);
+    return undefined;
+  }
+}
+
+/** The message of an error, and that of its cause. */
+function textOf(reason: unknown): string {
+  const { message, code, cause } = Object(reason);
+  return [message || code || reason, cause?.message].filter((part) => typeof part === 'string').join(': ');
 }
 
 function hasMethod<Name extends PropertyKey>(value: unknown, name: Name): value is Record<Name, () => unknown> {
@@ -450,6 +502,10 @@ interface Assignment {
 interface Session {
   state: 'open' | 'ending' | 'abandoned';
   readonly subscribedRooms: Set<string>;
+  /** The rooms in which it has subscribed or received. */
+  readonly establishedRooms: Set<string>;
+  /** The rooms from which another user removes this one. */
+  readonly removedRooms: Set<string>;
   readonly closing: AbortController;
   /** Each gives up the wait for one call. */
   readonly waits: Set<(reason: GivenUp) => void>;
@@ -466,9 +522,30 @@ interface Outgoing {
   wasTried: boolean;
 }
 
+interface Change {
+  readonly kind: (typeof changeKinds)[number];
+  /** The number for the report. */
+  readonly change: number;
+  /** The argument of the client's function, without `signal`. */
+  readonly target: object;
+}
+
 interface Send {
   readonly message: Outgoing;
   readonly answer: Promise<unknown>;
+}
+
+function isChange(entry: Outgoing | Change | undefined): entry is Change {
+  return entry !== undefined && 'change' in entry;
+}
+
+/**
+ * Notes that the session works in the room, and returns whether to report that. A session that was still subscribing at
+ * a removal may have joined again by itself, so its messages would prove no leak.
+ */
+function establish({ establishedRooms, removedRooms }: Session, room: string): boolean {
+  if (!removedRooms.has(room)) establishedRooms.add(room);
+  return establishedRooms.has(room);
 }
 
 /** The client no longer waits for a call, which may still run. */
@@ -480,7 +557,7 @@ class Client<Connection, Cursor> {
   readonly #channel: UserChannel;
   readonly #rooms: Set<string>;
   readonly #cursors = new Map<string, Cursor>();
-  readonly #outbox: Outgoing[] = [];
+  readonly #outbox: (Outgoing | Change)[] = [];
   readonly #commands: UserRequests['command'][] = [];
   /** Defined during the fault `slow-handler`. Each function reports a message that has arrived. */
   #held: (() => void)[] | undefined;
@@ -499,10 +576,12 @@ class Client<Connection, Cursor> {
 
   async run(): Promise<never> {
     for (;;) {
-      while (!this.#isOnline) await this.#change();
+      while (!this.#isOnline) await this.#sleep();
       const session: Session = {
         state: 'open',
         subscribedRooms: new Set(),
+        establishedRooms: new Set(),
+        removedRooms: new Set(),
         closing: new AbortController(),
         waits: new Set(),
         sends: [],
@@ -524,15 +603,17 @@ class Client<Connection, Cursor> {
     if (session.state === 'open') for (const room of this.#rooms) void this.#receive(session, connection, room);
     while (session.state === 'open') {
       const isIdle = session.sends.length === 0;
-      const maySend = this.#commands.length === 0 && (isIdle || this.#definition.pipeline);
+      const mayOverlap = this.#definition.pipeline && !isChange(this.#outbox[0]);
+      const maySend = this.#commands.length === 0 && (isIdle || mayOverlap);
       const command = isIdle ? this.#commands.shift() : undefined;
-      const message = maySend ? this.#outbox.shift() : undefined;
+      const next = maySend ? this.#outbox.shift() : undefined;
       if (command !== undefined) await this.#command(session, connection, command);
-      else if (message !== undefined) this.#send(session, connection, message);
-      else await this.#change();
+      else if (isChange(next)) await this.#change(session, connection, next);
+      else if (next !== undefined) this.#send(session, connection, next);
+      else await this.#sleep();
     }
     if (performance.now() - connectedMs >= maxDelayMs) this.#delayMs = minDelayMs;
-    while (session.sends.length > 0) await this.#change();
+    while (session.sends.length > 0) await this.#sleep();
     this.#outbox.unshift(...session.retries);
     await this.#close(connection);
   }
@@ -540,7 +621,7 @@ class Client<Connection, Cursor> {
   /** Waits for the held messages, and for those that the client's code has buffered behind them. */
   async #abandon(session: Session): Promise<void> {
     do {
-      while (this.#held?.length) await this.#change();
+      while (this.#held?.length) await this.#sleep();
       await new Promise((resolve) => setTimeout(resolve, minDelayMs));
     } while (this.#held?.length);
     session.state = 'abandoned';
@@ -554,7 +635,7 @@ class Client<Connection, Cursor> {
         isDue = true;
         this.#wake();
       }, this.#delayMs - minDelayMs);
-      while (!isDue && this.#delayMs > minDelayMs) await this.#change();
+      while (!isDue && this.#delayMs > minDelayMs) await this.#sleep();
       clearTimeout(timer);
     }
     this.#delayMs = Math.min(2 * this.#delayMs, maxDelayMs);
@@ -594,6 +675,16 @@ class Client<Connection, Cursor> {
       this.#rooms.delete(room);
       this.#endOnRequest();
     });
+    listen(this.#channel, 'removed', ({ room }: { room: string }) => {
+      this.#rooms.delete(room);
+      this.#session?.removedRooms.add(room);
+    });
+    for (const kind of changeKinds.filter((each) => this.#definition[each] !== undefined)) {
+      listen(this.#channel, kind, ({ change, ...target }: { change: number }) => {
+        this.#outbox.push({ kind, change, target });
+        this.#wake();
+      });
+    }
     if (this.#definition.send !== undefined) {
       this.#on('broadcast', ({ room, text }) => {
         this.#outbox.push({ room, text, wasTried: false });
@@ -626,15 +717,35 @@ class Client<Connection, Cursor> {
   #send(session: Session, connection: Connection, message: Outgoing): void {
     const { room, text } = message;
     const id = text.replace(/ .*/s, '');
-    const answer = new Promise((resolve) => {
-      const sending = this.#definition.send?.(connection, { room, id, text, signal: session.closing.signal });
-      if (!hasMethod(sending, 'then'))
-        misused('has a `send` that returns no promise; make it async, and await the confirmation');
-      resolve(sending);
-    });
+    const answer = this.#ask(session, connection, 'send', { room, id, text });
     answer.catch((error) => error instanceof Refused || this.#fail(session, 'send', error));
     session.sends.push({ message, answer });
     if (session.sends.length === 1) void this.#awaitAnswers(session);
+  }
+
+  /** Calls a function whose end is the service's answer. */
+  #ask(session: Session, connection: Connection, kind: 'send' | Change['kind'], target: object): Promise<unknown> {
+    return new Promise((resolve) => {
+      const answer = this.#definition[kind]?.(connection, { ...target, signal: session.closing.signal } as never);
+      if (!hasMethod(answer, 'then'))
+        misused(
+          `has ${kind === 'edit' ? 'an' : 'a'} \`${kind}\` that returns no promise; make it async, and await the confirmation`,
+        );
+      resolve(answer);
+    });
+  }
+
+  async #change(session: Session, connection: Connection, { kind, change, target }: Change): Promise<void> {
+    try {
+      await this.#inTime(this.#ask(session, connection, kind, target), session);
+      this.#delayMs = minDelayMs;
+      this.#channel.report({ type: 'changed', change, outcome: 'accepted' });
+    } catch (error) {
+      const outcome = error instanceof Refused ? 'refused' : 'unknown';
+      if (outcome === 'refused') this.#delayMs = minDelayMs;
+      else this.#fail(session, kind, error);
+      this.#channel.report({ type: 'changed', change, outcome, reason: textOf(error) });
+    }
   }
 
   /** Awaits the answers in order. Once it has given up one, it takes only the answers that have already come. */
@@ -683,6 +794,7 @@ class Client<Connection, Cursor> {
   async #receive(session: Session, connection: Connection, room: string): Promise<void> {
     if (this.#definition.receive === undefined) return;
     const { signal } = session.closing;
+    let reason: unknown = 'it has returned before the connection was closed';
     try {
       const receiving = this.#definition.receive(connection, {
         room,
@@ -690,7 +802,7 @@ class Client<Connection, Cursor> {
         signal,
         closed: new Promise((resolve) => signal.addEventListener('abort', () => resolve())),
         subscribed: () => {
-          if (session.state !== 'open' || session.subscribedRooms.has(room)) return;
+          if (session.state !== 'open' || session.subscribedRooms.has(room) || !establish(session, room)) return;
           session.subscribedRooms.add(room);
           this.#channel.report({ type: 'subscribed', room });
         },
@@ -703,15 +815,15 @@ class Client<Connection, Cursor> {
           if (!(await this.#deliver(session, room, message))) return;
       } else if (hasMethod(receiving, 'then')) await receiving;
       else misused('has a `receive` that is not async; write `async *receive`, and yield each message');
-      this.#fail(session, 'receive', 'it has returned before the connection was closed');
     } catch (error) {
-      this.#fail(session, 'receive', error);
+      reason = error;
     }
+    if (!session.removedRooms.has(room)) this.#fail(session, 'receive', reason);
   }
 
   /** Returns whether the message was reported, and so may be acknowledged. */
   async #deliver(session: Session, room: string, message: Incoming<Cursor>): Promise<boolean> {
-    if (session.state === 'abandoned') return false;
+    if (session.state === 'abandoned' || !establish(session, room)) return false;
     const delivery = isList(message) ? reportOfList(room, message) : reportOfMessage(room, message);
     if (delivery === undefined) return false;
     const { cursor } = message;
@@ -745,8 +857,7 @@ class Client<Connection, Cursor> {
 
   /** The report of a stuck run quotes these lines. */
   #logFailure(step: string, reason: unknown): void {
-    const { message, code, cause } = Object(reason);
-    const text = [message || code || reason, cause?.message].filter((part) => typeof part === 'string').join(': ');
+    const text = textOf(reason);
     const { shared, device } = this.#assignment;
     console.log(`${shared ? `${device}: ` : ''}${step} failed${text && `: ${text}`}`);
     if (step !== 'close') this.#channel.report({ type: 'failed', step, reason: text });
@@ -772,7 +883,8 @@ class Client<Connection, Cursor> {
     session?.closing.abort();
   }
 
-  #change(): Promise<void> {
+  /** Waits for `#wake`. */
+  #sleep(): Promise<void> {
     return new Promise((resolve) => {
       this.#wake = resolve;
     });

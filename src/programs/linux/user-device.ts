@@ -15,7 +15,21 @@ const maxQuotedCharacters = 80;
 const text = z.string();
 /** Most languages write a missing value as null. */
 const optional = <Value>(value: z.ZodType<Value>) => value.nullish().transform((given) => given ?? undefined);
-const requestKinds = ['broadcast', 'read', 'join', 'leave', 'connect', 'disconnect', 'command', 'hold', 'login'];
+const requestKinds = [
+  'broadcast',
+  'read',
+  'join',
+  'leave',
+  'connect',
+  'disconnect',
+  'command',
+  'hold',
+  'login',
+  'edit',
+  'delete',
+  'kick',
+  'removed',
+];
 
 const reportSchema = z.discriminatedUnion('type', [
   z.strictObject({ type: z.literal('listens'), kind: z.enum(requestKinds) }),
