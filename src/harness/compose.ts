@@ -2,7 +2,7 @@
 
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
-import { basename, dirname, isAbsolute, join, relative } from 'node:path';
+import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
 import { itemAt } from '../base/lists.ts';
 import { kindOf } from '../files/read.ts';
@@ -10,7 +10,7 @@ import { isInProjectOf } from '../programs/index.ts';
 import type { Place } from '../scenario/compose/draft.ts';
 import type { ComposeRequest } from '../scenario/compose/merge.ts';
 import { originsIn } from '../scenario/compose/origin.ts';
-import { type Project, parseProject } from '../scenario/compose/project.ts';
+import { type Mount, type Project, parseProject } from '../scenario/compose/project.ts';
 import { type Translation, translate } from '../scenario/compose/translate.ts';
 import type { Issue } from '../values/units.ts';
 
@@ -96,7 +96,24 @@ function read(files: readonly string[]): Reading | Issue {
     return { problem: `Compose cannot read the file: ${reason}`, remedy };
   }
   const envFiles = [join(dirname(itemAt(files, 0)), '.env'), ...envFilesOf(compose)];
-  return { project: parseProject(stdout), envFiles, unsetVariables };
+  return { project: withBindMounts(parseProject(stdout), dirname(itemAt(files, 0))), envFiles, unsetVariables };
+}
+
+/** A volume that its driver binds to a folder becomes a bind mount. Compose may leave that path relative. */
+function withBindMounts(project: Project, folder: string): Project {
+  const resolved = (mount: Mount): Mount => {
+    const volume = mount.type === 'volume' ? project.volumes?.[mount.source ?? ''] : undefined;
+    const { o = '', device } = volume?.driver_opts ?? {};
+    const options = o.split(',');
+    if (device === undefined || !options.some((option) => /^r?bind$/.test(option))) return mount;
+    const source = resolve(folder, device, mount.volume?.subpath ?? '.');
+    return { type: 'bind', source, target: mount.target, read_only: mount.read_only || options.includes('ro') };
+  };
+  const services = Object.entries(project.services ?? {}).map(([name, service]) => [
+    name,
+    service.volumes === undefined ? service : { ...service, volumes: service.volumes.map(resolved) },
+  ]);
+  return { ...project, services: Object.fromEntries(services) };
 }
 
 /** Many projects ship their `.env` or their override only as an example, which each user must copy. */

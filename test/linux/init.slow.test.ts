@@ -54,7 +54,7 @@ describeLinux('init with a compose file', ['docker-compose'], () => {
       'nats.conf': 'cluster {\n port: 6222\n}\nauthorization: {\n user: shop\n password: "hunter/2"\n}',
       Dockerfile: 'FROM redis:8',
     };
-    const { folder, read } = await initialized({ db, ui: { image: 'redis-commander', ports: ['80:80'] } }, files);
+    const { folder, read } = await initialized({ db }, files);
     const { scenario, data } = scenariosIn(folder)[0]!;
     expect(scenario.programs?.find(({ role }) => role === 'client')?.env.SERVER).toBe(url);
     expect(JSON.stringify([data, readdirSync(folder).map((name) => read(`tutti/${name}`))])).not.toContain('hunter');
@@ -67,17 +67,32 @@ describeLinux('init with a compose file', ['docker-compose'], () => {
     ['.env', [], {}, { '.env': 'COMPOSE_FILE="compose.yaml,ports.yaml"\nCOMPOSE_PATH_SEPARATOR=,' }],
   ])('takes several files from %s, and writes a valid scenario', async (_, options, environment, files) => {
     const root = temporaryFolder({
-      'compose.yaml': 'services: { chat: { image: chat, links: [db] }, db: { image: postgres } }',
+      'compose.yaml': 'name: my_chat\nservices: { chat: { image: chat, links: [db] }, db: { image: postgres } }',
       'compose.override.yaml': 'services: { chat: { pid: host } }',
-      'ports.yaml': 'services: { chat: { ports: [8065] }, client: { image: pages, ports: [80], pid: host } }',
+      'ports.yaml': 'services: { chat: { ports: [8065] }, client: { image: pages } }',
       ...files,
     });
     const { out } = await tutti(root, ['init', '--client', 'polling', ...options], { environment });
-    expect(out).toMatch(/The application is chat.*chat:8065.*Left out: client/s);
+    expect(out).toMatch(/The application is chat.*chat:8065.*Question: Do messages depend on client\?/s);
     const file = join(root, 'tutti/tutti.yaml');
-    writeFileSync(file, readFileSync(file, 'utf8').replace(/^todo.*/m, ''));
+    writeFileSync(
+      file,
+      readFileSync(file, 'utf8')
+        .replace(/^todo.*/m, '')
+        .replace('# client:', 'client:'),
+    );
     const { scenario } = scenariosIn(join(root, 'tutti'))[0]!;
+    expect(scenario.name).toBe('my-chat');
     expect(scenario.programs?.map(({ name }) => name)).toEqual(['chat', 'db', 'tutti-client']);
+  });
+
+  it('takes a volume that is bound to a folder as a bind mount', async () => {
+    const volumes = { store: { driver_opts: { type: 'none', o: 'bind', device: './store' } } };
+    const services = { db: { image: 'redis', volumes: ['store:/data'] } };
+    const root = temporaryFolder({ 'compose.yaml': JSON.stringify({ services, volumes }), 'store/dump.rdb': '' });
+    expect((await tutti(root, ['init'])).out).not.toContain('To do');
+    const { scenario } = scenariosIn(join(root, 'tutti'))[0]!;
+    expect(JSON.stringify(scenario.programs)).toContain('../store');
   });
 
   it('names the example of a missing file', async () => {

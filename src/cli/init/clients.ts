@@ -1,13 +1,25 @@
 /** The clients in `scenarios/libraries`: what each needs, and what its server claims in its safest settings. */
 import { type FaultClass, faultClasses } from '../../scenario/index.ts';
+import { instructionsOf } from './mentions.ts';
+import { type ComposeService, repositoryOf } from './services.ts';
 
 /** A service of a compose file. */
-export interface Endpoint {
+interface Endpoint {
   readonly host: string;
   /** The value of the first of these settings that the service has. Never use it for a secret. */
   value(...names: readonly string[]): string | undefined;
   /** A reference to that setting, which the scenario resolves when it is loaded. */
   reference(...names: readonly string[]): string | undefined;
+}
+
+export function endpointOf({ name: host, settings }: ComposeService): Endpoint {
+  const values = settings();
+  const find = (names: readonly string[]) => names.find((name) => values.get(name));
+  return {
+    host,
+    value: (...names) => values.get(find(names) ?? ''),
+    reference: (...names) => find(names) && `\${${host}.${find(names)}}`,
+  };
 }
 
 export interface Client {
@@ -20,7 +32,7 @@ export interface Client {
 }
 
 export interface Server extends Pick<Client, 'packages'> {
-  /** The last words of the names of its images. */
+  /** The names of its images, without registry and account. */
   readonly images: readonly string[];
   url(service: Endpoint): string;
   /** Whether the client takes the URLs of all members of a cluster. */
@@ -50,10 +62,9 @@ function kafkaAddress({ value }: Endpoint): string | undefined {
     .split('://')[1];
 }
 
-/** A project with several of these gets the client of the first. */
 export const servers: Readonly<Record<string, Server>> = {
   kafka: {
-    images: ['kafka', 'kafka-native', 'cp-server'],
+    images: ['kafka', 'kafka-native', 'cp-kafka', 'cp-server'],
     packages: { '@platformatic/kafka': '1.35.0' },
     url: (service) => `kafka://${kafkaAddress(service)?.replace(/^:/, `${service.host}:`) ?? `${service.host}:9092`}`,
     takesList: true,
@@ -88,7 +99,7 @@ export const servers: Readonly<Record<string, Server>> = {
     chaos: except('posix-power-loss', 'disk-errors'),
   },
   mqtt: {
-    images: ['mosquitto', 'emqx', 'vernemq', 'nanomq', 'hivemq-ce'],
+    images: ['mosquitto', 'eclipse-mosquitto', 'emqx', 'vernemq', 'nanomq', 'hivemq-ce'],
     packages: { mqtt: '5.17.0' },
     url: ({ host, value }) => `mqtt://${host}:${value('listener') ?? '1883'}`,
     todo: ({ value }) =>
@@ -127,6 +138,13 @@ export const servers: Readonly<Record<string, Server>> = {
     chaos: except('posix-power-loss', 'disk-errors'),
   },
 };
+
+/** The key in `servers`. Only the image shows which protocol a service speaks, and so which client it takes. */
+export function serverOf({ definition: { image = '', build } }: ComposeService): string | undefined {
+  const base = build === undefined ? image : (instructionsOf(build, 'FROM').at(-1) ?? '');
+  const name = repositoryOf(base).replace(/.*\//, '');
+  return Object.keys(servers).find((key) => servers[key]?.images.includes(name));
+}
 
 export function nodeClient(name: string, packages: Client['packages']): Client {
   return {

@@ -11,13 +11,15 @@ import type { Translation } from '../../scenario/compose/translate.ts';
 import { formatError, InputError } from '../../scenario/errors.ts';
 import { faultClasses } from '../../scenario/index.ts';
 import type { Terminal } from '../terminal.ts';
-import type { Client } from './clients.ts';
+import { type Client, serverOf } from './clients.ts';
 import type { ComposeFiles } from './compose-files.ts';
 import { type Proposal, proposalFor, type Wishes } from './proposal.ts';
-import { servicesOf } from './services.ts';
+import { type Services, servicesOf } from './services.ts';
 import { type Start, shippedText, type Template } from './template.ts';
 
 const profilesNote = 'A service with a profile runs only if COMPOSE_PROFILES names it. Set that in .env, before init.';
+const otherwise = 'To choose otherwise, delete these files, and repeat the command with --service NAME.';
+const bypassed = 'a proxy that the client bypasses';
 
 export async function composeStart(
   compose: ComposeFiles,
@@ -25,9 +27,10 @@ export async function composeStart(
   wishes: Wishes,
   terminal: Terminal,
 ): Promise<Start> {
-  const proposal = await proposalFor(servicesOf(translated(compose, []).programs), wishes, terminal);
-  const leftOut = proposal.leftOut.map(({ service }) => service.name);
-  const { programs, errors, composeFiles } = translated(compose, leftOut);
+  const all = servicesOf(translated(compose, []).programs);
+  const proposal = await proposalFor(all, wishes, terminal);
+  const leftOut = proposal.leftOut.map(({ name }) => name);
+  const { projectName, programs, errors, composeFiles } = translated(compose, leftOut);
   const { files, packages, build } = proposal.client;
   const contexts = new Set(programs.flatMap(({ definition }) => definition.build?.context ?? []));
   const ignoreFiles = [...contexts].flatMap((context) => dockerignoreOf(context, folder));
@@ -35,7 +38,7 @@ export async function composeStart(
   const templates = [
     own(
       'tutti.yaml',
-      scenarioOf(composeValue(compose, folder), proposal),
+      scenarioOf(projectName, composeValue(compose, folder), all, proposal),
       'a scenario: your services, and what goes wrong',
     ),
     ...Object.entries(files).map(([name, path], nth) =>
@@ -50,9 +53,15 @@ export async function composeStart(
     ...ignoreFiles.filter(({ path }) => !exists(path)),
   ];
   const commands = [`cd ${shellQuoted(folder)}`, 'npm install', build ?? [], 'npx tutti explore'];
+  const doubtful = proposal.doubtful.map(({ name }) => name).join(', ');
   const next = [
     ...proposal.explanation,
-    ...proposal.leftOut.map(({ service, reason }) => `Left out: ${service.name}, ${reason}.`),
+    ...leftOut.map((name) => `Left out: ${name}, ${bypassed}.`),
+    ...(proposal.question === undefined ? [] : [`Question: ${proposal.question}`]),
+    otherwise,
+    ...(doubtful === ''
+      ? []
+      : [`Question: ${needQuestion(doubtful)} Each stays until you leave it out in tutti.yaml.`]),
     ...(composeFiles.some((file) => /\bprofiles:/.test(readText(file))) ? [profilesNote] : []),
     '',
     ...ignoreFiles
@@ -63,6 +72,10 @@ export async function composeStart(
     `See what your system survives:\n  ${commands.flat().join(' && ')}`,
   ];
   return { templates, next: next.join('\n') };
+}
+
+function needQuestion(services: string): string {
+  return `Do messages depend on ${services}? The compose file does not show it.`;
 }
 
 function translated(compose: ComposeFiles, leftOut: readonly string[]): Translation {
@@ -80,17 +93,20 @@ function yamlText(text: string): string {
   return /^[\w./-]+$/.test(text) ? text : JSON.stringify(text);
 }
 
-function scenarioOf(compose: string, proposal: Proposal): string {
-  const { client, after, kept, leftOut, url, todo, guarantees, chaos } = proposal;
-  const unsupervised = kept.filter(({ server, keys }) => server !== undefined && !keys.restart);
-  const names = [...kept, ...leftOut.map(({ service }) => service)].map(({ name }) => name);
+function scenarioOf(project: string, compose: string, all: Services, proposal: Proposal): string {
+  const { client, targets, leftOut, doubtful, question, url, todo, guarantees, chaos } = proposal;
+  const unsupervised = all.filter((service) => serverOf(service) !== undefined && !service.keys.restart);
+  const names = all.map(({ name }) => name);
   const lines = [
     '# yaml-language-server: $schema=node_modules/tutti/scenarios/scenario.schema.json',
+    `name: ${project.replaceAll('_', '-').slice(0, 64)}`,
     todo === undefined ? [] : `todo: ${JSON.stringify(todo)}`,
     `compose: ${compose}`,
     'programs:',
     '  # Each service is a program. Add keys to it here, or leave it out with `count: 0`.',
-    leftOut.map(({ service, reason }) => `  ${service.name}: { count: 0 }  # ${reason}`),
+    leftOut.map(({ name }) => `  ${name}: { count: 0 }  # ${bypassed}`),
+    doubtful.length === 0 ? [] : `  # ${needQuestion('these services')} If not, remove the # before the name.`,
+    doubtful.map(({ name }) => `  # ${name}: { count: 0 }`),
     chaos.includes('disk-errors')
       ? unsupervised.map(({ name }) => `  ${name}: { restart: 1s }  # it exits on a disk error, by design`)
       : [],
@@ -98,8 +114,9 @@ function scenarioOf(compose: string, proposal: Proposal): string {
     Object.entries(client.start).map(([key, value]) => `    ${key}: ${value}`),
     '    role: client',
     '    count: 2',
-    `    after: [${after.map(({ name }) => name).join(', ')}]`,
+    `    after: [${targets.map(({ name }) => name).join(', ')}]`,
     '    env:',
+    question === undefined ? [] : `      # ${question}`,
     `      SERVER: ${url}`,
     'topology: { rooms: [general] }',
     '',

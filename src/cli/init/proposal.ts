@@ -4,12 +4,10 @@ import { itemAt } from '../../base/lists.ts';
 import { InputError } from '../../scenario/errors.ts';
 import { pickOne } from '../errors.ts';
 import type { Terminal } from '../terminal.ts';
-import { candidatesOf, isReachable, membersOf, type Omission, omissionsFor, proxyOf } from './application.ts';
-import { type Client, except, nodeClient, type Server, servers, skeletons } from './clients.ts';
-import { httpPortOf, isTlsPort } from './ports.ts';
-import { type ComposeService, endpointOf } from './services.ts';
-
-type Services = readonly ComposeService[];
+import { candidatesOf, entryOf, isOpen, type Selection, selectionFor } from './application.ts';
+import { type Client, endpointOf, except, nodeClient, type Server, serverOf, servers, skeletons } from './clients.ts';
+import { httpPortsOf, isTlsPort } from './ports.ts';
+import { type ComposeService, isUsed, type Services, usedBy } from './services.ts';
 
 /** The values of `--service` and `--client`. */
 export interface Wishes {
@@ -17,18 +15,21 @@ export interface Wishes {
   readonly client?: string | undefined;
 }
 
-export interface Proposal extends Pick<Server, 'guarantees' | 'chaos'> {
+interface Connection extends Pick<Server, 'guarantees' | 'chaos'> {
   readonly client: Client;
   /** Completes a line that begins with the client's file. */
   readonly about: string;
-  /** The client starts after these. */
-  readonly after: Services;
+  /** The services that the client talks to. */
+  readonly targets: Services;
   readonly url: string;
   readonly todo: string | undefined;
-  readonly kept: Services;
-  readonly leftOut: readonly Omission[];
   /** Lines that say what was chosen, and how to choose otherwise. */
   readonly explanation: readonly string[];
+}
+
+export interface Proposal extends Connection, Selection {
+  /** Which service users talk to, if that is a guess. */
+  readonly question: string | undefined;
 }
 
 export async function proposalFor(
@@ -40,21 +41,45 @@ export async function proposalFor(
   const clients = [...Object.keys(skeletons), ...Object.keys(servers)];
   const wanted = wishes.client === undefined ? undefined : pickOne('--client', wishes.client, clients);
   const named = wishes.service === undefined ? membersOf(wanted ?? '', all)[0] : serviceNamed(wishes.service, all);
-  const candidates = named === undefined ? candidatesOf(all) : [named];
-  const answer = candidates.length > 1 ? await askFor(candidates, all, terminal) : undefined;
-  const target = answer ?? itemAt(candidates, 0);
-  const client = wanted ?? target.server ?? itemAt(clients, 0);
-  const proxy = wishes.service === undefined && target.server === undefined ? proxyOf(target, all) : undefined;
-  const proposal =
-    client in servers ? serverProposal(client, target, all) : skeletonProposal(client, target, proxy, all);
-  const doubts = answer === undefined ? candidates.slice(1).map(({ service }) => `--service ${service}`) : [];
-  const otherwise = `To choose otherwise, delete these files, and repeat the command with`;
-  const explanation = [
-    ...proposal.explanation,
-    doubts.length > 0 ? `This is a guess. ${otherwise} ${doubts.join(' or ')}.` : `${otherwise} --service NAME.`,
-    ...(wanted === undefined && client in skeletons ? [`--client has ${Object.keys(skeletons).join(', ')}.`] : []),
-  ];
-  return { ...proposal, explanation };
+  const choices = named === undefined ? choicesOf(all) : [named];
+  const answer = choices.length > 1 ? await askFor(choices, all, terminal) : undefined;
+  const target = answer ?? itemAt(choices, 0);
+  const client = wanted ?? serverOf(target) ?? itemAt(clients, 0);
+  const entry = wishes.service === undefined ? entryOf(target, all) : target;
+  const connection =
+    client in servers ? serverConnection(client, target, all) : skeletonConnection(client, target, entry, all);
+  const rivals = answer === undefined ? choices.slice(1).map(({ service }) => service) : [];
+  const question = `Do your users talk to ${target.service}, or to ${rivals.join(' or ')}? ${target.service} is a guess.`;
+  return {
+    ...connection,
+    ...selectionFor(connection.targets, all),
+    question: rivals.length > 0 ? question : undefined,
+    explanation: [
+      ...connection.explanation,
+      ...(wanted === undefined && client in skeletons ? [`--client has ${Object.keys(skeletons).join(', ')}.`] : []),
+    ],
+  };
+}
+
+/** Candidates behind one proxy are one choice, and so are the members of one server. */
+function choicesOf(all: Services): Services {
+  const candidates = candidatesOf(all).map((service) => membersOf(serverOf(service) ?? '', all)[0] ?? service);
+  const entries = candidates.map((service) => entryOf(service, all));
+  return candidates.filter((_, nth) => entries.indexOf(itemAt(entries, nth)) === nth);
+}
+
+/** The services of one known server. The primary is first: a replica uses it. */
+function membersOf(server: string, all: Services): Services {
+  const services = all.filter((service) => serverOf(service) === server);
+  const isReplica = (service: ComposeService) => usedBy(service, services).length > 0;
+  // A job that creates topics or users runs in the image of its server.
+  const isJob = (service: ComposeService) =>
+    services.some((other) => service.definition.depends_on?.[other.service]) &&
+    service.published.length === 0 &&
+    !isUsed(service, services);
+  return services
+    .filter((service) => !isJob(service))
+    .sort((one, other) => Number(isReplica(one)) - Number(isReplica(other)));
 }
 
 function serviceNamed(word: string, all: Services): ComposeService {
@@ -70,36 +95,31 @@ function serviceNamed(word: string, all: Services): ComposeService {
 
 /** Undefined without a terminal. */
 async function askFor(
-  candidates: Services,
+  choices: Services,
   all: Services,
   { ask, log }: Pick<Terminal, 'ask' | 'log'>,
 ): Promise<ComposeService | undefined> {
   if (ask === undefined) return undefined;
   log('Which service do your users talk to?');
-  for (const [nth, { service, origin }] of candidates.entries()) log(`  ${nth + 1}  ${service}  (${origin})`);
+  for (const [nth, { service, origin }] of choices.entries()) log(`  ${nth + 1}  ${service}  (${origin})`);
   for (;;) {
     const answer = (await ask('A number, or the name of any service [1]: ')).trim() || '1';
-    const chosen = all.find(({ service }) => service === answer) ?? candidates[Number(answer) - 1];
+    const chosen = all.find(({ service }) => service === answer) ?? choices[Number(answer) - 1];
     if (chosen !== undefined) return chosen;
   }
 }
 
-function selectionFor(targets: Services, all: Services): Pick<Proposal, 'after' | 'kept' | 'leftOut'> {
-  const leftOut = omissionsFor(targets, all);
-  return { after: targets, leftOut, kept: all.filter((each) => !leftOut.some(({ service }) => service === each)) };
-}
-
-function serverProposal(name: string, target: ComposeService, all: Services): Proposal {
+function serverConnection(name: string, target: ComposeService, all: Services): Connection {
   const { takesList, packages, url, todo, guarantees, chaos } = defined(servers[name], 'the chosen server');
-  const isKnown = target.server === name;
+  const isKnown = serverOf(target) === name;
   const targets = takesList && isKnown ? membersOf(name, all) : [target];
   const names = targets.map((each) => each.name).join(', ');
-  const application = candidatesOf(all).find(({ server }) => server === undefined);
+  const application = candidatesOf(all).find((service) => serverOf(service) === undefined);
   const bypasses = application !== undefined && application !== target;
   const task = isKnown ? todo?.(endpointOf(target)) : `check SERVER, since tutti does not know ${names} as ${name}`;
   const state = bypasses ? `which bypasses ${application.name}` : isKnown ? 'complete' : 'to check';
   return {
-    ...selectionFor(targets, all),
+    targets,
     client: nodeClient(name, packages),
     about: `a user of ${names}, ${state}`,
     url: targets.map((each) => url(endpointOf(each))).join(','),
@@ -114,33 +134,25 @@ function serverProposal(name: string, target: ComposeService, all: Services): Pr
   };
 }
 
-function skeletonProposal(
-  name: string,
-  target: ComposeService,
-  proxy: ComposeService | undefined,
-  all: Services,
-): Proposal {
+function skeletonConnection(name: string, target: ComposeService, entry: ComposeService, all: Services): Connection {
   const client = defined(skeletons[name], 'the chosen skeleton');
-  const entry = proxy ?? target;
-  const port = httpPortOf(entry);
+  const [port, ...otherPorts] = httpPortsOf(entry);
   const hasTls = port !== undefined && isTlsPort(port);
   const url = `${hasTls ? 'https' : 'http'}://${entry.name}:${port ?? 80}`;
-  const selection = selectionFor(proxy === undefined ? [target] : [target, proxy], all);
-  const behind = selection.kept.flatMap(({ server = '' }) => servers[server] ?? []);
+  const behind = all.flatMap((service) => servers[serverOf(service) ?? ''] ?? []);
   const tasks = [
     `adapt ${Object.keys(client.files)[0]} to the API of ${target.name}`,
     ...(hasTls ? ['let it use TLS'] : []),
     ...(port === undefined ? ['correct the port in SERVER'] : []),
+    ...(otherPorts.length > 0 ? [`check the port in SERVER, which may also be ${otherPorts.join(' or ')}`] : []),
   ];
   const place = port === undefined ? `${entry.name}, whose HTTP port the compose file does not show` : url;
   // A client may need them too, for example to receive.
-  const others = selection.kept.flatMap((service) => {
-    const isOpen = service !== target && service.role === 'backend' && isReachable(service, all);
-    const otherPort = httpPortOf(service);
-    return proxy === undefined && isOpen && otherPort ? `${service.name}:${otherPort}` : [];
-  });
+  const others = candidatesOf(all)
+    .filter((service) => isOpen(service) && service !== target && entryOf(service, all) !== entry)
+    .flatMap((service) => httpPortsOf(service).map((each) => `${service.name}:${each}`));
   return {
-    ...selection,
+    targets: [...new Set([target, entry])],
     client,
     about: `a user of ${target.name}, to adapt`,
     url,
@@ -150,7 +162,7 @@ function skeletonProposal(
       behind.every(({ chaos }) => chaos.includes(each)),
     ),
     explanation: [
-      `The application is ${target.name}. The client talks to ${proxy ? 'its proxy, ' : ''}${place}.`,
+      `The application is ${target.name}. The client talks to ${entry === target ? '' : 'its proxy, '}${place}.`,
       ...(others.length > 0 ? [`Users also reach ${others.join(', ')}.`] : []),
     ],
   };

@@ -3,6 +3,8 @@
 type ByName<Value> = Readonly<Record<string, Value>>;
 
 export interface Project {
+  /** The key `name`, or else that of the folder. It has only lowercase letters, digits, `-` and `_`. */
+  readonly name?: string;
   readonly services?: ByName<Service>;
   readonly volumes?: ByName<Volume>;
   readonly configs?: ByName<FileSource>;
@@ -87,7 +89,7 @@ export interface Mount {
 export interface Volume {
   readonly name?: string;
   readonly external?: boolean;
-  readonly driver_opts?: object;
+  readonly driver_opts?: { readonly o?: string; readonly device?: string };
 }
 
 export interface FileUse {

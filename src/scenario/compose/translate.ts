@@ -22,6 +22,7 @@ export interface TranslatedService {
 }
 
 export interface Translation {
+  readonly projectName: string;
   /** All that were merged, as absolute paths. */
   readonly composeFiles: readonly string[];
   /** They may hold secrets, so they are never saved. */
@@ -75,6 +76,7 @@ export function translate(file: string, input: Input): Translation {
   const secrets = sortedEntries(project.secrets).flatMap(([, { file }]) => file ?? []);
   const secretFiles = [...envFiles, ...secrets].map(placeOf).flatMap(({ kind, path }) => (kind ? path : []));
   return {
+    projectName: whole.name ?? 'compose',
     composeFiles: input.composeFiles ?? [],
     programs: drafts.map((draft) => ({
       name: programNameOf(draft.name),

@@ -42,127 +42,76 @@ function proposal(services: Services, wishes: Wishes = {}, answers?: string[]) {
   return proposalFor(servicesOf(programs), wishes, terminal);
 }
 
+/** The URL, then each service that is left out (-) or asked about (?). */
 async function choice(...input: Parameters<typeof proposal>) {
-  const { url, leftOut } = await proposal(...input);
-  return [url, ...leftOut.map(({ service }) => `-${service.name}`)].join(' ');
+  const { url, leftOut, doubtful } = await proposal(...input);
+  return [url, ...leftOut.map(({ name }) => `-${name}`), ...doubtful.map(({ name }) => `?${name}`)].join(' ');
 }
 
 const db = { image: 'postgres:17' };
 const redis = { image: 'redis:7' };
 const chat = { ports: [3000], needs: ['db'] };
-const built = { build: { context: '/missing' } };
+const closed = { needs: ['db'] };
 const check = (command: string) => ({ healthcheck: { test: ['CMD-SHELL', command] } });
 const engine = { volumes: [{ type: 'bind', source: '/var/run/docker.sock', target: '/sock' }] };
 const settings = { volumes: [{ type: 'volume', source: 'settings', target: '/etc' }] };
-const shared = { image: 'maker/talk', environment: { MODE: 'production' } };
+const shared = { image: 'maker/talk' };
+const routed = (rule: string, port: string) => ({
+  labels: { 'traefik.http.routers.a.rule': rule, 'traefik.http.services.a.loadbalancer.server.port': port },
+});
+const tlsProxy = { ports: [443, 80], config: 'proxy_pass http://chat:8065;' };
 
 describe('without a question, init chooses', () => {
   it.each<[string, string, Services]>([
-    ['a published image before its store', 'http://chat:3000', { chat, db: { ...db, ports: [5432] }, redis }],
-    ['an application that names no store', 'http://talk:80', { talk: {}, redis }],
     [
-      'an application that is named after its store',
-      'http://talk:6060',
-      { talk: { image: 'maker/talk-postgres', ports: [6060], needs: ['db'] }, db },
-    ],
-    ['an application that is named like a UI', 'http://chat-ui:3000', { 'chat-ui': chat, db }],
-    ['a built application that is named like a tool', 'http://admin:3000', { admin: { ...chat, ...built }, db }],
-    [
-      'the web server, with its streaming server, workers and jobs',
+      'the published service, with its workers',
       'http://web:3000',
-      {
-        web: { ...shared, ...chat },
-        events: { image: 'maker/talk-events', ports: [4000], needs: ['db'] },
-        queue: { ...shared, command: ['work'], needs: ['db'] },
-        migrate: { needs: ['db'] },
-        relay: { ports: [6001], environment: { REDIS_HOST: 'redis' } },
-        db,
-        redis,
-      },
+      { queue: { ...shared, needs: ['redis'] }, web: { ...shared, ...chat }, db, redis },
     ],
-    [
-      'no template',
-      'http://rails:3000 -base',
-      { base: shared, rails: { ...shared, ...chat, command: ['serve'] }, queue: { ...shared, command: ['work'] }, db },
-    ],
-    [
-      'no tools, and nothing that only they need',
-      'http://chat:3000 -backup -certbot -console -graphs -mail -pgadmin -scraper -updater',
-      {
-        chat,
-        db,
-        pgadmin: { ports: [80], needs: ['db'] },
-        backup: { ...db, needs: ['db'] },
-        certbot: {},
-        console: { ports: [9002], needs: ['db'] },
-        scraper: { ports: [9090], config: 'scrape_configs:\n- targets: [chat:3000]' },
-        graphs: { ports: [3000], needs: ['scraper'] },
-        mail: { ports: [8025] },
-        updater: engine,
-      },
-    ],
+    ['the service that no other uses', 'http://chat:80', { chat: closed, db }],
+    ['an application that is named like a tool', 'http://db-admin:3000', { 'db-admin': chat, db }],
+    ['an application that is named like a server', 'http://redis:3000', { redis: { ...chat, ...shared }, db }],
     [
       'the services that only a variable or a file names',
-      'http://chat:3000 -other',
+      'http://chat:3000',
       {
-        chat: {
-          ...chat,
-          environment: { FILES: 'http://a:b@files/x', USER: 'other' },
-          config: 'host: mail\n# host: other',
-        },
+        chat: { ...chat, environment: { FILES: 'http://a:b@files/x' }, config: 'host: mail' },
         db,
-        files: { ports: [9000] },
-        mail: { ports: [8025] },
-        other: { ports: [9001] },
+        files: {},
+        mail: {},
       },
     ],
-    ['a plain proxy', 'http://edge:80', { edge: { ports: [80], needs: ['chat'] }, chat: { needs: ['db'] }, db }],
     [
-      'the port behind a proxy with TLS',
-      'http://chat:8065 -edge',
-      { edge: { ports: [443, 80], config: 'proxy_pass http://chat:8065;' }, chat: { needs: ['db'] }, db },
-    ],
-    [
-      'no job that only configures a bypassed proxy',
-      'http://chat:3000 -edge -edge-init -graphs -logs',
+      'a plain proxy',
+      'http://edge:80',
       {
-        edge: { ...settings, image: 'docker.io/edge', ports: [80, 443], needs: ['edge-init'] },
-        'edge-init': { ...settings, command: ['write', 'http://chat:3000', 'http://graphs:3000'] },
-        graphs: { image: 'docker.io/graphs', ports: [3000], config: 'url: http://logs:3100' },
-        logs: {},
-        chat: { ...chat, image: 'docker.io/chat' },
+        edge: { ports: [80], config: 'proxy_pass http://chat:1234;\nproxy_pass http://push;' },
+        chat: closed,
         db,
+        push: {},
       },
     ],
+    ['the port behind a proxy with TLS', 'http://chat:8065 -edge', { edge: tlsProxy, chat: closed, db }],
     [
       'a proxy with TLS before FastCGI',
       'http://edge:80',
-      { edge: { ports: [443, 80], config: 'fastcgi_pass php:9000;' }, php: { needs: ['db'] }, db },
+      { edge: { ports: [443, 80], config: 'fastcgi_pass php:9000;' }, php: closed, db },
     ],
     [
-      'the port in a label, if the proxy needs the engine',
-      'http://chat:81 -edge',
-      { edge: { ...engine, ports: [80] }, chat: { labels: { 'edge.server.port': '81' } } },
-    ],
-    [
-      'the API behind a frontend',
-      'http://api:8000 -frontend',
-      { frontend: { ...built, ports: [80], needs: ['api'] }, api: { ...built, expose: ['8000'], needs: ['db'] }, db },
-    ],
-    [
-      'a broker without its admin UI, but with its helpers',
-      'kafka://kafka:9092 -ui',
+      'the service and port in a label',
+      'http://gateway:81 -edge',
       {
-        kafka: { needs: ['zookeeper'] },
-        zookeeper: { ports: [2181] },
-        'init-topics': { image: 'kafka-maker/kafka', needs: ['kafka'] },
-        ui: { image: 'other/kafka-ui', ports: [8080], needs: ['kafka'] },
+        addons: { ...shared, needs: ['db', 'files'] },
+        edge: { ...engine, ports: [80] },
+        gateway: { ...shared, ...closed, ...routed('PathPrefix(`/`)', '81') },
+        db,
+        files: {},
       },
     ],
     [
-      'a service that another of its maker uses',
-      'http://web:3000',
-      { web: { ...shared, ...chat }, peer: { ...shared, ports: [3001], needs: ['db', 'web'] }, db },
+      'a broker, and not the job in its image',
+      'kafka://kafka:9092',
+      { kafka: { needs: ['zookeeper'] }, zookeeper: {}, a: { image: 'kafka-maker/kafka', needs: ['kafka'] } },
     ],
     ['the primary', 'redis://main:6379', { copy: { ...redis, command: ['--replicaof', 'main:6379'] }, main: redis }],
   ])('%s', async (_, expected, services) => {
@@ -182,45 +131,81 @@ describe('without a question, init chooses', () => {
   });
 });
 
+describe('init follows the route of / in', () => {
+  it.each([
+    ['nginx', 'location /a { proxy_pass http://a:1000; }\nlocation / {\n if ($x) {\n }\n proxy_pass http://b:2000;\n}'],
+    [
+      'the upstreams and variables of nginx',
+      'upstream x {\n server b:2000;\n}\nlocation ~ ^/a {\n set $y a:1000;\n proxy_pass http://$y;\n}\nproxy_pass http://x;',
+    ],
+    [
+      'Caddy',
+      'example.org {\n handle /a* {\n  reverse_proxy a:1000\n }\n reverse_proxy @b a:1000\n reverse_proxy {$TO}\n}',
+    ],
+    [
+      'HAProxy',
+      'frontend f\n use_backend x if y\n default_backend z\nbackend x\n server s a:1000\nbackend z\n server s b:2000',
+    ],
+    ['the file of Traefik', 'x:\n loadBalancer:\n  servers:\n  - url: http://b:2000\ny:\n address: a:1000'],
+  ])('%s', async (_, config) => {
+    const edge = { ports: [443], config, environment: { TO: 'b:2000' } };
+    expect(await choice({ a: closed, b: closed, db, edge })).toMatch(/^http:\/\/b:2000 /);
+  });
+
+  it('labels', async () => {
+    const a = { ...closed, ...routed('Host(`h`) && PathPrefix(`/a`)', '1000') };
+    expect(await choice({ a, b: { ...closed, ...routed('Host(`h`)', '2000') }, db })).toBe('http://b:2000 ?a');
+  });
+});
+
 describe('in doubt', () => {
   const twins = { one: chat, two: chat, db };
 
   it('init asks until it gets an answer', async () => {
-    expect(await choice(twins, {}, ['7', '2'])).toBe('http://two:3000');
-    expect(await choice(twins, {}, [''])).toBe('http://one:3000');
+    expect(await choice(twins, {}, ['7', '2'])).toBe('http://two:3000 ?one');
+    expect(await choice(twins, {}, [''])).toBe('http://one:3000 ?two');
     const viewer = { browse: { ports: [9000], needs: ['redis'] }, redis: { ...redis, ports: [6379] } };
-    expect(await choice(viewer, {}, ['2'])).toBe('redis://redis:6379 -browse');
-  });
-
-  it.each<[string, Keys, string]>([
-    ['docs', { ...chat, image: 'maker/write' }, 'a user of db, which bypasses docs'],
-    ['chatdb', { ports: [9000], needs: ['db'] }, 'a user of db, which bypasses chatdb'],
-    ['server', { ...chat, image: 'maker/helpdesk-admin' }, 'a user of server, to adapt'],
-    ['test-talk', { ...built, needs: ['db'] }, 'a user of test-talk, to adapt'],
-  ])('no client is complete beside %s, which may be the application', async (name, keys, about) => {
-    const proposed = await proposal({ [name]: keys, db });
-    expect([proposed.about, proposed.explanation.join()]).toEqual([about, expect.stringContaining('guess')]);
-  });
-
-  it('a service that may carry messages stays', async () => {
-    const relay = { image: 'chat-maker/chat', needs: ['db', 'redis'] };
-    const services = { chat, db, redis, 'outbox-exporter': relay, 'room-manager': { needs: ['db'] } };
-    expect(await choice(services)).toBe('http://chat:3000');
+    expect(await choice(viewer, {}, ['2'])).toBe('redis://redis:6379 ?browse');
   });
 
   it('without a terminal, init names the other choice', async () => {
-    expect((await proposal(twins)).explanation.join()).toMatch(/guess.*--service two/);
-    expect((await proposal(twins)).explanation).toContain('Users also reach two:3000.');
+    const { question, explanation } = await proposal(twins);
+    expect(question).toContain('to one, or to two?');
+    expect(explanation).toContain('Users also reach two:3000.');
+  });
+
+  it('init prefers the service that has the back ends', async () => {
+    const services = { a: { ports: [80], needs: ['b'] }, b: chat, db: { ...db, ports: [5432] } };
+    expect(await choice(services)).toBe('http://b:3000 ?a');
+  });
+
+  it('init names the other ports', async () => {
+    expect((await proposal({ chat: { ports: [7000, 7001] } })).todo).toContain('may also be 7001');
+  });
+
+  it('a service stays, whatever its name', async () => {
+    const environment = { USER: 'backup' };
+    const services = { api: { ...chat, environment }, backup: closed, db, 'badminton-scores': chat, updater: engine };
+    expect(await choice(services)).toBe('http://api:3000 ?backup ?badminton-scores ?updater');
+  });
+
+  it.each<[string, Keys, Keys]>([
+    ['the application uses it', {}, { environment: { SELF: 'https://edge' } }],
+    ['it writes files for the application', settings, settings],
+    ['it has a back end of its own', closed, {}],
+  ])('a bypassed proxy stays if %s', async (_, ofProxy, ofChat) => {
+    const edge = { ports: [443], command: ['reverse-proxy', '--to', 'chat:8065'], ...ofProxy };
+    expect(await choice({ chat: { ...closed, ...ofChat }, db, edge })).toBe('http://chat:8065 ?edge');
   });
 });
 
 describe('the options', () => {
-  const services = { chat, db, edge: { ports: [80], needs: ['chat'] } };
+  const services = { chat, db, edge: { ports: [80], config: 'proxy_pass http://chat:3000;' } };
 
   it.each<[Wishes, string]>([
     [{ service: 'chat' }, 'http://chat:3000 -edge'],
     [{ service: 'edge' }, 'http://edge:80'],
-    [{ client: 'postgres' }, 'postgres://postgres@db:5432/postgres -chat -edge'],
+    [{ client: 'postgres' }, 'postgres://postgres@db:5432/postgres ?chat ?edge'],
     [{ service: 'chat', client: 'mqtt' }, 'mqtt://chat:1883 -edge'],
   ])('%j give %s', async (wishes, expected) => {
     expect(await choice(services, wishes, [])).toBe(expected);
