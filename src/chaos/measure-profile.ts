@@ -53,7 +53,8 @@ export function measureProfile(first: TracedRun, further: readonly TracedRun[]):
   const catchUps = tracesIn(kindAt(reconnects, whenIdle)).map(catchUpOf);
   const longest = (timeOf: (catchUp: CatchUp) => number) => Math.max(0, ...catchUps.map(timeOf));
   const recovery = recoveryOf(restart);
-  const startup = first.trace.filter(({ what, atUs }) => what === 'disk' && atUs < (phases.workloadStartUs ?? 0));
+  const bootEndUs = phases.setupStartUs ?? phases.workloadStartUs ?? 0;
+  const startup = first.trace.filter(({ what, atUs }) => what === 'disk' && atUs < bootEndUs);
   const ownCostUs = scenario.programs === undefined ? costsUs.protocolEvent : costsUs.programEvent;
   const load = (node: SimNode) => path.filter((entry) => entry.node === node.id).length;
   return {
@@ -73,7 +74,7 @@ export function measureProfile(first: TracedRun, further: readonly TracedRun[]):
     warmUpUs: slowestOf(withoutProbes(messages), messages),
     reconnectUs: catchUps.length === 0 ? defaults.reconnectUs : longest(({ waitUs }) => waitUs),
     catchUpUs: longest(({ entries }) => spanOf(entries)) || defaults.catchUpUs,
-    restartUs: spanOf(recovery) || (phases.workloadStartUs ?? 0) + defaults.restartUs,
+    restartUs: spanOf(recovery) || bootEndUs + defaults.restartUs,
     timersUs: roundestOf(nodes.flatMap(({ spec }) => [...(spec.program?.timersUs ?? [simulator.longestTimerUs])])),
     maxBytes: trace.reduce((max, entry) => Math.max(max, deliveredBytesOf(entry)), smallBytes),
     survivesCrash: survivesCrash(phases.audit.crash, phases.situations.results()),

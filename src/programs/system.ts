@@ -3,7 +3,7 @@
 import { posix } from 'node:path';
 import { defined } from '../base/assert.ts';
 import { itemAt } from '../base/lists.ts';
-import type { Guarantees, NodeId } from '../contract/index.ts';
+import type { Guarantees, NodeId, RoomId } from '../contract/index.ts';
 import { clientCopiesOf } from '../scenario/clients.ts';
 import { withHostName } from '../scenario/command.ts';
 import { nextVersionOf, versionsOf } from '../scenario/programs.ts';
@@ -36,6 +36,7 @@ import {
 import { type MachineOptions, ProgramMachine, type Version } from './machine/machine.ts';
 import { addressOf, Capture, codec, Hosts, type Packet } from './machine/network/index.ts';
 import { PreemptionBudget } from './machine/preemption-budget.ts';
+import { SharedSetup } from './machine/shared-setup.ts';
 import { Usage } from './machine/usage.ts';
 import { UserAdapter } from './machine/user-adapter.ts';
 import { NodeGuest } from './node/node-guest.ts';
@@ -104,7 +105,12 @@ export function programSystem(
     // Each process has its own thread, so none shares a variable.
     instantiate: () => system,
     layout: ({ clients, rooms }, needMachines) =>
-      layoutOf(programs, place(programs, { clients, rooms, to, needMachines }), setups),
+      layoutOf(
+        programs,
+        place(programs, { clients, rooms, to, needMachines }),
+        setups,
+        rooms.map(({ name }) => name),
+      ),
   };
   return system;
 }
@@ -114,6 +120,7 @@ function layoutOf(
   programs: readonly Program[],
   placed: readonly Placed<Program>[],
   setups: ReadonlyMap<string, Pick<Copy, 'saved' | 'savedOfNext'>>,
+  rooms: readonly RoomId[],
 ): SystemLayout {
   const copies = placed.filter(({ runsOn }) => runsOn === undefined);
   const hosts = new Hosts(
@@ -124,7 +131,8 @@ function layoutOf(
   hosts.onRoute = (from, to) => dependencies.add(from, to);
   const usages = new Map(programs.map((program) => [program, new Usage()]));
   const finalReaders = copies.filter(({ isFinalReader }) => isFinalReader).map(({ id }) => id);
-  const shared = { hosts, preemptionBudget: new PreemptionBudget(finalReaders.length > 0) };
+  const clientSetup = clientSetupOf(programs, placed, rooms);
+  const shared = { hosts, clientSetup, preemptionBudget: new PreemptionBudget(finalReaders.length > 0) };
   const setupResults = [...setups.values()].flatMap(({ saved, savedOfNext }) => [saved, savedOfNext]);
   const filesRead = new Set(setupResults.flatMap((result) => [...(result?.filesRead ?? [])]));
   const volumes = new SharedVolumes(programs, (program) => {
@@ -158,6 +166,7 @@ function layoutOf(
       return runsOn === undefined ? machineOf(node).spec : { ...machineOf(node).spec, name, runsOn };
     }),
     finalReaders,
+    clientSetup,
     sparedVolumes: () => volumes.spared(),
     watchVolumes(onContact) {
       const ids = new Map(copies.map(({ name, id }) => [name, id]));
@@ -171,6 +180,22 @@ function layoutOf(
     dependenciesOf: (server) => dependencies.of(server),
     diagnosis: new ProgramDiagnosis(nodes, finalReaders, () => shared.preemptionBudget.systemCallCount),
   };
+}
+
+/** A client that starts after another one may start too late to define the setup. */
+function clientSetupOf(
+  programs: readonly Program[],
+  placed: readonly Placed<Program>[],
+  rooms: readonly RoomId[],
+): SharedSetup {
+  const clients = programs.filter((each) => each.role === 'client' && placed.some(({ program }) => program === each));
+  const isFirst = ({ after }: Program) => !after.some(({ name }) => clients.some((other) => other.name === name));
+  const names = new Set(placed.flatMap(({ assignment }) => assignment?.name ?? []));
+  return new SharedSetup(
+    clients.filter(isFirst).map(({ name }) => name),
+    [...names],
+    rooms,
+  );
 }
 
 /** Begins with those that `after` states. */
@@ -383,7 +408,7 @@ function nodeOf(
   copy: Copy,
   diagnostics: Diagnostics,
   copies: readonly Copy[],
-  parts: Pick<MachineOptions, 'hosts' | 'preemptionBudget' | 'users'>,
+  parts: Pick<MachineOptions, 'hosts' | 'clientSetup' | 'preemptionBudget' | 'users'>,
 ): ProgramNodeSpec<Packet> {
   const { name, program, isFinalReader } = copy;
   const { role, restartUs, after, next } = program;
@@ -404,7 +429,8 @@ function nodeOf(
     mayExit: isFinalReader,
     createGuest: guestOf(program, name),
   };
-  const idsOf = (other: string) => copies.filter((each) => each.program.name === other).map(({ id }) => id);
+  const idsOf = (other: string) =>
+    copies.filter((each) => each.program.name === other && !each.isFinalReader).map(({ id }) => id);
   return {
     name,
     role,

@@ -253,14 +253,14 @@ export function executeOnce(
     quiescence: system.quiescence,
     diagnosis,
     readBack,
+    clientSetup: layout.clientSetup,
     requests,
     clients: layout.clients,
     ...recoveryRulesOf(scenario),
     controlsFromUs,
     reportsReads: observationsOf(system).has('readReturned'),
   });
-  if (faultsNeedEvents)
-    tracers.add({ record: (entry) => nemesis.onEvent(entry, phases.workloadStartUs === undefined) });
+  if (faultsNeedEvents) tracers.add({ record: (entry) => nemesis.onEvent(entry, phases.stage) });
   phases.start();
   for (const { description, ...violation } of layout.contractViolations)
     checker.contractBroken(0, { ...violation, description: `the protocol's module ${description}` });

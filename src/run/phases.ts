@@ -3,7 +3,7 @@
 import type { AwaitedMessage, MessageFindings } from '../checker/index.ts';
 import type { NodeId } from '../contract/index.ts';
 import { formatDuration } from '../scenario/index.ts';
-import type { SystemUnderTest } from '../simulator/index.ts';
+import type { ClientSetup, SystemUnderTest } from '../simulator/index.ts';
 import type { TimedOperation } from '../simulator/random/index.ts';
 import { awaitsOversized, blockedSendersOf } from './facts/size-limit.ts';
 import { explainStuck, type StuckReason, type Symptom } from './facts/stuck.ts';
@@ -16,6 +16,7 @@ import { ProgressWatch } from './recovery/progress.ts';
 import { QuiescenceWatch } from './recovery/quiescence.ts';
 import { awaitQuietTime } from './recovery/quiet-time.ts';
 import { briefDrainUs, StrandedWatch } from './recovery/stranded.ts';
+import { runClientSetup } from './setup/client-setup.ts';
 import { awaitLogins, awaitShutdowns, awaitStartup, hasStartup } from './setup/startup.ts';
 import { Situations, type SituationsOptions } from './situations.ts';
 
@@ -36,6 +37,7 @@ export interface RunPhasesOptions extends SituationsOptions {
   readonly reportsReads: boolean;
   readonly quiescence: SystemUnderTest['quiescence'];
   readonly auditsCrash: boolean;
+  readonly clientSetup: ClientSetup | undefined;
 }
 
 /** A run goes through these in order. From `draining` on, each times out after `heal.within` without progress. */
@@ -58,6 +60,8 @@ type Phase =
 export class RunPhases {
   /** Times of faults and operations count from this. Undefined during the startup. */
   workloadStartUs: number | undefined;
+  /** The end of the first boot, if a client program has a setup. */
+  setupStartUs: number | undefined;
   /** Defined once the quiet time is over. */
   quietUs: number | undefined;
   readonly situations: Situations;
@@ -84,6 +88,11 @@ export class RunPhases {
     this.situations = new Situations(options, this.#stranded);
     options.simulator.sampleEvents(this.#loops);
     if (options.reportsReads) options.checker.addObserver(this.#finalRead);
+  }
+
+  get stage(): 'boot' | 'setup' | 'workload' {
+    if (this.workloadStartUs !== undefined) return 'workload';
+    return this.setupStartUs === undefined ? 'boot' : 'setup';
   }
 
   /** Each stranded message that has ended a wait, and last the reason why the system no longer works. */
@@ -159,7 +168,7 @@ export class RunPhases {
     simulator.schedule(0, () => {
       this.#bootNewNodes();
       this.#afterStartup(() =>
-        awaitLogins(simulator, () => {
+        this.#afterLogins(() => {
           for (const node of simulator.nodes) node?.machine?.kernel.endStartup?.();
           setStartup(false);
           this.#startChaos();
@@ -178,6 +187,19 @@ export class RunPhases {
     awaitStartup(simulator, diagnosis, heal.withinUs, (symptom) =>
       symptom === undefined ? then() : this.#endStuck(symptom),
     );
+  }
+
+  #afterLogins(then: () => void): void {
+    const { simulator, clientSetup } = this.#options;
+    awaitLogins(simulator, clientSetup, (symptom) => {
+      if (symptom !== undefined) this.#endStuck(symptom);
+      else if (clientSetup?.state.name !== 'due') then();
+      else {
+        this.setupStartUs = simulator.nowUs;
+        // A fault may have hit a server since it was ready.
+        this.#afterStartup(() => runClientSetup(simulator, clientSetup, () => this.#afterLogins(then)));
+      }
+    });
   }
 
   #startChaos(): void {

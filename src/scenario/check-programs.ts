@@ -85,16 +85,20 @@ export function checkPrograms(
   return errors;
 }
 
-/** A program's `after` must name servers, and must not form a cycle. */
-function checkAfter({ name, after }: ProgramPlan, programs: Programs, source: SourceDocument): ScenarioError[] {
-  const servers = programs.filter(({ role }) => role === 'server').map((program) => program.name);
-  return after.flatMap(({ name: other }, index) => {
+/** A program's `after` must name other programs, and must not form a cycle. Only a client can wait for a client. */
+function checkAfter({ name, role, after }: ProgramPlan, programs: Programs, source: SourceDocument): ScenarioError[] {
+  const allowed = programs.filter((other) => role === 'client' || other.role === 'server');
+  const names = allowed.map((program) => program.name);
+  return after.flatMap(({ name: other, condition }, index) => {
     const path = ['programs', name, 'after'];
     const location = source.locationOf([...path, source.keysAt(path).includes(other) ? other : index]);
-    if (!servers.includes(other)) {
-      const remedy = `after names programs that are not clients: ${joinShortened(servers)}`;
-      return errorAt(location, `there is no server "${other}"${didYouMean(other, servers)}`, remedy);
+    const awaited = allowed.find((program) => program.name === other);
+    if (awaited === undefined) {
+      const problem = `there is no ${role === 'client' ? 'program' : 'server'} "${other}"${didYouMean(other, names)}`;
+      return errorAt(location, problem, `a ${role} can wait for ${joinShortened(names)}`);
     }
+    if (awaited.role === 'client' && condition === 'completed')
+      return errorAt(location, `the client ${other} never completes`, 'write `ready`, which waits for its logins');
     const chain = dependencyPath(other, name, programs, new Set());
     // Each cycle is reported once, at its first program.
     if (chain === undefined || chain.some((member) => member < name)) return [];

@@ -157,7 +157,7 @@ const programSchema = mapping({
   after: dependencies()
     .prefault([])
     .describe(
-      'The program starts once these programs are ready. As a mapping, each has its condition: started, ready or completed.',
+      'The program starts once these programs are ready. A client can also wait for the logins of another one. As a mapping, each has its condition: started, ready or completed.',
     ),
   ready: readyCheck()
     .optional()

@@ -44,7 +44,7 @@ export {
 export type { LinkFault } from './network/link-faults.ts';
 export type { LinkModel, NetworkModel, RegionModel } from './network/packet-fate.ts';
 export type { PacketWatcher } from './network/transport.ts';
-export type { ExecEnd, ExecRequest, Machine, MachineHost } from './nodes/machine.ts';
+export { type ExecEnd, type ExecRequest, type Machine, type MachineHost, OutOfResources } from './nodes/machine.ts';
 export type { SimNode } from './nodes/node.ts';
 export type { ProgramStatus } from './nodes/program-status.ts';
 export { callSite, describeThrown } from './sandbox/stack-trace.ts';
@@ -57,6 +57,7 @@ export {
   type SimulatorOptions,
 } from './simulator.ts';
 export type {
+  ClientSetup,
   Confinement,
   Declarations,
   FinalReader,
@@ -64,6 +65,7 @@ export type {
   ProgramNodeSpec,
   ReadBack,
   RunCost,
+  SetupState,
   SimNodeSpec,
   SparedVolume,
   SystemLayout,

@@ -28,6 +28,7 @@ import { HandlerRunner } from './nodes/handler-runner.ts';
 import { type ExecRequest, OutOfResources } from './nodes/machine.ts';
 import { nodeWithId, SimNode, type SimNodes } from './nodes/node.ts';
 import { ObservationValidator } from './nodes/observations.ts';
+import { usersReachedBy } from './nodes/shared-network.ts';
 import { Timers } from './nodes/timers.ts';
 import type { Decisions } from './random/index.ts';
 import { watchBuiltins } from './sandbox/builtins.ts';
@@ -279,9 +280,11 @@ export class Simulator {
     const { runsOn } = node;
     if (runsOn.state !== 'up') return false;
     const contentHash = this.#transport.sealer.seal(operation);
-    this.#log.recordEvent({ what: 'operation', detail: operation }, id, 0, contentHash);
-    this.#log.observer.requested(id, operation);
-    this.#runner.perform(node, operation);
+    for (const user of usersReachedBy(operation, node)) {
+      this.#log.recordEvent({ what: 'operation', detail: operation }, user.id, 0, contentHash);
+      this.#log.observer.requested(user.id, operation);
+      this.#runner.perform(user, operation);
+    }
     // The operation keeps a slow node busy, which delays its queued events.
     if (runsOn.mayQueueEvents) this.#dispatcher.serviceQueues.charge(runsOn);
     return true;

@@ -87,6 +87,7 @@ export interface SystemLayout {
   readonly finalReaders?: readonly NodeId[];
   readonly readBack?: ReadBack;
   readonly diagnosis?: Diagnosis;
+  readonly clientSetup?: ClientSetup | undefined;
   /** The real paths of the user's files that the nodes have read so far, and of the folders that they have listed. */
   readonly filesRead?: ReadonlySet<string>;
   /** Reports each read in a shared volume that another node writes. Like a packet, it may carry a message. */
@@ -97,6 +98,25 @@ export interface SystemLayout {
   /** Undefined for a node whose files cannot be parsed. */
   newDiskReader?(node: NodeId): DiskReader | undefined;
 }
+
+/** The step that client programs may define to create accounts and rooms. Logins wait for it. */
+export interface ClientSetup {
+  readonly state: SetupState;
+  /** The names of all users that may log in. */
+  readonly names: readonly string[];
+  /** Whether any client has had to wait for it. */
+  readonly hasWaitingClient: boolean;
+  /** Counts each program that has not yet told whether it defines one as one that does not. */
+  decide(): void;
+  /** Runs it, if it is `due` or has `failed`. */
+  begin(): void;
+}
+
+export type SetupState =
+  | { readonly name: 'undecided' }
+  | { readonly name: 'none' }
+  | { readonly name: 'due' | 'running' | 'done'; readonly program: string; readonly node: NodeId }
+  | { readonly name: 'failed'; readonly program: string; readonly node: NodeId; readonly error: string };
 
 /** A shared volume that had several writers, and therefore no disk faults. */
 export interface SparedVolume {

@@ -235,16 +235,27 @@ export class Refused extends Error {
   override readonly name = 'Refused';
 }
 
-export interface Login {
+export interface Population {
+  /** The names of all users that may log in during the run, including the new readers of the audit. */
+  readonly names: readonly string[];
+  readonly rooms: readonly string[];
+}
+
+export interface Login<Setup = unknown> {
   /** The user's name, such as `c1`. */
   readonly name: string;
   /** Unique for each client. It differs from `name` only for the further `devices` of a user. */
   readonly device: string;
   /** The client's rooms. After a join or a leave, the client connects again. */
   readonly rooms: readonly string[];
+  /** The result of `setup`, which another client program may have defined. */
+  readonly setup: Setup;
   /** Aborts when the connection is closed. */
   readonly signal: AbortSignal;
-  /** Reports that the connection has failed: `socket.on('error', lost).on('close', lost)`. */
+  /**
+   * Reports that the connection has failed: `socket.on('error', lost).on('close', lost)`. With `reconnect: false` that
+   * only ends the subscriptions, until the next `subscribed`.
+   */
   lost(reason?: unknown): void;
 }
 
@@ -300,9 +311,11 @@ export interface Subscription<Cursor> {
   deliver(message: Incoming<Cursor>): Promise<void>;
 }
 
-export interface ClientDefinition<Connection, Cursor> {
+export interface ClientDefinition<Connection, Cursor, Setup = unknown> {
+  /** Creates accounts and rooms, and returns JSON. It runs once per run, in one process, before any login. */
+  setup?: ((population: Population) => Setup | PromiseLike<Setup>) | undefined;
   /** Logs in, and returns the connection. It is called again after each failure. */
-  connect?: ((login: Login) => Connection | Promise<Connection>) | undefined;
+  connect?: ((login: Login<Setup>) => Connection | Promise<Connection>) | undefined;
   /** Resolving confirms the message, and `Refused` refuses it. Any other error leaves its outcome unknown. */
   send?: ((connection: Connection, message: OutgoingMessage) => PromiseLike<unknown>) | undefined;
   /**
@@ -314,7 +327,7 @@ export interface ClientDefinition<Connection, Cursor> {
   delete?: ((connection: Connection, deletion: Deletion) => PromiseLike<unknown>) | undefined;
   /** Removes another member from the room. */
   kick?: ((connection: Connection, removal: Removal) => PromiseLike<unknown>) | undefined;
-  /** Runs once per room and connection. Its end counts as the loss of the connection. */
+  /** Runs once per room and connection. Its end counts as the loss of the connection, unless `reconnect` is false. */
   receive?:
     | ((
         connection: Connection,
@@ -325,6 +338,11 @@ export interface ClientDefinition<Connection, Cursor> {
   command?: ((connection: Connection, command: OperatorCommand) => PromiseLike<unknown>) | undefined;
   /** Default: `connection.close()`. */
   close?: ((connection: Connection) => unknown) | undefined;
+  /**
+   * False if the connection, such as an SDK, reconnects, retries and times out by itself. Once `connect` has succeeded,
+   * only a join or a leave calls it again, and only `close` has a time limit. Default: true.
+   */
+  reconnect?: boolean | undefined;
   /** Whether to send a message again until it is confirmed or refused. Default: false. */
   retry?: boolean | undefined;
   /** Whether to call `send` for each message in order, without waiting for earlier confirmations. Default: false. */
@@ -350,15 +368,38 @@ export interface ClientDefinition<Connection, Cursor> {
  *   },
  * });
  */
-export function defineClient<Connection = undefined, Cursor = unknown>(
-  definition: ClientDefinition<Connection, Cursor>,
+export function defineClient<Connection = undefined, Cursor = unknown, Setup = unknown>(
+  definition: ClientDefinition<Connection, Cursor, Setup>,
 ): void {
   const channel = simulation();
   if (channel === undefined) return;
   const assignment = process.env.TUTTI_CLIENT;
-  const mistake = assignment === undefined ? 'as a server; add `role: client`' : mistakeIn(definition);
+  // The result of the setup comes back as JSON, perhaps from another program.
+  const untyped = definition as ClientDefinition<Connection, Cursor>;
+  const mistake = assignment === undefined ? 'as a server; add `role: client`' : mistakeIn(untyped);
   if (assignment === undefined || mistake !== undefined) misused(`calls defineClient ${mistake}`);
-  else runUsers(definition, JSON.parse(assignment), channel);
+  else awaitSetup(untyped, JSON.parse(assignment), channel);
+}
+
+/** tutti chooses the process that runs the setup, and gives the result to all. */
+function awaitSetup<Connection, Cursor>(
+  definition: ClientDefinition<Connection, Cursor>,
+  own: Assignment,
+  channel: UserChannel,
+): void {
+  if (definition.setup !== undefined) {
+    listen(channel, 'setup', async (population: Population) => {
+      try {
+        const result = copyOfJson(await definition.setup?.(population), 'has a `setup` with a result');
+        channel.report({ type: 'prepared', result });
+      } catch (error) {
+        channel.report({ type: 'prepared', error: textOf(error) });
+      }
+    });
+  }
+  const start = ({ setup }: { setup?: unknown }) => runUsers(definition, own, channel, setup);
+  if (definition.setup !== undefined || own.awaitsStart) listen(channel, 'start', start);
+  else start({});
 }
 
 /** Runs the process's own user, and each further one that tutti logs in. */
@@ -366,9 +407,11 @@ function runUsers<Connection, Cursor>(
   definition: ClientDefinition<Connection, Cursor>,
   own: Assignment,
   channel: UserChannel,
+  setup: unknown,
 ): void {
   const channelOf = own.shared ? splitByDevice(channel) : () => channel;
-  const start = (assignment: Assignment) => void new Client(definition, assignment, channelOf(assignment.device)).run();
+  const start = (assignment: Assignment) =>
+    void new Client(definition, assignment, channelOf(assignment.device), setup).run();
   if (own.shared) listen(channel, 'login', start);
   start(own);
 }
@@ -392,13 +435,17 @@ function splitByDevice(channel: UserChannel): (device: string) => UserChannel {
 
 const disconnectedText = 'the client is disconnected';
 const defaultTimeoutMs = 5000;
-/** The delay between connections doubles until one works: the service answers, or it lasts for the longest delay. */
+/**
+ * The delay between connections doubles until one works: the service answers, or it lasts for the longest delay. Jitter
+ * makes each wait up to twice as long, so that a crowd does not return in lockstep.
+ */
 const minDelayMs = 200;
 const maxDelayMs = 3200;
 
 const changeKinds = ['edit', 'delete', 'kick'] as const;
 
 const definitionTypes = new Map([
+  ['setup', 'function'],
   ['connect', 'function'],
   ['send', 'function'],
   ['edit', 'function'],
@@ -407,6 +454,7 @@ const definitionTypes = new Map([
   ['receive', 'function'],
   ['command', 'function'],
   ['close', 'function'],
+  ['reconnect', 'boolean'],
   ['retry', 'boolean'],
   ['pipeline', 'boolean'],
   ['timeoutMs', 'number'],
@@ -418,7 +466,9 @@ function mistakeIn<Connection, Cursor>(definition: ClientDefinition<Connection, 
     if (type === undefined) return `with the unknown key \`${key}\`; use ${[...definitionTypes.keys()].join(', ')}`;
     if (value !== undefined && typeof value !== type) return `with a ${typeof value} as \`${key}\`; pass a ${type}`;
   }
-  const { connect, send, receive } = definition;
+  const { connect, send, receive, reconnect, retry, timeoutMs } = definition;
+  if (reconnect === false && (retry || timeoutMs !== undefined))
+    return `with \`reconnect: false\` and \`${retry ? 'retry' : 'timeoutMs'}\`; leave retries and time limits to the connection`;
   if (send?.length === 1 || (receive?.length === 1 && connect === undefined))
     return 'with a `send` or `receive` of one parameter; the first is the connection, as in `send(_, { text })`';
   const short = changeKinds.find((kind) => definition[kind]?.length === 1);
@@ -455,9 +505,7 @@ function reportOfList(room: string, { list, fromStart, state }: IncomingList<unk
   }
   const pending = list.flatMap((entry, index) => (typeof entry !== 'string' && entry.pending ? index : []));
   const report = { type: 'shows', room, texts, pending, fromStart: Boolean(fromStart) };
-  if (state === undefined) return report;
-  const copy = copyOfJson(state, 'shows a `state`');
-  return copy === undefined ? undefined : { ...report, state: copy };
+  return state === undefined ? report : { ...report, state: copyOfJson(state, 'shows a `state`') };
 }
 
 /** Undefined after a misuse. JSON would turn a map or a set into `{}`, which equals every other. */
@@ -467,7 +515,7 @@ function copyOfJson(value: unknown, subject: string): unknown {
     return part;
   };
   try {
-    return JSON.parse(JSON.stringify(value, check));
+    return value === undefined ? value : JSON.parse(JSON.stringify(value, check));
   } catch (error) {
     misused(`${subject} that is no JSON (${textOf(error)}); use plain objects, arrays, strings and numbers`);
     return undefined;
@@ -493,6 +541,8 @@ interface Assignment {
   readonly durable: boolean;
   /** The process may run further users. */
   readonly shared: boolean;
+  /** Another process may have a setup. */
+  readonly awaitsStart?: true;
 }
 
 /**
@@ -501,6 +551,8 @@ interface Assignment {
  */
 interface Session {
   state: 'open' | 'ending' | 'abandoned';
+  /** The user has asked for a new connection, so the next session begins without a backoff. */
+  isUrgent: boolean;
   readonly subscribedRooms: Set<string>;
   /** The rooms in which it has subscribed or received. */
   readonly establishedRooms: Set<string>;
@@ -555,6 +607,9 @@ class Client<Connection, Cursor> {
   readonly #definition: ClientDefinition<Connection, Cursor>;
   readonly #assignment: Assignment;
   readonly #channel: UserChannel;
+  readonly #setup: unknown;
+  /** False if the client's own code reconnects. */
+  readonly #reconnects: boolean;
   readonly #rooms: Set<string>;
   readonly #cursors = new Map<string, Cursor>();
   readonly #outbox: (Outgoing | Change)[] = [];
@@ -567,10 +622,17 @@ class Client<Connection, Cursor> {
   #isListening = false;
   #wake = () => {};
 
-  constructor(definition: ClientDefinition<Connection, Cursor>, assignment: Assignment, channel: UserChannel) {
+  constructor(
+    definition: ClientDefinition<Connection, Cursor>,
+    assignment: Assignment,
+    channel: UserChannel,
+    setup: unknown,
+  ) {
     this.#definition = definition;
     this.#assignment = assignment;
     this.#channel = channel;
+    this.#setup = setup;
+    this.#reconnects = definition.reconnect ?? true;
     this.#rooms = new Set(assignment.rooms);
   }
 
@@ -579,6 +641,7 @@ class Client<Connection, Cursor> {
       while (!this.#isOnline) await this.#sleep();
       const session: Session = {
         state: 'open',
+        isUrgent: false,
         subscribedRooms: new Set(),
         establishedRooms: new Set(),
         removedRooms: new Set(),
@@ -589,9 +652,10 @@ class Client<Connection, Cursor> {
       };
       this.#session = session;
       await this.#serve(session).catch((error) => this.#fail(session, 'connect', error));
+      this.#end(session);
       session.closing.abort();
       await this.#abandon(session);
-      await this.#backOff();
+      await this.#backOff(session);
     }
   }
 
@@ -627,24 +691,28 @@ class Client<Connection, Cursor> {
     session.state = 'abandoned';
   }
 
-  /** Waits for the part of the delay that `#abandon` has left. A reset of the delay ends the wait. */
-  async #backOff(): Promise<void> {
-    if (this.#delayMs > minDelayMs) {
+  /** Waits for the part of the delay that `#abandon` has left. */
+  async #backOff(session: Session): Promise<void> {
+    if (!session.isUrgent) {
+      const waitMs = this.#delayMs * (1 + Math.random()) - minDelayMs;
       let isDue = false;
       const timer = setTimeout(() => {
         isDue = true;
         this.#wake();
-      }, this.#delayMs - minDelayMs);
-      while (!isDue && this.#delayMs > minDelayMs) await this.#sleep();
+      }, waitMs);
+      while (!isDue && !session.isUrgent) await this.#sleep();
       clearTimeout(timer);
     }
-    this.#delayMs = Math.min(2 * this.#delayMs, maxDelayMs);
+    this.#delayMs = Math.min(2 * this.#delayMs, maxDelayMs / 2);
   }
 
   async #connect(session: Session): Promise<Connection> {
-    const lost = (reason?: unknown) => this.#fail(session, 'the connection', reason);
+    const lost = (reason?: unknown) => {
+      this.#fail(session, 'the connection', reason);
+      this.#unsubscribe(session, session.subscribedRooms);
+    };
     const { name, device } = this.#assignment;
-    const login = { name, device, rooms: [...this.#rooms], signal: session.closing.signal, lost };
+    const login = { name, device, rooms: [...this.#rooms], setup: this.#setup, signal: session.closing.signal, lost };
     const connecting = Promise.resolve(this.#definition.connect?.(login) as Connection);
     const connection = await this.#inTime(connecting, session).catch((error) => {
       connecting.then((late) => this.#close(late)).catch(() => {});
@@ -697,6 +765,8 @@ class Client<Connection, Cursor> {
         this.#wake();
       });
     }
+    // tutti takes the whole machine offline for a client that does not listen.
+    if (!this.#reconnects) return;
     // A client without a connection keeps trying while its machine is offline. A shared machine stays online.
     if (this.#definition.connect === undefined && !this.#assignment.shared) return;
     this.#on('disconnect', () => {
@@ -718,7 +788,10 @@ class Client<Connection, Cursor> {
     const { room, text } = message;
     const id = text.replace(/ .*/s, '');
     const answer = this.#ask(session, connection, 'send', { room, id, text });
-    answer.catch((error) => error instanceof Refused || this.#fail(session, 'send', error));
+    // A failure stops a pipeline at once, although earlier answers are outstanding.
+    answer.catch((error) => {
+      if (this.#reconnects && !(error instanceof Refused)) this.#fail(session, 'send', error);
+    });
     session.sends.push({ message, answer });
     if (session.sends.length === 1) void this.#awaitAnswers(session);
   }
@@ -794,7 +867,11 @@ class Client<Connection, Cursor> {
   async #receive(session: Session, connection: Connection, room: string): Promise<void> {
     if (this.#definition.receive === undefined) return;
     const { signal } = session.closing;
-    let reason: unknown = 'it has returned before the connection was closed';
+    const fail = (reason: unknown) => {
+      if (session.removedRooms.has(room)) return;
+      this.#fail(session, 'receive', reason);
+      this.#unsubscribe(session, [room]);
+    };
     try {
       const receiving = this.#definition.receive(connection, {
         room,
@@ -815,10 +892,10 @@ class Client<Connection, Cursor> {
           if (!(await this.#deliver(session, room, message))) return;
       } else if (hasMethod(receiving, 'then')) await receiving;
       else misused('has a `receive` that is not async; write `async *receive`, and yield each message');
+      if (this.#reconnects) fail('it has returned before the connection was closed');
     } catch (error) {
-      reason = error;
+      fail(error);
     }
-    if (!session.removedRooms.has(room)) this.#fail(session, 'receive', reason);
   }
 
   /** Returns whether the message was reported, and so may be acknowledged. */
@@ -852,7 +929,7 @@ class Client<Connection, Cursor> {
   #fail(session: Session, step: string, reason: unknown): void {
     if (reason instanceof ReferenceError) misused(`has a bug in \`${step}\`: ${reason.message}`);
     if (session.state === 'open') this.#logFailure(step, reason);
-    this.#end(session);
+    if (this.#reconnects) this.#end(session);
   }
 
   /** The report of a stuck run quotes these lines. */
@@ -865,6 +942,7 @@ class Client<Connection, Cursor> {
 
   #endOnRequest(): void {
     this.#delayMs = minDelayMs;
+    if (this.#session !== undefined) this.#session.isUrgent = true;
     this.#end(this.#session);
     this.#wake();
   }
@@ -872,9 +950,13 @@ class Client<Connection, Cursor> {
   #end(session: Session | undefined): void {
     if (session?.state !== 'open') return;
     session.state = 'ending';
-    if (!this.#assignment.durable)
-      for (const room of session.subscribedRooms) this.#channel.report({ type: 'unsubscribed', room });
+    this.#unsubscribe(session, session.subscribedRooms);
     this.#wake();
+  }
+
+  #unsubscribe({ subscribedRooms }: Session, rooms: Iterable<string>): void {
+    if (this.#assignment.durable) return;
+    for (const room of rooms) if (subscribedRooms.delete(room)) this.#channel.report({ type: 'unsubscribed', room });
   }
 
   /** No answer comes over a broken connection. */
@@ -892,6 +974,7 @@ class Client<Connection, Cursor> {
 
   /** Gives up after the time limit, or when the session breaks. An answer that has already come still counts. */
   #inTime<Result>(work: Result | PromiseLike<Result>, session?: Session): Promise<Result> {
+    if (session !== undefined && !this.#reconnects) return Promise.resolve(work);
     const { timeoutMs = defaultTimeoutMs } = this.#definition;
     let giveUp = (_reason: GivenUp) => {};
     const givenUp = new Promise<never>((_, reject) => {

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { simulate } from '../../src/api/index.ts';
+import { itemAt } from '../../src/base/lists.ts';
 import { outcomeOf } from '../support/fixture-chat.ts';
 import { craftedImage, isolateImages, tarOf } from '../support/images.ts';
 import { describeLinux } from './compare.ts';
@@ -100,7 +101,7 @@ function suite(command: object): void {
   describe.each([
     ['alone', 'c1', { count: 2 }],
     ['as the first user of a process', 'c1', { count: 1, users: 3 }],
-    ['as a further user of a process', 'c3', { count: 1, users: 3 }],
+    ['as a further user, who gets a machine', 'c3', { count: 1, users: 3 }],
   ])('a client that disconnects %s', (_, name, size) => {
     /** The server confirms 60 ms after it has stored the message. */
     const runWith = (traits: string) => {
@@ -212,14 +213,66 @@ function suite(command: object): void {
     expect(result.outcomes).toMatchObject({ refused: 0, unknown });
   });
 
-  it('doubles the delay between failed logins, and resets it at a request of the user', () => {
+  it('doubles the delay between failed logins, with jitter, and resets it at a request of the user', () => {
     const keys = { workload: { broadcasts: 15, every: '100ms', senders: ['c1'] }, heal: { within: '20s' } };
-    const delaysWith = (faults: object[]) =>
-      Object.fromEntries(run(command, 'closes retry', { ...keys, faults }).sometimes);
-    expect(delaysWith([])).toMatchObject({ 'after-400ms': 1, 'after-800ms': 1, 'after-1600ms': 1, 'after-3200ms': 2 });
-    // The login at 7.2 s has failed, and the next one is due at 10.4 s.
-    const relogin = { at: '8200ms', disconnect: 'c1', for: '10ms' };
-    expect(delaysWith([relogin])).toMatchObject({ 'after-1000ms': 1, 'after-400ms': 2 });
+    const delaysWith = (faults: object[]) => {
+      const { sometimes } = run(command, 'closes retry', { ...keys, faults });
+      const logins = [...sometimes.keys()].flatMap((name) => /^login-(\d+)-after-(\d+)ms$/.exec(name)?.[2] ?? []);
+      return logins.map(Number);
+    };
+    const rungOf = (delayMs: number) => Math.floor(Math.log2(delayMs / 200));
+    const delays = delaysWith([]);
+    expect(delays.slice(0, 4).map(rungOf)).toEqual([1, 2, 3, 3]);
+    expect(Math.abs(itemAt(delays, 2) - itemAt(delays, 3))).toBeGreaterThan(20);
+    const afterRequest = delaysWith([{ at: '8200ms', disconnect: 'c1', for: '10ms' }]).slice(3);
+    expect(afterRequest.map(rungOf).join()).toContain('1,2');
+  });
+
+  it('runs one setup for all programs, the users of a crowd, a restarted client and the new readers', () => {
+    const clients = {
+      early: { ...clientOf(command, ''), count: 1, users: 3 },
+      one: clientOf(command, 'setup'),
+      other: clientOf(command, 'setup'),
+      waiting: { ...clientOf(command, ''), after: ['one'] },
+    };
+    const faults = [{ at: '200ms', crash: 'early1', restart: '100ms' }];
+    const result = run(command, 'setup', { workload: { broadcasts: 4, senders: ['one1'] }, faults }, clients);
+    expect(outcomeOf(result)).toBe('held');
+    expect(result.audit?.isHistoryUnchecked).toBe(false);
+    expect(result.sometimes.get('registered')).toBe(1);
+  });
+
+  it('shows the error of a setup', () => {
+    expect(() => run(command, 'setup full')).toThrow(
+      /the setup of the program client failed: .*(closed|StopIteration)/,
+    );
+  });
+
+  it.each([
+    ['late-login very-late', 0],
+    ['refuses-retry', 1],
+  ])('neither times out nor logs in again for a client that reconnects by itself: %s', (traits, unknown) => {
+    const result = run(command, `sdk counts-logins late-answer ${traits}`, {
+      workload: { broadcasts: 5, every: '50ms', senders: ['c1'] },
+    });
+    expect(outcomeOf(result)).toBe('held');
+    expect(result.outcomes).toMatchObject({ accepted: 5 - unknown, unknown });
+    expect(result.sometimes.get('login-c1')).toBe(1);
+  });
+
+  it.each([
+    ['follows-again', 'held'],
+    ['', 'stuck'],
+  ])('takes the machine of such a client offline, with all its users: %s gives %s', (traits, outcome) => {
+    const worker = { ...clientOf(command, `sdk no-send ${traits}`), count: 1, users: 3 };
+    const keys = {
+      guarantees: { to: 'connected' },
+      workload: { broadcasts: 12, every: '100ms', senders: ['producer'] },
+      faults: [{ ...offline, disconnect: 'worker1' }],
+    };
+    const result = run(command, 'live counts-logins', keys, { producer: clientOf(command, 'no-receive'), worker });
+    expect(result.stuck ? 'stuck' : outcomeOf(result)).toBe(outcome);
+    expect(result.sometimes.get('login-worker2')).toBe(1);
   });
 
   it('performs commands between its sends, and reports one that fails', () => {
@@ -266,6 +319,10 @@ describeLinux('defineClient', ['node'], () => {
   it.each([
     ['{ sned() {} }', 'unknown key `sned`'],
     ['{ async send() {}, retry: 3 }', 'pass a boolean'],
+    ['{ async send() {}, retry: true, reconnect: false }', 'leave retries and time limits to the connection'],
+    ['{ async send() {}, setup: () => new Map() }', 'it has a Map'],
+    ["{ async send() {}, setup: () => fetch('http://server:1234') }", 'fetch failed: connect ECONNREFUSED'],
+    ["{ async *receive() { yield { text: 'c1-1', state: 1 } } }", 'a `state` without a `list`'],
     ['{ async send({ text }) {} }', 'the first is the connection'],
     ['{ async send() { txet } }', 'txet is not defined'],
     ['{ async send(_, message) { message.a.b } }', 'send has never worked'],
@@ -276,6 +333,49 @@ describeLinux('defineClient', ['node'], () => {
   ])('says what to change in %s', (definition, remedy) => {
     writeFileSync(join(folder, 'wrong.cjs'), `require('tutti/user').defineClient(${definition});`);
     expect(() => run({ run: './wrong.cjs' }, '')).toThrow(remedy);
+  });
+});
+
+describe('the setup of a client', () => {
+  const node = { run: './client.mjs' };
+  const faultAt = (event: string) => ({
+    faults: [{ in: 'startup', after: { [event]: 'server' }, crash: 'server', restart: '1s' }],
+  });
+
+  it('has a time limit', () => {
+    expect(() => run(node, 'setup hangs')).toThrow(/setup of the program client has not ended within \d/);
+  });
+
+  it('triggers no fault of the startup', () => {
+    const result = run(node, 'setup', faultAt('synced'));
+    expect(result.sometimes.get('registered')).toBe(1);
+    expect(outcomeOf(result)).toBe('held');
+  });
+
+  it.each([
+    ['', 'held'],
+    ['full', 'unknown'],
+  ])(
+    'waits for the recovery from an earlier fault, and blames nobody for a failure: %s gives %s',
+    (traits, verdict) => {
+      const result = run(node, `setup writes-at-boot ${traits}`, faultAt('synced'));
+      expect(result.faults.get('crash')).toBe(1);
+      expect(result).toMatchObject({ verdict, violations: [] });
+    },
+  );
+
+  it('cannot come after a login', () => {
+    const clients = { client: clientOf(node, ''), late: { ...clientOf(node, 'setup'), after: ['client'] } };
+    expect(() => run(node, '', {}, clients)).toThrow('defines `setup` after a client has logged in');
+  });
+
+  it('does not wait for good for a client that never shows its login', () => {
+    writeFileSync(join(folder, 'silent.cjs'), 'setInterval(() => {}, 1e6);');
+    const silent = clientOf({ run: './silent.cjs' }, '');
+    const keys = { topology: { rooms: { general: { members: ['c1'] } } } };
+    expect(outcomeOf(run(node, 'setup', keys, { client: clientOf(node, 'setup'), silent }))).toBe('held');
+    const result = run(node, '', keys, { client: { ...clientOf(node, ''), after: ['silent'] }, silent });
+    expect(result.violations[0]?.description).toContain('so c1 cannot start (see `after`): it has not logged in');
   });
 });
 

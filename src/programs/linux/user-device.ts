@@ -24,6 +24,8 @@ const requestKinds = [
   'disconnect',
   'command',
   'hold',
+  'setup',
+  'start',
   'login',
   'edit',
   'delete',
@@ -33,6 +35,7 @@ const requestKinds = [
 
 const reportSchema = z.discriminatedUnion('type', [
   z.strictObject({ type: z.literal('listens'), kind: z.enum(requestKinds) }),
+  z.strictObject({ type: z.literal('prepared'), result: z.unknown().optional(), error: optional(text) }),
   z.strictObject({ type: z.enum(['receives', 'held']) }),
   z.strictObject({ type: z.literal('delivered'), room: text, text, position: optional(z.number().or(text)) }),
   z.strictObject({

@@ -28,6 +28,7 @@ import { type Hosts, type LinkState, NetworkStack, type Packet } from './network
 import type { PreemptionBudget } from './preemption-budget.ts';
 import { ReadyChecks } from './ready-checks.ts';
 import { commandEvent, execEvent } from './run-command.ts';
+import type { SharedSetup } from './shared-setup.ts';
 import type { StackFrame } from './stack-frames.ts';
 import type { UserAdapter } from './user-adapter.ts';
 import { Users } from './users.ts';
@@ -39,6 +40,7 @@ export interface MachineOptions {
   readonly hosts: Hosts;
   /** By node id. The machine's own comes first. */
   readonly users: ReadonlyMap<NodeId, UserAdapter>;
+  readonly clientSetup: SharedSetup;
   readonly preemptionBudget: PreemptionBudget;
   readonly diagnostics: Diagnostics;
   /** The delay after which a supervisor restarts the program. Undefined without a supervisor. */
@@ -84,7 +86,7 @@ export class ProgramMachine implements Machine<Packet> {
     this.#host = host;
     this.#options = options;
     this.#bootUs = host.nowUs();
-    this.#users = new Users(host, options.users, diagnostics, (request) => notify({ type: 'request', request }));
+    this.#users = new Users(host, options, (request) => notify({ type: 'request', request }));
     this.#files = new FileSystem({
       ...options.diskImage,
       disk: host.device,
@@ -250,13 +252,15 @@ export class ProgramMachine implements Machine<Packet> {
   /**
    * The machine loses its network: its connections are reset, or its packets vanish if `isSilent`. The kernel cannot
    * tell which sockets of a shared process belong to one user. There the client library drops that user's connection.
+   * If it does not listen for that, the simulator disconnects all users of the process.
    */
   #disconnect(user: NodeId, isSilent: boolean): void {
     if (this.#disconnections.has(user)) return;
     this.#users.onDisconnect(user);
-    const isAlone = this.#options.users.size === 1;
+    const { users, diagnostics } = this.#options;
+    const hitsMachine = users.size === 1 || !diagnostics.handledRequests.has('disconnect');
     if (isSilent) this.#disconnections.set(user, 'silent');
-    else this.#disconnections.set(user, isAlone ? 'down' : 'up');
+    else this.#disconnections.set(user, hitsMachine ? 'down' : 'up');
     this.#updateNetwork();
     if (!isSilent) this.#users.request(user, { kind: 'disconnect' });
   }
@@ -269,7 +273,7 @@ export class ProgramMachine implements Machine<Packet> {
     if (link !== 'silent') this.#users.request(user, { kind: 'connect' });
   }
 
-  /** Only the machine's own user changes the link: any other shares the process, and cannot disconnect silently. */
+  /** Only the machine's own user changes the link: no other can take the machine offline without it. */
   #updateNetwork(): void {
     this.#network.setLink(this.#disconnections.get(this.#host.id) ?? 'up');
     this.#network.resetsOnClose = this.#disconnections.size > 0;

@@ -74,7 +74,7 @@ export class UserAdapter {
     }
   }
 
-  report(report: Exclude<UserReport, { type: 'held' }>, observe: Observer): void {
+  report(report: Exclude<UserReport, { type: 'held' | 'prepared' }>, observe: Observer): void {
     if (!this.#hasLoggedIn && (report.type === 'listens' || report.type === 'subscribed')) {
       this.#hasLoggedIn = true;
       this.#diagnostics.loginCount++;

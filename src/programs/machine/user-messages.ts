@@ -11,6 +11,8 @@ export interface ClientAssignment {
   readonly durable: boolean;
   /** The process may run further users. Each request and report then has the field `device`. */
   readonly shared: boolean;
+  /** Only in `TUTTI_CLIENT`: another process may have a setup, so this one must wait for `start`. */
+  readonly awaitsStart?: true;
 }
 
 export type UserRequest = Action & { readonly device?: string };
@@ -18,6 +20,9 @@ export type UserReport = Report & { readonly device?: string | undefined };
 
 /** An action of the simulated user, which the client program must perform. */
 type Action =
+  /** A process that listens for `start` logs in only after it. Before that, one that listens for `setup` may get this. */
+  | { readonly kind: 'setup'; readonly names: readonly string[]; readonly rooms: readonly string[] }
+  | { readonly kind: 'start'; readonly setup: unknown }
   | ({ readonly kind: 'login' } & ClientAssignment)
   | { readonly kind: 'broadcast'; readonly room: string; readonly text: string }
   | { readonly kind: 'join' | 'leave'; readonly room: string }
@@ -46,6 +51,8 @@ export interface ReportedList {
 /** A call of `tutti/user`. `listens` subscribes to a kind of request. */
 type Report =
   | { readonly type: 'listens'; readonly kind: string }
+  /** The answer to `setup`. Without an `error` it has succeeded. */
+  | { readonly type: 'prepared'; readonly result?: unknown; readonly error?: string | undefined }
   /** The client keeps trying to subscribe to each of its rooms. */
   | { readonly type: 'receives' }
   /** A message has arrived during a `hold`. */

@@ -8,11 +8,15 @@ import type { MachineHost } from '../../simulator/index.ts';
 import { recordContractViolation } from '../../simulator/sandbox/guard.ts';
 import type { Diagnostics } from './diagnostics.ts';
 import { RequestQueue } from './request-queue.ts';
+import type { SharedSetup } from './shared-setup.ts';
 import type { UserAdapter } from './user-adapter.ts';
 import type { UserReport, UserRequest } from './user-messages.ts';
 
 /** Logins come at this rate, so that the start of a run is no storm. */
 const logins = { count: 10, everyUs: 1_000 };
+
+/** A process that waits for the setup asks for news after these delays, which double. */
+const startPoll = { minUs: 1_000, maxUs: 100_000 };
 
 /** A process may handle these requests for all its users, with `user.on`. */
 const kindsOfProcess = ['read', 'command'];
@@ -20,6 +24,16 @@ const kindsOfProcess = ['read', 'command'];
 const needsDefineClient =
   'cannot run several users, because it reports through `user` and tutti cannot tell for whom; ' +
   'report only through defineClient, or replace `users` by `count`';
+
+const setupIsLate =
+  'defines `setup` after a client has logged in; call defineClient before user.on, in a client that waits for no other';
+
+interface UsersOptions {
+  /** By node id. The machine's own comes first. */
+  readonly users: ReadonlyMap<NodeId, UserAdapter>;
+  readonly diagnostics: Diagnostics;
+  readonly clientSetup: SharedSetup;
+}
 
 interface User {
   readonly adapter: UserAdapter;
@@ -35,17 +49,20 @@ export class Users {
   /** By the number of an unanswered read. */
   readonly #readers = new Map<number, User>();
   readonly #own: User;
+  readonly #program: string;
+  readonly #setup: SharedSetup;
+  #awaitsStart = false;
 
-  /** `adapters` are by node id, and begin with the machine's own. */
   constructor(
     host: MachineHost,
-    adapters: ReadonlyMap<NodeId, UserAdapter>,
-    diagnostics: Diagnostics,
+    { users, diagnostics, clientSetup }: UsersOptions,
     deliver: (request: UserRequest) => void,
   ) {
+    this.#program = diagnostics.name;
+    this.#setup = clientSetup;
     this.#host = host;
     this.#deliver = deliver;
-    for (const [id, adapter] of adapters) {
+    for (const [id, adapter] of users) {
       const { device, shared } = adapter.assignment ?? {};
       const deliverOwn = shared && device ? (request: UserRequest) => deliver({ ...request, device }) : deliver;
       const user = { adapter, requests: new RequestQueue(host, diagnostics, deliverOwn), observe: host.observerOf(id) };
@@ -63,7 +80,9 @@ export class Users {
   /** The variables for a process that starts now. */
   environment(): Readonly<Record<string, string>> {
     const { assignment } = this.#own.adapter;
-    return assignment === undefined ? {} : { TUTTI_CLIENT: JSON.stringify(assignment) };
+    if (assignment === undefined) return {};
+    const awaitsStart = this.#setup.concerns(this.#program) || undefined;
+    return { TUTTI_CLIENT: JSON.stringify({ ...assignment, awaitsStart }) };
   }
 
   request(id: NodeId, operation: Operation): void {
@@ -82,10 +101,30 @@ export class Users {
   }
 
   report(report: Exclude<UserReport, { type: 'held' }>): void {
-    if (report.type === 'listens' && report.kind === 'login') {
-      this.#logIn([...this.#byId.values()], 1);
-      return;
-    }
+    const kind = report.type === 'listens' ? report.kind : undefined;
+    if (kind === 'setup') this.#offerSetup();
+    else if (kind === 'start') this.#awaitStart(startPoll.minUs);
+    else if (kind === 'login') this.#logIn([...this.#byId.values()], 1);
+    else if (report.type === 'prepared') this.#setup.onEnd(this.#host.id, report);
+    else this.#reportOfUser(report);
+  }
+
+  #offerSetup(): void {
+    if (!this.#setup.offer(this.#program, this.#host.id)) recordContractViolation('misused', setupIsLate, undefined);
+  }
+
+  #awaitStart(delayUs: number): void {
+    this.#setup.onTold(this.#program);
+    const request = this.#setup.takeRequest(this.#host.id);
+    if (request !== undefined) this.#deliver(request);
+    this.#awaitsStart = request?.kind !== 'start';
+    if (this.#awaitsStart)
+      this.#host.setTimer('start', delayUs, () => this.#awaitStart(Math.min(2 * delayUs, startPoll.maxUs)));
+  }
+
+  #reportOfUser(report: Exclude<UserReport, { type: 'held' | 'prepared' }>): void {
+    // `user.on` beside `defineClient` may come first, so only a client that sends or receives shows that it has no setup.
+    if (isWorking(report) && !this.#awaitsStart) this.#setup.onTold(this.#program);
     const users = this.#authorsOf(report);
     if (users.length === 0) recordContractViolation('misused', needsDefineClient, undefined);
     for (const { adapter, requests, observe } of users) {
@@ -96,6 +135,9 @@ export class Users {
 
   processEnded(): void {
     if (this.#isShared) this.#host.clearTimer('logins');
+    if (this.#awaitsStart) this.#host.clearTimer('start');
+    this.#awaitsStart = false;
+    this.#setup.onEnd(this.#host.id, { error: 'its process has ended' });
     for (const { requests } of this.#byId.values()) requests.processEnded();
   }
 
@@ -117,4 +159,8 @@ export class Users {
       this.#logIn(users, first + logins.count);
     });
   }
+}
+
+function isWorking(report: UserReport): boolean {
+  return report.type === 'listens' ? !kindsOfProcess.includes(report.kind) : report.type === 'subscribed';
 }

@@ -14,6 +14,7 @@ import type { MachineCalls } from '../machine/guest.ts';
 import { type MachineOptions, ProgramMachine } from '../machine/machine.ts';
 import { codec, Hosts, type Packet } from '../machine/network/index.ts';
 import { PreemptionBudget } from '../machine/preemption-budget.ts';
+import { SharedSetup } from '../machine/shared-setup.ts';
 import { UserAdapter } from '../machine/user-adapter.ts';
 import { ProgramError } from '../program-error.ts';
 
@@ -111,6 +112,7 @@ function loneMachine({ program, node: name, id, processSpec, diskImage, createGu
     hosts,
     // Every machine needs one.
     users: new Map([[id, new UserAdapter(diagnostics, true)]]),
+    clientSetup: new SharedSetup([], [], []),
     preemptionBudget: new PreemptionBudget(false),
     restartUs: undefined,
     // The caller checks the exit code.

@@ -155,11 +155,14 @@ export class Nemesis {
     }
   }
 
-  /** Needed only if a rule waits for events, or events need names. Events before the workload trigger only `in: startup`. */
-  onEvent(entry: TraceEntry, isStartup = false): void {
+  /**
+   * Needed only if a rule waits for events, or events need names. Events of the first boot trigger only `in: startup`,
+   * and those from a client's setup to the workload nothing.
+   */
+  onEvent(entry: TraceEntry, stage: 'boot' | 'setup' | 'workload' = 'workload'): void {
     if (this.#isFrozen) return;
     this.#eventNames?.onEvent(entry);
-    if (isStartup && !this.#watchesStartup) return;
+    if (stage === 'setup' || (stage === 'boot' && !this.#watchesStartup)) return;
     // Save this event's name first: injecting a fault causes newer events.
     const name = this.#eventNames?.latest ?? '';
     const scheduledName = this.#translate?.(name, this.#eventNames?.latestSeries ?? '') ?? name;

@@ -65,6 +65,7 @@ const emptyLayout: Omit<Layout, 'contractViolations'> = {
   newDiskReader: () => undefined,
   readBack: noReadBack,
   diagnosis: noDiagnosis,
+  clientSetup: undefined,
   initialFiles: [],
   readers: [],
   clients: [],
@@ -102,11 +103,11 @@ export function buildNodeLayout(
 
 /**
  * The names that faults and regions use for machines. So `stop-reading: c500` hits one user, although a fault of a
- * machine hits all its users. Only a disconnect works within a process.
+ * machine hits all its users. Only a storm names too many users for that.
  */
 export function namedMachinesOf({ faults, network }: Scenario): ReadonlySet<string> {
   const ofFaults = faults.flatMap((rule) => {
-    const hitsUsers = rule.verb === 'storm' || (rule.verb === 'disconnect' && !rule.silent);
+    const hitsUsers = rule.verb === 'storm';
     return targetsOf(rule).flatMap(([target, [key]]) => (hitsUsers && key === rule.verb ? [] : target));
   });
   const targets = [...ofFaults, ...network.regions.flatMap(({ members }) => members)];

@@ -4,7 +4,7 @@
  */
 import { defined } from '../../base/assert.ts';
 import { formatDuration } from '../../scenario/index.ts';
-import type { Diagnosis, SimNode, Simulator } from '../../simulator/index.ts';
+import type { ClientSetup, Diagnosis, SimNode, Simulator } from '../../simulator/index.ts';
 import type { Symptom } from '../facts/stuck.ts';
 
 const pollIntervalUs = 10_000;
@@ -19,6 +19,12 @@ export function hasStartup(simulator: Simulator): boolean {
 /** The nodes that cannot start yet. */
 function waitingNodes({ participants, nodeControl }: Simulator): readonly SimNode[] {
   return participants.filter(({ id }) => nodeControl.unmetDependenciesOf(id).length > 0);
+}
+
+/** Such a node starts during the logins. */
+function waitsOnlyForClients({ nodeControl }: Simulator, { id }: SimNode): boolean {
+  const unmet = nodeControl.unmetDependenciesOf(id);
+  return unmet.length > 0 && unmet.every(({ node }) => node.spec.role === 'client');
 }
 
 /** The nodes whose own check has not passed. */
@@ -40,10 +46,27 @@ export function awaitShutdowns(simulator: Simulator, done: () => void): void {
   else simulator.schedule(simulator.nowUs + pollIntervalUs, () => awaitShutdowns(simulator, done));
 }
 
-export function awaitLogins(simulator: Simulator, done: () => void): void {
+/** Also calls `done` if a setup is due. It gets a `symptom` if a client waits in vain for another one. */
+export function awaitLogins(
+  simulator: Simulator,
+  setup: ClientSetup | undefined,
+  done: (symptom?: Symptom) => void,
+): void {
   const deadlineUs = simulator.nowUs + loginLimitUs;
+  const waitingCount = waitingNodes(simulator).length;
+  const beginAgain = () => awaitLogins(simulator, setup, done);
+  const holdsBackLogins = () => setup?.state.name === 'undecided' && setup.hasWaitingClient;
+  const end = () => {
+    const hasHeldBackLogins = holdsBackLogins();
+    setup?.decide();
+    if (hasHeldBackLogins) beginAgain();
+    else done(waitingCount > 0 ? findNotReady(simulator, loginLimitUs) : undefined);
+  };
   const poll = () => {
-    if (clientsLoggingIn(simulator).length === 0 || simulator.nowUs >= deadlineUs) done();
+    const haveLoggedIn = clientsLoggingIn(simulator).length === 0 && !holdsBackLogins();
+    if (setup?.state.name === 'due') done();
+    else if (waitingCount > 0 && waitingNodes(simulator).length < waitingCount) beginAgain();
+    else if (haveLoggedIn || simulator.nowUs >= deadlineUs) end();
     else simulator.schedule(simulator.nowUs + pollIntervalUs, poll);
   };
   poll();
@@ -67,7 +90,9 @@ export function awaitStartup(
   const poll = () => {
     const waitedUs = simulator.nowUs - startUs;
     const symptom = waitedUs < limitUs ? diagnosis.findCrashLoop(waitedUs) : findNotReady(simulator, limitUs);
-    const haveStarted = waiting.every(({ node, incarnation }) => node.incarnation > incarnation);
+    const haveStarted = waiting.every(
+      ({ node, incarnation }) => node.incarnation > incarnation || waitsOnlyForClients(simulator, node),
+    );
     if (haveStarted && uncheckedNodes(simulator).length === 0) done();
     else if (symptom !== undefined) done(symptom);
     else simulator.schedule(simulator.nowUs + pollIntervalUs, poll);
@@ -85,13 +110,18 @@ function findNotReady(simulator: Simulator, limitUs: number): Symptom | undefine
         .map((unmet) => ({ ...unmet, effect: `, so ${name} cannot start (see \`after\`)` })),
     ),
     ...uncheckedNodes(simulator).map((node) => ({ node, condition: 'ready', effect: '' })),
-  ].find(({ node }) => !waiting.includes(node));
+  ]
+    // A server may be the reason why a client cannot log in.
+    .toSorted((one, other) => Number(one.node.spec.role === 'client') - Number(other.node.spec.role === 'client'))
+    .find(({ node }) => !waiting.includes(node));
   if (awaited === undefined) return undefined;
   const { node, condition, effect } = awaited;
   const when = `after ${formatDuration(limitUs)}${effect}`;
+  const { whyUnready, readyCheck, lastFailure } = defined(node.spec.program, 'the program');
+  const awaitsLogin = node.spec.role === 'client' && readyCheck === undefined;
   const reason =
     condition === 'ready'
-      ? `${node.name} is not ready ${when}: ${defined(node.spec.program, 'the program').whyUnready}`
+      ? `${node.name} is not ready ${when}: ${awaitsLogin ? (lastFailure ?? 'it has not logged in') : whyUnready}`
       : `${node.name} has not ${condition} ${when}`;
   return { cause: 'not-ready', nodes: [node.id], reason };
 }

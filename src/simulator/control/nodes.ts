@@ -18,7 +18,8 @@ const readinessPollUs = 10_000;
 
 const meets: Readonly<Record<StartCondition, (node: SimNode) => boolean | undefined>> = {
   started: ({ incarnation }) => incarnation > 0,
-  ready: ({ spec }) => spec.program?.isReady,
+  ready: ({ spec: { role, program } }) =>
+    role === 'client' && !program?.readyCheck ? program?.hasLoggedIn : program?.isReady,
   completed: ({ spec }) => spec.program?.hasCompleted,
 };
 

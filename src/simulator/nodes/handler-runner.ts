@@ -136,6 +136,7 @@ export class HandlerRunner {
     node.hasStopped = false;
     node.isTerminating = false;
     node.isDisconnected = false;
+    node.offlineFor = undefined;
     for (const user of node.otherUsers) user.isDisconnected = false;
     node.holdsMessages = false;
     for (const queue of [node.inbox, node.work]) queue?.requeueAll(this.#queue);

@@ -95,5 +95,5 @@ export interface ProcessTask {
   run(): void;
 }
 
-/** A machine throws this if its program needs more of the real machine than tutti allows. The run ends at once. */
+/** Thrown if a program needs more time or more of the real machine than tutti allows. The run ends at once, undecided. */
 export class OutOfResources extends Error {}

@@ -39,6 +39,8 @@ export class SimNode {
   isTerminating = false;
   /** Whether its process was asked to disconnect, and not yet to connect. */
   isDisconnected = false;
+  /** The users for whose sake the machine is offline, with all others of its process. */
+  offlineFor: Set<NodeId> | undefined;
   /** Whether its program was asked to hold the messages that it receives. */
   holdsMessages = false;
   incarnation = 0;

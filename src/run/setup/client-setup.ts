@@ -1,0 +1,49 @@
+/**
+ * Runs the `setup` of a client program. It may not be repeatable, so no fault begins once it has begun, and it waits
+ * until the servers have recovered from an earlier one. Its failure is never a finding.
+ */
+import { formatDuration } from '../../scenario/index.ts';
+import { type ClientSetup, OutOfResources, type Simulator } from '../../simulator/index.ts';
+import { SetupError } from './layout.ts';
+
+const pollIntervalUs = 10_000;
+
+/** Computing takes no virtual time, but a service may limit the rate of registrations. */
+const limit = { baseUs: 60_000_000, perUserUs: 1_000_000 };
+
+/** After a fault, a server that is ready may still hold dead connections, which only a request reveals. */
+const afterFault = { waitUs: 10_000_000, retryUs: 2_000_000 };
+
+/** @throws SetupError from the simulator's loop if the setup fails in a run without a fault. */
+export function runClientSetup(simulator: Simulator, setup: ClientSetup, done: () => void): void {
+  const followsFault = () => Number.isFinite(simulator.counters.firstInjectedFaultEvent);
+  const limitUs = limit.baseUs + limit.perUserUs * setup.names.length;
+  const beginUs = simulator.nowUs + (followsFault() ? afterFault.waitUs : 0);
+  const attempt = () => {
+    setup.begin();
+    poll();
+  };
+  const poll = () => {
+    const { state } = setup;
+    if (state.name !== 'running' && state.name !== 'failed') return done();
+    const isOverdue = simulator.nowUs >= beginUs + limitUs;
+    if (state.name === 'running' && !isOverdue) return simulator.schedule(simulator.nowUs + pollIntervalUs, poll);
+    if (followsFault() && !isOverdue) return simulator.schedule(simulator.nowUs + afterFault.retryUs, retry);
+    const problem =
+      state.name === 'failed' ? `failed: ${state.error}` : `has not ended within ${formatDuration(limitUs)}`;
+    throw errorOf(state.program, problem, followsFault());
+  };
+  const retry = () => (simulator.nowUs < beginUs + limitUs ? attempt() : poll());
+  simulator.schedule(beginUs, attempt);
+}
+
+/** tutti cannot tell a broken service from a setup that stumbles over its own earlier attempt. */
+function errorOf(program: string, problem: string, followsFault: boolean): Error {
+  const text = `the setup of the program ${program} ${problem}`;
+  if (followsFault) {
+    const causes = 'The service has not recovered from the fault in its startup, or the setup cannot be repeated';
+    return new OutOfResources(`${text}. ${causes}`);
+  }
+  const remedy = 'If the service was still starting, give it a `ready` check, and name it in `after`';
+  return new SetupError(`${text}. ${remedy}`, ['programs', program]);
+}
