@@ -468,7 +468,7 @@ function mistakeIn<Connection, Cursor>(definition: ClientDefinition<Connection, 
   }
   const { connect, send, receive, reconnect, retry, timeoutMs } = definition;
   if (reconnect === false && (retry || timeoutMs !== undefined))
-    return `with \`reconnect: false\` and \`${retry ? 'retry' : 'timeoutMs'}\`; leave retries and time limits to the connection`;
+    return 'with `reconnect: false` and `retry` or `timeoutMs`; leave retries and time limits to the connection';
   if (send?.length === 1 || (receive?.length === 1 && connect === undefined))
     return 'with a `send` or `receive` of one parameter; the first is the connection, as in `send(_, { text })`';
   const short = changeKinds.find((kind) => definition[kind]?.length === 1);
@@ -801,9 +801,7 @@ class Client<Connection, Cursor> {
     return new Promise((resolve) => {
       const answer = this.#definition[kind]?.(connection, { ...target, signal: session.closing.signal } as never);
       if (!hasMethod(answer, 'then'))
-        misused(
-          `has ${kind === 'edit' ? 'an' : 'a'} \`${kind}\` that returns no promise; make it async, and await the confirmation`,
-        );
+        misused(`returns no promise from \`${kind}\`; make it async, and await the confirmation`);
       resolve(answer);
     });
   }

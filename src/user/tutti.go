@@ -4,6 +4,7 @@ package tutti
 
 import (
 	"context"
+	"crypto/rand"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -18,13 +19,14 @@ const (
 	devicePath     = "/dev/tutti"
 	defaultTimeout = 5 * time.Second
 	// The delay between connections doubles until one works: the service answers, or it lasts for the longest delay.
+	// Jitter makes each wait up to twice as long, so that a crowd does not return in lockstep.
 	minDelay = 200 * time.Millisecond
 	maxDelay = 3200 * time.Millisecond
 )
 
 var (
-	// ErrRefused is returned by Send, also wrapped, if the service has refused the message permanently. Nobody may ever
-	// see the message.
+	// ErrRefused is returned, also wrapped, if the service has refused a message or a change permanently. Nobody may
+	// ever see it.
 	ErrRefused = errors.New("refused")
 	// ErrAbandoned is returned by Deliver if the connection is abandoned. The message is not reported, so do not
 	// acknowledge it.
@@ -37,6 +39,8 @@ var (
 // Client describes a client with connections of type C. A producer needs no Receive, and a consumer no Send. Send and
 // Receive use the connection at the same time. Each context is canceled before Close.
 type Client[C any] struct {
+	// Setup creates accounts and rooms, and returns a value for json.Marshal. It runs once per run, before any login.
+	Setup func(ctx context.Context, population Population) (any, error)
 	// Connect logs in. It is called again after each failure.
 	Connect func(ctx context.Context, login Login) (C, error)
 	// Send confirms the message with nil, and refuses it with ErrRefused. Any other error leaves its outcome unknown.
@@ -44,17 +48,30 @@ type Client[C any] struct {
 	// Pipeline replaces Send. It only writes the message, and returns a function that waits for the outcome. The next
 	// message follows at once. These functions are called in order, one at a time, each with its own Timeout.
 	Pipeline func(ctx context.Context, connection C, message Message) (wait func() error, err error)
-	// Receive runs once per room and connection. Its end counts as the loss of the connection.
+	// Edit replaces the text of one of the user's own messages. A change is confirmed and refused like a message, but
+	// never retried or pipelined. Edit and Delete need a Receive that reports lists.
+	Edit func(ctx context.Context, connection C, message Message) error
+	// Delete deletes one of the user's own messages, which an earlier process may have sent.
+	Delete func(ctx context.Context, connection C, deletion Deletion) error
+	// Kick removes another member from the room.
+	Kick func(ctx context.Context, connection C, removal Removal) error
+	// Receive runs once per room and connection. Its end counts as the loss of the connection, except with NoReconnect.
 	Receive func(ctx context.Context, connection C, subscription Subscription) error
 	// Command performs an operator's command, between two sends. After an error it is not tried again.
 	Command func(ctx context.Context, connection C, command Command) error
 	// Close defaults to the connection's own method Close.
 	Close func(connection C) error
+	// NoReconnect is for a connection, such as an SDK, that reconnects, retries and times out by itself. Once Connect has
+	// succeeded, only a join or a leave calls it again, and only Close has a time limit.
+	NoReconnect bool
 	// Retry sends a message again until it is confirmed or refused.
 	Retry bool
-	// Timeout limits each Connect, Send, Command and Close. The default is 5 seconds.
+	// Timeout limits each Connect, Send, change, Command and Close. The default is 5 seconds.
 	Timeout time.Duration
 }
+
+// Population is the argument of Setup. Names has all users that may log in, including the new readers of the audit.
+type Population struct{ Names, Rooms []string }
 
 // Login is the argument of Connect. After a join or a leave, the client connects again.
 type Login struct {
@@ -62,12 +79,21 @@ type Login struct {
 	// Device is unique for each client. It differs from Name only for the further devices of a user.
 	Device string
 	Rooms  []string
-	// Lost reports that the connection has failed.
+	// Setup is the result of Setup, which another client program may have defined.
+	Setup json.RawMessage
+	// Lost reports that the connection has failed. With NoReconnect that only ends the subscriptions, until the next
+	// Subscribed.
 	Lost func(reason error)
 }
 
-// Message is the argument of Send. ID is the first word of Text. It is unique, and the same in each retry.
+// Message is the argument of Send and Edit. ID is the first word of Text. It is unique, and the same in each retry.
 type Message struct{ Room, ID, Text string }
+
+// Deletion is the argument of Delete.
+type Deletion struct{ Room, ID string }
+
+// Removal is the argument of Kick. Name is the member to remove.
+type Removal struct{ Room, Name string }
 
 // Command is the argument of Command.
 type Command struct {
@@ -93,6 +119,7 @@ type Subscription struct {
 type List struct {
 	Entries   []Entry // Oldest first.
 	FromStart bool    // No older page is left to load.
+	State     any     // For json.Marshal. A device must end with the same state as a new device of its user.
 }
 
 // Entry is a message in a List.
@@ -109,10 +136,9 @@ func Run[C any](client Client[C]) {
 	if err != nil {
 		return
 	}
-	if client.Timeout == 0 {
-		client.Timeout = defaultTimeout
-	}
-	p := &process[C]{client: client, output: output, runners: map[string]*runner[C]{}}
+	input, err := os.Open(devicePath)
+	must(err)
+	p := &process[C]{client: client, output: output, requests: json.NewDecoder(input), runners: map[string]*runner[C]{}}
 	var own assignment
 	if json.Unmarshal([]byte(os.Getenv("TUTTI_CLIENT")), &own) != nil {
 		p.misused("calls tutti.Run as a server; add `role: client`")
@@ -120,6 +146,8 @@ func Run[C any](client Client[C]) {
 		p.misused("calls tutti.Run with both `Send` and `Pipeline`; set only one")
 	} else if client.Send == nil && client.Pipeline == nil && client.Receive == nil {
 		p.misused("calls tutti.Run without `Send` and `Receive`; set at least one")
+	} else if client.NoReconnect && (client.Retry || client.Timeout != 0) {
+		p.misused("has `NoReconnect` and `Retry` or `Timeout`; leave retries and time limits to the connection")
 	} else {
 		p.run(own)
 	}
@@ -131,23 +159,62 @@ type assignment struct {
 	Rooms        []string
 	Durable      bool // Subscriptions outlive their connections.
 	Shared       bool // The process may run further users. Each request and report then names its device.
+	AwaitsStart  bool // Another process may have a setup.
 }
 
 // A process runs its own user, and each further one that tutti logs in.
 type process[C any] struct {
-	client  Client[C]
-	output  *os.File
-	reads   sync.Once
-	runners map[string]*runner[C] // By the device of their requests. Once requests are read, only their reader uses it.
+	client   Client[C]
+	output   *os.File
+	requests *json.Decoder
+	setup    json.RawMessage
+	reads    sync.Once
+	runners  map[string]*runner[C] // By the device of their requests. Once requests are read, only their reader uses it.
 }
 
 func (p *process[C]) run(own assignment) {
+	if p.client.Timeout == 0 {
+		p.client.Timeout = defaultTimeout
+	}
+	if p.client.Setup != nil || own.AwaitsStart {
+		p.awaitSetup()
+	}
 	r := p.add(own)
 	if own.Shared {
 		p.report(report{"type": "listens", "kind": "login"})
 		p.reads.Do(p.readRequests)
 	}
 	r.run()
+}
+
+// awaitSetup waits for the result. tutti chooses the process that runs the setup.
+func (p *process[C]) awaitSetup() {
+	if p.client.Setup != nil {
+		p.report(report{"type": "listens", "kind": "setup"})
+	}
+	p.report(report{"type": "listens", "kind": "start"})
+	next := p.nextRequest()
+	for ; next.Kind == "setup"; next = p.nextRequest() {
+		if result, err := p.client.Setup(context.Background(), Population{next.Names, next.Rooms}); err != nil {
+			p.report(report{"type": "prepared", "error": err.Error()})
+		} else {
+			p.report(report{"type": "prepared", "result": p.copyOfJSON(result, "has a `Setup` with a result")})
+		}
+	}
+	p.setup = next.Setup
+}
+
+func (p *process[C]) copyOfJSON(value any, subject string) json.RawMessage {
+	encoded, err := json.Marshal(value)
+	if err != nil {
+		p.misused(fmt.Sprintf("%s that is no JSON (%v)", subject, err))
+	}
+	return encoded
+}
+
+func (p *process[C]) nextRequest() (next request) {
+	must(p.requests.Decode(&next))
+	return next
 }
 
 func (p *process[C]) add(user assignment) *runner[C] {
@@ -162,13 +229,9 @@ func (p *process[C]) add(user assignment) *runner[C] {
 }
 
 func (p *process[C]) readRequests() {
-	input, err := os.Open(devicePath)
-	must(err)
 	go func() {
-		for lines := json.NewDecoder(input); ; {
-			var next request
-			must(lines.Decode(&next))
-			if next.Kind == "login" {
+		for {
+			if next := p.nextRequest(); next.Kind == "login" {
 				go p.add(next.assignment).run()
 			} else {
 				p.runners[next.Device].handle(next)
@@ -203,16 +266,30 @@ const (
 
 // A session is one connection.
 type session struct {
-	state           sessionState
-	cancel          func() // Cancels the context of its calls. A disconnect does that at once.
-	subscribedRooms map[string]bool
-	sends           []send     // The sends whose outcome is not reported yet, oldest first.
-	mayOverlap      bool       // The newest send is written, and is part of a pipeline.
-	retries         []outgoing // The messages of failed sends, oldest first. The next session begins with them.
+	state            sessionState
+	cancel           func() // Cancels the context of its calls. A disconnect does that at once.
+	isUrgent         bool   // The user has asked for a new connection, so the next session begins without a backoff.
+	subscribedRooms  map[string]bool
+	establishedRooms map[string]bool // The rooms in which it has subscribed or received.
+	removedRooms     map[string]bool // The rooms from which another user removes this one.
+	sends            []send          // The sends whose outcome is not reported yet, oldest first.
+	mayOverlap       bool            // The newest send is written, and is part of a pipeline.
+	retries          []outgoing      // The messages of failed sends, oldest first. The next session begins with them.
 }
 
+// establish notes that the session works in the room, and returns whether to report that. A session that was still
+// subscribing at a removal may have joined again by itself, so its messages would prove no leak.
+func (s *session) establish(room string) bool {
+	if !s.removedRooms[room] {
+		s.establishedRooms[room] = true
+	}
+	return s.establishedRooms[room]
+}
+
+// An outgoing is a message, or a change.
 type outgoing struct {
 	Message
+	change   *request
 	wasTried bool // An earlier attempt may have reached the service.
 }
 
@@ -231,10 +308,13 @@ type hold struct{ deliveries []delivery }
 
 // A request is one line from tutti.
 type request struct {
-	Kind, Room, Text string
-	IsOn             bool
-	Arguments        map[string]any
-	assignment       // Name is also that of a command.
+	Kind, Room, ID, Text string
+	Change               int
+	Names                []string
+	Setup                json.RawMessage
+	IsOn                 bool
+	Arguments            map[string]any
+	assignment           // Name is also that of a command, or of the member to remove.
 }
 
 type report map[string]any
@@ -261,17 +341,24 @@ func (r *runner[C]) run() {
 	for {
 		ctx, cancel := context.WithCancel(context.Background())
 		s := &session{cancel: cancel, subscribedRooms: map[string]bool{}}
+		s.establishedRooms = map[string]bool{}
+		s.removedRooms = map[string]bool{}
 		r.mutex.Lock()
 		for !r.isOnline {
 			r.changed.Wait()
 		}
 		r.session = s
-		lost := func(reason error) { r.fail(s, "the connection", reason) }
-		login := Login{Name: r.assignment.Name, Device: r.assignment.Device, Rooms: r.assignment.Rooms, Lost: lost}
+		login := Login{Name: r.assignment.Name, Device: r.assignment.Device, Rooms: r.assignment.Rooms}
+		login.Setup = r.process.setup
+		login.Lost = func(reason error) {
+			r.fail(s, "the connection", reason)
+			r.change(func() { r.unsubscribe(s, login.Rooms...) })
+		}
 		r.mutex.Unlock()
 		r.serve(ctx, s, login)
+		r.change(func() { r.end(s) })
 		r.abandon(s)
-		r.backOff()
+		r.backOff(s)
 	}
 }
 
@@ -293,17 +380,21 @@ func (r *runner[C]) abandon(s *session) {
 	}
 }
 
-// backOff waits for the part of the delay that abandon has left. A reset of the delay ends the wait.
-func (r *runner[C]) backOff() {
+// backOff waits for the part of the delay that abandon has left.
+func (r *runner[C]) backOff(s *session) {
+	var random [1]byte // Before Go 1.20, math/rand gives each process the same numbers.
+	_, err := rand.Read(random[:])
+	must(err)
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	isDue := false
-	timer := time.AfterFunc(r.delay-minDelay, func() { r.change(func() { isDue = true }) })
+	jitter := r.delay * time.Duration(random[0]) / 256
+	timer := time.AfterFunc(r.delay+jitter-minDelay, func() { r.change(func() { isDue = true }) })
 	defer timer.Stop()
-	for !isDue && r.delay > minDelay {
+	for !isDue && !s.isUrgent {
 		r.changed.Wait()
 	}
-	if r.delay < maxDelay {
+	if r.delay < maxDelay/2 {
 		r.delay *= 2
 	}
 }
@@ -340,7 +431,7 @@ func (r *runner[C]) serve(ctx context.Context, s *session, login Login) {
 	r.outbox = append(s.retries, r.outbox...)
 	r.mutex.Unlock()
 	s.cancel() // The Close of a pool waits until Receive has released its connection.
-	if err := r.inTime(context.Background(), r.closerOf(connection), nil); err != nil {
+	if err := r.withTimeout(context.Background(), r.closerOf(connection), nil); err != nil {
 		r.logFailure("close", err)
 	}
 }
@@ -387,9 +478,10 @@ func (r *runner[C]) canSend() bool {
 
 // listen shows tutti that the client has logged in.
 func (r *runner[C]) listen() {
-	kinds := []string{"join", "leave"}
+	kinds := []string{"join", "leave", "removed"}
 	// A client without a connection keeps trying while its machine is offline. A shared machine stays online.
-	if r.Connect != nil || r.tag != "" {
+	// tutti takes the whole machine offline for a client that does not listen.
+	if !r.NoReconnect && (r.Connect != nil || r.tag != "") {
 		kinds = append(kinds, "disconnect", "connect")
 	}
 	if r.canSend() {
@@ -397,6 +489,15 @@ func (r *runner[C]) listen() {
 	}
 	if r.Receive != nil {
 		kinds = append(kinds, "hold")
+	}
+	if r.Edit != nil {
+		kinds = append(kinds, "edit")
+	}
+	if r.Delete != nil {
+		kinds = append(kinds, "delete")
+	}
+	if r.Kick != nil {
+		kinds = append(kinds, "kick")
 	}
 	if r.Command != nil {
 		kinds = append(kinds, "command")
@@ -420,6 +521,11 @@ func (r *runner[C]) handle(next request) {
 	case "broadcast":
 		id, _, _ := strings.Cut(text, " ")
 		r.outbox = append(r.outbox, outgoing{Message: Message{Room: room, ID: id, Text: text}})
+	case "edit", "delete", "kick":
+		r.outbox = append(r.outbox, outgoing{change: &next})
+	case "removed":
+		r.assignment.Rooms = without(r.assignment.Rooms, room)
+		r.session.removedRooms[room] = true
 	case "command":
 		r.commands = append(r.commands, Command{next.Name, next.Arguments})
 	case "hold":
@@ -443,7 +549,7 @@ func (r *runner[C]) handle(next request) {
 	r.changed.Broadcast()
 }
 
-// next starts sends until a command is due, and returns that work. It returns nil when the session ends.
+// next starts sends until a command or a change is due, and returns that work. It returns nil when the session ends.
 func (r *runner[C]) next(ctx context.Context, s *session, connection C) func() {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
@@ -454,8 +560,15 @@ func (r *runner[C]) next(ctx context.Context, s *session, connection C) func() {
 			r.commands = r.commands[1:]
 			return func() { r.perform(ctx, s, connection, command) }
 		}
-		if len(r.commands) == 0 && len(r.outbox) > 0 && (isIdle || s.mayOverlap) {
-			r.startSend(ctx, s, connection)
+		if len(r.commands) == 0 && len(r.outbox) > 0 {
+			change := r.outbox[0].change
+			if change != nil && isIdle {
+				r.outbox = r.outbox[1:]
+				return func() { r.performChange(ctx, s, connection, *change) }
+			}
+			if change == nil && (isIdle || s.mayOverlap) {
+				r.startSend(ctx, s, connection)
+			}
 		}
 		r.changed.Wait()
 	}
@@ -466,6 +579,29 @@ func (r *runner[C]) perform(ctx context.Context, s *session, connection C, comma
 	if err := r.inTime(ctx, func() error { return r.Command(ctx, connection, command) }, nil); err != nil {
 		r.fail(s, "command "+command.Name, err)
 	}
+}
+
+func (r *runner[C]) performChange(ctx context.Context, s *session, connection C, change request) {
+	err := r.inTime(ctx, func() error {
+		switch change.Kind {
+		case "edit":
+			return r.Edit(ctx, connection, Message{change.Room, change.ID, change.Text})
+		case "delete":
+			return r.Delete(ctx, connection, Deletion{change.Room, change.ID})
+		}
+		return r.Kick(ctx, connection, Removal{change.Room, change.Name})
+	}, nil)
+	changed := report{"type": "changed", "change": change.Change, "outcome": "accepted"}
+	if err != nil {
+		changed["outcome"], changed["reason"] = "refused", err.Error()
+	}
+	if err == nil || errors.Is(err, ErrRefused) {
+		r.change(func() { r.delay = minDelay })
+	} else {
+		changed["outcome"] = "unknown"
+		r.fail(s, change.Kind, err)
+	}
+	r.report(changed)
 }
 
 // startSend sends the outbox's first message. It needs the mutex.
@@ -520,7 +656,7 @@ func (r *runner[C]) reportOutcome(s *session, message outgoing, err error) {
 	if isAnswered {
 		r.delay = minDelay
 	} else if r.Retry {
-		s.retries = append(s.retries, outgoing{message.Message, true})
+		s.retries = append(s.retries, outgoing{Message: message.Message, wasTried: true})
 	}
 	switch {
 	case err == nil:
@@ -537,7 +673,7 @@ func (r *runner[C]) receive(ctx context.Context, s *session, connection C, room 
 	subscribed := func() {
 		r.mutex.Lock()
 		defer r.mutex.Unlock()
-		if s.state == open && !s.subscribedRooms[room] {
+		if s.state == open && !s.subscribedRooms[room] && s.establish(room) {
 			s.subscribedRooms[room] = true
 			r.report(report{"type": "subscribed", "room": room})
 		}
@@ -545,7 +681,7 @@ func (r *runner[C]) receive(ctx context.Context, s *session, connection C, room 
 	submit := func(message delivery) error {
 		r.mutex.Lock()
 		defer r.mutex.Unlock()
-		if s.state == abandoned {
+		if s.state == abandoned || !s.establish(room) {
 			return ErrAbandoned
 		}
 		held := r.hold
@@ -563,19 +699,25 @@ func (r *runner[C]) receive(ctx context.Context, s *session, connection C, room 
 	deliver := func(text, cursor string) error {
 		return submit(delivery{room, cursor, report{"type": "delivered", "room": room, "text": text}})
 	}
-	show := func(list List, cursor string) error { return submit(delivery{room, cursor, list.report(room)}) }
+	show := func(list List, cursor string) error { return submit(delivery{room, cursor, r.reportOf(list, room)}) }
 	r.mutex.Lock()
-	after, state := r.cursors[room], s.state
+	after, isWanted := r.cursors[room], s.state == open && !s.removedRooms[room]
 	r.mutex.Unlock()
-	if state != open {
+	if !isWanted {
 		return
 	}
 	subscription := Subscription{Room: room, After: after, Subscribed: subscribed, Deliver: deliver, Show: show}
 	err := r.Receive(ctx, connection, subscription)
-	if err == nil {
+	if err == nil && !r.NoReconnect {
 		err = errors.New("it has returned before the connection was closed")
 	}
-	r.fail(s, "receive", err)
+	r.mutex.Lock()
+	isRemoved := s.removedRooms[room]
+	r.mutex.Unlock()
+	if err != nil && !isRemoved {
+		r.fail(s, "receive", err)
+		r.change(func() { r.unsubscribe(s, room) })
+	}
 }
 
 // release needs the mutex.
@@ -598,7 +740,7 @@ func (r *runner[C]) reportDelivery(message delivery) {
 	r.report(message.report)
 }
 
-func (list List) report(room string) report {
+func (r *runner[C]) reportOf(list List, room string) report {
 	texts := []string{}
 	pending := []int{}
 	for index, entry := range list.Entries {
@@ -607,7 +749,11 @@ func (list List) report(room string) report {
 			pending = append(pending, index)
 		}
 	}
-	return report{"type": "shows", "room": room, "texts": texts, "pending": pending, "fromStart": list.FromStart}
+	shows := report{"type": "shows", "room": room, "texts": texts, "pending": pending, "fromStart": list.FromStart}
+	if list.State != nil {
+		shows["state"] = r.process.copyOfJSON(list.State, "shows a `State`")
+	}
+	return shows
 }
 
 func (r *runner[C]) fail(s *session, step string, reason error) {
@@ -617,12 +763,15 @@ func (r *runner[C]) fail(s *session, step string, reason error) {
 		r.logFailure(step, reason)
 		r.report(report{"type": "failed", "step": step, "reason": fmt.Sprint(reason)})
 	}
-	r.end(s)
+	if !r.NoReconnect {
+		r.end(s)
+	}
 }
 
 // endOnRequest needs the mutex.
 func (r *runner[C]) endOnRequest() {
 	r.delay = minDelay
+	r.session.isUrgent = true
 	r.end(r.session)
 }
 
@@ -632,12 +781,20 @@ func (r *runner[C]) end(s *session) {
 		return
 	}
 	s.state = ending
-	if !r.assignment.Durable {
-		for room := range s.subscribedRooms {
+	for room := range s.subscribedRooms {
+		r.unsubscribe(s, room)
+	}
+	r.changed.Broadcast()
+}
+
+// unsubscribe needs the mutex.
+func (r *runner[C]) unsubscribe(s *session, rooms ...string) {
+	for _, room := range rooms {
+		if s.subscribedRooms[room] && !r.assignment.Durable {
+			delete(s.subscribedRooms, room)
 			r.report(report{"type": "unsubscribed", "room": room})
 		}
 	}
-	r.changed.Broadcast()
 }
 
 // change runs update with the mutex, and wakes all that wait for a change.
@@ -648,9 +805,17 @@ func (r *runner[C]) change(update func()) {
 	r.changed.Broadcast()
 }
 
-// inTime gives up on the work after the time limit, or when ctx is canceled. If the work succeeds later, undo is
-// called, unless it is nil.
+// inTime is withTimeout, unless the connection has its own time limits.
 func (r *runner[C]) inTime(ctx context.Context, work func() error, undo func()) error {
+	if r.NoReconnect {
+		return work()
+	}
+	return r.withTimeout(ctx, work, undo)
+}
+
+// withTimeout gives up on the work after the time limit, or when ctx is canceled. If the work succeeds later, undo is
+// called, unless it is nil.
+func (r *runner[C]) withTimeout(ctx context.Context, work func() error, undo func()) error {
 	done := make(chan error, 1)
 	go func() { done <- work() }()
 	timer := time.NewTimer(r.Timeout)

@@ -19,27 +19,41 @@ import time
 __all__ = ["Abandoned", "Pending", "Refused", "Shown", "run_client"]
 
 _DEVICE = "/dev/tutti"
-# The delay between connections doubles until one works: the service answers, or it lasts for the longest delay.
+# The delay between connections doubles until one works: the service answers, or it lasts for the longest delay. Jitter
+# makes each wait up to twice as long, so that a crowd does not return in lockstep.
 _MIN_DELAY = 0.2
 _MAX_DELAY = 3.2
-_SIGNATURES = "connect(login), send(connection, message), receive(connection, subscription) and command(connection, command)"
+_DEFAULT_TIMEOUT = 5.0
+_SIGNATURES = (
+    "connect(login), send(connection, message), edit(connection, message), delete(connection, deletion), "
+    "kick(connection, removal), receive(connection, subscription) and command(connection, command)"
+)
 _ASYNC_FLAGS = 0x80 | 0x200  # CO_COROUTINE and CO_ASYNC_GENERATOR. Importing `inspect` would slow down each start.
 
-Login = collections.namedtuple("Login", "name rooms lost device")
+Population = collections.namedtuple("Population", "names rooms")
+Population.__doc__ = "`names` has all users that may log in during the run, including the new readers of the audit."
+
+Login = collections.namedtuple("Login", "name rooms lost device setup")
 Login.__doc__ = """`lost(reason)` reports that the connection has failed. After a join or a leave, the client connects again.
 
-`device` is unique for each client. It differs from `name` only for the further `devices` of a user.
+`device` is unique for each client. It differs from `name` only for the further `devices` of a user. `setup` is the
+result of `setup`, which another client program may have defined.
 """
 
 Message = collections.namedtuple("Message", "room id text")
 Message.__doc__ = "`id` is the first word of `text`. It is unique, and the same in each retry."
 
+Deletion = collections.namedtuple("Deletion", "room id")
+
+Removal = collections.namedtuple("Removal", "room name")
+
 Command = collections.namedtuple("Command", "name arguments")
 
-Shown = collections.namedtuple("Shown", "entries from_start", defaults=[False])
+Shown = collections.namedtuple("Shown", "entries from_start state", defaults=[False, None])
 Shown.__doc__ = """The whole list that the user sees now, oldest first. Yield or deliver it after each change, instead of texts.
 
-Each entry is a text or a `Pending`. With `from_start`, no older page is left to load.
+Each entry is a text or a `Pending`. With `from_start`, no older page is left to load. `state` is any JSON, such as
+reactions. A device must end with the same state as a new device of its user.
 """
 
 Pending = collections.namedtuple("Pending", "text")
@@ -53,9 +67,15 @@ Subscription.__doc__ = """`after` is the cursor of the latest delivery. If it is
 `threading.Event` `closed` asks `receive` to end.
 """
 
+_Definition = collections.namedtuple(
+    "_Definition", "setup connect send edit delete kick receive command close reconnect retry pipeline timeout"
+)
+_Change = collections.namedtuple("_Change", "kind number target")
+_TARGETS = dict(edit=Message, delete=Deletion, kick=Removal)
+
 
 class Refused(Exception):
-    """Raised by `send` if the service has refused the message permanently. Nobody may ever see the message."""
+    """Raised if the service has refused a message or a change permanently. Nobody may ever see it."""
 
 
 class Abandoned(Exception):
@@ -63,14 +83,37 @@ class Abandoned(Exception):
 
 
 def run_client(
-    *, connect=None, send=None, receive=None, command=None, close=None, retry=False, pipeline=False, timeout=5.0
+    *,
+    setup=None,
+    connect=None,
+    send=None,
+    edit=None,
+    delete=None,
+    kick=None,
+    receive=None,
+    command=None,
+    close=None,
+    reconnect=True,
+    retry=False,
+    pipeline=False,
+    timeout=None,
 ):
     """Sends messages in order, and reports outcomes and deliveries. Never returns, except outside tutti.
 
     `receive` runs once per room and connection. If it ends, or after an error or a timeout, the client closes the
     connection and connects again with a backoff. `close` defaults to `connection.close()`. With `retry`, a message is
     sent again until it is confirmed or refused. `command(connection, command)` performs an operator's command, between
-    two sends. `timeout` limits each `connect`, `send`, `command` and `close`, in seconds.
+    two sends. `timeout` limits each `connect`, `send`, change, `command` and `close`, by default to 5 seconds.
+
+    `setup(population)` creates accounts and rooms, and returns JSON. It runs once per run, before any login.
+
+    `edit(connection, message)` and `delete(connection, deletion)` change one of the user's own messages, and need a
+    `receive` that reports lists. `kick(connection, removal)` removes another member. A change is confirmed and refused
+    like a message, but never retried or pipelined.
+
+    Pass `reconnect=False` if the connection, such as an SDK, reconnects, retries and times out by itself. Once
+    `connect` has succeeded, only a join or a leave calls it again, and only `close` has a time limit. `lost` then only
+    ends the subscriptions, until the next `subscribed`.
 
     With `pipeline`, `send` only writes the message, and returns a function that waits for the confirmation. The next
     `send` begins at once. These functions are called in order, one at a time, each with its own `timeout`.
@@ -79,14 +122,20 @@ def run_client(
     """
     if not os.path.exists(_DEVICE):
         return
-    process = _Process((connect, send, receive, command, close, retry, pipeline, timeout))
-    for name, function in dict(connect=connect, send=send, receive=receive, command=command, close=close).items():
+    definition = _Definition(
+        setup, connect, send, edit, delete, kick, receive, command, close, reconnect, retry, pipeline, timeout
+    )
+    process = _Process(definition)
+    for name, function in definition._asdict().items():
         if getattr(getattr(function, "__code__", None), "co_flags", 0) & _ASYNC_FLAGS:
             return process.misused(f"has an async `{name}`; write a plain function that blocks")
     if "TUTTI_CLIENT" not in os.environ:
         return process.misused("calls run_client as a server; add `role: client`")
     if send is None and receive is None:
         return process.misused("calls run_client without `send` and `receive`; pass at least one")
+    if not reconnect and (retry or timeout is not None):
+        key = "retry" if retry else "timeout"
+        return process.misused(f"has `reconnect=False` and `{key}`; leave retries and time limits to the connection")
     process.run(json.loads(os.environ["TUTTI_CLIENT"]))
 
 
@@ -100,6 +149,12 @@ def _place_of(error):
     while entry and entry.tb_frame.f_globals is globals():
         entry = entry.tb_next
     return entry and f"{os.path.basename(entry.tb_frame.f_code.co_filename)}:{entry.tb_lineno}"
+
+
+def _describe(reason):
+    """An error with its place and its cause."""
+    place, cause = _place_of(reason), getattr(reason, "__cause__", None)
+    return repr(reason) + (f" at {place}" if place else "") + (f": {cause!r}" if cause else "")
 
 
 class _GivenUp(TimeoutError):
@@ -145,13 +200,23 @@ class _Session:
 
     def __init__(self):
         self.state = "open"
+        self.is_urgent = False  # The user has asked for a new connection, so the next session has no backoff.
         self.subscribed_rooms = []
+        self.established_rooms = set()  # The rooms in which it has subscribed or received.
+        self.removed_rooms = set()  # The rooms from which another user removes this one.
         self.closed = threading.Event()
         self.sends = collections.deque()  # The (message, call) whose outcome is not reported yet, oldest first.
         self.may_overlap = False  # The newest send is written, and is part of a pipeline.
         self.retries = []  # The messages of failed sends, oldest first. The next session begins with them.
         self.is_broken = False
         self.calls_changed = threading.Condition()  # A call has ended, or the session has broken.
+
+    def establish(self, room):
+        """Notes that the session works in the room, and returns whether to report that. A session that was still
+        subscribing at a removal may have joined again by itself, so its messages would prove no leak."""
+        if room not in self.removed_rooms:
+            self.established_rooms.add(room)
+        return room in self.established_rooms
 
     def set_broken(self):
         """No answer comes over a broken connection."""
@@ -168,10 +233,14 @@ class _Process:
     def __init__(self, definition):
         self._definition = definition
         self._output = os.open(_DEVICE, os.O_WRONLY)
+        self._requests = map(json.loads, open(_DEVICE, "rb"))
+        self.setup = None
         self._clients = {}
         self._is_reading = False
 
     def run(self, own):
+        if self._definition.setup is not None or own.get("awaitsStart"):
+            self._await_setup()
         client = self._add(own)
         if own["shared"]:
             self.report(dict(type="listens", kind="login"))
@@ -190,14 +259,33 @@ class _Process:
             self._is_reading = True
             _start(self._dispatch)
 
+    def copy_of_json(self, value, subject):
+        try:
+            return json.loads(json.dumps(value, allow_nan=False))
+        except (TypeError, ValueError) as error:
+            self.misused(f"{subject} that is no JSON ({error}); use dicts, lists, strings and numbers")
+
+    def _await_setup(self):
+        """tutti chooses the process that runs the setup, and gives the result to all."""
+        kinds = ["start"] if self._definition.setup is None else ["setup", "start"]
+        self.report(*(dict(type="listens", kind=kind) for kind in kinds))
+        for request in self._requests:
+            if request["kind"] == "start":
+                self.setup = request.get("setup")
+                return
+            try:
+                result = self._definition.setup(Population(request["names"], request["rooms"]))
+                self.report(dict(type="prepared", result=self.copy_of_json(result, "has a `setup` with a result")))
+            except Exception as error:
+                self.report(dict(type="prepared", error=_describe(error)))
+
     def _add(self, assignment):
-        client = _Client(self, assignment, *self._definition)
+        client = _Client(self, assignment, self._definition)
         self._clients[client.tag.get("device")] = client
         return client
 
     def _dispatch(self):
-        for line in open(_DEVICE, "rb"):
-            request = json.loads(line)
+        for request in self._requests:
             if request["kind"] == "login":
                 _start(self._add(request).run)
             else:
@@ -205,11 +293,11 @@ class _Process:
 
 
 class _Client:
-    def __init__(self, process, assignment, connect, send, receive, command, close, retry, pipeline, timeout):
-        self._process, self._assignment = process, assignment
+    def __init__(self, process, assignment, definition):
+        self._process, self._assignment, self._definition = process, assignment, definition
         self.tag = dict(device=assignment["device"]) if assignment["shared"] else {}
-        self._connect, self._send, self._receive, self._close = connect, send, receive, close
-        self._command, self._retry, self._pipeline, self._timeout = command, retry, pipeline, timeout
+        self._close_timeout = definition.timeout or _DEFAULT_TIMEOUT
+        self._timeout = self._close_timeout if definition.reconnect else None
         self._is_listening = False
         self._changed = threading.Condition()  # Guards the fields below, and the sessions.
         self._rooms = assignment["rooms"]
@@ -228,10 +316,10 @@ class _Client:
             with self._changed:
                 self._changed.wait_for(lambda: self._is_online)
                 session = self._session = _Session()
-                login = Login(name, list(self._rooms), self._failure_handler(session), device)
+                login = Login(name, list(self._rooms), self._failure_handler(session), device, self._process.setup)
             self._serve(session, login)
             self._abandon(session)
-            self._back_off()
+            self._back_off(session)
 
     def _abandon(self, session):
         """Waits for the held messages, and for those that the client's code has buffered behind them."""
@@ -243,11 +331,12 @@ class _Client:
                 if not self._held:
                     session.state = "abandoned"
 
-    def _back_off(self):
-        """Waits for the part of the delay that `_abandon` has left. A reset of the delay ends the wait."""
+    def _back_off(self, session):
+        """Waits for the part of the delay that `_abandon` has left."""
+        jitter = int.from_bytes(os.urandom(2), "big") / 0x10000  # Importing `random` would slow down each start.
         with self._changed:
-            self._changed.wait_for(lambda: self._delay == _MIN_DELAY, self._delay - _MIN_DELAY)
-            self._delay = min(2 * self._delay, _MAX_DELAY)
+            self._changed.wait_for(lambda: session.is_urgent, self._delay * (1 + jitter) - _MIN_DELAY)
+            self._delay = min(2 * self._delay, _MAX_DELAY / 2)
 
     def _report(self, **fields):
         self._process.report({**fields, **self.tag})
@@ -258,24 +347,27 @@ class _Client:
         print(f"{prefix}{text}\n", end="", flush=True)
 
     def _failure_handler(self, session):
-        return lambda reason="it is closed": self._fail(session, "the connection", reason)
+        return lambda reason="it is closed": self._fail(session, "the connection", reason, session.subscribed_rooms)
 
     def _serve(self, session, login):
         """Connects, sends until the session ends, and closes. The sends in progress may finish, unless it is broken."""
-        connecting = _Call(session, self._connect or (lambda _login: None), login)
+        connecting = _Call(session, self._definition.connect or (lambda _login: None), login)
         try:
             connection = connecting.result(self._timeout)
         except Exception as error:
             self._fail(session, "connect", error)
+            with self._changed:
+                self._end(session)
             session.closed.set()
             _start(self._close_late, connecting)
             return
-        if connection is not None and self._close is None and not hasattr(connection, "close"):
+        if connection is not None and self._definition.close is None and not hasattr(connection, "close"):
             self._process.misused("has a connection without a method `close`; pass `close` to run_client")
-        if self._receive is not None and session.state == "open":
+        if self._definition.receive is not None and session.state == "open":
             for room in login.rooms:
-                _start(self._follow, session, connection, room, self._cursors.get(room))
-        if self._send is not None:
+                if room not in session.removed_rooms:
+                    _start(self._follow, session, connection, room, self._cursors.get(room))
+        if self._definition.send is not None:
             _start(self._await_answers, session)
         self._listen()
         connected = time.monotonic()
@@ -288,7 +380,7 @@ class _Client:
             self._outbox.extendleft(reversed(session.retries))
         session.closed.set()  # `close` may wait for `receive`.
         try:
-            _Call(session, self._close_connection, connection).result(self._timeout, outlives_session=True)
+            _Call(session, self._close_connection, connection).result(self._close_timeout, outlives_session=True)
         except Exception as error:
             self._print(f"close failed: {error!r}")
 
@@ -297,12 +389,15 @@ class _Client:
         if self._is_listening:
             return
         self._is_listening = True
-        kinds = ["join", "leave"] + (["broadcast"] if self._send else []) + (["command"] if self._command else [])
-        kinds += ["hold"] if self._receive else []
+        kinds = ["join", "leave", "removed"] + (["broadcast"] if self._definition.send else [])
+        kinds += [kind for kind in (*_TARGETS, "command") if getattr(self._definition, kind)]
+        kinds += ["hold"] if self._definition.receive else []
         # A client without a connection keeps trying while its machine is offline. A shared machine stays online.
-        kinds += ["disconnect", "connect"] if self._connect or self.tag else []
+        # tutti takes the whole machine offline for a client that does not listen.
+        if self._definition.reconnect and (self._definition.connect or self.tag):
+            kinds += ["disconnect", "connect"]
         reports = [dict(type="listens", kind=kind) for kind in kinds]
-        reports += [dict(type="receives")] if self._receive else []
+        reports += [dict(type="receives")] if self._definition.receive else []
         self._process.report(*({**report, **self.tag} for report in reports))
         self._process.read_requests()
 
@@ -311,9 +406,16 @@ class _Client:
             self._handle(**request)
             self._changed.notify_all()
 
-    def _handle(self, kind, room=None, text=None, name=None, arguments=None, isOn=None):
+    def _handle(self, kind, room=None, text=None, name=None, arguments=None, isOn=None, change=None, id=None):
         if kind == "broadcast":
             self._outbox.append(Message(room, text.split(" ", 1)[0], text))
+        elif kind in _TARGETS:
+            fields = dict(room=room, id=id, text=text, name=name)
+            target = _TARGETS[kind]._make(fields[field] for field in _TARGETS[kind]._fields)
+            self._outbox.append(_Change(kind, change, target))
+        elif kind == "removed":
+            self._rooms = [other for other in self._rooms if other != room]
+            self._session.removed_rooms.add(room)
         elif kind == "command":
             self._commands.append(Command(name, arguments))
         elif kind == "hold":
@@ -331,29 +433,44 @@ class _Client:
             self._end_on_request()
 
     def _start_next(self, session, connection):
-        """Waits for work, and performs a command or starts a send. Returns False when the session ends."""
+        """Waits for work, and performs a command or a change, or starts a send. Returns False when the session ends."""
 
         def has_work():
             if session.sends:
-                return session.may_overlap and self._outbox and not self._commands
+                is_message_next = self._outbox and isinstance(self._outbox[0], Message) and not self._commands
+                return session.may_overlap and is_message_next
             return self._commands or self._outbox
 
         with self._changed:
             self._changed.wait_for(lambda: session.state != "open" or has_work())
             if session.state != "open":
                 return False
-            if not self._commands:
-                message = self._outbox.popleft()
+            work = (self._commands or self._outbox).popleft()
+            if isinstance(work, Message):
                 session.may_overlap = False
-                session.sends.append((message, _Call(session, self._write, session, connection, message)))
+                session.sends.append((work, _Call(session, self._write, session, connection, work)))
                 self._changed.notify_all()
                 return True
-        self._perform(session, connection, self._commands.popleft())
+        (self._perform if isinstance(work, Command) else self._change)(session, connection, work)
         return True
 
+    def _change(self, session, connection, change):
+        outcome, reason = "accepted", None
+        try:
+            _Call(session, getattr(self._definition, change.kind), connection, change.target).result(self._timeout)
+        except Refused as error:
+            outcome, reason = "refused", str(error)
+        except Exception as error:
+            outcome, reason = "unknown", _describe(error)
+            self._fail(session, change.kind, error)
+        with self._changed:
+            if outcome != "unknown":
+                self._delay = _MIN_DELAY
+            self._report(type="changed", change=change.number, outcome=outcome, reason=reason)
+
     def _write(self, session, connection, message):
-        wait = self._send(connection, message)
-        if self._pipeline:
+        wait = self._definition.send(connection, message)
+        if self._definition.pipeline:
             if not callable(wait):
                 self._process.misused("has `pipeline`, but its `send` returns no function; return one that awaits the answer")
             with self._changed:
@@ -381,7 +498,7 @@ class _Client:
         """None if the send is confirmed."""
         try:
             wait = call.result(self._timeout)
-            if self._pipeline:
+            if self._definition.pipeline:
                 _Call(session, wait).result(self._timeout)
         except Exception as error:
             return error
@@ -398,28 +515,28 @@ class _Client:
         else:
             self._fail(session, "send", error)
             self._tried.add(message.id)
-            if self._retry:
+            if self._definition.retry:
                 session.retries.append(message)
             # A retry may arrive after a later send. `unknown` exempts it from sender order, and `accepted` may follow.
-            if not self._retry or len(session.sends) > 1:
+            if not self._definition.retry or len(session.sends) > 1:
                 self._report(type="unknown", text=message.text)
 
     def _perform(self, session, connection, command):
         try:
-            _Call(session, self._command, connection, command).result(self._timeout)
+            _Call(session, self._definition.command, connection, command).result(self._timeout)
         except Exception as error:
             self._fail(session, f"command {command.name}", error)
 
     def _follow(self, session, connection, room, after):
         def subscribed():
             with self._changed:
-                if session.state == "open" and room not in session.subscribed_rooms:
+                if session.state == "open" and room not in session.subscribed_rooms and session.establish(room):
                     session.subscribed_rooms.append(room)
                     self._report(type="subscribed", room=room)
 
         def deliver(text, cursor=None, position=None):
             with self._changed:
-                if session.state == "abandoned":
+                if session.state == "abandoned" or not session.establish(room):
                     raise Abandoned()
                 report = self._report_of(text, position)
                 held = self._held
@@ -429,14 +546,19 @@ class _Client:
                 self._report(type="held")
                 self._changed.wait_for(lambda: self._held is not held)
 
+        def fail(reason):
+            if room not in session.removed_rooms:
+                self._fail(session, "receive", reason, [room])
+
         try:
             subscription = Subscription(room, after, subscribed, deliver, session.closed)
-            for message in self._receive(connection, subscription) or ():
+            for message in self._definition.receive(connection, subscription) or ():
                 has_cursor = isinstance(message, (tuple, list)) and not isinstance(message, Shown)
                 deliver(*(message if has_cursor else [message]))
-            self._fail(session, "receive", "it has returned before the connection was closed")
+            if self._definition.reconnect:
+                fail("it has returned before the connection was closed")
         except Exception as error:
-            self._fail(session, "receive", error)
+            fail(error)
 
     def _report_of(self, content, position):
         """Copies a list, because the application changes it."""
@@ -448,7 +570,10 @@ class _Client:
         if not isinstance(content, Shown):
             return dict(type="delivered", text=content, position=position)
         pending = [index for index, entry in enumerate(entries) if isinstance(entry, Pending)]
-        return dict(type="shows", texts=texts, pending=pending, fromStart=bool(content.from_start))
+        report = dict(type="shows", texts=texts, pending=pending, fromStart=bool(content.from_start))
+        if content.state is not None:
+            report["state"] = self._process.copy_of_json(content.state, "shows a `state`")
+        return report
 
     def _report_delivery(self, room, cursor, report):
         if cursor is not None:
@@ -461,8 +586,8 @@ class _Client:
             self._close_connection(connecting.result(None, outlives_session=True))
 
     def _close_connection(self, connection):
-        if self._close is not None:
-            self._close(connection)
+        if self._definition.close is not None:
+            self._definition.close(connection)
         elif connection is not None:
             # close(2) neither wakes a thread that reads the socket, nor sends a FIN while that thread waits.
             if isinstance(connection, socket.socket):
@@ -470,28 +595,35 @@ class _Client:
                     connection.shutdown(socket.SHUT_RDWR)
             connection.close()
 
-    def _fail(self, session, step, reason):
-        place = _place_of(reason)
-        description = f"{reason!r} at {place}" if place else repr(reason)
+    def _fail(self, session, step, reason, lost_rooms=()):
+        description = _describe(reason)
         if isinstance(reason, (NameError, ImportError)):
             self._process.misused(f"has a bug in `{step}`: {description}")
-        elif isinstance(reason, TypeError) and not place:
+        elif isinstance(reason, TypeError) and not _place_of(reason):
             self._process.misused(f"has a wrong `{step}`: {reason}; write {_SIGNATURES}")
         with self._changed:
             if session.state == "open":
                 self._print(f"{step} failed: {description}")
                 self._report(type="failed", step=step, reason=description)
-            self._end(session)
+            self._unsubscribe(session, lost_rooms)
+            if self._definition.reconnect:
+                self._end(session)
 
     def _end_on_request(self):
         self._delay = _MIN_DELAY
+        self._session.is_urgent = True
         self._end(self._session)
 
     def _end(self, session):
         if session.state != "open":
             return
         session.state = "ending"
-        if not self._assignment["durable"]:
-            for room in session.subscribed_rooms:
-                self._report(type="unsubscribed", room=room)
+        self._unsubscribe(session, session.subscribed_rooms)
         self._changed.notify_all()
+
+    def _unsubscribe(self, session, rooms):
+        if self._assignment["durable"]:
+            return
+        for room in [each for each in rooms if each in session.subscribed_rooms]:
+            session.subscribed_rooms.remove(room)
+            self._report(type="unsubscribed", room=room)
