@@ -22,6 +22,9 @@ export function candidatesOf(all: Services): Services {
     (service) => backEndsOf(service, all).length > 0,
     ({ routes }) => routes.some(({ isDefault }) => isDefault),
     (service) => backEndsOf(service, all).length,
+    exposureOf,
+    // An add-on uses the service that it extends.
+    (service) => isUsed(service, open),
     ({ definition }) => definition.build !== undefined,
   ];
   return (possible.length > 0 ? possible : all).toSorted(
@@ -29,14 +32,22 @@ export function candidatesOf(all: Services): Services {
   );
 }
 
-/** Users can reach it, directly or through a proxy, and it is no database or broker. */
-export function isOpen({ published, routes }: ComposeService): boolean {
-  if (routes.some(({ port }) => !isStorePort(port))) return true;
-  return published.length > 0 && !published.some(isStorePort);
+const Exposure = { closed: 0, loopback: 1, public: 2 };
+
+/** Who can reach it, directly or through a proxy. A database or broker counts as closed. */
+function exposureOf({ published, routes, definition: { ports = [] } }: ComposeService): number {
+  if (routes.some(({ port }) => !isStorePort(port))) return Exposure.public;
+  if (published.length === 0 || published.some(isStorePort)) return Exposure.closed;
+  const isPublic = ports.some(({ protocol, host_ip = '' }) => protocol !== 'udp' && !/^(127\.|::1$)/.test(host_ip));
+  return isPublic ? Exposure.public : Exposure.loopback;
+}
+
+export function isOpen(service: ComposeService): boolean {
+  return exposureOf(service) !== Exposure.closed;
 }
 
 function backEndsOf(service: ComposeService, all: Services): Services {
-  return usedBy(service, all).filter((other) => !isOpen(other));
+  return usedBy(service, all).filter((other) => !isOpen(other) || exposureOf(other) < exposureOf(service));
 }
 
 function forwardsTo(proxy: ComposeService, { routes }: ComposeService): boolean {
@@ -74,10 +85,12 @@ export function selectionFor(targets: Services, all: Services): Selection {
       const isRelated = service.uses.includes(other.name) || service.origin === other.origin;
       if (isRelated || writesFor(other, service)) needed.add(other);
     }
-  const bypassed = all.filter((proxy) => !targets.includes(proxy) && targets.some((each) => forwardsTo(proxy, each)));
+  const bypassed = all.filter(
+    (proxy) => isOpen(proxy) && !targets.includes(proxy) && targets.some((each) => forwardsTo(proxy, each)),
+  );
   const isNeedless = (proxy: ComposeService) =>
     onlyForwards(proxy, all) && !isUsed(proxy, all) && !all.some((other) => other !== proxy && writesFor(proxy, other));
-  const leftOut = bypassed.filter((proxy) => proxy.published.length > 0 && isNeedless(proxy));
+  const leftOut = bypassed.filter(isNeedless);
   const doubtful = all.filter((service) => !needed.has(service) || bypassed.includes(service));
   return { leftOut, doubtful: doubtful.filter((service) => !leftOut.includes(service)) };
 }

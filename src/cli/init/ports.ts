@@ -3,7 +3,7 @@ import { instructionsOf } from './mentions.ts';
 import type { ComposeService } from './services.ts';
 
 /** The registered ports of databases, caches and brokers. */
-const storePorts = [1433, 1521, 1883, 2181, 3306, 4222, 5432, 5672, 6379, 9042, 9092, 11211, 26379, 27017];
+const storePorts = [1433, 1521, 1883, 2181, 2379, 3306, 4222, 5432, 5672, 6379, 9042, 9092, 11211, 26379, 27017];
 /** FTP, SSH, mail, DNS, STUN, XMPP, IRC, MQTT with TLS, debuggers and gRPC. */
 const otherPorts = [
   21, 22, 25, 110, 143, 465, 587, 993, 995, 1025, 53, 3478, 5349, 5222, 5223, 5269, 6667, 6697, 8883, 5005, 9229, 50051,
@@ -18,22 +18,19 @@ export function isStorePort(port: number | undefined): boolean {
 }
 
 /**
- * The first source that has ports decides, and later ones choose among its ports. More than one result means doubt.
- * A port with TLS is the last choice, because the client would need the certificate and its domain.
+ * The ports of the first source that has any, beginning with those that another source confirms. A port with TLS is
+ * the last choice, because the client would need the certificate and its domain.
  */
 export function httpPortsOf(service: ComposeService): readonly number[] {
   // A port for both TCP and UDP carries calls or DNS, unless it is HTTP/3.
   const udp = (service.definition.ports ?? []).filter(({ protocol, target }) => protocol === 'udp' && target !== 443);
   const cgi = service.routes.filter(({ isHttp }) => !isHttp);
   const excluded = [...otherPorts, ...storePorts, ...udp.map(({ target }) => target), ...cgi.map(({ port }) => port)];
-  const sources = sourcesOf(service).map((ports) => ports.filter((port) => !excluded.includes(port)));
-  let ports = sources.flat().filter((port) => !isTlsPort(port));
-  if (ports.length === 0) ports = sources.flat();
-  for (const source of sources) {
-    const common = source.filter((port) => ports.includes(port));
-    if (common.length > 0) ports = common;
-  }
-  return [...new Set(ports)];
+  const sources = sourcesOf(service).map((ports) => [...new Set(ports)].filter((port) => !excluded.includes(port)));
+  const plain = sources.map((ports) => ports.filter((port) => !isTlsPort(port)));
+  const ports = [...plain, ...sources].find(({ length }) => length > 0) ?? [];
+  const confirmed = sources.flat().filter((port, nth, all) => ports.includes(port) && all.indexOf(port) < nth);
+  return [...new Set([...confirmed, ...ports])];
 }
 
 function sourcesOf({

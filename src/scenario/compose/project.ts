@@ -63,6 +63,7 @@ export interface Build {
 export interface Port {
   /** The port inside the container. */
   readonly target: number;
+  readonly host_ip?: string;
   readonly protocol?: string;
   readonly app_protocol?: string;
 }

@@ -179,8 +179,18 @@ describe('in doubt', () => {
     expect(await choice(services)).toBe('http://b:3000 ?a');
   });
 
+  it('init prefers a public port to one on loopback', async () => {
+    const local = { ...closed, ports: [{ target: 8080, host_ip: '127.0.0.1' }] };
+    expect(await choice({ a: local, b: local, c: { ports: [80], needs: ['b'] }, db })).toBe('http://c:80 ?a');
+  });
+
+  it('init prefers a service to its add-on', async () => {
+    expect(await choice({ a: { ...chat, needs: ['b', 'db'] }, b: chat, db })).toBe('http://b:3000 ?a');
+  });
+
   it('init names the other ports', async () => {
-    expect((await proposal({ chat: { ports: [7000, 7001] } })).todo).toContain('may also be 7001');
+    const { todo } = await proposal({ chat: { ports: [7000, 7001], ...check('curl localhost:7001') } });
+    expect(todo).toContain('may also be 7000');
   });
 
   it('a service stays, whatever its name', async () => {
