@@ -8,7 +8,7 @@ const { SERVER = 'http://server:3000' } = process.env;
 
 defineClient({
   async connect({ name, lost }) {
-    // Each connection is new. To test Socket.IO's own retries and connection state recovery, use `user.on` instead.
+    // Each connection is new. To test Socket.IO's own retries and connection state recovery, set `reconnect: false`.
     const socket = io(SERVER, { auth: { name }, transports: ['websocket'], reconnection: false, forceNew: true });
     await new Promise((resolve, reject) => socket.on('connect', resolve).on('connect_error', reject));
     return socket.on('disconnect', lost);

@@ -1,9 +1,13 @@
-// Stands for one person with the chat open.
+// Stands for one person with the chat open. Socket.IO reconnects by itself, and buffers messages meanwhile.
 import { io } from 'socket.io-client';
-import { user } from 'tutti/user';
+import { defineClient } from 'tutti/user';
 
-const socket = io('http://server:3000', { transports: ['websocket'], ackTimeout: 5000 });
-socket.on('said', (text) => user.delivered('general', text));
-user.on('broadcast', ({ text }) => {
-  socket.emit('say', text, (error) => (error ? user.unknown(text) : user.accepted(text)));
+defineClient({
+  reconnect: false,
+  pipeline: true,
+  connect: () => io('http://server:3000', { transports: ['websocket'], ackTimeout: 5000, forceNew: true }),
+  send: (socket, { text }) => socket.emitWithAck('say', text),
+  async receive(socket, { deliver }) {
+    socket.on('said', (text) => deliver({ text }));
+  },
 });

@@ -137,6 +137,18 @@ describe('of programs it is an error', () => {
   });
 });
 
+describe('after', () => {
+  const errorsWith = (keys: string) => errorsOf(`${head}  late: { run: ./late.js, ${keys} }\n`).join();
+
+  it('lets only a client wait for a client, and not for its end', () => {
+    expect(
+      scenarioOf(`${head}  late: { run: ./late.js, role: client, after: [person] }\n`).scenario.programs,
+    ).toBeDefined();
+    expect(errorsWith('after: [person]')).toContain('there is no server "person"');
+    expect(errorsWith('role: client, after: { person: completed }')).toContain('the client person never completes');
+  });
+});
+
 describe('may-lose', () => {
   const mayLoseOf = (value: string) => scenarioOf(`${head}may-lose: ${value}\n`).scenario.mayLose;
 
