@@ -13,7 +13,7 @@ import { type ChaosInput, isStated, withDrawn } from './input.ts';
 import { type Parameters, usualParameters } from './parameters.ts';
 import { type Profile, smallBytes } from './profile.ts';
 import { duration, type ScenarioFragment } from './random-stream.ts';
-import { type Fault, Script, type TimedOperation } from './script.ts';
+import { type Fault, isAboutMessage, Script, type TimedOperation } from './script.ts';
 import { faultData, operationData } from './script-data.ts';
 import type { Situation } from './situations/combine.ts';
 import { type Kind, kindsOf } from './situations/order.ts';
@@ -212,8 +212,10 @@ export class Generator {
     const users = script.world.clients ?? 0;
     const costOfMessage = (size: number) =>
       events.message + users * crowdEvents.delivery + ((1 + users) * size) / bytesPerEvent;
-    const costOfMessages = (operation: TimedOperation) =>
-      operation.kind === 'broadcast' ? operation.count * costOfMessage(operation.sizeBytes) : 0;
+    const costOfMessages = (operation: TimedOperation) => {
+      if (operation.kind === 'broadcast') return operation.count * costOfMessage(operation.sizeBytes);
+      return isAboutMessage(operation) ? costOfMessage(0) : 0;
+    };
     const messages = script.operations.reduce((sum, operation) => sum + costOfMessages(operation), 0);
     const restarts = script.faults.filter(({ fault }) => restartVerbs.includes(fault.verb)).length;
     const idle = (script.endUs / 1_000_000) * events.idleSecond;

@@ -10,6 +10,7 @@ import type { GeneratedScenario, Generator } from './generator.ts';
 import { maxRandomRunCost } from './random-run.ts';
 import type { Script } from './script.ts';
 import { effectOf } from './script-data.ts';
+import { changes } from './situations/changes.ts';
 import { causes, pairsRow, type Situation, situationsAt, strikesOf, trafficSituations } from './situations/combine.ts';
 import { conditions } from './situations/conditions.ts';
 import type { PlanRecord } from './situations/define.ts';
@@ -49,13 +50,18 @@ export type PlanJob =
   | { readonly randomRun: number };
 
 /** The rows of the table, in order. */
-export const rowNames: readonly string[] = [...traffic, ...causes].map(({ name }) => name).concat(pairsRow);
+export const rowNames: readonly string[] = [...traffic, ...causes, changes].map(({ name }) => name).concat(pairsRow);
 
 /** The row of the run that tries several rooms. */
 export const roomsRow = similarRooms.name;
 
 /** All records, by their part in a situation. */
-export const records: Readonly<Record<string, readonly PlanRecord[]>> = { traffic, conditions, events, moments };
+export const records: Readonly<Record<string, readonly PlanRecord[]>> = {
+  traffic,
+  conditions,
+  events: [...events, changes],
+  moments,
+};
 
 /** More situations in a run save little, and cost more runs after a finding. */
 const maxGroupSize = 8;

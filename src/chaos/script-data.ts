@@ -2,6 +2,7 @@
  * The entries of a script as a scenario file has them, and as a run counts them. A failure file and `tutti plan --print`
  * hold this form. Nothing reads it back but the scenario's parser.
  */
+import { changeKinds } from '../contract/index.ts';
 import type { Effect } from '../judge/index.ts';
 import { formatDuration, formatFraction } from '../scenario/index.ts';
 import { startupSituation } from '../values/timing.ts';
@@ -15,11 +16,22 @@ export function operationData(operation: TimedOperation): ScenarioFragment {
     const { node, name, arguments: values } = operation;
     return { at, node, command: name, ...(values && { arguments: values }) };
   }
-  const { client, kind, room } = operation;
+  const { client, kind } = operation;
+  if (!('room' in operation)) return { at, client, [kind]: operation.name };
+  const { room } = operation;
+  if (operation.kind === 'kick') return { at, client, kick: operation.member, room };
   if (operation.kind !== 'broadcast') return { at, client, [kind]: room };
-  const { sizeBytes, alphabet, count, everyUs } = operation;
+  const { sizeBytes, alphabet, count, everyUs, name } = operation;
   const series = count > 1 && { count, every: formatDuration(everyUs) };
-  return { at, client, broadcast: room, size: formatSize(sizeBytes), ...(alphabet && { alphabet }), ...series };
+  return {
+    at,
+    client,
+    broadcast: room,
+    size: formatSize(sizeBytes),
+    ...(alphabet && { alphabet }),
+    ...series,
+    ...(name && { name }),
+  };
 }
 
 export function faultData(timed: TimedFault): ScenarioFragment {
@@ -92,5 +104,6 @@ export function effectOf({ faults, operations, tooManyRefusals }: Script): Effec
   const met = new Set(verbs.flatMap((verb) => signs[verb]?.met ?? []));
   const isInStartup = faults.some(({ trigger }) => trigger?.isInStartup);
   const commands = operations.filter(({ kind }) => kind === 'command').length;
-  return { faults: [...struck, ...met], tooManyRefusals, commands, isInStartup };
+  const changes = changeKinds.filter((kind) => operations.some((operation) => operation.kind === kind));
+  return { faults: [...struck, ...met], tooManyRefusals, commands, changes, isInStartup };
 }

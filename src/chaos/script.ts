@@ -64,12 +64,18 @@ export interface Sender {
 export interface Broadcasts extends Sender, Required<Omit<Series, 'alphabet'>> {
   readonly kind: 'broadcast';
   readonly alphabet: Alphabet | undefined;
+  /** Of a single message that is changed later. */
+  readonly name?: string;
 }
+
+export type MessageChange = 'edit' | 'delete';
 
 export type CommandArguments = Readonly<Record<string, string | number | boolean>>;
 
 type Request =
   | ({ readonly kind: 'join' | 'leave' } & Sender)
+  | { readonly kind: MessageChange; readonly client: string; readonly name: string }
+  | ({ readonly kind: 'kick'; readonly member: string } & Sender)
   | { readonly kind: 'command'; readonly node: string; readonly name: string; readonly arguments?: CommandArguments };
 
 export type TimedOperation = { readonly atUs: number } & (Broadcasts | Request);
@@ -118,9 +124,15 @@ export class Script {
   #specialMessages = 0;
   #trigger: TimedFault['trigger'];
   #isOptional = false;
+  #namedCount = 0;
 
   constructor(options: ScriptOptions) {
     this.#options = options;
+  }
+
+  /** An empty script with the same limits. */
+  draft(): Script {
+    return new Script(this.#options);
   }
 
   /** The time by which the last operation has happened, and the last fault has ended. */
@@ -147,12 +159,28 @@ export class Script {
   send(all: readonly Sender[], series: Series = {}): void {
     const senders = all.filter(({ client }) => !this.#silentClients.has(client));
     const { messageUs, limits } = this.#options;
-    const { count = 1, everyUs = messageUs, sizeBytes: wanted = this.#options.sizeBytes, alphabet } = series;
-    const sizeBytes = Math.max(limits.sizeBytes.min, Math.min(limits.sizeBytes.max, wanted));
+    const { count = 1, everyUs = messageUs, alphabet } = series;
+    const sizeBytes = this.#sizeWithinLimits(series.sizeBytes);
     const isLarger = sizeBytes > Math.max(this.#options.sizeBytes, limits.sizeBytes.min);
     if (isLarger || alphabet !== undefined) this.#specialMessages += count * senders.length;
     const broadcasts = { kind: 'broadcast', count, everyUs: Math.ceil(everyUs), sizeBytes, alphabet } as const;
     for (const sender of senders) this.operations.push({ atUs: this.nowUs, ...sender, ...broadcasts });
+  }
+
+  /** Sends one message, and returns the name by which a request can change it. */
+  sendNamed(
+    { client, room }: Sender,
+    { sizeBytes, alphabet }: Partial<Pick<Broadcasts, 'sizeBytes' | 'alphabet'>> = {},
+  ): string {
+    const name = `m${++this.#namedCount}`;
+    const message = { count: 1, everyUs: 0, sizeBytes: this.#sizeWithinLimits(sizeBytes), alphabet, name };
+    this.operations.push({ atUs: this.nowUs, kind: 'broadcast', client, room, ...message });
+    return name;
+  }
+
+  #sizeWithinLimits(wanted = this.#options.sizeBytes): number {
+    const { min, max } = this.#options.limits.sizeBytes;
+    return Math.max(min, Math.min(max, wanted));
   }
 
   /** Begins a series of messages that lasts for `spanUs`. */
@@ -171,7 +199,7 @@ export class Script {
   /** The client sends no message in this script. A service need not answer one from outside the room. */
   silence(client: string): void {
     this.#silentClients.add(client);
-    this.operations = this.operations.filter((each) => each.kind !== 'broadcast' || each.client !== client);
+    this.operations = this.operations.filter((each) => !isAboutMessage(each) || each.client !== client);
   }
 
   request(request: Request): void {
@@ -227,6 +255,11 @@ export class Script {
     if (!('forUs' in fault) || fault.forUs === Number.POSITIVE_INFINITY) return fault;
     return { ...fault, forUs: Math.max(minFaultUs, Math.min(Math.ceil(fault.forUs), absenceUs)) };
   }
+}
+
+/** Whether it sends, edits or deletes a message. */
+export function isAboutMessage(operation: TimedOperation): operation is TimedOperation & { readonly client: string } {
+  return operation.kind === 'broadcast' || operation.kind === 'edit' || operation.kind === 'delete';
 }
 
 function endOfOperation(operation: TimedOperation): number {

@@ -172,9 +172,18 @@ export class RunHistory implements Property {
           ...this.#bytes.add(operation.message),
         });
         break;
+      case 'edit':
+      case 'delete': {
+        const { kind: type, request: change, messageId: message } = operation;
+        this.add({ type, node, change, message, content: operation.kind === 'edit' ? operation.text : undefined });
+        break;
+      }
       case 'join':
-      case 'leave':
         this.#requestMembership(node, operation);
+        break;
+      case 'leave':
+        if (operation.isRemoval) this.add({ type: 'removing', node, room: operation.room, change: operation.request });
+        else this.#requestMembership(node, operation);
         break;
       case 'read': {
         const { read, room, from, limit } = operation;
@@ -219,8 +228,8 @@ export class RunHistory implements Property {
 
   listed(node: NodeId, room: RoomId, change: ListChange): void {
     const entries = change.entries.map(({ message, isPending }) => ({ ...this.#bytes.identify(message), isPending }));
-    const { keptAbove, keptBelow, isFromStart } = change;
-    this.add({ type: 'listed', node, room, keptAbove, entries, keptBelow, isFromStart });
+    const { keptAbove, keptBelow, isFromStart, state } = change;
+    this.add({ type: 'listed', node, room, keptAbove, entries, keptBelow, isFromStart, state });
   }
 
   /** A client may crash between storing a message and reporting it. Its claim counts for the messages on its disk. */

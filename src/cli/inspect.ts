@@ -89,7 +89,7 @@ function selectPrograms({ scenario }: PreparedScenario, name: string | true): re
   }
   const all = scenario.programs.map((program) => ({
     program,
-    nodes: [...program.nodes, ...program.finalReaders],
+    nodes: [...program.nodes, ...program.finalReaders, ...program.newDevices],
   }));
   const named = all
     .map(({ program, nodes }) => ({

@@ -61,7 +61,7 @@ function record(options: RunOptions, { logs }: LogsRequest, until: Until) {
 function nodesOf(name: string, nodes: readonly string[], options: RunOptions): string[] {
   const { programs = [] } = options.scenario;
   const program = programs.find((each) => each.name === name);
-  if (program !== undefined) return [program.nodes, program.clients, program.finalReaders].flat();
+  if (program !== undefined) return [program.nodes, program.clients, program.finalReaders, program.newDevices].flat();
   if (nodes.includes(name)) return [machineNameOf(name, options)];
   const known = [...new Set([...programs.map((each) => each.name), ...nodes])];
   const message = `this run has no program or node ${JSON.stringify(name)}${didYouMean(name, known)}`;

@@ -90,7 +90,8 @@ export function isAtomicBroadcast({ delivery, order, to, persisted }: Guarantees
  * `lost`: no client got the message, or the system no longer has it. `not-delivered`: the message exists, and a client
  * never got it. `unexpected`: delivered although nobody sent it in this room, it was refused, or the client is not a
  * member. `not-durable`: confirmed, applied or delivered before it was durable. `late`: a deadline was missed. `stuck`:
- * something that was due never happened.
+ * something that was due never happened. Of edits and deletions: `lost-update`: the system no longer has a confirmed
+ * one. `diverged`: two devices end with different versions. `reverted`: a device goes back to an older version.
  */
 export const findingKinds = [
   'lost',
@@ -102,6 +103,9 @@ export const findingKinds = [
   'not-durable',
   'late',
   'stuck',
+  'lost-update',
+  'diverged',
+  'reverted',
 ] as const;
 
 export type FindingKind = (typeof findingKinds)[number];

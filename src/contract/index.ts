@@ -57,6 +57,10 @@ export {
   type Topology,
 } from './protocol.ts';
 export {
+  type ChangeKind,
+  type ChangeOperation,
+  changeKinds,
+  isChangeOperation,
   isPosition,
   isPositionOrZero,
   type LogSlot,

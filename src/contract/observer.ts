@@ -18,6 +18,8 @@ export interface ListChange {
   readonly keptBelow: number;
   /** The list reaches back to the start of the room: no older page is left to load. */
   readonly isFromStart: boolean;
+  /** JSON that the application shows beside the list, such as unread counts. Undefined: it has not changed. */
+  readonly state?: string | undefined;
 }
 
 /**
@@ -29,7 +31,7 @@ export interface ListChange {
 export interface Observer {
   /** The client begins to send a message, as the simulator requested. Once per message, in the order of requests. */
   broadcast(room: RoomId, messageId: MessageId): void;
-  /** The result of a broadcast, as far as the client can know. */
+  /** The result of a broadcast or a change, as far as the client can know. */
   outcome(room: RoomId, messageId: MessageId, outcome: Outcome, reason?: string): void;
   /** The application receives the message. Positions count from 1. */
   delivered(room: RoomId, position: number, message: Message): void;

@@ -70,11 +70,14 @@ export function makeMessage(messageId: MessageId, body: string): Message {
  * A client connects by itself when it boots. `disconnect` and `connect` are requests of its user. `read` asks for at
  * most `limit` messages from position `from` on; the client reports `readStarted` and `readReturned` to tutti with the
  * same `read` number. `request` is the id of a join or a leave. The protocol defines the meaning of a `command`.
+ * Only unchanged programs get a `ChangeOperation`.
  */
 export type Operation =
   | { readonly kind: 'broadcast'; readonly room: RoomId; readonly message: Message; readonly isProbe?: true }
   | { readonly kind: 'join'; readonly room: RoomId; readonly request: MessageId }
-  | { readonly kind: 'leave'; readonly room: RoomId; readonly request: MessageId }
+  /** `isRemoval`: the client only learns that another one is asked to kick it, under the same `request`. */
+  | { readonly kind: 'leave'; readonly room: RoomId; readonly request: MessageId; readonly isRemoval?: true }
+  | ChangeOperation
   | { readonly kind: 'connect' }
   /** `isSilent`: the machine loses every packet, and the process is not notified. Only for unchanged programs. */
   | { readonly kind: 'disconnect'; readonly isSilent?: true }
@@ -90,6 +93,30 @@ export type Operation =
       readonly name: string;
       readonly arguments: Readonly<Record<string, string | number | boolean>>;
     };
+
+/** A client edits or deletes its own message, or removes a user from the room. The outcome names `request`. */
+export type ChangeOperation = { readonly room: RoomId; readonly request: MessageId } & (
+  | /** `text` is the whole new text: the id of the message, then `request`, and then any words. */
+  { readonly kind: 'edit'; readonly messageId: MessageId; readonly text: string }
+  | { readonly kind: 'delete'; readonly messageId: MessageId }
+  | { readonly kind: 'kick'; readonly member: string }
+);
+
+/** The kinds of a `ChangeOperation`. */
+export const changeKinds = ['edit', 'delete', 'kick'] as const;
+
+/** One of `changeKinds`. */
+export type ChangeKind = (typeof changeKinds)[number];
+
+/**
+ * Whether the operation is an edit, a deletion or a kick.
+ *
+ * @example
+ * isChangeOperation({ kind: 'connect' }); // false
+ */
+export function isChangeOperation(operation: Operation): operation is ChangeOperation {
+  return changeKinds.some((kind) => kind === operation.kind);
+}
 
 export type OperationKind = Operation['kind'];
 

@@ -44,6 +44,15 @@ const operationSchema = z.discriminatedUnion('kind', [
   }),
   z.strictObject({ kind: z.literal('join'), room: z.string(), request: z.string() }),
   z.strictObject({ kind: z.literal('leave'), room: z.string(), request: z.string() }),
+  z.strictObject({
+    kind: z.literal('edit'),
+    room: z.string(),
+    request: z.string(),
+    messageId: z.string(),
+    text: z.string(),
+  }),
+  z.strictObject({ kind: z.literal('delete'), room: z.string(), request: z.string(), messageId: z.string() }),
+  z.strictObject({ kind: z.literal('kick'), room: z.string(), request: z.string(), member: z.string() }),
   z.strictObject({ kind: z.literal('connect') }),
   z.strictObject({ kind: z.literal('disconnect'), isSilent: z.literal(true).exactOptional() }),
   z.strictObject({

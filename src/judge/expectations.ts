@@ -15,6 +15,7 @@ export const anyRunPpm = 0;
  * - `fault-setting`: a fault of another section never happened, such as `network.loss`.
  * - `sometimes`: a coverage point was never reached.
  * - `refused`: too many messages were refused.
+ * - `change`: no written edit, deletion or kick of this kind was confirmed.
  * - `at-least`: a fault happened fewer than `wanted` times.
  *
  * In a batch, a fraction `ofPpm` of the runs must meet an `at-least`, and one run is enough for any other kind. A run
@@ -26,6 +27,7 @@ export interface UnmetExpectation {
     | 'echoes'
     | 'persistence'
     | 'refused'
+    | 'change'
     | 'sometimes'
     | 'fault-rule'
     | 'fault-setting'
@@ -51,6 +53,8 @@ export function questionOfUnmet({ kind, name, found, wanted }: UnmetExpectation)
       };
     case 'refused':
       return unmet(`refused messages: ${found}, at most ${wanted} allowed`, 'to allow more, raise `workload.refused`');
+    case 'change':
+      return unmet(`no ${name} was confirmed`, seeChanges(name));
     case 'sometimes':
       return unmet(`"${name}" never happened`, 'to allow this, remove it from `sometimes`');
     case 'fault-rule':
@@ -60,6 +64,10 @@ export function questionOfUnmet({ kind, name, found, wanted }: UnmetExpectation)
     case 'at-least':
       return tooRare(`"${name}" happened ${found} times, at least ${wanted} required`);
   }
+}
+
+export function seeChanges(kind: string): string {
+  return `check the client's \`${kind}\`, and that the service allows it; the logs have the errors`;
 }
 
 export const nothingDelivered: OpenQuestion = {

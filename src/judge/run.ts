@@ -30,7 +30,7 @@ export interface RunFacts {
   /** The findings. A run that is stuck, and a program that has crashed, are among them. */
   readonly violations: readonly (Violation & FindingIdentity)[];
   readonly counts: Pick<MessageCounts, 'ledger'>;
-  readonly audit: { readonly isHistoryUnchecked: boolean } | null;
+  readonly audit: { readonly isHistoryUnchecked: boolean; readonly states: string } | null;
   readonly limit: ReachedLimit | null;
   /** Not null if probes or reads did not get through, also as the consequence of another finding, or with a `stranded` message. */
   readonly stuck: { readonly stranded?: object } | null;
@@ -113,6 +113,7 @@ export function doubtsOf(run: RunFacts): readonly OpenQuestion[] {
   return [
     ...ofLedger,
     ...(run.audit?.isHistoryUnchecked ? [uncheckedHistory] : []),
+    ...(run.audit?.states === 'unanswered' ? [uncheckedState] : []),
     ...(run.hasUnprobedRoom ? [unprobedRoom] : []),
   ];
 }
@@ -168,6 +169,12 @@ const uncheckedHistory: OpenQuestion = {
   kind: 'history',
   reason: 'the scenario claims a history, and no new client has read all of it',
   remedy: 'let a new client load all old messages, or claim less in `guarantees`: `history: 50`, or `history: none`',
+};
+
+const uncheckedState: OpenQuestion = {
+  kind: 'history',
+  reason: 'a client reports a `state`, and a new device of its user has reported none',
+  remedy: 'let a user log in a second time, with the same `name` and another `device`',
 };
 
 function undecidedQuestion({ message, room, receiver, reason }: LedgerEntry): OpenQuestion {

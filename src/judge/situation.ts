@@ -1,4 +1,6 @@
 /** Judges one situation of a plan. It has held only if it has had its effect. */
+import type { ChangeKind } from '../contract/index.ts';
+import { seeChanges } from './expectations.ts';
 import { type Judgement, merge, type OpenQuestion, withQuestions } from './verdict.ts';
 
 /** What must happen in a situation. Counts of faults are by name. */
@@ -9,6 +11,8 @@ export interface Effect {
   readonly tooManyRefusals: number;
   /** How many commands an operator gives. One of them must succeed. */
   readonly commands: number;
+  /** One change of each of these kinds must be confirmed. */
+  readonly changes: readonly ChangeKind[];
   /** Its faults come in the first boot. Other faults count only once there is something to lose. */
   readonly isInStartup: boolean;
 }
@@ -20,6 +24,7 @@ export interface SituationFacts {
   readonly earlyFaults: ReadonlyMap<string, number>;
   readonly refused: number;
   readonly failedCommands: number;
+  readonly confirmedChanges: Readonly<Record<ChangeKind, number>>;
   /** The run has ended in it, perhaps before its effect. */
   readonly isCutShort: boolean;
 }
@@ -40,6 +45,11 @@ function missingEffect(effect: Effect, facts: SituationFacts): readonly OpenQues
   const struckOf = (name: string) => (facts.faults.get(name) ?? 0) - tooEarlyOf(name);
   if (effect.faults.some((name) => struckOf(name) < wantedOf(name))) return [missedFault];
   if (effect.commands > 0 && facts.failedCommands >= effect.commands) return [allFailed];
+  const unconfirmed = effect.changes.find((kind) => facts.confirmedChanges[kind] === 0);
+  if (unconfirmed !== undefined)
+    return [
+      { kind: 'no-effect', reason: `no effect: no ${unconfirmed} was confirmed`, remedy: seeChanges(unconfirmed) },
+    ];
   return facts.refused >= effect.tooManyRefusals ? [refusedTexts] : [];
 }
 

@@ -97,7 +97,7 @@ export function checkHistory(recording: Recording, options: CheckOptions): Check
     ...judgeLog({ violations: findings, ledger: counts.ledger, deliveries, isComplete, isFinished }),
     guarantees,
     nodes: recording.nodes.texts.length,
-    messages: recording.messages.texts.length,
+    messages: recording.messages.texts.filter((_, message) => !recording.isChange(message)).length,
     deliveries: recording.countOf('delivered'),
     counts,
     violations: findings.map((finding) => withEvidence(recording, finding, isComplete)),

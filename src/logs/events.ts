@@ -17,7 +17,8 @@ export interface LogCompleteness {
 }
 
 const outcomeKinds: readonly EventKind[] = ['accepted', 'refused', 'unknown'];
-const senderKinds: readonly EventKind[] = ['broadcast', ...outcomeKinds];
+const requestKinds: readonly EventKind[] = ['broadcast', 'edit', 'delete'];
+const senderKinds: readonly EventKind[] = [...requestKinds, ...outcomeKinds];
 const memberKinds: readonly EventKind[] = [
   'delivered',
   'listed',
@@ -27,13 +28,14 @@ const memberKinds: readonly EventKind[] = [
   'leaving',
   'subscribed',
   'unsubscribed',
+  'removing',
 ];
 
 export function* eventsOf(recording: Recording, { isComplete, coversStart }: LogCompleteness): Iterable<HistoryEvent> {
   const isOneFile = recording.files.length === 1;
   yield* earlierMessages(recording, isComplete);
   // Restarts are passed twice: here they end a sender's FIFO order, and below they let a receiver get messages again.
-  if (!isOneFile) yield* linesOf(recording, (kind) => kind === 'broadcast' || kind === 'restarted');
+  if (!isOneFile) yield* linesOf(recording, (kind) => requestKinds.includes(kind) || kind === 'restarted');
   // An outcome may be in an earlier file than its broadcast.
   if (!isOneFile) yield* linesOf(recording, (kind) => outcomeKinds.includes(kind));
   if (!isComplete) yield* impliedJoins(recording, coversStart);
@@ -45,7 +47,8 @@ export function* eventsOf(recording: Recording, { isComplete, coversStart }: Log
 function* earlierMessages(recording: Recording, isComplete: boolean): Iterable<HistoryEvent> {
   for (const [number, message] of recording.messages.texts.entries()) {
     const isSentInLog = recording.sentSeq(number) !== undefined;
-    if (isSentInLog || (isComplete && recording.broadcastOf(number) === undefined)) continue;
+    if (isSentInLog || recording.isChange(number) || (isComplete && recording.broadcastOf(number) === undefined))
+      continue;
     const room = recording.rooms.textOf(recording.roomOfMessage(number));
     yield { type: 'sent', node: undefined, room, message, content: recording.originalBodyOf(number), seq: beforeLog };
   }
@@ -130,6 +133,23 @@ function eventAt(recording: Recording, seq: number): HistoryEvent {
     case 'exempt': // The node need not get the message.
     case 'stored': // The node's disk has the message at the end.
       return { type, node, message: message(), seq, atUs };
+    case 'edit': {
+      const { change, body } = recording.detailsOf<'edit'>(seq);
+      return { type, node, message: message(), change: String(change), content: body, seq, atUs };
+    }
+    case 'delete':
+      return { type, node, message: message(), change: String(recording.detailsOf<'delete'>(seq).change), seq, atUs };
+    case 'removing':
+      return { type, node, room: room(), change: String(recording.detailsOf<'removing'>(seq).change), seq, atUs };
+    case 'compared':
+      return {
+        type,
+        node,
+        room: room(),
+        peer: recording.nodes.numberOf(recording.detailsOf<'compared'>(seq).peer),
+        seq,
+        atUs,
+      };
     case 'listed':
       return { type, node, room: room(), ...listChangeOf(recording, seq), seq, atUs };
     case 'read':
@@ -140,12 +160,12 @@ function eventAt(recording: Recording, seq: number): HistoryEvent {
 }
 
 function listChangeOf(recording: Recording, seq: number) {
-  const { messages, keptAbove, keptBelow, fromStart } = recording.detailsOf<'listed'>(seq);
+  const { messages, keptAbove, keptBelow, fromStart, state } = recording.detailsOf<'listed'>(seq);
   const entries = messages.map((item) => {
     const { message, body, pending = false } = typeof item === 'object' ? item : { message: item };
     return { message: String(message), content: body, isPending: pending };
   });
-  return { entries, keptAbove, keptBelow, isFromStart: fromStart };
+  return { entries, keptAbove, keptBelow, isFromStart: fromStart, state: JSON.stringify(state) };
 }
 
 /** `extent` says which part of the room's history was read: `final` is all of it, after the test. */

@@ -69,6 +69,13 @@ function describeEvent(recording: Recording, seq: number): string {
       return `${message} is confirmed`;
     case 'unknown':
       return `the outcome of ${message} is unknown`;
+    case 'edit':
+    case 'delete':
+      return `${node} ${kind}s ${message} (${recording.detailsOf<typeof kind>(seq).change})`;
+    case 'removing':
+      return `the removal of ${node} is requested (${recording.detailsOf<'removing'>(seq).change})`;
+    case 'compared':
+      return `the states of ${node} and ${recording.detailsOf<'compared'>(seq).peer} are compared`;
     case 'listed':
       return `the list of ${node} changes`;
     case 'read':

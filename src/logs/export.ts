@@ -70,7 +70,19 @@ function lineOf(event: HistoryEvent, nameOf: ExportedRun['nameOf']): WrittenLine
         keptAbove: event.keptAbove,
         keptBelow: event.keptBelow,
         fromStart: event.isFromStart,
+        state: event.state === undefined ? undefined : JSON.parse(event.state),
       };
+    case 'edit':
+    case 'delete': {
+      const line = { node: nameOf(event.node), message: event.message, change: event.change };
+      return event.type === 'edit'
+        ? { event: 'edit', ...line, body: event.content ?? '' }
+        : { event: 'delete', ...line };
+    }
+    case 'removing':
+      return { event: event.type, node: nameOf(event.node), room: event.room, change: event.change };
+    case 'compared':
+      return { event: event.type, node: nameOf(event.node), room: event.room, peer: nameOf(event.peer) };
     case 'outcome':
       return { event: event.outcome, message: event.message };
     case 'restarted': // `durable`: the client still knows which messages it has delivered.

@@ -17,6 +17,8 @@ const name = z.union([z.string().min(1), z.number()]);
 
 const node = name.describe('a client: a user, a connection or a process');
 const message = name.describe('the id of the message, unique in the history');
+const change = name.describe('the id of the change, unique among all changes and messages');
+const subject = name.describe('the id of a message or of a change');
 const room = name.optional().describe(`default: the room in which the message was broadcast, or ${defaultRoom}`);
 const body = z.string().optional().describe('the text of the message, or a hash of it: shows whether it was altered');
 
@@ -65,10 +67,24 @@ const lineSchema = z.discriminatedUnion('event', [
     keptAbove: z.int().min(0).default(0).describe('so many entries from the top of the old list precede them'),
     keptBelow: z.int().min(0).default(0).describe('so many entries from its bottom follow them'),
     fromStart: z.boolean().default(false).describe('no older page is left to load'),
+    state: z.unknown().optional().describe('any JSON that the node shows beside the list; see `compared`'),
   }),
-  line('accepted', 'the sender gets the confirmation', { message }),
-  line('refused', 'the sender learns that nobody will get the message', { message }),
-  line('unknown', 'the sender gives up; the message may still be delivered', { message }),
+  line('edit', 'the sender changes its message, once its earlier changes have an outcome', {
+    node,
+    message,
+    change,
+    body: z.string().describe('the new text, or a hash of it; it differs from all other versions'),
+  }),
+  line('delete', 'the sender deletes its message; a list may keep any placeholder', { node, message, change }),
+  line('removing', 'another member asks to remove the node; it gets nothing that is sent after the confirmation', {
+    node,
+    room,
+    change,
+  }),
+  line('compared', 'two devices of one user have caught up, and must have equal states', { node, room, peer: node }),
+  line('accepted', 'the sender gets the confirmation', { message: subject }),
+  line('refused', 'the sender learns that nobody will get the message', { message: subject }),
+  line('unknown', 'the sender gives up; the message may still be delivered', { message: subject }),
   line('joined', 'the node is a member from here on; its earlier deliveries no longer count', { node, room }),
   line('left', 'the node gets nothing more of the room', { node, room }),
   line('joining', 'the node asks to join; it is a member once it is subscribed or gets a message', { node, room }),

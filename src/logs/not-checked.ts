@@ -24,8 +24,11 @@ export function findNotChecked(
   const excusesEveryLoss = lacksFaults && !persisted && (recipients !== 'connected' || delivery === 'at-most-once');
   const isPubSub = (recipients === 'connected' || recipients === 'subscribed') && !excusesEveryLoss;
   const lacksSubscriptions = lacksFaults && recording.countOf('subscribed') === 0;
-  const unsent = recording.messages.texts.filter((_, message) => recording.broadcastOf(message) === undefined);
+  const unsent = recording.messages.texts.filter(
+    (_, message) => recording.broadcastOf(message) === undefined && !recording.isChange(message),
+  );
   const unsentNames = recording.countOf('broadcast') > 0 ? listNames(unsent.map(nameOfMessage)) : 'delivered messages';
+  const hasChanges = recording.countOf('edit') + recording.countOf('delete') > 0;
   const { hasTwoReceivers, idleNodes, withoutPredecessor } = analyzeSessions(recording);
   const gaps: readonly (readonly [isMissing: boolean, what: string, why: string])[] = [
     [unsent.length > 0 && !isComplete, `anyone sent ${unsentNames}`, 'no line has their event `broadcast`'],
@@ -46,6 +49,18 @@ export function findNotChecked(
       isPubSub && (hasSeveralFiles || (recipients === 'connected' && lacksSubscriptions)),
       'subscribers get every message',
       hasSeveralFiles ? noOrder : 'no line has the event `subscribed`',
+    ],
+    [hasChanges && hasSeveralFiles, 'a list goes back to an older version', noOrder],
+    [recording.countOf('removing') > 0 && hasSeveralFiles, 'a removed member still gets messages', noOrder],
+    [
+      hasChanges && recording.countOf('listed') === 0,
+      'edits and deletions reach anyone',
+      'no line has the event `listed`',
+    ],
+    [
+      recording.countOf('edit') > 0 && lacksBodies(recording),
+      'each list has the last edit',
+      'some entries have no `body`',
     ],
     [checksLatency && hasSeveralFiles, 'messages are late', noOrder],
     [
@@ -110,6 +125,14 @@ function analyzeSessions(recording: Recording) {
     idleNodes: [...new Set(idleNodes)],
     withoutPredecessor: withoutPredecessor.map((message) => nameOfMessage(messages.textOf(message))),
   };
+}
+
+function lacksBodies(recording: Recording): boolean {
+  for (let seq = 0; seq < recording.length; seq++) {
+    const hasEntries = recording.kindOf(seq) === 'listed' || recording.kindOf(seq) === 'read';
+    if (hasEntries && recording.messagesReadAt(seq).some(({ body }) => body === undefined)) return true;
+  }
+  return false;
 }
 
 const maxNamed = 3;

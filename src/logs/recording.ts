@@ -63,7 +63,18 @@ class Names {
 }
 
 /** These lines have fields that no column holds. */
-const detailedKinds = ['read', 'listed', 'fault', 'recovered', 'contact', 'restarted'] as const;
+const detailedKinds = [
+  'read',
+  'listed',
+  'fault',
+  'recovered',
+  'contact',
+  'restarted',
+  'edit',
+  'delete',
+  'removing',
+  'compared',
+] as const;
 
 export interface RecordedFile {
   readonly name: string;
@@ -103,6 +114,10 @@ export class Recording {
   readonly #details = new Map<number, HistoryLine>();
   /** By message, its `broadcast` event: a client sends it. */
   readonly #broadcasts = integers();
+  /** Lines of outcomes name changes like messages, so their ids are in `messages`. */
+  readonly #changes = new Set<number>();
+  /** Each message with each body that an edit has given it. */
+  readonly #edits = new Set<string>();
   /** By message, the first event that delivers it, or confirms it to its sender (`accepted`). */
   readonly #arrivals = integers();
   /** By message, the room in which it was broadcast, or else first delivered. */
@@ -185,6 +200,11 @@ export class Recording {
     return this.#bodyTexts[this.#originalBodies.get(message)];
   }
 
+  /** Whether this number of `messages` is that of a change. */
+  isChange(message: number): boolean {
+    return this.#changes.has(message);
+  }
+
   isProbe(seq: number): boolean {
     return this.#probes.has(seq);
   }
@@ -257,7 +277,10 @@ export class Recording {
       this.#broadcasts.set(message, seq);
       if (parsed.probe) this.#probes.add(seq);
     }
-    const body = 'body' in parsed && parsed.body !== undefined ? this.#addBody(message, parsed.body) : none;
+    const mistake = 'change' in parsed ? this.#addChange(parsed, message) : undefined;
+    if (mistake !== undefined) return mistake;
+    const hasBody = parsed.event !== 'edit' && 'body' in parsed;
+    const body = hasBody && parsed.body !== undefined ? this.#addBody(message, parsed.body) : none;
     if (body !== none) {
       this.hasBodies = true;
       if (parsed.event === 'broadcast' || this.#originalBodies.get(message) === none)
@@ -278,6 +301,26 @@ export class Recording {
     this.#counts.set(parsed.event, this.countOf(parsed.event) + 1);
     this.#addOptionalFields(parsed, seq, timeUs);
     this.length++;
+    return undefined;
+  }
+
+  #addChange(parsed: LineOf<'edit' | 'delete' | 'removing'>, message: number): LineMistake | undefined {
+    const change = this.messages.numberOf(parsed.change);
+    const isReused = parsed.event !== 'removing' && this.#changes.has(change);
+    if (isReused || change === message || this.broadcastOf(change) !== undefined)
+      return {
+        message: `the id ${quoteValue(parsed.change)} is used again`,
+        remedy: 'give each change an id of its own',
+      };
+    this.#changes.add(change);
+    if (parsed.event !== 'edit') return undefined;
+    const edit = `${message} ${parsed.body}`;
+    if (this.#edits.has(edit) || parsed.body === this.originalBodyOf(message))
+      return {
+        message: `message ${quoteValue(parsed.message)} has had this body before`,
+        remedy: 'only its body shows which version a list has; add the number of the version to each',
+      };
+    this.#edits.add(edit);
     return undefined;
   }
 

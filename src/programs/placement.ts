@@ -5,6 +5,7 @@
 import { itemAt } from '../base/lists.ts';
 import type { Guarantees, NodeId, RoomId, RoomSpec } from '../contract/index.ts';
 import { clientNumber } from '../scenario/index.ts';
+import { newDeviceOf } from '../scenario/programs.ts';
 import type { ProgramPlan } from '../scenario/types.ts';
 import type { ClientAssignment } from './machine/user-messages.ts';
 
@@ -13,6 +14,8 @@ export interface Placed<Program extends ProgramPlan> {
   readonly name: string;
   readonly program: Program;
   readonly isFinalReader: boolean;
+  /** Set for a final reader that is a new device of a user: the other devices of that user. */
+  readonly devices?: readonly NodeId[];
   /** Set for a user in the process of a copy. */
   readonly runsOn?: NodeId | undefined;
   /** Set for a client. */
@@ -28,7 +31,7 @@ export interface PlacementOptions {
   readonly needMachines?: ReadonlySet<string> | undefined;
 }
 
-/** In the order of their ids: the servers, the clients, and the final readers of each client program. */
+/** In the order of their ids: the servers, the clients, the final readers of each client program, and the new devices. */
 export function place<Program extends ProgramPlan>(
   programs: readonly Program[],
   options: PlacementOptions,
@@ -45,7 +48,20 @@ export function place<Program extends ProgramPlan>(
       return { name, program, isFinalReader: true, assignment };
     }),
   );
-  return [...servers, ...clients, ...finalReaders].map((node, index) => ({ ...node, id: index + 1 }));
+  const nodes = [...servers, ...clients, ...finalReaders].map((node, index) => ({ ...node, id: index + 1 }));
+  const newDevices = newDevicesOf<Program>(nodes).map((node, index) => ({ ...node, id: nodes.length + index + 1 }));
+  return [...nodes, ...newDevices];
+}
+
+function newDevicesOf<Program extends ProgramPlan>(
+  nodes: readonly Placed<Program>[],
+): readonly Omit<Placed<Program>, 'id'>[] {
+  return nodes.flatMap(({ name: user, program, assignment }) => {
+    const name = newDeviceOf(user);
+    if (assignment === undefined || !program.newDevices.includes(name)) return [];
+    const devices = nodes.filter((node) => node.assignment?.name === user).map(({ id }) => id);
+    return { name, program, isFinalReader: true, devices, assignment: { ...assignment, device: name, shared: false } };
+  });
 }
 
 function placeClients<Program extends ProgramPlan>(

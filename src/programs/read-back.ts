@@ -10,13 +10,18 @@ import type { Hosts } from './machine/network/index.ts';
 interface ReadBackOptions {
   readonly programs: readonly ProgramPlan[];
   readonly nodes: readonly ProgramNode[];
-  readonly finalReaders: readonly NodeId[];
+  /** The final readers. A new device has the other `devices` of its user. */
+  readonly readers: readonly { readonly id: NodeId; readonly devices?: readonly NodeId[] }[];
   readonly hosts: Hosts;
 }
 
 export function programReadBack(options: ReadBackOptions): ReadBack {
   return {
     finalReaders: () => finalReadersOf(options),
+    newDevices: () =>
+      options.readers.flatMap(({ id, devices }) =>
+        devices === undefined ? [] : { node: id, status: itemAt(options.nodes, id - 1).status, devices },
+      ),
     copySets: () => copySetsOf(options),
     confine: (reader, copies, free) => options.hosts.fences.confine(reader, copies, free),
     searchFiles: findPlainText,
@@ -24,13 +29,14 @@ export function programReadBack(options: ReadBackOptions): ReadBack {
 }
 
 /** Prefers a program that handles `read`, and then one that has delivered messages. */
-function finalReadersOf({ nodes, finalReaders }: ReadBackOptions): readonly FinalReader[] {
+function finalReadersOf({ nodes, readers }: ReadBackOptions): readonly FinalReader[] {
   const clients = nodes.filter(({ isClient }) => isClient);
   const reading = clients.find(({ status }) => status.handledRequests.has('read'));
   const receiving = clients.find(({ status }) => status.deliveredIds.size > 0);
   const program = (reading ?? receiving ?? clients[0])?.status.name;
-  return finalReaders
-    .map((id) => itemAt(nodes, id - 1))
+  return readers
+    .filter(({ devices }) => devices === undefined)
+    .map(({ id }) => itemAt(nodes, id - 1))
     .filter(({ status }) => status.name === program)
     .map(({ id, status }) => ({ node: id, status }));
 }

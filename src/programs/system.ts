@@ -153,9 +153,10 @@ function layoutOf(
   );
   const machineOf = ({ id, runsOn = id }: Placed<Program>) => defined(machines.get(runsOn), 'the machine of a node');
   const nodes = placed.map((node) => {
-    const { id, name, program, runsOn, isFinalReader, assignment } = node;
+    const { id, name, program, runsOn, isFinalReader, assignment, devices } = node;
     const { status, users } = machineOf(node);
-    users.set(id, new UserAdapter(status, isFinalReader, assignment));
+    const first = devices && itemAt(placed, itemAt(devices, 0) - 1);
+    users.set(id, new UserAdapter(status, isFinalReader, assignment, first && machineOf(first).users.get(first.id)));
     status.userCount = users.size;
     return { id, name, isClient: program.role === 'client', runsOn, status };
   });
@@ -176,7 +177,7 @@ function layoutOf(
         onContact(idOf(writer), idOf(reader));
       };
     },
-    readBack: programReadBack({ programs, nodes, finalReaders, hosts }),
+    readBack: programReadBack({ programs, nodes, readers: copies.filter(({ isFinalReader }) => isFinalReader), hosts }),
     dependenciesOf: (server) => dependencies.of(server),
     diagnosis: new ProgramDiagnosis(nodes, finalReaders, () => shared.preemptionBudget.systemCallCount),
   };

@@ -5,12 +5,13 @@
 
 import { z } from 'zod';
 import { excuseReasons } from '../checker/index.ts';
-import { findingKinds, guaranteeValues } from '../contract/index.ts';
+import { changeKinds, findingKinds, guaranteeValues } from '../contract/index.ts';
 import { questionKinds } from '../judge/index.ts';
 import { faultClasses } from '../scenario/index.ts';
 import { stages } from '../search/plan-table.ts';
 
 const countSchema = z.int().nonnegative();
+const changeCountsSchema = z.strictObject({ edit: countSchema, delete: countSchema, kick: countSchema });
 const countsSchema = z.record(z.string(), countSchema);
 const verdictSchema = z
   .enum(['held', 'violated', 'unknown'])
@@ -287,6 +288,10 @@ const runSchema = z.strictObject({
     .strictObject({
       quietUs: countSchema.describe('how long the run waited for late duplicates'),
       isHistoryUnchecked: z.boolean().describe('a history is claimed, and no reader has checked all of it'),
+      states: z
+        .enum(['none', 'compared', 'unanswered', 'skipped'])
+        .describe('whether the `state` of devices was compared'),
+      undefinedChanges: z.array(z.enum(changeKinds)).readonly().describe('the changes that no client defines'),
       copiesRead: z.array(z.string()).readonly().describe('the copies of servers that gave a new reader the history'),
       copiesNotRead: z.array(z.string()).readonly(),
       hasCrashedServers: z.boolean().describe('all servers crashed at the end, for one more read'),
@@ -323,6 +328,7 @@ const runSchema = z.strictObject({
   broadcasts: countSchema,
   deliveries: countSchema,
   outcomes: z.strictObject({ accepted: countSchema, refused: countSchema, unknown: countSchema }),
+  confirmedChanges: changeCountsSchema,
   faults: countsSchema,
   bounds: z
     .strictObject({
@@ -349,6 +355,7 @@ const runSchema = z.strictObject({
         name: z.string(),
         startUs: countSchema,
         faults: countsSchema,
+        confirmedChanges: changeCountsSchema,
         refused: countSchema,
         failedCommands: countSchema,
         slowestDeliveryUs: countSchema,

@@ -3,7 +3,7 @@
 import { escapeLineBreaks } from '../base/escape.ts';
 import { getOrCreate } from '../base/maps.ts';
 import { minOutageUs } from '../checker/index.ts';
-import { completeGuarantees, isAtomicBroadcast } from '../contract/index.ts';
+import { changeKinds, completeGuarantees, isAtomicBroadcast } from '../contract/index.ts';
 import type { ChangedScenario, Changes } from '../failures/changes.ts';
 import type { Failure } from '../failures/failure.ts';
 import { nameOfRun, type Percentiles, type RunResult } from '../run/index.ts';
@@ -199,10 +199,35 @@ function auditLines(runs: readonly RunResult[]): string[] {
     ...sparedVolumeLines(runs),
     uncheckedCount > 0 ? `history not checked${inRuns(uncheckedCount, runs)}: ${uncheckedHistoryText}` : '',
     copiesText(runs),
+    ...changeLines(runs),
     auditCrashText(runs),
     audits.length > 0 ? `waited ${rangeText(audits.map(({ quietUs }) => quietUs))} for late duplicates` : '',
   ];
 }
+
+/** Says which changes were tested, and which could not be. */
+function changeLines(runs: readonly RunResult[]): string[] {
+  const audits = runs.flatMap(({ audit }) => audit ?? []);
+  const nouns = { edit: 'edit', delete: 'deletion', kick: 'removal' };
+  const confirmed = changeKinds.flatMap((kind) => {
+    const count = runs.reduce((sum, { confirmedChanges }) => sum + confirmedChanges[kind], 0);
+    return count === 0 ? [] : pluralize(count, nouns[kind]);
+  });
+  const lacking = changeKinds.filter(
+    (kind) => audits.length > 0 && audits.every((audit) => audit.undefinedChanges.includes(kind)),
+  );
+  const stated = audits.filter(({ states }) => states !== 'none');
+  const compared = stated.filter(({ states }) => states === 'compared');
+  const state =
+    compared.length > 0 ? `state compared between devices${inRuns(compared.length, runs)}` : uncomparedStateText;
+  return [
+    confirmed.length > 0 ? `confirmed changes: ${confirmed.join(', ')}` : '',
+    lacking.length > 0 ? `not tested, because no client defines it: ${lacking.join(', ')}` : '',
+    stated.length > 0 ? state : '',
+  ];
+}
+
+const uncomparedStateText = 'state not compared: that needs a history or `devices`, and a run without findings';
 
 const uncheckedHistoryText =
   'a new client got no old message, or a list with only the newest; load all pages and report `fromStart`, or claim `history: N`';

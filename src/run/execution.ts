@@ -5,6 +5,7 @@
 
 import { defined } from '../base/assert.ts';
 import type { Checker, HistoryEvent } from '../checker/index.ts';
+import { devicesOf } from '../scenario/clients.ts';
 import type { Scenario } from '../scenario/index.ts';
 import type { SystemUnderTest } from '../simulator/index.ts';
 import {
@@ -239,7 +240,9 @@ export function executeOnce(
   simulator.watchPackets(watchPacketFaults(checker.faults, clock.nowUs));
   layout.watchVolumes((writer, reader) => checker.faults.packetSent(writer, reader));
 
-  const requests = new Requests(simulator);
+  const requests = new Requests(simulator, (name) =>
+    devicesOf(name, scenario.programs).flatMap((device) => layout.nodeId(device) ?? []),
+  );
   const nemesis: Nemesis = createNemesis(schedule, { setup, replicas, simulator, needsEventNames });
   executionOptions.onStart?.({ simulator, diskReaders, nemesis });
   const phases: RunPhases = new RunPhases({

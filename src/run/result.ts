@@ -2,7 +2,7 @@
 
 import { defined } from '../base/assert.ts';
 import type { MessageCounts, Persistence } from '../checker/index.ts';
-import type { Guarantees, MessageId, NodeId, Violation } from '../contract/index.ts';
+import type { ChangeKind, Guarantees, MessageId, NodeId, Violation } from '../contract/index.ts';
 import type { FindingIdentity, Judgement, ReachedLimit, UnmetExpectation } from '../judge/index.ts';
 import type { NodeOutput, RealUsage, RootCause, SparedVolume } from '../simulator/index.ts';
 
@@ -121,6 +121,13 @@ export interface Audit {
   readonly quietUs: number;
   /** A history is claimed, and no reader has checked all of it: none got a message, or a list had only the newest. */
   readonly isHistoryUnchecked: boolean;
+  /**
+   * `none`: no client reports a `state`. `unanswered`: a new device has reported none. `skipped`: there was no device to
+   * compare with, or a finding about messages came first.
+   */
+  readonly states: 'none' | 'compared' | 'unanswered' | 'skipped';
+  /** The changes that no client defines. Empty for a work queue. */
+  readonly undefinedChanges: readonly ChangeKind[];
   /** Of the servers that clients use and that have several copies. A copy that is read must have the history. */
   readonly copiesRead: readonly string[];
   readonly copiesNotRead: readonly string[];
@@ -133,6 +140,8 @@ export interface Audit {
   readonly sparedVolumes?: readonly SparedVolume[];
 }
 
+export type ChangeCounts = Readonly<Record<ChangeKind, number>>;
+
 /** A situation that has begun. */
 export interface SituationResult {
   readonly name: string;
@@ -140,6 +149,7 @@ export interface SituationResult {
   /** By the name of the fault. */
   readonly faults: ReadonlyMap<string, number>;
   readonly slowestDeliveryUs: number;
+  readonly confirmedChanges: ChangeCounts;
   /** How many of its messages were refused. */
   readonly refused: number;
   readonly failedCommands: number;
@@ -194,6 +204,7 @@ export interface RunResult extends Judgement {
   readonly deliveries: number;
   /** How many sends were confirmed, were rejected, or ended without the sender learning which. */
   readonly outcomes: { readonly accepted: number; readonly refused: number; readonly unknown: number };
+  readonly confirmedChanges: ChangeCounts;
   /** How many of an operator's commands failed. */
   readonly failedCommands: number;
   /** By the name of the fault. */

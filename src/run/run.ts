@@ -2,6 +2,7 @@
 
 import { defined } from '../base/assert.ts';
 import { nameOfReceiver } from '../contract/guarantees.ts';
+import { changeKinds } from '../contract/index.ts';
 import { judgeRun, type ReachedLimit } from '../judge/index.ts';
 import { clientNumber, formatDuration } from '../scenario/index.ts';
 import { describeSeed } from '../simulator/random/index.ts';
@@ -52,6 +53,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     ...allowedExits.filter(({ signature }) => signature === options.leadingSignature),
   ];
   const oversized = findOversized(execution);
+  const confirmedChanges = phases.situations.changes.confirmedBetween();
   // A finding, or an unread history, says more than that persistence was not tested.
   const isExplained = violations.length > 0 || audit?.isHistoryUnchecked === true;
   const unmet = unmetExpectations(scenario, {
@@ -60,6 +62,10 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     broadcasts,
     isPersistenceUntestable: persistence === 'untestable' && !isExplained,
     refused: outcomes.refused,
+    requestedChanges: changeKinds.filter((kind) =>
+      execution.operations.some(({ operation }) => operation.kind === kind),
+    ),
+    confirmedChanges,
     faults,
     sometimes: sometimesCounts,
     nemesis,
@@ -97,6 +103,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     broadcasts,
     deliveries,
     outcomes,
+    confirmedChanges,
     faults,
     bounds: boundsOf(execution),
     situations: phases.situations.results(),

@@ -9,6 +9,7 @@ import type { MessageCheck } from '../checker/index.ts';
 import type { ContractViolation, MessageId, NodeId, Violation } from '../contract/index.ts';
 import { allowedExitProperty } from '../simulator/diagnosis.ts';
 import type { Simulator } from '../simulator/index.ts';
+import { explainDivergence } from './evidence/changes.ts';
 import { followUpsOf, type TakenUsOf } from './evidence/cursors.ts';
 import type { DiskFate, StoredFile } from './evidence/disks.ts';
 import { Evidence, type Explanation } from './evidence/explanation.ts';
@@ -40,6 +41,15 @@ const phrasesOfMessages: Readonly<Record<MessageCheck, string>> = {
   late: 'a message arrives after its deadline',
   overdue: waits,
   unresolved: 'a sender never learns the outcome of a message',
+  'edit-missed': 'a client misses an edit',
+  'deletion-missed': 'a client keeps a deleted message',
+  'change-not-made': 'a client shows a change that has not taken effect',
+  'state-differs': 'two devices of a user end with different states',
+  'edit-reverted': 'a client goes back to an older text',
+  'deletion-reverted': 'a deleted message returns at a client',
+  'edit-lost': 'a new reader misses a confirmed edit',
+  'deletion-lost': 'a new reader gets a deleted message',
+  excluded: 'a removed member still gets messages',
 };
 
 /** `one` and `other` are the first two nodes of the finding. */
@@ -126,13 +136,15 @@ export function diskFateOf(messageId: MessageId, execution: Execution): DiskFate
 }
 
 export function explainFinding(evidence: Evidence, violation: Violation): Explanation {
-  const { kind, messageId = '', related = '' } = violation;
+  const { kind, check, messageId = '', related = '' } = violation;
   if (kind === undefined) return explainExit(evidence, violation);
   if (kind === 'stuck') return explainStall(evidence, violation);
   const trail = evidence.trails.byId.get(messageId);
   const other = evidence.trails.byId.get(related);
   if (trail === undefined) return {};
   if (kind === 'lost' || kind === 'not-delivered') return explainMissing(evidence, violation, trail);
+  if (kind === 'diverged' && isKeyOf(phrasesOfMessages, check))
+    return explainDivergence(evidence, violation, trail, phrasesOfMessages[check]);
   if (kind === 'altered') return explainAlteration(evidence, violation, trail);
   if (kind === 'duplicated')
     return explainByLoss(evidence, violation, trail) ?? explainDuplicate(evidence, violation, trail);

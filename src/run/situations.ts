@@ -6,6 +6,7 @@ import { allowsMissedMessages } from '../contract/guarantees.ts';
 import type { MessageId } from '../contract/index.ts';
 import type { TimedOperation } from '../simulator/random/index.ts';
 import { findOversized } from './facts/size-limit.ts';
+import { ChangeLog } from './facts/statistics.ts';
 import type { Nemesis } from './nemesis/nemesis.ts';
 import { Probes } from './recovery/probes.ts';
 import { SituationRecovery } from './recovery/situation-recovery.ts';
@@ -35,6 +36,8 @@ interface Begun extends PlannedSituation {
 }
 
 export class Situations {
+  /** Also of the operations outside situations. */
+  readonly changes: ChangeLog;
   readonly #options: SituationsOptions;
   readonly #begun: Begun[] = [];
   readonly #operations: TimedOperation[] = [];
@@ -48,6 +51,8 @@ export class Situations {
   constructor(options: SituationsOptions, stranded: StrandedWatch) {
     this.#options = options;
     this.#stranded = stranded;
+    this.changes = new ChangeLog(() => options.simulator.nowUs);
+    options.checker.addObserver(this.changes);
     options.checker.addObserver({
       outcome: (_node, _room, _message, outcome) => {
         if (outcome === 'accepted') this.#onTraffic();
@@ -89,7 +94,8 @@ export class Situations {
       const refused = this.#countRefused(startUs, next?.startUs ?? Number.POSITIVE_INFINITY);
       const failedCommands = (next?.failedCommandsBefore ?? diagnosis.failedCommandCount()) - failedCommandsBefore;
       const { slowestDeliveryUs, hasRecovered } = outcome;
-      return { name, startUs, faults, refused, failedCommands, slowestDeliveryUs, hasRecovered };
+      const confirmedChanges = this.changes.confirmedBetween(startUs, next?.startUs);
+      return { name, startUs, faults, confirmedChanges, refused, failedCommands, slowestDeliveryUs, hasRecovered };
     });
   }
 

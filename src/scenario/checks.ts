@@ -8,6 +8,7 @@ import { startupSituation } from '../values/timing.ts';
 import { formatDuration } from '../values/units.ts';
 import { didYouMean, nearest } from '../values/wording.ts';
 import { allowedClasses, appliesToProtocols } from './chaos.ts';
+import { checkChanges } from './check-changes.ts';
 import { clientNumber, unknownClient } from './clients.ts';
 import { nodeGroupKeywords, regionRemedy } from './environment.ts';
 import { errorAt, type ScenarioError } from './errors.ts';
@@ -46,7 +47,7 @@ export function checkSections(unchecked: UncheckedScenario, source: SourceDocume
   for (const [index, rule] of unchecked.faults.entries()) {
     if (rule !== undefined) check.checkFault(rule, ['faults', index]);
   }
-  return check.errors;
+  return [...check.errors, ...checkChanges(unchecked.operations, source)];
 }
 
 class SectionChecker {
@@ -142,7 +143,9 @@ class SectionChecker {
     }
     const key = this.#source.has([...path, 'client']) ? 'client' : operation.kind;
     this.#checkClient(planned.node, [...path, key]);
-    if ('room' in operation) this.#checkRoom(operation.room, [...path, operation.kind]);
+    if ('room' in operation)
+      this.#checkRoom(operation.room, [...path, operation.kind === 'kick' ? 'room' : operation.kind]);
+    if (operation.kind === 'kick') this.#checkClient(operation.member, [...path, 'kick']);
   }
 
   checkFault(rule: FaultRule, path: Path): void {

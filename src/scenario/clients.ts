@@ -8,7 +8,13 @@ import { clientPattern } from '../values/targets.ts';
 import { didYouMean, quoteValue } from '../values/wording.ts';
 
 /** The programs of a scenario; undefined for a protocol. */
-type Programs = readonly { readonly nodes: readonly string[]; readonly clients: readonly string[] }[] | undefined;
+type Programs =
+  | readonly {
+      readonly nodes: readonly string[];
+      readonly clients: readonly string[];
+      readonly devices?: number | undefined;
+    }[]
+  | undefined;
 
 interface Numbering {
   readonly names: readonly string[];
@@ -37,6 +43,13 @@ export function clientName(number: number, programs: Programs): string {
 export function clientNumber(name: string, programs: Programs): number {
   if (programs !== undefined) return numberingOf(programs).numbers.get(name) ?? Number.POSITIVE_INFINITY;
   return clientPattern.test(name) ? Number(name.slice(1)) : Number.POSITIVE_INFINITY;
+}
+
+/** The clients of the user who has this client. The first has the user's name. */
+export function devicesOf(name: string, programs: Programs): readonly string[] {
+  const { clients = [name], devices = 1 } = programs?.find((program) => program.clients.includes(name)) ?? {};
+  const first = clients.indexOf(name) - (clients.indexOf(name) % devices);
+  return clients.slice(first, first + devices);
 }
 
 /** How many clients there are without the further `users` of programs. */

@@ -235,11 +235,20 @@ export interface ProgramPlan
   readonly clients: readonly string[];
   /** For a client, the names of the further copies that the audit may start. */
   readonly finalReaders: readonly string[];
+  /** The same for a new device of each of its first users, with which the audit compares their `state`. */
+  readonly newDevices: readonly string[];
   /** Paths and contents, in the order of the paths. */
   readonly files: readonly (readonly [string, string])[];
   readonly commands: readonly ProgramCommand[];
   readonly restartUs: number | undefined;
   readonly isReliable: boolean;
+}
+
+/** Each costs a boot. The plan's faults hit the first four clients. */
+const maxComparedUsers = 4;
+
+export function newDeviceOf(user: string): string {
+  return `${user}-new`;
 }
 
 export const programsSchema: z.ZodType<readonly ProgramPlan[]> = mapOf('programs', programSchema)
@@ -260,7 +269,10 @@ export const programsSchema: z.ZodType<readonly ProgramPlan[]> = mapOf('programs
       const nodes = copies === 1 && !isClient ? [name] : numbered(copies);
       const clients = isClient ? numbered(clientCount) : [];
       const finalReaders = isClient ? numbered(readerCount, clientCount + 1) : [];
-      const hostNames = [name, ...(isClient ? [...clients, ...finalReaders] : nodes)];
+      const { devices = 1 } = stated;
+      const firstUsers = clients.slice(0, maxComparedUsers * devices).filter((_, index) => index % devices === 0);
+      const newDevices = firstUsers.map(newDeviceOf);
+      const hostNames = [name, ...(isClient ? [...clients, ...finalReaders, ...newDevices] : nodes)];
       const problem = nameProblem(name, hostNames, taken) ?? commandProblem(program) ?? usersProblem(stated);
       if (problem !== undefined) addIssue(context, { problem }, [name], true);
       else checkUpgrade(stated, (issue, key) => addIssue(context, issue, [name, 'upgrade', key], true));
@@ -271,6 +283,7 @@ export const programsSchema: z.ZodType<readonly ProgramPlan[]> = mapOf('programs
         nodes,
         clients,
         finalReaders,
+        newDevices,
         role,
         env: Object.fromEntries(sortedEntries(env)),
         files: sortedKeys(files).map((path) => [path, files[path] ?? ''] as const),

@@ -47,6 +47,10 @@ export interface PlannedOperation {
   readonly operation:
     | PlannedBroadcasts
     | { readonly kind: 'join' | 'leave'; readonly room: string }
+    /** `name` is that of an earlier broadcast. */
+    | { readonly kind: 'edit'; readonly name: string; readonly text: string }
+    | { readonly kind: 'delete'; readonly name: string }
+    | { readonly kind: 'kick'; readonly room: string; readonly member: string }
     | { readonly kind: 'connect' | 'disconnect' }
     | { readonly kind: 'read'; readonly room: string; readonly from: number; readonly limit: number }
     | {
@@ -65,6 +69,8 @@ export interface PlannedBroadcasts {
   readonly alphabet?: Alphabet;
   readonly count?: number | undefined;
   readonly everyUs?: number | undefined;
+  /** By which an edit or a deletion refers to the message. */
+  readonly name?: string;
 }
 
 const alphabets = ['ascii', 'unicode', 'punctuation', 'multiline'] as const;
@@ -161,15 +167,28 @@ const broadcast: z.ZodType<PlannedOperation> = mapping({
   alphabet: keyword(alphabets).optional().describe('With size. Default: workload.alphabet.'),
   count: count(1, 100_000).optional().describe('Number of messages. Default: 1.'),
   every: quantity(duration).optional().describe('With count: the time between two messages. Default: 0s.'),
+  name: text().optional().describe('Lets a later edit or delete refer to this message.'),
 }).transform((input, context) => {
   if (input.text !== undefined && input.size !== undefined) {
     addIssue(context, { problem: '"size" beside "text"', remedy: 'remove one of them' }, ['size'], true);
   }
-  const { broadcast: room, text = '', size: sizeBytes, alphabet, count, every: everyUs } = input;
+  if (input.name !== undefined && input.count !== undefined) {
+    addIssue(context, { problem: '"name" beside "count"', remedy: 'a name stands for one message' }, ['name'], true);
+  }
+  const { broadcast: room, text = '', size: sizeBytes, alphabet, count, every: everyUs, name } = input;
   return {
     ...timeOf(input),
     node: input.client,
-    operation: { kind: 'broadcast', room, text, sizeBytes, count, everyUs, ...(alphabet && { alphabet }) },
+    operation: {
+      kind: 'broadcast',
+      room,
+      text,
+      sizeBytes,
+      count,
+      everyUs,
+      ...(alphabet && { alphabet }),
+      ...(name && { name }),
+    },
   };
 });
 
@@ -185,6 +204,34 @@ function roomOperation(kind: 'join' | 'leave', description: string) {
   });
   return [kind, schema] as const;
 }
+
+const edit: z.ZodType<PlannedOperation> = mapping({
+  ...timeKeys,
+  client,
+  edit: text().describe("The name of the client's own message. Only for programs."),
+  text: text().prefault('edited').describe('The new body.'),
+}).transform((input) => ({
+  ...timeOf(input),
+  node: input.client,
+  operation: { kind: 'edit', name: input.edit, text: input.text },
+}));
+
+const deletion: z.ZodType<PlannedOperation> = mapping({
+  ...timeKeys,
+  client,
+  delete: text().describe("The name of the client's own message. Only for programs."),
+}).transform((input) => ({ ...timeOf(input), node: input.client, operation: { kind: 'delete', name: input.delete } }));
+
+const kick: z.ZodType<PlannedOperation> = mapping({
+  ...timeKeys,
+  client,
+  kick: clientSchema().describe('The member that the client removes, with all its devices. Only for programs.'),
+  room: anyRoomName().describe('The room from which it is removed.'),
+}).transform((input) => ({
+  ...timeOf(input),
+  node: input.client,
+  operation: { kind: 'kick', room: input.room, member: input.kick },
+}));
 
 const connect: z.ZodType<PlannedOperation> = mapping({
   ...timeKeys,
@@ -233,6 +280,9 @@ const verbs: VerbSchemas<PlannedOperation> = new Map([
   ['broadcast', broadcast],
   roomOperation('join', 'The room to join.'),
   roomOperation('leave', 'The room to leave.'),
+  ['edit', edit],
+  ['delete', deletion],
+  ['kick', kick],
   ['connect', connect],
   ['disconnect', disconnect],
   ['read', read],

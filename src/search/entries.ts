@@ -108,10 +108,13 @@ function isSearchComplete({ ended, shard, plans, runsWithoutResult }: Exploratio
 /** Irreparable damage comes first. A finding of another kind, such as a crash or a broken invariant, counts as `stuck`. */
 const kindsFromWorst = [
   'lost',
+  'lost-update',
   'altered',
   'unexpected',
   'stuck',
   'not-delivered',
+  'diverged',
+  'reverted',
   'out-of-order',
   'duplicated',
   'late',

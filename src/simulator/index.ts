@@ -24,6 +24,7 @@ export { latencyDistribution } from './engine/latency.ts';
 export {
   broadcastOf,
   type ClockChange,
+  changeOf,
   deliveredId,
   diskArgumentsOf,
   type EntryOf,
@@ -62,6 +63,7 @@ export type {
   Declarations,
   FinalReader,
   InstanceOptions,
+  NewDevice,
   ProgramNodeSpec,
   ReadBack,
   RunCost,

@@ -128,6 +128,8 @@ export interface SparedVolume {
 export interface ReadBack {
   /** The final readers of the client program that is most likely to get the history. */
   finalReaders(): readonly FinalReader[];
+  /** One for each of the first users of each client program. */
+  newDevices(): readonly NewDevice[];
   /** Each set has two or more servers that are copies of each other. */
   copySets(): readonly (readonly NodeId[])[];
   /** Of `copies`, the reader reaches only one: the first of `free` that it connects to. It removes that from `free`. */
@@ -139,6 +141,11 @@ export interface ReadBack {
 export interface FinalReader {
   readonly node: NodeId;
   readonly status: ProgramStatus;
+}
+
+/** A final reader that logs in as the user of `devices`. */
+export interface NewDevice extends FinalReader {
+  readonly devices: readonly NodeId[];
 }
 
 /** The connections of a confined reader so far. */

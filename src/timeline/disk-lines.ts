@@ -8,7 +8,16 @@ import { indexOfId } from '../run/trace/mentions.ts';
 import { diskArgumentsOf, type EntryOf, eventKinds, type TraceEntry } from '../simulator/index.ts';
 import { faultLine, loses } from './fault-lines.ts';
 import type { Path } from './path-lines.ts';
-import { firstAndLast, groupBy, indicesOf, type Line, offsetOfMessage, Rank, type Story } from './story.ts';
+import {
+  firstAndLast,
+  groupBy,
+  indicesOf,
+  isAboutStorage,
+  type Line,
+  offsetOfMessage,
+  Rank,
+  type Story,
+} from './story.ts';
 
 /** One place in a file that holds the message. */
 interface Copy {
@@ -24,12 +33,12 @@ interface Copy {
 export function diskLines(story: Story, { id, sentIndex, main }: Path): readonly Line[] {
   const { entries, finding, followed, isMissing } = story;
   const writes = indicesOf(story, (entry) => offsetOfMessage(entry, id) !== undefined, Math.max(0, sentIndex));
-  const isAboutStorage = finding.kind === 'lost' || finding.kind === 'not-durable';
   return groupBy(writes, (index) => itemAt(entries, index).node).flatMap((ofNode) => {
     const { node } = itemAt(entries, ofNode[0]);
     const { copies, deletions, isGone } = followCopies(story, id, ofNode);
     const offPath = Number(!finding.nodes.includes(node) && !main.some(({ to }) => to === node));
-    const stepRank = isMissing && isGone ? Rank.essential : isAboutStorage ? Rank.important : Rank.background + 1;
+    const stepRank =
+      isMissing && isGone ? Rank.essential : isAboutStorage(finding) ? Rank.important : Rank.background + 1;
     const writeRank = Math.min(
       stepRank,
       finding.kind === 'duplicated' || followed.length > 1 ? Rank.important : Rank.useful,

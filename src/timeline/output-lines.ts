@@ -53,9 +53,11 @@ export function stateLines(story: Story): readonly Line[] {
   const changes = entries.some((entry) => isObservation(entry, 'applied')) ? [] : ['leave', 'join'];
   const isMembership = (entry: TraceEntry) => {
     const operation = operationOf(entry);
-    return (operation?.kind === 'join' || operation?.kind === 'leave') && operation.room === room;
+    const isOwnRequest = operation?.kind === 'join' || (operation?.kind === 'leave' && !operation.isRemoval);
+    return isOwnRequest && operation.room === room;
   };
-  const isProgress = (entry: TraceEntry) => entry.node === victim && deliveredId(entry) !== undefined;
+  const isProgress = (entry: TraceEntry) =>
+    !story.isAboutChange && entry.node === victim && deliveredId(entry) !== undefined;
   const takesPosition = (entry: TraceEntry) =>
     isObservation(entry, 'applied') &&
     entry.event === finding.event &&

@@ -3,11 +3,19 @@
 import { itemAt, lastOf } from '../base/lists.ts';
 import type { Message, MessageId, NodeId, Outcome } from '../contract/index.ts';
 import { firstReadNumber } from '../run/recovery/final-read.ts';
-import { countBytes, describeEvent, printable } from '../run/trace/describe.ts';
+import { countBytes, describeEvent, describeOperation, printable } from '../run/trace/describe.ts';
 import { chainTo, type Transfer } from '../run/trace/transfers.ts';
 import { unusualCharacters } from '../run/workload/body.ts';
-import { broadcastOf, deliveredId, isFault, isObservation, operationOf, type TraceEntry } from '../simulator/index.ts';
-import { firstAndLast, groupBy, indicesOf, type Line, Rank, type Story } from './story.ts';
+import {
+  broadcastOf,
+  changeOf,
+  deliveredId,
+  isFault,
+  isObservation,
+  operationOf,
+  type TraceEntry,
+} from '../simulator/index.ts';
+import { firstAndLast, groupBy, indicesOf, isAboutStorage, type Line, Rank, type Story } from './story.ts';
 import { promptUs, transferLine } from './transfer-text.ts';
 
 export interface Path {
@@ -25,7 +33,7 @@ export interface Path {
 
 export function pathOf(story: Story, id: MessageId): Path {
   const { entries, transfers, finding, victim, isClient } = story;
-  const sentIndex = entries.findIndex((entry) => broadcastOf(entry)?.message.id === id);
+  const sentIndex = entries.findIndex((entry) => (broadcastOf(entry)?.message.id ?? changeOf(entry)?.request) === id);
   const sender = entries[sentIndex]?.node;
   const carriers = transfers.filter(({ ids }) => ids.includes(id));
   const toVictim = carriers.filter(({ to }) => to === victim);
@@ -75,7 +83,6 @@ const maxHops = 6;
 export function pathLines(story: Story, path: Path): readonly Line[] {
   const { finding, isClient } = story;
   const { main, carriers, sender } = path;
-  const isAboutStorage = finding.kind === 'lost' || finding.kind === 'not-durable';
   const isInner = (node: NodeId) => !isClient(node);
   const side = carriers.filter(({ from, to }) => isInner(to) && (isInner(from) || from === sender));
   return [
@@ -84,7 +91,7 @@ export function pathLines(story: Story, path: Path): readonly Line[] {
     ...groupBy(side, ({ from, to }) => `${from} ${to}`).flatMap((group) => {
       // A sender's retry matters. Between servers, a later transfer is mostly a snapshot.
       if (group[0].from !== sender)
-        return hopLines(story, path, group[0], isAboutStorage ? Rank.useful : Rank.background);
+        return hopLines(story, path, group[0], isAboutStorage(finding) ? Rank.useful : Rank.background);
       const rank = finding.kind === 'duplicated' ? Rank.essential : Rank.important;
       return firstAndLast(group).flatMap((each) => hopLines(story, path, each, rank));
     }),
@@ -176,7 +183,13 @@ function failedCalls(story: Story, readIndex: number): readonly Line[] {
 /** The request, its outcome, and the deliveries: all at the nodes that show the finding, and the first one elsewhere. */
 function reportLines(story: Story, { id, sentIndex }: Path): readonly Line[] {
   const { entries, finding, victim, isMissing, nameOf } = story;
-  const reports = indicesOf(story, (entry) => describeReport(entry, id) !== undefined, Math.max(0, sentIndex));
+  // `change-lines.ts` has the versions that lists show.
+  const isShown = (entry: TraceEntry) => !(story.isAboutChange && entry.name === 'delivered');
+  const reports = indicesOf(
+    story,
+    (entry) => isShown(entry) && describeReport(entry, id) !== undefined,
+    Math.max(0, sentIndex),
+  );
   const isNamed = ({ node }: TraceEntry) => (isMissing ? node === victim : finding.nodes.includes(node));
   const rankOf = (entry: TraceEntry) => {
     if (
@@ -185,6 +198,7 @@ function reportLines(story: Story, { id, sentIndex }: Path): readonly Line[] {
       (entry.name === 'applied' && finding.kind === 'lost')
     )
       return Rank.essential;
+    if (entry.name === 'outcome' && id === finding.related && finding.kind !== 'out-of-order') return Rank.essential;
     if (entry.name === 'outcome')
       return finding.kind === 'lost'
         ? Rank.essential
@@ -235,6 +249,8 @@ export function describeReport(entry: TraceEntry, id: MessageId): string | undef
     const purpose = broadcast.isProbe ? ', which tests whether the system still works' : '';
     return `is asked to send ${id}${describeUnusual(broadcast.message)}${purpose}`;
   }
+  const change = changeOf(entry);
+  if (change?.request === id) return `is asked to ${describeOperation(change)}`;
   if (what !== 'observe') return undefined;
   if (name === 'outcome' && detail[1] === id)
     return `reports ${id} as ${outcomeWords[detail[2]]}${detail[3] ? `: ${detail[3]}` : ''}`;
@@ -258,7 +274,7 @@ function violatingRead(story: Story, id: MessageId): readonly Line[] {
   });
   // The audit has several readers, and each may read more than once.
   const last = pages.findLast(({ node }) => node === victim) ?? pages.at(-1);
-  if (last === undefined || id !== finding.messageId) return [];
+  if (last === undefined || id !== finding.messageId || story.isAboutChange) return [];
   const ofReader = pages.filter(({ node }) => node === last.node);
   const firstPage = ofReader.findLastIndex(({ from }) => from === 1);
   const ids = ofReader.slice(Math.max(0, firstPage)).flatMap((page) => page.ids);

@@ -16,18 +16,24 @@ export interface Story {
   readonly entries: readonly TraceEntry[];
   readonly transfers: readonly Transfer[];
   readonly messages: ReadonlyMap<MessageId, Message>;
-  /** The messages whose paths are shown: one, or two for a finding about order. Empty if the finding has none. */
+  /** The messages whose paths are shown: one, or two for a finding about order. Empty if the finding has none. The id of a change counts like that of a message. */
   readonly followed: readonly MessageId[];
   /** The node at which the finding shows. */
   readonly victim: NodeId;
   /** Whether the finding is that something never came. */
   readonly isMissing: boolean;
+  /** Whether the finding is about an edit, a deletion or a `state`. */
+  readonly isAboutChange: boolean;
   readonly nameOf: NameOf;
   isClient(node: NodeId): boolean;
   /** Whether the client starts in the audit, to read the history. */
   isNewReader(node: NodeId): boolean;
   /** The process that a user shares with others; otherwise the node itself. See `shared-processes.ts`. */
   processOf(node: NodeId): NodeId;
+}
+
+export function isAboutStorage({ kind }: TimelineFinding): boolean {
+  return kind === 'lost' || kind === 'lost-update' || kind === 'not-durable';
 }
 
 /** A timeline has room for all essential lines, and for fewer of each later rank. */

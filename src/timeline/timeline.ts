@@ -2,18 +2,21 @@
  * The timeline of a finding: a slice of the trace. Four rules propose lines, each with a rank, and the best ones are
  * shown in the order of the trace. The nearest faults and the loss of the message's last copy are always shown.
  *
- * 1. The writes and reads that carry the finding's messages: `path-lines.ts`, `disk-lines.ts`, `list-lines.ts`.
+ * 1. The writes and reads that carry the finding's messages: `path-lines.ts`, `disk-lines.ts`, `list-lines.ts`,
+ *    `change-lines.ts`.
  * 2. The faults and preemptions: `fault-lines.ts`.
  * 3. The few commands and reports next to these: `command-lines.ts`, `output-lines.ts`.
  * 4. The commands and output that differ from healthy traffic: `unusual-lines.ts`.
  */
 
 import { itemAt } from '../base/lists.ts';
+import type { ChangeOperation, FindingKind, MessageId } from '../contract/index.ts';
 import type { TimelineStep } from '../run/result.ts';
 import { describeEvent } from '../run/trace/describe.ts';
 import { firstStalledMessage } from '../run/trace/stalled-message.ts';
 import { transfersOf } from '../run/trace/transfers.ts';
-import { broadcastOf, deliveredId, isObservation, type TraceEntry } from '../simulator/index.ts';
+import { broadcastOf, changeOf, deliveredId, isObservation, type TraceEntry } from '../simulator/index.ts';
+import { changeLines } from './change-lines.ts';
 import { Conversation, inputsBeforeExits, pendingRequests, suspectHops } from './command-lines.ts';
 import { diskLines } from './disk-lines.ts';
 import { describeOmitted, type FaultLine, faultLines, preemptionLines } from './fault-lines.ts';
@@ -22,7 +25,7 @@ import { listLines } from './list-lines.ts';
 import { causeLines, outputLines, stateLines } from './output-lines.ts';
 import { overviewLines } from './overview.ts';
 import { pathLines, pathOf } from './path-lines.ts';
-import { groupBy, type Line, Rank, type Story } from './story.ts';
+import { groupBy, type Line, Rank, type Story, type TimelineFinding } from './story.ts';
 import { unusualLines } from './unusual-lines.ts';
 
 /** By rank: a line is added while the timeline has fewer lines than this. */
@@ -30,6 +33,8 @@ const roomByRank = [20, 13, 10, 7];
 
 /** Within their rank, this many lines of rule 4 come first, and the others last. */
 const promisedUnusualLines = 3;
+
+const missingKinds: readonly FindingKind[] = ['lost', 'not-delivered', 'stuck', 'lost-update', 'diverged'];
 
 export type Given = Pick<Story, 'finding' | 'entries' | 'nameOf' | 'isClient' | 'isNewReader' | 'processOf'>;
 
@@ -48,11 +53,14 @@ export function overviewOf(given: Given): readonly TimelineStep[] {
   return lines.map((line) => stepOf(story, line, line.text + (tags.get(line) ?? '')));
 }
 
-/** The audit says nothing about a client that was stuck before it. */
+/** The audit says nothing about a client that was stuck before it, or that lacks a change. */
 function lastEventOf({ entries, finding, isClient, isNewReader }: Given): number {
   const [victim = 0] = finding.nodes;
-  const isStuckMember = finding.kind === 'stuck' && isClient(victim) && !isNewReader(victim);
-  const audit = isStuckMember ? entries.find(({ what, node }) => what === 'boot' && isNewReader(node)) : undefined;
+  const isBehind = finding.kind === 'stuck' || (finding.kind === 'diverged' && finding.related !== undefined);
+  const audit =
+    isBehind && isClient(victim) && !isNewReader(victim)
+      ? entries.find(({ what, node }) => what === 'boot' && isNewReader(node))
+      : undefined;
   return audit === undefined ? finding.event : Math.min(finding.event, audit.event - 1);
 }
 
@@ -81,9 +89,11 @@ function stepsOf(story: Story, whole: Story): readonly TimelineStep[] {
   const ofFinding = [
     ...paths.flatMap((path) => pathLines(story, path)),
     ...ofDisks,
-    ...listLines(story),
+    ...(story.isAboutChange ? changeLines(story) : listLines(story)),
     ...stateLines(story),
-    ...(!isOverdue(story) && (finding.kind === undefined || paths.length === 0) ? causeLines(story) : []),
+    ...(!isOverdue(story) && !story.isAboutChange && (finding.kind === undefined || paths.length === 0)
+      ? causeLines(story)
+      : []),
   ];
   const conversations = suspectHops(story, paths[0]).map((hop) => new Conversation(story, hop));
   const moments = essentialsOf(ofFinding);
@@ -138,16 +148,35 @@ function storyOf(given: Given): Story {
   const messages = new Map(
     entries.flatMap((entry) => broadcastOf(entry) ?? []).map(({ message }) => [message.id, message]),
   );
+  const changes = entries.flatMap((entry) => changeOf(entry) ?? []);
+  // The text of an edit has its id as the second word.
+  for (const { request: id, ...change } of changes)
+    if (change.kind === 'edit')
+      messages.set(id, { id, bytes: Buffer.from(change.text.slice(change.messageId.length + 1)) });
+  const change = changes.find(({ request }) => request === related);
   const messageId =
     finding.messageId ?? (kind === 'stuck' ? firstStalledMessage(entries, victim, isClient(victim)) : undefined);
   return {
     ...given,
     messages,
     transfers: transfersOf(entries, messages, isClient),
-    followed: [messageId ?? [], kind === 'out-of-order' ? (related ?? []) : []].flat(),
+    followed: followedBy({ ...finding, messageId, related }, change),
+    isAboutChange: kind === 'diverged' || (change !== undefined && change.kind !== 'kick'),
     victim,
-    isMissing: kind === 'lost' || kind === 'not-delivered' || kind === 'stuck',
+    isMissing: kind !== undefined && missingKinds.includes(kind),
   };
+}
+
+/** No bytes have the id of a deletion or a kick, so their message is followed too. So is a message that has come back. */
+function followedBy(
+  { kind, messageId, related }: Pick<TimelineFinding, 'kind'> & Record<'messageId' | 'related', MessageId | undefined>,
+  change: ChangeOperation | undefined,
+): readonly MessageId[] {
+  const isAboutState = kind === 'diverged' && related === undefined;
+  if (messageId === undefined || isAboutState) return [];
+  if (change === undefined)
+    return kind === 'out-of-order' && related !== undefined ? [messageId, related] : [messageId];
+  return change.kind === 'edit' && kind !== 'reverted' ? [change.request] : [messageId, change.request];
 }
 
 /** An entry has one line: the first that was proposed, with the best rank of all. `kept` entries are always shown. */
@@ -240,9 +269,11 @@ function describeEnd({
   followed: [id],
   victim,
   isMissing,
+  isAboutChange,
   nameOf,
   isClient,
 }: Story): string {
+  if (isAboutChange) return `${nameOf(victim)} still shows that version`;
   const receivers = entries.filter((entry) => id !== undefined && deliveredId(entry) === id).map(({ node }) => node);
   if (id === undefined || !isMissing)
     return kind === 'stuck' || kind === 'late' ? 'tutti stops waiting' : 'the check fails';

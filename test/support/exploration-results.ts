@@ -47,6 +47,7 @@ export function situationsOf(planned: readonly string[], failing?: string): RunR
       faults: new Map(),
       refused: 0,
       failedCommands: 0,
+      confirmedChanges: { edit: 0, delete: 0, kick: 0 },
       slowestDeliveryUs: 0,
       hasRecovered: name !== failing,
     };

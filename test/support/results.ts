@@ -55,6 +55,7 @@ export function resultWith(given: Partial<RunResult> = {}, expect: Scenario['exp
     ]),
     sometimes: new Map([['leader-changed', 3]]),
     failedCommands: 0,
+    confirmedChanges: { edit: 0, delete: 0, kick: 0 },
     faultsBeforeTraffic: new Map(),
     unreachedCoveragePoints: ['retry-after-failover'],
     unmet: [],

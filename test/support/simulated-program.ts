@@ -43,6 +43,7 @@ export function simulatedProgram(
     cpus: 2,
     isReliable: false,
     finalReaders: [],
+    newDevices: [],
   };
   const program: ProgramPlan = { ...defaults, run: basename(file), restartUs: undefined, ...plan };
   const layout = programSystem([program], dirname(file)).layout(topology).nodes;

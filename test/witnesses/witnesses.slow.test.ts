@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { getOrCreate } from '../../src/base/maps.ts';
 import { records } from '../../src/chaos/index.ts';
+import { changes } from '../../src/chaos/situations/changes.ts';
 import { causes, kindAt } from '../../src/chaos/situations/combine.ts';
 import { moments } from '../../src/chaos/situations/moments.ts';
 import { traffic } from '../../src/chaos/situations/traffic.ts';
@@ -67,6 +68,8 @@ const witnesses: Readonly<Record<string, Witness>> = {
   'loses-power-on-posix': { in: 'loses-power-on-posix/store', finds: 'lost' },
   'clock-steps-back': { in: 'clock-steps-back/store', finds: 'out-of-order' },
   'write-fails': { in: 'write-fails/store', finds: 'lost', needsAudit: true },
+  kicks: { in: 'kicks/client', finds: 'unexpected', shape: 'editable' },
+  changes: { in: 'is-away+changes', finds: 'diverged', shape: 'editable' },
   joins: { in: 'joins/client', finds: 'stuck' },
   'leaves-and-returns': { in: 'leaves-and-returns/client', finds: 'not-delivered' },
   'never-returns': { in: 'never-returns/front1', finds: 'stuck', shape: 'pairs' },
@@ -141,7 +144,8 @@ describe.each(shapes)('the %s system', (shape) => {
   it.each(own)('%s exposes its witness', (record) => {
     const exposure = exposureOf(record);
     expect(exposure).toHaveLength(1);
-    expect(kindsWith(record)).toContain(exposure[0]!.split(/[/#]/)[0]);
+    if (record === changes.name) expect(exposure[0]).toMatch(/\+changes$/);
+    else expect(kindsWith(record)).toContain(exposure[0]!.split(/[/#]/)[0]);
   });
 
   it('holds in the same situations without a mistake', () => {

@@ -1,5 +1,7 @@
 /** Events: what happens to a node, a connection or a member. The most productive ones come first. */
+import { defined } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
+import { devicesOf } from '../../scenario/clients.ts';
 import { defaultGraceUs } from '../../scenario/index.ts';
 import type { Parameters } from '../parameters.ts';
 import type { Sender } from '../script.ts';
@@ -120,6 +122,54 @@ function changeMembership(context: Context, subject: Subject, kinds: readonly ('
     }
   });
 }
+
+/** The first client that can kick, and the last member of another user in one of its rooms. */
+function removalOf(system: System): (Sender & { readonly member: string }) | undefined {
+  const client = system.profile.nodes.find(({ requests }) => requests.includes('kick'))?.name;
+  if (client === undefined) return undefined;
+  const own = devicesOf(client, system.scenario.programs);
+  const others = system.clients.filter(
+    ({ name, requests, hasDelivered }) => hasDelivered && requests.includes('removed') && !own.includes(name),
+  );
+  const removals = system.rooms.flatMap((room) => {
+    const members = system.membersOf(room);
+    const member = others.findLast(({ name }) => members.includes(name))?.name;
+    return member !== undefined && members.includes(client) ? { client, room, member } : [];
+  });
+  return removals[0];
+}
+
+/** The others talk after the removal, also once the member has connected again. */
+const kicks = defineEvent({
+  name: 'kicks',
+  witness: 'the server checks membership only when a client subscribes',
+  classes: [],
+  isRequest: true,
+  isFinal: true,
+  subjects(system) {
+    const { client } = removalOf(system) ?? {};
+    const program = client && system.node(client)?.program;
+    if (client === undefined || program === undefined) return [];
+    return [{ label: program, program, nodes: [client], target: client, hasClient: true, isRepeat: false }];
+  },
+  lengthUs: noOutage,
+  begin({ script, system, parameters }) {
+    const removal = defined(removalOf(system), 'the removal');
+    for (const device of devicesOf(removal.member, system.scenario.programs)) script.silence(device);
+    script.request({ kind: 'kick', ...removal });
+    script.spread(system.sendersIn(removal.room), 2 * parameters.count, parameters.outageUs);
+  },
+  expose(context) {
+    const { script, system, parameters } = context;
+    const { member, room } = defined(removalOf(system), 'the removal');
+    const { outageUs, reconnectUs } = parameters;
+    script.wait(outageUs);
+    script.talk(system.sendersIn(room));
+    if (!system.allows('disconnects')) return;
+    script.fault({ verb: 'disconnect', target: member, forUs: outageUs });
+    script.spread(system.sendersIn(room), 2, 4 * (outageUs + reconnectUs));
+  },
+});
 
 export const reconnects = defineEvent({
   name: 'reconnects',
@@ -286,6 +336,8 @@ export const events: readonly Cause[] = [
     lengthUs: outage,
     begin: ({ script }, { target }, forUs) => script.fault({ verb: 'failing-writes', target, forUs }),
   }),
+
+  kicks,
 
   defineEvent({
     name: 'joins',

@@ -2,18 +2,25 @@
  * The order of the plan. The lists of this file are chosen by hand, and checked with `npm run bugs`. A search does not
  * learn. A kind that no list names follows by the places of its records.
  */
+import { changes, hasChanges, withChanges } from './changes.ts';
 import { causes, kindAt, pairsOf, type Situation, situationsAt, strikesOf, trafficSituations } from './combine.ts';
 import { conditions } from './conditions.ts';
 import { events } from './events.ts';
 import { inTraffic, moments, whenIdle } from './moments.ts';
 import type { System } from './system.ts';
-import { traffic } from './traffic.ts';
+import { similarRooms, traffic } from './traffic.ts';
 
 /** The core begins with these kinds. It also has all other traffic, conditions and events, once for each program. */
 const firstOfCore = [
   'all-send-at-once',
+  'all-send-at-once+changes',
+  'is-away+changes',
+  'kicks',
   'hard-texts',
   'loses-power',
+  'restarts+changes',
+  'reconnects-before-a-burst+changes',
+  'loses-power+changes',
   'reconnects-again-and-again',
   'link-is-cut',
   'is-down',
@@ -37,6 +44,14 @@ const firstOfCore = [
   'is-away+crashes',
   'is-down+is-deployed',
   'holds-a-message+restarts',
+  'steady-traffic+changes',
+  'reconnects+changes',
+  'crashes+changes',
+  'large-messages+changes',
+  'is-away-with-a-backlog+changes',
+  'restarts-before-a-burst+changes',
+  'has-slow-links+changes',
+  'is-away+kicks',
   'reconnects-in-a-crowd',
 ];
 
@@ -136,7 +151,18 @@ export function kindsOf(system: System): readonly Kind[] {
     const rank = placeOf(first) * placeOf(second);
     return { name: `${first.name}+${second.name}`, stage: 'pairs', isBasic: false, rank, situations };
   });
-  return [...plain, ...steps, ...pairs].filter(({ situations }) => situations.length > 0);
+  const changing = hasChanges(system) ? [...plain, ...steps].filter(takesChanges).map(kindWithChanges) : [];
+  return [...plain, ...steps, ...pairs, ...changing].filter(({ situations }) => situations.length > 0);
+}
+
+/** A request may take a sender out of its room, and other rooms would need messages of their own. */
+function takesChanges({ name }: Kind): boolean {
+  const isOfRequest = causes.some((cause) => cause.isRequest && cause.name === name);
+  return !isOfRequest && name !== similarRooms.name;
+}
+
+function kindWithChanges({ name, stage, rank, situations }: Kind): Kind {
+  return { name: `${name}+${changes.name}`, stage, isBasic: false, rank, situations: situations.map(withChanges) };
 }
 
 /** The first situation for each program. Of a kind that only a list has put into the core, only the very first. */

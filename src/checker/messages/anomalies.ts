@@ -32,10 +32,19 @@ export const causesOfKinds: Readonly<Partial<Record<FindingKind, readonly Findin
   lost: ['unexpected'],
   late: ['out-of-order', 'lost', 'not-delivered'],
   stuck: ['lost', 'not-delivered', 'unexpected'],
+  'lost-update': ['duplicated'],
+  reverted: ['duplicated', 'lost-update'],
+  diverged: ['lost', 'duplicated', 'altered', 'lost-update', 'reverted'],
 };
 
 /** Another bug may cause these at another receiver, or later. A large room has one for each member. */
-const repeatedKinds: ReadonlySet<FindingKind> = new Set(['not-delivered', 'duplicated', 'altered']);
+const repeatedKinds: ReadonlySet<FindingKind> = new Set([
+  'not-delivered',
+  'duplicated',
+  'altered',
+  'diverged',
+  'reverted',
+]);
 const maxPerMessage = 8;
 
 export class Anomalies {

@@ -73,6 +73,51 @@ export const messageChecks = {
   late: { property: 'bounded-latency', kind: 'late', rule: 'a message arrives in time, unless a fault delays it' },
   overdue: { property: 'liveness', kind: 'stuck', rule: 'after each fault, messages flow again within heal.within' },
   unresolved: { property: 'liveness', kind: 'stuck', rule: 'a sender learns what has become of its message' },
+  'edit-missed': {
+    property: 'all-or-nothing',
+    kind: 'diverged',
+    rule: 'converges: after recovery, each device shows the text that a new device shows',
+  },
+  'deletion-missed': {
+    property: 'all-or-nothing',
+    kind: 'diverged',
+    rule: 'converges: after recovery, no device shows a message that is deleted',
+  },
+  'change-not-made': {
+    property: 'all-or-nothing',
+    kind: 'diverged',
+    rule: 'converges: after recovery, no device shows a change that was refused, or has not taken effect',
+  },
+  'state-differs': {
+    property: 'all-or-nothing',
+    kind: 'diverged',
+    rule: 'converges: after recovery, each device has the `state` of a new device of its user',
+  },
+  'edit-reverted': {
+    property: 'ordered',
+    kind: 'reverted',
+    rule: 'never back: a device that has shown a confirmed edit shows no older version, until it restarts',
+  },
+  'deletion-reverted': {
+    property: 'ordered',
+    kind: 'reverted',
+    rule: 'never back: a device that has shown a confirmed deletion never shows the message again, until it restarts',
+  },
+  'edit-lost': {
+    property: 'persisted',
+    kind: 'lost-update',
+    rule: 'last write: the final read has the last confirmed edit, or a change with an unknown outcome',
+  },
+  'deletion-lost': {
+    property: 'persisted',
+    kind: 'lost-update',
+    rule: 'last write: the final read has no message whose deletion was confirmed',
+  },
+  excluded: {
+    property: 'all-or-nothing',
+    kind: 'unexpected',
+    rule: 'excluded: a removed member gets nothing that is sent after its removal was confirmed',
+  },
 } as const satisfies Record<string, Check>;
 
 export type MessageCheck = keyof typeof messageChecks;

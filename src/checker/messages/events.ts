@@ -25,6 +25,15 @@ export type HistoryFact =
       /** The size of its body, if the system need not answer a message of that size. */
       readonly oversizedBytes?: number | undefined;
     } & MessageCopy)
+  /**
+   * The sender of the message asks for a change, which begins once its earlier changes have an outcome. `content` is the
+   * whole new text, and differs from all other versions. The `outcome` of a change names `change` as its message.
+   */
+  | ({ readonly type: 'edit' | 'delete'; readonly node: NodeId; readonly change: MessageId } & MessageCopy)
+  /** Another member asks to remove the client. The `outcome` of `change` confirms that. */
+  | { readonly type: 'removing'; readonly node: NodeId; readonly room: RoomId; readonly change: MessageId }
+  /** `peer` is another device of the client's user. Both have had time to catch up, so their states must be equal now. */
+  | { readonly type: 'compared'; readonly node: NodeId; readonly room: RoomId; readonly peer: NodeId }
   | { readonly type: 'outcome'; readonly message: MessageId; readonly outcome: Outcome }
   /** A replica puts the message into the room's log. It is owed to exactly those who have `joined` and not `left`. */
   | ({ readonly type: 'applied'; readonly node: NodeId; readonly room: RoomId } & MessageCopy)

@@ -251,6 +251,13 @@ export function isUnconfirmed({ message }: Pick<Path, 'message'>): boolean {
   return message.committedSeq === never && !isStored;
 }
 
+/** Whether the system may have got the message twice. */
+export function mayBeRetried(message: MessageRecord, { faults, listsAllFaults }: Facts): boolean {
+  if (message.wasUnknown || !listsAllFaults) return true;
+  const precedesConfirmation = ({ startSeq }: Fault) => startSeq < message.confirmedSeq;
+  return faults.find({ message, receivers: [] }, precedesConfirmation) !== undefined;
+}
+
 /** The sender has reported the outcome as unknown, and nothing has confirmed the message since. */
 function isGivenUp(miss: Miss): boolean {
   return isUnconfirmed(miss) && miss.message.wasUnknown;

@@ -7,6 +7,7 @@ import { itemAt } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId } from '../../contract/index.ts';
 import type { Anomalies, Anomaly } from './anomalies.ts';
+import { deletionOf } from './changes.ts';
 import type { EventOf, Moment } from './events.ts';
 import { type Facts, isUnconfirmed } from './excuses.ts';
 import { descendantsOf, type OrderCheck } from './order.ts';
@@ -19,6 +20,8 @@ type Test = (message: MessageRecord) => boolean;
 export interface ListAccount {
   /** Whether a message that the client never showed may be older than its oldest entry. */
   readonly isBeforeList: Test;
+  /** Whether the list must have the message, if that exists. */
+  readonly covers: Test;
   /** The messages that it has shown, and must still show, but does not. */
   readonly vanished: readonly MessageRecord[];
 }
@@ -41,6 +44,10 @@ export class ListCheck {
   /** Undefined if the client has reported none. */
   find(room: Room, node: NodeId): VisibleList | undefined {
     return this.#lists.get(room)?.get(node);
+  }
+
+  allOf(room: Room): Iterable<VisibleList> {
+    return this.#lists.get(room)?.values() ?? [];
   }
 
   /** Returns the messages that were owed to the list until now, and that may be older than its oldest entry now. */
@@ -77,7 +84,7 @@ export class ListCheck {
     if (!receiver.showsList) return undefined;
     const list = this.#listOf(room, receiver.node);
     const isScrolledPast: Test = (message) => this.mayBeScrolledPast(message, receiver);
-    if (receiver.state !== 'member') return { isBeforeList: isScrolledPast, vanished: [] };
+    if (receiver.state !== 'member') return { isBeforeList: isScrolledPast, covers: () => false, vanished: [] };
     const isEmpty = list.oldest === undefined;
     const isInRange = this.#isWhole(list) ? () => true : this.rangeOf(room, list.messages);
     const { history } = this.#facts.guarantees;
@@ -90,10 +97,11 @@ export class ListCheck {
       if (history === 'none' && isDropped) return false;
       return isEmpty ? keepsNewest : isInRange(message);
     };
-    const mustShow: Test = (message) => this.#mustExist(message) && mustBeInList(message);
+    const mustShow: Test = (message) => this.#mustStay(message, list) && mustBeInList(message);
     const hasNoRange = isEmpty && !this.#isWhole(list);
     return {
       isBeforeList: hasNoRange ? isScrolledPast : (message) => !isInRange(message),
+      covers: mustBeInList,
       vanished: receiver.deliveries.messages().filter((message) => !list.has(message) && mustShow(message)),
     };
   }
@@ -154,10 +162,14 @@ export class ListCheck {
     return confirmedSeq === never ? arrivedSeq : Math.max(arrivedSeq, confirmedSeq);
   }
 
-  /** A local echo may vanish, and so may a message that a server was allowed to forget. */
-  #mustExist(message: MessageRecord): boolean {
+  /**
+   * A local echo may vanish, and so may a message that is deleted, or that a server was allowed to forget. After a change
+   * that has failed, its sender may keep the message as pending.
+   */
+  #mustStay(message: MessageRecord, list: VisibleList): boolean {
     const { guarantees, faults } = this.#facts;
-    if (message.outcome === 'refused' || isUnconfirmed({ message })) return false;
+    if (message.outcome === 'refused' || isUnconfirmed({ message }) || deletionOf(message) !== undefined) return false;
+    if (list.hasPending(message) && message.changes.some(({ outcome }) => outcome !== 'accepted')) return false;
     return guarantees.persisted || !faults.mayHaveCrashed(message.sentSeq);
   }
 
@@ -167,7 +179,7 @@ export class ListCheck {
     const receiver = room.receiverOf(node);
     if (receiver?.state !== 'member' || !listsAllFaults) return;
     for (const [message, { sinceUs }] of list.holes) {
-      if (faults.isRecoveryDue({ message, receivers: [receiver] }, sinceUs, atUs) && this.#mustExist(message))
+      if (faults.isRecoveryDue({ message, receivers: [receiver] }, sinceUs, atUs) && this.#mustStay(message, list))
         this.#anomalies.add(this.anomalyOfVanished(message, node, seq));
     }
   }

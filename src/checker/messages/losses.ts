@@ -8,6 +8,7 @@ import { itemAt } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import { allowsMissedMessages, type NodeId } from '../../contract/index.ts';
 import type { Anomalies } from './anomalies.ts';
+import { deletionOf } from './changes.ts';
 import {
   type Excuse,
   type ExcuseReason,
@@ -133,7 +134,8 @@ export class LossCheck {
     if (room.hasWriteOffs || room.isOrderViolated) return false;
     const hasExpiries = this.#exempt.size > 0 || faults.mayExpireEarly;
     const hasBlockedSender = [...oversized.keys()].some(isUnanswered);
-    if (hasExpiries || hasBlockedSender) return false;
+    const hasDeletions = room.changed.some((message) => deletionOf(message) !== undefined);
+    if (hasExpiries || hasBlockedSender || hasDeletions) return false;
     if (guarantees.order !== 'total') return false;
     return guarantees.to === 'members' && guarantees.persisted;
   }
@@ -436,9 +438,9 @@ function likelyReceivers({ message, receivers }: Miss): readonly Receiver[] {
   return (consumers.length > 0 ? consumers : receivers).slice(0, maxNamedReceivers);
 }
 
-/** Nobody is owed a refused message. A probe that the system never took is replaced by the next one. */
+/** Nobody is owed a message that is refused, or may be deleted. A probe that the system never took is replaced by the next one. */
 function isVoid(message: MessageRecord): boolean {
-  if (message.outcome === 'refused') return true;
+  if (message.outcome === 'refused' || deletionOf(message) !== undefined) return true;
   return message.isProbe && isUnconfirmed({ message });
 }
 

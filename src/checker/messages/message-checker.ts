@@ -9,10 +9,11 @@ import { assert, defined } from '../../base/assert.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import { allowsMissedMessages, type Finding, type MessageId, type NodeId, type RoomId } from '../../contract/index.ts';
 import { Anomalies, type Anomaly, type MessageName } from './anomalies.ts';
+import { deletionOf, isChange, placeOf, type Version, versionWith } from './changes.ts';
 import { describeDifference, firstDifference } from './difference.ts';
 import type { EventOf, HistoryEvent, MessageCopy, Moment } from './events.ts';
-import { type Excuse, excuseByFault, isUnanswered } from './excuses.ts';
-import { type Fault, FaultLog } from './fault-log.ts';
+import { type Excuse, excuseByFault, type Facts, isUnanswered, mayBeRetried } from './excuses.ts';
+import { FaultLog } from './fault-log.ts';
 import type { Grouping, MessageFinding, MessageFindings, Pending, Persistence } from './findings.ts';
 import { HistoryLosses } from './history-losses.ts';
 import { LatencyCheck } from './latency.ts';
@@ -25,6 +26,8 @@ import { OutageMeter } from './outages.ts';
 import { PersistenceEvidence } from './persistence.ts';
 import { mayHaveRetries, ReadGaps } from './reads.ts';
 import {
+  Change,
+  commit,
   type MessageCheckerOptions,
   MessageRecord,
   nameOfMessage,
@@ -33,6 +36,10 @@ import {
   Room,
   Sequence,
 } from './records.ts';
+import { RemovalCheck } from './removals.ts';
+import { checkStates, differenceOfStates } from './states.ts';
+import { VersionCheck } from './versions.ts';
+import type { VisibleList } from './visible-list.ts';
 import { WriteOffs } from './write-offs.ts';
 
 /** An event that shows a message at a node. */
@@ -46,7 +53,11 @@ export class MessageChecker {
   readonly faults: FaultLog;
   readonly historyLosses: HistoryLosses;
   readonly #options: MessageCheckerOptions;
+  readonly #facts: Facts;
   readonly #messages = new Map<MessageId, MessageRecord>();
+  readonly #changes = new Map<MessageId, Change>();
+  /** By change, the clients that have shown it. */
+  readonly #viewers = new Map<Version, Set<NodeId>>();
   readonly #rooms = new Map<RoomId, Room>();
   readonly #oversized = new Map<MessageRecord, number>();
   readonly #anomalies = new Anomalies();
@@ -60,6 +71,8 @@ export class MessageChecker {
   readonly #order: OrderCheck;
   readonly #lists: ListCheck;
   readonly #losses: LossCheck;
+  readonly #versions: VersionCheck;
+  readonly #removals: RemovalCheck;
   readonly #writeOffs: WriteOffs;
   readonly #latency: LatencyCheck;
   readonly #outages: OutageMeter;
@@ -71,8 +84,11 @@ export class MessageChecker {
     this.historyLosses = new HistoryLosses(options, this.faults);
     this.#order = new OrderCheck(options, this.#anomalies, this.faults);
     const facts = { ...options, faults: this.faults, oversized: this.#oversized };
+    this.#facts = facts;
     this.#lists = new ListCheck(facts, this.#anomalies, this.#order);
     this.#losses = new LossCheck(facts, this.#lists);
+    this.#versions = new VersionCheck(facts, this.#anomalies, this.#lists);
+    this.#removals = new RemovalCheck(facts, this.#anomalies);
     this.#writeOffs = new WriteOffs(this.faults);
     this.#latency = new LatencyCheck(facts);
     this.#outages = new OutageMeter(facts);
@@ -139,6 +155,20 @@ export class MessageChecker {
     return this.#losses.isAwaited(message, receiver);
   }
 
+  /** Whether the client's list shows a version that a confirmed change has replaced. */
+  isOutdated(node: NodeId, room: RoomId): boolean {
+    return this.#versions.isOutdated(this.#room(room), node);
+  }
+
+  /** The `state` that the client has reported last, as JSON. */
+  stateOf(node: NodeId, room: RoomId): string | undefined {
+    return this.#lists.find(this.#room(room), node)?.state;
+  }
+
+  haveEqualStates(node: NodeId, peer: NodeId, room: RoomId): boolean {
+    return differenceOfStates(this.stateOf(node, room), this.stateOf(peer, room)) === undefined;
+  }
+
   /** Whether the message has come through the system, and no receiver that is stuck lacks it. */
   hasArrived(id: MessageId): boolean {
     const message = this.#messages.get(id);
@@ -169,7 +199,18 @@ export class MessageChecker {
       case 'read':
         this.#read(event);
         break;
+      case 'edit':
+      case 'delete':
+        this.#changeRequested(event);
+        break;
+      case 'removing':
+        this.#removing(event);
+        break;
+      case 'compared':
+        this.#compared(event);
+        break;
       case 'restarted':
+        this.#versions.restarted(this.#rooms.values(), event);
         this.#lists.restart(event);
         for (const room of this.#rooms.values()) restartClient(room, event, this.#options);
         break;
@@ -265,16 +306,18 @@ export class MessageChecker {
     return timesUs.some((atUs) => this.faults.near(node, atUs, recoveredSeq) !== undefined);
   }
 
-  /** The messages of a room that were confirmed or delivered before an event. */
+  /** The messages of a room that were confirmed or delivered before an event, unless they may be deleted. */
   committed(room: RoomId, beforeSeq = never): readonly MessageId[] {
     const { messages } = this.#room(room);
-    return messages.filter(({ committedSeq }) => committedSeq < beforeSeq).map(({ id }) => id);
+    return messages.filter((each) => each.committedSeq < beforeSeq && !deletionOf(each)).map(({ id }) => id);
   }
 
   /** The messages that a read lacks. Changes nothing. */
   gapsOf(read: EventOf<'read'>): ReadGaps {
     const room = this.#room(read.room);
-    const items = read.items.flatMap(({ message }) => this.#messages.get(message) ?? []);
+    const items = read.items.flatMap((item) =>
+      this.#isPlaceholder(item, room.name) ? [] : (this.#messages.get(item.message) ?? []),
+    );
     const ofRoom = this.#withoutUnexplainedCopies(items.filter((message) => message.room === room));
     const isOfNewReader = read.extent === 'final' && room.receiverOf(read.node) === undefined;
     const list = isOfNewReader ? this.#lists.find(room, read.node) : undefined;
@@ -289,19 +332,17 @@ export class MessageChecker {
     return items.filter((message) => {
       const isCopy = seen.has(message);
       seen.add(message);
-      return !isCopy || this.#mayBeRetried(message);
+      return !isCopy || mayBeRetried(message, this.#facts);
     });
-  }
-
-  #mayBeRetried(message: MessageRecord): boolean {
-    if (message.wasUnknown || !this.#options.listsAllFaults) return true;
-    const precedesConfirmation = ({ startSeq }: Fault) => startSeq < message.confirmedSeq;
-    return this.faults.find({ message, receivers: [] }, precedesConfirmation) !== undefined;
   }
 
   #account(stage: Accounts['stage'], anomalies: Anomalies): LedgerBuilder {
     const ledger = new LedgerBuilder(this.#options, this.#readLedger);
-    for (const room of this.#rooms.values()) this.#losses.check(room, { stage, nowUs: this.#nowUs, anomalies, ledger });
+    const accounts = { stage, nowUs: this.#nowUs, anomalies, ledger };
+    for (const room of this.#rooms.values()) {
+      this.#losses.check(room, accounts);
+      this.#versions.check(room, accounts);
+    }
     return ledger;
   }
 
@@ -319,8 +360,10 @@ export class MessageChecker {
   /** The size that the ledger must have. */
   get #pairCount(): number {
     let count = this.#readTotal;
-    for (const { messages, receivers } of this.#rooms.values())
+    for (const { messages, changed, receivers } of this.#rooms.values()) {
       count += messages.length * (this.#options.guarantees.to === 'one' ? 1 : Math.max(1, receivers.length));
+      count += changed.length * receivers.length;
+    }
     return count;
   }
 
@@ -333,6 +376,7 @@ export class MessageChecker {
     if (this.#messages.has(id)) return;
     const room = this.#room(name);
     const message = new MessageRecord(id, room);
+    room.messages.push(message);
     this.#messages.set(id, message);
     message.content = content;
     message.isProbe = isProbe;
@@ -352,8 +396,39 @@ export class MessageChecker {
     message.firstOfSender = previous.firstOfSender;
   }
 
-  #outcome({ message: id, outcome, seq, atUs }: EventOf<'outcome'>): void {
-    const message = this.#messages.get(id);
+  #changeRequested(event: EventOf<'edit' | 'delete'>): void {
+    const { type, node, change: id, content, seq, atUs } = event;
+    const target = this.#messages.get(event.message);
+    if (target === undefined || this.#changes.has(id)) return;
+    if (target.changes.length === 0) this.#versions.watch(target, event);
+    const change = new Change(id, type, target);
+    target.changes = [...target.changes, change];
+    this.#changes.set(id, change);
+    change.content = content;
+    change.sender = node;
+    change.sentSeq = seq;
+    change.sentUs = atUs;
+    change.previousOfSender = target.room.lastSent.get(node);
+    change.previousInOutbox = this.#lastSent.get(node);
+    this.#lastSent.set(node, change);
+  }
+
+  #removing(event: EventOf<'removing'>): void {
+    const room = this.#room(event.room);
+    this.#removals.request(room.receiverOf(event.node), event);
+    changeMembership(room, { ...event, type: 'leaving' }, this.#options, undefined);
+  }
+
+  #compared(event: EventOf<'compared'>): void {
+    const { node, peer, room } = event;
+    const difference = differenceOfStates(this.stateOf(node, room), this.stateOf(peer, room));
+    checkStates(event, difference, this.#facts, this.#anomalies);
+  }
+
+  #outcome(event: EventOf<'outcome'>): void {
+    const { message: id, outcome, seq, atUs } = event;
+    this.#removals.outcome(event);
+    const message = this.#messages.get(id) ?? this.#changes.get(id);
     if (message === undefined) return;
     const { sender, firstReceiver, firstReplica, outcome: before = 'unknown' } = message;
     const room = message.room.name;
@@ -410,6 +485,9 @@ export class MessageChecker {
     const isRepeat = incarnation === undefined ? !isFirst : incarnation.deliveries.has(message);
     // A message may leave a list and come back. Only two entries at once are a duplicate.
     if (isRepeat && receiver.showsList) return;
+    // A client without a list may pass on each edit.
+    if (isRepeat && message.changes.length > 0 && placeOf(versionWith(event.content, message) ?? message) > 0) return;
+    if (receiver.state === 'leaving') this.#removals.check(message, receiver, event);
     if (!message.isProbe) this.deliveryCount++;
     const consumer = this.#options.guarantees.to === 'one' ? message.firstReceiver : undefined;
     const earlierReceiver = isRepeat ? node : consumer;
@@ -454,13 +532,41 @@ export class MessageChecker {
       const isNew = isSettled && !before?.has(message);
       if (receiver !== undefined && isNew)
         this.#delivered({ type: 'delivered', node, room: room.name, message: id, seq, atUs });
-      return { id, message, isPending };
+      return { id, message, version: message && versionWith(entry.content, message), isPending };
     });
     // A hole does not heal by scrolling out of the list.
     for (const message of this.#lists.change(room, event, added)) {
       if (receiver !== undefined && this.#losses.isAwaited(message, receiver))
         this.#latency.check({ message, receiver, seq, atUs: atUs ?? 0 }, this.#anomalies);
     }
+    if (room.changed.length > 0) this.#checkChanges(room, defined(this.#lists.find(room, node), 'the list'), event);
+  }
+
+  #checkChanges(room: Room, list: VisibleList, event: EventOf<'listed'>): void {
+    const receiver = room.receiverOf(event.node);
+    const strangers = list.entries.filter(({ id }) => !this.#messages.has(id));
+    const surplus = strangers.at(this.#maxPlaceholdersIn(room));
+    if (surplus !== undefined) this.#reportUnsent(surplus.id, event);
+    for (const change of this.#versions.listed(room, list, event).filter(isChange)) {
+      if (receiver !== undefined) this.#removals.check(change, receiver, event);
+      const viewers = getOrCreate(this.#viewers, change, () => new Set());
+      if (!viewers.has(event.node)) this.progress.workload++;
+      viewers.add(event.node);
+    }
+  }
+
+  /** A deletion may be optimistic, so a refused one counts too. Under at-least-once, it may hit a second copy. */
+  #maxPlaceholdersIn({ changed }: Room): number {
+    const copies = this.#options.guarantees.delivery === 'at-least-once' ? 2 : 1;
+    return copies * changed.filter(({ changes }) => changes.some(({ kind }) => kind === 'delete')).length;
+  }
+
+  /** Any text may stand for a deleted message, with or without its id. */
+  #isPlaceholder({ message: id, content }: MessageCopy, room: RoomId): boolean {
+    const message = this.#messages.get(id);
+    if (message === undefined) return this.#maxPlaceholdersIn(this.#room(room)) > 0;
+    const hasDeletion = message.room.name === room && message.changes.some(({ kind }) => kind === 'delete');
+    return hasDeletion && content !== undefined && versionWith(content, message) === undefined;
   }
 
   #checkOverdue(event: EventOf<'disconnected'>): void {
@@ -521,15 +627,19 @@ export class MessageChecker {
     this.#checkWait(message, receiver, event);
   }
 
-  /** Returns the message, unless nobody sent it in this room. */
-  #checkIntegrity({ message: id, content }: MessageCopy, receipt: Receipt): MessageRecord | undefined {
+  /** Returns the message, unless nobody sent it in this room, or the copy is a placeholder. */
+  #checkIntegrity(copy: MessageCopy, receipt: Receipt): MessageRecord | undefined {
+    const { message: id, content } = copy;
     const message = this.#messages.get(id);
+    if (this.#changes.size > 0 && this.#isPlaceholder(copy, receipt.room)) return undefined;
     if (message?.room.name !== receipt.room) {
       this.#reportUnsent(id, receipt);
       return undefined;
     }
-    message.content ??= content;
-    if (content !== undefined && content !== message.content) this.#reportAltered(message, content, receipt);
+    if (content === undefined || content === message.content) return message;
+    const version = versionWith(content, message);
+    if (version === message) message.content = content;
+    if (version === undefined) this.#reportAltered(message, content, receipt);
     return message;
   }
 
@@ -538,10 +648,13 @@ export class MessageChecker {
     const sequence = new Sequence(read.node);
     const isFinal = read.extent === 'final';
     const items: MessageRecord[] = [];
+    const versions = new Map<MessageRecord, Version | undefined>();
     for (const item of read.items) {
       const message = this.#checkIntegrity(item, read);
       if (message === undefined) continue;
       items.push(message);
+      if (message.changes.length > 0 && !versions.has(message))
+        versions.set(message, versionWith(item.content, message));
       if (message.outcome === 'refused') this.#reportRefused(message, read);
       if (isFinal) this.#losses.stored.set(message, undefined);
       // Members get nothing after the audit's crash, so a message that appears only then is not owed to them.
@@ -568,6 +681,12 @@ export class MessageChecker {
     this.#readTotal += room.messages.length;
     for (const message of room.messages) {
       if (!gaps.owed.has(message)) this.#readLedger.add(sequence.deliveries.has(message) ? 'delivered' : 'notOwed');
+    }
+    for (const deletion of gaps.deletions) versions.set(deletion.target, deletion);
+    this.#readTotal += room.changed.length;
+    for (const version of room.changed.map((message) => versions.get(message))) {
+      if (version === undefined) this.#readLedger.add('notOwed');
+      else this.#readLedger.add(this.#versions.read(version, read) ? 'findings' : 'delivered');
     }
   }
 
@@ -660,7 +779,11 @@ export class MessageChecker {
   #reportAltered(message: MessageRecord, content: string, receipt: Receipt): void {
     const { node, room, seq } = receipt;
     const describe = () => {
-      const difference = firstDifference(defined(message.content, 'the original content'), content);
+      const differences = [message, ...message.changes].flatMap((version) =>
+        version.content === undefined ? [] : firstDifference(version.content, content),
+      );
+      // The version that the text follows for longest is the one that was altered.
+      const difference = differences.reduce((best, each) => (each.offset > best.offset ? each : best));
       const action = `${this.#options.nameOfNode(node)} ${verbOf(receipt)} ${nameOfMessage(message.id)}`;
       return { description: `${action} as ${describeDifference(difference)}`, nodes: [node], difference };
     };
@@ -700,10 +823,4 @@ function isAtSending({ atUs }: Moment, { sentUs }: MessageRecord): boolean {
 function verbOf({ type }: Pick<Receipt, 'type'>): string {
   if (type === 'listed') return 'shows';
   return type === 'applied' ? type : 'got';
-}
-
-function commit(message: MessageRecord, { seq, atUs }: Moment): void {
-  if (message.committedSeq !== never) return;
-  message.committedSeq = seq;
-  message.committedUs = atUs;
 }

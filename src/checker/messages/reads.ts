@@ -1,7 +1,8 @@
 /** Finds the messages that a read of a room's history lacks, and decides which of them it had to return. */
 import type { Guarantees } from '../../contract/index.ts';
+import { deletionOf } from './changes.ts';
 import type { EventOf, HistoryFact } from './events.ts';
-import { type MessageRecord, never, type Room } from './records.ts';
+import { type Change, type MessageRecord, never, type Room } from './records.ts';
 
 export type Read = Extract<HistoryFact, { type: 'read' }>;
 
@@ -12,12 +13,16 @@ export function mayHaveRetries({ extent }: Read, { delivery, history }: Guarante
 }
 
 export class ReadGaps {
-  /** Confirmed or delivered before the read began, and not returned. */
+  /** Confirmed or delivered before the read began, and not returned. Without those that may be deleted. */
   readonly missing: readonly MessageRecord[];
+  /** The deletions that the read shows: it had to return their messages otherwise. */
+  readonly deletions: readonly Change[];
   /** The missing messages that the read had to return. */
   readonly owed: ReadonlySet<MessageRecord>;
   /** The missing messages that the history covers, but that may be older than the list of the final reader. */
   readonly beforeList: ReadonlySet<MessageRecord>;
+  /** Like `missing`, with the deleted messages. Each may still take a place in a bounded history. */
+  readonly #absent: readonly MessageRecord[];
   readonly #read: EventOf<'read'>;
   readonly #items: readonly MessageRecord[];
   readonly #mayHaveRetries: boolean;
@@ -36,11 +41,14 @@ export class ReadGaps {
     this.#mayHaveRetries = mayHaveRetries(read, guarantees);
     this.#isOrdered = guarantees.order === 'total';
     const returned = new Set(items);
-    this.missing = room.messages.filter((message) => message.committedSeq < read.startedSeq && !returned.has(message));
+    this.#absent = room.messages.filter((message) => message.committedSeq < read.startedSeq && !returned.has(message));
+    this.missing = this.#absent.filter((message) => deletionOf(message) === undefined);
     const denied = new Set(read.beyondHead);
     const covered = new Set(read.extent === 'final' ? this.#missingFrom(guarantees.history) : this.#missingInRange());
-    this.beforeList = new Set(isInList ? [...covered].filter((message) => !isInList(message)) : []);
-    for (const message of this.beforeList) covered.delete(message);
+    const beforeList = isInList ? [...covered].filter((message) => !isInList(message)) : [];
+    for (const message of beforeList) covered.delete(message);
+    this.beforeList = new Set(beforeList.filter((message) => deletionOf(message) === undefined));
+    this.deletions = [...covered].flatMap((message) => deletionOf(message) ?? []);
     this.owed = new Set(this.missing.filter((message) => covered.has(message) || denied.has(message.id)));
   }
 
@@ -56,15 +64,15 @@ export class ReadGaps {
 
   /** Whether the read has the newest messages, and lacks only older ones. */
   get looksLikeRetention(): boolean {
-    return this.#items.length > 0 && this.#missingAmongNewest(this.#items.length).length === 0;
+    return this.#items.length > 0 && this.#missingAmongNewest(this.#items.length).every(deletionOf);
   }
 
   #missingFrom(history: Guarantees['history']): readonly MessageRecord[] {
-    if (history === 'all') return this.missing;
+    if (history === 'all') return this.#absent;
     if (typeof history === 'number') return this.#missingAmongNewest(history);
     const { atUs } = this.#read;
     if (history === 'none' || atUs === undefined) return this.#missingInRange();
-    return this.missing.filter(({ sentUs }) => sentUs !== undefined && atUs - sentUs < history.ageUs);
+    return this.#absent.filter(({ sentUs }) => sentUs !== undefined && atUs - sentUs < history.ageUs);
   }
 
   /**
@@ -78,7 +86,7 @@ export class ReadGaps {
   #missingAmongNewest(count: number): readonly MessageRecord[] {
     const storedSeq = ({ appliedSeq, committedSeq }: MessageRecord) => Math.min(appliedSeq, committedSeq);
     const owed: MessageRecord[] = [];
-    for (const message of this.missing.toSorted((a, b) => storedSeq(b) - storedSeq(a))) {
+    for (const message of this.#absent.toSorted((a, b) => storedSeq(b) - storedSeq(a))) {
       if (owed.length + this.#countPossiblyNewer(message) < count) owed.push(message);
     }
     return owed;
@@ -102,7 +110,7 @@ export class ReadGaps {
     if (!this.#isOrdered) return [];
     if (first === undefined || last === undefined) return [];
     const confirmedSeq = items.reduce((earliest, item) => Math.min(earliest, item.confirmedSeq), never);
-    return this.missing.filter((message) => {
+    return this.#absent.filter((message) => {
       const isAfterStart = this.#mayHaveRetries ? confirmedSeq < message.sentSeq : precedes(first, message);
       const isBeforeEnd = this.#read.extent !== 'page' || precedes(message, last);
       return isAfterStart && isBeforeEnd;

@@ -4,6 +4,7 @@
 import { partitionPoint } from '../../base/lists.ts';
 import type { Guarantees, MessageId, NodeId, Outcome, RoomId } from '../../contract/index.ts';
 import { Deliveries, RunStore } from './deliveries.ts';
+import type { Moment } from './events.ts';
 
 /**
  * The time or event number of something that has not happened. Assign it in constructors: as the initializer of a field,
@@ -55,7 +56,7 @@ export interface MessageCheckerOptions {
 export class MessageRecord {
   readonly id: MessageId;
   readonly room: Room;
-  /** In `room.messages`. */
+  /** In `room.messages`. For a change: the number of messages before it. */
   readonly index: number;
   /** In `room.order`; -1 until it is applied or delivered. */
   orderIndex = -1;
@@ -103,17 +104,40 @@ export class MessageRecord {
   rank = unranked;
   predecessors: readonly MessageRecord[] = none;
   successors: readonly MessageRecord[] = none;
+  /** In the order in which they were requested. */
+  changes: readonly Change[] = none;
 
   constructor(id: MessageId, room: Room) {
     this.id = id;
     this.room = room;
-    this.index = room.messages.push(this) - 1;
+    this.index = room.messages.length;
     this.committedSeq = never;
     this.confirmedSeq = never;
     this.appliedSeq = never;
     this.lastAppliedSeq = never;
     this.writtenOffSeq = never;
   }
+}
+
+/** An edit or a deletion. Like a message, it has a sender, an outcome, and faults on its path. */
+export class Change extends MessageRecord {
+  readonly kind: 'edit' | 'delete';
+  readonly target: MessageRecord;
+  /** Among the changes of its target, from 1. */
+  readonly place: number;
+
+  constructor(id: MessageId, kind: Change['kind'], target: MessageRecord) {
+    super(id, target.room);
+    this.kind = kind;
+    this.target = target;
+    this.place = target.changes.length + 1;
+  }
+}
+
+export function commit(message: MessageRecord, { seq, atUs }: Moment): void {
+  if (message.committedSeq !== never) return;
+  message.committedSeq = seq;
+  message.committedUs = atUs;
 }
 
 const none: readonly never[] = [];
@@ -223,6 +247,8 @@ export class Room {
   readonly applied: MessageRecord[] = [];
   /** Messages in the order in which any node first applied or delivered them. No finding depends on this order. */
   readonly order: MessageRecord[] = [];
+  /** The messages that have a change, in order of their first. */
+  readonly changed: MessageRecord[] = [];
   readonly receivers: Receiver[] = [];
   /** All that ever joined, in order of their first joins. */
   readonly clients: NodeId[] = [];

@@ -6,8 +6,10 @@ import { type MessageRecord, nameOfMessage, never } from './records.ts';
 
 export interface Entry {
   readonly id: MessageId;
-  /** Undefined if nobody sent it in this room. */
+  /** Undefined for the placeholder of a deleted message, and if nobody sent it in this room. */
   readonly message: MessageRecord | undefined;
+  /** The message, or its edit. Undefined for an altered or unknown text. */
+  readonly version: MessageRecord | undefined;
   readonly isPending: boolean;
   /** The last ordered entry so far. Pending entries and second copies have no order. */
   last?: MessageRecord | undefined;
@@ -25,6 +27,8 @@ export class VisibleList {
   /** Oldest first. */
   readonly entries: Entry[] = [];
   isFromStart = false;
+  /** As JSON. */
+  state: string | undefined;
   /** The latest restart or reload: the event that removed all earlier entries. */
   resetSeq = -1;
   /** The list may have scrolled past the messages that were sent up to this event. */
@@ -34,7 +38,7 @@ export class VisibleList {
   readonly scrolledOut = new Set<MessageRecord>();
   /** The messages that have lost a settled entry since `resetSeq`, also if they have another one now. */
   readonly thinned = new Set<MessageRecord>();
-  readonly #copies = new Map<MessageRecord, { settled: number; pending: number }>();
+  readonly #copies = new Map<MessageRecord, { settled: number; pending: number; version?: Entry['version'] }>();
 
   /** The settled messages, oldest first. */
   get messages(): readonly MessageRecord[] {
@@ -50,6 +54,15 @@ export class VisibleList {
     return this.#settledCount(message) > 0;
   }
 
+  hasPending(message: MessageRecord): boolean {
+    return (this.#copies.get(message)?.pending ?? 0) > 0;
+  }
+
+  /** Of the settled entry that was added last. */
+  versionOf(message: MessageRecord): Entry['version'] {
+    return this.has(message) ? this.#copies.get(message)?.version : undefined;
+  }
+
   /** Pending entries count too. */
   hasTwice(message: MessageRecord): boolean {
     const { settled = 0, pending = 0 } = this.#copies.get(message) ?? {};
@@ -62,7 +75,8 @@ export class VisibleList {
   }
 
   /** Returns the index of the first added entry. */
-  change({ keptAbove, keptBelow, isFromStart, seq, atUs }: EventOf<'listed'>, added: readonly Entry[]): number {
+  change(event: EventOf<'listed'>, added: readonly Entry[]): number {
+    const { keptAbove, keptBelow, isFromStart, state = this.state, seq, atUs } = event;
     const { entries } = this;
     const start = Math.min(keptAbove, entries.length);
     const below = entries.splice(Math.max(start, entries.length - keptBelow));
@@ -75,6 +89,7 @@ export class VisibleList {
     for (const entry of removed) this.#count(entry, -1);
     for (const entry of [...added, ...below]) entries.push(entry);
     this.isFromStart = isFromStart;
+    this.state = state;
     // One change may scroll a message out at the top, and add a copy at the bottom.
     const { oldest } = this;
     const scrolledCount = above === undefined ? counts.findIndex(([message]) => message === oldest) : 0;
@@ -93,6 +108,7 @@ export class VisibleList {
   clear(seq: number): void {
     this.entries.length = 0;
     this.isFromStart = false;
+    this.state = undefined;
     this.#copies.clear();
     this.#reset(seq);
   }
@@ -113,10 +129,11 @@ export class VisibleList {
     return this.#copies.get(message)?.settled ?? 0;
   }
 
-  #count({ message, isPending }: Entry, change: 1 | -1): void {
+  #count({ message, version, isPending }: Entry, change: 1 | -1): void {
     if (message === undefined) return;
     const copies = this.#copies.get(message) ?? { settled: 0, pending: 0 };
     copies[isPending ? 'pending' : 'settled'] += change;
+    if (change === 1 && !isPending) copies.version = version;
     if (copies.settled + copies.pending > 0) this.#copies.set(message, copies);
     else this.#copies.delete(message);
     if (copies.settled === 0) return;

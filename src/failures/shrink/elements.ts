@@ -106,6 +106,9 @@ export function operationName({ atUs, node, operation }: NonNullable<Schedule['o
       return `${node} broadcast ${operation.room} ${operation.message.id}`;
     case 'join':
     case 'leave':
+    case 'edit':
+    case 'delete':
+    case 'kick':
       return `${node} ${operation.kind} ${operation.room} ${operation.request}`;
     case 'read':
       return `${node} read ${operation.read}`;

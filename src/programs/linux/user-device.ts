@@ -44,6 +44,13 @@ const reportSchema = z.discriminatedUnion('type', [
     texts: z.array(text),
     pending: z.array(z.int()).default([]),
     fromStart: z.boolean().default(false),
+    state: z.unknown().optional(),
+  }),
+  z.strictObject({
+    type: z.literal('changed'),
+    change: z.int(),
+    outcome: z.enum(['accepted', 'refused', 'unknown']),
+    reason: optional(text),
   }),
   z.strictObject({ type: z.enum(['accepted', 'refused', 'unknown']), text, reason: optional(text) }),
   z.strictObject({ type: z.enum(['subscribed', 'unsubscribed']), room: text }),

@@ -1,6 +1,6 @@
 /** Records how a program behaves across all its restarts, so that a stuck run can name its cause. */
 import { getOrCreate } from '../../base/maps.ts';
-import type { MessageId, NodeId, RoomId, Violation } from '../../contract/index.ts';
+import { changeKinds, type MessageId, type NodeId, type RoomId, type Violation } from '../../contract/index.ts';
 import { commandNameOf } from '../../scenario/command.ts';
 import type { ReadyCheck } from '../../scenario/types.ts';
 import type { ProgramStatus } from '../../simulator/index.ts';
@@ -78,7 +78,8 @@ export class Diagnostics implements ProgramStatus {
   userCount = 1;
   loginCount = 0;
   isReceiver = false;
-  hasConfirmation = false;
+  /** Of `send`, `edit`, `delete` and `kick`, the steps that the service has confirmed. A refused change counts too. */
+  readonly answeredSteps = new Set<string>();
   /** By step of a client library: how often it has failed, and the latest reason. */
   readonly stepFailures = new Map<string, { readonly count: number; readonly reason: string }>();
   /** By step: the failure with which it had failed too often and too long for a server that is only starting. */
@@ -176,7 +177,7 @@ export class Diagnostics implements ProgramStatus {
   }
 
   hasEverSucceededIn(step: string): boolean {
-    if (step === 'send') return this.hasConfirmation;
+    if (['send', ...changeKinds].includes(step)) return this.answeredSteps.has(step);
     return step === 'receive' ? this.deliveredIds.size > 0 : this.loginCount > 0;
   }
 

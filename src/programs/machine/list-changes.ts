@@ -7,7 +7,7 @@ const encoder = new TextEncoder();
 
 export const emptyList: ReportedList = { texts: [], pending: [], fromStart: false };
 
-/** `settled` are the messages that had no settled entry in the replaced part. */
+/** `settled` are the messages that had no settled entry in the replaced part. An edit settles none. */
 export function changeOf(
   before: ReportedList,
   after: ReportedList,
@@ -25,15 +25,19 @@ export function changeOf(
   while (keptAbove + keptBelow < shorterLength && isSame(oldLength - keptBelow - 1, newLength - keptBelow - 1))
     keptBelow++;
   const known = new Set(
-    before.texts.slice(keptAbove, oldLength - keptBelow).filter((_, nth) => !wasPending.has(keptAbove + nth)),
+    before.texts
+      .slice(keptAbove, oldLength - keptBelow)
+      .filter((_, nth) => !wasPending.has(keptAbove + nth))
+      .map((text) => text.split(' ', 1)[0]),
   );
   const settled: Message[] = [];
   const entries = after.texts.slice(keptAbove, newLength - keptBelow).map((text, nth) => {
     const entry = { message: messageOf(encoder.encode(text)), isPending: isPending.has(keptAbove + nth) };
-    if (!entry.isPending && !known.has(text)) settled.push(entry.message);
+    if (!entry.isPending && !known.has(text.split(' ', 1)[0])) settled.push(entry.message);
     return entry;
   });
-  return { change: { keptAbove, keptBelow, entries, isFromStart: after.fromStart }, settled };
+  const state = after.state === undefined ? {} : { state: JSON.stringify(after.state) };
+  return { change: { keptAbove, keptBelow, entries, isFromStart: after.fromStart, ...state }, settled };
 }
 
 export function settledMessagesOf({ texts, pending }: ReportedList): readonly Message[] {

@@ -13,6 +13,9 @@ const requiredListeners = new Map([
       "or call user.on('broadcast', …), or list only the programs that send in `workload.senders`",
   ],
   ['read', "cannot read history; call user.on('read', …), also beside defineClient, or request no reads"],
+  ['edit', 'cannot edit messages; give defineClient an `edit`'],
+  ['delete', 'cannot delete messages; give defineClient a `delete`'],
+  ['kick', 'cannot remove members; give defineClient a `kick`'],
 ]);
 
 /**

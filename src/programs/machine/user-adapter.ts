@@ -6,7 +6,8 @@
 
 import { getOrCreate } from '../../base/maps.ts';
 import { messageIdOf, messageOf } from '../../contract/bytes/index.ts';
-import type { Message, MessageId, Observer, Operation, RoomId } from '../../contract/index.ts';
+import type { ChangeOperation, Message, MessageId, Observer, Operation, RoomId } from '../../contract/index.ts';
+import { recordContractViolation } from '../../simulator/sandbox/guard.ts';
 import type { Diagnostics } from './diagnostics.ts';
 import { changeOf, emptyList, settledMessagesOf } from './list-changes.ts';
 import type { ClientAssignment, ReportedList, UserReport, UserRequest } from './user-messages.ts';
@@ -14,10 +15,17 @@ import type { ClientAssignment, ReportedList, UserReport, UserRequest } from './
 const decoder = new TextDecoder();
 const encoder = new TextEncoder();
 
+const needsLists =
+  'has `edit` or `delete`, and reports single messages; yield or deliver `{ list }`, so that tutti sees each change';
+
 export class UserAdapter {
   #assignment: ClientAssignment | undefined;
   readonly #diagnostics: Diagnostics;
   readonly #roomOf = new Map<MessageId, RoomId>();
+  /** By their numbers, which count from 0. */
+  readonly #changes: ChangeOperation[] = [];
+  /** Set for a new device: the first device of its user. */
+  readonly #original: UserAdapter | undefined;
   /** Unanswered reads. */
   readonly #reads = new Map<number, Extract<Operation, { kind: 'read' }>>();
   /** The first text of each room's latest page of history, the answer to a `read`. */
@@ -28,7 +36,8 @@ export class UserAdapter {
   /** The latest list of each room that the current process has reported. */
   readonly #lists = new Map<RoomId, ReportedList>();
 
-  constructor(diagnostics: Diagnostics, isFinalReader: boolean, assignment?: ClientAssignment) {
+  constructor(diagnostics: Diagnostics, isFinalReader: boolean, assignment?: ClientAssignment, original?: UserAdapter) {
+    this.#original = original;
     this.#assignment = assignment;
     this.#diagnostics = diagnostics;
     this.#finalDeliveries = isFinalReader ? new Map() : undefined;
@@ -36,7 +45,8 @@ export class UserAdapter {
 
   /** With the rooms that the user has now. Undefined for a server. */
   get assignment(): ClientAssignment | undefined {
-    return this.#assignment;
+    const rooms = this.#original?.assignment?.rooms;
+    return this.#assignment && rooms ? { ...this.#assignment, rooms } : this.#assignment;
   }
 
   /** A new process shows nothing yet. */
@@ -67,8 +77,12 @@ export class UserAdapter {
         const { kind, room } = operation;
         const others = this.#assignment?.rooms.filter((other) => other !== room) ?? [];
         this.#assignment &&= { ...this.#assignment, rooms: kind === 'join' ? [...others, room] : others };
-        return { kind, room };
+        return { kind: operation.kind === 'leave' && operation.isRemoval ? 'removed' : kind, room };
       }
+      case 'edit':
+      case 'delete':
+      case 'kick':
+        return requestOfChange(operation, this.#changes.push(operation) - 1);
       default:
         return operation;
     }
@@ -81,7 +95,7 @@ export class UserAdapter {
     }
     if (report.type === 'subscribed') this.#diagnostics.subscribedRooms.add(report.room);
     if (report.type === 'unsubscribed') this.#diagnostics.subscribedRooms.delete(report.room);
-    if (report.type === 'accepted') this.#diagnostics.hasConfirmation = true;
+    if (report.type === 'accepted') this.#diagnostics.answeredSteps.add('send');
     switch (report.type) {
       case 'listens':
         this.#diagnostics.handledRequests.add(report.kind);
@@ -103,6 +117,9 @@ export class UserAdapter {
         if (room !== undefined) observe.outcome(room, messageId, report.type, report.reason);
         break;
       }
+      case 'changed':
+        this.#changed(report, observe);
+        break;
       case 'returned':
         this.#returned(report, observe);
         break;
@@ -117,7 +134,17 @@ export class UserAdapter {
     }
   }
 
+  #changed({ change, outcome, reason }: Extract<UserReport, { type: 'changed' }>, observe: Observer): void {
+    const operation = this.#changes[change];
+    if (operation === undefined) return;
+    if (outcome !== 'unknown') this.#diagnostics.answeredSteps.add(operation.kind);
+    observe.outcome(operation.room, operation.request, outcome, reason);
+  }
+
   #delivered({ room, text, position }: Extract<UserReport, { type: 'delivered' }>, observe: Observer): void {
+    const { handledRequests } = this.#diagnostics;
+    if (handledRequests.has('edit') || handledRequests.has('delete'))
+      recordContractViolation('misused', needsLists, undefined);
     const message = messageOf(encoder.encode(text));
     getOrCreate(this.#diagnostics.deliveredIds, room, () => new Set()).add(message.id);
     if (this.#finalDeliveries === undefined) observe.delivered(room, this.#positionOf(position), message);
@@ -158,4 +185,13 @@ export class UserAdapter {
     this.#pageStarts.set(room, texts[0]);
     observe.readReturned(read, from, messages, Number(length ?? from + texts.length - (mayHaveMore ? 0 : 1)), 1);
   }
+}
+
+function requestOfChange(operation: ChangeOperation, change: number): UserRequest {
+  const { room } = operation;
+  if (operation.kind === 'kick') return { kind: 'kick', change, room, name: operation.member };
+  const id = operation.messageId;
+  return operation.kind === 'edit'
+    ? { kind: 'edit', change, room, id, text: operation.text }
+    : { kind: 'delete', change, room, id };
 }

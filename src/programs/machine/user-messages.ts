@@ -25,7 +25,14 @@ type Action =
   | { readonly kind: 'start'; readonly setup: unknown }
   | ({ readonly kind: 'login' } & ClientAssignment)
   | { readonly kind: 'broadcast'; readonly room: string; readonly text: string }
-  | { readonly kind: 'join' | 'leave'; readonly room: string }
+  /** `removed`: another client is asked to kick this one. */
+  | { readonly kind: 'join' | 'leave' | 'removed'; readonly room: string }
+  /** `change` is the number for the report `changed`. */
+  | ({ readonly change: number; readonly room: string } & (
+      | { readonly kind: 'edit'; readonly id: string; readonly text: string }
+      | { readonly kind: 'delete'; readonly id: string }
+      | { readonly kind: 'kick'; readonly name: string }
+    ))
   | { readonly kind: 'connect' | 'disconnect' }
   /** The fault `slow-handler` begins or ends. */
   | { readonly kind: 'hold'; readonly isOn: boolean }
@@ -46,6 +53,8 @@ export interface ReportedList {
   readonly pending: readonly number[];
   /** No older page is left to load. */
   readonly fromStart: boolean;
+  /** Any JSON. */
+  readonly state?: unknown;
 }
 
 /** A call of `tutti/user`. `listens` subscribes to a kind of request. */
@@ -69,6 +78,12 @@ type Report =
       readonly text: string;
       readonly reason?: string | undefined;
     }
+  | {
+      readonly type: 'changed';
+      readonly change: number;
+      readonly outcome: 'accepted' | 'refused' | 'unknown';
+      readonly reason?: string | undefined;
+    }
   | { readonly type: 'subscribed' | 'unsubscribed'; readonly room: string }
   | {
       readonly type: 'returned';
@@ -77,6 +92,6 @@ type Report =
       /** The number of messages in the whole room. */
       readonly length: number | undefined;
     }
-  /** `step`: `connect`, `send`, `receive`, `the connection` or `command NAME`. */
+  /** `step`: `connect`, `send`, `edit`, `delete`, `kick`, `receive`, `the connection` or `command NAME`. */
   | { readonly type: 'failed'; readonly step: string; readonly reason: string }
   | { readonly type: 'sometimes'; readonly name: string };

@@ -1,4 +1,5 @@
 /** Sums up how far the end of a run has checked its programs. */
+import { changeKinds } from '../../contract/index.ts';
 import type { Execution } from '../execution.ts';
 import type { Audit } from '../result.ts';
 
@@ -12,10 +13,14 @@ export function auditOf({ phases, checker, simulator, scenario, sparedVolumes }:
   const others = servers.filter(({ id, spec }) => !restarted.has(id) && !spec.program?.hasCompleted);
   const copies = (isRead: boolean) => servers.filter(({ id }) => audit.copies.get(id) === isRead);
   const lacksRead = messages.isHistoryUnchecked || audit.crash === 'unread';
+  const isDefined = (kind: string) =>
+    simulator.participants.some(({ spec }) => spec.program?.handledRequests.has(kind));
   const spared = sparedVolumes();
   return {
     quietUs,
     isHistoryUnchecked: scenario.guarantees.history !== 'none' && lacksRead,
+    states: audit.states,
+    undefinedChanges: scenario.guarantees.to === 'one' ? [] : changeKinds.filter((kind) => !isDefined(kind)),
     copiesRead: copies(true).map(({ name }) => name),
     copiesNotRead: copies(false).map(({ name }) => name),
     hasCrashedServers: audit.crash !== 'none',

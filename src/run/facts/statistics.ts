@@ -1,6 +1,43 @@
 /** Observers that measure a run for its report. They implement `Property` to get its events, but check nothing. */
-import type { Message, MessageId, NodeId, Operation, Outcome, Property, RoomId } from '../../contract/index.ts';
-import { Histogram } from '../result.ts';
+import {
+  type ChangeKind,
+  isChangeOperation,
+  type Message,
+  type MessageId,
+  type NodeId,
+  type Operation,
+  type Outcome,
+  type Property,
+  type RoomId,
+} from '../../contract/index.ts';
+import { type ChangeCounts, Histogram } from '../result.ts';
+
+/** Counts the confirmed edits, deletions and kicks, by the time of their requests. */
+export class ChangeLog implements Property {
+  readonly #changes = new Map<MessageId, { readonly kind: ChangeKind; readonly atUs: number; isConfirmed: boolean }>();
+  readonly #nowUs: () => number;
+
+  constructor(nowUs: () => number) {
+    this.#nowUs = nowUs;
+  }
+
+  requested(_node: NodeId, operation: Operation): void {
+    if (isChangeOperation(operation))
+      this.#changes.set(operation.request, { kind: operation.kind, atUs: this.#nowUs(), isConfirmed: false });
+  }
+
+  outcome(_node: NodeId, _room: RoomId, request: MessageId, outcome: Outcome): void {
+    const change = this.#changes.get(request);
+    if (change !== undefined && outcome === 'accepted') change.isConfirmed = true;
+  }
+
+  confirmedBetween(fromUs = 0, untilUs = Number.POSITIVE_INFINITY): ChangeCounts {
+    const counts = { edit: 0, delete: 0, kick: 0 };
+    for (const { kind, atUs, isConfirmed } of this.#changes.values())
+      if (isConfirmed && fromUs <= atUs && atUs < untilUs) counts[kind]++;
+    return counts;
+  }
+}
 
 /** Counts messages, outcomes and latencies. Probes are left out. */
 export class Statistics implements Property {

@@ -2,10 +2,12 @@
  * Finds the expectations of a scenario that a run has not met. Each written fault is expected, also beside `chaos`. A
  * generated fault has `at-least: 0`, so it may miss.
  */
+import type { ChangeKind } from '../../contract/index.ts';
 import { allRunsPpm, anyRunPpm, type UnmetExpectation } from '../../judge/index.ts';
 import { catalogue, randomFaultRates } from '../../scenario/fault-catalogue.ts';
 import type { Scenario } from '../../scenario/index.ts';
 import type { Nemesis } from '../nemesis/nemesis.ts';
+import type { ChangeCounts } from '../result.ts';
 
 /** The counts of a run that are compared with the scenario's expectations. */
 export interface RunCounts {
@@ -15,6 +17,8 @@ export interface RunCounts {
   /** The messages that clients were asked to send, and how many of them the system refused. */
   readonly broadcasts: number;
   readonly refused: number;
+  readonly requestedChanges: readonly ChangeKind[];
+  readonly confirmedChanges: ChangeCounts;
   readonly isPersistenceUntestable?: boolean;
   readonly faults: ReadonlyMap<string, number>;
   readonly sometimes: ReadonlyMap<string, number>;
@@ -45,6 +49,9 @@ export function unmetExpectations(scenario: Scenario, runCounts: RunCounts): rea
     const counts = { found: runCounts.refused, wanted: refusedAtMost };
     unmet.push({ kind: 'refused', name: 'refused', ...counts, ofPpm: allRunsPpm });
   }
+  // The plan reports a generated change without effect itself.
+  for (const kind of scenario.isDrawn ? [] : runCounts.requestedChanges)
+    require('change', kind, runCounts.confirmedChanges[kind]);
   // Each drawn run has only some faults and features.
   const sometimesPpm = scenario.isDrawn ? anyRunPpm : allRunsPpm;
   for (const name of scenario.sometimes)

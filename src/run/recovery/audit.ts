@@ -5,7 +5,7 @@
  * 2. An unrestricted new reader, for the rooms that no copy has given.
  * 3. With `audit.crash`, all servers crash, and a further new reader reads before any new message.
  *
- * A room that no new reader can read is left to a member that handles `read`. Step 3 then has no reader, and is omitted.
+ * Before these, `states.ts` compares the `state` of devices. A room that no new reader can read is left to a member that handles `read`. Step 3 then has no reader, and is omitted.
  */
 import { defined } from '../../base/assert.ts';
 import type { Read } from '../../checker/index.ts';
@@ -13,10 +13,12 @@ import type { MessageId, NodeId, RoomId } from '../../contract/index.ts';
 import { formatDuration } from '../../scenario/index.ts';
 import type { Diagnosis, FinalReader, ReadBack, SimNode } from '../../simulator/index.ts';
 import type { Symptom } from '../facts/stuck.ts';
+import type { Audit } from '../result.ts';
 import type { RecoveryContext } from './context.ts';
 import { CopyReaders } from './copy-readers.ts';
 import type { FinalRead } from './final-read.ts';
 import { NewReader, type Patience, type ReaderContext } from './new-reader.ts';
+import { compareStates } from './states.ts';
 
 const pollIntervalUs = 50_000;
 const downtimeUs = 100_000;
@@ -35,6 +37,7 @@ export class HistoryAudit {
   hasBegun = false;
   /** The crash is `unread` until a reader has read each room again, and `survived` if it got all that was readable. */
   crash: 'none' | 'unread' | 'lost' | 'survived' = 'none';
+  states: Audit['states'] = 'none';
   /** Each copy that had a reader, and whether it was read in any room. */
   readonly copies = new Map<NodeId, boolean>();
   readonly #context: AuditOptions & ReaderContext;
@@ -72,7 +75,9 @@ export class HistoryAudit {
 
   *#steps(): Steps<Symptom | undefined> {
     const { checker, guarantees, auditsCrash, finalRead } = this.#context;
-    if (!this.hasBegun || guarantees.history === 'none') return undefined;
+    if (!this.hasBegun) return undefined;
+    this.states = yield* compareStates(this.#context);
+    if (guarantees.history === 'none') return undefined;
     const rooms = [...checker.messages.rooms.keys()].filter((room) => checker.messages.committed(room).length > 0);
     if (rooms.length === 0) return undefined;
     const unread = () => rooms.filter((room) => !this.#readable.has(room));

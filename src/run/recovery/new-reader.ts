@@ -50,13 +50,15 @@ export class NewReader {
   readonly #status: FinalReader['status'];
   readonly #rooms: readonly RoomId[];
   readonly #asking = new Map<RoomId, Asking>();
+  readonly #isContent: () => boolean;
   #receivedCount = 0;
   #failureCount = 0;
   #advancedUs: number;
   #isDone = false;
 
-  /** Boots the reader. */
-  constructor(context: ReaderContext, { node, status }: FinalReader, rooms: readonly RoomId[]) {
+  /** Boots the reader. It gets all of `heal.within` while `isContent` is false. */
+  constructor(context: ReaderContext, { node, status }: FinalReader, rooms: readonly RoomId[], isContent = () => true) {
+    this.#isContent = isContent;
     this.node = node;
     this.#context = context;
     this.#status = status;
@@ -119,6 +121,7 @@ export class NewReader {
 
   #waitUs(patience: Patience): number {
     const { withinUs } = this.#context.heal;
+    if (!this.#isContent()) return withinUs;
     const short = this.#rooms.filter((room) => !this.#hasAll(room));
     if (short.length === 0) return this.answersReads ? 0 : Math.min(duplicatesWaitUs, withinUs);
     const isUnderWay = short.some((room) => this.#isUnderWay(room, patience));
@@ -128,7 +131,8 @@ export class NewReader {
   #hasAll(room: RoomId): boolean {
     if (this.answersReads) return this.#asking.get(room)?.isWhole === true;
     const received = this.#receivedIn(room);
-    return this.#context.awaitedHistory(room).every((id) => received.has(id));
+    const hasMessages = this.#context.awaitedHistory(room).every((id) => received.has(id));
+    return hasMessages && !this.#context.checker.messages.isOutdated(this.node, room);
   }
 
   #isUnderWay(room: RoomId, patience: Patience): boolean {

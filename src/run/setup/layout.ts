@@ -51,6 +51,7 @@ export interface Layout extends Required<SystemLayout> {
 
 const noReadBack: Layout['readBack'] = {
   finalReaders: () => [],
+  newDevices: () => [],
   copySets: () => [],
   confine: () => ({ copy: undefined, refusalCount: 0, hasSoughtOthers: false }),
 };

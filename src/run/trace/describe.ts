@@ -219,14 +219,19 @@ export function describePacket(packet: AnyPacket): string {
   return text === '' ? kind : `${kind} (${truncateText(text, 90)})`;
 }
 
-function describeOperation(operation: Operation): string {
+export function describeOperation(operation: Operation): string {
   switch (operation.kind) {
     case 'broadcast':
       return `broadcast ${operation.message.id} in ${operation.room}`;
     case 'join':
       return `join ${operation.room} (${operation.request})`;
     case 'leave':
-      return `leave ${operation.room} (${operation.request})`;
+      return `${operation.isRemoval ? 'expect its removal from' : 'leave'} ${operation.room} (${operation.request})`;
+    case 'edit':
+    case 'delete':
+      return `${operation.kind} ${operation.messageId} (${operation.request})`;
+    case 'kick':
+      return `remove ${operation.member} from ${operation.room} (${operation.request})`;
     case 'read':
       return `read ${operation.room} from position ${operation.from}`;
     case 'command':

@@ -5,7 +5,15 @@
  * read, non-members join, and the last member of a room stays.
  */
 
-import { makeMessage, type NodeId, type Operation, type RoomId, type RoomSpec } from '../../contract/index.ts';
+import { defined } from '../../base/assert.ts';
+import {
+  type MessageId,
+  makeMessage,
+  type NodeId,
+  type Operation,
+  type RoomId,
+  type RoomSpec,
+} from '../../contract/index.ts';
 import type { PlannedOperation, WorkloadPlan } from '../../scenario/types.ts';
 import { type Decision, type Decisions, hashText, type TimedOperation } from '../../simulator/random/index.ts';
 import { messageBody } from './body.ts';
@@ -50,7 +58,7 @@ interface WorkloadSoFar {
  * each situation follow.
  *
  * Ids: `c3-17` is broadcast 17, sent by c3. `c3-join-2` or `c3-leave-2` is the second change of membership. Operations
- * that the scenario lists have `c3-s1` and `c3-join-s2`.
+ * that the scenario lists have `c3-s1`, `c3-join-s2` and `c3-edit-s3`.
  *
  * @throws Error when a listed operation names an unknown node.
  */
@@ -210,17 +218,28 @@ function scriptedOperations(
     counts.set(stem, nth);
     return `${stem}-s${nth}`;
   };
+  /** By name. A later situation may use a name again. */
+  const named = new Map<string, { readonly room: RoomId; readonly messageId: MessageId }>();
   const asOperation = (name: string, operation: PlannedOperation['operation']): Operation => {
     switch (operation.kind) {
       case 'broadcast': {
         const { room, text, sizeBytes, alphabet = options.alphabet } = operation;
         const messageId = count(name);
+        if (operation.name !== undefined) named.set(operation.name, { room, messageId });
         const body = sizeBytes === undefined ? text : messageBody(hashText(messageId), sizeBytes, alphabet);
         return { kind: 'broadcast', room, message: makeMessage(messageId, body) };
       }
       case 'join':
       case 'leave':
+      case 'kick':
         return { ...operation, request: count(`${name}-${operation.kind}`) };
+      case 'edit':
+      case 'delete': {
+        const request = count(`${name}-${operation.kind}`);
+        const change = { ...defined(named.get(operation.name), 'the message of a change'), request };
+        if (operation.kind === 'delete') return { kind: 'delete', ...change };
+        return { kind: 'edit', ...change, text: `${change.messageId} ${request} ${operation.text}`.trimEnd() };
+      }
       case 'read':
         return { ...operation, read: read++ };
       default:

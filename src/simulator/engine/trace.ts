@@ -1,14 +1,16 @@
 /** The entries of a trace. `what` is the kind of an entry, and decides the types of its `name` and its `detail`. */
-import type {
-  AnyPacket,
-  ContractViolation,
-  Disk,
-  DiskError,
-  MessageId,
-  NodeId,
-  ObservationName,
-  Observer,
-  Operation,
+import {
+  type AnyPacket,
+  type ChangeOperation,
+  type ContractViolation,
+  type Disk,
+  type DiskError,
+  isChangeOperation,
+  type MessageId,
+  type NodeId,
+  type ObservationName,
+  type Observer,
+  type Operation,
 } from '../../contract/index.ts';
 import type { ClockName } from '../nodes/clock.ts';
 import { eventKinds } from './events.ts';
@@ -178,6 +180,11 @@ export function operationOf({ what, detail }: TraceEntry): Operation | undefined
 export function broadcastOf(entry: TraceEntry) {
   const operation = operationOf(entry);
   return operation?.kind === 'broadcast' ? operation : undefined;
+}
+
+export function changeOf(entry: TraceEntry): ChangeOperation | undefined {
+  const operation = operationOf(entry);
+  return operation !== undefined && isChangeOperation(operation) ? operation : undefined;
 }
 
 export function deliveredId({ what, name, detail }: TraceEntry): MessageId | undefined {

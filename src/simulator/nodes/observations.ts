@@ -155,7 +155,8 @@ function isMessage(value: unknown): value is Message {
 }
 
 function isListChange(value: unknown): boolean {
-  const { keptAbove, entries, keptBelow, isFromStart }: ListChange = Object(value);
+  const { keptAbove, entries, keptBelow, isFromStart, state = '' }: ListChange = Object(value);
+  if (!isText(state)) return false;
   const hasEntries =
     Array.isArray(entries) &&
     entries.every((entry) => isMessage(entry?.message) && typeof entry.isPending === 'boolean');

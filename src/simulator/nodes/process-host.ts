@@ -160,12 +160,13 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
 
   listed(room: RoomId, change: ListChange): void {
     if (!this.#accepts('listed', room, change)) return;
-    const { keptAbove, entries, keptBelow, isFromStart } = change;
+    const { keptAbove, entries, keptBelow, isFromStart, state } = change;
     const numbers = [
       hashString(room),
       keptBelow,
       Number(isFromStart),
       ...entries.map((each) => Number(each.isPending)),
+      ...(state === undefined ? [] : [hashString(state)]),
     ];
     const contentHash = hashMessages(entries.map(({ message }) => message));
     this.#addToDigest('listed', keptAbove, numbers.reduce(hashAppend, contentHash));

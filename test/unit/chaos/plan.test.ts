@@ -218,6 +218,7 @@ describe('a plan', () => {
         withEffect(merge(), effect, {
           faults: new Map(Object.entries(each)),
           failedCommands: 0,
+          confirmedChanges: { edit: 0, delete: 0, kick: 0 },
           earlyFaults: new Map(),
           refused: 0,
           isCutShort: false,

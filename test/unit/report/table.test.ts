@@ -55,6 +55,7 @@ function planWith(states: States): PlanResults {
       ...judgement,
       refused: 0,
       failedCommands: 0,
+      confirmedChanges: { edit: 0, delete: 0, kick: 0 },
       slowestDeliveryUs: 0,
       wallMs: 0,
     };

@@ -2,7 +2,10 @@ import { accepts, checksOfKinds, describeHistories, rejects } from '../../../sup
 
 const two = 'c1 broadcasts a b; s1 s2 apply a b at 1; c1 c2 c3 deliver a b at 1';
 
-describeHistories('integrity', checksOfKinds('duplicated', 'altered', 'unexpected'), [
+// `changes.test.ts` has the histories of a removal.
+const covered = checksOfKinds('duplicated', 'altered', 'unexpected').filter((check) => check !== 'excluded');
+
+describeHistories('integrity', covered, [
   rejects('never-broadcast', 'a message from nowhere', 's1 applies z at 1'),
   rejects('never-broadcast', 'a message of another room', 'c1 broadcasts a in side; s1 applies a at 1'),
   rejects(

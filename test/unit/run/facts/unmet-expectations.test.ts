@@ -33,7 +33,17 @@ describe('unmet expectations', () => {
     const held = scenarioWith({ kind: 'held' });
     const disk = { ...held.disk, failSyncPpm: 1, liePpm: 1, tearPpm: 1 };
     const faults = new Map([['lying-sync', 1]]);
-    const lacks = unmetExpectations({ ...held, disk }, { ...shown, faults, broadcasts: 0, refused: 0 });
+    const lacks = unmetExpectations(
+      { ...held, disk },
+      {
+        ...shown,
+        faults,
+        broadcasts: 0,
+        refused: 0,
+        requestedChanges: [],
+        confirmedChanges: { edit: 0, delete: 0, kick: 0 },
+      },
+    );
     expect(lacks.map(describeUnmet)).toEqual([
       'fault "failed-sync" never happened',
       'fault "torn-sector" never happened',

@@ -1,0 +1,135 @@
+/**
+ * Edits and deletions. They take the place of the messages of any other situation, and so meet each condition, event and
+ * moment: a receiver is away, restarts, or loads its pages. Each message has one pattern, because a later change would
+ * hide a missed one.
+ */
+import { itemAt } from '../../base/lists.ts';
+import type { Broadcasts, MessageChange, Script, TimedOperation } from '../script.ts';
+import type { Situation } from './combine.ts';
+import type { Context, PlanRecord } from './define.ts';
+import type { System } from './system.ts';
+
+export const changes: PlanRecord = {
+  name: 'changes',
+  witness: 'a catch-up has the new messages, and no edits or deletions of old ones',
+  classes: [],
+};
+
+interface Pattern {
+  /** Defined for a message that all have got before the situation: its changes at that time. */
+  readonly earlier?: readonly MessageChange[];
+  /** They follow each other at once. A new message comes just before them, so receivers may not have it yet. */
+  readonly now: readonly MessageChange[];
+}
+
+/** Their number is prime, so that each sender gets each. */
+const patterns: readonly Pattern[] = [
+  { earlier: [], now: ['edit'] },
+  { earlier: [], now: ['delete'] },
+  { now: ['edit'] },
+  { earlier: ['edit'], now: ['edit', 'edit', 'edit'] },
+  { now: ['delete'] },
+  { earlier: [], now: ['edit', 'delete'] },
+  { now: ['edit', 'delete'] },
+];
+
+/** One of each kind comes before any fault. It shows that the change works, and must survive all that follows. */
+const firstPatterns: readonly Pattern[] = [
+  { earlier: ['edit'], now: [] },
+  { earlier: ['delete'], now: [] },
+];
+
+/** A pattern takes about three requests, and all together may cost so many events. */
+const requestsPerPattern = 3;
+const maxEvents = 4_000;
+const minPatterns = patterns.length;
+const maxPatterns = 40;
+
+/** One message of a series. */
+type Slot = Broadcasts & { readonly atUs: number; readonly seriesCount: number };
+
+export function hasChanges(system: System): boolean {
+  return system.talkers.some(({ client }) => patternsOf(client, patterns, system).length > 0);
+}
+
+export function withChanges(situation: Situation): Situation {
+  return {
+    ...situation,
+    name: `${situation.name}+${changes.name}`,
+    row: changes.name,
+    records: [...situation.records, changes],
+    write: (context) => writeWithChanges(context, situation),
+  };
+}
+
+function patternsOf(client: string, all: readonly Pattern[], system: System): readonly Pattern[] {
+  // Further users have the program of the first copy that tutti has profiled.
+  const { requests = [] } = system.node(client) ?? system.clients[0] ?? {};
+  return all.filter(({ earlier = [], now }) => [...earlier, ...now].every((kind) => requests.includes(kind)));
+}
+
+/** A draft shows which messages must exist before the situation begins. */
+function writeWithChanges(context: Context, situation: Situation): void {
+  const { script, parameters, system } = context;
+  const draft = script.draft();
+  situation.write({ ...context, script: draft });
+  const slots = slotsOf(draft.operations);
+  const chosen = choosePatterns(slots, context);
+  const [first] = chosen.keys();
+  const firsts =
+    first === undefined ? [] : patternsOf(first.client, firstPatterns, system).map((each) => [first, each] as const);
+  // The first changes hit the newest messages, which even a short list has.
+  const older = [...[...chosen].reverse(), ...firsts].filter(([, { earlier }]) => earlier !== undefined);
+  const names = new Map<Slot, string>();
+  for (const [slot, { earlier = [], now }] of older) {
+    const name = script.sendNamed({ client: slot.client, room: slot.room });
+    for (const kind of earlier) script.request({ kind, client: slot.client, name });
+    if (now.length > 0) names.set(slot, name);
+    script.wait((1 + earlier.length) * parameters.messageUs);
+  }
+  script.wait(parameters.settleUs);
+  const startUs = script.nowUs;
+  const count = script.operations.length;
+  situation.write(context);
+  // A long series stays whole, so that the scenario stays short.
+  const kept = script.operations.splice(count).filter((each) => each.kind !== 'broadcast' || each.count > maxPatterns);
+  const unchanged = slots.filter((slot) => !chosen.has(slot) && slot.seriesCount <= maxPatterns);
+  script.operations.push(
+    ...kept,
+    ...unchanged.map(({ seriesCount, ...slot }) => ({ ...slot, atUs: startUs + slot.atUs })),
+  );
+  for (const [slot, pattern] of chosen)
+    script.at(startUs + slot.atUs, () => writePattern(script, slot, pattern, names.get(slot)));
+}
+
+function writePattern(script: Script, slot: Slot, { now }: Pattern, earlierName: string | undefined): void {
+  const name = earlierName ?? script.sendNamed(slot, slot);
+  for (const kind of now) script.request({ kind, client: slot.client, name });
+}
+
+function slotsOf(operations: readonly TimedOperation[]): readonly Slot[] {
+  const slots = operations.flatMap((series) => {
+    if (series.kind !== 'broadcast') return [];
+    return Array.from({ length: series.count }, (_, nth) => ({
+      ...series,
+      count: 1,
+      seriesCount: series.count,
+      atUs: series.atUs + nth * series.everyUs,
+    }));
+  });
+  return slots.sort((one, other) => one.atUs - other.atUs);
+}
+
+/** Evenly spread, and in order of time. The last message is often the one that a fault aims at, so it is always chosen. */
+function choosePatterns(slots: readonly Slot[], { parameters, system }: Context): ReadonlyMap<Slot, Pattern> {
+  const able = slots.filter(({ client }) => patternsOf(client, patterns, system).length > 0);
+  const affordable = Math.floor(parameters.messagesFor(maxEvents) / requestsPerPattern);
+  const count = Math.min(able.length, Math.max(minPatterns, Math.min(maxPatterns, affordable)));
+  return new Map(
+    Array.from({ length: count }, (_, nth) => {
+      const slot = itemAt(able, Math.ceil(((nth + 1) * able.length) / count) - 1);
+      const own = patternsOf(slot.client, patterns, system);
+      return [slot, itemAt(own, (count - 1 - nth) % own.length)] as const;
+    }),
+  );
+}

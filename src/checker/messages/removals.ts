@@ -1,0 +1,69 @@
+/**
+ * The rule for a member that another one removes: it gets nothing that is sent after the confirmation. It is owed
+ * nothing from the request on. Source: Complement's tests of a left room.
+ */
+import { getOrCreate } from '../../base/maps.ts';
+import type { MessageId } from '../../contract/index.ts';
+import type { Anomalies } from './anomalies.ts';
+import { isChange, nameOfVersion, type Version } from './changes.ts';
+import type { EventOf, Moment } from './events.ts';
+import type { Facts } from './excuses.ts';
+import { nameOfMessage, never, type Receiver } from './records.ts';
+
+interface Removal {
+  readonly id: MessageId;
+  readonly requestedSeq: number;
+  confirmedSeq: number;
+}
+
+export class RemovalCheck {
+  readonly #facts: Facts;
+  readonly #anomalies: Anomalies;
+  /** The devices of one user share a removal. */
+  readonly #byId = new Map<MessageId, Removal>();
+  readonly #byReceiver = new Map<Receiver, Removal>();
+
+  constructor(facts: Facts, anomalies: Anomalies) {
+    this.#facts = facts;
+    this.#anomalies = anomalies;
+  }
+
+  /** A client that is still logging in may join the room again after its removal. Only a common clock shows what is sent later. */
+  request(receiver: Receiver | undefined, { change: id, seq }: EventOf<'removing'>): void {
+    const removal = getOrCreate(this.#byId, id, () => ({ id, requestedSeq: seq, confirmedSeq: never }));
+    const hasLoggedIn = receiver?.state === 'member' && receiver.hasDeliveredSinceBoot;
+    if (hasLoggedIn && this.#facts.happensBefore === undefined) this.#byReceiver.set(receiver, removal);
+  }
+
+  outcome({ message: id, outcome, seq }: EventOf<'outcome'>): void {
+    const removal = this.#byId.get(id);
+    if (removal !== undefined && outcome === 'accepted') removal.confirmedSeq = Math.min(removal.confirmedSeq, seq);
+  }
+
+  /** The receiver gets a message, or shows one of its changes. Its own may be a local echo. */
+  check(version: Version, receiver: Receiver, { seq }: Moment): void {
+    const { guarantees, faults, nameOfNode } = this.#facts;
+    const { node } = receiver;
+    const removal = this.#byReceiver.get(receiver);
+    if (removal === undefined || version.sentSeq < removal.confirmedSeq || version.sender === node) return;
+    const message = isChange(version) ? version.target : version;
+    // A removed member's application may drop any message.
+    if (isChange(version) && version.kind === 'delete') return;
+    if (!guarantees.persisted && faults.mayHaveCrashed(removal.requestedSeq)) {
+      this.#anomalies.excuse('unexpected', message, 'not-persisted');
+      return;
+    }
+    const room = message.room.name;
+    const name = `${isChange(version) ? `${nameOfVersion(version)} of ` : ''}${nameOfMessage(message.id)}`;
+    const description = `${nameOfNode(node)} got ${name}, which was sent after its removal from ${room} was confirmed`;
+    const related = { id: removal.id, isProbe: false };
+    this.#anomalies.add({
+      check: 'excluded',
+      message,
+      related,
+      room,
+      seq,
+      describe: () => ({ description, nodes: [node] }),
+    });
+  }
+}

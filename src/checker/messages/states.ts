@@ -1,0 +1,67 @@
+/** The rule for `state`: it converges. Its meaning is unknown, so only devices of one user are compared. */
+import { allowsMissedMessages } from '../../contract/index.ts';
+import type { Anomalies } from './anomalies.ts';
+import type { EventOf } from './events.ts';
+import type { Facts } from './excuses.ts';
+
+/** Stands in the place of a message in findings. */
+const subject = { id: 'state', isProbe: false };
+
+const maxQuotedCharacters = 60;
+
+interface Difference {
+  readonly path: string;
+  readonly one: unknown;
+  readonly other: unknown;
+}
+
+/** The first place at which two JSON texts have different values. The order of keys does not count. */
+export function differenceOfStates(one: string | undefined, other: string | undefined): Difference | undefined {
+  const parse = (json: string | undefined) => (json === undefined ? undefined : JSON.parse(json));
+  return differenceOf(parse(one), parse(other), 'state');
+}
+
+function differenceOf(one: unknown, other: unknown, path: string): Difference | undefined {
+  if (one === other) return undefined;
+  if (!isContainer(one) || !isContainer(other) || Array.isArray(one) !== Array.isArray(other))
+    return { path, one, other };
+  for (const key of [...new Set([...Object.keys(one), ...Object.keys(other)])].sort()) {
+    const difference = differenceOf(one[key], other[key], Array.isArray(one) ? `${path}[${key}]` : `${path}.${key}`);
+    if (difference !== undefined) return difference;
+  }
+  return undefined;
+}
+
+function isContainer(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === 'object' && value !== null;
+}
+
+/** Any lost message may be the reason for a difference, so weak guarantees tolerate one after any fault. */
+export function checkStates(
+  { node, peer, room, seq }: EventOf<'compared'>,
+  difference: Difference | undefined,
+  { guarantees, faults, listsAllFaults, nameOfNode }: Facts,
+  anomalies: Anomalies,
+): void {
+  if (difference === undefined) return;
+  if (!guarantees.persisted && faults.mayHaveCrashed(0)) anomalies.excuse('diverged', subject, 'not-persisted');
+  else if (allowsMissedMessages(guarantees) && (faults.count > 0 || !listsAllFaults))
+    anomalies.excuse('diverged', subject, guarantees.to === 'connected' ? 'not-connected' : 'at-most-once');
+  else {
+    const { path, one, other } = difference;
+    const own = `in ${room}, ${path} is ${quote(one)} at ${nameOfNode(node)}`;
+    const description = `${own}, but ${quote(other)} at ${nameOfNode(peer)}, another device of the same user`;
+    anomalies.add({
+      check: 'state-differs',
+      message: subject,
+      room,
+      seq,
+      describe: () => ({ description, nodes: [node, peer] }),
+    });
+  }
+}
+
+function quote(value: unknown): string {
+  const json = JSON.stringify(value) ?? 'missing';
+  return json.length > maxQuotedCharacters ? `${json.slice(0, maxQuotedCharacters)}…` : json;
+}

@@ -1,0 +1,301 @@
+/**
+ * The rules for edits and deletions. A device is a client that reports lists.
+ *
+ * - Never back: no device returns to an older settled version (monotonic reads: Terry et al. 1994).
+ * - Last write: a final read shows the last confirmed change, or one with an unknown outcome (Jepsen's `set-full`).
+ * - Converges: after recovery, each device shows the version of the first final read. Without such a read, devices are
+ *   compared with each other.
+ *
+ * A change is a record like a message, so the table of excuses applies to a device that lacks it.
+ */
+import { getOrCreate } from '../../base/maps.ts';
+import type { NodeId } from '../../contract/index.ts';
+import type { Anomalies, Anomaly } from './anomalies.ts';
+import {
+  deletionOf,
+  hasNoPlace,
+  isChange,
+  isDeletion,
+  isSettled,
+  lastSettledOf,
+  mayBeLast,
+  nameOfVersion,
+  placeOf,
+  type Version,
+} from './changes.ts';
+import type { EventOf, Moment } from './events.ts';
+import { type Excuse, excuseOf, type Facts, isUnconfirmed, type Stage } from './excuses.ts';
+import type { ListCheck } from './lists.ts';
+import type { Accounts } from './losses.ts';
+import { commit, type MessageRecord, nameOfMessage, never, type Receiver, type Room } from './records.ts';
+import type { VisibleList } from './visible-list.ts';
+
+/** One changed message in one list, since the start of the device's process. */
+interface View {
+  /** Undefined while the list does not cover the message. */
+  shown: Version | undefined;
+  sinceUs: number | undefined;
+  /** The newest settled change that the list has left behind. */
+  floor: Version | undefined;
+}
+
+/** The version that a device, or a final read, shows. */
+interface Sighting {
+  readonly node: NodeId;
+  readonly version: Version;
+}
+
+export class VersionCheck {
+  readonly #facts: Facts;
+  readonly #anomalies: Anomalies;
+  readonly #lists: ListCheck;
+  readonly #views = new Map<VisibleList, Map<MessageRecord, View>>();
+  /** By message, the first final read with a version that may be the last. */
+  readonly #references = new Map<MessageRecord, Sighting>();
+
+  constructor(facts: Facts, anomalies: Anomalies, lists: ListCheck) {
+    this.#facts = facts;
+    this.#anomalies = anomalies;
+    this.#lists = lists;
+  }
+
+  /** Called before the first change of the message. */
+  watch(message: MessageRecord, { atUs }: Moment): void {
+    message.room.changed.push(message);
+    for (const list of this.#lists.allOf(message.room))
+      Object.assign(this.#viewOf(list, message), { shown: list.versionOf(message), sinceUs: atUs });
+  }
+
+  /** Called after the list has changed. Returns the versions that it shows now, and did not show before. */
+  listed(room: Room, list: VisibleList, event: EventOf<'listed'>): readonly Version[] {
+    const { node, atUs } = event;
+    return room.changed.flatMap((message) => {
+      const view = this.#viewOf(list, message);
+      const { shown, floor } = view;
+      const version = this.#versionIn(list, message, shown);
+      if (version === shown) return [];
+      this.#checkWait(view, room.receiverOf(node), event);
+      const isAboveFloor = shown !== undefined && (floor === undefined || placeOf(shown) > placeOf(floor));
+      if (isAboveFloor && isChange(shown) && isSettled(shown, this.#facts)) view.floor = shown;
+      view.shown = version;
+      view.sinceUs = atUs;
+      if (version === undefined) return [];
+      if (view.floor !== undefined) this.#checkStep(view.floor, version, event);
+      if (isChange(version) && node !== version.sender) commit(version, event);
+      return version;
+    });
+  }
+
+  /** A new process may show what the old one has stored, until it has caught up. */
+  restarted(rooms: Iterable<Room>, event: EventOf<'restarted'>): void {
+    for (const room of rooms) {
+      const list = this.#lists.find(room, event.node);
+      if (list === undefined) continue;
+      for (const view of this.#views.get(list)?.values() ?? [])
+        this.#checkWait(view, room.receiverOf(event.node), event);
+      this.#views.delete(list);
+    }
+  }
+
+  /** A final read shows this version of a changed message. Returns whether that is a finding. */
+  read(version: Version, read: EventOf<'read'>): boolean {
+    const { node, seq, startedSeq } = read;
+    const message = messageOf(version);
+    const followsAuditCrash = seq > this.#facts.faults.auditCrashSeq;
+    if (!mayBeLast(version, this.#facts, startedSeq)) {
+      const last = lastSettledOf(message, this.#facts, startedSeq);
+      if (version.outcome === 'refused') this.#anomalies.add(this.#divergence({ node, version }, last, undefined, seq));
+      else this.#anomalies.add(this.#lostUpdate(version, last, read, followsAuditCrash));
+      return true;
+    }
+    // The crash may undo a change that nobody has confirmed, and members get nothing after it.
+    if (followsAuditCrash) return false;
+    if (isChange(version)) commit(version, read);
+    const reference = getOrCreate(this.#references, message, () => ({ node, version }));
+    const mayBeNewer = message.changes.some(({ sentSeq, outcome }) => sentSeq > startedSeq || outcome === undefined);
+    if (reference.version === version || mayBeNewer) return false;
+    this.#anomalies.add(this.#divergence({ node, version }, reference.version, reference.node, seq));
+    return true;
+  }
+
+  /** Whether the list shows a version that a confirmed change has replaced. */
+  isOutdated(room: Room, node: NodeId): boolean {
+    const list = this.#lists.find(room, node);
+    return room.changed.some((message) => {
+      const version = list?.versionOf(message);
+      return version !== undefined && !mayBeLast(version, this.#facts);
+    });
+  }
+
+  /** Gives the last version of each changed message a state for each receiver. */
+  check(room: Room, accounts: Accounts): void {
+    const { stage, ledger } = accounts;
+    if (room.changed.length === 0) return;
+    const devices = room.receivers.flatMap((receiver) => {
+      const sightingOf = this.#sightingsOf(room, receiver);
+      return sightingOf === undefined ? [] : { receiver, sightingOf };
+    });
+    for (const message of room.changed) {
+      if (stage === 'pending' && message.writtenOffSeq !== never) continue;
+      const sightings = devices.flatMap(({ receiver, sightingOf }) => {
+        const version = isUnconfirmed({ message }) ? undefined : sightingOf(message);
+        return version === undefined ? [] : { receiver, node: receiver.node, version };
+      });
+      ledger.add('notOwed', room.receivers.length - sightings.length);
+      const reference = this.#referenceOf(message, sightings);
+      for (const sighting of sightings) this.#account(sighting, reference, accounts);
+    }
+  }
+
+  #account(
+    sighting: Sighting & { readonly receiver: Receiver },
+    reference: Sighting | Pick<Sighting, 'version'>,
+    { stage, anomalies, ledger }: Accounts,
+  ): void {
+    const { receiver, version } = sighting;
+    const expected = reference.version;
+    if (version === expected) {
+      ledger.add('delivered');
+      return;
+    }
+    // Under weak guarantees, the system may also have lost the version that the device has.
+    const mayBeLost = isChange(version) && !isUnconfirmed({ message: version });
+    const excuse =
+      this.#excuseOf(expected, receiver, stage) ?? (mayBeLost ? this.#excuseOf(version, receiver, stage) : undefined);
+    if (excuse === undefined) {
+      anomalies.add(this.#divergence(sighting, expected, 'node' in reference ? reference.node : undefined));
+      ledger.add('findings');
+    } else if (stage !== 'pending') {
+      anomalies.excuse('diverged', messageOf(version), excuse.reason);
+      ledger.addExcused(expected, receiver.node, excuse);
+    }
+  }
+
+  /** The sender's own version proves nothing: it may be optimistic. */
+  #referenceOf(message: MessageRecord, sightings: readonly Sighting[]): Sighting | Pick<Sighting, 'version'> {
+    const read = this.#references.get(message);
+    if (read !== undefined && mayBeLast(read.version, this.#facts)) return read;
+    const possible = sightings.filter(({ version }) => mayBeLast(version, this.#facts));
+    const others = possible.filter(({ node }) => node !== message.sender);
+    const [newest] = (others.length > 0 ? others : possible).sort((a, b) => placeOf(b.version) - placeOf(a.version));
+    return newest ?? { version: lastSettledOf(message, this.#facts) };
+  }
+
+  /** At the end, a list that covers the place of a message, and lacks it, shows its deletion. Undefined for a non-member. */
+  #sightingsOf(room: Room, receiver: Receiver): ((message: MessageRecord) => Version | undefined) | undefined {
+    const list = this.#lists.find(room, receiver.node);
+    const isMember = receiver.state === 'member' || receiver.state === 'stuck';
+    if (list === undefined || !isMember) return undefined;
+    const account = this.#lists.accountOf(room, receiver);
+    return (message) => {
+      if (list.has(message) || list.hasPending(message)) return list.versionOf(message);
+      const isOwed = receiver.deliveries.has(message) || receiver.joinedSeq < message.sentSeq;
+      return isOwed && account?.covers(message) ? deletionOf(message) : undefined;
+    };
+  }
+
+  /** Before the end, a list shows a deletion only if it has had the message, and has dropped no other with it. */
+  #versionIn(list: VisibleList, message: MessageRecord, shown: Version | undefined): Version | undefined {
+    if (list.has(message)) return list.versionOf(message);
+    if (shown === undefined || isDeletion(shown) || list.hasPending(message)) return shown;
+    const dropped = [...list.holes.keys(), ...(list.isFromStart ? list.scrolledOut : [])];
+    const isExplained = (each: MessageRecord) => deletionOf(each) !== undefined || list.hasPending(each);
+    return dropped.includes(message) && dropped.every(isExplained) ? deletionOf(message) : undefined;
+  }
+
+  #checkStep(floor: Version, version: Version, { node, room, seq }: EventOf<'listed'>): void {
+    const message = messageOf(version);
+    // Without a common clock, the change may still have been pending.
+    if (this.#facts.happensBefore !== undefined) return;
+    if (version === floor || !isChange(floor) || !isSettled(floor, this.#facts)) return;
+    const isBehind = isDeletion(floor) || placeOf(version) < placeOf(floor);
+    const mayComeLate = hasNoPlace(version, this.#facts) && !(isDeletion(floor) && isChange(version));
+    if (!isBehind || mayComeLate) return;
+    if (this.#facts.guarantees.order === 'none') {
+      this.#anomalies.excuse('reverted', message, 'unordered');
+      return;
+    }
+    const step = `from ${nameOfVersion(floor)} back to ${nameOfVersion(version)}`;
+    const description = `${this.#facts.nameOfNode(node)} took ${nameOfMessage(message.id)} ${step}`;
+    const check = isDeletion(floor) ? 'deletion-reverted' : 'edit-reverted';
+    this.#anomalies.add({
+      check,
+      message,
+      related: floor,
+      room,
+      seq,
+      describe: () => ({ description, nodes: [node] }),
+    });
+  }
+
+  /** A later reload may bring a change, but recovery is due after each fault. */
+  #checkWait({ shown, sinceUs = 0 }: View, receiver: Receiver | undefined, { seq, atUs }: Moment): void {
+    const { faults, listsAllFaults } = this.#facts;
+    if (shown === undefined || receiver?.state !== 'member' || !listsAllFaults) return;
+    const message = messageOf(shown);
+    const next = message.changes.slice(placeOf(shown)).find((change) => isSettled(change, this.#facts));
+    if (next === undefined || mayBeLast(shown, this.#facts)) return;
+    const dueUs = Math.max(sinceUs, next.outcomeUs ?? 0);
+    if (!faults.isOverdue({ message: next, receivers: [receiver] }, dueUs, atUs)) return;
+    if (this.#excuseOf(next, receiver, 'pending', seq) !== undefined) return;
+    this.#anomalies.add(this.#divergence({ node: receiver.node, version: shown }, next, undefined, seq));
+  }
+
+  #excuseOf(version: Version, receiver: Receiver, stage: Stage, skippedSeq = never): Excuse | undefined {
+    const miss = { message: version, receivers: [receiver], laterMessage: undefined, isExempt: false };
+    return excuseOf({ ...miss, skippedSeq, stage }, this.#facts);
+  }
+
+  /** `witness` shows the expected version. */
+  #divergence({ node, version }: Sighting, expected: Version, witness: NodeId | undefined, seq?: number): Anomaly {
+    const { nameOfNode } = this.#facts;
+    const message = messageOf(version);
+    const isAhead = placeOf(version) > placeOf(expected);
+    const isUnmade =
+      isChange(version) && (version.outcome === 'refused' || (isAhead && version.outcome !== 'accepted'));
+    const missed = isDeletion(expected) ? 'deletion-missed' : 'edit-missed';
+    const related = isUnmade || !isChange(expected) ? version : expected;
+    const shown = `${nameOfNode(node)} shows ${nameOfVersion(version)} of ${nameOfMessage(message.id)}`;
+    const refusal = version.outcome === 'refused' ? ', which was refused' : '';
+    const other =
+      witness === undefined
+        ? this.#describeSettled(expected)
+        : `${nameOfNode(witness)} shows ${nameOfVersion(expected)}`;
+    const describe = () => ({ description: `${shown}${refusal}, but ${other}`, nodes: [node, witness] });
+    return { check: isUnmade ? 'change-not-made' : missed, message, related, room: message.room.name, seq, describe };
+  }
+
+  #lostUpdate(version: Version, last: Version, read: EventOf<'read'>, followsAuditCrash: boolean): Anomaly {
+    const { nameOfNode } = this.#facts;
+    const { node, room, seq, source } = read;
+    const message = messageOf(version);
+    const copy = source === undefined ? '' : `, from ${nameOfNode(source.copy)},`;
+    const when = followsAuditCrash ? ' after the audit crashed all servers' : '';
+    const shown = `${nameOfVersion(version)} of ${nameOfMessage(message.id)}${when}`;
+    const description = `the final read of ${nameOfNode(node)}${copy} has ${shown}, but ${this.#describeSettled(last)}`;
+    return {
+      check: isDeletion(last) ? 'deletion-lost' : 'edit-lost',
+      message,
+      related: last,
+      room,
+      seq,
+      takenSeq: followsAuditCrash ? never : undefined,
+      describe: () => ({ description, nodes: [node, source?.copy] }),
+    };
+  }
+
+  #describeSettled(version: Version): string {
+    const { sender } = version;
+    const name = sender === undefined ? 'its sender' : this.#facts.nameOfNode(sender);
+    return `${nameOfVersion(version)} was ${isChange(version) ? '' : 'the last that was '}confirmed to ${name}`;
+  }
+
+  #viewOf(list: VisibleList, message: MessageRecord): View {
+    const views = getOrCreate(this.#views, list, () => new Map<MessageRecord, View>());
+    return getOrCreate(views, message, () => ({ shown: undefined, sinceUs: undefined, floor: undefined }));
+  }
+}
+
+function messageOf(version: Version): MessageRecord {
+  return isChange(version) ? version.target : version;
+}

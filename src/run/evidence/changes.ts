@@ -1,0 +1,27 @@
+/** Tells apart the findings about edits and deletions: whose message it is, and whether an edit has reached the client. */
+import { itemAt } from '../../base/lists.ts';
+import type { Violation } from '../../contract/index.ts';
+import { mentions } from '../trace/mentions.ts';
+import { type Evidence, type Explanation, withFacts } from './explanation.ts';
+import type { Trail } from './trails.ts';
+
+/** `phrase` is that of the finding's check. */
+export function explainDivergence(
+  { trails }: Evidence,
+  violation: Violation,
+  trail: Trail,
+  phrase: string,
+): Explanation {
+  const { check, related = '', event, description } = violation;
+  const victim = itemAt(violation.nodes, 0);
+  if (victim === trail.sender) return { signature: `${phrase} (its own message)` };
+  // The users of one process may share a connection.
+  if (check !== 'edit-missed' || trails.isUnreadable || trails.processOf(victim) !== victim) return {};
+  // An edit has the id of its message too.
+  const carriers = trail.carriers.filter(({ content }) => mentions(content, related));
+  const endIndex = trails.endOfWait(victim, event);
+  const carrier = carriers.find(({ to, readIndex = endIndex }) => to === victim && readIndex < endIndex);
+  if (carrier === undefined) return {};
+  const fact = `${trails.nameOf(victim)} has read that edit from ${trails.nameOf(carrier.from)}`;
+  return { signature: 'a client reads an edit, and does not show it', describe: () => withFacts(description, fact) };
+}

@@ -1,0 +1,58 @@
+/**
+ * The step of the audit that compares `state`. It comes before any new reader, whose login may change that state. If new
+ * devices get no history, the devices of one user are compared with each other.
+ */
+import { itemAt } from '../../base/lists.ts';
+import type { NodeId, RoomId } from '../../contract/index.ts';
+import type { NewDevice, ReadBack } from '../../simulator/index.ts';
+import type { Audit } from '../result.ts';
+import { NewReader, type ReaderContext } from './new-reader.ts';
+
+type Context = ReaderContext & { readonly readBack: ReadBack };
+
+/** Two devices of a user that must have the same state of the room. */
+interface Pair {
+  readonly node: NodeId;
+  readonly peer: NodeId;
+  readonly room: RoomId;
+}
+
+/** Each `yield` lets the run go on until the next poll. */
+export function* compareStates(context: Context): Generator<void, Audit['states']> {
+  const { checker, simulator, guarantees, heal, readBack } = context;
+  const { messages } = checker;
+  const users = readBack.newDevices().filter((user) => pairsOf(user, user.node, context).length > 0);
+  if (users.length === 0) return 'none';
+  // A wrong or missing message may be the reason for any difference.
+  if (messages.hasViolation || messages.hasWriteOffs || checker.pending() !== undefined) return 'skipped';
+  const hasHistory = guarantees.history !== 'none';
+  const pairsByUser = users.map((user) => pairsOf(user, hasHistory ? user.node : itemAt(user.devices, 0), context));
+  const agree = (pairs: readonly Pair[]) =>
+    pairs.every(({ node, peer, room }) => messages.haveEqualStates(node, peer, room));
+  const readers = (hasHistory ? users : []).map((user, index) => {
+    const pairs = itemAt(pairsByUser, index);
+    return new NewReader(context, user, [...new Set(pairs.map(({ room }) => room))], () => agree(pairs));
+  });
+  const pairs = pairsByUser.flat();
+  const deadlineUs = simulator.nowUs + heal.withinUs;
+  const isWaiting = () =>
+    hasHistory ? readers.some(({ isDone }) => !isDone) : !agree(pairs) && simulator.nowUs < deadlineUs;
+  while (isWaiting()) {
+    yield;
+    for (const reader of readers) reader.poll('once-begun');
+  }
+  const answered = pairs.filter(({ peer, room }) => messages.stateOf(peer, room) !== undefined);
+  for (const pair of answered) checker.history.add({ type: 'compared', ...pair });
+  if (answered.length < pairs.length) return 'unanswered';
+  return pairs.length > 0 ? 'compared' : 'skipped';
+}
+
+/** For each room in which a device of the user is a member, and has reported a state. */
+function pairsOf({ devices }: NewDevice, peer: NodeId, { checker: { messages } }: Context): readonly Pair[] {
+  return [...messages.rooms.values()].flatMap((room) =>
+    devices
+      .filter((node) => node !== peer && room.receiverOf(node)?.state === 'member')
+      .filter((node) => messages.stateOf(node, room.name) !== undefined)
+      .map((node) => ({ node, peer, room: room.name })),
+  );
+}

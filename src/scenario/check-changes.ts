@@ -1,0 +1,43 @@
+/** Checks the edits, deletions and kicks among the operations, and the names of their messages. */
+import { changeKinds } from '../contract/index.ts';
+import { didYouMean } from '../values/wording.ts';
+import { errorAt, type ScenarioError } from './errors.ts';
+import type { SourceDocument } from './source.ts';
+import type { PlannedOperation } from './types.ts';
+
+/** A name counts within its situation. Invalid entries are undefined. */
+export function checkChanges(
+  operations: readonly (PlannedOperation | undefined)[],
+  source: SourceDocument,
+): readonly ScenarioError[] {
+  const isProtocol = !source.has(['programs']) && !source.has(['compose']);
+  const named = operations.flatMap((planned, index) => {
+    const name = planned?.operation.kind === 'broadcast' ? planned.operation.name : undefined;
+    return planned === undefined || name === undefined ? [] : { ...planned, name, index };
+  });
+  return operations.flatMap((planned, index) => {
+    if (planned === undefined) return [];
+    const { operation, node, atUs, situation } = planned;
+    const error = (key: string, message: string, remedy: string) =>
+      errorAt(source.locationOf(['operations', index, key]), message, remedy);
+    const { kind } = operation;
+    if (isProtocol && changeKinds.some((each) => each === kind))
+      return error(kind, `a protocol gets no ${kind}`, 'only the clients of programs edit, delete and kick');
+    if (kind === 'kick' && operation.member === node)
+      return error(kind, `${node} cannot kick itself`, 'name another member, or use leave');
+    const name = kind !== 'command' && 'name' in operation ? operation.name : undefined;
+    if (name === undefined) return [];
+    const inSituation = named.filter((each) => each.situation === situation);
+    const message = inSituation.find((each) => each.name === name);
+    if (message === undefined) {
+      const names = inSituation.map((each) => each.name);
+      return error(kind, `no broadcast has the name "${name}"${didYouMean(name, names)}`, 'add `name` to a broadcast');
+    }
+    if (kind === 'broadcast')
+      return message.index === index ? [] : error('name', `two messages have the name "${name}"`, 'rename one');
+    if (message.node !== node)
+      return error('client', `only ${message.node} can change its message "${name}"`, `write client: ${message.node}`);
+    const isSentLater = message.atUs > atUs || (message.atUs === atUs && message.index > index);
+    return isSentLater ? error('at', `the message "${name}" is not sent yet`, 'change it after its broadcast') : [];
+  });
+}

@@ -1,0 +1,231 @@
+/** The rules for edits, deletions, removals and `state`, through recorded logs. */
+import { describe, expect, it } from 'vitest';
+import { type CheckOptions, checkHistory } from '../../../../src/logs/check.ts';
+import { Recording } from '../../../../src/logs/recording.ts';
+
+type Line = Readonly<Record<string, unknown>>;
+
+const accepted = (message: string): Line => ({ event: 'accepted', message });
+const send = (message: string): Line[] => [{ event: 'broadcast', node: 'a', message, body: 'v0' }, accepted(message)];
+const edit = (body: string, outcome?: string): Line[] => [
+  { event: 'edit', node: 'a', message: 'm2', change: body, body },
+  ...(outcome === undefined ? [] : [{ event: outcome, message: body }]),
+];
+const remove = (outcome: string): Line[] => [
+  { event: 'delete', node: 'a', message: 'm2', change: 'd' },
+  { event: outcome, message: 'd' },
+];
+
+/** `m1 m2=v1 m3?`: `=` gives another body than the original, and `?` marks a pending entry. */
+function entriesOf(short: string) {
+  return short.split(' ').map((word) => {
+    const [message, body = 'v0'] = word.replace('?', '').split('=');
+    return { message, body, pending: word.endsWith('?') };
+  });
+}
+
+const shows = (node: string, list: string, more: Line = {}): Line => ({
+  event: 'listed',
+  node,
+  messages: entriesOf(list),
+  fromStart: true,
+  ...more,
+});
+const allShow = (list: string) => ['a', 'b', 'c'].map((node) => shows(node, list));
+const read = (list: string): Line => ({ event: 'read', node: 'new', messages: entriesOf(list) });
+const fault = (scope: string, node: string): Line[] => ['fault', 'recovered'].map((event) => ({ event, scope, node }));
+
+const start = [
+  ...['a', 'b', 'c'].map((node) => ({ event: 'joined', node })),
+  ...['m1', 'm2', 'm3'].flatMap(send),
+  ...allShow('m1 m2 m3'),
+];
+
+function record(lines: readonly (Line | Line[])[]): Recording {
+  const recording = new Recording();
+  recording.read(
+    'log.jsonl',
+    [...start, ...lines.flat()].map((line, nth) => JSON.stringify({ time: nth, ...line })),
+  );
+  return recording;
+}
+
+function findingsOf(lines: readonly (Line | Line[])[], guarantees: CheckOptions['guarantees'] = {}): readonly string[] {
+  const recording = record(lines);
+  expect(recording.errors).toEqual([]);
+  return checkHistory(recording, { isComplete: true, guarantees }).violations.map(
+    ({ check, description }) => `${check}: ${description}`,
+  );
+}
+
+describe('converges', () => {
+  it('names the device, the message and both versions', () => {
+    expect(
+      findingsOf([edit('v1', 'accepted'), shows('a', 'm1 m2=v1 m3'), shows('b', 'm1 m2=v1 m3'), read('m1 m2=v1 m3')]),
+    ).toEqual(['edit-missed: c shows the original of m2, but new shows the edit v1']);
+  });
+
+  it('compares devices with each other if there is no read', () => {
+    expect(findingsOf([remove('unknown'), shows('a', 'm1 m3'), shows('b', 'm1 m3')])).toEqual([
+      'deletion-missed: c shows the original of m2, but b shows the deletion d',
+    ]);
+  });
+
+  it('accepts a change with an unknown outcome everywhere, or nowhere', () => {
+    expect(findingsOf([edit('v1', 'unknown'), read('m1 m2 m3')])).toEqual([]);
+    expect(
+      findingsOf([
+        edit('v1', 'unknown'),
+        edit('v2', 'accepted'),
+        allShow('m1 m2=v2 m3'),
+        allShow('m1 m2=v1 m3'),
+        read('m1 m2=v1 m3'),
+      ]),
+    ).toEqual([]);
+  });
+
+  it('demands that an optimistic change is taken back, or stays pending', () => {
+    const optimistic = [edit('v1'), shows('a', 'm1 m2=v1 m3'), { event: 'refused', message: 'v1' }];
+    expect(findingsOf(optimistic)).toEqual([
+      'change-not-made: a shows the edit v1 of m2, which was refused, but b shows the original',
+    ]);
+    expect(findingsOf([...optimistic, shows('a', 'm1 m2 m3')])).toEqual([]);
+    expect(findingsOf([...optimistic, shows('a', 'm1 m2=v1? m3')])).toEqual([]);
+  });
+
+  it('reports a change that only a late restart brings', () => {
+    const restart = (time: number) => [{ event: 'restarted', node: 'c', time }, shows('c', 'm1 m2=v1 m3', { time })];
+    const others = [edit('v1', 'accepted'), shows('a', 'm1 m2=v1 m3'), shows('b', 'm1 m2=v1 m3')];
+    expect(findingsOf([...others, restart(1_000)])).toEqual([]);
+    expect(findingsOf([...others, restart(600_000)])).toEqual([
+      'edit-missed: c shows the original of m2, but the edit v1 was confirmed to a',
+    ]);
+  });
+
+  it('tolerates a missed change under at-most-once, but only at the client that a fault has hit', () => {
+    const lines = (hit: string) => [
+      { event: 'fault', scope: 'client', node: hit },
+      edit('v1', 'accepted'),
+      shows('a', 'm1 m2=v1 m3'),
+      shows('b', 'm1 m2=v1 m3'),
+    ];
+    expect(findingsOf(lines('c'), { delivery: 'at-most-once' })).toEqual([]);
+    expect(findingsOf(lines('b'), { delivery: 'at-most-once' })).toHaveLength(1);
+  });
+
+  it('compares `state` whatever the order of its keys', () => {
+    const lines = (state: object) => [
+      shows('b', 'm1 m2 m3', { state: { seen: [1], unread: 2 } }),
+      shows('b2', 'm1 m2 m3', { state }),
+      { event: 'compared', node: 'b', peer: 'b2' },
+    ];
+    expect(findingsOf(lines({ unread: 2, seen: [1] }))).toEqual([]);
+    expect(findingsOf(lines({ unread: 2, seen: [] }))).toEqual([
+      'state-differs: in general, state.seen[0] is 1 at b, but missing at b2, another device of the same user',
+    ]);
+  });
+});
+
+describe('never back', () => {
+  const edited = [edit('v1', 'accepted'), allShow('m1 m2=v1 m3')];
+
+  it('reports an older text, also if the list recovers', () => {
+    expect(findingsOf([...edited, shows('b', 'm1 m2 m3'), shows('b', 'm1 m2=v1 m3')])).toEqual([
+      'edit-reverted: b took m2 from the edit v1 back to the original',
+    ]);
+  });
+
+  it('lets a pending change roll back', () => {
+    expect(
+      findingsOf([
+        edit('v1'),
+        shows('a', 'm1 m2=v1 m3'),
+        shows('a', 'm1 m2 m3'),
+        accepted('v1'),
+        allShow('m1 m2=v1 m3'),
+      ]),
+    ).toEqual([]);
+  });
+
+  it('lets a restarted device show its stored state', () => {
+    expect(
+      findingsOf([...edited, { event: 'restarted', node: 'b' }, shows('b', 'm1 m2 m3'), shows('b', 'm1 m2=v1 m3')]),
+    ).toEqual([]);
+  });
+
+  it('takes a deletion for the last version, even against an edit with an unknown outcome', () => {
+    expect(
+      findingsOf([edit('v1', 'unknown'), remove('accepted'), allShow('m1 m3'), shows('b', 'm1 m2=v1 m3')]),
+    ).toEqual(['deletion-reverted: b took m2 from the deletion d back to the edit v1']);
+  });
+
+  it('does not take a reload for a deletion', () => {
+    const reload = [shows('b', 'm3', { fromStart: false }), shows('b', 'm1 m2 m3')];
+    expect(findingsOf([remove('accepted'), reload, allShow('m1 m3')])).toEqual([]);
+  });
+});
+
+describe('last write', () => {
+  it('reports the loss once, and not each device', () => {
+    expect(findingsOf([remove('accepted'), read('m1 m2 m3')])).toEqual([
+      'deletion-lost: the final read of new has the original of m2, but the deletion d was confirmed to a',
+    ]);
+  });
+
+  it('lets a crash take a change only if nothing is persisted', () => {
+    const lines = [
+      edit('v1', 'accepted'),
+      allShow('m1 m2=v1 m3'),
+      fault('crash', 'server'),
+      allShow('m1 m2 m3'),
+      read('m1 m2 m3'),
+    ];
+    expect(findingsOf(lines, { persisted: false, history: 'all' })).toEqual([]);
+    expect(findingsOf(lines)).toEqual([expect.stringMatching(/^edit-lost/)]);
+  });
+
+  it('still owes a message whose deletion was refused', () => {
+    expect(findingsOf([remove('refused'), read('m1 m3')])).toEqual([expect.stringMatching(/^accepted-lost/)]);
+  });
+});
+
+describe('placeholders', () => {
+  it.each(['m1 m2=deleted m3', 'm1 deleted m3'])('may stand for a deleted message: %s', (list) => {
+    expect(findingsOf([remove('accepted'), allShow(list), read(list)])).toEqual([]);
+  });
+
+  it('are no more than the deletions', () => {
+    expect(findingsOf([remove('accepted'), allShow('m1 deleted m3 other')])).toEqual([
+      expect.stringMatching(/^never-broadcast/),
+    ]);
+  });
+
+  it('do not excuse an altered edit', () => {
+    expect(findingsOf([edit('v1', 'accepted'), allShow('m1 m2=v1x m3')])).toEqual([
+      expect.stringMatching(/^bytes-changed: a shows m2 as "v1x" instead of "v1"/),
+    ]);
+  });
+});
+
+describe('excluded', () => {
+  const removing = { event: 'removing', node: 'c', change: 'k' };
+
+  it('forbids a message or an edit that is sent after the confirmation', () => {
+    expect(findingsOf([removing, accepted('k'), send('m4'), allShow('m1 m2 m3 m4')])).toEqual([
+      'excluded: c got m4, which was sent after its removal from general was confirmed',
+    ]);
+    expect(findingsOf([removing, accepted('k'), edit('v1', 'accepted'), allShow('m1 m2=v1 m3')])).toEqual([
+      expect.stringMatching(/^excluded: c got the edit v1/),
+    ]);
+  });
+
+  it('neither forbids nor owes what is sent before the confirmation', () => {
+    const before = [removing, send('m4'), accepted('k'), shows('a', 'm1 m2 m3 m4'), shows('b', 'm1 m2 m3 m4')];
+    expect(findingsOf(before)).toEqual([]);
+    expect(findingsOf([...before, shows('c', 'm1 m2 m3 m4')])).toEqual([]);
+  });
+});
+
+it('rejects a log in which two versions have one body', () => {
+  expect(record([edit('v0')]).errors.map(({ message }) => message)).toEqual(['message "m2" has had this body before']);
+});

@@ -1,0 +1,56 @@
+// Keeps one log of events, and streams it from a cursor. An event with a `text` is a message or its edit.
+import { appendFileSync, readFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { json } from 'node:stream/consumers';
+
+const { MISTAKE, STYLE } = process.env;
+const lines = readFileSync('log', { encoding: 'utf8', flag: 'a+' }).split('\n');
+const events = lines.filter(Boolean).map((line) => JSON.parse(line));
+const streams = new Set();
+
+const isRemoved = (name) => events.some((event) => event.kind === 'kick' && event.name === name);
+const isChange = ({ kind }) => kind === 'edit' || kind === 'delete';
+
+function isSuperseded(event, index) {
+  return event.kind === 'edit' && events.slice(index + 1).some(({ id }) => id === event.id);
+}
+
+function push(stream, isCatchUp) {
+  if (isRemoved(stream.name) && MISTAKE !== 'kicks') return stream.response.destroy();
+  for (; stream.cursor < events.length; stream.cursor++) {
+    const event = events[stream.cursor];
+    if (MISTAKE === 'changes' && isCatchUp && stream.isResumed && isChange(event)) continue;
+    if (STYLE === 'merges-edits' && isSuperseded(event, stream.cursor)) continue;
+    stream.response.write(`${JSON.stringify({ ...event, cursor: stream.cursor + 1 })}\n`);
+  }
+  stream.response.write('{"kind":"caught-up"}\n');
+}
+
+function pushToAll() {
+  for (const stream of streams) push(stream, false);
+}
+
+function write(event, response) {
+  const isRefused = STYLE === 'refuses-some' && isChange(event) && Math.random() < 0.3;
+  if (isRefused) return response.writeHead(403).end();
+  const isRetry = event.kind === 'send' && events.some(({ id }) => id === event.id);
+  if (!isRetry) {
+    events.push(event);
+    const isKept = !(MISTAKE === `forgets-${event.kind}`);
+    if (isKept) appendFileSync('log', `${JSON.stringify(event)}\n`, { flush: true });
+    if (STYLE === 'merges-edits') setTimeout(pushToAll, 50);
+    else pushToAll();
+  }
+  response.end();
+}
+
+createServer(async (request, response) => {
+  const body = await json(request).catch(() => undefined);
+  if (body === undefined) return;
+  if (isRemoved(body.user)) return response.writeHead(403).end();
+  if (body.kind !== 'follow') return write(body, response);
+  const stream = { name: body.user, cursor: body.after ?? 0, isResumed: body.after !== undefined, response };
+  streams.add(stream);
+  response.on('close', () => streams.delete(stream));
+  push(stream, true);
+}).listen(3000);
