@@ -15,6 +15,7 @@ import { commandsOf, promptUs, shorten } from './transfer-text.ts';
 
 const maxLines = 5;
 const maxStoppedLines = 3;
+const maxNamedNodes = 3;
 
 /** So that one talkative node leaves room for the others. */
 const maxNewLinesOfNode = 2;
@@ -79,7 +80,8 @@ function stoppedLines(story: Story, histories: readonly (readonly Act[])[]): rea
   const lasts = groupBy(histories, (history) => lastOf(history).pattern).map((same) => {
     const acts = same.flat().sort((a, b) => a.index - b.index);
     const names = new Set(acts.map(({ node }) => story.nameOf(node)));
-    const who = names.size === 1 ? '' : ` at ${[...names].sort().join(' and ')}`;
+    const nodes = names.size > maxNamedNodes ? `${names.size} nodes` : [...names].sort().join(' and ');
+    const who = names.size === 1 ? '' : ` at ${nodes}`;
     const remark = acts.length === 1 ? 'never repeated' : `stopped${who}: the last of ${acts.length} times`;
     return { act: lastOf(acts), remark };
   });
