@@ -2,6 +2,7 @@
 import type { MachineHost } from '../../simulator/index.ts';
 import type { Diagnostics } from './diagnostics.ts';
 import type { Exit, Guest, MachineEvent } from './guest.ts';
+import type { SocketEvent, SocketId } from './network/calls.ts';
 
 /** The name of the timer in traces. */
 const deadlineTimer = 'program';
@@ -11,6 +12,8 @@ export class GuestProcess {
   readonly #guest: Guest;
   readonly #diagnostics: Diagnostics;
   readonly #onExit: (exit: Exit) => void;
+  /** The sockets whose `readable` event waits. As in epoll's ready list, further arrivals add no event. */
+  readonly #readable = new Set<SocketId>();
   #deadlineUs: number | undefined;
   #isKilled = false;
   /** A boot ends when the process listens on a port, or gets its first request or socket event. */
@@ -29,9 +32,9 @@ export class GuestProcess {
   }
 
   notify(event: MachineEvent): void {
-    const readsNetwork = event.type === 'socket' && event.readiness === 'readable';
     this.#guest.onEventQueued?.(event);
-    this.#host.schedule({ readsNetwork, run: () => this.#step(event) });
+    if (event.type === 'socket' && event.readiness === 'readable') this.#scheduleRead(event);
+    else this.#host.schedule({ readsNetwork: false, run: () => this.#step(event) });
   }
 
   /** Does not use the host, which is gone after a power loss. */
@@ -39,6 +42,16 @@ export class GuestProcess {
     this.#isKilled = true;
     this.#diagnostics.usage.ended(this.#guest);
     this.#guest.kill();
+  }
+
+  #scheduleRead(event: SocketEvent): void {
+    if (this.#readable.has(event.socket)) return;
+    this.#readable.add(event.socket);
+    const run = () => {
+      this.#readable.delete(event.socket);
+      this.#step(event);
+    };
+    this.#host.schedule({ readsNetwork: true, run });
   }
 
   #step(event: MachineEvent): void {
