@@ -5,7 +5,8 @@
 import { changes, hasChanges, withChanges } from './changes.ts';
 import { causes, kindAt, pairsOf, type Situation, situationsAt, strikesOf, trafficSituations } from './combine.ts';
 import { conditions } from './conditions.ts';
-import { events } from './events.ts';
+import { crashes, events } from './events.ts';
+import { inACrowd } from './loads.ts';
 import { inTraffic, moments, whenIdle } from './moments.ts';
 import type { System } from './system.ts';
 import { similarRooms, traffic } from './traffic.ts';
@@ -53,6 +54,7 @@ const firstOfCore = [
   'has-slow-links+changes',
   'is-away+kicks',
   'reconnects-in-a-crowd',
+  'crashes-in-a-crowd',
 ];
 
 /** These kinds run again with other seeds, and each once right after a fresh boot. */
@@ -88,7 +90,6 @@ const firstOfRest = [
   'is-down-with-a-backlog',
   'is-away+is-deployed',
   'reconnects+has-slow-links',
-  'crashes-in-a-crowd',
   'stops-reading-in-a-crowd',
   'has-small-settings+loses-power',
   'loses-power-in-a-failover',
@@ -134,10 +135,12 @@ export function kindsOf(system: System): readonly Kind[] {
     moments.map((moment, place): Kind => {
       const situations = situationsAt(strikes.get(cause) ?? [], moment, system);
       const rank = placeOf(cause) * (1 + place);
+      // The crash of any server may disconnect all users, and they must return.
+      const mayCauseStorm = cause === crashes && moment === inACrowd;
       return {
         name: kindAt(cause, moment),
         stage: 'steps',
-        isBasic: moment === (cause.needsIdleness ? whenIdle : inTraffic),
+        isBasic: mayCauseStorm || moment === (cause.needsIdleness ? whenIdle : inTraffic),
         rank,
         situations,
       };

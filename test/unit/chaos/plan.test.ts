@@ -168,6 +168,15 @@ describe('a plan', () => {
     expect(crowd.randomRuns(3).map(({ topology }) => topology.clients)).toEqual([clients, clients, clients]);
   });
 
+  it('checks in its core that a crowd returns after a storm, and after the crash of each server program', () => {
+    const core = crowd.plan.entries.filter(({ stage }) => stage === 'core').map(({ name }) => name);
+    expect(core.filter((name) => name.includes('-in-a-crowd')).sort()).toEqual([
+      'crashes-in-a-crowd/all-servers',
+      'crashes-in-a-crowd/db',
+      'reconnects-in-a-crowd/all-clients',
+    ]);
+  });
+
   it('keeps the users that the scenario names', () => {
     const { plan, scenarioOf } = withUsers({ network: { regions: { eu: { nodes: ['c9..c20'] } } } });
     expect(scenarioOf(plan.groups[0]!).topology.clients).toBe(20);
