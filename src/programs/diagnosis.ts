@@ -218,7 +218,9 @@ export class ProgramDiagnosis implements Diagnosis {
     if (misconfigured !== undefined) {
       return { cause: 'unknown-host', nodes: [misconfigured.id], reason: unknownHostsOf([misconfigured]).join('; ') };
     }
-    return (cause === 'not-resubscribed' ? undefined : this.#findDeadConnection(suspects)) ?? findExit(suspects);
+    // While clients keep reconnecting, one end often has a connection whose handshake or close is under way.
+    const isReconnecting = cause === 'not-resubscribed' || cause === 'overloaded';
+    return (isReconnecting ? undefined : this.#findDeadConnection(suspects)) ?? findExit(suspects);
   }
 
   #findDeadConnection(suspects: readonly ProgramNode[]): Cause | undefined {

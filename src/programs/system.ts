@@ -437,6 +437,7 @@ function nodeOf(
     role,
     // Exempt from `chaos` and from random disk faults.
     isReliable: program.isReliable,
+    capacity: program.capacity,
     program: diagnostics,
     after: isFinalReader ? [] : after.map(({ name, condition }) => ({ copies: idsOf(name), condition })),
     stop: { signal: stopSignal, signalAfterUpgrade: next?.['stop-signal'], graceUs: program['stop-grace'] },

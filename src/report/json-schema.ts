@@ -20,6 +20,18 @@ const questionsSchema = z
   .array(z.strictObject({ kind: z.enum(questionKinds), reason: z.string(), remedy: z.string() }))
   .readonly();
 const faultClassesSchema = z.array(z.enum(faultClasses)).readonly();
+const backlogSampleSchema = z.strictObject({
+  atUs: countSchema,
+  waiting: countSchema.describe('the events that wait for the program'),
+  subscribed: countSchema.describe('of the clients that have ever reported a subscription'),
+  unsubscribed: countSchema,
+});
+const backlogSchema = z.strictObject({
+  node: z.string(),
+  capacity: countSchema.describe('in events per second'),
+  busyUs: countSchema,
+  samples: z.array(backlogSampleSchema).readonly(),
+});
 const waiverSchema = z.union([
   z.strictObject({ by: z.enum(['expect', 'recorded']) }),
   z.strictObject({ by: z.literal('known'), entry: countSchema.describe('index in `known`') }),
@@ -383,6 +395,11 @@ const runSchema = z.strictObject({
     })
     .nullable()
     .describe('the cause of a stuck run, with the last output of programs'),
+  backlogs: z
+    .array(backlogSchema)
+    .readonly()
+    .optional()
+    .describe('for each node with a `capacity`, the longest time in which it was never idle'),
   latencyUs: z
     .strictObject({ p50: countSchema, p99: countSchema, max: countSchema })
     .describe('from the broadcast to its first delivery at each client'),

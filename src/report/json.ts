@@ -46,11 +46,12 @@ export function runLine(result: RunResult): string {
 function runJson(result: RunResult): Report['runs'][number] {
   // The fields that are named but not used are internal.
   const { limit, oversizedBytes, hasUnprobedRoom, unmet, endedEarly, usage, faultsBeforeTraffic, ...shown } = result;
-  const { violations, crashes, ...run } = shown;
+  const { violations, crashes, backlogs, ...run } = shown;
   const [violation = null, ...otherViolations] = violations.map(violationJson);
   return {
     ...run,
     ...(crashes.length > 0 && { crashes: [...crashes] }),
+    ...(backlogs.length > 0 && { backlogs }),
     violation,
     otherViolations,
     timeline: result.timeline.map(({ mark, nodes: _, ...step }) => ({ ...step, mark: mark ?? null })),

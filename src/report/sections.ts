@@ -7,6 +7,7 @@ import { changeKinds, completeGuarantees, isAtomicBroadcast } from '../contract/
 import type { ChangedScenario, Changes } from '../failures/changes.ts';
 import type { Failure } from '../failures/failure.ts';
 import { nameOfRun, type Percentiles, type RunResult } from '../run/index.ts';
+import { capacityLines } from './backlogs.ts';
 import { commandLine } from './command.ts';
 import { excusedLines, guaranteesText, ledgerText, persistenceText } from './finding.ts';
 import { type Colors, formatCount, pluralize, shortDuration } from './format.ts';
@@ -38,6 +39,7 @@ export function exercisedSections(runs: readonly RunResult[], colors: Colors, is
     )}: ${formatCount(accepted)} confirmed, ${formatCount(refused)} refused, ${formatCount(unknown)} unknown`,
     `${pluralize(deliveries, 'delivery', 'deliveries')}${deliveries === 0 ? '' : `, ${latencySummary(runs.map(({ latencyUs }) => latencyUs))}`}`,
     ...outageLines(runs),
+    ...capacityLines(runs.flatMap(({ backlogs }) => backlogs)),
     ...(reconnectCount === 0
       ? []
       : [`${pluralize(reconnectCount, 'client')} caught up after a disconnect, ${latencySummary(reconnects)}`]),

@@ -252,6 +252,11 @@ function adviceOf({ testCase, runs, situations, totals, randomRuns, weakerGuaran
       situations.every(({ hasCrowd }) => !hasCrowd) && {
         text: 'Not tested: a crowd. Add `users: 1000` to a client of `defineClient`.',
       },
+    isGreen &&
+      situations.some(({ hasCrowd }) => hasCrowd) &&
+      runs.every(({ backlogs }) => backlogs.length === 0) && {
+        text: 'Not tested: overload. Servers are infinitely fast, so each storm ends. Give one a `capacity`.',
+      },
   ];
   return advice.filter((each) => each !== false);
 }

@@ -5,6 +5,7 @@ import { itemAt } from '../base/lists.ts';
 import { getOrCreate } from '../base/maps.ts';
 import type { Counterexample, Failure, NodeCounts } from '../failures/failure.ts';
 import { type CopiesBeforeLoss, type FailureReport, leadsWithStuck } from '../run/index.ts';
+import { backlogLines } from './backlogs.ts';
 import { type CommandCall, commandLine } from './command.ts';
 import { countsLines, findingHeadline, findingTitle, guaranteesText } from './finding.ts';
 import { type Colors, formatCount, formatTimestamp, pluralize } from './format.ts';
@@ -23,11 +24,13 @@ export function findingLines(run: FailureReport, colors: Colors, { source, repea
   const headline = leadsWithStuck(run)
     ? stuckHeadline(violation.description, colors)
     : findingHeadline(violation, colors);
+  const isDelay = violation.kind === 'stuck' || violation.kind === 'late';
   const [first, ...rest] = headline.split('\n');
   return [
     `  ${first}${source === undefined ? '' : `   ${colors.strong(escapeLineBreaks(source))}`}`,
     ...rest.map((line) => `    ${line}`),
     ...timelineLines(run, colors).map(escapeLineBreaks),
+    ...section('backlog', isDelay ? backlogLines(run.backlogs) : [], colors.warn),
     ...(leadsWithStuck(run) ? lastOutputLines(run, colors) : []).map(escapeLineBreaks),
     ...section('on disk', run.copiesBeforeLoss ? describeCopiesBeforeLoss(run.copiesBeforeLoss) : [], colors.warn),
     ...section('repeat', repeat === undefined ? [] : [commandLine(repeat)], colors.strong),

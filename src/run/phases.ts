@@ -8,6 +8,7 @@ import type { TimedOperation } from '../simulator/random/index.ts';
 import { awaitsOversized, blockedSendersOf } from './facts/size-limit.ts';
 import { explainStuck, type StuckReason, type Symptom } from './facts/stuck.ts';
 import { HistoryAudit } from './recovery/audit.ts';
+import { BacklogWatch } from './recovery/backlogs.ts';
 import { FinalRead } from './recovery/final-read.ts';
 import { crashPartlyCutOff, retireOutsideQuorum } from './recovery/heal-quorum.ts';
 import { LoopWatch } from './recovery/loops.ts';
@@ -16,6 +17,7 @@ import { ProgressWatch } from './recovery/progress.ts';
 import { QuiescenceWatch } from './recovery/quiescence.ts';
 import { awaitQuietTime } from './recovery/quiet-time.ts';
 import { briefDrainUs, StrandedWatch } from './recovery/stranded.ts';
+import type { Backlog } from './result.ts';
 import { runClientSetup } from './setup/client-setup.ts';
 import { awaitLogins, awaitShutdowns, awaitStartup, hasStartup } from './setup/startup.ts';
 import { Situations, type SituationsOptions } from './situations.ts';
@@ -72,6 +74,7 @@ export class RunPhases {
   readonly #options: RunPhasesOptions;
   readonly #progress: ProgressWatch;
   readonly #loops: LoopWatch;
+  readonly #backlogs: BacklogWatch;
   readonly #stranded: StrandedWatch;
   readonly #finalRead: FinalRead;
   #phase: Phase = { name: 'startup' };
@@ -84,6 +87,10 @@ export class RunPhases {
     this.audit = new HistoryAudit(options, this.#finalRead);
     this.#progress = new ProgressWatch(options);
     this.#loops = new LoopWatch(options, { isOwed: () => this.#isOwed, onLoop: (loop) => this.#endStuck(loop) });
+    this.#backlogs = new BacklogWatch(options, {
+      isOver: () => this.isFinished || this.#symptom !== undefined,
+      onProgress: () => this.#markProgress(options.simulator.nowUs),
+    });
     this.#stranded = new StrandedWatch(options, this.#loops);
     this.situations = new Situations(options, this.#stranded);
     options.simulator.sampleEvents(this.#loops);
@@ -104,6 +111,10 @@ export class RunPhases {
   /** The worst of `stuckReasons`. */
   get stuck(): StuckReason | undefined {
     return this.#symptom ?? this.stuckReasons[0];
+  }
+
+  get backlogs(): readonly Backlog[] {
+    return this.#backlogs.backlogs;
   }
 
   /** Whether all pending deliveries and answers have arrived or timed out. */
@@ -208,6 +219,7 @@ export class RunPhases {
     this.#phase = { name: 'chaos' };
     this.workloadStartUs = workloadStartUs;
     this.#loops.onWorkloadStart();
+    this.#backlogs.onWorkloadStart();
     simulator.schedule(workloadStartUs, () => {
       this.#bootNewNodes();
       diagnosis.onWorkloadStart();
@@ -367,8 +379,9 @@ export class RunPhases {
 
   /** Keeps the first symptom. It replaces "stranded". */
   #setStuck(symptom: Symptom): void {
-    const loop = symptom.cause === 'loop' ? undefined : this.#loops.findCause();
-    this.#symptom ??= explainStuck({ ...this.#options, loop }, symptom);
+    const overload = this.#backlogs.explain(symptom);
+    const loop = overload === undefined && symptom.cause !== 'loop' ? this.#loops.findCause() : undefined;
+    this.#symptom ??= explainStuck({ ...this.#options, loop }, overload ?? symptom);
   }
 
   /** Whether the run waits for a message, a confirmation or a probe. The readers of the audit are no part of that. */

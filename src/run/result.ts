@@ -55,6 +55,7 @@ export type FailureReport = Pick<
   | 'verdict'
   | 'questions'
   | 'stuck'
+  | 'backlogs'
   | 'violations'
   | 'timeline'
   | 'copiesBeforeLoss'
@@ -85,8 +86,9 @@ export function withEachSignatureFirst(result: RunResult): readonly RunResult[] 
 }
 
 export function failureReportOf(result: RunResult): FailureReport {
-  const { verdict, questions, stuck, violations, timeline, copiesBeforeLoss, counts, guarantees, faults } = result;
-  return { verdict, questions, stuck, violations, timeline, copiesBeforeLoss, counts, guarantees, faults };
+  const { verdict, questions, stuck, backlogs, violations } = result;
+  const { timeline, copiesBeforeLoss, counts, guarantees, faults } = result;
+  return { verdict, questions, stuck, backlogs, violations, timeline, copiesBeforeLoss, counts, guarantees, faults };
 }
 
 export type StuckCause =
@@ -94,6 +96,8 @@ export type StuckCause =
   | 'not-ready'
   // Programs are busy, and nothing gets through.
   | 'loop'
+  // A program does not get below its capacity.
+  | 'overloaded'
   | 'not-resubscribed'
   | 'cannot-receive'
   | 'cannot-send'
@@ -113,6 +117,25 @@ export interface Stuck {
   readonly stranded?: { readonly messageId: MessageId; readonly event: number; readonly atUs: number };
   /** The last lines that programs printed. */
   readonly output: readonly NodeOutput[];
+}
+
+/** The longest time for which a copy of a program was at its capacity. It is sampled each second, until the audit. */
+export interface Backlog {
+  readonly node: string;
+  /** In events per second. */
+  readonly capacity: number;
+  readonly busyUs: number;
+  /** A few, from the start of that time to its end. */
+  readonly samples: readonly BacklogSample[];
+}
+
+export interface BacklogSample {
+  readonly atUs: number;
+  /** The events that wait for the program. */
+  readonly waiting: number;
+  /** Of the clients that have ever reported a subscription. */
+  readonly subscribed: number;
+  readonly unsubscribed: number;
 }
 
 /** How far the end of a run has checked its programs. */
@@ -182,6 +205,8 @@ export interface RunResult extends Judgement {
   readonly hasUnprobedRoom: boolean;
   /** Null unless the run has ended stuck, or a message was stranded. */
   readonly stuck: Stuck | null;
+  /** One for each node with a capacity. */
+  readonly backlogs: readonly Backlog[];
   /** Likely mistakes in the set-up, even if the run holds. */
   readonly warnings: readonly string[];
   /**

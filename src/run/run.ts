@@ -94,6 +94,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     guarantees: scenario.guarantees,
     deliveryDeadlineUs: scenario.deadlines.hasDeliveryDeadline ? scenario.deadlines.deliveryUs : null,
     persistence,
+    backlogs: phases.backlogs,
     ...diagnosisOf(execution, judgement.verdict === 'held' && violations.length === 0),
     failedChecks,
     digest: simulator.digest.hex(),
@@ -165,7 +166,7 @@ function rejectBrokenClient({ verdict, violations, stuck, crashes }: RunResult, 
     execution.end === 'resources' ||
     crashes.length > 0 ||
     violations.some(({ kind }) => kind === undefined) ||
-    ['crash-loop', 'exited', 'not-ready'].includes(stuck?.cause ?? '');
+    ['crash-loop', 'exited', 'not-ready', 'overloaded'].includes(stuck?.cause ?? '');
   const isFlawless = verdict === 'held' && violations.length === 0;
   const mistake = isFlawless || hasOtherCause ? undefined : execution.diagnosis.findBrokenClient();
   if (mistake === undefined) return;

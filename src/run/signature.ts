@@ -60,6 +60,7 @@ const phrasesOfStalls: Readonly<Record<StuckCause, (one: string, other: string) 
   'dead-connection': (one, other) => `${one} waits on a dead connection to ${other}`,
   'not-ready': (one) => `${one} does not become ready`,
   loop: () => 'programs are busy without progress',
+  overloaded: (one) => `${one} stays overloaded`,
   'not-resubscribed': (one) => `${one} does not subscribe again`,
   'cannot-receive': (one) => `${one} receives no more messages`,
   'cannot-send': (one) => `${one} can send no more messages`,

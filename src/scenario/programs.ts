@@ -40,6 +40,7 @@ const maxDevices = 10;
 const defaultCopies = 3;
 const minMemoryMb = 64;
 const maxCpus = 64;
+const maxCapacity = 100_000;
 const maxHostNameLength = 64;
 const maxDnsNameLength = 253;
 
@@ -130,6 +131,11 @@ const programSchema = mapping({
     .refine((megabytes) => megabytes >= minMemoryMb, `a program needs at least ${minMemoryMb}MB`)
     .optional()
     .describe('Memory of each copy. More ends the run. Default: 512MB of heap with run, and otherwise 2GB.'),
+  capacity: count(1, maxCapacity)
+    .optional()
+    .describe(
+      'Events per second that each copy handles: new connections, arrivals of data, and closes. The others wait. Default: no limit.',
+    ),
   count: count(0, maxCopies)
     .optional()
     .describe('Number of copies, each on a node of its own. 0 leaves the program out. Default: 1, and 3 with users.'),

@@ -172,6 +172,8 @@ interface MachineParts<Packet extends AnyPacket = AnyPacket> {
   readonly runsOn?: NodeId;
   /** Its disk has no random faults. */
   readonly isReliable?: boolean;
+  /** How many tasks that read the network its process runs in a second. */
+  readonly capacity?: number | undefined;
   /** The programs that must meet a condition before this one starts. */
   readonly after: readonly { readonly copies: readonly NodeId[]; readonly condition: StartCondition }[];
   /** The program's own choices for a deploy. */

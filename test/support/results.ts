@@ -66,6 +66,7 @@ export function resultWith(given: Partial<RunResult> = {}, expect: Scenario['exp
     skippedChecks: [],
     generatedScenario: null,
     stuck: null,
+    backlogs: [],
     warnings: [],
     notes: [],
     timeline: [],

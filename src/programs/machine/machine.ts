@@ -203,6 +203,10 @@ export class ProgramMachine implements Machine<Packet> {
     this.#network.receive(from, packet);
   }
 
+  get unacceptedCount(): number {
+    return this.#network.unacceptedCount;
+  }
+
   connections(): readonly OpenConnection[] {
     return this.#network.connections();
   }

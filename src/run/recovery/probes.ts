@@ -250,6 +250,6 @@ function acceptsNothing({ probers, cannotSend }: Waiting): boolean {
   return cannotSend.length === probers.length;
 }
 
-function isUnsubscribed({ subscriptions }: Receiver): boolean {
+export function isUnsubscribed({ subscriptions }: Receiver): boolean {
   return (subscriptions.at(-1)?.endSeq ?? never) !== never;
 }

@@ -119,8 +119,8 @@ export class StrandedWatch {
   adopt(control: StrandedWatch, stuck: StuckReason | undefined): void {
     const { event, atUs } = defined(this.#earlyProbes, 'the early probes');
     const { awaited } = control.#options.checker.history.pendingMessages();
-    const isLoop = stuck?.details.cause === 'loop';
-    const unreleased = isLoop ? awaited.map(({ messageId }) => ({ messageId, stuck })) : control.#overdue;
+    const isBusy = stuck?.details.cause === 'loop' || stuck?.details.cause === 'overloaded';
+    const unreleased = isBusy ? awaited.map(({ messageId }) => ({ messageId, stuck })) : control.#overdue;
     this.#overdue = unreleased.map(({ messageId, stuck }) => ({
       messageId,
       stuck: {

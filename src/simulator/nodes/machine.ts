@@ -11,6 +11,8 @@ export interface Machine<Packet extends AnyPacket = AnyPacket> extends Process<P
   perform?(operation: Operation, user?: NodeId): void;
   /** The machine's ends of connections to other machines. */
   readonly connectionCount?: number;
+  /** The connections in accept queues that have no task yet. A listener has one task at a time. */
+  readonly unacceptedCount?: number;
   /** The established connections to other machines that a process holds. Both ends of a connection have its `id`. */
   connections?(): readonly { readonly id: string; readonly peer: NodeId }[];
   /** This end gets a reset from the network. */
@@ -90,7 +92,7 @@ export interface ProcessExit {
 
 /** A piece of work for the process, such as handling a readable socket. */
 export interface ProcessTask {
-  /** Faults that stop or slow a node's reading from the network delay only such tasks. */
+  /** A capacity, and a fault that stops a node's reading, delay only such tasks. */
   readonly readsNetwork: boolean;
   run(): void;
 }

@@ -5,7 +5,7 @@ import type { SimNodeSpec } from '../system.ts';
 import type { NodeClock } from './clock.ts';
 import type { Machine } from './machine.ts';
 import type { RunQueue } from './run-queue.ts';
-import type { ServiceQueue } from './service-queue.ts';
+import { ServiceQueue } from './service-queue.ts';
 import type { ProcessTimers } from './timers.ts';
 
 const noUsers: readonly SimNode[] = [];
@@ -49,6 +49,8 @@ export class SimNode {
   inbox: ServiceQueue | undefined;
   /** Events that its process has not handled yet, because it is paused or slow. */
   work: ServiceQueue | undefined;
+  /** Paces the network reads of a program with a capacity. Unlike a fault, it outlives the process and the heal. */
+  capacity: ServiceQueue | undefined;
 
   constructor(id: NodeId, spec: SimNodeSpec, clock: NodeClock, disk: SimDisk, runsOn?: SimNode) {
     this.id = id;
@@ -66,6 +68,13 @@ export class SimNode {
   /** Whether the issuer of a disk operation still runs. A kernel's operations end only with the power. */
   awaitsDisk(incarnation: number): boolean {
     return this.machine !== undefined || (this.state !== 'down' && this.incarnation === incarnation);
+  }
+
+  /** Puts the capacity of its program into effect, if it has one. */
+  limitToCapacity(): void {
+    if (this.spec.capacity === undefined) return;
+    this.capacity = new ServiceQueue();
+    this.capacity.costUs = Math.round(1_000_000 / this.spec.capacity);
   }
 
   handles(kind: OperationKind): boolean {

@@ -1,6 +1,7 @@
 /**
  * The pending tasks of a program's process. They wait while a fault pauses or slows the node. The node's `work` says
- * when any task may run, and its `inbox` when a network read may. A delayed task gets its own simulator event.
+ * when any task may run. A network read also waits for its `inbox` and its `capacity`, so the slowest of the three
+ * decides. A delayed task gets its own simulator event.
  */
 import { Queue } from '../../base/queue.ts';
 import type { EventLog } from '../engine/event-log.ts';
@@ -14,6 +15,7 @@ const maxTasksPerEvent = 16;
 interface NodeQueues {
   readonly inbox: ServiceQueue | undefined;
   readonly work: ServiceQueue | undefined;
+  readonly capacity: ServiceQueue | undefined;
 }
 
 interface WaitingTask {
@@ -42,6 +44,11 @@ export class RunQueue {
     this.#runEvent = runEvent;
   }
 
+  /** How many network reads wait. */
+  get readCount(): number {
+    return this.#reads.length;
+  }
+
   add(task: ProcessTask): void {
     this.#queueOf(task).push({ task, cause: this.#log.event, serial: ++this.#lastSerial });
   }
@@ -59,6 +66,7 @@ export class RunQueue {
       this.#queueOf(task).shift();
       // On a slow node each task costs time, which delays the next one.
       this.#node.work?.charge(this.#queue.nowUs);
+      if (task.readsNetwork) this.#node.capacity?.charge(this.#queue.nowUs);
       task.run();
     }
   }
@@ -93,8 +101,9 @@ export class RunQueue {
 
   #readyUs(waiting: WaitingTask | undefined): number {
     if (waiting === undefined) return Number.POSITIVE_INFINITY;
-    const { work, inbox } = this.#node;
-    return Math.max(this.#queue.nowUs, readyUsOf(work), waiting.task.readsNetwork ? readyUsOf(inbox) : 0);
+    const { work, inbox, capacity } = this.#node;
+    const readUs = waiting.task.readsNetwork ? Math.max(readyUsOf(inbox), readyUsOf(capacity)) : 0;
+    return Math.max(this.#queue.nowUs, readyUsOf(work), readUs);
   }
 }
 

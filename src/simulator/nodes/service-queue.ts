@@ -12,6 +12,7 @@ export class ServiceQueue {
   /** Two integers per event, from `#next` on: `kindAndNode` and `slot`. */
   #waiting: number[] = [];
   #next = 0;
+  #busySinceUs = 0;
 
   /** Whether events pass at once, so that the queue is not needed. */
   get isPassThrough(): boolean {
@@ -55,6 +56,13 @@ export class ServiceQueue {
 
   /** Accounts for one unit of work: the next event waits `costUs` longer. */
   charge(nowUs: number): void {
-    if (this.costUs > 0) this.readyUs = Math.max(this.readyUs, nowUs) + this.costUs;
+    if (this.costUs === 0) return;
+    if (this.readyUs < nowUs) this.#busySinceUs = nowUs;
+    this.readyUs = Math.max(this.readyUs, nowUs) + this.costUs;
+  }
+
+  /** Since then each unit of work has followed the one before without a gap. Undefined if the queue is idle. */
+  busySinceUs(nowUs: number): number | undefined {
+    return this.readyUs < nowUs ? undefined : this.#busySinceUs;
   }
 }

@@ -33,7 +33,7 @@ function planWith(states: States): PlanResults {
       stage: row === 'long-silence' ? 'steps' : 'core',
       program: node?.replace(/\d$/, '') ?? null,
       hasFaults: node !== undefined,
-      hasCrowd: false,
+      hasCrowd: row.includes('crowd'),
       job: 0,
       costUs: 1,
     };
@@ -269,6 +269,12 @@ describe('the advice', () => {
   it('says so if programs have held without a crowd', () => {
     const textFor = (protocol: string) => textOf(calm, [{ protocol }]);
     expect(['programs', 'rooms'].map((protocol) => textFor(protocol).includes('users: 1000'))).toEqual([true, false]);
+  });
+
+  it('says so if a crowd has held without any capacity', () => {
+    const textFor = (backlogs: RunResult['backlogs']) => textOf({ 'a-crowd-is-present': 'held' }, [{ backlogs }]);
+    expect(textFor([])).toContain('Not tested: overload');
+    expect(textFor([{ node: 'db', capacity: 10, busyUs: 0, samples: [] }])).not.toContain('Not tested: overload');
   });
 
   it('says so if no power loss hit unsynced data, unless one has failed', () => {

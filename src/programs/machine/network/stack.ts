@@ -109,6 +109,13 @@ export class NetworkStack {
     return this.#table.size;
   }
 
+  /** Without the first connection of each listener, for which the process has an event. */
+  get unacceptedCount(): number {
+    let count = 0;
+    for (const { backlog } of this.#sockets.values()) count += Math.max(0, (backlog?.acceptQueue.length ?? 0) - 1);
+    return count;
+  }
+
   connections(): readonly OpenConnection[] {
     return this.#table.established;
   }

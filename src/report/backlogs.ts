@@ -1,0 +1,41 @@
+/** The backlogs of programs with a capacity, as text. */
+
+import type { Backlog } from '../run/index.ts';
+import { type Column, columnWidths, formatCount, formatRow, shortDuration } from './format.ts';
+
+/** A program that was busy for less than this explains no delay. */
+const minBusyUs = 1_000_000;
+
+/** Of the nodes that were at their capacity, the one that was there longest. */
+function busiestOf(backlogs: readonly Backlog[]): Backlog | undefined {
+  const [busiest] = backlogs.toSorted((one, other) => other.busyUs - one.busyUs);
+  return busiest !== undefined && busiest.busyUs >= minBusyUs ? busiest : undefined;
+}
+
+function describe({ node, capacity, busyUs }: Backlog): string {
+  return `${node} was at its capacity of ${formatCount(capacity)} events per second for ${shortDuration(busyUs)}`;
+}
+
+/** One line. Empty if no program has a capacity. */
+export function capacityLines(backlogs: readonly Backlog[]): string[] {
+  if (backlogs.length === 0) return [];
+  const busiest = busiestOf(backlogs);
+  return [busiest === undefined ? 'no program stayed at its capacity' : describe(busiest)];
+}
+
+/** A table with a column for each sample. Empty if no program stayed at its capacity. */
+export function backlogLines(backlogs: readonly Backlog[]): string[] {
+  const busiest = busiestOf(backlogs);
+  if (busiest === undefined) return [];
+  const { node, samples } = busiest;
+  const clients = Math.max(...samples.map(({ subscribed, unsubscribed }) => subscribed + unsubscribed));
+  const times = ['at', ...samples.map(({ atUs }) => `${Math.floor(atUs / 1_000_000)}s`)];
+  const waiting = [`events waiting for ${node}`, ...samples.map((sample) => formatCount(sample.waiting))];
+  const back = [
+    `clients subscribed, of ${formatCount(clients)}`,
+    ...samples.map((each) => formatCount(each.subscribed)),
+  ];
+  const rows = clients === 0 ? [times, waiting] : [times, waiting, back];
+  const columns = times.map((_, index): Column => ({ align: index === 0 ? 'left' : 'right' }));
+  return rows.map((row) => formatRow(row, columnWidths(rows), columns));
+}

@@ -1,0 +1,83 @@
+/** A program's `capacity`. `examples.slow.test.ts` runs both shipped storms as they are. */
+import { resolve } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { simulate } from '../../../src/api/index.ts';
+import { runLine, runText } from '../../../src/report/index.ts';
+import { outcomeOf } from '../../support/fixture-chat.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
+
+const program = (path: string) => ({ run: resolve(`scenarios/${path}.mjs`) });
+const server = program('programs/http-chat/server-with-log');
+
+describe('a small capacity', () => {
+  /** Each of three clients sends a message at the same moment. */
+  function burst(keys: object, others: object = {}) {
+    return simulate({
+      programs: {
+        server: { ...server, capacity: 2 },
+        client: { ...program('libraries/clients/sse'), role: 'client', count: 3, after: ['server'] },
+        ...others,
+      },
+      topology: { rooms: ['general'] },
+      workload: { broadcasts: 0 },
+      operations: ['c1', 'c2', 'c3'].map((client) => ({ at: '20s', client, broadcast: 'general' })),
+      ...keys,
+    });
+  }
+
+  it('is no fault, and excuses no delay', () => {
+    const run = burst({ deadlines: { delivery: '500ms' } });
+    expect(outcomeOf(run)).toBe('late');
+    expect(run.faults.size).toBe(0);
+    expect(runText(run)).toContain('events waiting for server');
+  });
+
+  it.each([
+    { crash: 'server' },
+    { 'power-loss': 'server' },
+    { slow: 'server', cost: '1ms', for: '1s' },
+    { slow: 'server', cost: '1ms', for: '30s' },
+  ])('still applies with %j', (fault) => {
+    const run = burst({ faults: [{ at: '1s', ...fault }] });
+    expect(outcomeOf(run), runText(run)).toBe('held');
+    expect(run.latencyUs.max).toBeGreaterThan(1_000_000);
+  });
+
+  it('leaves a server that works off its backlog more time than heal.within', () => {
+    const folder = temporaryFolder({
+      'job.mjs': `import { connect } from 'node:net';
+        setTimeout(() => Array.from({ length: 400 }, () => connect(3000, 'server')), 19_000);`,
+    });
+    const programs = { server: { ...server, capacity: 8 }, job: { run: resolve(folder, 'job.mjs') } };
+    const run = burst({ workload: { broadcasts: 1 }, heal: { within: '15s' } }, programs);
+    expect(outcomeOf(run), runText(run)).toBe('held');
+    expect(run.backlogs[0]!.busyUs).toBeGreaterThan(45_000_000);
+  });
+});
+
+describe('after the crash of a server', () => {
+  const crash = (name: string, ...set: string[]) =>
+    simulate(`scenarios/programs/${name}.yaml`, {
+      set: ['faults=[{ at: 500ms, crash: chat }]', 'expect=held', ...set],
+    });
+
+  it('a crowd that does not return is stuck, and the finding shows the backlog', () => {
+    const run = crash('storm-never-ends', 'heal.within=12s');
+    expect(run.violations[0]).toMatchObject({ kind: 'stuck', signature: 'accounts stays overloaded' });
+    const { samples } = run.backlogs[0]!;
+    expect(samples.at(-1)!.waiting).toBeGreaterThan(2 * samples[0]!.waiting);
+    expect(samples.at(-1)!.unsubscribed).toBeGreaterThan(20);
+    expect(JSON.parse(runLine(run)).backlogs).toEqual(run.backlogs);
+    expect(runText(run)).toMatch(/events waiting for accounts( +\d+){5}\n +clients subscribed, of 50( +\d+){5}\n/);
+  });
+
+  it('a crowd that returns too slowly misses the deadline, but is not overloaded for good', () => {
+    const run = crash('storm-ends', 'heal.within=4s', 'workload.broadcasts=2');
+    expect(run.violations.map(({ check }) => check)).toEqual(['overdue']);
+    expect(run.counts.ledger.undecided).toBe(0);
+  });
+
+  it('admission control lets all users return', () => {
+    expect(outcomeOf(crash('storm-ends'))).toBe('held');
+  });
+});
