@@ -34,6 +34,7 @@ export type { Batch } from '../run/batch.ts';
 export type {
   Audit,
   Bounds,
+  ChangeCounts,
   CopiesBeforeLoss,
   FailureReport,
   Percentiles,

@@ -11,7 +11,7 @@ import { auditOf } from './facts/audit.ts';
 import { boundsOf } from './facts/bounds.ts';
 import { findingsOf, identify, judgeExits } from './facts/findings.ts';
 import { findOversized, hasUnprobedRoom } from './facts/size-limit.ts';
-import { unmetExpectations } from './facts/unmet.ts';
+import { type RunCounts, unmetExpectations } from './facts/unmet.ts';
 import { type Histogram, type Percentiles, type RunResult, type RunViolation, withSignatureFirst } from './result.ts';
 import { SetupError } from './setup/layout.ts';
 
@@ -38,8 +38,7 @@ export function runWithDetails(
 
 function resultOf(options: RunOptions, execution: Execution): RunResult {
   const { schedule, mutant } = options;
-  const { end, simulator, checker, phases, nemesis, statistics, reconnectTimes, replicas, system, scenario } =
-    execution;
+  const { end, simulator, checker, phases, statistics, reconnectTimes, replicas, system, scenario } = execution;
   const { broadcasts, outcomes, latenciesUs, sometimesCounts } = statistics;
   const deliveries = checker.messages.deliveryCount;
   const faults = simulator.counters.all;
@@ -53,22 +52,11 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     ...allowedExits.filter(({ signature }) => signature === options.leadingSignature),
   ];
   const oversized = findOversized(execution);
-  const confirmedChanges = phases.situations.changes.confirmedBetween();
   // A finding, or an unread history, says more than that persistence was not tested.
   const isExplained = violations.length > 0 || audit?.isHistoryUnchecked === true;
-  const unmet = unmetExpectations(scenario, {
-    deliveries,
+  const unmet = unmetOf(execution, {
     isSilent: !hasDelivered && !violations.some(({ kind }) => kind === 'lost' || kind === 'not-delivered'),
-    broadcasts,
     isPersistenceUntestable: persistence === 'untestable' && !isExplained,
-    refused: outcomes.refused,
-    requestedChanges: changeKinds.filter((kind) =>
-      execution.operations.some(({ operation }) => operation.kind === kind),
-    ),
-    confirmedChanges,
-    faults,
-    sometimes: sometimesCounts,
-    nemesis,
   });
   const facts = {
     violations: withSignatureFirst(violations, options.leadingSignature).map((each) => withMissedBy(each, execution)),
@@ -104,7 +92,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     broadcasts,
     deliveries,
     outcomes,
-    confirmedChanges,
+    confirmedChanges: phases.situations.changes.confirmedBetween(),
     faults,
     bounds: boundsOf(execution),
     situations: phases.situations.results(),
@@ -121,6 +109,21 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     timeline: [],
     copiesBeforeLoss: null,
   };
+}
+
+function unmetOf(execution: Execution, gaps: Pick<RunCounts, 'isSilent' | 'isPersistenceUntestable'>) {
+  const { scenario, simulator, checker, phases, nemesis, statistics, operations } = execution;
+  return unmetExpectations(scenario, {
+    ...gaps,
+    deliveries: checker.messages.deliveryCount,
+    broadcasts: statistics.broadcasts,
+    refused: statistics.outcomes.refused,
+    requestedChanges: changeKinds.filter((kind) => operations.some(({ operation }) => operation.kind === kind)),
+    confirmedChanges: phases.situations.changes.confirmedBetween(),
+    faults: simulator.counters.all,
+    sometimes: statistics.sometimesCounts,
+    nemesis,
+  });
 }
 
 function diagnosisOf({ diagnosis }: Execution, isFlawless: boolean) {

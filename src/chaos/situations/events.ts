@@ -337,8 +337,6 @@ export const events: readonly Cause[] = [
     begin: ({ script }, { target }, forUs) => script.fault({ verb: 'failing-writes', target, forUs }),
   }),
 
-  kicks,
-
   defineEvent({
     name: 'joins',
     witness: 'the server keeps using the list of rooms from the login',
@@ -424,4 +422,6 @@ export const events: readonly Cause[] = [
       script.fault({ verb: 'crash', target: system.servers.map(({ name }) => name), forUs: parameters.outageUs });
     },
   }),
+
+  kicks,
 ];

@@ -25,7 +25,7 @@ function differenceOf(one: unknown, other: unknown, path: string): Difference | 
   if (one === other) return undefined;
   if (!isContainer(one) || !isContainer(other) || Array.isArray(one) !== Array.isArray(other))
     return { path, one, other };
-  for (const key of [...new Set([...Object.keys(one), ...Object.keys(other)])].sort()) {
+  for (const key of Object.keys({ ...one, ...other }).sort()) {
     const difference = differenceOf(one[key], other[key], Array.isArray(one) ? `${path}[${key}]` : `${path}.${key}`);
     if (difference !== undefined) return difference;
   }

@@ -10,11 +10,19 @@ import { type Scenario, targetsOf } from '../../../src/scenario/index.ts';
 import { duration, readQuantity } from '../../../src/values/units.ts';
 import { cluster, clusterProfile } from '../../support/cluster.ts';
 
-/** `db` replaces keys of that program. The scenarios are parsed, so a wrong one throws. */
-function chaosWith(keys: object = {}, db: { readonly reliable?: boolean; readonly [key: string]: unknown } = {}) {
+/** `db` replaces keys of that program, and clients also handle `requests`. The scenarios are parsed, so a wrong one throws. */
+function chaosWith(
+  keys: object = {},
+  db: { readonly reliable?: boolean; readonly [key: string]: unknown } = {},
+  requests: readonly string[] = [],
+) {
   const programs = { ...cluster.programs, db: { ...cluster.programs.db, ...db } };
   const prepared = prepareScenario({ ...cluster, programs, ...keys }, {});
-  const nodes = clusterProfile.nodes.map((node) => ({ ...node, isReliable: !node.isClient && db.reliable === true }));
+  const nodes = clusterProfile.nodes.map((node) => ({
+    ...node,
+    requests: node.isClient ? [...node.requests, ...requests] : [],
+    isReliable: !node.isClient && db.reliable === true,
+  }));
   const profile = { ...clusterProfile, nodes };
   const chaos = chaosOf(prepared);
   const plan = chaos.plan(profile);
@@ -61,7 +69,7 @@ const crowd = withUsers();
 describe('a plan', () => {
   it('has a valid scenario for each kind of situation', () => {
     const db = { commands: { compact: 'request' }, upgrade: { env: { TRAITS: 'next' } } };
-    const claims = chaosWith({ 'may-lose': { of: ['db'] } }, db);
+    const claims = chaosWith({ 'may-lose': { of: ['db'] } }, db, ['edit', 'delete', 'kick', 'removed']);
     const byKind = new Map(claims.plan.entries.map(({ name }) => [name.replace(/\/[^+]*/g, ''), name]));
     for (const name of byKind.values()) expect(broadcastsIn(claims.scenarioOf([name])), name).not.toEqual([]);
     const used = [claims, crowd].flatMap(({ plan }) =>

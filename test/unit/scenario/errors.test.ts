@@ -228,7 +228,7 @@ describe('within a section', () => {
     ['at-least: { drop: { of: 0% } }', '3:25: expected a fraction above 0%'],
     [
       'expect: hold',
-      '3:9: expected held, lost, not-delivered, duplicated, out-of-order, altered, unexpected, not-durable, late or stuck, or { violated: [persisted] }, found "hold"; did you mean "held"?',
+      '3:9: expected held, lost, not-delivered, duplicated, out-of-order, altered, unexpected, not-durable, late, stuck, lost-update, diverged or reverted, or { violated: [persisted] }, found "hold"; did you mean "held"?',
     ],
     ['expect: violated', '3:9: expected which properties, found "violated"'],
     ['expect: { violated: [] }', '3:21: expected at least one property, found none'],
@@ -251,7 +251,7 @@ describe('an operation', () => {
     ['{ at: 1s, client: c1, join: general, leave: general }', '4:42: two verbs in one entry, "join" and "leave"'],
     [
       'broadcast',
-      '4:5: expected an operation with one of broadcast, join, leave, connect, disconnect, read or command, found "broadcast"',
+      '4:5: expected an operation with one of broadcast, join, leave, edit, delete, kick, connect, disconnect, read or command, found "broadcast"',
     ],
     ['{ client: c1, join: general }', '4:5: "at" is missing'],
     ['{ at: 1s, join: general }', '4:5: "client" is missing'],

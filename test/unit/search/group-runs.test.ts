@@ -22,6 +22,7 @@ async function decide(
       faults: needCrash.includes(name) ? ['crash'] : [],
       tooManyRefusals: 2,
       commands: 2,
+      changes: [],
       isInStartup: inStartup.includes(name),
     }),
     isRetried: (name) => !pairs.includes(name),

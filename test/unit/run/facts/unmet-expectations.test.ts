@@ -9,6 +9,8 @@ const unmetByOneRun = (all: readonly UnmetExpectation[]) => all.filter(({ ofPpm 
 
 describe('unmet expectations', () => {
   const shown = {
+    requestedChanges: [],
+    confirmedChanges: { edit: 0, delete: 0, kick: 0 },
     deliveries: 9,
     isSilent: false,
     faults: new Map(),
@@ -40,8 +42,6 @@ describe('unmet expectations', () => {
         faults,
         broadcasts: 0,
         refused: 0,
-        requestedChanges: [],
-        confirmedChanges: { edit: 0, delete: 0, kick: 0 },
       },
     );
     expect(lacks.map(describeUnmet)).toEqual([
