@@ -56,6 +56,8 @@ export class Trails {
   readonly #reports = new Map<NodeId, Report[]>();
   readonly #lastExits = new Map<NodeId, EntryOf<'exit-reason'>>();
   readonly #withList = new Set<NodeId>();
+  readonly #changed = new Set<MessageId>();
+  readonly #outcomeIndices = new Map<MessageId, number>();
   readonly #auditIndex: number;
   readonly #opaqueWrites = new Map<NodeId, readonly number[]>();
 
@@ -177,6 +179,16 @@ export class Trails {
     return (indices[partitionPoint(indices, (index) => index < fromIndex)] ?? untilIndex) < untilIndex;
   }
 
+  /**
+   * The sender's writes of the message that a server has read before this entry. An edit or a deletion names the message
+   * too, but begins only after the message's outcome.
+   */
+  uploadsOf({ message, sender, carriers }: Trail, untilIndex: number): readonly Transfer[] {
+    const outcomeIndex = this.#changed.has(message.id) ? this.#outcomeIndices.get(message.id) : undefined;
+    const endIndex = Math.min(untilIndex, outcomeIndex ?? untilIndex);
+    return carriers.filter((each) => each.from === sender && isRead(each) && each.index < endIndex);
+  }
+
   #addReports(): void {
     const passes = new Map<NodeId, number>();
     for (const [index, entry] of this.entries.entries()) {
@@ -186,6 +198,8 @@ export class Trails {
         const { message, room } = operation;
         this.byId.set(message.id, { message, room, sender: node, sentIndex: index, carriers: [], reports: [] });
       }
+      if (operation?.kind === 'edit' || operation?.kind === 'delete') this.#changed.add(operation.messageId);
+      if (isObservation(entry, 'outcome')) this.#outcomeIndices.set(entry.detail[1], index);
       if (isObservation(entry, 'listed')) this.#withList.add(node);
       if (entry.what === 'exit-reason') this.#lastExits.set(node, entry);
       if (entry.what === 'boot') this.#lastExits.delete(node);

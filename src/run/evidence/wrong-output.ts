@@ -8,7 +8,7 @@ import { isRead, lastReadBy, type ReadTransfer, type Report, type Trail, type Tr
 
 export function explainDuplicate({ trails }: Evidence, violation: Violation, trail: Trail): Explanation {
   const { description, nodes, event } = violation;
-  const { message, sender, carriers } = trail;
+  const { message, sender } = trail;
   const victim = itemAt(nodes, 0);
   const name = trails.nameOf(victim);
   const explanation = (signature: string, fact?: string) => ({
@@ -22,7 +22,7 @@ export function explainDuplicate({ trails }: Evidence, violation: Violation, tra
   const isReadOnce = first !== undefined && first === second && namesOnce(first, message);
   const isInOneQueue = reports.length < 2;
   const isForAll = !isInOneQueue && isRepeatedForAll(trails, trail);
-  const uploads = carriers.filter((each) => each.from === sender && isRead(each) && each.index < untilIndex);
+  const uploads = trails.uploadsOf(trail, untilIndex);
   if (isReadOnce)
     return explanation(
       `${trails.programOf(victim)} delivers a message twice that it reads once`,

@@ -205,6 +205,11 @@ describe('a duplicate', () => {
   const history = socket(reader, server);
   const read = [...history.answers(text('c1-1')), delivers(reader, 'c1-1')];
   const retry = sender.asks(text('c1-1'));
+  const edited = [
+    operation(c1, { kind: 'edit', room: 'general', request: 'c1-edit-1', messageId: 'c1-1', text: 'c1-1 c1-edit-1' }),
+    report(c1, 'outcome', 'general', 'c1-1', 'accepted'),
+    sender.asks('c1-1 c1-edit-1'),
+  ];
   const write = first.write(server, text('c1-1'));
   const beforeEndOfWrite = [
     first.write(server, `${text('c1-1')}rest`),
@@ -232,6 +237,8 @@ describe('a duplicate', () => {
       [retry, first.answers(text('c1-1')), shows(c2, 'c1-1'), delivers(c2, 'c1-1')],
     ],
     ['a new reader gets a message twice that was sent once', [again(), read, read]],
+    ['a new reader gets a message twice that was sent once', [...edited, again(), read, read]],
+    ['a message that its sender retries is delivered twice', [retry, ...edited, again(), read, read]],
   ])('has the signature: %s', (signature, steps) => {
     expect(explain([passed('c1-1'), ...steps], { kind: 'duplicated', messageId: 'c1-1', nodes: [c2] }).signature).toBe(
       signature,
