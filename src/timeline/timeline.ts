@@ -87,9 +87,11 @@ function stepsOf(story: Story, whole: Story): readonly TimelineStep[] {
   const paths = story.followed.map((id) => pathOf(story, id));
   const ofDisks = paths.flatMap((path) => diskLines(story, path));
   const ofFinding = [
+    // Each edit repeats the path of its message, so the versions must come first to get their lines.
+    ...(story.isAboutChange ? changeLines(story) : []),
     ...paths.flatMap((path) => pathLines(story, path)),
     ...ofDisks,
-    ...(story.isAboutChange ? changeLines(story) : listLines(story)),
+    ...(story.isAboutChange ? [] : listLines(story)),
     ...stateLines(story),
     ...(!isOverdue(story) && !story.isAboutChange && (finding.kind === undefined || paths.length === 0)
       ? causeLines(story)

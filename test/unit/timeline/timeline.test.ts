@@ -475,3 +475,18 @@ it('shows the last leave and join in the room of a missing message', () => {
   const changes = ['leave', 'join'].map((kind) => operation(c1, { kind, room: 'general', request: kind }));
   expectInOrder(timeline([changes, asked('c1-1')]), /c1 .*leave general/, /c1 .*join general/, /c1-1/);
 });
+
+it('ends at the step back of a message, although its edits have more hops than a timeline has lines', () => {
+  const shows = (words: string) =>
+    report(c2, 'listed', 'general', { keptAbove: 0, keptBelow: 0, entries: [{ message: makeMessage('c1-1', words) }] });
+  const store = socket(server, db);
+  const edits = Array.from({ length: 10 }, (_, nth) => {
+    const request = `c1-edit-${nth}`;
+    const edit = { kind: 'edit', room: 'general', messageId: 'c1-1', request, text: `c1-1 ${request}` };
+    const hops = [sender.asks, store.asks, store.answers, store.asks, store.answers, first.answers];
+    return [operation(c1, edit), ...hops.flatMap((hop) => hop(edit.text)), shows(request)];
+  });
+  const finding = { kind: 'reverted', messageId: 'c1-1', related: 'c1-edit-9', room: 'general', nodes: [c2] } as const;
+  const lines = timeline([store.connect, start, passed('c1-1'), ...edits, shows('some words')], finding);
+  expectInOrder(lines, /c2 shows the edit c1-edit-9/, /✗ c2 shows the original of c1-1/);
+});
