@@ -411,12 +411,12 @@ func (r *runner[C]) serve(ctx context.Context, s *session, login Login) {
 		r.process.misused("has a connection without a method `Close`; set `Close` in tutti.Client")
 		return
 	}
+	r.listens.Do(r.listen)
 	if r.Receive != nil {
 		for _, room := range login.Rooms {
 			go r.receive(ctx, s, connection, room)
 		}
 	}
-	r.listens.Do(r.listen)
 	connected := time.Now()
 	for work := r.next(ctx, s, connection); work != nil; work = r.next(ctx, s, connection) {
 		work()

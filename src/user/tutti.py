@@ -363,13 +363,13 @@ class _Client:
             return
         if connection is not None and self._definition.close is None and not hasattr(connection, "close"):
             self._process.misused("has a connection without a method `close`; pass `close` to run_client")
+        self._listen()
         if self._definition.receive is not None and session.state == "open":
             for room in login.rooms:
                 if room not in session.removed_rooms:
                     _start(self._follow, session, connection, room, self._cursors.get(room))
         if self._definition.send is not None:
             _start(self._await_answers, session)
-        self._listen()
         connected = time.monotonic()
         while self._start_next(session, connection):
             pass

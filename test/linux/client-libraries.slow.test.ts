@@ -55,6 +55,24 @@ const lateCrash = { at: '2s', crash: 'server', restart: '100ms' };
 
 const burst = (broadcasts: number) => ({ workload: { broadcasts, every: '1us', senders: ['c1'] } });
 
+/** All are requested at once, between messages. The server refuses the second edit. */
+const changes = {
+  workload: { broadcasts: 0 },
+  operations: [
+    { broadcast: 'general', name: 'one' },
+    { broadcast: 'general', name: 'other' },
+    { edit: 'one' },
+    { broadcast: 'general' },
+    { edit: 'one', text: 'rude' },
+    { delete: 'other' },
+  ].map((operation) => ({ at: '100ms', client: 'c1', ...operation })),
+};
+
+const removalAt = (at: string) => ({
+  workload: { broadcasts: 8, every: '400ms', senders: ['c1'] },
+  operations: [{ at, client: 'c1', kick: 'c2', room: 'general' }],
+});
+
 function suite(command: object): void {
   it('gives up a hung connect and a hung send, closes their connections, and does not retry', () => {
     const result = run(command, 'late-login late-answer');
@@ -275,6 +293,31 @@ function suite(command: object): void {
     expect(result.sometimes.get('login-worker2')).toBe(1);
   });
 
+  it('makes changes in order, outside the pipeline, and reports their outcomes', () => {
+    const result = run(command, 'changes pipeline', changes);
+    expect(outcomeOf(result)).toBe('held');
+    expect(result.confirmedChanges).toEqual({ edit: 1, delete: 1, kick: 0 });
+  });
+
+  it('never retries a change', () => {
+    const result = run(command, 'changes retry fails-delete', changes);
+    expect(result.sometimes.get('change')).toBe(3);
+    expect(result.confirmedChanges.delete).toBe(0);
+  });
+
+  it('reports the state', () => {
+    expect(outcomeOf(run(command, 'changes own-state', changes))).toBe('diverged');
+  });
+
+  it.each([
+    ['', 'held'],
+    ['leaks', 'unexpected'],
+  ])('keeps the connection of a removed member: %s gives %s', (traits, outcome) => {
+    const result = run(command, `changes counts-logins ${traits}`, removalAt('500ms'));
+    expect(outcomeOf(result)).toBe(outcome);
+    expect(result.sometimes.get('login-c2')).toBe(1);
+  });
+
   it('performs commands between its sends, and reports one that fails', () => {
     const operations = ['ban', 'kick'].map((name, nth) => ({
       at: `${100 + 100 * nth}ms`,
@@ -314,6 +357,14 @@ for (const { name, binaries, command } of languages) {
 describeLinux('defineClient', ['node'], () => {
   it('works under `exec`', () => {
     expect(outcomeOf(run({ exec: 'node client.mjs' }, '', { faults: [offline] }))).toBe('held');
+  });
+
+  it.each([
+    ['first', { crash: 'c2', restart: '10ms' }],
+    ['later', { disconnect: 'c2', for: '10ms' }],
+  ])('reports nothing of a room from which it is removed during a %s login', (_, fault) => {
+    const keys = { ...removalAt('1s'), faults: [{ at: '100ms', ...fault }] };
+    expect(outcomeOf(run({ run: './client.mjs' }, 'changes leaks slow-login subscribes-at-once', keys))).toBe('held');
   });
 
   it.each([
