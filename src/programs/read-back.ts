@@ -28,12 +28,13 @@ export function programReadBack(options: ReadBackOptions): ReadBack {
   };
 }
 
-/** Prefers a program that handles `read`, and then one that has delivered messages. */
+/** Prefers a program that handles `read`, and then one that has delivered messages. Only lists show changes. */
 function finalReadersOf({ nodes, readers }: ReadBackOptions): readonly FinalReader[] {
   const clients = nodes.filter(({ isClient }) => isClient);
   const reading = clients.find(({ status }) => status.handledRequests.has('read'));
-  const receiving = clients.find(({ status }) => status.deliveredIds.size > 0);
-  const program = (reading ?? receiving ?? clients[0])?.status.name;
+  const receiving = clients.filter(({ status }) => status.deliveredIds.size > 0);
+  const listing = receiving.find(({ status }) => ['edit', 'delete'].some((kind) => status.handledRequests.has(kind)));
+  const program = (reading ?? listing ?? receiving[0] ?? clients[0])?.status.name;
   return readers
     .filter(({ devices }) => devices === undefined)
     .map(({ id }) => itemAt(nodes, id - 1))

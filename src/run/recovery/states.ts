@@ -47,9 +47,10 @@ export function* compareStates(context: Context): Generator<void, Audit['states'
   return pairs.length > 0 ? 'compared' : 'skipped';
 }
 
-/** For each room in which a device of the user is a member, and has reported a state. */
+/** For each device that has reported a state of a room, and is its member. A new device has the rooms of the first. */
 function pairsOf({ devices }: NewDevice, peer: NodeId, { checker: { messages } }: Context): readonly Pair[] {
-  return [...messages.rooms.values()].flatMap((room) =>
+  const rooms = [...messages.rooms.values()].filter((room) => room.receiverOf(itemAt(devices, 0))?.state === 'member');
+  return rooms.flatMap((room) =>
     devices
       .filter((node) => node !== peer && room.receiverOf(node)?.state === 'member')
       .filter((node) => messages.stateOf(node, room.name) !== undefined)

@@ -54,21 +54,51 @@ it('follows a missed edit in the timeline, and shrinks to one message and its ed
   expect((await tutti(folder, ['replay', file])).code).toBe(1);
 });
 
+const source = (name: string) => resolve(`test/witnesses/editable-chat/${name}.mjs`);
+const client = { run: source('client'), role: 'client', count: 3, after: ['server'] };
+
+function run(clients: object, operations: readonly object[], files: Record<string, string> = {}) {
+  const programs = { server: { run: source('server') }, ...clients };
+  const written = JSON.stringify({ programs, topology: { rooms: ['general'] }, operations });
+  return tutti(temporaryFolder({ ...files, 'tutti.yaml': written }), ['run', 'tutti.yaml']);
+}
+
 it('does not pass a written change that the service has never confirmed', async () => {
-  const run = (name: string) => resolve(`test/witnesses/editable-chat/${name}.mjs`);
-  const programs = {
-    server: { run: run('server') },
-    client: { run: run('client'), role: 'client', count: 3, after: ['server'] },
-  };
-  const operations = [
+  const { code, out } = await run({ client }, [
     { at: '0s', client: 'c1', broadcast: 'general', name: 'hello' },
     { at: '1s', client: 'c3', kick: 'c1', room: 'general' },
     { at: '2s', client: 'c1', edit: 'hello' },
-  ];
-  const folder = temporaryFolder({
-    'tutti.yaml': JSON.stringify({ programs, topology: { rooms: ['general'] }, operations }),
-  });
-  const { code, out } = await tutti(folder, ['run', 'tutti.yaml']);
+  ]);
   expect(out).toContain('no edit was confirmed');
   expect(code).toBe(3);
+});
+
+it('reads the history with the program that reports lists', async () => {
+  const bot = `
+    import { request } from 'node:http';
+    import { createInterface } from 'node:readline';
+    import { defineClient } from 'tutti/user';
+    defineClient({
+      async *receive(_, { after }) {
+        const body = JSON.stringify({ kind: 'follow', after });
+        const input = await new Promise((resolve) => request('http://server:3000', { method: 'POST' }, resolve).end(body));
+        for await (const line of createInterface({ input })) if (JSON.parse(line).kind === 'send') yield JSON.parse(line);
+      },
+    });`;
+  const operations = [
+    { at: '0s', client: 'c1', broadcast: 'general', name: 'hello' },
+    { at: '1s', client: 'c1', edit: 'hello' },
+  ];
+  const clients = { bot: { ...client, run: './bot.mjs', count: 1 }, client };
+  const { code, out } = await run(clients, operations, { 'bot.mjs': bot });
+  expect(code, out).toBe(0);
+});
+
+it('compares no state of a room that the first device of a user has left', async () => {
+  const { code, out } = await run({ client: { ...client, count: 2, users: 4, devices: 2 } }, [
+    { at: '0s', client: 'c3', broadcast: 'general' },
+    { at: '1s', client: 'c1', leave: 'general' },
+  ]);
+  expect(out).toContain('state compared between devices');
+  expect(code, out).toBe(0);
 });
