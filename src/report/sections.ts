@@ -218,7 +218,8 @@ function changeLines(runs: readonly RunResult[]): string[] {
   const lacking = changeKinds.filter(
     (kind) => audits.length > 0 && audits.every((audit) => audit.undefinedChanges.includes(kind)),
   );
-  const stated = audits.filter(({ states }) => states !== 'none');
+  // An unanswered comparison is an open question, with its own remedy.
+  const stated = audits.filter(({ states }) => states !== 'none' && states !== 'unanswered');
   const compared = stated.filter(({ states }) => states === 'compared');
   const state =
     compared.length > 0 ? `state compared between devices${inRuns(compared.length, runs)}` : uncomparedStateText;

@@ -266,7 +266,7 @@ function isOverdue({ entries, finding }: Story): boolean {
 }
 
 function describeEnd({
-  finding: { kind },
+  finding: { kind, related },
   entries,
   followed: [id],
   victim,
@@ -275,7 +275,7 @@ function describeEnd({
   nameOf,
   isClient,
 }: Story): string {
-  if (isAboutChange) return `${nameOf(victim)} still shows that version`;
+  if (isAboutChange) return `${nameOf(victim)} still shows that ${related === undefined ? 'state' : 'version'}`;
   const receivers = entries.filter((entry) => id !== undefined && deliveredId(entry) === id).map(({ node }) => node);
   if (id === undefined || !isMissing)
     return kind === 'stuck' || kind === 'late' ? 'tutti stops waiting' : 'the check fails';
