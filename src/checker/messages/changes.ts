@@ -2,6 +2,7 @@
  * The changes of messages, and the versions that they make. A version is a message or one of its changes. Only the
  * sender changes a message, one change at a time, so its confirmed versions have one order. Nothing is checked here.
  */
+import type { NodeId } from '../../contract/index.ts';
 import { type Facts, mayBeRetried } from './excuses.ts';
 import { type Change, type MessageRecord, nameOfMessage, never } from './records.ts';
 
@@ -38,7 +39,7 @@ export function isSettled(change: Change, { guarantees, faults }: Facts, seq = n
   const { target, sentSeq, confirmedSeq } = change;
   // A message with an unknown outcome may be stored after its change has found nothing to do.
   const followsConfirmation = target.confirmedSeq < confirmedSeq && !target.wasUnknown;
-  const hasMetTarget = followsConfirmation || target.committedSeq < sentSeq;
+  const hasMetTarget = !target.hasCopies && (followsConfirmation || target.committedSeq < sentSeq);
   const mayBeForgotten = !guarantees.persisted && faults.mayHaveCrashed(target.sentSeq);
   return confirmedSeq < seq && hasMetTarget && !mayBeForgotten;
 }
@@ -70,6 +71,11 @@ export function mayBeLast(version: Version, facts: Facts, seq = never): boolean 
   // A second copy of the message has the original text, and no change has met it.
   if (!isChange(version)) return hasNoPlace(version, facts, seq);
   return !isDeletion(last) && hasNoPlace(version, facts, seq);
+}
+
+/** A sender may mark its message as pending until each change is confirmed, and so for ever after one that has failed. */
+export function mayStayPending({ sender, changes }: MessageRecord, node: NodeId): boolean {
+  return node === sender && changes.some(({ outcome }) => outcome !== 'accepted');
 }
 
 /** `the original`, `the edit c1-edit-s2`, or `the deletion c1-delete-s1`. */

@@ -203,6 +203,12 @@ const rows = {
   'failed-probe': { state: 'undecided', text: 'a probe that has not got through' },
   // 1. m1 is confirmed to c1. 2. The log names no member of m1's room.
   'no-receiver': { state: 'undecided', text: 'the log shows no member of its room', remedy: 'log `joined`' },
+  // 1. c2 logs in. 2. Its removal is confirmed. 3. Its login joins the room again. 4. c2 gets m1.
+  'logging-in': {
+    state: 'undecided',
+    text: 'the member was removed before its first message, and its login may have joined again',
+    remedy: 'send a message before the removal',
+  },
   // 1. The system claims `history: 2`. 2. m1, m2 and m3 are confirmed. 3. The final read returns m2 and m3.
   retention: { state: 'not owed', text: 'older than the claimed history' },
   // 1. c2 gets m1. 2. c2 gets m1 again.

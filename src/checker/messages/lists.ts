@@ -7,7 +7,7 @@ import { itemAt } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId } from '../../contract/index.ts';
 import type { Anomalies, Anomaly } from './anomalies.ts';
-import { deletionOf } from './changes.ts';
+import { deletionOf, mayStayPending } from './changes.ts';
 import type { EventOf, Moment } from './events.ts';
 import { type Facts, isUnconfirmed } from './excuses.ts';
 import { descendantsOf, type OrderCheck } from './order.ts';
@@ -50,6 +50,11 @@ export class ListCheck {
     return this.#lists.get(room)?.values() ?? [];
   }
 
+  /** Under a bounded history, `isFromStart` says nothing: the start moves. */
+  isWhole({ isFromStart }: VisibleList): boolean {
+    return isFromStart && this.#facts.guarantees.history === 'all';
+  }
+
   /** Returns the messages that were owed to the list until now, and that may be older than its oldest entry now. */
   change(room: Room, event: EventOf<'listed'>, added: readonly Entry[]): readonly MessageRecord[] {
     const list = this.#listOf(room, event.node);
@@ -59,7 +64,7 @@ export class ListCheck {
     for (const { message } of added) if (message && list.hasTwice(message)) this.#reportTwice(list, message, event);
     this.#checkOrder(list, wasFromStart === list.isFromStart ? start : 0, event);
     const { oldest, scrolledSeq } = list;
-    if (oldest === undefined || this.#isWhole(list)) return [];
+    if (oldest === undefined || this.isWhole(list)) return [];
     list.scrolledSeq = Math.max(scrolledSeq, Math.min(this.#placedSeq(oldest), event.seq));
     return room.sentBetween(scrolledSeq, list.scrolledSeq);
   }
@@ -86,19 +91,19 @@ export class ListCheck {
     const isScrolledPast: Test = (message) => this.mayBeScrolledPast(message, receiver);
     if (receiver.state !== 'member') return { isBeforeList: isScrolledPast, covers: () => false, vanished: [] };
     const isEmpty = list.oldest === undefined;
-    const isInRange = this.#isWhole(list) ? () => true : this.rangeOf(room, list.messages);
+    const isInRange = this.isWhole(list) ? () => true : this.rangeOf(room, list.messages);
     const { history } = this.#facts.guarantees;
     const keepsNewest = history === 'all' || typeof history === 'number';
     const mustBeInList: Test = (message) => {
-      if (list.holes.has(message) || this.#isWhole(list)) return true;
+      if (list.holes.has(message) || this.isWhole(list)) return true;
       if (!this.#hasFixedPlaces && list.scrolledOut.has(message)) return false;
       // Without a history, a client cannot load again what it has dropped.
       const isDropped = (receiver.deliveries.get(message) ?? never) < list.resetSeq;
       if (history === 'none' && isDropped) return false;
-      return isEmpty ? keepsNewest : isInRange(message);
+      return isEmpty ? keepsNewest && !mayPrecedeDeleted(message) : isInRange(message);
     };
-    const mustShow: Test = (message) => this.#mustStay(message, list) && mustBeInList(message);
-    const hasNoRange = isEmpty && !this.#isWhole(list);
+    const mustShow: Test = (message) => this.#mustStay(message, list, receiver.node) && mustBeInList(message);
+    const hasNoRange = isEmpty && !this.isWhole(list);
     return {
       isBeforeList: hasNoRange ? isScrolledPast : (message) => !isInRange(message),
       covers: mustBeInList,
@@ -144,11 +149,6 @@ export class ListCheck {
     return getOrCreate(lists, node, () => new VisibleList());
   }
 
-  /** Under a bounded history, `isFromStart` says nothing: the start moves. */
-  #isWhole({ isFromStart }: VisibleList): boolean {
-    return isFromStart && this.#facts.guarantees.history === 'all';
-  }
-
   /**
    * A message that is sent after this event is newer than the entry. Without a total order, a message may get its place
    * only when it reaches a client. Under at-least-once the entry may be a retry, until it is confirmed.
@@ -162,14 +162,11 @@ export class ListCheck {
     return confirmedSeq === never ? arrivedSeq : Math.max(arrivedSeq, confirmedSeq);
   }
 
-  /**
-   * A local echo may vanish, and so may a message that is deleted, or that a server was allowed to forget. After a change
-   * that has failed, its sender may keep the message as pending.
-   */
-  #mustStay(message: MessageRecord, list: VisibleList): boolean {
+  /** A local echo may vanish, and so may a message that is deleted, or that a server was allowed to forget. */
+  #mustStay(message: MessageRecord, list: VisibleList, node: NodeId): boolean {
     const { guarantees, faults } = this.#facts;
     if (message.outcome === 'refused' || isUnconfirmed({ message }) || deletionOf(message) !== undefined) return false;
-    if (list.hasPending(message) && message.changes.some(({ outcome }) => outcome !== 'accepted')) return false;
+    if (list.hasPending(message) && mayStayPending(message, node)) return false;
     return guarantees.persisted || !faults.mayHaveCrashed(message.sentSeq);
   }
 
@@ -179,13 +176,14 @@ export class ListCheck {
     const receiver = room.receiverOf(node);
     if (receiver?.state !== 'member' || !listsAllFaults) return;
     for (const [message, { sinceUs }] of list.holes) {
-      if (faults.isRecoveryDue({ message, receivers: [receiver] }, sinceUs, atUs) && this.#mustStay(message, list))
-        this.#anomalies.add(this.anomalyOfVanished(message, node, seq));
+      const isDue = faults.isRecoveryDue({ message, receivers: [receiver] }, sinceUs, atUs);
+      if (isDue && this.#mustStay(message, list, node)) this.#anomalies.add(this.anomalyOfVanished(message, node, seq));
     }
   }
 
   #reportTwice(list: VisibleList, message: MessageRecord, { node, room, seq }: EventOf<'listed'>): void {
     if (this.#facts.guarantees.delivery === 'at-least-once') {
+      message.hasCopies ||= !list.hasPending(message);
       this.#anomalies.excuse('duplicated', message, 'at-least-once');
       return;
     }
@@ -242,6 +240,12 @@ export class ListCheck {
       if (list.has(first) && list.indexOf(first) < list.indexOf(second)) return node;
     return undefined;
   }
+}
+
+/** Deleted messages may fill a bounded list. */
+function mayPrecedeDeleted(message: MessageRecord): boolean {
+  const mayBeNewer = (other: MessageRecord) => other !== message && other.committedSeq > message.sentSeq;
+  return message.room.changed.some((other) => deletionOf(other) !== undefined && mayBeNewer(other));
 }
 
 /** An entry above the index that the message's sender sent later. In a sorted list, the search ends at once. */

@@ -9,7 +9,7 @@ import { assert, defined } from '../../base/assert.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import { allowsMissedMessages, type Finding, type MessageId, type NodeId, type RoomId } from '../../contract/index.ts';
 import { Anomalies, type Anomaly, type MessageName } from './anomalies.ts';
-import { deletionOf, isChange, placeOf, type Version, versionWith } from './changes.ts';
+import { deletionOf, isChange, type Version, versionWith } from './changes.ts';
 import { describeDifference, firstDifference } from './difference.ts';
 import type { EventOf, HistoryEvent, MessageCopy, Moment } from './events.ts';
 import { type Excuse, excuseByFault, type Facts, isUnanswered, mayBeRetried } from './excuses.ts';
@@ -485,9 +485,10 @@ export class MessageChecker {
     const isRepeat = incarnation === undefined ? !isFirst : incarnation.deliveries.has(message);
     // A message may leave a list and come back. Only two entries at once are a duplicate.
     if (isRepeat && receiver.showsList) return;
+    const version = message.changes.length > 0 ? (versionWith(event.content, message) ?? message) : message;
+    if (receiver.state === 'leaving') this.#removals.check(version, receiver, event);
     // A client without a list may pass on each edit.
-    if (isRepeat && message.changes.length > 0 && placeOf(versionWith(event.content, message) ?? message) > 0) return;
-    if (receiver.state === 'leaving') this.#removals.check(message, receiver, event);
+    if (isRepeat && version !== message) return;
     if (!message.isProbe) this.deliveryCount++;
     const consumer = this.#options.guarantees.to === 'one' ? message.firstReceiver : undefined;
     const earlierReceiver = isRepeat ? node : consumer;
@@ -544,15 +545,20 @@ export class MessageChecker {
 
   #checkChanges(room: Room, list: VisibleList, event: EventOf<'listed'>): void {
     const receiver = room.receiverOf(event.node);
-    const strangers = list.entries.filter(({ id }) => !this.#messages.has(id));
-    const surplus = strangers.at(this.#maxPlaceholdersIn(room));
-    if (surplus !== undefined) this.#reportUnsent(surplus.id, event);
+    const ids = list.entries.map(({ id }) => id);
+    this.#checkPlaceholders(ids, event);
     for (const change of this.#versions.listed(room, list, event).filter(isChange)) {
       if (receiver !== undefined) this.#removals.check(change, receiver, event);
       const viewers = getOrCreate(this.#viewers, change, () => new Set());
       if (!viewers.has(event.node)) this.progress.workload++;
       viewers.add(event.node);
     }
+  }
+
+  #checkPlaceholders(ids: readonly MessageId[], receipt: Receipt): void {
+    const strangers = ids.filter((id) => !this.#messages.has(id));
+    const surplus = strangers.at(this.#maxPlaceholdersIn(this.#room(receipt.room)));
+    if (surplus !== undefined) this.#reportUnsent(surplus, receipt);
   }
 
   /** A deletion may be optimistic, so a refused one counts too. Under at-least-once, it may hit a second copy. */
@@ -649,6 +655,8 @@ export class MessageChecker {
     const isFinal = read.extent === 'final';
     const items: MessageRecord[] = [];
     const versions = new Map<MessageRecord, Version | undefined>();
+    const ids = read.items.map(({ message }) => message);
+    if (this.#changes.size > 0) this.#checkPlaceholders(ids, read);
     for (const item of read.items) {
       const message = this.#checkIntegrity(item, read);
       if (message === undefined) continue;
@@ -752,6 +760,7 @@ export class MessageChecker {
   /** `firstNode` got the message before. */
   #reportDuplicate(message: MessageRecord, receipt: Receipt, firstNode: NodeId): void {
     if (this.#options.guarantees.delivery === 'at-least-once') {
+      message.hasCopies ||= receipt.type === 'read';
       this.#anomalies.excuse('duplicated', message, 'at-least-once');
       return;
     }

@@ -21,8 +21,10 @@ export class ReadGaps {
   readonly owed: ReadonlySet<MessageRecord>;
   /** The missing messages that the history covers, but that may be older than the list of the final reader. */
   readonly beforeList: ReadonlySet<MessageRecord>;
-  /** Like `missing`, with the deleted messages. Each may still take a place in a bounded history. */
+  /** Like `missing`, with the deleted messages. */
   readonly #absent: readonly MessageRecord[];
+  /** Not returned, and perhaps deleted. Each may still take a place in a bounded history, even if nobody has seen it. */
+  readonly #deleted: readonly MessageRecord[];
   readonly #read: EventOf<'read'>;
   readonly #items: readonly MessageRecord[];
   readonly #mayHaveRetries: boolean;
@@ -42,6 +44,7 @@ export class ReadGaps {
     this.#isOrdered = guarantees.order === 'total';
     const returned = new Set(items);
     this.#absent = room.messages.filter((message) => message.committedSeq < read.startedSeq && !returned.has(message));
+    this.#deleted = room.changed.filter((message) => deletionOf(message) !== undefined && !returned.has(message));
     this.missing = this.#absent.filter((message) => deletionOf(message) === undefined);
     const denied = new Set(read.beyondHead);
     const covered = new Set(read.extent === 'final' ? this.#missingFrom(guarantees.history) : this.#missingInRange());
@@ -86,8 +89,12 @@ export class ReadGaps {
   #missingAmongNewest(count: number): readonly MessageRecord[] {
     const storedSeq = ({ appliedSeq, committedSeq }: MessageRecord) => Math.min(appliedSeq, committedSeq);
     const owed: MessageRecord[] = [];
+    let missingCount = 0;
     for (const message of this.#absent.toSorted((a, b) => storedSeq(b) - storedSeq(a))) {
-      if (owed.length + this.#countPossiblyNewer(message) < count) owed.push(message);
+      const newerDeleted = this.#deleted.filter((other) => other !== message && !precedes(other, message));
+      if (missingCount + newerDeleted.length + this.#countPossiblyNewer(message) >= count) continue;
+      owed.push(message);
+      if (deletionOf(message) === undefined) missingCount++;
     }
     return owed;
   }

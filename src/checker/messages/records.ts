@@ -97,6 +97,8 @@ export class MessageRecord {
   arrivedUs: number | undefined;
   /** Its sender got it some time after sending, which may be a local echo or not. */
   hasLateEcho = false;
+  /** A list or a read has had it twice. A change may meet only one of the copies. */
+  hasCopies = false;
   /**
    * The order graph has an edge between two consecutive deliveries of a receiver. Ranks sort it topologically: a
    * successor has a higher rank.

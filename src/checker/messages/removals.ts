@@ -22,17 +22,21 @@ export class RemovalCheck {
   /** The devices of one user share a removal. */
   readonly #byId = new Map<MessageId, Removal>();
   readonly #byReceiver = new Map<Receiver, Removal>();
+  /** A client that is still logging in may join the room again after its removal. */
+  readonly #loggingIn = new Set<Receiver>();
 
   constructor(facts: Facts, anomalies: Anomalies) {
     this.#facts = facts;
     this.#anomalies = anomalies;
   }
 
-  /** A client that is still logging in may join the room again after its removal. Only a common clock shows what is sent later. */
+  /** Only a common clock shows what is sent later. */
   request(receiver: Receiver | undefined, { change: id, seq }: EventOf<'removing'>): void {
     const removal = getOrCreate(this.#byId, id, () => ({ id, requestedSeq: seq, confirmedSeq: never }));
-    const hasLoggedIn = receiver?.state === 'member' && receiver.hasDeliveredSinceBoot;
-    if (hasLoggedIn && this.#facts.happensBefore === undefined) this.#byReceiver.set(receiver, removal);
+    if (receiver?.state !== 'member' || this.#facts.happensBefore !== undefined) return;
+    this.#byReceiver.set(receiver, removal);
+    const isSubscribed = receiver.subscriptions.at(-1)?.endSeq === never;
+    if (!isSubscribed && !receiver.hasDeliveredSinceBoot) this.#loggingIn.add(receiver);
   }
 
   outcome({ message: id, outcome, seq }: EventOf<'outcome'>): void {
@@ -49,6 +53,10 @@ export class RemovalCheck {
     const message = isChange(version) ? version.target : version;
     // A removed member's application may drop any message.
     if (isChange(version) && version.kind === 'delete') return;
+    if (this.#loggingIn.has(receiver)) {
+      this.#anomalies.excuse('unexpected', message, 'logging-in');
+      return;
+    }
     if (!guarantees.persisted && faults.mayHaveCrashed(removal.requestedSeq)) {
       this.#anomalies.excuse('unexpected', message, 'not-persisted');
       return;

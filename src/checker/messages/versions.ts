@@ -19,12 +19,13 @@ import {
   isSettled,
   lastSettledOf,
   mayBeLast,
+  mayStayPending,
   nameOfVersion,
   placeOf,
   type Version,
 } from './changes.ts';
 import type { EventOf, Moment } from './events.ts';
-import { type Excuse, excuseOf, type Facts, isUnconfirmed, type Stage } from './excuses.ts';
+import { type Excuse, excuseByFault, excuseOf, type Facts, isUnconfirmed, type Stage } from './excuses.ts';
 import type { ListCheck } from './lists.ts';
 import type { Accounts } from './losses.ts';
 import { commit, type MessageRecord, nameOfMessage, never, type Receiver, type Room } from './records.ts';
@@ -113,7 +114,7 @@ export class VersionCheck {
     if (isChange(version)) commit(version, read);
     const reference = getOrCreate(this.#references, message, () => ({ node, version }));
     const mayBeNewer = message.changes.some(({ sentSeq, outcome }) => sentSeq > startedSeq || outcome === undefined);
-    if (reference.version === version || mayBeNewer) return false;
+    if (reference.version === version || mayBeNewer || message.hasCopies) return false;
     this.#anomalies.add(this.#divergence({ node, version }, reference.version, reference.node, seq));
     return true;
   }
@@ -158,10 +159,12 @@ export class VersionCheck {
       ledger.add('delivered');
       return;
     }
-    // Under weak guarantees, the system may also have lost the version that the device has.
-    const mayBeLost = isChange(version) && !isUnconfirmed({ message: version });
+    // Under weak guarantees, the system may also have lost a newer version that the device has.
+    const mayBeLost = placeOf(version) > placeOf(expected) && !isUnconfirmed({ message: version });
     const excuse =
-      this.#excuseOf(expected, receiver, stage) ?? (mayBeLost ? this.#excuseOf(version, receiver, stage) : undefined);
+      this.#excuseOf(expected, receiver, stage) ??
+      (mayBeLost ? this.#excuseOf(version, receiver, stage) : undefined) ??
+      this.#excuseOfSystem(version, expected);
     if (excuse === undefined) {
       anomalies.add(this.#divergence(sighting, expected, 'node' in reference ? reference.node : undefined));
       ledger.add('findings');
@@ -169,6 +172,27 @@ export class VersionCheck {
       anomalies.excuse('diverged', messageOf(version), excuse.reason);
       ledger.addExcused(expected, receiver.node, excuse);
     }
+  }
+
+  /**
+   * The device has missed nothing, but the system may hold another version. Without persistence:
+   *
+   * 1. c1 sends m1, and c2 gets it.
+   * 2. The server crashes, and forgets m1.
+   * 3. c1 deletes m1. The server confirms that, and has nothing to tell c2.
+   */
+  #excuseOfSystem(shown: Version, expected: Version): Excuse | undefined {
+    const { guarantees, faults } = this.#facts;
+    const message = messageOf(shown);
+    if (shown.outcome === 'refused') return undefined;
+    if (message.hasCopies) return { reason: 'at-least-once' };
+    const isAhead = placeOf(shown) > placeOf(expected);
+    if (guarantees.persisted || !(isAhead || isDeletion(expected))) return undefined;
+    const untilSeq = isAhead ? never : expected.confirmedSeq;
+    const crash = faults
+      .on({ message, receivers: [] })
+      .find(({ scope, startSeq, endSeq }) => scope === 'crash' && endSeq > message.sentSeq && startSeq < untilSeq);
+    return crash && excuseByFault('not-persisted', crash, message);
   }
 
   /** The sender's own version proves nothing: it may be optimistic. */
@@ -188,17 +212,29 @@ export class VersionCheck {
     if (list === undefined || !isMember) return undefined;
     const account = this.#lists.accountOf(room, receiver);
     return (message) => {
-      if (list.has(message) || list.hasPending(message)) return list.versionOf(message);
+      if (this.#wasAwayFor(message, receiver)) return undefined;
+      if (list.has(message)) return list.versionOf(message);
+      if (list.hasPending(message)) {
+        // Other pending entries count as missing messages.
+        const mustGo = deletionOf(message) !== undefined && !mayStayPending(message, receiver.node);
+        return mustGo ? list.entries.find((entry) => entry.message === message)?.version : undefined;
+      }
       const isOwed = receiver.deliveries.has(message) || receiver.joinedSeq < message.sentSeq;
       return isOwed && account?.covers(message) ? deletionOf(message) : undefined;
     };
+  }
+
+  /** Only a whole history brings the changes from between two memberships. */
+  #wasAwayFor({ changes }: MessageRecord, { previous, joinedSeq }: Receiver): boolean {
+    if (previous === undefined || this.#facts.guarantees.history === 'all') return false;
+    return changes.some(({ sentSeq }) => sentSeq < joinedSeq);
   }
 
   /** Before the end, a list shows a deletion only if it has had the message, and has dropped no other with it. */
   #versionIn(list: VisibleList, message: MessageRecord, shown: Version | undefined): Version | undefined {
     if (list.has(message)) return list.versionOf(message);
     if (shown === undefined || isDeletion(shown) || list.hasPending(message)) return shown;
-    const dropped = [...list.holes.keys(), ...(list.isFromStart ? list.scrolledOut : [])];
+    const dropped = [...list.holes.keys(), ...(this.#lists.isWhole(list) ? list.scrolledOut : [])];
     const isExplained = (each: MessageRecord) => deletionOf(each) !== undefined || list.hasPending(each);
     return dropped.includes(message) && dropped.every(isExplained) ? deletionOf(message) : undefined;
   }
@@ -234,8 +270,8 @@ export class VersionCheck {
     if (shown === undefined || receiver?.state !== 'member' || !listsAllFaults) return;
     const message = messageOf(shown);
     const next = message.changes.slice(placeOf(shown)).find((change) => isSettled(change, this.#facts));
-    if (next === undefined || mayBeLast(shown, this.#facts)) return;
-    const dueUs = Math.max(sinceUs, next.outcomeUs ?? 0);
+    if (next === undefined || mayBeLast(shown, this.#facts) || this.#wasAwayFor(message, receiver)) return;
+    const dueUs = Math.max(sinceUs, next.outcomeUs ?? 0, receiver.requestedUs);
     if (!faults.isOverdue({ message: next, receivers: [receiver] }, dueUs, atUs)) return;
     if (this.#excuseOf(next, receiver, 'pending', seq) !== undefined) return;
     this.#anomalies.add(this.#divergence({ node: receiver.node, version: shown }, next, undefined, seq));

@@ -34,6 +34,8 @@ const shows = (node: string, list: string, more: Line = {}): Line => ({
 const allShow = (list: string) => ['a', 'b', 'c'].map((node) => shows(node, list));
 const read = (list: string): Line => ({ event: 'read', node: 'new', messages: entriesOf(list) });
 const fault = (scope: string, node: string): Line[] => ['fault', 'recovered'].map((event) => ({ event, scope, node }));
+/** Long after any recovery is due. */
+const later = (lines: readonly (Line | Line[])[]) => lines.flat().map((line) => ({ ...line, time: 600_000 }));
 
 const start = [
   ...['a', 'b', 'c'].map((node) => ({ event: 'joined', node })),
@@ -113,6 +115,49 @@ describe('converges', () => {
     expect(findingsOf(lines('b'), { delivery: 'at-most-once' })).toHaveLength(1);
   });
 
+  it('lets no fault near an earlier edit excuse a later one', () => {
+    const first = [fault('client', 'c'), edit('v1', 'accepted'), allShow('m1 m2=v1 m3')];
+    const second = later([edit('v2', 'accepted'), shows('a', 'm1 m2=v2 m3'), shows('b', 'm1 m2=v2 m3')]);
+    expect(findingsOf([...first, second], { delivery: 'at-most-once' })).toEqual([
+      'edit-missed: c shows the edit v1 of m2, but b shows the edit v2',
+    ]);
+  });
+
+  it('lets only the sender keep a message as pending, and only after a change that has failed', () => {
+    const edited = [edit('v1', 'refused'), edit('v2', 'accepted'), allShow('m1 m2=v2 m3')];
+    expect(findingsOf([...edited, shows('b', 'm1 m2? m3')])).toEqual([expect.stringMatching(/^undelivered/)]);
+    expect(findingsOf([remove('accepted'), allShow('m1 m3'), shows('a', 'm1 m3 m2?')])).toContain(
+      'deletion-missed: a shows the original of m2, but b shows the deletion d',
+    );
+  });
+
+  it('owes a change from between two memberships only after the join, and only with a whole history', () => {
+    const away = [
+      { event: 'left', node: 'c' },
+      edit('v1', 'accepted'),
+      ['a', 'b'].map((node) => shows(node, 'm1 m2=v1 m3')),
+      later([{ event: 'joined', node: 'c' }]),
+    ];
+    expect(findingsOf([...away, later([shows('c', 'm1 m2=v1 m3')])])).toEqual([]);
+    expect(findingsOf(away, { history: 'none' })).toEqual([]);
+    expect(findingsOf(away)).toEqual([expect.stringMatching(/^edit-missed/)]);
+  });
+
+  it('tolerates a change that has met only one of two copies', () => {
+    const copies = [allShow('m1 m2 m3 m2'), edit('v1', 'accepted'), allShow('m1 m2=v1 m3 m2'), read('m1 m2=v1 m3 m2')];
+    expect(findingsOf(copies, { delivery: 'at-least-once' })).toEqual([]);
+  });
+
+  it('lets a server without persistence forget a change, or its message, at any time', () => {
+    const weak = { persisted: false, history: 'all' } as const;
+    const crash = later([fault('crash', 'server')]);
+    expect(findingsOf([edit('v1', 'accepted'), allShow('m1 m2=v1 m3'), crash, read('m1 m2 m3')], weak)).toEqual([]);
+    expect(findingsOf([crash, later([remove('accepted'), read('m1 m3')])], weak)).toEqual([]);
+    expect(findingsOf([remove('accepted'), crash, read('m1 m3')], weak)).toEqual([
+      expect.stringMatching(/^deletion-missed/),
+    ]);
+  });
+
   it('compares `state` whatever the order of its keys', () => {
     const lines = (state: object) => [
       shows('b', 'm1 m2 m3', { state: { seen: [1], unread: 2 } }),
@@ -163,6 +208,11 @@ describe('never back', () => {
     const reload = [shows('b', 'm3', { fromStart: false }), shows('b', 'm1 m2 m3')];
     expect(findingsOf([remove('accepted'), reload, allShow('m1 m3')])).toEqual([]);
   });
+
+  it('does not take the moving start of a bounded history for a deletion', () => {
+    const scrolls = [shows('b', 'm2 m3'), shows('b', 'm3'), shows('b', 'm2 m3')];
+    expect(findingsOf([remove('accepted'), scrolls, allShow('m1 m3')], { history: 1 })).toEqual([]);
+  });
 });
 
 describe('last write', () => {
@@ -200,6 +250,33 @@ describe('placeholders', () => {
     ]);
   });
 
+  it('are no more than the deletions in a read', () => {
+    expect(findingsOf([remove('accepted'), allShow('m1 m3'), read('m1 deleted m3 other')])).toEqual([
+      expect.stringMatching(/^never-broadcast/),
+    ]);
+  });
+
+  it('take a place in a bounded history, also if another message was confirmed later', () => {
+    const crossing = [
+      { event: 'broadcast', node: 'b', message: 'm4', body: 'v0' },
+      ...send('m5'),
+      accepted('m4'),
+      { event: 'delete', node: 'a', message: 'm5', change: 'd' },
+      accepted('d'),
+      ...send('m6'),
+      ...allShow('m1 m2 m3 m4 deleted m6'),
+    ];
+    expect(findingsOf([crossing, read('deleted m6')], { history: 2 })).toEqual([]);
+    expect(findingsOf([crossing, read('deleted m6')], { history: 3 })).toEqual([
+      expect.stringMatching(/^accepted-lost/),
+    ]);
+  });
+
+  it('may fill a bounded list', () => {
+    const deletion = [{ event: 'delete', node: 'a', message: 'm3', change: 'd' }, accepted('d')];
+    expect(findingsOf([deletion, allShow('deleted')], { history: 1 })).toEqual([]);
+  });
+
   it('do not excuse an altered edit', () => {
     expect(findingsOf([edit('v1', 'accepted'), allShow('m1 m2=v1x m3')])).toEqual([
       expect.stringMatching(/^bytes-changed: a shows m2 as "v1x" instead of "v1"/),
@@ -216,6 +293,27 @@ describe('excluded', () => {
     ]);
     expect(findingsOf([removing, accepted('k'), edit('v1', 'accepted'), allShow('m1 m2=v1 m3')])).toEqual([
       expect.stringMatching(/^excluded: c got the edit v1/),
+    ]);
+  });
+
+  it('forbids an edit also for a client without a list', () => {
+    const gets = (body: string) => ({ event: 'delivered', node: 'd', message: 'm2', body });
+    const member = [{ event: 'joined', node: 'd' }, gets('v0'), { ...removing, node: 'd' }, accepted('k')];
+    expect(findingsOf([member, edit('v1', 'accepted'), allShow('m1 m2=v1 m3'), gets('v1')])).toEqual([
+      expect.stringMatching(/^excluded: d got the edit v1/),
+    ]);
+  });
+
+  it('applies to a member without any message once it has subscribed', () => {
+    const leak = [{ ...removing, node: 'd' }, accepted('k'), ...send('m4'), ...allShow('m1 m2 m3 m4')];
+    const lines = (...events: string[]) => [
+      events.map((event) => ({ event, node: 'd' })),
+      leak,
+      { event: 'delivered', node: 'd', message: 'm4' },
+    ];
+    expect(findingsOf(lines('joined', 'subscribed'))).toEqual([expect.stringMatching(/^excluded: d got m4/)]);
+    expect(checkHistory(record(lines('joined')), { isComplete: true, guarantees: {} }).counts.excused).toEqual([
+      { kind: 'unexpected', reason: 'logging-in', count: 1 },
     ]);
   });
 
