@@ -70,10 +70,11 @@ export class VersionCheck {
   /** Called after the list has changed. Returns the versions that it shows now, and did not show before. */
   listed(room: Room, list: VisibleList, event: EventOf<'listed'>): readonly Version[] {
     const { node, atUs } = event;
+    const { placeholderIds } = list;
     return room.changed.flatMap((message) => {
       const view = this.#viewOf(list, message);
       const { shown, floor } = view;
-      const version = this.#versionIn(list, message, shown);
+      const version = this.#versionIn(list, message, shown, placeholderIds.has(message.id));
       if (version === shown) return [];
       this.#checkWait(view, room.receiverOf(node), event);
       const isAboveFloor = shown !== undefined && (floor === undefined || placeOf(shown) > placeOf(floor));
@@ -211,6 +212,7 @@ export class VersionCheck {
     const isMember = receiver.state === 'member' || receiver.state === 'stuck';
     if (list === undefined || !isMember) return undefined;
     const account = this.#lists.accountOf(room, receiver);
+    const { placeholderIds } = list;
     return (message) => {
       if (this.#wasAwayFor(message, receiver)) return undefined;
       if (list.has(message)) return list.versionOf(message);
@@ -219,6 +221,7 @@ export class VersionCheck {
         const mustGo = deletionOf(message) !== undefined && !mayStayPending(message, receiver.node);
         return mustGo ? list.entries.find((entry) => entry.message === message)?.version : undefined;
       }
+      if (placeholderIds.has(message.id)) return deletionOf(message);
       const isOwed = receiver.deliveries.has(message) || receiver.joinedSeq < message.sentSeq;
       return isOwed && account?.covers(message) ? deletionOf(message) : undefined;
     };
@@ -230,9 +233,15 @@ export class VersionCheck {
     return changes.some(({ sentSeq }) => sentSeq < joinedSeq);
   }
 
-  /** Before the end, a list shows a deletion only if it has had the message, and has dropped no other with it. */
-  #versionIn(list: VisibleList, message: MessageRecord, shown: Version | undefined): Version | undefined {
+  /** Before the end, a list shows a deletion by a placeholder with the id, or by dropping the message and no other. */
+  #versionIn(
+    list: VisibleList,
+    message: MessageRecord,
+    shown: Version | undefined,
+    hasPlaceholder: boolean,
+  ): Version | undefined {
     if (list.has(message)) return list.versionOf(message);
+    if (hasPlaceholder) return deletionOf(message);
     if (shown === undefined || isDeletion(shown) || list.hasPending(message)) return shown;
     const dropped = [...list.holes.keys(), ...(this.#lists.isWhole(list) ? list.scrolledOut : [])];
     const isExplained = (each: MessageRecord) => deletionOf(each) !== undefined || list.hasPending(each);

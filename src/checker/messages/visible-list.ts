@@ -49,6 +49,11 @@ export class VisibleList {
     return this.entries.find(settledOf)?.message;
   }
 
+  /** The ids of the settled entries that stand for no message. */
+  get placeholderIds(): ReadonlySet<MessageId> {
+    return new Set(this.entries.flatMap(({ id, message, isPending }) => (message || isPending ? [] : id)));
+  }
+
   /** Whether the message has a settled entry. */
   has(message: MessageRecord): boolean {
     return this.#settledCount(message) > 0;

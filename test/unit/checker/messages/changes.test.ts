@@ -244,6 +244,16 @@ describe('placeholders', () => {
     expect(findingsOf([remove('accepted'), allShow(list), read(list)])).toEqual([]);
   });
 
+  it('show the deletion by their id, also at the top of a page', () => {
+    const page = (node: string, list: string) => shows(node, list, { fromStart: false });
+    expect(findingsOf([remove('unknown'), page('b', 'm2=deleted m3')])).toEqual([
+      'deletion-missed: a shows the original of m2, but b shows the deletion d',
+    ]);
+    expect(findingsOf([remove('accepted'), page('b', 'm2=deleted m3'), page('b', 'm2 m3'), allShow('m1 m3')])).toEqual([
+      expect.stringMatching(/^deletion-reverted/),
+    ]);
+  });
+
   it('are no more than the deletions', () => {
     expect(findingsOf([remove('accepted'), allShow('m1 deleted m3 other')])).toEqual([
       expect.stringMatching(/^never-broadcast/),
