@@ -7,6 +7,7 @@ import type { Guarantees, NodeId, RoomId, RoomSpec } from '../contract/index.ts'
 import { clientNumber } from '../scenario/index.ts';
 import { newDeviceOf } from '../scenario/programs.ts';
 import type { ProgramPlan } from '../scenario/types.ts';
+import type { NeededMachines } from '../simulator/index.ts';
 import type { ClientAssignment } from './machine/user-messages.ts';
 
 export interface Placed<Program extends ProgramPlan> {
@@ -27,8 +28,7 @@ export interface PlacementOptions {
   readonly clients: number;
   readonly rooms: readonly RoomSpec[];
   readonly to: Guarantees['to'];
-  /** These users get a machine of their own. */
-  readonly needMachines?: ReadonlySet<string> | undefined;
+  readonly needMachines?: NeededMachines | undefined;
 }
 
 /** In the order of their ids: the servers, the clients, the final readers of each client program, and the new devices. */
@@ -75,14 +75,18 @@ function placeClients<Program extends ProgramPlan>(
   for (const program of programs) {
     const { nodes, devices = 1 } = program;
     const shared = program.clients.length > nodes.length;
-    const copyIds = nodes.map((name) => serverCount + clientNumber(name, programs));
+    /** By copy, the machine of its further users. If the copy runs alone, the first of them takes its place. */
+    const hosts = nodes.map((name) =>
+      needMachines?.get(name) === 'alone' ? undefined : serverCount + clientNumber(name, programs),
+    );
     for (const [index, device] of program.clients.entries()) {
       const number = clientNumber(device, programs);
       if (number > count) break;
       const name = itemAt(program.clients, index - (index % devices));
       const assignment = { name, device, rooms: itemAt(roomsByNumber, number), durable: to === 'subscribed', shared };
       const isMachine = index < nodes.length || needMachines?.has(device) === true;
-      const runsOn = isMachine ? undefined : copyIds[index % nodes.length];
+      const runsOn = isMachine ? undefined : hosts[index % nodes.length];
+      if (!isMachine) hosts[index % nodes.length] ??= serverCount + number;
       clients[number - 1] = { name: device, program, isFinalReader: false, runsOn, assignment };
     }
   }

@@ -63,6 +63,7 @@ export type {
   Declarations,
   FinalReader,
   InstanceOptions,
+  NeededMachines,
   NewDevice,
   ProgramNodeSpec,
   ReadBack,

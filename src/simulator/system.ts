@@ -54,12 +54,12 @@ export interface SystemUnderTest extends Declarations {
   readonly projects?: readonly string[];
   /** The system for one execution, without state from earlier ones. @throws SetupError */
   instantiate(options: InstanceOptions): SystemUnderTest;
-  /**
-   * Each execution calls this once, so the result may hold state of the run. A client that is named in `needMachines`
-   * does not run on the machine of another.
-   */
-  layout(topology: Topology, needMachines?: ReadonlySet<string>): SystemLayout;
+  /** Each execution calls this once, so the result may hold state of the run. */
+  layout(topology: Topology, needMachines?: NeededMachines): SystemLayout;
 }
+
+/** The clients that run on no machine of another. One that is `alone` also has no other on its own. */
+export type NeededMachines = ReadonlyMap<string, 'own' | 'alone'>;
 
 export interface InstanceOptions {
   readonly mutant?: string | undefined;

@@ -118,7 +118,7 @@ function suite(command: object): void {
 
   describe.each([
     ['alone', 'c1', { count: 2 }],
-    ['as the first user of a process', 'c1', { count: 1, users: 3 }],
+    ['as a copy, whose further users get another machine', 'c1', { count: 1, users: 3 }],
     ['as a further user, who gets a machine', 'c3', { count: 1, users: 3 }],
   ])('a client that disconnects %s', (_, name, size) => {
     /** The server confirms 60 ms after it has stored the message. */
@@ -286,11 +286,22 @@ function suite(command: object): void {
     const keys = {
       guarantees: { to: 'connected' },
       workload: { broadcasts: 12, every: '100ms', senders: ['producer'] },
-      faults: [{ ...offline, disconnect: 'worker1' }],
+      faults: [{ at: '200ms', storm: 'worker', for: '600ms' }],
     };
     const result = run(command, 'live counts-logins', keys, { producer: clientOf(command, 'no-receive'), worker });
     expect(result.stuck ? 'stuck' : outcomeOf(result)).toBe(outcome);
     expect(result.sometimes.get('login-worker2')).toBe(1);
+  });
+
+  it.each(['worker1', 'worker3'])('disconnects only %s of such users', (name) => {
+    const worker = { ...clientOf(command, 'sdk no-send'), count: 1, users: 3 };
+    const keys = {
+      guarantees: { to: 'connected' },
+      workload: { broadcasts: 12, every: '100ms', senders: ['producer'] },
+      faults: [{ ...offline, disconnect: name }],
+    };
+    const result = run(command, 'live', keys, { producer: clientOf(command, 'no-receive'), worker });
+    expect(result.stuck?.nodes).toEqual([name]);
   });
 
   it('makes changes in order, outside the pipeline, and reports their outcomes', () => {

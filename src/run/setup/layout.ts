@@ -11,7 +11,8 @@ import {
   type Topology,
 } from '../../contract/index.ts';
 import { type Scenario, targetsOf } from '../../scenario/index.ts';
-import type { SystemLayout, SystemUnderTest } from '../../simulator/index.ts';
+import type { Target } from '../../scenario/types.ts';
+import type { NeededMachines, SystemLayout, SystemUnderTest } from '../../simulator/index.ts';
 import { callSite, describeThrown, noDiagnosis, runUserCode, type UserCodeResult } from '../../simulator/index.ts';
 import { faultName, ruleName, type Schedule, type TimedOperation } from '../../simulator/random/index.ts';
 import { ruleIdsOf, ScheduledFaults } from '../nemesis/nemesis.ts';
@@ -82,7 +83,7 @@ export function buildNodeLayout(
   system: SystemUnderTest,
   topology: Topology,
   timeLimitMs = 10_000,
-  needMachines?: ReadonlySet<string>,
+  needMachines?: NeededMachines,
 ): Layout {
   const { violationsAtLoad = [] } = system;
   if (violationsAtLoad.length > 0) return { ...emptyLayout, contractViolations: violationsAtLoad };
@@ -104,15 +105,20 @@ export function buildNodeLayout(
 
 /**
  * The names that faults and regions use for machines. So `stop-reading: c500` hits one user, although a fault of a
- * machine hits all its users. Only a storm names too many users for that.
+ * machine hits all its users. Only a storm names too many users for that. A disconnect hits one user even if it
+ * names a copy, because no socket of an SDK shows its user.
  */
-export function namedMachinesOf({ faults, network }: Scenario): ReadonlySet<string> {
+export function namedMachinesOf({ faults, network }: Scenario): NeededMachines {
+  const namesOf = (targets: readonly Target[]) => targets.flatMap((each) => (each.kind === 'named' ? each.names : []));
+  const disconnected = namesOf(
+    faults.flatMap((rule) => (rule.verb === 'disconnect' && !rule.silent ? rule.target : [])),
+  );
   const ofFaults = faults.flatMap((rule) => {
     const hitsUsers = rule.verb === 'storm';
     return targetsOf(rule).flatMap(([target, [key]]) => (hitsUsers && key === rule.verb ? [] : target));
   });
   const targets = [...ofFaults, ...network.regions.flatMap(({ members }) => members)];
-  return new Set(targets.flatMap((target) => (target.kind === 'named' ? target.names : [])));
+  return new Map(namesOf(targets).map((name) => [name, disconnected.includes(name) ? 'alone' : 'own']));
 }
 
 /**
@@ -159,12 +165,7 @@ function requireNode(layout: Layout, name: string, path: readonly (string | numb
 }
 
 /** Asks the system for its nodes, their initial files and their disk readers. */
-function callLayout(
-  system: SystemUnderTest,
-  topology: Topology,
-  timeLimitMs: number,
-  needMachines?: ReadonlySet<string>,
-) {
+function callLayout(system: SystemUnderTest, topology: Topology, timeLimitMs: number, needMachines?: NeededMachines) {
   try {
     return callUserCode(() => {
       const layout = system.layout(topology, needMachines);
