@@ -29,7 +29,7 @@ export function droppingRead(trails: Trails, { trail, victim }: Omit<Miss, 'unti
   const reporters = new Set(reports.map(({ node }) => node));
   // A sender may have read only a confirmation with the id.
   const owesMessage = (node: NodeId) => node > 0 && trails.isClient(node) && node !== sender && !reporters.has(node);
-  const reads = carriers.filter(isRead).filter(({ to }) => owesMessage(to));
+  const reads = carriers.filter(isRead).filter((read) => owesMessage(read.to) && trails.hasOriginal(trail, read));
   return reads.find(({ to }) => to === victim) ?? (reporters.size === 0 ? reads[0] : undefined);
 }
 

@@ -6,7 +6,7 @@ import { itemAt, partitionPoint } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { Message, MessageId, NodeId, RoomId } from '../../contract/index.ts';
 import { type EntryOf, isObservation, operationOf, type TraceEntry } from '../../simulator/index.ts';
-import { isOpaque } from '../trace/mentions.ts';
+import { idFinder, isOpaque } from '../trace/mentions.ts';
 import type { Trace } from '../trace/recorder.ts';
 import { attributeToUsers, processOf } from '../trace/shared-processes.ts';
 import { chainTo, type Transfer, transfersOf } from '../trace/transfers.ts';
@@ -56,7 +56,8 @@ export class Trails {
   readonly #reports = new Map<NodeId, Report[]>();
   readonly #lastExits = new Map<NodeId, EntryOf<'exit-reason'>>();
   readonly #withList = new Set<NodeId>();
-  readonly #changed = new Set<MessageId>();
+  /** By message, the ids of its edits and deletions. */
+  readonly #changes = new Map<MessageId, MessageId[]>();
   readonly #outcomeIndices = new Map<MessageId, number>();
   readonly #auditIndex: number;
   readonly #opaqueWrites = new Map<NodeId, readonly number[]>();
@@ -184,9 +185,15 @@ export class Trails {
    * too, but begins only after the message's outcome.
    */
   uploadsOf({ message, sender, carriers }: Trail, untilIndex: number): readonly Transfer[] {
-    const outcomeIndex = this.#changed.has(message.id) ? this.#outcomeIndices.get(message.id) : undefined;
+    const outcomeIndex = this.#changes.has(message.id) ? this.#outcomeIndices.get(message.id) : undefined;
     const endIndex = Math.min(untilIndex, outcomeIndex ?? untilIndex);
     return carriers.filter((each) => each.from === sender && isRead(each) && each.index < endIndex);
+  }
+
+  /** Whether the write has the message itself. Each edit in it names the message once, and may be of no use alone. */
+  hasOriginal({ message }: Trail, { ids, content }: Transfer): boolean {
+    const edits = idFinder(this.#changes.get(message.id) ?? [])(content);
+    return ids.filter((id) => id === message.id).length > edits.length;
   }
 
   #addReports(): void {
@@ -198,7 +205,8 @@ export class Trails {
         const { message, room } = operation;
         this.byId.set(message.id, { message, room, sender: node, sentIndex: index, carriers: [], reports: [] });
       }
-      if (operation?.kind === 'edit' || operation?.kind === 'delete') this.#changed.add(operation.messageId);
+      if (operation?.kind === 'edit' || operation?.kind === 'delete')
+        getOrCreate(this.#changes, operation.messageId, () => []).push(operation.request);
       if (isObservation(entry, 'outcome')) this.#outcomeIndices.set(entry.detail[1], index);
       if (isObservation(entry, 'listed')) this.#withList.add(node);
       if (entry.what === 'exit-reason') this.#lastExits.set(node, entry);

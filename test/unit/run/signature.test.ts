@@ -86,6 +86,13 @@ describe('a message that a client misses', () => {
     expect(missed(steps).facts).toBe(expected);
   });
 
+  it('is not dropped by a client that has read only its edit', () => {
+    const edit = { kind: 'edit', room: 'general', request: 'c1-edit-1', messageId: 'c1-2', text: 'c1-2 c1-edit-1' };
+    const edited = [...uploaded('c1-2'), operation(c1, edit)];
+    expect(missed(edited, first.answers(edit.text)).facts).toBe('');
+    expect(missed(edited, first.answers(text('c1-2') + edit.text)).facts).toMatch(/did not deliver it/);
+  });
+
   it('names the client that lacks it, also if that client skips it with a message of its own', () => {
     const own = [operation(c2, { kind: 'broadcast', message: message('c2-1') }), ...first.asks(text('c2-1'))];
     const steps = [passed('c1-1'), uploaded('c1-2'), own, sender.answers(text('c2-1')), delivers(c2, 'c2-1')];
