@@ -3,7 +3,7 @@
  * message away. A compressed or encrypted copy is not recognized.
  */
 import { itemAt, lastOf } from '../base/lists.ts';
-import type { MessageId } from '../contract/index.ts';
+import type { MessageId, NodeId } from '../contract/index.ts';
 import { indexOfId } from '../run/trace/mentions.ts';
 import { diskArgumentsOf, type EntryOf, eventKinds, type TraceEntry } from '../simulator/index.ts';
 import { faultLine, loses } from './fault-lines.ts';
@@ -30,9 +30,11 @@ interface Copy {
 }
 
 /** On each node: the deletions of copies, and the history of the first copy. If none is left, also that of the last. */
-export function diskLines(story: Story, { id, sentIndex, main }: Path): readonly Line[] {
+export function diskLines(story: Story, path: Path): readonly Line[] {
   const { entries, finding, followed, isMissing } = story;
-  const writes = indicesOf(story, (entry) => offsetOfMessage(entry, id) !== undefined, Math.max(0, sentIndex));
+  const { id, sentIndex, main } = path;
+  const isWrite = (entry: TraceEntry) => offsetOfMessage(entry, id) !== undefined && !isCache(story, path, entry.node);
+  const writes = indicesOf(story, isWrite, Math.max(0, sentIndex));
   return groupBy(writes, (index) => itemAt(entries, index).node).flatMap((ofNode) => {
     const { node } = itemAt(entries, ofNode[0]);
     const { copies, deletions, isGone } = followCopies(story, id, ofNode);
@@ -51,6 +53,17 @@ export function diskLines(story: Story, { id, sentIndex, main }: Path): readonly
       ]),
     ];
   });
+}
+
+/**
+ * A client rewrites its cache all the time, and loses nothing by that. Its disk matters only as the outbox of a message
+ * that has reached nobody, or if its next process reads it.
+ */
+function isCache({ entries, victim, isClient }: Story, { sender, sentIndex, carriers }: Path, node: NodeId): boolean {
+  if (!isClient(node)) return false;
+  const mayBeOutbox = node === sender && carriers.every(({ readIndex }) => readIndex === undefined);
+  const restarts = () => entries.findLastIndex((entry) => entry.node === node && entry.what === 'boot') > sentIndex;
+  return !mayBeOutbox && !((node === victim || node === sender) && restarts());
 }
 
 /** Follows the copies of one node through renames. A deletion that repeats has two lines, the first and the last. */
