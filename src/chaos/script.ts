@@ -158,11 +158,10 @@ export class Script {
   /** Begins a series of messages. */
   send(all: readonly Sender[], series: Series = {}): void {
     const senders = all.filter(({ client }) => !this.#silentClients.has(client));
-    const { messageUs, limits } = this.#options;
+    const { messageUs } = this.#options;
     const { count = 1, everyUs = messageUs, alphabet } = series;
     const sizeBytes = this.#sizeWithinLimits(series.sizeBytes);
-    const isLarger = sizeBytes > Math.max(this.#options.sizeBytes, limits.sizeBytes.min);
-    if (isLarger || alphabet !== undefined) this.#specialMessages += count * senders.length;
+    if (this.isSpecial({ sizeBytes, alphabet })) this.#specialMessages += count * senders.length;
     const broadcasts = { kind: 'broadcast', count, everyUs: Math.ceil(everyUs), sizeBytes, alphabet } as const;
     for (const sender of senders) this.operations.push({ atUs: this.nowUs, ...sender, ...broadcasts });
   }
@@ -176,6 +175,11 @@ export class Script {
     const message = { count: 1, everyUs: 0, sizeBytes: this.#sizeWithinLimits(sizeBytes), alphabet, name };
     this.operations.push({ atUs: this.nowUs, kind: 'broadcast', client, room, ...message });
     return name;
+  }
+
+  /** Whether the message is larger than usual, or has a hard text. */
+  isSpecial({ sizeBytes, alphabet }: Pick<Broadcasts, 'sizeBytes' | 'alphabet'>): boolean {
+    return sizeBytes > this.#sizeWithinLimits() || alphabet !== undefined;
   }
 
   #sizeWithinLimits(wanted = this.#options.sizeBytes): number {

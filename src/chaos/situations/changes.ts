@@ -33,7 +33,7 @@ const patterns: readonly Pattern[] = [
   { now: ['edit', 'delete'] },
 ];
 
-/** One of each kind comes before any fault. It shows that the change works, and must survive all that follows. */
+/** Each sender makes one of each kind before any fault. It shows that the change works, and must survive all that follows. */
 const firstPatterns: readonly Pattern[] = [
   { earlier: ['edit'], now: [] },
   { earlier: ['delete'], now: [] },
@@ -44,6 +44,7 @@ const requestsPerPattern = 3;
 const maxEvents = 4_000;
 const minPatterns = patterns.length;
 const maxPatterns = 40;
+const maxFirstSenders = 3;
 
 /** One message of a series. */
 type Slot = Broadcasts & { readonly atUs: number; readonly seriesCount: number };
@@ -75,9 +76,10 @@ function writeWithChanges(context: Context, situation: Situation): void {
   situation.write({ ...context, script: draft });
   const slots = slotsOf(draft.operations);
   const chosen = choosePatterns(slots, context);
-  const [first] = chosen.keys();
-  const firsts =
-    first === undefined ? [] : patternsOf(first.client, firstPatterns, system).map((each) => [first, each] as const);
+  const slotsBySender = new Map(Array.from(chosen.keys(), (slot) => [slot.client, slot]));
+  const firsts = [...slotsBySender.values()]
+    .slice(0, maxFirstSenders)
+    .flatMap((slot) => patternsOf(slot.client, firstPatterns, system).map((each) => [slot, each] as const));
   // The first changes hit the newest messages, which even a short list has.
   const older = [...[...chosen].reverse(), ...firsts].filter(([, { earlier }]) => earlier !== undefined);
   const names = new Map<Slot, string>();
@@ -87,7 +89,8 @@ function writeWithChanges(context: Context, situation: Situation): void {
     if (now.length > 0) names.set(slot, name);
     script.wait((1 + earlier.length) * parameters.messageUs);
   }
-  script.wait(parameters.settleUs);
+  // Caches and snapshots are written with a delay, and a fault must find the older versions in them.
+  script.wait(parameters.settleUs + parameters.shortUs);
   const startUs = script.nowUs;
   const count = script.operations.length;
   situation.write(context);
@@ -121,14 +124,16 @@ function slotsOf(operations: readonly TimedOperation[]): readonly Slot[] {
 }
 
 /** Evenly spread, and in order of time. The last message is often the one that a fault aims at, so it is always chosen. */
-function choosePatterns(slots: readonly Slot[], { parameters, system }: Context): ReadonlyMap<Slot, Pattern> {
+function choosePatterns(slots: readonly Slot[], { script, parameters, system }: Context): ReadonlyMap<Slot, Pattern> {
   const able = slots.filter(({ client }) => patternsOf(client, patterns, system).length > 0);
   const affordable = Math.floor(parameters.messagesFor(maxEvents) / requestsPerPattern);
   const count = Math.min(able.length, Math.max(minPatterns, Math.min(maxPatterns, affordable)));
   return new Map(
     Array.from({ length: count }, (_, nth) => {
       const slot = itemAt(able, Math.ceil(((nth + 1) * able.length) / count) - 1);
-      const own = patternsOf(slot.client, patterns, system);
+      // A large or hard text is the point of its situation, so it is sent, and changed while it is under way.
+      const fitting = patterns.filter(({ earlier }) => !script.isSpecial(slot) || earlier === undefined);
+      const own = patternsOf(slot.client, fitting, system);
       return [slot, itemAt(own, (count - 1 - nth) % own.length)] as const;
     }),
   );
