@@ -175,6 +175,25 @@ const limits: readonly Bug[] = [
   fixed: ['programs.server.env.VARIANT=ok'],
 }));
 
+/** Mistakes with edits, deletions and removals. Each differs from the shipped team chat in one place. */
+const changes: readonly Bug[] = Object.entries({
+  'cached-members': 'TokenDanceLab/AgentHub/issues/78',
+  'change-during-page': 'zulip/zulip-mobile/issues/5434',
+  'create-finishes-last': 'mattermost/mattermost-mobile/pull/7290',
+  'deleted-after-new-key': 'rocicorp/mono/pull/3587',
+  'deleted-in-one-step': 'rocicorp/mono/pull/4282',
+  'deletion-not-saved': 'status-im/status-app/issues/8658',
+  'download-restores': 'chatmail/core/issues/6806',
+  'own-messages-unread': 'johnsideserf/siggy/issues/484',
+  'reconnect-rewinds': 'powersync-ja/powersync.dart/issues/253',
+  'stale-row': 'electric-sql/electric/issues/3854',
+  'stream-stays-open': 'open-webui/open-webui/issues/30242',
+  'write-during-rebuild': 'electric-sql/electric/issues/4773',
+}).map(([name, report]) => {
+  const reference = `https://github.com/${report}`;
+  return { name, folder: 'changes', reference, buggy: variant(name), fixed: variant('ok') };
+});
+
 /** Bugs that need traffic or a fault in step with a timer of the programs. */
 const timers: readonly Bug[] = [
   {
@@ -280,6 +299,6 @@ const fresh: readonly Bug[] = [
  * `tuned` once a change of the generator has used it.
  */
 export const catalogue: Readonly<Record<'tuned' | 'unseen', Readonly<Record<string, readonly Bug[]>>>> = {
-  tuned: { packages, planted, limits, timers, servers, fresh },
+  tuned: { packages, planted, limits, timers, servers, fresh, changes },
   unseen: { unseen },
 };

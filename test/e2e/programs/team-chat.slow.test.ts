@@ -1,0 +1,24 @@
+/** Broken twins of the shipped chat with an SDK. `examples.slow.test.ts` shows that the chat itself holds. */
+import { resolve } from 'node:path';
+import { expect, it } from 'vitest';
+import { tutti } from '../../support/command.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
+
+function run(file: string, ...options: string[]) {
+  return tutti(temporaryFolder({}), ['run', resolve(file), ...options]);
+}
+
+it("finds the example's bug, and leaves the caches of clients out of the timeline", async () => {
+  const { out } = await run('scenarios/programs/team-chat.yaml', '--set', 'programs.server.env.BUG=catch-up');
+  expect(out).toMatch(/✗ diverged +c2 shows the original of \S+ but \S+ shows the deletion/);
+  expect(out).not.toContain('-general.json');
+});
+
+it.each([
+  ['deletion-not-saved', 'restarts+changes', 'a client keeps a deleted message (its own message)'],
+  ['download-restores', 'large-messages+changes', 'a client goes back to an older text'],
+])('finds %s in %s', async (variant, situation, signature) => {
+  const sets = ['server', 'client'].flatMap((name) => ['--set', `programs.${name}.env.VARIANT=${variant}`]);
+  const { out } = await run('test/bugs/changes/tutti.yaml', '--situation', situation, ...sets);
+  expect(out).toContain(signature);
+});
