@@ -33,6 +33,8 @@ export type { CounterexampleTextOptions } from '../report/run-text.ts';
 export type { Batch } from '../run/batch.ts';
 export type {
   Audit,
+  Backlog,
+  BacklogSample,
   Bounds,
   ChangeCounts,
   CopiesBeforeLoss,
