@@ -44,9 +44,12 @@ export class Circumstances {
     return this.#periodAt(atUs);
   }
 
-  /** Those of its situation. If that has none, those of all faults before the finding showed. */
+  /**
+   * Those of its situation. If that has none, those of all faults before the finding showed. A `state` is compared only
+   * at the end, so any earlier fault may be its cause.
+   */
   faultsOf(violation: Violation, shown: Moment = violation): readonly FaultClass[] {
-    const situation = this.situationOf(violation);
+    const situation = violation.check === 'state-differs' ? undefined : this.situationOf(violation);
     const ofSituation = situation === undefined ? [] : this.#classesIn(situation);
     if (ofSituation.length > 0) {
       const ofRepetition = this.#classesOfRepetition(violation);
