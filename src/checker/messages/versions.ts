@@ -283,7 +283,12 @@ export class VersionCheck {
     const dueUs = Math.max(sinceUs, next.outcomeUs ?? 0, receiver.requestedUs);
     if (!faults.isOverdue({ message: next, receivers: [receiver] }, dueUs, atUs)) return;
     if (this.#excuseOf(next, receiver, 'pending', seq) !== undefined) return;
-    this.#anomalies.add(this.#divergence({ node: receiver.node, version: shown }, next, undefined, seq));
+    const divergence = this.#divergence({ node: receiver.node, version: shown }, next, undefined, seq);
+    const describe = () => {
+      const { description, ...rest } = divergence.describe();
+      return { ...rest, description: `${description}; that lasted longer than heal.within` };
+    };
+    this.#anomalies.add({ ...divergence, describe });
   }
 
   #excuseOf(version: Version, receiver: Receiver, stage: Stage, skippedSeq = never): Excuse | undefined {

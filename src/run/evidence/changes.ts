@@ -22,6 +22,11 @@ export function explainDivergence(
   const endIndex = trails.endOfWait(victim, event);
   const carrier = carriers.find(({ to, readIndex = endIndex }) => to === victim && readIndex < endIndex);
   if (carrier === undefined) return {};
+  // An edit that comes too late is a finding when the client shows it.
+  const reports = trail.reports.filter(({ node, index }) => node === victim && index < endIndex);
+  const before = reports.findLast(({ index }) => index < carrier.index)?.message.bytes;
+  const after = reports.at(-1)?.message.bytes;
+  if (before !== undefined && after !== undefined && Buffer.compare(before, after) !== 0) return {};
   const fact = `${trails.nameOf(victim)} has read that edit from ${trails.nameOf(carrier.from)}`;
   return { signature: 'a client reads an edit, and does not show it', describe: () => withFacts(description, fact) };
 }

@@ -207,6 +207,21 @@ describe('a message that a new reader misses', () => {
   });
 });
 
+it('blames a client for an edit that it has read, but not if it shows that edit', () => {
+  const edit = makeMessage('c1-1', 'c1-edit-1');
+  const steps = [uploaded('c1-1'), first.answers(text('c1-1')), shows(c2, 'c1-1'), first.answers('c1-1 c1-edit-1')];
+  const showsEdit = report(c2, 'listed', 'general', { entries: [{ message: edit }] });
+  const late = {
+    kind: 'diverged',
+    check: 'edit-missed',
+    messageId: 'c1-1',
+    related: 'c1-edit-1',
+    nodes: [c2],
+  } as const;
+  expect(explain([...steps, shows(c2, 'c1-1')], late).signature).toBe('a client reads an edit, and does not show it');
+  expect(explain([...steps, showsEdit], late).signature).toBeUndefined();
+});
+
 describe('a duplicate', () => {
   const again = (on = first) => [...on.answers(text('c1-1')), delivers(c2, 'c1-1')];
   const history = socket(reader, server);
