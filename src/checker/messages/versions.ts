@@ -305,8 +305,12 @@ export class VersionCheck {
       isChange(version) && (version.outcome === 'refused' || (isAhead && version.outcome !== 'accepted'));
     const missed = isDeletion(expected) ? 'deletion-missed' : 'edit-missed';
     const related = isUnmade || !isChange(expected) ? version : expected;
-    const shown = `${nameOfNode(node)} shows ${nameOfVersion(version)} of ${nameOfMessage(message.id)}`;
+    const name = nameOfMessage(message.id);
     const refusal = version.outcome === 'refused' ? ', which was refused' : '';
+    // A list cannot show why it lacks a message.
+    const shown = isDeletion(version)
+      ? `${nameOfNode(node)} lacks ${name} after the request for ${nameOfVersion(version)}`
+      : `${nameOfNode(node)} shows ${nameOfVersion(version)} of ${name}`;
     const other =
       witness === undefined
         ? this.#describeSettled(expected)

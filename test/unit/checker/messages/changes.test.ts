@@ -73,6 +73,12 @@ describe('converges', () => {
     ]);
   });
 
+  it('does not claim to know why a list lacks a message', () => {
+    expect(findingsOf([remove('unknown'), shows('b', 'm1 m3'), read('m1 m2 m3')])).toEqual([
+      'change-not-made: b lacks m2 after the request for the deletion d, but new shows the original',
+    ]);
+  });
+
   it('accepts a change with an unknown outcome everywhere, or nowhere', () => {
     expect(findingsOf([edit('v1', 'unknown'), read('m1 m2 m3')])).toEqual([]);
     expect(
