@@ -172,9 +172,9 @@ function suite(command: object): void {
     const keys = {
       guarantees: { to: 'one' },
       workload: { broadcasts: 16, every: '100ms', senders: ['producer'] },
-      faults: [{ ...offline, disconnect: 'worker1' }],
+      faults: [{ ...offline, disconnect: 'worker' }],
     };
-    // The process stays online for the other worker, so the socket of `receive` still gets a job.
+    // A shared process stays online, so the socket of `receive` still gets a job.
     const worker = { ...clientOf(command, 'no-send'), count: 1, users: 2 };
     const clients = { producer: clientOf(command, 'no-receive'), worker };
     expect(outcomeOf(run(command, traits, keys, clients))).toMatch(outcome);
