@@ -30,7 +30,10 @@ export interface RunFacts {
   /** The findings. A run that is stuck, and a program that has crashed, are among them. */
   readonly violations: readonly (Violation & FindingIdentity)[];
   readonly counts: Pick<MessageCounts, 'ledger'>;
-  readonly audit: { readonly isHistoryUnchecked: boolean; readonly states: string } | null;
+  readonly audit: {
+    readonly isHistoryUnchecked: boolean;
+    readonly states: 'none' | 'compared' | 'unanswered' | 'skipped';
+  } | null;
   readonly limit: ReachedLimit | null;
   /** Not null if probes or reads did not get through, also as the consequence of another finding, or with a `stranded` message. */
   readonly stuck: { readonly stranded?: object } | null;

@@ -8,7 +8,7 @@ const encoder = new TextEncoder();
 export const emptyList: ReportedList = { texts: [], pending: [], fromStart: false };
 
 /** `settled` are the messages that had no settled entry in the replaced part. An edit settles none. */
-export function changeOf(
+export function listChangeOf(
   before: ReportedList,
   after: ReportedList,
 ): { change: ListChange; settled: readonly Message[] } {

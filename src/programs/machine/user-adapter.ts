@@ -9,7 +9,7 @@ import { messageIdOf, messageOf } from '../../contract/bytes/index.ts';
 import type { ChangeOperation, Message, MessageId, Observer, Operation, RoomId } from '../../contract/index.ts';
 import { recordContractViolation } from '../../simulator/sandbox/guard.ts';
 import type { Diagnostics } from './diagnostics.ts';
-import { changeOf, emptyList, settledMessagesOf } from './list-changes.ts';
+import { emptyList, listChangeOf, settledMessagesOf } from './list-changes.ts';
 import type { ClientAssignment, ReportedList, UserReport, UserRequest } from './user-messages.ts';
 
 const decoder = new TextDecoder();
@@ -154,7 +154,7 @@ export class UserAdapter {
   /** Each message that settles is also a delivery, for triggers, profiles and timelines. */
   #shows(list: Extract<UserReport, { type: 'shows' }>, observe: Observer): void {
     const { room } = list;
-    const { change, settled } = changeOf(this.#lists.get(room) ?? emptyList, list);
+    const { change, settled } = listChangeOf(this.#lists.get(room) ?? emptyList, list);
     this.#lists.set(room, list);
     observe.listed(room, change);
     for (const message of settled) {
