@@ -39,8 +39,10 @@ export {
   packetOf,
   type SocketCall,
   sidesOf,
+  type TabAction,
   type TraceEntry,
   type Tracer,
+  tabActions,
 } from './engine/trace.ts';
 export type { LinkFault } from './network/link-faults.ts';
 export type { LinkModel, NetworkModel, RegionModel } from './network/packet-fate.ts';

@@ -4,6 +4,7 @@
  * event loops can wait for it.
  */
 import { z } from 'zod';
+import { tabActions } from '../../simulator/index.ts';
 import type { MachineEvent } from '../machine/guest.ts';
 import { OpenDescription, POLLIN, POLLOUT } from './descriptors/description.ts';
 import type { Call } from './kernel/call.ts';
@@ -24,6 +25,7 @@ const requestKinds = [
   'disconnect',
   'command',
   'hold',
+  'tab',
   'setup',
   'start',
   'login',
@@ -37,6 +39,7 @@ const reportSchema = z.discriminatedUnion('type', [
   z.strictObject({ type: z.literal('listens'), kind: z.enum(requestKinds) }),
   z.strictObject({ type: z.literal('prepared'), result: z.unknown().optional(), error: optional(text) }),
   z.strictObject({ type: z.enum(['receives', 'held']) }),
+  z.strictObject({ type: z.literal('tab'), action: z.enum(tabActions) }),
   z.strictObject({ type: z.literal('delivered'), room: text, text, position: optional(z.number().or(text)) }),
   z.strictObject({
     type: z.literal('shows'),

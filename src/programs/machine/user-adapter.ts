@@ -126,6 +126,8 @@ export class UserAdapter {
       case 'failed':
         this.#diagnostics.stepFailed(report.step, report.reason);
         break;
+      case 'tab':
+        break;
       case 'sometimes':
         observe.sometimes(report.name);
         break;

@@ -1,4 +1,5 @@
 /** The requests and reports of `tutti/user`, as plain data. */
+import type { TabAction } from '../../simulator/index.ts';
 
 /** A client's process gets this as JSON in the variable `TUTTI_CLIENT`, and one `login` for each further user. */
 export interface ClientAssignment {
@@ -36,6 +37,8 @@ type Action =
   | { readonly kind: 'connect' | 'disconnect' }
   /** The fault `slow-handler` begins or ends. */
   | { readonly kind: 'hold'; readonly isOn: boolean }
+  /** A fault of a page begins or ends. Only a page listens for this. */
+  | { readonly kind: 'tab'; readonly action: TabAction }
   | {
       readonly kind: 'read';
       readonly read: number;
@@ -66,6 +69,8 @@ type Report =
   | { readonly type: 'receives' }
   /** A message has arrived during a `hold`. */
   | { readonly type: 'held' }
+  /** The action of a request `tab` has taken effect. */
+  | { readonly type: 'tab'; readonly action: TabAction }
   | {
       readonly type: 'delivered';
       readonly room: string;

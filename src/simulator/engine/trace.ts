@@ -128,6 +128,11 @@ export type ProgramEnding = 'exit' | 'SIGKILL';
 
 export type Slowdown = 'slow' | 'stop-reading' | 'slow-handler';
 
+/** `open` brings a second tab to the front, and `close` the first again. `quit` and `launch` concern the browser. */
+export const tabActions = ['reload', 'open', 'close', 'hide', 'show', 'quit', 'launch'] as const;
+
+export type TabAction = (typeof tabActions)[number];
+
 export interface Links {
   readonly from: readonly NodeId[];
   readonly to: readonly NodeId[];
