@@ -44,6 +44,7 @@ int main(void) {
   setlinebuf(stdout);
   coherence(open("file", O_CREAT | O_RDWR, 0600));
   coherence(memfd_create("memory", 0));
+  SHOW(memfd_create("", ~0));
   sparse(open("sparse", O_CREAT | O_RDWR, 0600), 1L << 36);
   SHOW((long)map(open("file", O_RDONLY), MAP_SHARED, 0));
   SHOW((long)map(open(".", O_RDONLY), MAP_PRIVATE, 0));

@@ -47,6 +47,11 @@ static void network(void) {
   SHOW(ioctl(client, SIOCGIFMTU, &request) ?: request.ifr_mtu == number_after("/sys/class/net/lo/mtu", ""));
 }
 
+static long links_of(const char *path) {
+  struct stat status;
+  return stat(path, &status) ?: status.st_nlink;
+}
+
 int main(int count, char **arguments) {
   if (count == 1) execle("./main", "main", "again", NULL, (char *[]){"NAME=value", NULL});
   dprintf(1, "%s\n", text_of("/proc/self/environ"));
@@ -56,4 +61,7 @@ int main(int count, char **arguments) {
   SHOW(number_after("/proc/1/status", "PPid:"));
   SHOW(kill(1, 0) == 0 || errno == EPERM);
   network();
+  SHOW(links_of("/proc/self/task"));
+  pthread_create(&(pthread_t){0}, NULL, (void *)pause, NULL);
+  SHOW(links_of("/proc/self/task"));
 }

@@ -23,6 +23,8 @@ const { O_CREAT, O_EXCL, O_TRUNC, O_DIRECTORY, O_NOFOLLOW } = openFlags;
 const O_LARGEFILE = 0o100000;
 const O_TMPFILE = 0o20000000;
 export const MFD_CLOEXEC = 1;
+/** `MFD_CLOEXEC`, `MFD_ALLOW_SEALING`, `MFD_HUGETLB`, `MFD_NOEXEC_SEAL` and `MFD_EXEC` */
+const memfdFlags = 0x1f;
 
 const standardStreams = ['stdin', 'stdout', 'stderr'];
 
@@ -89,6 +91,7 @@ function statusFlags(flags: number): number {
 
 /** memfd_create(2), without seals. */
 function memfdCreate(call: Call): Result {
+  if (call.int(1) & ~memfdFlags) fail('EINVAL');
   const node = call.kernel.machine.inodes.createAnonymous(`memfd:${call.string(0)}`, ownerOf(call.thread.credentials));
   const description = new InodeDescription(call.kernel, node, statusFlags(O_RDWR));
   return descriptorsOf(call.process).add(description, call.int(1) & MFD_CLOEXEC ? O_CLOEXEC : 0);

@@ -34,7 +34,9 @@ export class SyntheticNode {
   get status(): FileStatus {
     const status = emptyStatus(this.kind, inodeNumberOf(this.path), this.kind === 'file' ? 0o444 : 0o555);
     const credentials = processAt(this.#reader, this.path)?.credentials;
-    return { ...status, uid: credentials?.uid.effective ?? 0, gid: credentials?.gid.effective ?? 0 };
+    // Chromium counts its threads by the links of this directory.
+    const nlink = /^\/proc\/\w+\/task$/.test(this.path) ? 2 + this.#names.length : status.nlink;
+    return { ...status, nlink, uid: credentials?.uid.effective ?? 0, gid: credentials?.gid.effective ?? 0 };
   }
 
   children(): readonly SyntheticNode[] {

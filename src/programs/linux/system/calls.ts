@@ -57,6 +57,8 @@ export const miscCalls: CallTable = {
   // The machine has no asynchronous I/O. Programs probe for it, and fall back to threads.
   io_setup: 'ENOSYS',
   io_uring_setup: 'ENOSYS',
+  // The kernel is built without Landlock.
+  landlock_create_ruleset: 'ENOSYS',
 
   sethostname: 'EPERM',
   setdomainname: 'EPERM',
