@@ -1,6 +1,15 @@
 /** The view that faults have of the simulator. Tests replace it. */
 import type { NodeId, Operation } from '../contract/index.ts';
-import type { ClockControl, Counters, DiskControl, LinkControl, NodeControl, SimNodeSpec } from '../simulator/index.ts';
+import type {
+  ClockControl,
+  Counters,
+  DiskControl,
+  LinkControl,
+  NodeControl,
+  SimNodeSpec,
+  TabControl,
+  TabFault,
+} from '../simulator/index.ts';
 import type { Decisions } from '../simulator/random/index.ts';
 
 /** A node, as far as faults need to know it. */
@@ -11,6 +20,7 @@ export interface FaultTarget {
   readonly state: 'up' | 'paused' | 'down';
   readonly incarnation: number;
   readonly retired: boolean;
+  readonly tabFault?: TabFault | undefined;
   /** For a user in the process of another node, that node. Its state, incarnation and retirement count. */
   readonly runsOn: FaultTarget;
 }
@@ -35,6 +45,7 @@ export interface SimulatorControl {
   readonly nodeControl: Omit<NodeControl, 'heal' | 'afterDiskError' | 'freeze' | 'startsBy' | 'unmetDependenciesOf'>;
   readonly clocks: Pick<ClockControl, 'step' | 'freeze' | 'unfreeze'>;
   readonly links: Pick<LinkControl, 'cut' | 'clog' | 'grey' | 'end'>;
+  readonly tabs: Pick<TabControl, 'begin' | 'end'>;
   readonly disks: Omit<DiskControl, 'heal'>;
   /** Asks a node to do something, such as disconnect; false if it is down or paused. */
   perform(node: NodeId, operation: Operation): boolean;

@@ -12,6 +12,7 @@ import type { FaultDecisions } from './decisions.ts';
 export const faultClasses = [
   'network',
   'disconnects',
+  'tabs',
   'deploys',
   'crashes',
   'power-loss',

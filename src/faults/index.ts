@@ -11,6 +11,7 @@ import { clockFaults } from './kinds/clock.ts';
 import { diskFaults } from './kinds/disk.ts';
 import { linkFaults } from './kinds/link.ts';
 import { nodeFaults } from './kinds/node.ts';
+import { pageFaults } from './kinds/page.ts';
 import { programFaults } from './kinds/program.ts';
 import { slowdownFaults } from './kinds/slowdown.ts';
 
@@ -21,6 +22,7 @@ const records = [
   ...programFaults,
   ...clientFaults,
   ...slowdownFaults,
+  ...pageFaults,
   ...clockFaults,
   ...linkFaults,
   ...diskFaults,

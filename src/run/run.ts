@@ -4,7 +4,9 @@ import { defined } from '../base/assert.ts';
 import { nameOfReceiver } from '../contract/guarantees.ts';
 import { changeKinds } from '../contract/index.ts';
 import { judgeRun, type ReachedLimit } from '../judge/index.ts';
+import { classOfFault } from '../scenario/fault-catalogue.ts';
 import { clientNumber, formatDuration } from '../scenario/index.ts';
+import type { SimNode } from '../simulator/index.ts';
 import { describeSeed } from '../simulator/random/index.ts';
 import { type Execution, type ExecutionOptions, execute, isEarlyEnd, type RunOptions } from './execution.ts';
 import { auditOf } from './facts/audit.ts';
@@ -150,6 +152,7 @@ function withMissedBy(violation: RunViolation, { scenario, simulator }: Executio
 export function rejectMisuse(result: RunResult, execution: Execution): void {
   const { violations } = result;
   const { simulator, scenario, diagnosis } = execution;
+  rejectTabsWithoutPage(execution);
   rejectBrokenClient(result, execution);
   const violation = violations.find(({ property }) => property === 'contract');
   const node = violation?.check === 'misused' ? simulator.nodes[violation.nodes[0] ?? 0] : undefined;
@@ -160,6 +163,21 @@ export function rejectMisuse(result: RunResult, execution: Execution): void {
   const isListed = typeof senders !== 'string' && senders.includes(clientNumber(node.name, scenario.programs));
   const mistake = diagnosis.explainMisuse(node.id, violation.description, isListed);
   if (mistake !== undefined) throw new SetupError(mistake.message, mistake.path);
+}
+
+/** Only a client that has logged in shows whether it is a page. */
+function rejectTabsWithoutPage({ scenario, simulator, nemesis }: Execution): void {
+  const mayBePage = ({ spec: { role, program } }: SimNode) =>
+    role === 'client' && (!program?.hasLoggedIn || program.handledRequests.has('tab'));
+  for (const [index, rule] of scenario.faults.entries()) {
+    if (classOfFault(rule.verb) !== 'tabs' || !('target' in rule)) continue;
+    const nodes = simulator.participants.filter(({ id }) => nemesis.matchesTarget(rule.target, id));
+    const isWrong = rule.target.kind === 'named' || !nodes.some(mayBePage);
+    const other = isWrong ? nodes.find((node) => !mayBePage(node)) : undefined;
+    if (other === undefined) continue;
+    const message = `${rule.verb} needs a client of definePage, and ${other.name} is none. Use crash or pause`;
+    throw new SetupError(message, ['faults', index, rule.verb]);
+  }
 }
 
 /** A client that has never worked tests nothing. But a fault, a crash or a server that is not ready may be the cause. */

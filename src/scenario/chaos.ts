@@ -20,7 +20,7 @@ export function allowedClasses(chaos: Chaos): readonly FaultClass[] {
   return faultClasses.filter((name) => chaos === 'everything' || chaos.includes(name));
 }
 
-/** A protocol gets no signals, and its disk always keeps only what POSIX guarantees. */
+/** A protocol gets no signals, has no pages, and its disk always keeps only what POSIX guarantees. */
 export function appliesToProtocols(faultClass: FaultClass): boolean {
-  return faultClass !== 'deploys' && faultClass !== 'posix-power-loss';
+  return !['deploys', 'tabs', 'posix-power-loss'].includes(faultClass);
 }

@@ -3,6 +3,7 @@ export type { ClockControl } from './control/clocks.ts';
 export type { DiskControl } from './control/disks.ts';
 export type { LinkControl } from './control/links.ts';
 export type { NodeControl } from './control/nodes.ts';
+export type { TabControl } from './control/tabs.ts';
 export {
   type Diagnosis,
   type NodeOutput,
@@ -39,10 +40,8 @@ export {
   packetOf,
   type SocketCall,
   sidesOf,
-  type TabAction,
   type TraceEntry,
   type Tracer,
-  tabActions,
 } from './engine/trace.ts';
 export type { LinkFault } from './network/link-faults.ts';
 export type { LinkModel, NetworkModel, RegionModel } from './network/packet-fate.ts';
@@ -50,6 +49,7 @@ export type { PacketWatcher } from './network/transport.ts';
 export { type ExecEnd, type ExecRequest, type Machine, type MachineHost, OutOfResources } from './nodes/machine.ts';
 export type { SimNode } from './nodes/node.ts';
 export type { ProgramStatus } from './nodes/program-status.ts';
+export { type TabAction, type TabFault, tabActions } from './nodes/tab-faults.ts';
 export { callSite, describeThrown } from './sandbox/stack-trace.ts';
 export { retryOnSpuriousTimeout } from './sandbox/time-limit.ts';
 export { runUserCode, type UserCodeResult } from './sandbox/user-code.ts';

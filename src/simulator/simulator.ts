@@ -12,6 +12,7 @@ import { ClockControl } from './control/clocks.ts';
 import { DiskControl } from './control/disks.ts';
 import { LinkControl } from './control/links.ts';
 import { NodeControl } from './control/nodes.ts';
+import { TabControl } from './control/tabs.ts';
 import { type CheckpointOptions, ProcessHistories, RunDigest } from './digest/digest.ts';
 import { DiskCompletions, type DiskContext } from './disk/context.ts';
 import { type DiskModel, SimDisk } from './disk/disk.ts';
@@ -50,6 +51,7 @@ export class Simulator {
   readonly links: LinkControl;
   readonly disks: DiskControl;
   readonly clocks: ClockControl;
+  readonly tabs: TabControl;
   /** Defined only with the option `hashesStates`. */
   readonly stateHasher: StateHasher | undefined;
   readonly #options: SimulatorOptions;
@@ -126,6 +128,7 @@ export class Simulator {
     this.links = new LinkControl(log, network, transport);
     this.disks = new DiskControl(log, nodes);
     this.clocks = new ClockControl(queue, log, nodes);
+    this.tabs = new TabControl(log, runner, nodes);
     this.stateHasher =
       histories && new StateHasher({ histories, queue, nodes, timers, inFlight: transport.inFlight, completions });
     this.nodes = nodes;
@@ -296,6 +299,7 @@ export class Simulator {
     this.links.heal(new Set(this.nodes.flatMap((node) => (node?.retired === true ? [node.id] : []))));
     this.disks.heal();
     this.clocks.heal();
+    this.tabs.heal();
     this.nodeControl.heal();
   }
 

@@ -168,7 +168,8 @@ export function faultLine(
     endIndex === undefined
       ? ''
       : `, ${endsProcess ? 'and restarts at' : 'until'} ${formatTime(itemAt(entries, endIndex).atUs)}`;
-  const isOutage = endsProcess || entry.what === 'cut' || operation?.kind === 'disconnect';
+  const leavesPage = entry.what === 'tab' && (entry.name === 'reload' || entry.name === 'quit');
+  const isOutage = endsProcess || leavesPage || entry.what === 'cut' || operation?.kind === 'disconnect';
   const text = start + end + describeLosses(story, index);
   return { index, title: start, endIndex, isOutage, rank: Rank.essential, text, isFault: true };
 }
@@ -223,6 +224,8 @@ function endTestOf(fault: TraceEntry): ((entry: TraceEntry) => boolean) | undefi
     return orHealed(
       (entry) => isAtNode(entry, 'boot') || (isAtNode(entry, 'resume', 'slowdown-end') && entry.name === name),
     );
+  // A page has one fault at a time, and the heal records its end.
+  if (what === 'tab' && name !== 'reload') return (entry) => isAtNode(entry, 'boot', 'tab');
   if (what === 'disk-fault' && (name === 'stall' || name === 'full'))
     return orHealed((entry) => entry.node === node && entry.name === `${name}-end`);
   if (operationOf(fault)?.kind !== 'disconnect') return undefined;

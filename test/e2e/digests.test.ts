@@ -4,7 +4,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { replay, simulate } from '../../src/api/index.ts';
 import { registry } from '../../src/harness/built-in-protocols.ts';
 import { knownNamesOf } from '../../src/run/index.ts';
-import { catalogue, faultCounterNames } from '../../src/scenario/fault-catalogue.ts';
+import { catalogue } from '../../src/scenario/fault-catalogue.ts';
 import { parseScenario } from '../../src/scenario/index.ts';
 
 /**
@@ -17,6 +17,9 @@ const pinned = JSON.parse(readFileSync(file, 'utf8')) as Record<string, unknown>
 const found: Record<string, unknown> = {};
 /** Faults that happened in the scenario that the catalogue names. */
 const shown = new Set<string>();
+
+/** The faults of pages need a browser. See witnesses/pages.slow.test.ts. */
+const counted = catalogue.filter(({ isCounted, chaosClass }) => isCounted && chaosClass !== 'tabs');
 
 const shipped = readdirSync('scenarios', { recursive: true, encoding: 'utf8' })
   .map((name) => `scenarios/${name.replaceAll('\\', '/')}`)
@@ -32,7 +35,7 @@ describe('the scenario', () => {
     const parsed = parseScenario(readFileSync(path, 'utf8'), path, knownNamesOf(registry.values()));
     if ('errors' in parsed) throw new Error(parsed.errors.map(({ message }) => message).join('; '));
     const { scenario } = parsed;
-    const faults = catalogue.filter((entry) => entry.isCounted && entry.scenario === scenario.name);
+    const faults = counted.filter((entry) => entry.scenario === scenario.name);
     if (scenario.large || (scenario.programs !== undefined && faults.length === 0)) continue;
     it(`${scenario.name} ends as it expects, with the pinned digest and the faults of the catalogue`, () => {
       const { digest, ...result } = simulate(path);
@@ -67,5 +70,5 @@ it('pins nothing that is no longer shipped', () => {
 });
 
 it('every counted fault of the catalogue happens in the scenario that it names', () => {
-  expect([...shown].sort()).toEqual([...faultCounterNames].sort());
+  expect([...shown].sort()).toEqual(counted.map(({ name }) => name).sort());
 });

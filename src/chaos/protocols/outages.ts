@@ -82,6 +82,8 @@ export const outageKinds: Readonly<Record<FaultClass, readonly OutageKind[]>> = 
   ],
   // A protocol gets no signals.
   deploys: [],
+  // A protocol has no pages.
+  tabs: [],
   crashes: [
     { weight: 8, hits: 'server', restarts: true, rule: crash },
     { weight: 3, hits: 'client', restarts: true, rule: crash },

@@ -6,7 +6,7 @@ import { constants } from 'node:os';
 import { defined } from '../../base/assert.ts';
 import type { NodeId, Operation } from '../../contract/index.ts';
 import type { ProgramPlan, ReadyCheck } from '../../scenario/types.ts';
-import type { ExecRequest, Machine, MachineHost } from '../../simulator/index.ts';
+import type { ExecRequest, Machine, MachineHost, TabAction } from '../../simulator/index.ts';
 import { OutOfResources } from '../../simulator/nodes/machine.ts';
 import { recordContractViolation, runUnguarded } from '../../simulator/sandbox/guard.ts';
 import { callOrigin, callSite, displayPath, originOf } from '../../simulator/sandbox/stack-trace.ts';
@@ -177,6 +177,10 @@ export class ProgramMachine implements Machine<Packet> {
     this.#users.holdMessages(isOn);
   }
 
+  requestTabAction(action: TabAction): void {
+    this.#users.requestTabAction(action);
+  }
+
   /**
    * Entrypoints install without a sync: Postgres's appends to pg_hba.conf. A real container has long written that back
    * when a power loss comes.
@@ -302,6 +306,7 @@ export class ProgramMachine implements Machine<Packet> {
       traceOutput: (text) => this.#host.traceOutput?.(text),
       report: (report) => {
         if (report.type === 'held') this.#host.countHeldMessage();
+        else if (report.type === 'tab') this.#host.countTabAction(report.action);
         else this.#users.report(report);
         if (report.type === 'failed') this.#onStepFailed(report.step, report.reason);
       },

@@ -88,7 +88,7 @@ export class UserAdapter {
     }
   }
 
-  report(report: Exclude<UserReport, { type: 'held' | 'prepared' }>, observe: Observer): void {
+  report(report: Exclude<UserReport, { type: 'held' | 'tab' | 'prepared' }>, observe: Observer): void {
     if (!this.#hasLoggedIn && (report.type === 'listens' || report.type === 'subscribed')) {
       this.#hasLoggedIn = true;
       this.#diagnostics.loginCount++;
@@ -125,8 +125,6 @@ export class UserAdapter {
         break;
       case 'failed':
         this.#diagnostics.stepFailed(report.step, report.reason);
-        break;
-      case 'tab':
         break;
       case 'sometimes':
         observe.sometimes(report.name);

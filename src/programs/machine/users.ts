@@ -4,7 +4,7 @@
  */
 import { defined } from '../../base/assert.ts';
 import type { NodeId, Observer, Operation } from '../../contract/index.ts';
-import type { MachineHost } from '../../simulator/index.ts';
+import type { MachineHost, TabAction } from '../../simulator/index.ts';
 import { recordContractViolation } from '../../simulator/sandbox/guard.ts';
 import type { Diagnostics } from './diagnostics.ts';
 import { RequestQueue } from './request-queue.ts';
@@ -96,11 +96,15 @@ export class Users {
     for (const { requests } of this.#byId.values()) requests.add({ kind: 'hold', isOn });
   }
 
+  requestTabAction(action: TabAction): void {
+    this.#own.requests.add({ kind: 'tab', action });
+  }
+
   onDisconnect(id: NodeId): void {
     this.#byId.get(id)?.requests.onDisconnect();
   }
 
-  report(report: Exclude<UserReport, { type: 'held' }>): void {
+  report(report: Exclude<UserReport, { type: 'held' | 'tab' }>): void {
     const kind = report.type === 'listens' ? report.kind : undefined;
     if (kind === 'setup') this.#offerSetup();
     else if (kind === 'start') this.#awaitStart(startPoll.minUs);
@@ -122,7 +126,7 @@ export class Users {
       this.#host.setTimer('start', delayUs, () => this.#awaitStart(Math.min(2 * delayUs, startPoll.maxUs)));
   }
 
-  #reportOfUser(report: Exclude<UserReport, { type: 'held' | 'prepared' }>): void {
+  #reportOfUser(report: Exclude<UserReport, { type: 'held' | 'tab' | 'prepared' }>): void {
     // `user.on` beside `defineClient` may come first, so only a client that sends or receives shows that it has no setup.
     if (isWorking(report) && !this.#awaitsStart) this.#setup.onTold(this.#program);
     const users = this.#authorsOf(report);

@@ -220,6 +220,7 @@ function spanKindOf({ what, name, detail }: TraceEntry): Span['kind'] | undefine
   if (eventKinds[what].fault === 'link') return 'link';
   if (what === 'operation') return detail.kind === 'disconnect' ? 'slow' : undefined;
   if (what === 'disk-fault') return name === 'stall' || name === 'full' ? 'slow' : undefined;
+  if (what === 'tab') return name === 'hide' || name === 'quit' ? 'slow' : undefined;
   return what === 'pause' || what === 'degrade' ? 'slow' : undefined;
 }
 
@@ -238,6 +239,7 @@ function endsSpan({ what, node, name, detail }: TraceEntry, start: TraceEntry): 
   if (node !== start.node) return false;
   if (start.what === 'disk-fault') return what === 'disk-fault' && name === `${start.name}-end`;
   if (eventKinds[what].endsProcess) return true;
+  if (start.what === 'tab') return what === 'tab';
   if (start.what === 'pause') return what === 'resume';
   if (start.what === 'degrade') return what === 'slowdown-end' && name === start.name;
   return start.what === 'operation' ? what === 'operation' && detail.kind === 'connect' : what === 'boot';

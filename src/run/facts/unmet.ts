@@ -4,7 +4,7 @@
  */
 import type { ChangeKind } from '../../contract/index.ts';
 import { allRunsPpm, anyRunPpm, type UnmetExpectation } from '../../judge/index.ts';
-import { catalogue, randomFaultRates } from '../../scenario/fault-catalogue.ts';
+import { catalogue, classOfFault, randomFaultRates } from '../../scenario/fault-catalogue.ts';
 import type { Scenario } from '../../scenario/index.ts';
 import type { Nemesis } from '../nemesis/nemesis.ts';
 import type { ChangeCounts } from '../result.ts';
@@ -36,8 +36,7 @@ interface ConfiguredFault {
 
 /** Everything that the scenario requires and this run did not show. */
 export function unmetExpectations(scenario: Scenario, runCounts: RunCounts): readonly UnmetExpectation[] {
-  const { nemesis } = runCounts;
-  const { faultCounts, labels } = nemesis;
+  const { labels } = runCounts.nemesis;
   const unmet: UnmetExpectation[] = [];
   const require = (kind: UnmetExpectation['kind'], name: string, found: number, wanted = 1, ofPpm = allRunsPpm) => {
     if (found < wanted) unmet.push({ kind, name, found, wanted, ofPpm });
@@ -64,7 +63,7 @@ export function unmetExpectations(scenario: Scenario, runCounts: RunCounts): rea
   }
   for (const [rule, { atLeast }] of scenario.faults.entries()) {
     if (atLeast !== undefined) {
-      require('at-least', labels[rule] ?? '', faultCounts[rule] ?? 0, atLeast.count, atLeast.ofPpm);
+      require('at-least', labels[rule] ?? '', countOfRule(rule, scenario, runCounts), atLeast.count, atLeast.ofPpm);
     }
   }
   for (const [name, { count, ofPpm }] of Object.entries(scenario.atLeast)) {
@@ -73,14 +72,22 @@ export function unmetExpectations(scenario: Scenario, runCounts: RunCounts): rea
   return unmet;
 }
 
+/** A fault of a page has struck only if the page has reported it. */
+function countOfRule(rule: number, scenario: Scenario, { faults, nemesis }: RunCounts): number {
+  const injected = nemesis.faultCounts[rule] ?? 0;
+  const { verb = '' } = scenario.faults[rule] ?? {};
+  return classOfFault(verb) === 'tabs' ? Math.min(injected, faults.get(verb) ?? 0) : injected;
+}
+
 /** Leaves out faults with `at-least: 0`. */
-function configuredFaults(scenario: Scenario, { faults, nemesis }: RunCounts): readonly ConfiguredFault[] {
+function configuredFaults(scenario: Scenario, runCounts: RunCounts): readonly ConfiguredFault[] {
+  const { faults, nemesis } = runCounts;
   const configured: ConfiguredFault[] = [];
   for (const [rule, name] of nemesis.labels.entries()) {
     const { atLeast, timing } = scenario.faults[rule] ?? {};
     if (atLeast?.count === 0) continue;
     const isRandom = timing?.kind === 'every';
-    configured.push({ kind: 'fault-rule', name, found: nemesis.faultCounts[rule] ?? 0, isRandom });
+    configured.push({ kind: 'fault-rule', name, found: countOfRule(rule, scenario, runCounts), isRandom });
   }
   const addNamed = (name: string, found: number, isRandom: boolean) => {
     if (scenario.atLeast[name]?.count !== 0) configured.push({ kind: 'fault-setting', name, found, isRandom });

@@ -5,6 +5,7 @@
 
 import { defined } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
+import type { NodeId } from '../../contract/index.ts';
 import { FaultContext, type FaultContextOptions } from '../../faults/context.ts';
 import type { SimulatorControl } from '../../faults/control.ts';
 import { FaultDecisions } from '../../faults/decisions.ts';
@@ -91,9 +92,7 @@ export class Nemesis {
     this.#context = new FaultContext(options);
     this.#chaosEndUs = options.chaosEndUs;
     this.#faultCounts = options.rules.map(() => 0);
-    this.#triggers = new Triggers(options.rules, (target, node) =>
-      this.#context.userTargets.matchesTarget(target, node),
-    );
+    this.#triggers = new Triggers(options.rules, (target, node) => this.matchesTarget(target, node));
     this.#scheduled = options.scheduledFaults && new ScheduledFaults(options.scheduledFaults, this.labels);
     this.#eventNames = options.eventNames;
     this.#translate = options.translate;
@@ -139,6 +138,10 @@ export class Nemesis {
   startSituation(name: string, lengthUs: number): void {
     const { nowUs } = this.#simulator;
     if (this.#scheduled === undefined) this.#startRules(name, { startUs: nowUs, endUs: nowUs + lengthUs });
+  }
+
+  matchesTarget(target: Target, node: NodeId): boolean {
+    return this.#context.userTargets.matchesTarget(target, node);
   }
 
   get hasActiveFaults(): boolean {

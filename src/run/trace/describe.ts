@@ -9,11 +9,29 @@ import {
   type RoomId,
 } from '../../contract/index.ts';
 import { formatDuration } from '../../scenario/index.ts';
-import type { ClockChange, EntryOf, Links, LostData, SocketCall, TraceEntry } from '../../simulator/index.ts';
+import type {
+  ClockChange,
+  EntryOf,
+  Links,
+  LostData,
+  SocketCall,
+  TabAction,
+  TraceEntry,
+} from '../../simulator/index.ts';
 import { summaryOf } from './traffic/summary.ts';
 
 /** Names a node. Node 0 stands for no node, in events that concern no single one. */
 export type NameOf = (node: NodeId) => string;
+
+const tabPhrases: Readonly<Record<TabAction, string>> = {
+  reload: 'reloads its page',
+  open: 'opens a second tab',
+  close: 'closes the second tab',
+  hide: 'hides its tab',
+  show: 'returns to its tab',
+  quit: 'quits its browser',
+  launch: 'starts its browser again',
+};
 
 /** Describes one trace entry, without its time. `other` is the node at the other end of a packet. */
 export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
@@ -67,6 +85,8 @@ export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
     case 'degrade':
     case 'slowdown-end':
       return describeSlowdown(entry, node);
+    case 'tab':
+      return `${node} ${tabPhrases[entry.name]}`;
     case 'wipe':
       return `the disk of ${node} is wiped, and ${node} never comes back`;
     case 'retire':

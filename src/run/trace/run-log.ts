@@ -79,6 +79,7 @@ function isBetweenLines(entry: TraceEntry): boolean {
     case 'data-loss':
     case 'resume':
     case 'slowdown-end':
+    case 'tab':
     case 'link-restored':
     case 'disk-fault':
     case 'clock':

@@ -9,6 +9,7 @@ import { isSlowed, nodeWithId, type SimNode, type SimNodes, slowdowns } from '..
 import { ProcessHost, type SimulatorServices } from '../nodes/process-host.ts';
 import { RunQueue } from '../nodes/run-queue.ts';
 import type { ServiceQueues } from '../nodes/service-queues.ts';
+import { faultBegunBy, type TabAction } from '../nodes/tab-faults.ts';
 import { guard } from '../sandbox/guard.ts';
 import type { ProgramNodeSpec, StartCondition } from '../system.ts';
 import { RestartBackoff } from './restart-backoff.ts';
@@ -120,6 +121,10 @@ export class NodeControl {
       event: () => this.#log.event,
       hasFaultHappened: () => this.#log.counters.all.size > 0,
       countHeldMessage: () => this.#log.counters.count('held-message'),
+      countTabAction: (action: TabAction) => {
+        const fault = faultBegunBy(action);
+        if (fault !== undefined) this.#log.counters.count(fault, node.id);
+      },
       startCommand: (user: NodeId) => {
         this.#log.observer.commandStarted(user);
         return () => this.#log.observer.commandEnded(user);

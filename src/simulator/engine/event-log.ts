@@ -113,13 +113,16 @@ export class Counters {
 
   /** `struckNode` is given for a fault without a duration, which no other event reports to the checker. */
   count(name: string, struckNode?: NodeId): void {
+    this.attempt(name, struckNode);
+    if (!this.#isClosed) this.#counts.set(name, this.of(name) + 1);
+  }
+
+  /** Like `count`, for a fault that may have harmed the system, but is not yet known to have struck. */
+  attempt(name: string, struckNode?: NodeId): void {
     this.firstFaultEvent = Math.min(this.firstFaultEvent, this.#currentEvent());
     if (name !== 'restart') this.firstInjectedFaultEvent = Math.min(this.firstInjectedFaultEvent, this.#currentEvent());
     if (struckNode !== undefined) this.onInstantFault?.(name, struckNode);
-    if (this.#isClosed) return;
-    const earlierCount = this.of(name);
-    if (earlierCount === 0) this.firstEvents.set(name, this.#currentEvent());
-    this.#counts.set(name, earlierCount + 1);
+    if (!this.#isClosed && !this.firstEvents.has(name)) this.firstEvents.set(name, this.#currentEvent());
   }
 
   /** Ends the counting. The audit's crash must not pass for a fault that the scenario has planned. */

@@ -69,6 +69,8 @@ export const eventKinds = byName({
   upgrade: event(22, 'upgrade', { fault: 'node' }),
   /** One end of a connection gets a reset from the network. */
   reset: event(23, 'reset', { fault: 'node' }),
+  /** The user of a page acts on its tabs or its browser. */
+  tab: event(24, 'tab', { fault: 'node' }),
   send: duringEvent('send'),
   lost: duringEvent('lost', { fault: 'packet' }),
   duplicate: duringEvent('duplicate', { fault: 'packet' }),

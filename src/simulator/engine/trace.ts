@@ -13,6 +13,7 @@ import {
   type Operation,
 } from '../../contract/index.ts';
 import type { ClockName } from '../nodes/clock.ts';
+import { faultBegunBy, type TabAction } from '../nodes/tab-faults.ts';
 import { eventKinds } from './events.ts';
 
 export type TraceEntry = Happening & {
@@ -45,6 +46,7 @@ export type Happening =
   | Unnamed<'preemption', string>
   | Named<'degrade', Slowdown, { readonly costUs: number }>
   | Named<'slowdown-end', Slowdown>
+  | Named<'tab', TabAction>
   | Unnamed<'cut' | 'clog' | 'grey' | 'link-restored', Links>
   | Unnamed<'reset', OnConnection & { readonly peer: NodeId }>
   | Named<'disk-fault', DiskEvent, string | undefined>
@@ -128,11 +130,6 @@ export type ProgramEnding = 'exit' | 'SIGKILL';
 
 export type Slowdown = 'slow' | 'stop-reading' | 'slow-handler';
 
-/** `open` brings a second tab to the front, and `close` the first again. `quit` and `launch` concern the browser. */
-export const tabActions = ['reload', 'open', 'close', 'hide', 'show', 'quit', 'launch'] as const;
-
-export type TabAction = (typeof tabActions)[number];
-
 export interface Links {
   readonly from: readonly NodeId[];
   readonly to: readonly NodeId[];
@@ -215,6 +212,7 @@ export function isFault({ what, name, detail }: TraceEntry): boolean {
   if (what === 'disk-fault') return name !== 'stall-end' && name !== 'full-end' && name !== 'fail-next';
   if (what === 'disk') return detail === 'io' || detail === 'full';
   if (what === 'clock') return detail.what !== 'unfreeze';
+  if (what === 'tab') return faultBegunBy(name) !== undefined;
   if (what === 'operation') return ['disconnect', 'command'].includes(detail.kind);
   return eventKinds[what].fault !== undefined;
 }

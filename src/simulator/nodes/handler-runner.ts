@@ -12,6 +12,7 @@ import { describeThrown } from '../sandbox/stack-trace.ts';
 import { type Machine, OutOfResources } from './machine.ts';
 import { isSlowed, type SimNode, slowdowns } from './node.ts';
 import type { RunQueue } from './run-queue.ts';
+import { tabFaults } from './tab-faults.ts';
 
 export class HandlerRunner {
   /** The host of the process whose handler runs; undefined between events. */
@@ -130,6 +131,7 @@ export class HandlerRunner {
     // All degradations end with the process, so the checker needs a `recovered` for each.
     const degradations =
       slowdowns.filter((slowdown) => isSlowed(node, slowdown)).length +
+      Number(node.tabFault !== undefined && tabFaults[node.tabFault].isAbsence === true) +
       Number(node.hasStopped) +
       Number(node.isTerminating);
     node.state = 'down';
@@ -139,6 +141,7 @@ export class HandlerRunner {
     node.offlineFor = undefined;
     for (const user of node.otherUsers) user.isDisconnected = false;
     node.holdsMessages = false;
+    node.tabFault = undefined;
     for (const queue of [node.inbox, node.work]) queue?.requeueAll(this.#queue);
     node.inbox = undefined;
     node.work = undefined;

@@ -5,6 +5,7 @@
 import type { AnyPacket, Host, NodeId, Observer, Operation, Process } from '../../contract/index.ts';
 import type { SimDisk } from '../disk/disk.ts';
 import type { SocketCall } from '../engine/trace.ts';
+import type { TabAction } from './tab-faults.ts';
 
 export interface Machine<Packet extends AnyPacket = AnyPacket> extends Process<Packet> {
   /** `user` is the machine's own node, or one of the further users of its process. */
@@ -27,6 +28,7 @@ export interface Machine<Packet extends AnyPacket = AnyPacket> extends Process<P
   signal(name: string, restartUs: number): void;
   /** Asks a client program to hold the messages that it receives, or to release them. */
   holdMessages?(isOn: boolean): void;
+  requestTabAction?(action: TabAction): void;
   /** Called before the workload and the faults begin, if the run has waited for its programs. */
   endStartup?(): void;
   /** Starts a command beside the process. If the process ends first, the command ends without `onEnd`. */
@@ -56,6 +58,8 @@ export interface MachineHost<Packet extends AnyPacket = AnyPacket> extends Host<
   /** Whether any fault has happened in the run, on any node. Only for reports. */
   hasFaultHappened(): boolean;
   countHeldMessage(): void;
+  /** The page has performed a requested action. */
+  countTabAction(action: TabAction): void;
   /** An operator's command runs for a user of the machine, until the returned function is called. */
   startCommand(user: NodeId): () => void;
   /** Traces why the process has ended, such as `exit code 3`. */

@@ -6,6 +6,7 @@ import type { NodeClock } from './clock.ts';
 import type { Machine } from './machine.ts';
 import type { RunQueue } from './run-queue.ts';
 import { ServiceQueue } from './service-queue.ts';
+import type { TabFault } from './tab-faults.ts';
 import type { ProcessTimers } from './timers.ts';
 
 const noUsers: readonly SimNode[] = [];
@@ -43,6 +44,8 @@ export class SimNode {
   offlineFor: Set<NodeId> | undefined;
   /** Whether its program was asked to hold the messages that it receives. */
   holdsMessages = false;
+  /** The fault of its page that has yet to end. */
+  tabFault: TabFault | undefined;
   incarnation = 0;
   retired = false;
   /** Packets that its application has not read yet. Defined only while it does not read. */

@@ -236,6 +236,7 @@ it('the first scenario of an application has no disk errors and no POSIX power l
   expect((await proposal({ chat, db })).chaos).toEqual([
     'network',
     'disconnects',
+    'tabs',
     'deploys',
     'crashes',
     'power-loss',

@@ -109,6 +109,11 @@ export class FakeSimulator implements SimulatorControl {
     },
   };
 
+  readonly tabs: SimulatorControl['tabs'] = {
+    begin: (id, fault) => this.#note(fault, [id]),
+    end: (id) => this.#note('end of the tab fault', [id]),
+  };
+
   readonly clocks: SimulatorControl['clocks'] = {
     step: (id, byUs) => this.#note(`step by ${byUs}`, [id]),
     freeze: (id, clock) => this.#note(`freeze ${clock}`, [id]),

@@ -1,0 +1,74 @@
+/** Faults of a client that is a page in a browser. A page has one of them at a time. A crash of the client ends it. */
+import type { TabFault } from '../../simulator/index.ts';
+import type { Target } from '../../values/targets.ts';
+import type { Range } from '../../values/units.ts';
+import { type FaultTarget, isRunning } from '../control.ts';
+import { perNode } from '../decisions.ts';
+import { defineFault, durationKey, type Injection } from '../define.ts';
+
+interface PageAction {
+  readonly verb: TabFault;
+  readonly target: Target;
+  readonly for?: Range;
+}
+
+const ofPage = { category: 'client', chaosClass: 'tabs', scenario: 'web-chat-tabs', check, inject } as const;
+
+export const pageFaults = [
+  defineFault({
+    verb: 'reload',
+    summary: 'The user of definePage reloads the page.',
+    keys: {},
+    decisions: [],
+    ...ofPage,
+  }),
+
+  defineFault({
+    verb: 'second-tab',
+    summary: 'The user of definePage opens a second tab, and works in it. The first is hidden.',
+    keys: { for: durationKey('1s..5s', 'Time until the user closes it, and returns to the first.') },
+    decisions: ['lasts'],
+    ...ofPage,
+  }),
+
+  defineFault({
+    verb: 'hide-tab',
+    summary: 'The user of definePage leaves the tab in the background, and types nothing.',
+    keys: { for: durationKey('1s..15s', 'Time until the user returns.') },
+    decisions: ['lasts'],
+    ...ofPage,
+  }),
+
+  defineFault({
+    verb: 'restart-browser',
+    summary: 'The user of definePage quits the browser. Its profile stays on the disk.',
+    keys: { for: durationKey('1s..5s', 'Time until the user starts it again.') },
+    decisions: ['lasts'],
+    ...ofPage,
+  }),
+];
+
+function check({ verb }: PageAction, { hasPrograms }: { readonly hasPrograms: boolean }) {
+  if (hasPrograms) return undefined;
+  return { key: verb, problem: 'only pages have tabs, and this scenario has a protocol', remedy: 'use crash or pause' };
+}
+
+function isFreePage(node: FaultTarget): boolean {
+  const { program } = node.spec;
+  const isPage = program?.isRunning === true && program.handledRequests.has('tab');
+  return isRunning(node) && isPage && node.tabFault === undefined;
+}
+
+function inject({ verb, target, for: lengthUs }: PageAction, { context, draw }: Injection): boolean {
+  const { tabs } = context.simulator;
+  const nodes = draw.nodes(target, isFreePage);
+  for (const node of nodes) {
+    const { id, incarnation } = node;
+    tabs.begin(id, verb);
+    if (lengthUs === undefined) continue;
+    context.runAfter(draw.inRange(perNode('lasts', target, node), lengthUs), () => {
+      if (node.incarnation === incarnation) tabs.end(id);
+    });
+  }
+  return nodes.length > 0;
+}
