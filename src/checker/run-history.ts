@@ -229,6 +229,7 @@ export class RunHistory implements Property {
   listed(node: NodeId, room: RoomId, change: ListChange): void {
     const entries = change.entries.map(({ message, isPending }) => ({ ...this.#bytes.identify(message), isPending }));
     const { keptAbove, keptBelow, isFromStart, state } = change;
+    if (change.isReload) this.add({ type: 'restarted', node, isDurable: false });
     this.add({ type: 'listed', node, room, keptAbove, entries, keptBelow, isFromStart, state });
   }
 

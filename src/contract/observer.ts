@@ -20,6 +20,8 @@ export interface ListChange {
   readonly isFromStart: boolean;
   /** JSON that the application shows beside the list, such as unread counts. Undefined: it has not changed. */
   readonly state?: string | undefined;
+  /** The application has started again within its process, like a page after a reload. */
+  readonly isReload?: boolean | undefined;
 }
 
 /**

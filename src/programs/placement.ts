@@ -45,7 +45,7 @@ export function place<Program extends ProgramPlan>(
   const finalReaders = [...new Set(clients.map(({ program }) => program))].flatMap((program) =>
     program.finalReaders.map((name) => {
       const assignment = { name, device: name, rooms, durable: options.to === 'subscribed', shared: false };
-      return { name, program, isFinalReader: true, assignment };
+      return { name, program, isFinalReader: true, assignment: { ...assignment, isFinalReader: true as const } };
     }),
   );
   const nodes = [...servers, ...clients, ...finalReaders].map((node, index) => ({ ...node, id: index + 1 }));

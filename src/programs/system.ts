@@ -36,6 +36,7 @@ import {
 import { type MachineOptions, ProgramMachine, type Version } from './machine/machine.ts';
 import { addressOf, Capture, codec, Hosts, type Packet } from './machine/network/index.ts';
 import { PreemptionBudget } from './machine/preemption-budget.ts';
+import { SentTexts } from './machine/sent-texts.ts';
 import { SharedSetup } from './machine/shared-setup.ts';
 import { Usage } from './machine/usage.ts';
 import { UserAdapter } from './machine/user-adapter.ts';
@@ -152,11 +153,13 @@ function layoutOf(
     }),
   );
   const machineOf = ({ id, runsOn = id }: Placed<Program>) => defined(machines.get(runsOn), 'the machine of a node');
+  const sentTexts = new SentTexts();
   const nodes = placed.map((node) => {
     const { id, name, program, runsOn, isFinalReader, assignment, devices } = node;
     const { status, users } = machineOf(node);
     const first = devices && itemAt(placed, itemAt(devices, 0) - 1);
-    users.set(id, new UserAdapter(status, isFinalReader, assignment, first && machineOf(first).users.get(first.id)));
+    const original = first && machineOf(first).users.get(first.id);
+    users.set(id, new UserAdapter({ diagnostics: status, sentTexts, isFinalReader, assignment, original }));
     status.userCount = users.size;
     return { id, name, isClient: program.role === 'client', runsOn, status };
   });

@@ -54,8 +54,10 @@ const devicePath = '/dev/tutti';
 
 /**
  * For a Node program (`run:` in the scenario), the simulator has set the global. All copies of this module share it.
+ *
+ * @internal
  */
-function simulation(): Simulation | undefined {
+export function simulation(): Simulation | undefined {
   if (!(simulationKey in globalThis)) Reflect.set(globalThis, simulationKey, openDevice());
   return Reflect.get(globalThis, simulationKey);
 }
@@ -89,7 +91,10 @@ function openDevice(): Simulation | undefined {
 
 function readLines(fd: number): NodeJS.EventEmitter {
   const { Socket } = process.getBuiltinModule('node:net');
-  return process.getBuiltinModule('node:readline').createInterface(new Socket({ fd, writable: false }));
+  return process
+    .getBuiltinModule('node:readline')
+    .createInterface(new Socket({ fd, writable: false }))
+    .setMaxListeners(0);
 }
 
 function listen(channel: UserChannel | undefined, kind: string, listener: Listener): void {

@@ -56,7 +56,7 @@ const reportSchema = z.discriminatedUnion('type', [
     reason: optional(text),
   }),
   z.strictObject({ type: z.enum(['accepted', 'refused', 'unknown']), text, reason: optional(text) }),
-  z.strictObject({ type: z.enum(['subscribed', 'unsubscribed']), room: text }),
+  z.strictObject({ type: z.enum(['subscribed', 'unsubscribed', 'reloaded']), room: text }),
   z.strictObject({
     type: z.literal('returned'),
     read: z.int(),

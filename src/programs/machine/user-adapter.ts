@@ -10,6 +10,7 @@ import type { ChangeOperation, Message, MessageId, Observer, Operation, RoomId }
 import { recordContractViolation } from '../../simulator/sandbox/guard.ts';
 import type { Diagnostics } from './diagnostics.ts';
 import { emptyList, listChangeOf, settledMessagesOf } from './list-changes.ts';
+import type { SentTexts } from './sent-texts.ts';
 import type { ClientAssignment, ReportedList, UserReport, UserRequest } from './user-messages.ts';
 
 const decoder = new TextDecoder();
@@ -18,9 +19,19 @@ const encoder = new TextEncoder();
 const needsLists =
   'has `edit` or `delete`, and reports single messages; yield or deliver `{ list }`, so that tutti sees each change';
 
+interface AdapterOptions {
+  readonly diagnostics: Diagnostics;
+  /** All users of a run share them. */
+  readonly sentTexts: SentTexts;
+  readonly isFinalReader: boolean;
+  readonly assignment?: ClientAssignment | undefined;
+  readonly original?: UserAdapter | undefined;
+}
+
 export class UserAdapter {
   #assignment: ClientAssignment | undefined;
   readonly #diagnostics: Diagnostics;
+  readonly #sentTexts: SentTexts;
   readonly #roomOf = new Map<MessageId, RoomId>();
   /** By their numbers, which count from 0. */
   readonly #changes: ChangeOperation[] = [];
@@ -36,7 +47,8 @@ export class UserAdapter {
   /** The latest list of each room that the current process has reported. */
   readonly #lists = new Map<RoomId, ReportedList>();
 
-  constructor(diagnostics: Diagnostics, isFinalReader: boolean, assignment?: ClientAssignment, original?: UserAdapter) {
+  constructor({ diagnostics, sentTexts, isFinalReader, assignment, original }: AdapterOptions) {
+    this.#sentTexts = sentTexts;
     this.#original = original;
     this.#assignment = assignment;
     this.#diagnostics = diagnostics;
@@ -61,7 +73,9 @@ export class UserAdapter {
         const { room, message } = operation;
         observe.broadcast(room, message.id);
         this.#roomOf.set(message.id, room);
-        return { kind: 'broadcast', room, text: decoder.decode(message.bytes) };
+        const text = decoder.decode(message.bytes);
+        this.#sentTexts.add(text);
+        return { kind: 'broadcast', room, text };
       }
       case 'read':
         if (this.#finalDeliveries !== undefined && !this.#diagnostics.handledRequests.has('read')) {
@@ -82,6 +96,7 @@ export class UserAdapter {
       case 'edit':
       case 'delete':
       case 'kick':
+        if (operation.kind === 'edit') this.#sentTexts.add(operation.text);
         return requestOfChange(operation, this.#changes.push(operation) - 1);
       default:
         return operation;
@@ -108,6 +123,9 @@ export class UserAdapter {
         break;
       case 'shows':
         this.#shows(report, observe);
+        break;
+      case 'reloaded':
+        this.#reloaded(report.room, observe);
         break;
       case 'accepted':
       case 'refused':
@@ -152,8 +170,10 @@ export class UserAdapter {
   }
 
   /** Each message that settles is also a delivery, for triggers, profiles and timelines. */
-  #shows(list: Extract<UserReport, { type: 'shows' }>, observe: Observer): void {
-    const { room } = list;
+  #shows(report: Extract<UserReport, { type: 'shows' }>, observe: Observer): void {
+    const { room } = report;
+    const isPage = this.#diagnostics.handledRequests.has('tab');
+    const list = isPage ? this.#sentTexts.recognize(report) : report;
     const { change, settled } = listChangeOf(this.#lists.get(room) ?? emptyList, list);
     this.#lists.set(room, list);
     observe.listed(room, change);
@@ -161,6 +181,12 @@ export class UserAdapter {
       getOrCreate(this.#diagnostics.deliveredIds, room, () => new Set()).add(message.id);
       if (this.#finalDeliveries === undefined) observe.delivered(room, 0, message);
     }
+  }
+
+  /** A login may pass through several documents, which never show a list. */
+  #reloaded(room: RoomId, observe: Observer): void {
+    if (!this.#lists.delete(room)) return;
+    observe.listed(room, { keptAbove: 0, entries: [], keptBelow: 0, isFromStart: false, isReload: true });
   }
 
   /**

@@ -14,6 +14,8 @@ export interface ClientAssignment {
   readonly shared: boolean;
   /** Only in `TUTTI_CLIENT`: another process may have a setup, so this one must wait for `start`. */
   readonly awaitsStart?: true;
+  /** The client only reads the history, for the audit. */
+  readonly isFinalReader?: true;
 }
 
 export type UserRequest = Action & { readonly device?: string };
@@ -77,6 +79,8 @@ type Report =
       readonly text: string;
       readonly position: number | bigint | string | undefined;
     }
+  /** Another document is in front of a page's user. Its list is empty, like that of a new process. */
+  | { readonly type: 'reloaded'; readonly room: string }
   | ({ readonly type: 'shows'; readonly room: string } & ReportedList)
   | {
       readonly type: 'accepted' | 'refused' | 'unknown';

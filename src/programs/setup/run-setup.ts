@@ -2,6 +2,7 @@
  * Prepares a program's disk in a simulation of its own: one machine, no faults, and the same result each time. It runs
  * a `setup` command, such as `initdb`, or the first start of a server whose entrypoint does that work.
  */
+
 import { defined } from '../../base/assert.ts';
 import type { ContractViolation, NodeId } from '../../contract/index.ts';
 import type { ReadyCheck } from '../../scenario/types.ts';
@@ -14,6 +15,7 @@ import type { MachineCalls } from '../machine/guest.ts';
 import { type MachineOptions, ProgramMachine } from '../machine/machine.ts';
 import { codec, Hosts, type Packet } from '../machine/network/index.ts';
 import { PreemptionBudget } from '../machine/preemption-budget.ts';
+import { SentTexts } from '../machine/sent-texts.ts';
 import { SharedSetup } from '../machine/shared-setup.ts';
 import { UserAdapter } from '../machine/user-adapter.ts';
 import { ProgramError } from '../program-error.ts';
@@ -111,7 +113,7 @@ function loneMachine({ program, node: name, id, processSpec, diskImage, createGu
     diagnostics,
     hosts,
     // Every machine needs one.
-    users: new Map([[id, new UserAdapter(diagnostics, true)]]),
+    users: new Map([[id, new UserAdapter({ diagnostics, sentTexts: new SentTexts(), isFinalReader: true })]]),
     clientSetup: new SharedSetup([], [], []),
     preemptionBudget: new PreemptionBudget(false),
     restartUs: undefined,

@@ -264,7 +264,8 @@ export function describeOperation(operation: Operation): string {
 /** The arguments of an observation. */
 function describeReport({ name, detail }: EntryOf<'observe'>, nameOf: NameOf): string {
   if (name === 'listed') {
-    const [room, { keptAbove, entries, keptBelow }] = detail;
+    const [room, { keptAbove, entries, keptBelow, isReload }] = detail;
+    if (isReload) return ` ${room} [], in a new document`;
     const names = entries.map(({ message, isPending }) => `${message.id}${isPending ? ' (pending)' : ''}`);
     const kept = (count: number) => (count === 0 ? [] : [`${count} kept`]);
     return ` ${room} [${truncateText([...kept(keptAbove), ...names, ...kept(keptBelow)].join(', '), 90)}]`;

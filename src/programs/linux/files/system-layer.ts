@@ -108,11 +108,26 @@ function machineFiles({ hostName, address }: Placement): Readonly<Record<string,
     '/etc/hostname': `${hostName}\n`,
     '/etc/hosts': `127.0.0.1 localhost\n${address} ${hostName}\n`,
     '/etc/resolv.conf': `nameserver ${nameServerAddress}\n`,
-    // Node looks here last, so the client API `tutti/user` loads even if the project has not installed tutti.
-    '/node_modules/tutti/package.json': JSON.stringify({ type: 'module', exports: { './user': './user.js' } }),
-    '/node_modules/tutti/user.js': readFileSync(createRequire(import.meta.url).resolve('tutti/user'), 'utf8'),
+    ...nodeLibraries(),
     [`${pythonFolder}/tutti.py`]: readFileSync(pythonLibrary, 'utf8'),
     '/proc/': '',
     '/sys/': '',
+  };
+}
+
+/** Node looks in this folder last, so `tutti/user` and `tutti/browser` load even if the project has not installed tutti. */
+function nodeLibraries(): Readonly<Record<string, string>> {
+  const names = ['user', 'browser'];
+  const files = names.flatMap((name) => {
+    const folder = dirname(createRequire(import.meta.url).resolve(`tutti/${name}`));
+    const paths = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((path) => path.endsWith('.js'));
+    return paths
+      .sort()
+      .map((path) => [`/node_modules/tutti/${name}/${path}`, readFileSync(join(folder, path), 'utf8')]);
+  });
+  const exports = Object.fromEntries(names.map((name) => [`./${name}`, `./${name}/index.js`]));
+  return {
+    '/node_modules/tutti/package.json': JSON.stringify({ type: 'module', exports }),
+    ...Object.fromEntries(files),
   };
 }

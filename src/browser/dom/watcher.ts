@@ -1,0 +1,134 @@
+/**
+ * Runs in each frame, before the page's own scripts, and reports the list that the user sees. It looks once for each
+ * painted frame, because nobody sees the states between two. This file is a script, and no module: `tabs.ts` injects
+ * its text, and calls `watch`.
+ */
+
+type Entry = import('../sightings.ts').Entry;
+type PendingMark = string | false | ((element: Element) => unknown);
+type WatchedWindow = import('../sightings.ts').WatchedWindow;
+
+/** The id is near the start of a text, and each report has the whole list. */
+const maxTextLength = 300;
+const replacementCharacter = '\ufffd';
+/** Less than the box, so that a virtualized list renders each row in one of the steps. */
+const scrollStepOfBox = 0.8;
+
+/** With `followsNewest`, the list scrolls to its bottom after each change, as for a user who follows the room. */
+// biome-ignore lint/correctness/noUnusedVariables: `tabs.ts` calls it
+function watch(messages: string, pending: PendingMark, followsNewest: boolean): void {
+  const page = window as unknown as WatchedWindow;
+  let reported = JSON.stringify([[], false]);
+  let isScheduled = false;
+  let isScrolling = false;
+
+  const schedule = () => {
+    if (!isScheduled) requestAnimationFrame(afterCallbacksOfPage);
+    isScheduled = true;
+  };
+  const roots = observeRoots(schedule);
+  const afterCallbacksOfPage = afterLayout(() => {
+    isScheduled = false;
+    const elements = visibleMatches(roots, messages);
+    const entries = elements.map((element) => entryOf(element, pending));
+    const scroller = scrollerOf(elements.at(-1));
+    const overflows = scroller !== undefined;
+    const current = JSON.stringify([entries, overflows]);
+    const hasChanged = current !== reported;
+    if (hasChanged) void page.tuttiSees({ entries, overflows, isNew: false });
+    reported = current;
+    isScrolling = followsNewest && (hasChanged || isScrolling) && scrollOneStep(scroller, 1);
+    if (isScrolling) schedule();
+  });
+
+  page.tuttiLook = () => {
+    reported = '';
+    schedule();
+  };
+  page.tuttiScroll = (direction) => scrollOneStep(scrollerOf(visibleMatches(roots, messages).at(-1)), direction);
+  // A style sheet or an animation can reveal an element without a mutation.
+  for (const type of ['load', 'animationend', 'transitionend']) document.addEventListener(type, schedule, true);
+  void page.tuttiSees({ entries: [], overflows: false, isNew: true });
+}
+
+/** A page may change its DOM in a later callback of the same frame, so the function runs in the task after the paint. */
+function afterLayout(run: () => void): () => void {
+  const { port1, port2 } = new MessageChannel();
+  port1.onmessage = run;
+  return () => port2.postMessage(undefined);
+}
+
+/** Returns the document and its shadow roots. The set grows. */
+function observeRoots(onChange: () => void): Set<Document | ShadowRoot> {
+  const roots = new Set<Document | ShadowRoot>();
+  const observer = new MutationObserver(onChange);
+  const observe = <Root extends Document | ShadowRoot>(root: Root) => {
+    roots.add(root);
+    observer.observe(root, { subtree: true, childList: true, characterData: true, attributes: true });
+    return root;
+  };
+  const { attachShadow } = Element.prototype;
+  Element.prototype.attachShadow = function (options) {
+    return observe(attachShadow.call(this, options));
+  };
+  observe(document);
+  return roots;
+}
+
+/** In the order on the screen: a list may reverse its elements with CSS, or reuse them for other rows. */
+function visibleMatches(roots: Iterable<Document | ShadowRoot>, selector: string): readonly Element[] {
+  return [...roots]
+    .flatMap((root) => [...root.querySelectorAll(selector)])
+    .filter((element) => isVisible(element) && !element.parentElement?.closest(selector))
+    .map((element) => ({ element, top: element.getBoundingClientRect().top }))
+    .sort((one, other) => one.top - other.top)
+    .map(({ element }) => element);
+}
+
+function isVisible(element: Element): boolean {
+  return element.checkVisibility({ visibilityProperty: true });
+}
+
+function entryOf(element: Element, mark: PendingMark): Entry {
+  const whole = textOf(element).replace(/\s+/g, ' ').trim();
+  const isGarbledLater = whole.includes(replacementCharacter, maxTextLength);
+  const text = whole.slice(0, maxTextLength) + (isGarbledLater ? replacementCharacter : '');
+  return { text, pending: hasMark(element, mark) };
+}
+
+/** Spaces keep an author or a time apart from the message. A draft in an editor is no message yet. */
+function textOf(node: Node): string {
+  if (node instanceof Text) return node.data;
+  const isDraft = node instanceof HTMLTextAreaElement || (node instanceof HTMLElement && node.isContentEditable);
+  if (isDraft || !(node instanceof Element) || node instanceof HTMLStyleElement) return '';
+  return [...(node.shadowRoot?.childNodes ?? []), ...node.childNodes].map(textOf).join(' ');
+}
+
+function hasMark(element: Element, mark: PendingMark): boolean {
+  if (typeof mark !== 'string') return mark !== false && Boolean(mark(element));
+  const inner = [element, element.shadowRoot].flatMap((root) => [...(root?.querySelectorAll(mark) ?? [])]);
+  return inner.some(isVisible) || ancestorsOf(element).some((ancestor) => ancestor.matches(mark));
+}
+
+/** The element itself comes first. */
+function ancestorsOf(element: Element | undefined): readonly Element[] {
+  if (element === undefined) return [];
+  const { assignedSlot, parentElement, parentNode } = element;
+  const host = parentNode instanceof ShadowRoot ? parentNode.host : undefined;
+  return [element, ...ancestorsOf(assignedSlot ?? parentElement ?? host)];
+}
+
+function scrollerOf(element: Element | undefined): Element | undefined {
+  const mayScroll = (box: Element) =>
+    box === document.scrollingElement || ['auto', 'scroll'].includes(getComputedStyle(box).overflowY);
+  return ancestorsOf(element)
+    .slice(1)
+    .find((box) => box.scrollHeight > box.clientHeight + 1 && mayScroll(box));
+}
+
+function scrollOneStep(scroller: Element | undefined, direction: -1 | 1): boolean {
+  if (scroller === undefined) return false;
+  const before = scroller.scrollTop;
+  scroller.scrollBy({ top: direction * scrollStepOfBox * scroller.clientHeight, behavior: 'instant' });
+  return Math.abs(scroller.scrollTop - before) >= 1;
+}

@@ -1,0 +1,65 @@
+/**
+ * `tutti/browser`: a client that is a user in a real browser. Chromium runs on the client's machine, and the project's
+ * own Playwright drives it. Outside tutti, `definePage` does nothing.
+ */
+import { defineClient, simulation } from '../user/index.ts';
+import { mistakeIn, type PageDefinition } from './definition.ts';
+import { PageUser } from './page-user.ts';
+
+export type { PageDefinition, ShownMessage, TypedMessage, Visit } from './definition.ts';
+
+/**
+ * Runs a user who types into a page, and reports the messages that it shows. The page reconnects and retries by itself.
+ * The scenario starts the file with `exec: node user.mjs` and `role: client`.
+ *
+ * @example
+ * definePage({
+ *   url: 'http://server:3000/',
+ *   open: (page, { room }) => page.getByRole('link', { name: room }).click(),
+ *   async send(page, { text }) {
+ *     await page.getByLabel('Message').fill(text);
+ *     await page.keyboard.press('Enter');
+ *   },
+ *   messages: '.message',
+ *   pending: '.sending',
+ * });
+ */
+export function definePage<Setup = unknown>(definition: PageDefinition<Setup>): void {
+  if (simulation() === undefined) return;
+  // The result of the setup comes back as JSON, perhaps from another program.
+  const untyped = definition as PageDefinition;
+  const assignment = JSON.parse(process.env.TUTTI_CLIENT ?? 'null');
+  const mistake = mistakeInScenario(assignment) ?? mistakeIn(untyped);
+  if (mistake === undefined) runPage(untyped, assignment.isFinalReader === true);
+  else simulation()?.misused(`calls definePage ${mistake}`);
+}
+
+function mistakeInScenario(assignment: { readonly shared: boolean } | null): string | undefined {
+  if (assignment === null) return 'as a server; add `role: client`';
+  return assignment.shared ? 'with `users`; each page needs a machine of its own, so use `count`' : undefined;
+}
+
+function runPage(definition: PageDefinition, isReader: boolean): void {
+  let pageUser: PageUser | undefined;
+  defineClient<PageUser>({
+    setup: definition.setup,
+    reconnect: false,
+    async connect({ name, rooms, setup }) {
+      const [room] = rooms;
+      if (room === undefined || rooms.length > 1 || pageUser?.isFollowing) {
+        simulation()?.misused(needsOneRoom);
+        return new Promise(() => {});
+      }
+      pageUser ??= new PageUser(definition, { name, room, setup }, isReader);
+      await pageUser.logIn();
+      return pageUser;
+    },
+    receive: (connection, subscription) => connection.follow(subscription),
+    edit: definition.edit && ((connection, message) => connection.edit(message)),
+    delete: definition.delete && ((connection, { id }) => connection.delete(id)),
+    close() {},
+  });
+}
+
+const needsOneRoom =
+  'calls definePage for a client that is not always in one room; list one in `topology.rooms`, and request no join or leave';

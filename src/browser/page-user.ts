@@ -1,0 +1,267 @@
+/**
+ * A person in front of a page, who does one thing at a time: uses the tabs, opens the room, types, or looks for older
+ * messages, in this order of urgency. The page reconnects and retries by itself.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Page } from 'playwright-core';
+import { type Subscription, user } from '../user/index.ts';
+import { Confirmations, type Expectation, isGone, isSettled } from './confirmations.ts';
+import type { PageDefinition, TypedMessage, Visit } from './definition.ts';
+import { loadMs, RoomList } from './room-list.ts';
+import { listen, report, reportFailure } from './simulation.ts';
+import { stepLimitMs, Tabs } from './tabs.ts';
+import { beginningOf, idOf } from './texts.ts';
+
+type TabAction = 'reload' | 'open' | 'close' | 'hide' | 'show' | 'quit' | 'launch';
+
+/** The user types on once a message is confirmed, or after this time. */
+const patienceMs = 1_000;
+
+/** The delay before the user tries again to open the room. It doubles. */
+const retryMs = { min: 1_000, max: 4_000 };
+
+/** `needs` is the next step toward an open room. */
+interface Opening {
+  readonly needs: 'address' | 'reload' | 'login';
+  readonly dueMs: number;
+  readonly delayMs: number;
+  /** The fault that has its effect once the room is open. */
+  readonly action?: TabAction | undefined;
+}
+
+function firstTry(needs: Opening['needs']): Opening {
+  return { needs, dueMs: 0, delayMs: retryMs.min };
+}
+
+export class PageUser {
+  readonly tabs: Tabs;
+  readonly #definition: PageDefinition;
+  readonly #visit: Visit;
+  readonly #isReader: boolean;
+  readonly #confirmations = new Confirmations();
+  readonly #actions: TabAction[] = [];
+  readonly #typing: ((page: Page) => Promise<void>)[] = [];
+  #list: RoomList;
+  #deliver: Subscription<unknown>['deliver'] | undefined;
+  /** Undefined while the room is open. */
+  #opening: Opening | undefined;
+  #openingOfFirstTab: Opening | undefined;
+  /** Aborts when the document in front is replaced. */
+  #document = new AbortController();
+  #typingDueMs = 0;
+  #seekingDueMs: number | undefined;
+  #hasQuit = false;
+  #wake = () => {};
+
+  constructor(definition: PageDefinition, visit: Visit, isReader: boolean) {
+    this.#definition = definition;
+    this.#visit = visit;
+    this.#isReader = isReader;
+    this.#list = new RoomList(definition.older, isReader);
+    this.tabs = new Tabs(definition, !isReader, { onDocument: () => this.#onDocument(), onList: () => this.#onList() });
+  }
+
+  get isFollowing(): boolean {
+    return this.#deliver !== undefined;
+  }
+
+  /** The first visit. */
+  async logIn(): Promise<void> {
+    await this.#open('address');
+  }
+
+  /** Reports the list, and performs tutti's requests, for the rest of the process. */
+  async follow({ deliver }: Subscription<unknown>): Promise<never> {
+    this.#deliver = deliver;
+    listen('tab', ({ action }: { action: TabAction }) => {
+      this.#actions.push(action);
+      this.#wake();
+    });
+    if (this.#definition.send !== undefined)
+      user.on('broadcast', ({ text }) => this.#type((page) => this.#send(page, text)));
+    user.subscribed(this.#visit.room);
+    this.#reportList();
+    for (;;) await this.#next();
+  }
+
+  edit({ id, text }: TypedMessage): Promise<void> {
+    return this.#change(async (page) => {
+      await this.#definition.edit?.(page, { id, text, message: this.tabs.locate(page, id).first() });
+      return isSettled(text);
+    });
+  }
+
+  delete(id: string): Promise<void> {
+    return this.#change(async (page) => {
+      const message = this.tabs.locate(page, id).first();
+      await message.waitFor();
+      const [text = id] = this.tabs.entries.flatMap((entry) => beginningOf(entry.text, id) ?? []);
+      await this.#definition.delete?.(page, { id, message });
+      return isGone(id, text);
+    });
+  }
+
+  async #next(): Promise<void> {
+    const action = this.#actions.shift();
+    if (action !== undefined) return this.#perform(action).catch((error) => reportFailure(`tab ${action}`, error));
+    if (this.#hasQuit || this.tabs.isHidden) return this.#sleepUntil(undefined);
+    const nowMs = performance.now();
+    const opening = this.#opening;
+    const page = this.tabs.front;
+    if (opening !== undefined) return nowMs < opening.dueMs ? this.#sleepUntil(opening.dueMs) : this.#reopen(opening);
+    if (page === undefined) return this.#sleepUntil(undefined);
+    if (this.#typing.length > 0)
+      return nowMs < this.#typingDueMs ? this.#sleepUntil(this.#typingDueMs) : this.#typing.shift()?.(page);
+    const isSeekingDue = this.#seekingDueMs !== undefined && nowMs >= this.#seekingDueMs;
+    return isSeekingDue ? this.#seekStart(page) : this.#sleepUntil(this.#seekingDueMs);
+  }
+
+  async #perform(action: TabAction): Promise<void> {
+    this.#hasQuit = action === 'quit';
+    switch (action) {
+      case 'open':
+        this.#openingOfFirstTab = this.#opening;
+        await this.tabs.openSecond();
+        // An application may refuse a second tab.
+        this.#opening = { ...firstTry('address'), action };
+        return;
+      case 'close':
+        await this.#returnToFirstTab();
+        break;
+      case 'reload':
+        this.#opening = firstTry('reload');
+        break;
+      default:
+        await this.tabs[action]();
+        if (action === 'launch') this.#opening = firstTry('address');
+    }
+    report({ type: 'tab', action });
+  }
+
+  async #returnToFirstTab(): Promise<void> {
+    if (!(await this.tabs.closeSecond())) return;
+    this.#opening = this.#openingOfFirstTab;
+    if (this.#opening === undefined) user.subscribed(this.#visit.room);
+  }
+
+  async #reopen({ needs, delayMs, action }: Opening): Promise<void> {
+    try {
+      await this.#open(needs);
+      user.subscribed(this.#visit.room);
+      if (action !== undefined) report({ type: 'tab', action });
+    } catch (error) {
+      reportFailure('open', error);
+      const dueMs = performance.now() + delayMs;
+      this.#opening = { needs: 'address', dueMs, delayMs: Math.min(2 * delayMs, retryMs.max), action };
+    }
+  }
+
+  async #open(needs: Opening['needs']): Promise<void> {
+    await this.tabs.launch();
+    const page = this.tabs.front;
+    if (page === undefined) throw new Error('the browser has closed');
+    if (needs === 'reload' && page.url().startsWith('http')) await page.reload();
+    else if (needs !== 'login') await page.goto(this.#definition.url);
+    await this.#definition.open?.(page, this.#visit);
+    this.#opening = undefined;
+    this.#seekingDueMs = performance.now() + loadMs;
+  }
+
+  #type(step: (page: Page) => Promise<void>): void {
+    this.#typing.push(step);
+    this.#wake();
+  }
+
+  /** An outbox may deliver a message much later, so even one with an unknown outcome may still be confirmed. */
+  async #send(page: Page, text: string): Promise<void> {
+    const giveUp = () => user.unknown(text);
+    let timer: NodeJS.Timeout | undefined;
+    try {
+      await this.#definition.send?.(page, { id: idOf(text), text });
+      timer = setTimeout(giveUp, stepLimitMs);
+    } catch (error) {
+      reportFailure('send', error);
+      giveUp();
+    }
+    void this.#expect(isSettled(text)).then(() => {
+      clearTimeout(timer);
+      user.accepted(text);
+    });
+  }
+
+  /** Resolves once the page shows the result of the step. The empty list of a new document shows no deletion. */
+  #change(step: (page: Page) => Promise<Expectation>): Promise<void> {
+    return new Promise((resolve, reject) => {
+      this.#type(async (page) => {
+        const { signal } = this.#document;
+        try {
+          const isDone = await step(page);
+          const expectation: Expectation = (entries) => !signal.aborted && isDone(entries);
+          void this.#expect(expectation).then(resolve);
+          void sleep(stepLimitMs).then(() => {
+            this.#confirmations.giveUp(expectation);
+            reject(new Error(`the page does not show the change within ${stepLimitMs} ms`));
+          });
+        } catch (error) {
+          reject(error);
+          // An open editor would hide the message.
+          await page.keyboard.press('Escape').catch(() => {});
+        }
+      });
+    });
+  }
+
+  async #expect(expectation: Expectation): Promise<void> {
+    const dueMs = performance.now() + patienceMs;
+    this.#typingDueMs = dueMs;
+    await this.#confirmations.expect(expectation, this.tabs.entries);
+    if (this.#typingDueMs === dueMs) this.#typingDueMs = 0;
+    this.#wake();
+  }
+
+  async #seekStart(page: Page): Promise<void> {
+    const list = this.#list;
+    const wasFromStart = list.isFromStart;
+    this.#seekingDueMs = undefined;
+    try {
+      const delayMs = await list.seekStart(this.tabs, page);
+      if (delayMs !== undefined) this.#seekingDueMs = performance.now() + delayMs;
+    } catch (error) {
+      reportFailure('older', error);
+    }
+    if (list.isFromStart !== wasFromStart) this.#reportList();
+  }
+
+  /** The application may also replace its document by itself, for example with its login form. */
+  #onDocument(): void {
+    this.#document.abort();
+    this.#document = new AbortController();
+    this.#list = new RoomList(this.#definition.older, this.#isReader);
+    this.#opening ??= firstTry(this.tabs.front?.url().startsWith('http') ? 'login' : 'address');
+    if (this.isFollowing) report({ type: 'reloaded', room: this.#visit.room });
+    this.#wake();
+  }
+
+  #onList(): void {
+    const { entries } = this.tabs;
+    this.#list.show(entries);
+    this.#reportList();
+    this.#confirmations.onList(entries);
+    this.#seekingDueMs ??= performance.now() + loadMs;
+    this.#wake();
+  }
+
+  #reportList(): void {
+    void this.#deliver?.({ list: this.#list.entries, fromStart: this.#list.isFromStart });
+  }
+
+  /** Also ends at `#wake`. */
+  async #sleepUntil(dueMs: number | undefined): Promise<void> {
+    let timer: NodeJS.Timeout | undefined;
+    await new Promise<void>((resolve) => {
+      this.#wake = resolve;
+      if (dueMs !== undefined) timer = setTimeout(resolve, Math.ceil(dueMs - performance.now()));
+    });
+    clearTimeout(timer);
+  }
+}

@@ -1,0 +1,69 @@
+/**
+ * The list of the room as tutti gets it, and the user's search for its start. A member follows the newest messages,
+ * and asks for older ones only while the list does not fill its box. A new reader scrolls back through all.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Page } from 'playwright-core';
+import type { PageDefinition } from './definition.ts';
+import { joinWindow } from './scrollback.ts';
+import type { Entry } from './sightings.ts';
+import type { Tabs } from './tabs.ts';
+import { likelyIdIn } from './texts.ts';
+
+/** A page has this long to render after a scroll, and to load after a change of its list. */
+const renderMs = 100;
+export const loadMs = 500;
+
+export class RoomList {
+  entries: readonly Entry[] = [];
+  readonly #older: PageDefinition['older'];
+  readonly #isReader: boolean;
+  /** Set once `older` has found nothing above the oldest message. The id is undefined for a room without messages. */
+  #start: { readonly id: string | undefined } | undefined;
+  /** The page has jumped over rows that the reader has not seen. */
+  #hasGap = false;
+  #isScrollingBack = false;
+
+  constructor(older: PageDefinition['older'], isReader: boolean) {
+    this.#older = older;
+    this.#isReader = isReader;
+  }
+
+  get isFromStart(): boolean {
+    return this.#start !== undefined && this.#start.id === this.#oldestId && !this.#hasGap;
+  }
+
+  get #oldestId(): string | undefined {
+    return this.entries.map(({ text }) => likelyIdIn(text)).find((id) => id !== undefined);
+  }
+
+  show(window: readonly Entry[]): void {
+    const known = this.#isScrollingBack ? this.entries.filter(({ text }) => likelyIdIn(text) !== undefined) : [];
+    const joined = this.#isScrollingBack ? joinWindow(known, window) : window;
+    this.#hasGap = joined === undefined;
+    this.entries = joined ?? known;
+  }
+
+  /** Takes one step toward the start of the room. Returns the delay before the next, unless the list must change first. */
+  async seekStart(tabs: Tabs, page: Page): Promise<number | undefined> {
+    if (this.#isReader && (await this.#scroll(tabs, page))) return renderMs;
+    const isTopInView = this.#isReader ? !this.#hasGap : !tabs.overflows;
+    if (this.#older === undefined || !isTopInView) return undefined;
+    const id = this.#oldestId;
+    const hasOlder = this.#older !== false && (await this.#older(page)) !== false;
+    this.#start = hasOlder ? undefined : { id };
+    return hasOlder ? 2 * loadMs : undefined;
+  }
+
+  /** A room may open at its first unread message, so the reader first goes to the bottom. */
+  async #scroll(tabs: Tabs, page: Page): Promise<boolean> {
+    if (!this.#isScrollingBack) {
+      if (!tabs.overflows) return false;
+      if (await tabs.scroll(page, 1)) return true;
+      await sleep(loadMs);
+      this.#isScrollingBack = !(await tabs.scroll(page, 1));
+      return true;
+    }
+    return tabs.scroll(page, this.#hasGap ? 1 : -1);
+  }
+}

@@ -1,0 +1,24 @@
+/** The data that passes between `dom/watcher.ts` in the page and the library in Node. */
+
+export interface Entry {
+  readonly text: string;
+  readonly pending: boolean;
+}
+
+/** The list of one frame, from top to bottom. */
+export interface Sighting {
+  readonly entries: readonly Entry[];
+  /** The list is longer than its box. */
+  readonly overflows: boolean;
+  /** The first report of a document. */
+  readonly isNew: boolean;
+}
+
+/** The globals of a watched page. */
+export interface WatchedWindow {
+  tuttiSees(sighting: Sighting): Promise<void>;
+  /** Reports the list at the next frame, also if it has not changed. */
+  tuttiLook(): void;
+  /** Scrolls by most of the box: -1 is up, and 1 is down. Returns whether the list has moved. */
+  tuttiScroll(direction: -1 | 1): boolean;
+}

@@ -1,0 +1,19 @@
+/** The requests and reports that only a page has. They use the connection of `tutti/user`. */
+import { stripVTControlCharacters } from 'node:util';
+import { simulation } from '../user/index.ts';
+
+export function report(event: { readonly type: string } & Readonly<Record<string, unknown>>): void {
+  simulation()?.report(event);
+}
+
+export function listen(kind: string, listener: (request: never) => unknown): void {
+  simulation()?.subscribe(kind, listener);
+  report({ type: 'listens', kind });
+}
+
+export function reportFailure(step: string, error: unknown): void {
+  const reason = stripVTControlCharacters(error instanceof Error ? error.message : String(error));
+  if (error instanceof ReferenceError) simulation()?.misused(`has a bug in \`${step}\`: ${reason}`);
+  console.log(`${step} failed: ${reason}`);
+  report({ type: 'failed', step, reason });
+}

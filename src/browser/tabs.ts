@@ -1,0 +1,168 @@
+/** The browser of one user: its tabs, and the list that the tab in front shows. */
+import { readFileSync } from 'node:fs';
+import type { BrowserContext, Frame, Locator, Page } from 'playwright-core';
+import { launchChromium } from './chromium.ts';
+import type { PageDefinition } from './definition.ts';
+import type { Entry, Sighting, WatchedWindow } from './sightings.ts';
+import { withWholeIds } from './texts.ts';
+import { hideTab, showTab } from './visibility.ts';
+
+/** The time limit of each call of Playwright. Computing takes no virtual time, so a large page needs no more. */
+export const stepLimitMs = 10_000;
+
+export interface TabListener {
+  /** Another document has come to the front, or none is left. Its list is empty. */
+  onDocument(): void;
+  onList(): void;
+}
+
+export class Tabs {
+  readonly #definition: PageDefinition;
+  readonly #followsNewest: boolean;
+  readonly #listener: TabListener;
+  #context: BrowserContext | undefined;
+  /** The last one is in front. */
+  #pages: Page[] = [];
+  /** The frames of the tab in front that show messages. */
+  readonly #sightings = new Map<Frame, Sighting>();
+  #isHidden = false;
+
+  constructor(definition: PageDefinition, followsNewest: boolean, listener: TabListener) {
+    this.#definition = definition;
+    this.#followsNewest = followsNewest;
+    this.#listener = listener;
+  }
+
+  /** Undefined while the browser is closed. */
+  get context(): BrowserContext | undefined {
+    return this.#context;
+  }
+
+  get front(): Page | undefined {
+    return this.#pages.at(-1);
+  }
+
+  get isHidden(): boolean {
+    return this.#isHidden;
+  }
+
+  get entries(): readonly Entry[] {
+    return [...this.#sightings.values()].flatMap(({ entries }) => entries);
+  }
+
+  get overflows(): boolean {
+    return [...this.#sightings.values()].some(({ overflows }) => overflows);
+  }
+
+  /** The elements of a message in the tab in front. */
+  locate(page: Page, id: string): Locator {
+    const hasText = new RegExp(`${id.replace(/\W/g, '\\$&')}(?!\\d)`);
+    return this.#listFrame(page).locator(this.#definition.messages).filter({ hasText, visible: true });
+  }
+
+  /** Returns whether the list has moved. */
+  scroll(page: Page, direction: -1 | 1): Promise<boolean> {
+    return this.#listFrame(page).evaluate((by) => (globalThis as unknown as WatchedWindow).tuttiScroll(by), direction);
+  }
+
+  /** Starts the browser with one empty tab, unless it runs. */
+  async launch(): Promise<void> {
+    if (this.#context !== undefined) return;
+    const context = await launchChromium(this.#definition);
+    context.setDefaultTimeout(stepLimitMs);
+    context.on('close', () => this.#onClose());
+    await context.exposeBinding('tuttiSees', ({ page, frame }, sighting) => this.#onSighting(page, frame, sighting));
+    await context.addInitScript(watcherScript(this.#definition, this.#followsNewest));
+    this.#context = context;
+    this.#bringToFront(context.pages()[0] ?? (await context.newPage()));
+  }
+
+  async quit(): Promise<void> {
+    // Closing the context alone would skip `pagehide`, in which pages save their state.
+    for (const page of this.#pages.toReversed()) await page.goto('about:blank').catch(() => {});
+    await this.#context?.close();
+  }
+
+  async openSecond(): Promise<void> {
+    if (this.#context === undefined || this.#pages.length !== 1) return;
+    await this.hide();
+    this.#bringToFront(await this.#context.newPage());
+  }
+
+  /** Returns whether there was a second tab. */
+  async closeSecond(): Promise<boolean> {
+    const [first, second] = this.#pages;
+    if (first === undefined || second === undefined) return false;
+    this.#pages = [first];
+    this.#onDocument();
+    await second.close();
+    await showTab(first);
+    for (const frame of first.frames()) await frame.evaluate('globalThis.tuttiLook?.()');
+    return true;
+  }
+
+  async hide(): Promise<void> {
+    if (this.front === undefined) return;
+    this.#isHidden = true;
+    await hideTab(this.front);
+  }
+
+  async show(): Promise<void> {
+    if (this.front === undefined || !this.#isHidden) return;
+    this.#isHidden = false;
+    await showTab(this.front);
+  }
+
+  #listFrame(page: Page): Frame {
+    return [...this.#sightings.keys()].at(-1) ?? page.mainFrame();
+  }
+
+  #bringToFront(page: Page): void {
+    page.on('pageerror', (error) => console.log(`page error: ${error.stack || error.message}`));
+    page.on('console', (line) => {
+      if (line.type() === 'error') console.log(`console error: ${line.text()}`);
+    });
+    page.on('crash', () => console.log('page error: the tab has crashed'));
+    page.on('framedetached', (frame) => {
+      if (this.#sightings.delete(frame)) this.#listener.onList();
+    });
+    this.#pages.push(page);
+    this.#isHidden = false;
+    this.#onDocument();
+  }
+
+  #onSighting(page: Page, frame: Frame, sighting: Sighting): void {
+    if (page !== this.front) return;
+    if (sighting.isNew && frame === page.mainFrame()) {
+      this.#onDocument();
+      return;
+    }
+    const entries = sighting.entries.map(({ text, pending }) => ({ text: withWholeIds(text), pending }));
+    if (entries.length > 0) this.#sightings.set(frame, { ...sighting, entries });
+    else if (!this.#sightings.delete(frame)) return;
+    this.#listener.onList();
+  }
+
+  #onClose(): void {
+    this.#context = undefined;
+    this.#pages = [];
+    this.#onDocument();
+  }
+
+  #onDocument(): void {
+    this.#sightings.clear();
+    this.#listener.onDocument();
+  }
+}
+
+function watcherScript({ messages, pending }: PageDefinition, followsNewest: boolean): string {
+  const watcher = readFileSync(new URL('dom/watcher.js', import.meta.url), 'utf8');
+  const options = `${JSON.stringify(messages)}, ${expressionOf(pending)}, ${followsNewest}`;
+  return `(() => { ${watcher}; watch(${options}); })()`;
+}
+
+/** The source of a method, `pending(element) { … }`, is no expression. */
+function expressionOf(pending: PageDefinition['pending']): string {
+  if (typeof pending !== 'function') return JSON.stringify(pending);
+  return /^pending\s*\(/.test(String(pending)) ? `function ${pending}` : String(pending);
+}

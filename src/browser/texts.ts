@@ -1,0 +1,47 @@
+/**
+ * Recognizes a message in the text of an element. A page may add an author and a time, interpret markup, replace emoji
+ * and shorten the text. So only the id and the word after it are compared, which also tells the edits apart.
+ */
+
+/** No markup changes such a word. */
+const plainWord = /^[a-z\d]+(?:-[a-z\d]+)*$/i;
+const nextWord = /([a-z\d]+(?:-[a-z\d]+)*)(\s*(?:…|\.\.\.))?/i;
+
+/** The watcher separates text nodes by spaces, and a page may highlight the name in an id: `<b>c1</b>-7`. */
+export function withWholeIds(shown: string): string {
+  return shown.replace(/(?<=\d) (?=-\w)/g, '');
+}
+
+/** The index of the id as a whole word, or -1. */
+export function indexOfId(shown: string, id: string): number {
+  for (let index = shown.indexOf(id); index >= 0; index = shown.indexOf(id, index + 1)) {
+    const isPartOfWord = /[a-z\d]/i.test(shown.charAt(index - 1)) || /^-?[a-z\d]/i.test(shown.slice(index + id.length));
+    if (!isPartOfWord) return index;
+  }
+  return -1;
+}
+
+export function idOf(sent: string): string {
+  return sent.replace(/ .*/s, '');
+}
+
+/** Whether the element shows this version of a message. */
+export function showsText(shown: string, sent: string): boolean {
+  const [id = '', firstWord = ''] = sent.split(' ', 2);
+  const index = indexOfId(shown, id);
+  if (index < 0) return false;
+  if (!plainWord.test(firstWord)) return true;
+  const [, word = '', ellipsis] = nextWord.exec(shown.slice(index + id.length)) ?? [];
+  return ellipsis === undefined ? word === firstWord : firstWord.startsWith(word);
+}
+
+/** The id and the word after it, as a text for `showsText`. Undefined if the element lacks the id. */
+export function beginningOf(shown: string, id: string): string | undefined {
+  const index = indexOfId(shown, id);
+  return index < 0 ? undefined : `${id} ${nextWord.exec(shown.slice(index + id.length))?.[1] ?? ''}`;
+}
+
+/** The first word with the form of an id: the name of a client, which ends with its number, and a count. */
+export function likelyIdIn(shown: string): string | undefined {
+  return /[a-z]\d+-[\w-]*\d/i.exec(shown)?.[0];
+}

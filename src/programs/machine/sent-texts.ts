@@ -1,0 +1,46 @@
+/**
+ * The texts that the users of a run have sent. A page shows a rendering of a text, so this file finds the message and
+ * the version behind each element. The checker then gets the text as it was sent.
+ */
+import { getOrCreate } from '../../base/maps.ts';
+import { idOf, indexOfId, showsText } from '../../browser/texts.ts';
+import type { MessageId } from '../../contract/index.ts';
+import type { ReportedList } from './user-messages.ts';
+
+/** No rendering puts it into a text. It stands for bytes that are no UTF-8. */
+const replacementCharacter = '\ufffd';
+
+export class SentTexts {
+  /** Each message and its edits, oldest first. */
+  readonly #versions = new Map<MessageId, string[]>();
+  /** By the text of an element, since each list repeats most entries of the last one. */
+  readonly #recognized = new Map<string, string>();
+
+  add(text: string): void {
+    getOrCreate(this.#versions, idOf(text), () => []).push(text);
+  }
+
+  /** Leaves out the entries without an id, such as dates, notices and the placeholders of deleted messages. */
+  recognize(list: ReportedList): ReportedList {
+    const wasPending = new Set(list.pending);
+    const entries = list.texts.flatMap((shown, index) => {
+      const text = this.#recognized.get(shown) ?? this.#textBehind(shown);
+      if (text === undefined) return [];
+      this.#recognized.set(shown, text);
+      return { text, isPending: wasPending.has(index) };
+    });
+    const pending = entries.flatMap(({ isPending }, index) => (isPending ? index : []));
+    return { ...list, texts: entries.map(({ text }) => text), pending };
+  }
+
+  /** If the element shows no version, this is its text from the id on: an altered message, or a placeholder. */
+  #textBehind(shown: string): string | undefined {
+    const found = [...this.#versions].map(([id, versions]) => ({ id, versions, index: indexOfId(shown, id) }));
+    const [first] = found.filter(({ index }) => index >= 0).sort((one, other) => one.index - other.index);
+    if (first === undefined) return undefined;
+    const { id, versions, index } = first;
+    const isGarbled = (sent: string) => shown.includes(replacementCharacter) && !sent.includes(replacementCharacter);
+    const version = versions.findLast((sent) => showsText(shown, sent) && !isGarbled(sent));
+    return version ?? `${id} ${shown.slice(index + id.length).trimStart()}`;
+  }
+}
