@@ -8,7 +8,7 @@ import type { PageDefinition } from './definition.ts';
 import { joinWindow } from './scrollback.ts';
 import type { Entry } from './sightings.ts';
 import type { Tabs } from './tabs.ts';
-import { likelyIdIn } from './texts.ts';
+import { keyOfRow } from './texts.ts';
 
 /** A page has this long to render after a scroll, and to load after a change of its list. */
 const renderMs = 100;
@@ -18,8 +18,8 @@ export class RoomList {
   entries: readonly Entry[] = [];
   readonly #older: PageDefinition['older'];
   readonly #isReader: boolean;
-  /** Set once `older` has found nothing above the oldest message. The id is undefined for a room without messages. */
-  #start: { readonly id: string | undefined } | undefined;
+  /** Set once `older` has found nothing above the oldest message. The key is undefined for a room without messages. */
+  #start: { readonly key: string | undefined } | undefined;
   /** The page has jumped over rows that the reader has not seen. */
   #hasGap = false;
   #isScrollingBack = false;
@@ -30,18 +30,17 @@ export class RoomList {
   }
 
   get isFromStart(): boolean {
-    return this.#start !== undefined && this.#start.id === this.#oldestId && !this.#hasGap;
+    return this.#start !== undefined && this.#start.key === this.#oldestKey && !this.#hasGap;
   }
 
-  get #oldestId(): string | undefined {
-    return this.entries.map(({ text }) => likelyIdIn(text)).find((id) => id !== undefined);
+  get #oldestKey(): string | undefined {
+    return this.entries.map(({ text }) => keyOfRow(text)).find((key) => key !== undefined);
   }
 
   show(window: readonly Entry[]): void {
-    const known = this.#isScrollingBack ? this.entries.filter(({ text }) => likelyIdIn(text) !== undefined) : [];
-    const joined = this.#isScrollingBack ? joinWindow(known, window) : window;
+    const joined = this.#isScrollingBack ? joinWindow(this.entries, window) : window;
     this.#hasGap = joined === undefined;
-    this.entries = joined ?? known;
+    this.entries = joined ?? this.entries;
   }
 
   /** Takes one step toward the start of the room. Returns the delay before the next, unless the list must change first. */
@@ -49,9 +48,9 @@ export class RoomList {
     if (this.#isReader && (await this.#scroll(tabs, page))) return renderMs;
     const isTopInView = this.#isReader ? !this.#hasGap : !tabs.overflows;
     if (this.#older === undefined || !isTopInView) return undefined;
-    const id = this.#oldestId;
+    const key = this.#oldestKey;
     const hasOlder = this.#older !== false && (await this.#older(page)) !== false;
-    this.#start = hasOlder ? undefined : { id };
+    this.#start = hasOlder ? undefined : { key };
     return hasOlder ? 2 * loadMs : undefined;
   }
 

@@ -4,7 +4,6 @@ import type { BrowserContext, Frame, Locator, Page } from 'playwright-core';
 import { launchChromium } from './chromium.ts';
 import type { PageDefinition } from './definition.ts';
 import type { Entry, Sighting, WatchedWindow } from './sightings.ts';
-import { withWholeIds } from './texts.ts';
 import { hideTab, showTab } from './visibility.ts';
 
 /** The time limit of each call of Playwright. Computing takes no virtual time, so a large page needs no more. */
@@ -56,7 +55,7 @@ export class Tabs {
 
   /** The elements of a message in the tab in front. */
   locate(page: Page, id: string): Locator {
-    const hasText = new RegExp(`${id.replace(/\W/g, '\\$&')}(?!\\d)`);
+    const hasText = new RegExp(`${id.replace(/\W/g, '\\$&')}(?!\\.?\\d)`);
     return this.#listFrame(page).locator(this.#definition.messages).filter({ hasText, visible: true });
   }
 
@@ -137,8 +136,7 @@ export class Tabs {
       this.#onDocument();
       return;
     }
-    const entries = sighting.entries.map(({ text, pending }) => ({ text: withWholeIds(text), pending }));
-    if (entries.length > 0) this.#sightings.set(frame, { ...sighting, entries });
+    if (sighting.entries.length > 0) this.#sightings.set(frame, sighting);
     else if (!this.#sightings.delete(frame)) return;
     this.#listener.onList();
   }

@@ -7,15 +7,11 @@
 const plainWord = /^[a-z\d]+(?:-[a-z\d]+)*$/i;
 const nextWord = /([a-z\d]+(?:-[a-z\d]+)*)(\s*(?:…|\.\.\.))?/i;
 
-/** The watcher separates text nodes by spaces, and a page may highlight the name in an id: `<b>c1</b>-7`. */
-export function withWholeIds(shown: string): string {
-  return shown.replace(/(?<=\d) (?=-\w)/g, '');
-}
-
-/** The index of the id as a whole word, or -1. */
+/** The index of the id as a whole word, or -1. An id may contain another: `probe-general-c1.2`. */
 export function indexOfId(shown: string, id: string): number {
   for (let index = shown.indexOf(id); index >= 0; index = shown.indexOf(id, index + 1)) {
-    const isPartOfWord = /[a-z\d]/i.test(shown.charAt(index - 1)) || /^-?[a-z\d]/i.test(shown.slice(index + id.length));
+    const isPartOfWord =
+      /[a-z\d-]/i.test(shown.charAt(index - 1)) || /^[-.]?[a-z\d]/i.test(shown.slice(index + id.length));
     if (!isPartOfWord) return index;
   }
   return -1;
@@ -41,7 +37,11 @@ export function beginningOf(shown: string, id: string): string | undefined {
   return index < 0 ? undefined : `${id} ${nextWord.exec(shown.slice(index + id.length))?.[1] ?? ''}`;
 }
 
-/** The first word with the form of an id: the name of a client, which ends with its number, and a count. */
-export function likelyIdIn(shown: string): string | undefined {
-  return /[a-z]\d+-[\w-]*\d/i.exec(shown)?.[0];
+/**
+ * Tells the rows of a list apart, for a user who does not know the ids of others: the words with the form of an id,
+ * which has a hyphen, the numbered name of a client, and a digit at its end. Undefined for a notice or a date.
+ */
+export function keyOfRow(shown: string): string | undefined {
+  const mayBeId = (word: string) => word.includes('-') && /[a-z]\d/i.test(word) && /\d$/.test(word);
+  return shown.split(' ').filter(mayBeId).join(' ') || undefined;
 }

@@ -90,18 +90,24 @@ function isVisible(element: Element): boolean {
 }
 
 function entryOf(element: Element, mark: PendingMark): Entry {
-  const whole = textOf(element).replace(/\s+/g, ' ').trim();
+  const whole = piecesOf(element).reduce(joinPieces, '').replace(/\s+/g, ' ').trim();
   const isGarbledLater = whole.includes(replacementCharacter, maxTextLength);
   const text = whole.slice(0, maxTextLength) + (isGarbledLater ? replacementCharacter : '');
   return { text, pending: hasMark(element, mark) };
 }
 
-/** Spaces keep an author or a time apart from the message. A draft in an editor is no message yet. */
-function textOf(node: Node): string {
-  if (node instanceof Text) return node.data;
+/** The texts of its nodes. A draft in an editor is no message yet. */
+function piecesOf(node: Node): readonly string[] {
+  if (node instanceof Text) return node.data === '' ? [] : [node.data];
   const isDraft = node instanceof HTMLTextAreaElement || (node instanceof HTMLElement && node.isContentEditable);
-  if (isDraft || !(node instanceof Element) || node instanceof HTMLStyleElement) return '';
-  return [...(node.shadowRoot?.childNodes ?? []), ...node.childNodes].map(textOf).join(' ');
+  if (isDraft || !(node instanceof Element) || node instanceof HTMLStyleElement) return [];
+  return [...(node.shadowRoot?.childNodes ?? []), ...node.childNodes].flatMap(piecesOf);
+}
+
+/** A space keeps an author or a time apart from the message. A page may also highlight a name in an id: `<b>c1</b>-7`. */
+function joinPieces(text: string, piece: string): string {
+  const isOneWord = text.endsWith('-') || /^(?:-|\.\d)/.test(piece);
+  return isOneWord ? text + piece : `${text} ${piece}`;
 }
 
 function hasMark(element: Element, mark: PendingMark): boolean {
