@@ -23,6 +23,7 @@ import { Yields } from './processes/yields.ts';
 import { signalCalls } from './signals/calls.ts';
 import { Signals } from './signals/signals.ts';
 import { socketCalls } from './sockets/index.ts';
+import { LinkWatchers } from './sockets/netlink.ts';
 import { TcpSockets } from './sockets/tcp.ts';
 import { UdpSockets } from './sockets/udp.ts';
 import { miscCalls } from './system/calls.ts';
@@ -71,6 +72,7 @@ export const subsystems: readonly (new (kernel: Kernel) => Subsystem)[] = [
   Descriptors,
   TcpSockets,
   UdpSockets,
+  LinkWatchers,
   ...fileSubsystems,
   Commands, // after `Descriptors`, which prints the rest of a command's output
 ];

@@ -6,7 +6,7 @@
 import type { ExecRequest } from '../../simulator/index.ts';
 import type { FileCalls, FileEvent } from './files/calls.ts';
 import type { InodeCalls } from './files/inode-calls.ts';
-import type { SocketCalls, SocketEvent, UdpCalls } from './network/calls.ts';
+import type { LinkCalls, LinkEvent, SocketCalls, SocketEvent, UdpCalls } from './network/calls.ts';
 import type { InterfaceCounters } from './network/interface-counters.ts';
 import type { PreemptionBudget } from './preemption-budget.ts';
 import type { UserReport, UserRequest } from './user-messages.ts';
@@ -23,6 +23,7 @@ export interface SystemCalls {
 export interface MachineCalls extends SystemCalls {
   readonly inodes: InodeCalls;
   readonly counters: InterfaceCounters;
+  readonly link: LinkCalls;
   readonly preemption: PreemptionCalls;
   /** The simulated time at which the machine was powered on. */
   readonly bootUs: number;
@@ -97,6 +98,7 @@ export type MachineEvent =
   | { readonly type: 'request'; readonly request: UserRequest }
   | CommandEvent
   | SocketEvent
+  | LinkEvent
   | FileEvent;
 
 export interface ClockReadings {

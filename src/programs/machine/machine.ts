@@ -116,6 +116,7 @@ export class ProgramMachine implements Machine<Packet> {
       files: this.#files.calls,
       inodes: this.#files.inodes,
       counters: this.#network.counters,
+      link: this.#network.link,
       preemption: this.#preemptionCalls(),
       bootUs: this.#bootUs,
       process: this.#processCalls(),
@@ -290,7 +291,9 @@ export class ProgramMachine implements Machine<Packet> {
   #preemptionCalls(): PreemptionCalls {
     const { nowUs, decidePreemption, tracePreemption } = this.#host;
     const budget = this.#options.preemptionBudget;
-    const isUnderLoad = () => budget.isOpen(nowUs(), this.#process?.isBooting ?? true);
+    // The threads of a page's machine belong to the browser, whose races are not under test.
+    const isPage = () => this.#options.diagnostics.handledRequests.has('tab');
+    const isUnderLoad = () => budget.isOpen(nowUs(), this.#process?.isBooting ?? true) && !isPage();
     return { budget, isUnderLoad, decide: decidePreemption, trace: tracePreemption };
   }
 

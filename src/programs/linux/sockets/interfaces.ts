@@ -10,6 +10,8 @@ const IFF_UP = 0x1;
 const IFF_BROADCAST = 0x2;
 const IFF_LOOPBACK = 0x8;
 const IFF_RUNNING = 0x40;
+const IFF_LOWER_UP = 0x10000;
+const carrierFlags = IFF_RUNNING | IFF_LOWER_UP;
 const ARPHRD_ETHER = 1;
 const ARPHRD_LOOPBACK = 772;
 
@@ -37,14 +39,17 @@ export interface NetworkInterface {
   readonly addresses: readonly [string, ...string[]];
 }
 
-export function interfacesOf({ processSpec: { address } }: Kernel): readonly NetworkInterface[] {
+export function interfacesOf(
+  { processSpec: { address }, machine }: Kernel,
+  hasCarrier = machine.link.hasCarrier(),
+): readonly [loopback: NetworkInterface, ethernet: NetworkInterface] {
   // Docker derives the MAC address from the IP address in the same way.
   const hardwareAddress = Buffer.of(0x02, 0x42, ...addressBytes(address));
   return [
     {
       index: 1,
       name: 'lo',
-      flags: IFF_UP | IFF_RUNNING | IFF_LOOPBACK,
+      flags: IFF_UP | IFF_LOOPBACK | carrierFlags,
       mtu: 65_536,
       hardwareType: ARPHRD_LOOPBACK,
       hardwareAddress: Buffer.alloc(hardwareAddress.length),
@@ -53,7 +58,7 @@ export function interfacesOf({ processSpec: { address } }: Kernel): readonly Net
     {
       index: 2,
       name: 'eth0',
-      flags: IFF_UP | IFF_RUNNING | IFF_BROADCAST,
+      flags: IFF_UP | IFF_BROADCAST | (hasCarrier ? carrierFlags : 0),
       mtu: 1500,
       hardwareType: ARPHRD_ETHER,
       hardwareAddress,
@@ -65,7 +70,7 @@ export function interfacesOf({ processSpec: { address } }: Kernel): readonly Net
 const properties: Readonly<Record<number, (device: NetworkInterface) => Buffer>> = {
   [SIOCGIFNAME]: ({ index }) => encode(i32, index),
   [SIOCGIFINDEX]: ({ index }) => encode(i32, index),
-  [SIOCGIFFLAGS]: ({ flags }) => encode(u16, flags),
+  [SIOCGIFFLAGS]: ({ flags }) => encode(u16, flags & ~IFF_LOWER_UP),
   [SIOCGIFMTU]: ({ mtu }) => encode(i32, mtu),
   [SIOCGIFADDR]: ({ addresses: [address] }) => encodeInet({ address, port: 0 }),
   [SIOCGIFNETMASK]: () => encodeInet({ address: '255.0.0.0', port: 0 }),

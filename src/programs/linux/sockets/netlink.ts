@@ -1,8 +1,13 @@
-/** The part of rtnetlink(7) that getifaddrs(3) needs: lists of links and addresses. Other requests fail. */
+/**
+ * The parts of rtnetlink(7) that getifaddrs(3) and browsers need: lists of links and addresses, and notifications about
+ * the carrier. Other requests fail.
+ */
+import type { MachineEvent } from '../../machine/guest.ts';
 import { isIpv6, isLoopback } from '../../machine/network/addresses.ts';
 import { POLLIN, POLLOUT } from '../descriptors/description.ts';
 import type { Call, Result } from '../kernel/call.ts';
 import { errno, fail } from '../kernel/errno.ts';
+import type { Kernel, Subsystem } from '../kernel/kernel.ts';
 import { alignUp, encode, i32, struct, u8, u16, u32 } from '../kernel/struct.ts';
 import { AF_INET, AF_INET6, AF_NETLINK, AF_UNSPEC, addressBytes } from './addresses.ts';
 import { Inbox } from './inbox.ts';
@@ -16,6 +21,7 @@ const RTM_NEWLINK = 16;
 const RTM_GETLINK = 18;
 const RTM_NEWADDR = 20;
 const RTM_GETADDR = 22;
+const RTMGRP_LINK = 1;
 const IFLA_ADDRESS = 1;
 const IFLA_IFNAME = 3;
 const IFLA_MTU = 4;
@@ -36,16 +42,40 @@ interface Reply {
   readonly parts: readonly Buffer[];
 }
 
+/** The sockets in the multicast group `RTMGRP_LINK`. */
+export class LinkWatchers implements Subsystem {
+  readonly sockets = new Set<NetlinkSocket>();
+  readonly #kernel: Kernel;
+
+  constructor(kernel: Kernel) {
+    this.#kernel = kernel;
+  }
+
+  onEvent(event: MachineEvent): void {
+    if (event.type !== 'link') return;
+    const [, ethernet] = interfacesOf(this.#kernel, event.hasCarrier);
+    for (const socket of this.sockets) socket.announce(describeLink(ethernet));
+  }
+}
+
 export class NetlinkSocket extends Socket {
   readonly #receiveBuffer = new Inbox();
   #port = 0;
+  #groups = 0;
+  #watchers: LinkWatchers | undefined;
 
   override poll(): number {
     return POLLOUT | (this.#receiveBuffer.first ? POLLIN : 0);
   }
 
-  bind(call: Call): void {
-    this.#port ||= call.process.pid;
+  bind({ kernel, process }: Call, name?: Buffer): void {
+    this.#port ||= process.pid;
+    if (name === undefined) return;
+    this.#groups = name.length < sockaddrNl.size ? fail('EINVAL') : sockaddrNl.decode(name).groups;
+    if (!(this.#groups & RTMGRP_LINK)) return;
+    this.#watchers = kernel.get(LinkWatchers);
+    this.#watchers.sockets.add(this);
+    kernel.machine.link.watch();
   }
 
   connect(call: Call): Result {
@@ -54,7 +84,7 @@ export class NetlinkSocket extends Socket {
   }
 
   localName(): Buffer {
-    return encode(sockaddrNl, { family: AF_NETLINK, port: this.#port });
+    return encode(sockaddrNl, { family: AF_NETLINK, port: this.#port, groups: this.#groups });
   }
 
   peerName(): Buffer {
@@ -67,11 +97,9 @@ export class NetlinkSocket extends Socket {
     if (this.#receiveBuffer.freeBytes === 0) fail('ENOBUFS');
     this.bind(call);
     const { sequence } = nlmsghdr.decode(request);
-    const replies = repliesTo(request, interfacesOf(call.kernel)).flatMap(({ type, parts }) => {
-      const body = Buffer.concat(parts);
-      const flags = type === NLMSG_ERROR ? 0 : NLM_F_MULTI;
-      return [encode(nlmsghdr, { length: nlmsghdr.size + body.length, type, flags, sequence, port: this.#port }), body];
-    });
+    const replies = repliesTo(request, interfacesOf(call.kernel)).map((reply) =>
+      encodeReply(reply, { flags: reply.type === NLMSG_ERROR ? 0 : NLM_F_MULTI, sequence, port: this.#port }),
+    );
     this.#receiveBuffer.add({ bytes: Buffer.concat(replies), name: this.peerName() });
     this.notify(POLLIN);
     return request.length;
@@ -80,6 +108,21 @@ export class NetlinkSocket extends Socket {
   receive(_length: number, isPeek: boolean): Message | undefined {
     return this.#receiveBuffer.takeDatagram(isPeek);
   }
+
+  announce(change: Reply): void {
+    const name = encode(sockaddrNl, { family: AF_NETLINK, groups: RTMGRP_LINK });
+    this.#receiveBuffer.add({ bytes: encodeReply(change, { flags: 0, sequence: 0, port: 0 }), name });
+    this.notify(POLLIN);
+  }
+
+  protected override onClose(): void {
+    this.#watchers?.sockets.delete(this);
+  }
+}
+
+function encodeReply({ type, parts }: Reply, header: Record<'flags' | 'sequence' | 'port', number>): Buffer {
+  const body = Buffer.concat(parts);
+  return Buffer.concat([encode(nlmsghdr, { ...header, length: nlmsghdr.size + body.length, type }), body]);
 }
 
 function repliesTo(request: Buffer, devices: readonly NetworkInterface[]): readonly Reply[] {

@@ -142,6 +142,18 @@ export interface UdpCalls {
  * available, so a program need not read until `EAGAIN`. `writable`: `connect` has ended, or a `write` that did not fit
  * can continue.
  */
+/** The link of `eth0`. It keeps its carrier if packets vanish silently. */
+export interface LinkCalls {
+  hasCarrier(): boolean;
+  /** From now on, the process gets a `LinkEvent` for each change. */
+  watch(): void;
+}
+
+export interface LinkEvent {
+  readonly type: 'link';
+  readonly hasCarrier: boolean;
+}
+
 export interface SocketEvent {
   readonly type: 'socket';
   readonly socket: SocketId;

@@ -12,6 +12,8 @@ import { Bindings, type SocketFiles } from './bindings.ts';
 import type {
   Family,
   InetAddress,
+  LinkCalls,
+  LinkEvent,
   SocketAddress,
   SocketCalls,
   SocketEvent,
@@ -34,7 +36,7 @@ interface NetworkOptions {
   readonly socketFiles: SocketFiles;
   readonly diagnostics: Pick<Diagnostics, 'unknownHosts' | 'warnings' | 'hasUsedNetwork'>;
   /** Queues an event for the process. */
-  notify(event: SocketEvent): void;
+  notify(event: SocketEvent | LinkEvent): void;
 }
 
 const unbound: Readonly<Record<Family, SocketAddress>> = {
@@ -71,6 +73,12 @@ export class NetworkStack {
     reverse: (address) =>
       isLoopback(address) ? 'localhost' : (this.#options.hosts.reverse(unmapIpv4(address)) ?? { errno: 'EAI_NONAME' }),
   };
+  readonly link: LinkCalls = {
+    hasCarrier: () => this.#table.link !== 'down',
+    watch: () => {
+      this.#isLinkWatched = true;
+    },
+  };
   readonly udp: Udp;
   /**
    * Set while a user is disconnected, so that the server sees a reset when the client library drops that user's
@@ -84,6 +92,7 @@ export class NetworkStack {
   /** The sockets that the process holds. */
   readonly #sockets = new Map<SocketId, Socket>();
   #lastId = 0;
+  #isLinkWatched = false;
 
   constructor(options: NetworkOptions) {
     const { host, hosts, socketFiles } = options;
@@ -143,13 +152,17 @@ export class NetworkStack {
   }
 
   setLink(link: LinkState): void {
+    const hadCarrier = this.link.hasCarrier();
     this.#table.setLink(link);
+    const hasCarrier = this.link.hasCarrier();
+    if (this.#isLinkWatched && hasCarrier !== hadCarrier) this.#options.notify({ type: 'link', hasCarrier });
   }
 
   /** The kernel closes the sockets of a dead process as `close` does, and goes on retransmitting. */
   processEnded(): void {
     const sockets = [...this.#sockets.values()];
     this.#sockets.clear();
+    this.#isLinkWatched = false;
     this.udp.closeAll();
     for (const socket of sockets) {
       this.#close(socket);
