@@ -1,43 +1,71 @@
-/** Finds the project's Playwright and a Chromium, and launches that with a profile on the simulated disk. */
-import { existsSync } from 'node:fs';
+/** Launches Chromium with the project's Playwright, and with a profile on the simulated disk. */
+import { existsSync, realpathSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { resolve } from 'node:path';
 import type { BrowserContext, BrowserType } from 'playwright-core';
+import { simulation } from '../user/index.ts';
 import type { PageDefinition } from './definition.ts';
+import { configureFonts } from './fonts.ts';
 
 const profileFolder = '/data/profile';
+/** The simulator links this to the Chromium of the real machine, if that has one. */
+const browserLink = '/var/lib/tutti/chromium';
 const viewport = { width: 800, height: 600 };
 
 const playwrightPackages = ['playwright-core', 'playwright', '@playwright/test'];
-const systemBrowsers = ['/usr/lib/chromium/chromium-headless-shell', '/usr/lib/chromium/chromium'];
 
-/** Playwright turns off what a real browser does to a hidden tab. */
-const flagsAgainstThrottling = [
+const unwantedFlagsOfPlaywright = [
+  // A real browser throttles a hidden tab.
   '--disable-background-timer-throttling',
   '--disable-backgrounding-occluded-windows',
   '--disable-renderer-backgrounding',
+  // Shared memory does not belong on the disk, where faults would hit it.
+  '--disable-dev-shm-usage',
 ];
 
-export function launchChromium({ url, launch }: PageDefinition): Promise<BrowserContext> {
-  const executablePath = systemBrowsers.find((path) => existsSync(path));
-  return loadChromium().launchPersistentContext(profileFolder, {
-    ...(executablePath && { executablePath }),
+const flags = [
+  // One process halves Chromium's cost. The headless shell also does not pass the secure origin on to others.
+  '--single-process',
+  '--no-zygote',
+  '--disable-gpu',
+  '--disable-software-rasterizer',
+  // `ignoreHTTPSErrors` does not cover the scripts of service workers.
+  '--ignore-certificate-errors',
+];
+
+/** A blinking caret draws two frames per second, which is nearly all the cost of an idle page. */
+const steadyCaret = `{
+  const sheet = new CSSStyleSheet();
+  sheet.replaceSync(':root { caret-animation: manual }');
+  document.adoptedStyleSheets.push(sheet);
+}`;
+
+export async function launchChromium({ url, launch = {} }: PageDefinition): Promise<BrowserContext> {
+  const executablePath = findBrowser(launch.executablePath);
+  const context = await loadPlaywright().launchPersistentContext(profileFolder, {
     viewport,
     reducedMotion: 'reduce',
     ignoreHTTPSErrors: true,
-    ignoreDefaultArgs: flagsAgainstThrottling,
+    ignoreDefaultArgs: unwantedFlagsOfPlaywright,
     ...launch,
-    args: [
-      `--unsafely-treat-insecure-origin-as-secure=${new URL(url).origin}`,
-      // The headless shell does not pass that flag on to other processes.
-      '--single-process',
-      '--ignore-certificate-errors',
-      ...(launch?.args ?? []),
-    ],
+    executablePath,
+    env: { ...process.env, FONTCONFIG_FILE: configureFonts(), ...launch.env },
+    args: [`--unsafely-treat-insecure-origin-as-secure=${new URL(url).origin}`, ...flags, ...(launch.args ?? [])],
   });
+  await context.addInitScript(steadyCaret);
+  return context;
 }
 
-function loadChromium(): BrowserType {
+function findBrowser(stated: string | undefined): string {
+  if (existsSync(stated ?? browserLink)) return realpathSync(stated ?? browserLink);
+  return fail(
+    stated === undefined
+      ? 'finds no Chromium; run `npx playwright-core install --with-deps --only-shell chromium`, or install the package chromium'
+      : `its machine has no ${stated}; give \`executablePath\` a binary in /usr, in /opt/google/chrome or in the project`,
+  );
+}
+
+function loadPlaywright(): BrowserType {
   const require = createRequire(resolve(process.argv[1] ?? 'index.js'));
   for (const name of playwrightPackages) {
     try {
@@ -46,5 +74,12 @@ function loadChromium(): BrowserType {
       if (Object(error).code !== 'MODULE_NOT_FOUND') throw error;
     }
   }
-  throw new Error('the project has no Playwright; run npm install --save-dev playwright-core');
+  return fail('finds no Playwright; run `npm install --save-dev playwright-core`');
+}
+
+/** Ends the run, because no retry can help. */
+function fail(problem: string): never {
+  const description = `calls definePage, but ${problem}`;
+  simulation()?.misused(description);
+  throw new Error(description);
 }

@@ -13,9 +13,10 @@ import type { Image } from '../../images/image.ts';
 import { isWithin, type SystemLayer } from '../../machine/files/source-tree.ts';
 import type { ProcessSpec } from '../../machine/guest.ts';
 import { nameServerAddress } from '../../machine/network/addresses.ts';
+import { browserFilesOf, chromeFolder } from './browser.ts';
 import type { PackageFiles } from './debian-packages.ts';
 
-const systemFolders = ['/usr', '/bin', '/sbin', '/lib', '/lib64', '/nix/store', '/etc/ssl/certs'];
+const systemFolders = ['/usr', '/bin', '/sbin', '/lib', '/lib64', '/nix/store', '/etc/ssl/certs', chromeFolder];
 const publicSettings = /^(alternatives|ld\.so\.cache|protocols|services|mime\.types|os-release|java.*|php|mono)$/;
 /** Java needs `conf`, and a virtual environment of Python needs `pyvenv.cfg`. */
 const standardParts = ['bin', 'sbin', 'lib', 'lib64', 'libexec', 'share', 'conf', 'pyvenv.cfg'];
@@ -69,11 +70,14 @@ export function systemLayer(placement: Placement, packages: PackageFiles): Syste
   const isUnmounted = ([path]: readonly [string, unknown]) => !mounts.some((mount) => isWithin(path, mount));
   const hasAlias = needsRealPath && !isWithin(sourceRoot, mountPoint) && isUnmounted([sourceRoot, mountPoint]);
   const lines = (records: readonly string[]) => records.map((record) => `${record}\n`).join('');
+  const browser = browserFilesOf(sourceRoot);
   return {
     mounts,
+    movedMounts: browser.mounts,
     directories: packages.directories.filter(isUnmounted),
     links: [
       ['/var/run', '/run'],
+      ...browser.links,
       ...packages.links.filter(isUnmounted),
       ...(hasAlias ? [[sourceRoot, mountPoint] as const] : []),
     ],

@@ -5,6 +5,7 @@
 import { lstatSync, readlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ProcessSpec } from '../../machine/guest.ts';
+import { browserFilesOf } from '../files/browser.ts';
 import { imageMounts, systemMounts } from '../files/system-layer.ts';
 
 /** As options of bwrap(1): the image, or the system's folders and the user's project. */
@@ -13,7 +14,11 @@ export function sandboxMounts(
 ): readonly string[] {
   const { binaries, sourceRoot, mountPoint, imageRoot } = spec;
   if (imageRoot !== undefined) return mountOptions(imageRoot, imageMounts(imageRoot));
-  return [...mountOptions('/', systemMounts(binaries)), '--ro-bind', sourceRoot, mountPoint];
+  const moved = [...browserFilesOf(sourceRoot).mounts, [mountPoint, sourceRoot] as const];
+  return [
+    ...mountOptions('/', systemMounts(binaries)),
+    ...moved.flatMap(([path, realPath]) => ['--ro-bind', realPath, path]),
+  ];
 }
 
 /** A symbolic link is copied, so that it resolves within the sandbox. */

@@ -31,6 +31,8 @@ export interface SystemLayer {
   };
   /** Files, directories and symbolic links that appear unchanged at their own paths. */
   readonly mounts: readonly string[];
+  /** Like `mounts`, but at other paths than on the real machine. */
+  readonly movedMounts?: readonly (readonly [path: string, realPath: string])[];
   readonly directories: readonly (readonly [path: string, owner: Owner])[];
   /** Paths with their text. A path that ends with a slash is a directory. */
   readonly files: readonly (readonly [path: string, text: string])[];
@@ -153,6 +155,7 @@ export class SourceTree {
     for (const name of system ? [...devices, 'ptmx', 'tty'] : devices) this.#add(`/dev/${name}`, 'device');
     this.#addTmpfs(sharedMemoryDirectory);
     for (const path of system?.mounts ?? []) this.#mount(path, join(image?.root ?? '/', path), 'system');
+    for (const [path, realPath] of system?.movedMounts ?? []) this.#mount(path, realPath, 'system');
     for (const [path, owner] of system?.directories ?? []) this.#directory(path).owner = owner;
     for (const [path, text] of system?.files ?? []) this.#addText(path, text);
     for (const [path, target] of system?.links ?? [])
