@@ -1,0 +1,17 @@
+import { expect, it } from 'vitest';
+import { simulate } from '../../src/api/index.ts';
+import { describeLinux } from './compare.ts';
+
+const scenario = 'test/fixtures/pages/virtualized/virtualized.yaml';
+
+describeLinux('a virtualized list with markup', ['chromium'], () => {
+  it('loses and alters nothing, and a new reader scrolls through all of it', () => {
+    const { verdict, findings, questions } = simulate(scenario);
+    expect({ verdict, findings, questions }).toEqual({ verdict: 'held', findings: [], questions: [] });
+  });
+
+  it('shows a hole in an older page', () => {
+    const { findings } = simulate(scenario, { set: ['programs.server.env.BUG=hole'] });
+    expect(findings).toMatchObject([{ kind: 'lost', messageId: 'c1-s3' }]);
+  });
+});
