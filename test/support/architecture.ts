@@ -96,11 +96,13 @@ const packages: ReadonlyMap<string, readonly string[]> = new Map([
   ['tar', ['programs/images/unpacker.ts']],
   ['minizlib', ['programs/images/unpacker.ts']],
   ['fzstd', ['programs/images/unpacker.ts']],
+  ['playwright-core', ['browser']],
   ['chalk', ['report', 'cli']],
   ['commander', ['cli']],
   [
     'node:',
     [
+      'browser',
       'programs',
       'files',
       'installation',

@@ -94,7 +94,8 @@ function typesIn({ path, node }: Declaration): Declaration[] {
 const entryPoints = Object.values<{ default?: string }>(JSON.parse(readFileSync('package.json', 'utf8')).exports)
   .flatMap((entry) => entry.default ?? [])
   .map((file) => file.replace('./dist/', 'src/').replace(/\.js$/, '.ts'));
-const exported = new Set(entryPoints.flatMap(exportsOf).map(([, declaration]) => declaration));
+const declarations = entryPoints.flatMap(exportsOf).map(([, declaration]) => declaration);
+const exported = new Set(declarations.filter(({ comment }) => !comment.includes('@internal')));
 
 it('shows each public function in an example', () => {
   const functions = [...exported].filter(({ node }) => node.type === 'FunctionDeclaration');
