@@ -121,4 +121,26 @@ describeLinux('init with a compose file', ['docker-compose'], () => {
     expect(defaults.run['working-directory']).toBe('tutti');
     expect(JSON.stringify(steps)).toMatch(/apparmor_restrict_unprivileged_userns=0.*bubblewrap.*go build.*explore/);
   });
+
+  it('writes a page that reaches the published ports, and a workflow that installs its browser', async () => {
+    const { read } = await initialized(application, {}, ['--client', 'page', '--ci', 'github']);
+    expect(parse(read('tutti/tutti.yaml')).programs.client).toMatchObject({
+      exec: 'node user.mjs',
+      count: 2,
+      env: { SERVER: 'http://localhost:80', HOST_RULES: 'MAP localhost:80 api:8000' },
+    });
+    expect(read('tutti/user.mjs')).toContain('HOST_RULES');
+    expect(JSON.parse(read('tutti/package.json')).devDependencies).toHaveProperty(['playwright-core']);
+    expect(read('.github/workflows/tutti.yml')).toContain('playwright-core install');
+  });
+});
+
+it('init writes a page without a compose file, which runs only once it is adapted', async () => {
+  const folder = temporaryFolder({ 'server.mjs': '' });
+  expect((await tutti(folder, ['init', '--client', 'page'])).out).toContain('npm install --save-dev playwright-core');
+  expect(await tutti(folder, ['explore'])).toMatchObject({ code: 2, err: expect.stringContaining('adapt user.mjs') });
+  const file = join(folder, 'tutti.yaml');
+  writeFileSync(file, readFileSync(file, 'utf8').replace(/^todo.*/m, ''));
+  expect(scenariosIn(folder)[0]?.scenario.programs?.map(({ name }) => name)).toEqual(['client', 'server']);
+  expect(await tutti(temporaryFolder({}), ['init', '--client', 'sse'])).toMatchObject({ code: 2 });
 });

@@ -5,9 +5,10 @@ import { ExitCode } from '../../judge/exit-codes.ts';
 import { optionFlag, shellQuoted } from '../../report/command.ts';
 import { InputError } from '../../scenario/errors.ts';
 import { pickOne, usageError } from '../errors.ts';
-import { skeletons } from '../init/clients.ts';
+import { installBrowser, skeletons } from '../init/clients.ts';
 import { composeFilesFor } from '../init/compose-files.ts';
 import { composeStart } from '../init/compose-start.ts';
+import { pageStart } from '../init/page-start.ts';
 import { type Start, shippedText, type Template } from '../init/template.ts';
 import { githubWorkflow } from '../init/workflow.ts';
 import { conflictError, defineCommand } from '../options.ts';
@@ -140,7 +141,7 @@ const initOptions = {
   service: { value: 'name', help: 'with a compose file, the service that the client talks to' },
   client: {
     value: 'name',
-    help: `with a compose file, the client: ${Object.keys(skeletons).join(', ')}, or a server such as redis`,
+    help: `the client: ${Object.keys(skeletons).join(', ')}, or a server such as redis; all but page need a compose file`,
   },
   program: { help: 'write a small Node service and its client, as an example' },
   ci: { value: 'system', help: 'also write a workflow, or only that if the scenario exists: github' },
@@ -156,7 +157,9 @@ export const initCommand = defineCommand({
     const { file, service, client, program, ci } = options;
     if (ci !== undefined) pickOne('--ci', ci, ['github']);
     const compose = program ? undefined : composeFilesFor(given, file);
-    const needsCompose = (['file', 'service', 'client'] as const).find((name) => options[name] !== undefined);
+    const isPage = client === 'page' && !program;
+    const composeOptions = isPage ? (['file', 'service'] as const) : (['file', 'service', 'client'] as const);
+    const needsCompose = composeOptions.find((name) => options[name] !== undefined);
     if (needsCompose !== undefined && compose === undefined) {
       const flag = optionFlag(needsCompose);
       if (program) throw conflictError(flag, '--program');
@@ -165,17 +168,23 @@ export const initCommand = defineCommand({
     const projectFolders = compose === undefined ? [] : ['.', ...[compose].flat().map((path) => dirname(path))];
     const folder = projectFolders.some((each) => relative(given, each) === '') ? join(given, 'tutti') : given;
     let start: Start = { templates: [], next: 'Commit it, with package-lock.json and the archive of tutti.' };
-    if (ci === undefined || !exists(join(folder, 'tutti.yaml')))
-      start = compose
-        ? await composeStart(compose, folder, { service, client }, terminal)
-        : (program ? programStart : protocolStart)(folder);
-    const isGo = client === 'go' || exists(join(folder, 'client.go'));
-    const workflow = ci === undefined ? [] : [githubWorkflow(folder, isGo ? skeletons.go?.build : undefined)];
+    if (ci === undefined || !exists(join(folder, 'tutti.yaml'))) {
+      if (compose) start = await composeStart(compose, folder, { service, client }, terminal);
+      else if (isPage) start = pageStart(folder);
+      else start = (program ? programStart : protocolStart)(folder);
+    }
+    const workflow = ci === undefined ? [] : [githubWorkflow(folder, preparationOf(client, folder))];
     writeTemplates([...start.templates, ...workflow], terminal);
     terminal.print(`\n${start.next}`);
     return ExitCode.ok;
   },
 });
+
+/** The command that the client needs in CI. An earlier `init` may have written the client. */
+function preparationOf(client: string | undefined, folder: string): string | undefined {
+  if (client === 'go' || exists(join(folder, 'client.go'))) return skeletons.go?.build;
+  return client === 'page' || exists(join(folder, 'user.mjs')) ? installBrowser : undefined;
+}
 
 /** Overwrites no file. */
 function writeTemplates(files: readonly Template[], { colors, print }: Terminal): void {

@@ -154,12 +154,22 @@ export function nodeClient(name: string, packages: Client['packages']): Client {
   };
 }
 
+export const pageSkeleton = {
+  files: { 'user.mjs': 'scenarios/libraries/skeletons/user.mjs' },
+  start: { exec: 'node user.mjs' },
+  packages: { 'playwright-core': '1.66.1' },
+} as const satisfies Client;
+
+export const installBrowser = 'npx playwright-core install --with-deps --only-shell chromium';
+export const browserHint = `If this machine has no Chromium, install one after the packages:\n  ${installBrowser}`;
+
 /** The user adapts these to an application. The first is the default. */
 export const skeletons: Readonly<Record<string, Client>> = {
   sse: nodeClient('sse', {}),
   polling: nodeClient('polling', {}),
   websocket: nodeClient('websocket', { ws: '8.23.4' }),
   socketio: nodeClient('socketio', { 'socket.io-client': '4.8.4' }),
+  page: pageSkeleton,
   python: {
     files: { 'client.py': 'scenarios/libraries/skeletons/client.py' },
     start: { exec: 'python3 client.py' },

@@ -11,7 +11,7 @@ import type { Translation } from '../../scenario/compose/translate.ts';
 import { formatError, InputError } from '../../scenario/errors.ts';
 import { faultClasses } from '../../scenario/index.ts';
 import type { Terminal } from '../terminal.ts';
-import { type Client, serverOf } from './clients.ts';
+import { browserHint, type Client, pageSkeleton, serverOf } from './clients.ts';
 import type { ComposeFiles } from './compose-files.ts';
 import { type Proposal, proposalFor, type Wishes } from './proposal.ts';
 import { type Services, servicesOf } from './services.ts';
@@ -69,6 +69,7 @@ export async function composeStart(
       .map(({ path, text }) => `Add the line ${text.trim()} to ${path}.`),
     ...errors.map((error) => `To do: ${formatError(error)}`),
     ...(proposal.todo === undefined ? [] : [`To do: ${proposal.todo}. Then delete the line todo in tutti.yaml.`]),
+    ...(proposal.client === pageSkeleton ? [browserHint] : []),
     `See what your system survives:\n  ${commands.flat().join(' && ')}`,
   ];
   return { templates, next: next.join('\n') };
@@ -94,7 +95,7 @@ function yamlText(text: string): string {
 }
 
 function scenarioOf(project: string, compose: string, all: Services, proposal: Proposal): string {
-  const { client, targets, leftOut, doubtful, question, url, todo, guarantees, chaos } = proposal;
+  const { client, targets, leftOut, doubtful, question, url, hostRules, todo, guarantees, chaos } = proposal;
   const unsupervised = all.filter((service) => serverOf(service) !== undefined && !service.keys.restart);
   const names = all.map(({ name }) => name);
   const lines = [
@@ -118,6 +119,9 @@ function scenarioOf(project: string, compose: string, all: Services, proposal: P
     '    env:',
     question === undefined ? [] : `      # ${question}`,
     `      SERVER: ${url}`,
+    hostRules
+      ? ['      # The browser reaches published ports as on your machine.', `      HOST_RULES: ${hostRules}`]
+      : [],
     'topology: { rooms: [general] }',
     '',
     '# What the system claims. The default is atomic broadcast: ordered, exactly once, to all members, persisted.',

@@ -2,6 +2,12 @@
 import { instructionsOf } from './mentions.ts';
 import type { ComposeService } from './services.ts';
 
+interface HostAddress {
+  readonly address: string;
+  /** The port inside the container. */
+  readonly port: number;
+}
+
 /** The registered ports of databases, caches and brokers. */
 const storePorts = [1433, 1521, 1883, 2181, 2379, 3306, 4222, 5432, 5672, 6379, 9042, 9092, 11211, 26379, 27017];
 /** FTP, SSH, mail, DNS, STUN, XMPP, IRC, MQTT with TLS, debuggers and gRPC. */
@@ -31,6 +37,15 @@ export function httpPortsOf(service: ComposeService): readonly number[] {
   const ports = [...plain, ...sources].find(({ length }) => length > 0) ?? [];
   const confirmed = sources.flat().filter((port, nth, all) => ports.includes(port) && all.indexOf(port) < nth);
   return [...new Set([...confirmed, ...ports])];
+}
+
+/** The addresses under which a browser on the host reaches the service. */
+export function hostAddressesOf({ definition: { ports = [] } }: ComposeService): readonly HostAddress[] {
+  return ports
+    .filter(
+      ({ protocol, target, published = '' }) => protocol !== 'udp' && !isStorePort(target) && /^\d+$/.test(published),
+    )
+    .map(({ target, published }) => ({ address: `localhost:${published}`, port: target }));
 }
 
 function sourcesOf({

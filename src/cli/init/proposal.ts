@@ -5,8 +5,18 @@ import { InputError } from '../../scenario/errors.ts';
 import { pickOne } from '../errors.ts';
 import type { Terminal } from '../terminal.ts';
 import { candidatesOf, entryOf, isOpen, type Selection, selectionFor } from './application.ts';
-import { type Client, endpointOf, except, nodeClient, type Server, serverOf, servers, skeletons } from './clients.ts';
-import { httpPortsOf, isTlsPort } from './ports.ts';
+import {
+  type Client,
+  endpointOf,
+  except,
+  nodeClient,
+  pageSkeleton,
+  type Server,
+  serverOf,
+  servers,
+  skeletons,
+} from './clients.ts';
+import { hostAddressesOf, httpPortsOf, isTlsPort } from './ports.ts';
 import { type ComposeService, isUsed, type Services, usedBy } from './services.ts';
 
 /** The values of `--service` and `--client`. */
@@ -22,6 +32,8 @@ interface Connection extends Pick<Server, 'guarantees' | 'chaos'> {
   /** The services that the client talks to. */
   readonly targets: Services;
   readonly url: string;
+  /** Chromium's `--host-resolver-rules`, which lead the published ports to their services. */
+  readonly hostRules?: string;
   readonly todo: string | undefined;
   /** Lines that say what was chosen, and how to choose otherwise. */
   readonly explanation: readonly string[];
@@ -138,11 +150,14 @@ function skeletonConnection(name: string, target: ComposeService, entry: Compose
   const client = defined(skeletons[name], 'the chosen skeleton');
   const [port, ...otherPorts] = httpPortsOf(entry);
   const hasTls = port !== undefined && isTlsPort(port);
-  const url = `${hasTls ? 'https' : 'http'}://${entry.name}:${port ?? 80}`;
+  const isPage = client === pageSkeleton;
+  // The scripts of a page, its cookies and the server's CORS rules expect the address that a real browser uses.
+  const published = isPage ? hostAddressesOf(entry).find((each) => each.port === port)?.address : undefined;
+  const url = `${hasTls ? 'https' : 'http'}://${published ?? `${entry.name}:${port ?? 80}`}`;
   const behind = all.flatMap((service) => servers[serverOf(service) ?? ''] ?? []);
   const tasks = [
-    `adapt ${Object.keys(client.files)[0]} to the API of ${target.name}`,
-    ...(hasTls ? ['let it use TLS'] : []),
+    `adapt ${Object.keys(client.files)[0]} to the ${isPage ? 'page' : 'API'} of ${target.name}`,
+    ...(hasTls && !isPage ? ['let it use TLS'] : []),
     ...(port === undefined ? ['correct the port in SERVER'] : []),
     ...(otherPorts.length > 0 ? [`check the port in SERVER, which may also be ${otherPorts.join(' or ')}`] : []),
   ];
@@ -156,6 +171,7 @@ function skeletonConnection(name: string, target: ComposeService, entry: Compose
     client,
     about: `a user of ${target.name}, to adapt`,
     url,
+    ...(isPage && { hostRules: hostRulesOf(all) }),
     todo: tasks.join(', and '),
     // Few applications claim to survive the two harshest classes, and their findings would hide all others.
     chaos: except('posix-power-loss', 'disk-errors').filter((each) =>
@@ -166,4 +182,11 @@ function skeletonConnection(name: string, target: ComposeService, entry: Compose
       ...(others.length > 0 ? [`Users also reach ${others.join(', ')}.`] : []),
     ],
   };
+}
+
+function hostRulesOf(all: Services): string {
+  const rules = all.flatMap((service) =>
+    hostAddressesOf(service).map(({ address, port }) => `MAP ${address} ${service.name}:${port}`),
+  );
+  return rules.join(', ');
 }

@@ -3,8 +3,8 @@ import { dirname, join, relative, resolve } from 'node:path';
 import { exists } from '../../files/read.ts';
 import type { Template } from './template.ts';
 
-/** `folder` has the scenario. `build` is the command that builds its client. */
-export function githubWorkflow(folder: string, build: string | undefined): Template {
+/** `folder` has the scenario. `prepare` is a command that its client needs after `npm ci`. */
+export function githubWorkflow(folder: string, prepare: string | undefined): Template {
   const root = repositoryOf(resolve(folder)) ?? '.';
   const inRepository = (path: string) => JSON.stringify(relative(root, join(folder, path)) || '.');
   const text = `name: tutti
@@ -22,7 +22,7 @@ jobs:
       # Linux programs run in user namespaces, which AppArmor restricts since Ubuntu 24.04.
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: sudo apt-get update && sudo apt-get install -y bubblewrap
-      - run: npm ci${build === undefined ? '' : ` && ${build}`}
+      - run: npm ci${prepare === undefined ? '' : ` && ${prepare}`}
       # Add steps here that install or build the binaries of your exec: lines.
       # Runs the regressions and about five minutes of the plan. --for 20m searches for longer.
       - run: npx tutti explore tutti.yaml

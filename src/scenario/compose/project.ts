@@ -63,6 +63,8 @@ export interface Build {
 export interface Port {
   /** The port inside the container. */
   readonly target: number;
+  /** The port on the host, or a range from which Compose takes one. */
+  readonly published?: string;
   readonly host_ip?: string;
   readonly protocol?: string;
   readonly app_protocol?: string;

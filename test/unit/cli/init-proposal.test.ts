@@ -243,3 +243,17 @@ it('the first scenario of an application has no disk errors and no POSIX power l
     'clocks',
   ]);
 });
+
+it('gives a page the addresses that a real browser uses', async () => {
+  const published = (port: string, target: number) => ({ published: port, target });
+  const services = {
+    chat: { ports: [published('8080', 3000)], needs: ['db'] },
+    push: { ports: [published('6001', 80), published('7000-7010', 81), { ...published('53', 53), protocol: 'udp' }] },
+    db: { ...db, ports: [published('5432', 5432)] },
+  };
+  expect(await proposal(services, { client: 'page' })).toMatchObject({
+    url: 'http://localhost:8080',
+    hostRules: 'MAP localhost:8080 chat:3000, MAP localhost:6001 push:80',
+  });
+  expect(await choice({ chat, db }, { client: 'page' })).toBe('http://chat:3000');
+});
