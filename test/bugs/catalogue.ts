@@ -194,6 +194,24 @@ const changes: readonly Bug[] = Object.entries({
   return { name, folder: 'changes', reference, buggy: variant(name), fixed: variant('ok') };
 });
 
+/** Mistakes of web clients. Each differs from the page of the shipped web chat in one place. */
+const pages: readonly Bug[] = Object.entries({
+  'cache-keeps-deleted': 'Expensify/App/issues/7487',
+  'gap-while-loading': 'jappix/jappix/issues/160',
+  'hidden-tab-sleeps': 'stoatchat/for-web/issues/912',
+  'no-catch-up': 'NodeBB/NodeBB/issues/12458',
+  'older-below-newer': 'oxen-io/session-desktop/issues/1375',
+  'own-messages-ignored': 'NodeBB/NodeBB/issues/213',
+  'resent-after-reload': 'Expensify/App/pull/2703',
+  'retry-with-new-key': 'element-hq/element-web/issues/10273',
+}).map(([name, report]) => ({
+  name,
+  folder: 'pages',
+  reference: `https://github.com/${report}`,
+  buggy: [`programs.server.env.VARIANT=${name}`],
+  fixed: ['programs.server.env.VARIANT=ok'],
+}));
+
 /** Bugs that need traffic or a fault in step with a timer of the programs. */
 const timers: readonly Bug[] = [
   {
@@ -299,6 +317,6 @@ const fresh: readonly Bug[] = [
  * `tuned` once a change of the generator has used it.
  */
 export const catalogue: Readonly<Record<'tuned' | 'unseen', Readonly<Record<string, readonly Bug[]>>>> = {
-  tuned: { packages, planted, limits, timers, servers, fresh, changes },
+  tuned: { packages, planted, limits, timers, servers, fresh, changes, pages },
   unseen: { unseen },
 };

@@ -1,0 +1,1 @@
+import '../../../scenarios/linux/web-chat/user.mjs';
