@@ -4,7 +4,7 @@ import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { findBinary } from '../../src/programs/binaries.ts';
 import { imageEnvironment, imageTools } from '../support/images.ts';
-import { composePages, linuxPages } from '../support/manual.ts';
+import { browserPages, composePages, linuxPages } from '../support/manual.ts';
 import { asUserProject, describeTranscripts } from '../support/transcripts.ts';
 import { describeLinux } from './compare.ts';
 
@@ -35,6 +35,8 @@ function withRedisImage(work: string): Record<string, string> {
 }
 
 describeLinux('the manual', ['redis-server', 'python3'], () => describeTranscripts(linuxPages, asUserProject));
+
+describeLinux('the manual with a browser', ['chromium'], () => describeTranscripts(browserPages, asUserProject));
 
 describeLinux('the manual with images', [...imageTools, 'redis-server', 'docker-compose'], () =>
   describeTranscripts(composePages, withRedisImage),

@@ -5,9 +5,10 @@ const pages = (...names: readonly string[]) => names.map((name) => `scenarios/ma
 
 export const slowPages = pages('node-service', 'client', 'failures', 'protocol');
 export const linuxPages = pages('broker', 'python-and-go', 'work-queue');
+export const browserPages = pages('browser');
 export const composePages = pages('tutorial', 'compose');
 
 /** All others, so that no new page goes untested. */
 export const quickPages = filesIn('scenarios/manual', '.md').filter(
-  (page) => ![...slowPages, ...linuxPages, ...composePages].includes(page),
+  (page) => ![...slowPages, ...linuxPages, ...browserPages, ...composePages].includes(page),
 );
