@@ -2,9 +2,12 @@
  * `tutti/browser`: a client that is a user in a real browser. Chromium runs on the client's machine, and the project's
  * own Playwright drives it. Outside tutti, `definePage` does nothing.
  */
+import { existsSync } from 'node:fs';
 import { defineClient, simulation } from '../user/index.ts';
 import { mistakeIn, type PageDefinition } from './definition.ts';
 import { PageUser } from './page-user.ts';
+import { serveScreens } from './screens.ts';
+import { Tracing } from './tracing.ts';
 
 export type { PageDefinition, ShownMessage, TypedMessage, Visit } from './definition.ts';
 
@@ -35,12 +38,16 @@ export function definePage<Setup = unknown>(definition: PageDefinition<Setup>): 
 }
 
 function mistakeInScenario(assignment: { readonly shared: boolean } | null): string | undefined {
+  if (!existsSync('/dev/tutti')) return 'under `run:`, which cannot start a browser; write `exec: node FILE`';
   if (assignment === null) return 'as a server; add `role: client`';
   return assignment.shared ? 'with `users`; each page needs a machine of its own, so use `count`' : undefined;
 }
 
 function runPage(definition: PageDefinition, isReader: boolean): void {
+  const { stack } = new Error();
   let pageUser: PageUser | undefined;
+  const tracing = new Tracing();
+  serveScreens(() => pageUser, tracing);
   defineClient<PageUser>({
     setup: definition.setup,
     reconnect: false,
@@ -50,7 +57,9 @@ function runPage(definition: PageDefinition, isReader: boolean): void {
         simulation()?.misused(needsOneRoom);
         return new Promise(() => {});
       }
-      pageUser ??= new PageUser(definition, { name, room, setup }, isReader);
+      pageUser ??= new PageUser(definition, { name, room, setup }, isReader, tracing);
+      const mistake = await pageUser.launch();
+      if (mistake !== undefined) simulation()?.misused(`calls definePage ${mistake}`, stack);
       await pageUser.logIn();
       return pageUser;
     },

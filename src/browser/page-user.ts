@@ -8,9 +8,11 @@ import { type Subscription, user } from '../user/index.ts';
 import { Confirmations, type Expectation, isGone, isSettled } from './confirmations.ts';
 import type { PageDefinition, TypedMessage, Visit } from './definition.ts';
 import { loadMs, RoomList } from './room-list.ts';
+import { invalidSelectorIn, whyUnconfirmed } from './selectors.ts';
 import { listen, report, reportFailure } from './simulation.ts';
 import { stepLimitMs, Tabs } from './tabs.ts';
 import { beginningOf, idOf } from './texts.ts';
+import type { Tracing } from './tracing.ts';
 
 type TabAction = 'reload' | 'open' | 'close' | 'hide' | 'show' | 'quit' | 'launch';
 
@@ -19,6 +21,9 @@ const patienceMs = 1_000;
 
 /** The delay before the user tries again to open the room. It doubles. */
 const retryMs = { min: 1_000, max: 4_000 };
+
+/** tutti waits 30 s for all logins, and must know before why one hangs. */
+const loginLimitMs = 25_000;
 
 /** `needs` is the next step toward an open room. */
 interface Opening {
@@ -51,23 +56,47 @@ export class PageUser {
   #typingDueMs = 0;
   #seekingDueMs: number | undefined;
   #hasQuit = false;
+  #hasConfirmed = false;
+  #isHalted = false;
   #wake = () => {};
 
-  constructor(definition: PageDefinition, visit: Visit, isReader: boolean) {
+  constructor(definition: PageDefinition, visit: Visit, isReader: boolean, tracing: Tracing) {
     this.#definition = definition;
     this.#visit = visit;
     this.#isReader = isReader;
     this.#list = new RoomList(definition.older, isReader);
-    this.tabs = new Tabs(definition, !isReader, { onDocument: () => this.#onDocument(), onList: () => this.#onList() });
+    this.tabs = new Tabs(definition, !isReader, tracing, {
+      onDocument: () => this.#onDocument(),
+      onList: () => this.#onList(),
+    });
   }
 
   get isFollowing(): boolean {
     return this.#deliver !== undefined;
   }
 
+  get isOpening(): boolean {
+    return this.#opening !== undefined;
+  }
+
+  /** Starts the browser. Returns a mistake in the definition that only a browser can find. */
+  async launch(): Promise<string | undefined> {
+    await this.tabs.launch();
+    const page = this.tabs.front;
+    return page?.url() === 'about:blank' ? invalidSelectorIn(this.#definition, page) : undefined;
+  }
+
   /** The first visit. */
   async logIn(): Promise<void> {
-    await this.#open('address');
+    while (this.#isHalted) await this.#sleepUntil(undefined);
+    const onLimit = () => reportFailure('connect', `\`open\` has not returned within ${loginLimitMs} ms`);
+    const timer = setTimeout(onLimit, loginLimitMs);
+    await this.#open('address').finally(() => clearTimeout(timer));
+  }
+
+  /** The user begins nothing new. */
+  halt(): void {
+    this.#isHalted = true;
   }
 
   /** Reports the list, and performs tutti's requests, for the rest of the process. */
@@ -102,6 +131,7 @@ export class PageUser {
   }
 
   async #next(): Promise<void> {
+    if (this.#isHalted) return this.#sleepUntil(undefined);
     const action = this.#actions.shift();
     if (action !== undefined) return this.#perform(action).catch((error) => reportFailure(`tab ${action}`, error));
     if (this.#hasQuit || this.tabs.isHidden) return this.#sleepUntil(undefined);
@@ -174,19 +204,27 @@ export class PageUser {
 
   /** An outbox may deliver a message much later, so even one with an unknown outcome may still be confirmed. */
   async #send(page: Page, text: string): Promise<void> {
-    const giveUp = () => user.unknown(text);
     let timer: NodeJS.Timeout | undefined;
     try {
       await this.#definition.send?.(page, { id: idOf(text), text });
-      timer = setTimeout(giveUp, stepLimitMs);
+      timer = setTimeout(() => this.#giveUp(page, text), stepLimitMs);
     } catch (error) {
       reportFailure('send', error);
-      giveUp();
+      user.unknown(text);
     }
     void this.#expect(isSettled(text)).then(() => {
       clearTimeout(timer);
+      this.#hasConfirmed = true;
       user.accepted(text);
     });
+  }
+
+  /** Once a message was confirmed, the selectors are right. */
+  async #giveUp(page: Page, text: string): Promise<void> {
+    user.unknown(text);
+    if (this.#hasConfirmed) return;
+    const reason = await whyUnconfirmed(text, this.#definition, this.tabs, page).catch(() => undefined);
+    if (reason !== undefined) reportFailure('send', `after ${stepLimitMs} ms, ${reason}`);
   }
 
   /** Resolves once the page shows the result of the step. The empty list of a new document shows no deletion. */

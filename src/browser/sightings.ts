@@ -14,6 +14,19 @@ export interface Sighting {
   readonly isNew: boolean;
 }
 
+/** In pixels of the viewport. */
+export interface Box {
+  readonly x: number;
+  readonly y: number;
+  readonly width: number;
+  readonly height: number;
+}
+
+export interface Row extends Entry {
+  /** The part that is in view. */
+  readonly box: Box;
+}
+
 /** The globals of a watched page. */
 export interface WatchedWindow {
   tuttiSees(sighting: Sighting): Promise<void>;
@@ -21,4 +34,8 @@ export interface WatchedWindow {
   tuttiLook(): void;
   /** Scrolls by most of the box: -1 is up, and 1 is down. Returns whether the list has moved. */
   tuttiScroll(direction: -1 | 1): boolean;
+  /** The list at this moment, after the row with this index has come into view. */
+  tuttiRows(index: number | undefined): readonly Row[];
+  /** A selector for an innermost element whose text matches the regular expression. */
+  tuttiFind(pattern: string): string | undefined;
 }

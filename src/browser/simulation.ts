@@ -11,9 +11,14 @@ export function listen(kind: string, listener: (request: never) => unknown): voi
   report({ type: 'listens', kind });
 }
 
+export function reasonOf(error: unknown): string {
+  return stripVTControlCharacters(error instanceof Error ? error.message : String(error));
+}
+
 export function reportFailure(step: string, error: unknown): void {
-  const reason = stripVTControlCharacters(error instanceof Error ? error.message : String(error));
-  if (error instanceof ReferenceError) simulation()?.misused(`has a bug in \`${step}\`: ${reason}`);
+  const reason = reasonOf(error);
+  const stack = error instanceof Error ? error.stack : undefined;
+  if (error instanceof ReferenceError) simulation()?.misused(`has a bug in \`${step}\`: ${reason}`, stack);
   console.log(`${step} failed: ${reason}`);
-  report({ type: 'failed', step, reason });
+  report({ type: 'failed', step, reason, stack });
 }

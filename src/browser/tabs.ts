@@ -3,7 +3,8 @@ import { readFileSync } from 'node:fs';
 import type { BrowserContext, Frame, Locator, Page } from 'playwright-core';
 import { launchChromium } from './chromium.ts';
 import type { PageDefinition } from './definition.ts';
-import type { Entry, Sighting, WatchedWindow } from './sightings.ts';
+import type { Entry, Row, Sighting, WatchedWindow } from './sightings.ts';
+import type { Tracing } from './tracing.ts';
 import { hideTab, showTab } from './visibility.ts';
 
 /** The time limit of each call of Playwright. Computing takes no virtual time, so a large page needs no more. */
@@ -18,6 +19,7 @@ export interface TabListener {
 export class Tabs {
   readonly #definition: PageDefinition;
   readonly #followsNewest: boolean;
+  readonly #tracing: Tracing;
   readonly #listener: TabListener;
   #context: BrowserContext | undefined;
   /** The last one is in front. */
@@ -26,19 +28,20 @@ export class Tabs {
   readonly #sightings = new Map<Frame, Sighting>();
   #isHidden = false;
 
-  constructor(definition: PageDefinition, followsNewest: boolean, listener: TabListener) {
+  constructor(definition: PageDefinition, followsNewest: boolean, tracing: Tracing, listener: TabListener) {
+    this.#tracing = tracing;
     this.#definition = definition;
     this.#followsNewest = followsNewest;
     this.#listener = listener;
   }
 
   /** Undefined while the browser is closed. */
-  get context(): BrowserContext | undefined {
-    return this.#context;
-  }
-
   get front(): Page | undefined {
     return this.#pages.at(-1);
+  }
+
+  get hasSecond(): boolean {
+    return this.#pages.length > 1;
   }
 
   get isHidden(): boolean {
@@ -55,8 +58,31 @@ export class Tabs {
 
   /** The elements of a message in the tab in front. */
   locate(page: Page, id: string): Locator {
-    const hasText = new RegExp(`${id.replace(/\W/g, '\\$&')}(?!\\.?\\d)`);
-    return this.#listFrame(page).locator(this.#definition.messages).filter({ hasText, visible: true });
+    return this.#matches(page).filter({ hasText: patternOfId(id) });
+  }
+
+  countMatches(page: Page): Promise<number> {
+    return this.#matches(page).count();
+  }
+
+  /** The list at this moment, with boxes in the tab's viewport. The row with `index` first comes into view. */
+  async rows(page: Page, index?: number): Promise<readonly Row[]> {
+    const frame = this.#listFrame(page);
+    const rows = await frame.evaluate((nth) => (globalThis as Partial<WatchedWindow>).tuttiRows?.(nth) ?? [], index);
+    const origin = frame === page.mainFrame() ? undefined : await (await frame.frameElement()).boundingBox();
+    const { x = 0, y = 0 } = origin ?? {};
+    return rows.map(({ box, ...entry }) => ({
+      ...entry,
+      box: { ...box, x: box.x + x, y: box.y + y },
+    }));
+  }
+
+  /** A selector for any element with the id, whether or not `messages` matches it. */
+  async findText(page: Page, id: string): Promise<string | undefined> {
+    const find = (pattern: string) => (globalThis as Partial<WatchedWindow>).tuttiFind?.(pattern);
+    const frames = page.frames().filter((frame) => frame.url() !== '');
+    const places = await Promise.all(frames.map((frame) => frame.evaluate(find, patternOfId(id).source)));
+    return places.find((place) => place !== undefined);
   }
 
   /** Returns whether the list has moved. */
@@ -72,6 +98,7 @@ export class Tabs {
     context.on('close', () => this.#onClose());
     await context.exposeBinding('tuttiSees', ({ page, frame }, sighting) => this.#onSighting(page, frame, sighting));
     await context.addInitScript(watcherScript(this.#definition, this.#followsNewest));
+    await this.#tracing.onLaunch(context);
     this.#context = context;
     this.#bringToFront(context.pages()[0] ?? (await context.newPage()));
   }
@@ -79,6 +106,7 @@ export class Tabs {
   async quit(): Promise<void> {
     // Closing the context alone would skip `pagehide`, in which pages save their state.
     for (const page of this.#pages.toReversed()) await page.goto('about:blank').catch(() => {});
+    await this.#tracing.beforeQuit();
     await this.#context?.close();
   }
 
@@ -110,6 +138,10 @@ export class Tabs {
     if (this.front === undefined || !this.#isHidden) return;
     this.#isHidden = false;
     await showTab(this.front);
+  }
+
+  #matches(page: Page): Locator {
+    return this.#listFrame(page).locator(this.#definition.messages).filter({ visible: true });
   }
 
   #listFrame(page: Page): Frame {
@@ -151,6 +183,10 @@ export class Tabs {
     this.#sightings.clear();
     this.#listener.onDocument();
   }
+}
+
+function patternOfId(id: string): RegExp {
+  return new RegExp(`${id.replace(/\W/g, '\\$&')}(?!\\.?\\d)`);
 }
 
 function watcherScript({ messages, pending }: PageDefinition, followsNewest: boolean): string {

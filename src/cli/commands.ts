@@ -153,7 +153,7 @@ export async function runCommandLine(words: readonly string[], terminal: Termina
     await program.parseAsync(ownWords, { from: 'user' });
     return exitCode;
   } catch (error) {
-    if (error instanceof InputError) return reportUsageErrors(error.errors, isJson, terminal);
+    if (error instanceof InputError) return reportUsageErrors(await saveScreenshots(error.errors), isJson, terminal);
     if (error instanceof FileError) return reportUsageErrors([fileProblem(error)], isJson, terminal);
     if (!(error instanceof CommanderError)) return reportBug(toError(error), isJson, terminal);
     if (error.exitCode === 0) return ExitCode.ok;
@@ -177,6 +177,15 @@ function nearestCommand(words: readonly string[]): string | undefined {
   );
   const unknown = commands.some(({ name }) => name === words[0]) ? words[1] : words[0];
   return lines.get(nearest(unknown ?? '', [...lines.keys()]) ?? '');
+}
+
+/** Loads its modules only if they are needed, so that the error of a wrong option comes fast. */
+async function saveScreenshots(errors: InputError['errors']): Promise<InputError['errors']> {
+  if (errors.every(({ screenshot }) => screenshot === undefined)) return errors;
+  const { defaultFolder } = await import('./options.ts');
+  const { OutputFolder } = await import('./output-folder.ts');
+  const { withSavedScreenshot } = await import('./screens.ts');
+  return errors.map((error) => withSavedScreenshot(error, new OutputFolder(defaultFolder, () => {})));
 }
 
 /** @throws InputError if the current folder was deleted. */

@@ -1,6 +1,6 @@
 /** Finds the command of `replay --exec NODE COMMAND` in a command line. Its words may look like options of tutti. */
 
-/** The options that go with `--exec` and `--copy`. */
+/** The options that go with `--exec`, `--copy`, `--screens` and `--playwright`. */
 export const optionsOfVisit = ['until', 'found', 'set', 'protocol'];
 
 /** `--exec db ls -l` becomes `--exec=db --exec=ls --exec=-l`, which commander reads as a list. */

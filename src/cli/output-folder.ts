@@ -70,6 +70,11 @@ export class OutputFolder {
     this.#attempt(name, (path) => writeAtomically(path, withLineEnds(chunks)));
   }
 
+  /** Writes the complete file or nothing. */
+  writeBytes(name: string, bytes: Uint8Array): void {
+    this.#attempt(name, (path) => writeAtomically(path, [bytes]));
+  }
+
   append(name: string, line: string): void {
     if (this.failedFiles.has(name)) return;
     this.#attempt(name, (path) => {

@@ -7,6 +7,7 @@ import { replayOptionsOf } from '../failures/replay.ts';
 import { requireWritable, writeAtomically } from '../files/write.ts';
 import type { PreparedScenario } from '../harness/prepare.ts';
 import type { DiagramData } from '../report/pictures/diagram-data.ts';
+import type { Markup } from '../report/pictures/markup.ts';
 import type { Overview } from '../report/pictures/overview.ts';
 import { type PageRun, pictureOf, reportPageOf, runPageOf } from '../report/pictures/page.ts';
 import { perfettoChunks } from '../report/pictures/perfetto.ts';
@@ -17,6 +18,7 @@ import { InputError } from '../scenario/errors.ts';
 import { writeHistory } from './history.ts';
 import type { OptionValues } from './options.ts';
 import { projectNameOf } from './project-name.ts';
+import { drawScreens } from './screens.ts';
 import type { Terminal } from './terminal.ts';
 
 export const pictureOptions = {
@@ -43,6 +45,8 @@ const formats: Readonly<
 interface PicturedRun extends PageRun, Pick<RunToDraw, 'folder'> {
   readonly result: RunResult;
   readonly timeline: DiagramData;
+  /** Executes the run again, if it has pages. */
+  drawScreens(): Markup | undefined;
 }
 
 export interface RunToDraw extends Pick<PageRun, 'counterexample' | 'command'> {
@@ -112,20 +116,23 @@ export function writePictures(run: RunToDraw, request: PictureRequest, terminal:
 }
 
 function record({ options, involvedNodes, signature, ...rest }: RunToDraw, limits: DiagramLimits): PicturedRun {
-  const { timeline, result } = recordDiagram(options, limits, involvedNodes, signature);
-  if (signatureOf(result) === signature) return { ...rest, timeline, result };
+  const { timeline, result, hasPages } = recordDiagram(options, limits, involvedNodes, signature);
+  const moment = result.violations.length === 0 ? { event: result.events } : undefined;
+  const screens = () => (hasPages ? drawScreens(options, result, moment) : undefined);
+  if (signatureOf(result) === signature) return { ...rest, timeline, result, drawScreens: screens };
   const warning = `This is not the original run, whose result was ${signature ?? 'held'}: the code has changed, or is not deterministic.`;
   return {
     ...rest,
     counterexample: undefined,
     result,
     warning,
+    drawScreens: screens,
     timeline: { ...timeline, omitted: [warning, ...timeline.omitted] },
   };
 }
 
 function pageOfRun(run: PicturedRun): string {
-  return runPageOf(projectNameOf(run.folder), { ...run, picture: pictureOf(run.timeline) });
+  return runPageOf(projectNameOf(run.folder), { ...run, picture: pictureOf(run.timeline), screens: run.drawScreens() });
 }
 
 export function runPage(run: RunToDraw): string {
@@ -162,7 +169,12 @@ function withPicture(run: ReportedRun, limits: DiagramLimits): PageRun {
   const { scenario, seed, planned } = run.result;
   try {
     const { timeline, result, ...rest } = record(run, limits);
-    return { ...rest, result: { ...result, scenario, seed, planned }, picture: pictureOf(timeline) };
+    return {
+      ...rest,
+      result: { ...result, scenario, seed, planned },
+      picture: pictureOf(timeline),
+      screens: rest.drawScreens(),
+    };
   } catch (error) {
     if (!(error instanceof SetupError)) throw error;
     return { ...run, warning: `Not drawn: ${error.message}` };

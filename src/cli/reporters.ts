@@ -34,6 +34,7 @@ import { type ExplorationSummary, isOutOfTime, savedFileNames, summarize } from 
 import { bugReport, errorJson, fileProblem, pickOne, usageError } from './errors.ts';
 import { type OutputFolder, saveFailure } from './output-folder.ts';
 import { failureToDraw, type ReportedRun, reportPages } from './pictures.ts';
+import { withSavedScreenshot } from './screens.ts';
 import type { Terminal } from './terminal.ts';
 
 /** `blob` is the file of one shard, for `tutti merge`. `ndjson` has one line for each run. */
@@ -68,6 +69,8 @@ export interface ReportRequest {
   readonly knownErrors?: readonly ErrorJson[];
   /** The failures were not printed when they were found. */
   readonly showsFailures?: boolean;
+  /** Names of the pictures with screens that were written. */
+  readonly screens?: ReadonlySet<string> | undefined;
 }
 
 /** The reports for people, which differ between commands. */
@@ -77,23 +80,31 @@ export interface Presentation {
   htmlPages(errors: readonly string[]): Iterable<string>;
 }
 
-/** Saves the failures and writes the reports. Returns the exit code. */
-export function reportExploration(results: ExplorationResults, request: ReportRequest): ExitCode {
-  const { output } = request;
-  const exploration = summarize(results, (name, failure) => saveFailure(output, name, failure));
+/** Writes the failure files and the screenshots of errors, and removes the files that are no longer needed. */
+export function saveExploration(results: ExplorationResults, output: OutputFolder): ExplorationSummary {
+  const errors = results.errors.map((error) => withSavedScreenshot(error, output));
+  const exploration = summarize({ ...results, errors }, (name, failure) => saveFailure(output, name, failure));
   output.removeCreatedExcept(new Set(savedFileNames(exploration)));
+  return exploration;
+}
+
+/** Writes the reports. Returns the exit code. */
+export function reportExploration(exploration: ExplorationSummary, request: ReportRequest): ExitCode {
   return writeReports(exploration, request, {
     printText: () => printExploration(exploration, request),
     htmlPages: (errors) => explorationPages(exploration, errors, request),
   });
 }
 
-function printExploration(exploration: ExplorationSummary, { terminal, output, showsFailures }: ReportRequest): void {
+function printExploration(
+  exploration: ExplorationSummary,
+  { terminal, output, showsFailures, screens }: ReportRequest,
+): void {
   const { results, batches } = exploration;
   const { colors } = terminal;
   // Without any run, the summary is still useful, unless an error explains it.
   if (batches.length > 0 || (results.errors.length === 0 && results.bug === undefined)) {
-    const options = { colors, out: output.path, unwritten: output.failedFiles };
+    const options = { colors, out: output.path, unwritten: output.failedFiles, screens };
     if (showsFailures) for (const text of foundTexts(exploration, options)) terminal.print(text);
     terminal.print(explorationText(exploration, options));
   }

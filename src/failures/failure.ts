@@ -17,6 +17,7 @@ import {
   runWithDetails,
 } from '../run/index.ts';
 import { withSignatureFirst } from '../run/result.ts';
+import { pagesOf } from '../run/screens.ts';
 import type { AcceptedFaults } from '../scenario/index.ts';
 import { type Checkpoints, type DivergenceWindow, findDivergence, type Simulator } from '../simulator/index.ts';
 import type { Schedule } from '../simulator/random/index.ts';
@@ -63,6 +64,8 @@ export interface Failure {
   readonly binaries?: Readonly<Record<string, string>>;
   /** `process.arch`, if a Linux program ran. */
   readonly architecture?: string;
+  /** Set if a client is a page, so that the run has screens. */
+  readonly hasPages?: true;
   /** The secrets and environment files that a replay reads. Their paths start in `folder`. */
   readonly secretFiles?: readonly string[];
   /** The seed, or the explicit faults, operations and random values of the run. */
@@ -189,6 +192,7 @@ export function failureOfRun(
     ...(Object.keys(folders).length > 0 && { folders }),
     ...(binaries.size > 0 && { binaries: Object.fromEntries(binaries) }),
     ...(prepared.scenario.programs?.some(({ run }) => run === undefined) && { architecture: process.arch }),
+    ...(pagesOf(execution.simulator).length > 0 && { hasPages: true }),
     ...(services?.secretFiles.length && { secretFiles: services.secretFiles }),
     schedule,
     violation,

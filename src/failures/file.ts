@@ -155,6 +155,7 @@ export const failureSchema = z.strictObject({
     .optional()
     .describe('hash or version of each binary of the programs, by name'),
   architecture: z.string().optional().describe('the processor on which Linux programs ran: x64 or arm64'),
+  hasPages: z.literal(true).optional().describe('a client is a page, so the run has screens'),
   secretFiles: z
     .array(z.string())
     .optional()

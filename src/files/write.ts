@@ -52,7 +52,7 @@ export function requireWritableFolder(path: string): void {
 }
 
 /** Writes the complete file or nothing. Without `mode`, a replaced file keeps its permissions. @throws FileError */
-export function writeAtomically(path: string, chunks: Iterable<string>, mode?: number): void {
+export function writeAtomically(path: string, chunks: Iterable<string | Uint8Array>, mode?: number): void {
   withFileErrors(path, 'written', () => {
     const target = replaceableFile(path);
     if (target === undefined) return writeChunks(path, chunks);
@@ -121,7 +121,7 @@ export function tempPathOf(target: string): string {
 }
 
 /** `writeFileSync` continues after a short write, which is the first sign of a full disk. `writeSync` does not. */
-function writeChunks(path: string, chunks: Iterable<string>, mode?: number): void {
+function writeChunks(path: string, chunks: Iterable<string | Uint8Array>, mode?: number): void {
   const file = openSync(path, 'w', mode);
   try {
     // The umask may have cleared bits. Checked first, because some file systems refuse every chmod.

@@ -13,6 +13,7 @@ import {
   protocolSystem,
   type RunOptions,
   type RunResult,
+  rejectBrokenPage,
   rejectMisuse,
   runWithDetails,
   type SetupError,
@@ -318,9 +319,16 @@ function unknownMutantErrors(
 }
 
 /** The error with its position: a `path` of keys in the scenario file, or `where` in the protocol's code. */
-export function asScenarioError(
+export function asScenarioError(error: SetupError, source: ErrorSource): ScenarioError {
+  const { screenshot } = error;
+  return { ...locateError(error, source), ...(screenshot && { screenshot }) };
+}
+
+type ErrorSource = Pick<PreparedScenario, 'errorAt' | 'file' | 'protocolSpecifier'>;
+
+function locateError(
   { path, where, message }: SetupError,
-  { errorAt: errorAtPath, file, protocolSpecifier }: Pick<PreparedScenario, 'errorAt' | 'file' | 'protocolSpecifier'>,
+  { errorAt: errorAtPath, file, protocolSpecifier }: ErrorSource,
 ): ScenarioError {
   if (path.length > 0) return errorAtPath(path, message);
   if (where === undefined) return errorAt({ file: protocolSpecifier ?? file, line: 0, column: 0 }, message);
@@ -358,6 +366,8 @@ export function executePrepared(given: PreparedScenario, schedule: Schedule, ext
     { tracer, keepsTrace, checkpoints: { every: 1 } },
   );
   rejectMisuse(result, execution);
+  // The first run of a plan has no faults.
+  if (!prepared.isGenerated) rejectBrokenPage(options, execution);
   let { trace } = execution;
   return {
     prepared,

@@ -100,8 +100,21 @@ export class ProgramDiagnosis implements Diagnosis {
   }
 
   /** A misuse of `tutti/user` is a mistake in the test, and says nothing about the service. */
-  explainMisuse(node: NodeId, description: string, isListedSender: boolean) {
+  explainMisuse(
+    node: NodeId,
+    { description, where }: Pick<Violation, 'description' | 'where'>,
+    isListedSender: boolean,
+  ) {
     const { name, status } = defined(this.#nodes[node - 1], 'the node');
+    if (status.isPage) {
+      const { screenshot } = status;
+      const isInUsersFile = where !== undefined && !where.includes('node_modules/');
+      return {
+        message: description,
+        screenshot,
+        ...(isInUsersFile ? { path: [], where } : { path: ['programs', status.name] }),
+      };
+    }
     const isWrongSender = isListedSender && !status.handledRequests.has('broadcast');
     return {
       message: name === status.name ? description : `program ${status.name}: ${description}`,

@@ -140,16 +140,18 @@ function layoutOf(
     const name = itemAt(program.nodes, 0);
     return versionOf({ id: 1, name, program, isFinalReader: false, ...setups.get(name), filesRead }).diskImage;
   });
+  const allDiagnostics: Diagnostics[] = [];
   const machines = new Map(
     copies.map((copy) => {
       const { id, name, program } = copy;
       const check = readyCheckOf(program, name);
       const status = new Diagnostics(program.name, (port) => hosts.isListening(id, port), usages.get(program), check);
+      allDiagnostics.push(status);
       // A user with a machine of its own gets the disk of the first copy.
       const setup = setups.get(name) ?? setups.get(itemAt(program.nodes, 0));
       const users = new Map<NodeId, UserAdapter>();
       const complete = { ...copy, ...setup, filesRead, shares: volumes.sharesOf(program, name) };
-      return [id, { status, users, spec: nodeOf(complete, status, copies, { ...shared, users }) }];
+      return [id, { status, users, spec: nodeOf(complete, status, copies, { ...shared, users, allDiagnostics }) }];
     }),
   );
   const machineOf = ({ id, runsOn = id }: Placed<Program>) => defined(machines.get(runsOn), 'the machine of a node');
@@ -412,7 +414,7 @@ function nodeOf(
   copy: Copy,
   diagnostics: Diagnostics,
   copies: readonly Copy[],
-  parts: Pick<MachineOptions, 'hosts' | 'clientSetup' | 'preemptionBudget' | 'users'>,
+  parts: Pick<MachineOptions, 'hosts' | 'clientSetup' | 'preemptionBudget' | 'users' | 'allDiagnostics'>,
 ): ProgramNodeSpec<Packet> {
   const { name, program, isFinalReader } = copy;
   const { role, restartUs, after, next } = program;

@@ -12,6 +12,24 @@ export interface EntryOptions {
   readonly out: string;
   /** Names of failure files that could not be written. */
   readonly unwritten: ReadonlySet<string>;
+  /** Names of the pictures with screens that were written. */
+  readonly screens?: ReadonlySet<string> | undefined;
+}
+
+/** The name of the picture beside a failure file. */
+export function screensFileOf(failureFile: string): string {
+  return failureFile.replace(/(\.json)?$/, '.svg');
+}
+
+/** The picture with the screens of a failure, or else the command that draws it. Empty for a run without pages. */
+export function screensLines(
+  { file: { name, recorded } }: FoundFailure,
+  { out, unwritten, screens }: EntryOptions,
+): string[] {
+  if (!recorded.failure.hasPages || unwritten.has(name)) return [];
+  const picture = pathInFolder(out, screensFileOf(name));
+  if (screens?.has(screensFileOf(name))) return [picture];
+  return [commandLine({ command: 'replay', file: pathInFolder(out, name), options: { screens: picture } })];
 }
 
 /** `#2` */
@@ -54,7 +72,8 @@ export function entryLines(
 
 const labelWidth = 4;
 
-function detailLines(found: FoundFailure, known: readonly KnownEntry[], { out, unwritten }: EntryOptions): string[] {
+function detailLines(found: FoundFailure, known: readonly KnownEntry[], options: EntryOptions): string[] {
+  const { out, unwritten } = options;
   const { name, recorded } = found.file;
   const { counterexample } = recorded.failure;
   const file = pathInFolder(out, name);
@@ -71,6 +90,7 @@ function detailLines(found: FoundFailure, known: readonly KnownEntry[], { out, u
     ...(counterexample === undefined ? [] : neededLines(failureTitle(found.report), counterexample)),
     ...onlyAloneLines(found),
     ...(unwritten.has(name) ? [] : [fileLine]),
+    ...screensLines(found, options).map((line) => `screens: ${line}`),
   ];
 }
 

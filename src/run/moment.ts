@@ -85,6 +85,6 @@ export function execAt(
 }
 
 /** The node of a program that has exited without a supervisor stays `up`. */
-function stateOf({ state, spec }: SimNode): SimNode['state'] {
+export function stateOf({ state, spec }: SimNode): SimNode['state'] {
   return spec.program?.isRunning === false ? 'down' : state;
 }

@@ -16,6 +16,8 @@ export interface ScenarioError extends SourceLocation {
   readonly message: string;
   /** One line of advice: the keys that are allowed, how a unit is written. */
   readonly remedy?: string;
+  /** Of the page that does not work: a PNG as base64. */
+  readonly screenshot?: string;
 }
 
 /** Largest number of errors that are reported for one file. */

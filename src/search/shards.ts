@@ -256,7 +256,7 @@ function frameSchema(testCases: number) {
       runsCutOff: z.array(job),
       runsNotStarted: count,
       recorded: z.array(job.extend({ failure: z.object({}), report: z.object({ timeline }) })),
-      errors: z.array(z.object({ file: z.string(), message: z.string() })),
+      errors: z.array(z.object({ file: z.string(), message: z.string(), screenshot: z.never().optional() })),
       testCasesEndedByError: z.array(testCase),
       bug: z.object({ message: z.string(), stack: z.string() }).optional(),
       ended: z.enum(['done', 'interrupted', 'first-failure', 'partial']),

@@ -25,6 +25,10 @@ interface Mistake {
   readonly message: string;
   /** The key to correct. */
   readonly path: readonly string[];
+  /** The place in the user's code, if `path` is empty. */
+  readonly where?: string | undefined;
+  /** Of a page: a PNG as base64. */
+  readonly screenshot?: string | undefined;
 }
 
 export interface Diagnosis {
@@ -39,7 +43,11 @@ export interface Diagnosis {
   /** The name of the code on a node, and the error that it last ended with. */
   lastExitOf(node: string | undefined): { readonly name: string; readonly error: string } | undefined;
   /** Undefined unless a misuse of tutti's API by this node is a mistake in the scenario. */
-  explainMisuse(node: NodeId, description: string, isListedSender: boolean): Mistake | undefined;
+  explainMisuse(
+    node: NodeId,
+    misuse: Pick<Violation, 'description' | 'where'>,
+    isListedSender: boolean,
+  ): Mistake | undefined;
   /** A client program with a step, such as `send`, that keeps failing and has never succeeded. */
   findBrokenClient(): Mistake | undefined;
   /** The failures before this event that a user should see at once. Each is returned only once. */

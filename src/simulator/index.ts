@@ -48,6 +48,7 @@ export type { LinkModel, NetworkModel, RegionModel } from './network/packet-fate
 export type { PacketWatcher } from './network/transport.ts';
 export { type ExecEnd, type ExecRequest, type Machine, type MachineHost, OutOfResources } from './nodes/machine.ts';
 export type { SimNode } from './nodes/node.ts';
+export type { Box, PageControl, Screen, Sighting, WantedMessage } from './nodes/page.ts';
 export type { ProgramStatus } from './nodes/program-status.ts';
 export { type TabAction, type TabFault, tabActions } from './nodes/tab-faults.ts';
 export { callSite, describeThrown } from './sandbox/stack-trace.ts';

@@ -29,6 +29,7 @@ import { HandlerRunner } from './nodes/handler-runner.ts';
 import { type ExecRequest, OutOfResources } from './nodes/machine.ts';
 import { nodeWithId, SimNode, type SimNodes } from './nodes/node.ts';
 import { ObservationValidator } from './nodes/observations.ts';
+import type { PageControl } from './nodes/page.ts';
 import { usersReachedBy } from './nodes/shared-network.ts';
 import { Timers } from './nodes/timers.ts';
 import type { Decisions } from './random/index.ts';
@@ -275,6 +276,14 @@ export class Simulator {
   exec(id: NodeId, command: ExecRequest): void {
     const node = this.node(id);
     this.#runner.run(node, 'operation', 'exec', () => node.machine?.kernel.exec?.(command));
+  }
+
+  /** Calls `use` as a handler of a program's node, whose machine has power. */
+  withPage(id: NodeId, use: (page: PageControl) => void): void {
+    const node = this.node(id);
+    this.#runner.run(node, 'operation', 'screen', () =>
+      use(defined(node.machine?.kernel.page, 'the page of a machine')),
+    );
   }
 
   /** Passes an operation to a node; false if its process is down or paused. */

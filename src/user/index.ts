@@ -43,7 +43,8 @@ interface Simulation {
   subscribe(kind: string, listener: Listener): void;
   report(event: { readonly type: string } & Readonly<Record<string, unknown>>): void;
   assert(condition: unknown, description: string): void;
-  misused(description: string): void;
+  /** `stack` gives the place in the user's code. */
+  misused(description: string, stack?: string): void;
 }
 
 /** One user's part of that connection. */
@@ -85,7 +86,7 @@ function openDevice(): Simulation | undefined {
     assert(condition, description) {
       if (!condition) report({ type: 'unreachable', description });
     },
-    misused: (description) => report({ type: 'misused', description }),
+    misused: (description, stack) => report({ type: 'misused', description, stack }),
   };
 }
 
@@ -481,8 +482,8 @@ function mistakeIn<Connection, Cursor>(definition: ClientDefinition<Connection, 
   return send || receive ? undefined : 'without `send` and `receive`; define at least one';
 }
 
-function misused(description: string): void {
-  simulation()?.misused(description);
+function misused(description: string, stack?: string): void {
+  simulation()?.misused(description, stack);
 }
 
 function isList<Cursor>(incoming: Incoming<Cursor>): incoming is IncomingList<Cursor> {
@@ -930,7 +931,7 @@ class Client<Connection, Cursor> {
   }
 
   #fail(session: Session, step: string, reason: unknown): void {
-    if (reason instanceof ReferenceError) misused(`has a bug in \`${step}\`: ${reason.message}`);
+    if (reason instanceof ReferenceError) misused(`has a bug in \`${step}\`: ${reason.message}`, reason.stack);
     if (session.state === 'open') this.#logFailure(step, reason);
     if (this.#reconnects) this.#end(session);
   }
@@ -940,7 +941,8 @@ class Client<Connection, Cursor> {
     const text = textOf(reason);
     const { shared, device } = this.#assignment;
     console.log(`${shared ? `${device}: ` : ''}${step} failed${text && `: ${text}`}`);
-    if (step !== 'close') this.#channel.report({ type: 'failed', step, reason: text });
+    const stack = reason instanceof Error ? reason.stack : undefined;
+    if (step !== 'close') this.#channel.report({ type: 'failed', step, reason: text, stack });
   }
 
   #endOnRequest(): void {

@@ -5,6 +5,7 @@
  */
 
 type Entry = import('../sightings.ts').Entry;
+type Box = import('../sightings.ts').Box;
 type PendingMark = string | false | ((element: Element) => unknown);
 type WatchedWindow = import('../sightings.ts').WatchedWindow;
 
@@ -13,6 +14,8 @@ const maxTextLength = 300;
 const replacementCharacter = '\ufffd';
 /** Less than the box, so that a virtualized list renders each row in one of the steps. */
 const scrollStepOfBox = 0.8;
+/** The ancestors, and the classes of each, that name an element in an error. */
+const maxSelectorParts = 3;
 
 /** With `followsNewest`, the list scrolls to its bottom after each change, as for a user who follows the room. */
 // biome-ignore lint/correctness/noUnusedVariables: `tabs.ts` calls it
@@ -46,6 +49,12 @@ function watch(messages: string, pending: PendingMark, followsNewest: boolean): 
     schedule();
   };
   page.tuttiScroll = (direction) => scrollOneStep(scrollerOf(visibleMatches(roots, messages).at(-1)), direction);
+  page.tuttiRows = (index) => {
+    const elements = visibleMatches(roots, messages);
+    if (index !== undefined) elements[index]?.scrollIntoView({ block: 'center', behavior: 'instant' });
+    return elements.map((element) => ({ ...entryOf(element, pending), box: boxInView(element) }));
+  };
+  page.tuttiFind = (pattern) => findText(roots, new RegExp(pattern));
   // A style sheet or an animation can reveal an element without a mutation.
   for (const type of ['load', 'animationend', 'transitionend']) document.addEventListener(type, schedule, true);
   void page.tuttiSees({ entries: [], overflows: false, isNew: true });
@@ -90,10 +99,14 @@ function isVisible(element: Element): boolean {
 }
 
 function entryOf(element: Element, mark: PendingMark): Entry {
-  const whole = piecesOf(element).reduce(joinPieces, '').replace(/\s+/g, ' ').trim();
+  const whole = textOf(element);
   const isGarbledLater = whole.includes(replacementCharacter, maxTextLength);
   const text = whole.slice(0, maxTextLength) + (isGarbledLater ? replacementCharacter : '');
   return { text, pending: hasMark(element, mark) };
+}
+
+function textOf(element: Element): string {
+  return piecesOf(element).reduce(joinPieces, '').replace(/\s+/g, ' ').trim();
 }
 
 /** The texts of its nodes. A draft in an editor is no message yet. */
@@ -137,4 +150,23 @@ function scrollOneStep(scroller: Element | undefined, direction: -1 | 1): boolea
   const before = scroller.scrollTop;
   scroller.scrollBy({ top: direction * scrollStepOfBox * scroller.clientHeight, behavior: 'instant' });
   return Math.abs(scroller.scrollTop - before) >= 1;
+}
+
+function boxInView(element: Element): Box {
+  const { x, width, top, bottom } = element.getBoundingClientRect();
+  const scroller = scrollerOf(element);
+  const view = scroller === document.scrollingElement ? undefined : scroller?.getBoundingClientRect();
+  const y = Math.max(top, view?.top ?? 0);
+  return { x, y, width, height: Math.max(0, Math.min(bottom, view?.bottom ?? innerHeight) - y) };
+}
+
+/** An element follows its ancestors, so the last match is an innermost one. */
+function findText(roots: Iterable<Document | ShadowRoot>, pattern: RegExp): string | undefined {
+  const elements = [...roots].flatMap((root) => [...root.querySelectorAll('*')]);
+  const found = elements.findLast((element) => isVisible(element) && pattern.test(textOf(element)));
+  return found && ancestorsOf(found).slice(0, maxSelectorParts).reverse().map(selectorOf).join(' > ');
+}
+
+function selectorOf({ localName, classList }: Element): string {
+  return [localName, ...[...classList].slice(0, maxSelectorParts).map(CSS.escape)].join('.');
 }

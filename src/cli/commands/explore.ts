@@ -11,6 +11,7 @@ import { formatError } from '../../scenario/index.ts';
 import { defaultOptions, type ExplorationOptions, explore } from '../../search/explore.ts';
 import { defaultSeeds } from '../../search/jobs.ts';
 import { isInShard, type TestCase, unsharded } from '../../search/results.ts';
+import type { ExplorationSummary } from '../../search/summary.ts';
 import { setV8Flags } from '../../search/workers/engine-options.ts';
 import type { RunRequest } from '../../search/workers/seed-tasks.ts';
 import { fraction } from '../../values/units.ts';
@@ -41,9 +42,11 @@ import {
   reportersOf,
   reportFiles,
   type ShardOption,
+  saveExploration,
 } from '../reporters.ts';
 import { requireChaos } from '../run-plan.ts';
-import { awaitDuplicateSignal, stopSignals, type Terminal, watchInterrupts } from '../terminal.ts';
+import { writeScreensOfFailures } from '../screens.ts';
+import { awaitDuplicateSignal, type Interrupts, stopSignals, type Terminal, watchInterrupts } from '../terminal.ts';
 import { watchFailures } from '../watch-failures.ts';
 import { exhaustiveOptions, exploreExhaustively } from './explore-exhaustive.ts';
 
@@ -103,10 +106,7 @@ export async function exploreScenarios(
   if (request.situation !== undefined) for (const { prepared } of plan.scenarios) requireChaos(prepared, '--situation');
   if (plan.skippedNote !== undefined) terminal.log(plan.skippedNote);
   const { json = false, out = defaultFolder } = request;
-  const shardWarning = shardOption === undefined ? missingShardVariable(environment) : undefined;
-  if (shardWarning !== undefined) terminal.log(shardWarning);
-  if (shardOption !== undefined && shardOption.from !== '--shard')
-    terminal.log(`running shard ${shardOption.shard.index} of ${shardOption.shard.of}, as set by ${shardOption.from}`);
+  logShard(shardOption, environment, terminal);
 
   const projects = plan.scenarios.flatMap(({ prepared }) => prepared.system.projects ?? []);
   const output = new OutputFolder(out, (problem) => terminal.log(formatError(problem)), projects);
@@ -155,14 +155,41 @@ export async function exploreScenarios(
       },
     });
     const timing = { ...results.timing, wallMs: performance.now() - startedMs };
+    const exploration = saveExploration({ ...results, timing }, output);
+    const screens = await takeScreens(exploration, output, interrupts, terminal);
     // Pictures take long, and a signal must end them.
     if (reporters.has('html')) {
       if (results.ended === 'interrupted') await awaitDuplicateSignal();
       interrupts.stop();
     }
-    return reportExploration({ ...results, timing }, { reporters, json, output, terminal, environment });
+    return reportExploration(exploration, { reporters, json, output, terminal, environment, screens });
   } finally {
     clearInterval(progressTimer);
+    interrupts.stop();
+  }
+}
+
+function logShard(option: ShardOption | undefined, environment: Environment, terminal: Terminal): void {
+  const warning = option === undefined ? missingShardVariable(environment) : undefined;
+  if (warning !== undefined) terminal.log(warning);
+  if (option !== undefined && option.from !== '--shard')
+    terminal.log(`running shard ${option.shard.index} of ${option.shard.of}, as set by ${option.from}`);
+}
+
+/** The runs block this thread, so a listener for signals could not end them. */
+async function takeScreens(
+  { failures }: ExplorationSummary,
+  output: OutputFolder,
+  ofSearch: Interrupts,
+  terminal: Terminal,
+): Promise<ReadonlySet<string> | undefined> {
+  if (ofSearch.deadline.isInterrupted || !failures.some(({ file }) => file.recorded.failure.hasPages)) return undefined;
+  ofSearch.stop();
+  const interrupts = await watchInterruptsDuringRuns();
+  try {
+    return writeScreensOfFailures(failures, output, interrupts, terminal);
+  } finally {
+    if (interrupts.deadline.isInterrupted) await awaitDuplicateSignal();
     interrupts.stop();
   }
 }

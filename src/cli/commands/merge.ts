@@ -20,7 +20,7 @@ import { errorJson, fileProblem, toError, usageError } from '../errors.ts';
 import { filesIn } from '../inputs.ts';
 import { defaultFolder, defineCommand, folderOption, jsonOption, type OptionValues } from '../options.ts';
 import { OutputFolder } from '../output-folder.ts';
-import { type Environment, reportExploration, reporterOption, reportersOf } from '../reporters.ts';
+import { type Environment, reportExploration, reporterOption, reportersOf, saveExploration } from '../reporters.ts';
 import type { Terminal } from '../terminal.ts';
 
 const mergeOptions = { reporter: reporterOption, out: folderOption, json: jsonOption } as const;
@@ -53,7 +53,7 @@ export async function mergeReports(
   for (const error of knownErrors) if (!json) terminal.log(formatError(error));
   const output = new OutputFolder(out, (problem) => terminal.log(formatError(problem)));
   const reportRequest = { reporters, json, output, terminal, environment, knownErrors: knownErrors.map(errorJson) };
-  return reportExploration(results, { ...reportRequest, showsFailures: true });
+  return reportExploration(saveExploration(results, output), { ...reportRequest, showsFailures: true });
 }
 
 interface ShardFiles {

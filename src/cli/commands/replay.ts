@@ -23,6 +23,7 @@ import { inspectIfAsked, inspectOptions } from '../inspect.ts';
 import { listEvents, stepsJson } from '../list-events.ts';
 import { copyFromMachine } from '../machines/copy.ts';
 import { execOnMachine } from '../machines/exec.ts';
+import { pageOptions, writeScreens, writeTraces } from '../machines/pages.ts';
 import { machineOptions } from '../machines/visit.ts';
 import { defineCommand, jsonOption, type OptionValues, optionGroup, protocolOption, setOption } from '../options.ts';
 import {
@@ -56,6 +57,7 @@ const replayOptions = {
     },
   }),
   ...optionGroup('Machines, at the violation or at --until:', machineOptions),
+  ...optionGroup('Pages:', pageOptions),
   ...optionGroup('Output:', {
     ...traceOptions,
     ...pictureOptions,
@@ -116,6 +118,8 @@ export async function replayFailure(given: string, options: ReplayRequest, termi
   if (options.logs !== undefined) return replayLogs(given, options, listingOptions.until, terminal);
   if (options.exec) return execOnMachine(given, options, listingOptions.until, terminal);
   if (options.copy) return copyFromMachine(given, options, listingOptions.until, terminal);
+  if (options.screens) return writeScreens(given, options, listingOptions.until, terminal);
+  if (options.playwright) return writeTraces(given, options, listingOptions.until, terminal);
   let openedFailure: PreparedFailure;
   try {
     openedFailure = openFailure(given, options);

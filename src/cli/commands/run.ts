@@ -9,6 +9,7 @@ import { defined } from '../../base/assert.ts';
 import { markOutputFile } from '../../files/output-marker.ts';
 import { runOptionsOf } from '../../harness/prepare.ts';
 import type { ExitCode } from '../../judge/exit-codes.ts';
+import { screensLines } from '../../report/entries.ts';
 import { allowedExitsSection } from '../../report/explore-text.ts';
 import {
   batchesSummary,
@@ -72,6 +73,7 @@ import {
   writeReports,
 } from '../reporters.ts';
 import { planRuns, type ScenarioRuns } from '../run-plan.ts';
+import { withSavedScreenshot, writeScreensOfFailures } from '../screens.ts';
 import { awaitDuplicateSignal, type Terminal } from '../terminal.ts';
 import { openTrace, traceFiles, traceOptions } from '../trace-file.ts';
 import { watchFailures } from '../watch-failures.ts';
@@ -170,13 +172,15 @@ export async function runScenarios(
         listener,
         wrapTask: watchRuns(planned, context),
       });
-      const summary = summarize(results, (name, failure) => saveFailure(output, name, failure));
-      if (!json) for (const error of results.errors) terminal.log(formatError(error));
+      const errors = results.errors.map((error) => withSavedScreenshot(error, output));
+      const summary = summarize({ ...results, errors }, (name, failure) => saveFailure(output, name, failure));
+      if (!json) for (const error of errors) terminal.log(formatError(error));
+      const screens = writeScreensOfFailures(summary.failures, output, interrupts, terminal);
       outcome.summaries.push(summary);
       output.removeCreatedExcept(new Set(outcome.summaries.flatMap(savedFileNames)));
       for (const { batch } of summary.batches) {
         if (isDrawing) outcome.toDraw.push(...runsToDraw(planned, batch, runs === 1, options));
-        print?.(batch, planned, summary);
+        print?.(batch, planned, summary, screens);
       }
       if (deadline.isInterrupted || results.bug !== undefined) break;
     }
@@ -329,12 +333,23 @@ function batchPrinter(planned: readonly ScenarioRuns[], options: RunRequest, out
     }),
   );
   const detail = verbose === true ? 'everything' : planned.length === 1 ? 'full' : 'line';
-  return (batch: Batch, one: ScenarioRuns, { failures, allowedExits }: ExplorationSummary) => {
+  return (
+    batch: Batch,
+    one: ScenarioRuns,
+    { failures, allowedExits }: ExplorationSummary,
+    screens: ReadonlySet<string>,
+  ) => {
+    const entryOptions = { colors, out: output.path, unwritten: output.failedFiles, screens };
     const rerun = (result: RunResult) => rerunOf(one, result, options);
     const shrink = writtenFiles(failures, output).map((file) => commandLine({ command: 'shrink', file }));
     const text = [
       batchText(batch, { colors, widths, detail, rerun, hasShownFailures: failures.length > 0 }),
-      ...allowedExitsSection(allowedExits, { colors, out: output.path, unwritten: output.failedFiles }),
+      ...allowedExitsSection(allowedExits, entryOptions),
+      ...section(
+        'screens',
+        failures.flatMap((found) => screensLines(found, entryOptions)),
+        colors.strong,
+      ),
       ...section('shrink', shrink, colors.strong),
     ].join('\n');
     terminal.print(text.includes('\n\n') && planned.length > 1 ? `${text}\n` : text);

@@ -1,15 +1,16 @@
 /**
- * Finds the run, the node and the moment that `replay --exec` and `replay --copy` look at. That takes a complete
+ * Finds the run, the node and the moment that `replay --exec`, `--copy` and `--screens` look at. That takes a complete
  * execution, because changed code may move the violation and the end of the run.
  */
 import { InputError } from '../../api/inputs.ts';
 import { compressCheckpoints, eventCount, type Failure, firstDifference, violationOf } from '../../failures/failure.ts';
 import { formatTimestamp } from '../../report/format.ts';
+import type { ExecutionOptions } from '../../run/execution.ts';
 import { type Execution, type RunOptions, runWithDetails } from '../../run/index.ts';
 import type { Moment } from '../../run/moment.ts';
 import { eventKinds, type SimNode, type Simulator, type TraceEntry } from '../../simulator/index.ts';
 import { didYouMean } from '../../values/wording.ts';
-import { differenceText, listNames, openRun, type RunChoice } from '../open-run.ts';
+import { differenceText, listNames, type OpenedRun, openRun, type RunChoice } from '../open-run.ts';
 import type { OptionValues } from '../options.ts';
 import type { Terminal } from '../terminal.ts';
 
@@ -50,34 +51,48 @@ interface Target {
 
 /** @throws InputError if the run, the node or the moment does not exist. */
 export function planVisit(given: string, request: MachineRequest, target: Target, terminal: Terminal): Visit {
-  const { prepared, failure, options, withErrors } = openRun(given, request);
+  const opened = openRun(given, request);
   terminal.progress(`${given}  replaying`);
   const history: TraceEntry[] = [];
-  let eventsUntil = 0;
-  const record = (entry: TraceEntry) => {
-    const { what, event, atUs } = entry;
+  const onEntry = (entry: TraceEntry) => {
+    const { what } = entry;
     if (eventKinds[what].endsProcess || ['boot', 'exit-reason', 'pause', 'resume'].includes(what)) history.push(entry);
-    if (target.until && 'atUs' in target.until && atUs <= target.until.atUs) eventsUntil = event;
   };
   const onStart = ({ simulator }: Pick<Execution, 'simulator'>) => {
     const node = findNode(simulator, target);
     target.checkNode?.(node);
+  };
+  const { execution, moment } = planMoment(opened, target.until, terminal, { onEntry, onStart });
+  const when = 'atUs' in moment ? `at ${formatTimestamp(moment.atUs)}` : `at event ${moment.event}`;
+  const node = findNode(execution.simulator, target);
+  return { options: opened.options, node, moment, when, history: history.filter((entry) => entry.node === node.id) };
+}
+
+/** Executes the whole run, and warns if it is not the recorded one. @throws InputError if it ends before `until`. */
+export function planMoment(
+  { prepared, failure, options, withErrors }: OpenedRun,
+  until: Moment | undefined,
+  terminal: Terminal,
+  { onEntry, onStart }: Pick<ExecutionOptions, 'onStart'> & { readonly onEntry?: (entry: TraceEntry) => void } = {},
+): ReturnType<typeof runWithDetails> & { readonly moment: Moment } {
+  let eventsUntil = 0;
+  const record = (entry: TraceEntry) => {
+    onEntry?.(entry);
+    if (until && 'atUs' in until && entry.atUs <= until.atUs) eventsUntil = entry.event;
   };
   const { result, execution } = withErrors(() =>
     runWithDetails(options, { tracer: { record }, checkpoints: { every: 1 }, onStart }),
   );
   const { simulator } = execution;
   const violation = violationOf(result, simulator);
-  const moment = target.until ?? { event: violation?.event ?? result.events };
-  if (target.until !== undefined) requireWithinRun(moment, simulator);
-  const when = 'atUs' in moment ? `at ${formatTimestamp(moment.atUs)}` : `at event ${moment.event}`;
-  const isEnd = target.until === undefined && violation === undefined;
+  const moment = until ?? { event: violation?.event ?? result.events };
+  if (until !== undefined) requireWithinRun(moment, simulator);
+  const isEnd = until === undefined && violation === undefined;
   if (failure && equalEvents(failure, simulator) < ('event' in moment ? moment.event : eventsUntil)) {
     const ending = isEnd ? '; it has no violation, so this is its end' : '';
     terminal.log(`${differenceText(failure, prepared)}${ending}`);
   }
-  const node = findNode(simulator, target);
-  return { options, node, moment, when, history: history.filter((entry) => entry.node === node.id) };
+  return { result, execution, moment };
 }
 
 /** A program with one copy stands for its node, and a user for its machine. */

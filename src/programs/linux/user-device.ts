@@ -33,7 +33,21 @@ const requestKinds = [
   'delete',
   'kick',
   'removed',
+  'screen',
 ];
+
+const box = z.object({ x: z.number(), y: z.number(), width: z.number(), height: z.number() });
+const sighting = z.object({
+  id: text,
+  elements: z.array(box.extend({ isPending: z.boolean() })),
+  gap: optional(box),
+  elsewhere: optional(text),
+});
+const pageAnswer = z.discriminatedUnion('type', [
+  z.object({ type: z.literal('screen'), png: optional(text), remark: optional(text), sightings: z.array(sighting) }),
+  z.object({ type: z.literal('trace'), zip: text }),
+  z.object({ type: z.literal('trace-end'), problem: optional(text) }),
+]);
 
 const reportSchema = z.discriminatedUnion('type', [
   z.strictObject({ type: z.literal('listens'), kind: z.enum(requestKinds) }),
@@ -63,9 +77,10 @@ const reportSchema = z.discriminatedUnion('type', [
     texts: z.array(text),
     length: optional(z.coerce.number()),
   }),
-  z.strictObject({ type: z.literal('failed'), step: text, reason: text }),
+  z.strictObject({ type: z.literal('failed'), step: text, reason: text, stack: optional(text) }),
+  z.strictObject({ type: z.literal('page'), answer: pageAnswer }),
   z.strictObject({ type: z.literal('sometimes'), name: text }),
-  z.strictObject({ type: z.enum(['unreachable', 'misused']), description: text }),
+  z.strictObject({ type: z.enum(['unreachable', 'misused']), description: text, stack: optional(text) }),
 ]);
 
 const envelopeSchema = z.looseObject({ device: optional(text) });
@@ -95,15 +110,15 @@ export class UserDevice implements Subsystem {
         `writes ${line.slice(0, maxQuotedCharacters)} to /dev/tutti, which is no report: ${report}`,
       );
     } else if ('description' in report) {
-      this.#reportViolation(report.type === 'misused' ? 'misused' : 'asserted', report.description);
+      this.#reportViolation(report.type === 'misused' ? 'misused' : 'asserted', report.description, report.stack);
     } else {
       if (report.type === 'listens') this.#listened.add(report.kind);
       this.#kernel.machine.process.report(report);
     }
   }
 
-  #reportViolation(violationKind: 'misused' | 'asserted', message: string): void {
-    this.#kernel.machine.process.reportViolation(violationKind, message, { name: 'Error', message, stack: '' });
+  #reportViolation(violationKind: 'misused' | 'asserted', message: string, stack = ''): void {
+    this.#kernel.machine.process.reportViolation(violationKind, message, { name: 'Error', message, stack });
   }
 }
 

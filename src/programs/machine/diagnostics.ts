@@ -78,6 +78,9 @@ export class Diagnostics implements ProgramStatus {
   userCount = 1;
   loginCount = 0;
   isReceiver = false;
+  isPage = false;
+  /** Of a page that has never worked: a PNG as base64. */
+  screenshot: string | undefined;
   /** Of `send`, `edit`, `delete` and `kick`, the steps that the service has confirmed. A refused change counts too. */
   readonly answeredSteps = new Set<string>();
   /** By step of a client library: how often it has failed, and the latest reason. */

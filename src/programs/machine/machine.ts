@@ -10,6 +10,7 @@ import type { ExecRequest, Machine, MachineHost, TabAction } from '../../simulat
 import { OutOfResources } from '../../simulator/nodes/machine.ts';
 import { recordContractViolation, runUnguarded } from '../../simulator/sandbox/guard.ts';
 import { callOrigin, callSite, displayPath, originOf } from '../../simulator/sandbox/stack-trace.ts';
+import { describeBrokenPage } from './broken-page.ts';
 import type { Diagnostics, OpenConnection } from './diagnostics.ts';
 import { FileSystem } from './files/file-system.ts';
 import type { MachineImage } from './files/mount-table.ts';
@@ -25,12 +26,14 @@ import type {
 } from './guest.ts';
 import { GuestProcess } from './guest-process.ts';
 import { type Hosts, type LinkState, NetworkStack, type Packet } from './network/index.ts';
+import { MachinePage } from './page.ts';
 import type { PreemptionBudget } from './preemption-budget.ts';
 import { ReadyChecks } from './ready-checks.ts';
 import { commandEvent, execEvent } from './run-command.ts';
 import type { SharedSetup } from './shared-setup.ts';
 import type { StackFrame } from './stack-frames.ts';
 import type { UserAdapter } from './user-adapter.ts';
+import type { UserReport } from './user-messages.ts';
 import { Users } from './users.ts';
 
 /** These objects survive a power loss. */
@@ -43,6 +46,8 @@ export interface MachineOptions {
   readonly clientSetup: SharedSetup;
   readonly preemptionBudget: PreemptionBudget;
   readonly diagnostics: Diagnostics;
+  /** Of all machines of the run. */
+  readonly allDiagnostics?: readonly Diagnostics[];
   /** The delay after which a supervisor restarts the program. Undefined without a supervisor. */
   readonly restartUs: number | undefined;
   readonly restartsOnlyOnFailure?: boolean;
@@ -63,6 +68,7 @@ export interface Version extends Pick<MachineOptions, 'processSpec' | 'diskImage
 const shutdownSignals = ['SIGTERM', 'SIGINT', 'SIGQUIT'];
 
 export class ProgramMachine implements Machine<Packet> {
+  readonly page: MachinePage;
   readonly #host: MachineHost<Packet>;
   #options: MachineOptions;
   readonly #network: NetworkStack;
@@ -87,6 +93,7 @@ export class ProgramMachine implements Machine<Packet> {
     this.#options = options;
     this.#bootUs = host.nowUs();
     this.#users = new Users(host, options, (request) => notify({ type: 'request', request }));
+    this.page = new MachinePage(host, (request) => notify({ type: 'request', request }));
     this.#files = new FileSystem({
       ...options.diskImage,
       disk: host.device,
@@ -164,6 +171,7 @@ export class ProgramMachine implements Machine<Packet> {
     for (const end of this.#commands) end();
     this.#commands.clear();
     this.#readyChecks?.stop();
+    this.page.processEnded();
     this.#options.diagnostics.hasPassedCheck = false;
     this.#network.processEnded();
     this.#files.processEnded();
@@ -205,7 +213,7 @@ export class ProgramMachine implements Machine<Packet> {
   }
 
   receive(from: NodeId, packet: Packet): void {
-    this.#network.receive(from, packet);
+    if (!this.page.isFrozen) this.#network.receive(from, packet);
   }
 
   get unacceptedCount(): number {
@@ -307,12 +315,7 @@ export class ProgramMachine implements Machine<Packet> {
         diagnostics.printed(text, this.#host.nowUs());
       },
       traceOutput: (text) => this.#host.traceOutput?.(text),
-      report: (report) => {
-        if (report.type === 'held') this.#host.countHeldMessage();
-        else if (report.type === 'tab') this.#host.countTabAction(report.action);
-        else this.#users.report(report);
-        if (report.type === 'failed') this.#onStepFailed(report.step, report.reason);
-      },
+      report: (report) => this.#onReport(report),
       recordTimeoutDuration: (durationUs) => diagnostics.timerSet(durationUs),
       recordTimerFirings: (stack, count) => {
         const place = runUnguarded(() => callSite(this.#withRealPaths({ stack })));
@@ -329,11 +332,36 @@ export class ProgramMachine implements Machine<Packet> {
     };
   }
 
-  #onStepFailed(step: string, error: string): void {
+  #onReport(report: UserReport): void {
+    if (report.type === 'held') this.#host.countHeldMessage();
+    else if (report.type === 'tab') this.#host.countTabAction(report.action);
+    else if (report.type === 'page') this.page.onAnswer(report.answer);
+    else if (report.type === 'listens' && report.kind === 'screen') this.#onPageStart();
+    else this.#users.report(report);
+    if (report.type === 'failed') this.#onStepFailed(report);
+  }
+
+  /** Unlike any other listener, that of `screen` shows no login. */
+  #onPageStart(): void {
+    this.#options.diagnostics.isPage = true;
+    this.page.onListener();
+  }
+
+  #onStepFailed({ step, reason: error, stack = '' }: Extract<UserReport, { type: 'failed' }>): void {
     const host = this.#host;
-    const { hosts, diagnostics } = this.#options;
+    const { hosts, diagnostics, allDiagnostics = [], mayExit: isFinalReader } = this.#options;
     if (step.startsWith('command ') || hosts.notYetListeningTargetOf(host.id) !== undefined) return;
     diagnostics.stepFailedUnexpectedly(step, { error, event: host.event(), atUs: host.nowUs() });
+    if (!diagnostics.isPage || isFinalReader || this.page.isFrozen || host.hasFaultHappened()) return;
+    if (step === 'older')
+      diagnostics.warnings.add(`fails in \`older\` without a fault: ${diagnostics.stepFailures.get(step)?.reason}`);
+    const failure = { step, error, bootUs: this.#bootUs, nowUs: host.nowUs() };
+    const description = describeBrokenPage(failure, diagnostics, allDiagnostics);
+    if (description === undefined) return;
+    this.page.capture([], ({ png }) => {
+      diagnostics.screenshot = png;
+      recordContractViolation('misused', description, this.#withRealPaths({ stack }));
+    });
   }
 
   #onExit(exit: Exit): void {

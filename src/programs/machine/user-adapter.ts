@@ -103,7 +103,7 @@ export class UserAdapter {
     }
   }
 
-  report(report: Exclude<UserReport, { type: 'held' | 'tab' | 'prepared' }>, observe: Observer): void {
+  report(report: Exclude<UserReport, { type: 'held' | 'page' | 'tab' | 'prepared' }>, observe: Observer): void {
     if (!this.#hasLoggedIn && (report.type === 'listens' || report.type === 'subscribed')) {
       this.#hasLoggedIn = true;
       this.#diagnostics.loginCount++;

@@ -1,5 +1,5 @@
 /** The requests and reports of `tutti/user`, as plain data. */
-import type { TabAction } from '../../simulator/index.ts';
+import type { Screen, TabAction, WantedMessage } from '../../simulator/index.ts';
 
 /** A client's process gets this as JSON in the variable `TUTTI_CLIENT`, and one `login` for each further user. */
 export interface ClientAssignment {
@@ -37,6 +37,8 @@ type Action =
       | { readonly kind: 'kick'; readonly name: string }
     ))
   | { readonly kind: 'connect' | 'disconnect' }
+  | { readonly kind: 'screen'; readonly action: 'capture'; readonly wanted: readonly WantedMessage[] }
+  | { readonly kind: 'screen'; readonly action: 'start-trace' | 'end-trace' }
   /** The fault `slow-handler` begins or ends. */
   | { readonly kind: 'hold'; readonly isOn: boolean }
   /** A fault of a page begins or ends. Only a page listens for this. */
@@ -62,6 +64,12 @@ export interface ReportedList {
   readonly state?: unknown;
 }
 
+/** The answer to a request `screen`. A `zip` is base64. */
+export type PageAnswer =
+  | ({ readonly type: 'screen' } & Screen)
+  | { readonly type: 'trace'; readonly zip: string }
+  | { readonly type: 'trace-end'; readonly problem?: string | undefined };
+
 /** A call of `tutti/user`. `listens` subscribes to a kind of request. */
 type Report =
   | { readonly type: 'listens'; readonly kind: string }
@@ -69,6 +77,7 @@ type Report =
   | { readonly type: 'prepared'; readonly result?: unknown; readonly error?: string | undefined }
   /** The client keeps trying to subscribe to each of its rooms. */
   | { readonly type: 'receives' }
+  | { readonly type: 'page'; readonly answer: PageAnswer }
   /** A message has arrived during a `hold`. */
   | { readonly type: 'held' }
   /** The action of a request `tab` has taken effect. */
@@ -102,5 +111,5 @@ type Report =
       readonly length: number | undefined;
     }
   /** `step`: `connect`, `send`, `edit`, `delete`, `kick`, `receive`, `the connection` or `command NAME`. */
-  | { readonly type: 'failed'; readonly step: string; readonly reason: string }
+  | { readonly type: 'failed'; readonly step: string; readonly reason: string; readonly stack?: string | undefined }
   | { readonly type: 'sometimes'; readonly name: string };

@@ -104,7 +104,7 @@ export class Users {
     this.#byId.get(id)?.requests.onDisconnect();
   }
 
-  report(report: Exclude<UserReport, { type: 'held' | 'tab' }>): void {
+  report(report: Exclude<UserReport, { type: 'held' | 'page' | 'tab' }>): void {
     const kind = report.type === 'listens' ? report.kind : undefined;
     if (kind === 'setup') this.#offerSetup();
     else if (kind === 'start') this.#awaitStart(startPoll.minUs);
@@ -126,7 +126,7 @@ export class Users {
       this.#host.setTimer('start', delayUs, () => this.#awaitStart(Math.min(2 * delayUs, startPoll.maxUs)));
   }
 
-  #reportOfUser(report: Exclude<UserReport, { type: 'held' | 'tab' | 'prepared' }>): void {
+  #reportOfUser(report: Exclude<UserReport, { type: 'held' | 'page' | 'tab' | 'prepared' }>): void {
     // `user.on` beside `defineClient` may come first, so only a client that sends or receives shows that it has no setup.
     if (isWorking(report) && !this.#awaitsStart) this.#setup.onTold(this.#program);
     const users = this.#authorsOf(report);

@@ -22,6 +22,8 @@ export interface PageRun {
   readonly result: FailureReport & Pick<RunResult, 'scenario' | 'protocol' | 'mutant' | 'seed' | 'planned'>;
   /** From `pictureOf`. Without it, the page names the command that draws the run. */
   readonly picture?: Markup;
+  /** From `screensSvg`, for a run with pages. */
+  readonly screens?: Markup | undefined;
   readonly counterexample?: Counterexample | undefined;
   /** The command line that repeats the run. */
   readonly command?: string | undefined;
@@ -69,7 +71,7 @@ function documentOf(title: string, sections: readonly Markup[]): string {
   return markup`<!doctype html>
 <html lang="en">
 <meta charset="utf-8">
-<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'; script-src 'sha256-${hash}'">
+<meta http-equiv="Content-Security-Policy" content="default-src 'none'; img-src data:; style-src 'unsafe-inline'; script-src 'sha256-${hash}'">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <title>${title}</title>
 <style>${new Markup(pageStyle)}</style>
@@ -98,7 +100,11 @@ ${below && markup`<div class="bounds">${below}</div>`}
 `;
 }
 
-function storyOf({ result, counterexample, command, warning }: PageRun, nth: number, namesScenario: boolean): Markup {
+function storyOf(
+  { result, counterexample, command, warning, screens }: PageRun,
+  nth: number,
+  namesScenario: boolean,
+): Markup {
   const [headline = colors.good('✓ held'), ...lines] = violationLines(result, colors);
   const isPlanned = result.planned.length > 0;
   const title = runTitle({
@@ -114,7 +120,7 @@ ${terminalText([
   ...lines,
   ...counterexampleSection({ ...(counterexample && { counterexample }) }, colors),
   ...section('repeat', command === undefined ? [] : [command], colors.strong),
-])}
+])}${screens}
 </article>`;
 }
 

@@ -11,6 +11,7 @@ import {
   traceOf,
   withEachSignatureFirst,
 } from '../../run/index.ts';
+import { pagesOf } from '../../run/screens.ts';
 import { printableLines, RunLog } from '../../run/trace/run-log.ts';
 import {
   eventKinds,
@@ -43,7 +44,7 @@ export function recordDiagram(
   limits: DiagramLimits,
   involvedNodes: readonly string[] = [],
   signature?: string,
-): { readonly timeline: DiagramData; readonly result: RunResult } {
+): { readonly timeline: DiagramData; readonly result: RunResult; readonly hasPages: boolean } {
   const recordUntil = (lastEvent: number) => {
     const recorder = new Recorder(limits, involvedNodes, new RunLog(options));
     const ran = runWithDetails(options, {
@@ -85,7 +86,7 @@ export function recordDiagram(
       .map(({ toEvent = Infinity, ...span }) => (toEvent <= lastEvent ? { ...span, toEvent } : span)),
     omitted,
   };
-  return { timeline, result };
+  return { timeline, result, hasPages: pagesOf(execution.simulator).length > 0 };
 }
 
 function violationRow(result: RunResult, columns: ReadonlyMap<NodeId, number>): Row[] {

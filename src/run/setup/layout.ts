@@ -25,11 +25,14 @@ export class SetupError extends Error {
   override readonly name = 'SetupError';
   readonly path: readonly (string | number)[];
   readonly where: string | undefined;
+  /** Of a page: a PNG as base64. */
+  readonly screenshot: string | undefined;
 
-  constructor(message: string, path: readonly (string | number)[] = [], where?: string) {
+  constructor(message: string, path: readonly (string | number)[] = [], where?: string, screenshot?: string) {
     super(message);
     this.path = path;
     this.where = where;
+    this.screenshot = screenshot;
   }
 
   /** `what` describes the step that failed. */

@@ -5,6 +5,7 @@
 import type { AnyPacket, Host, NodeId, Observer, Operation, Process } from '../../contract/index.ts';
 import type { SimDisk } from '../disk/disk.ts';
 import type { SocketCall } from '../engine/trace.ts';
+import type { PageControl } from './page.ts';
 import type { TabAction } from './tab-faults.ts';
 
 export interface Machine<Packet extends AnyPacket = AnyPacket> extends Process<Packet> {
@@ -33,6 +34,8 @@ export interface Machine<Packet extends AnyPacket = AnyPacket> extends Process<P
   endStartup?(): void;
   /** Starts a command beside the process. If the process ends first, the command ends without `onEnd`. */
   exec?(request: ExecRequest): void;
+  /** It answers only if the program `isPage`. */
+  readonly page?: PageControl;
   /** Also called at the end of the run. Frees real resources, and sends nothing. */
   powerOff(): void;
 }

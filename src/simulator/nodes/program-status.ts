@@ -22,6 +22,8 @@ export interface ProgramStatus {
   readonly hasLoggedIn: boolean;
   /** It has reported that it keeps trying to subscribe to each of its rooms. */
   readonly isReceiver: boolean;
+  /** It has called `definePage`. */
+  readonly isPage: boolean;
   /** How often a step of its client library has failed, and the latest failure: `connect failed: …`. */
   readonly failureCount: number;
   readonly lastFailure: string | undefined;

@@ -1,0 +1,103 @@
+/**
+ * Answers tutti's requests for a screenshot and for a trace. They come only in a replay, or at an error. tutti draws
+ * the marks, so the page stays as it is.
+ */
+import type { CDPSession, Page } from 'playwright-core';
+import type { PageUser } from './page-user.ts';
+import type { Box, Row } from './sightings.ts';
+import { listen, reasonOf, report } from './simulation.ts';
+import type { Tabs } from './tabs.ts';
+import { indexOfId } from './texts.ts';
+import type { Tracing } from './tracing.ts';
+
+interface WantedMessage {
+  readonly id: string;
+  /** The messages that belong above it. */
+  readonly older: readonly string[];
+}
+
+type ScreenRequest =
+  | { readonly action: 'capture'; readonly wanted: readonly WantedMessage[] }
+  | { readonly action: 'start-trace' | 'end-trace' };
+
+/** `userOf` is undefined until the setup has ended. */
+export function serveScreens(userOf: () => PageUser | undefined, tracing: Tracing): void {
+  listen('screen', async (request: ScreenRequest) => {
+    if (request.action === 'start-trace') return tracing.start();
+    userOf()?.halt();
+    const answer =
+      request.action === 'capture'
+        ? { type: 'screen', sightings: [], ...(await capture(userOf(), request.wanted).catch(withoutScreenshot)) }
+        : { type: 'trace-end', problem: await tracing.end() };
+    report({ type: 'page', answer });
+  });
+}
+
+function withoutScreenshot(error: unknown) {
+  return { remark: `the screenshot has failed: ${reasonOf(error).split('\n', 1)}` };
+}
+
+async function capture(user: PageUser | undefined, wanted: readonly WantedMessage[]) {
+  const page = user?.tabs.front;
+  if (user === undefined || page === undefined) return { remark: 'its browser is closed, or is starting' };
+  const { tabs, isOpening } = user;
+  const remarks = [
+    ...(tabs.hasSecond ? ['this is its second tab'] : []),
+    ...(tabs.isHidden ? ['the tab is hidden, so the user does not see this'] : []),
+    ...(isOpening ? ['the room is not open yet'] : []),
+  ];
+  const session = await freeze(page);
+  // A hidden tab paints nothing.
+  await tabs.show();
+  const sightings = await findMessages(tabs, page, wanted);
+  // Playwright's own screenshot waits for fonts, and the network is gone.
+  const { data: png } = await session.send('Page.captureScreenshot');
+  return { png, remark: remarks.join('; ') || undefined, sightings };
+}
+
+/** No script of the page runs from now on, and no step that is under way has an effect. */
+async function freeze(page: Page): Promise<CDPSession> {
+  const session = await page.context().newCDPSession(page);
+  await Promise.all([
+    session.send('Input.setIgnoreInputEvents', { ignore: true }),
+    // A navigation that is under way would hold back all other calls.
+    session.send('Page.stopLoading'),
+    session.send('Emulation.setScriptExecutionDisabled', { value: true }),
+  ]);
+  return session;
+}
+
+/** Scrolls to the first message, or to its place. */
+async function findMessages(tabs: Tabs, page: Page, wanted: readonly WantedMessage[]) {
+  const [first] = wanted;
+  if (first === undefined) return [];
+  const before = await tabs.rows(page);
+  const shown = before.findLastIndex((row) => hasId(row, first.id));
+  const rows = await tabs.rows(page, shown >= 0 ? shown : Math.max(0, indexOfRowAbove(before, first)));
+  const sightings = wanted.map(async (message) => {
+    const { id } = message;
+    const elements = rows.filter((row) => hasId(row, id)).map(({ box, pending }) => ({ ...box, isPending: pending }));
+    if (elements.length > 0) return { id, elements };
+    return { id, elements, gap: gapOf(rows, message), elsewhere: await tabs.findText(page, id) };
+  });
+  return Promise.all(sightings);
+}
+
+function hasId({ text }: Row, id: string): boolean {
+  return indexOfId(text, id) >= 0;
+}
+
+function indexOfRowAbove(rows: readonly Row[], { older }: WantedMessage): number {
+  return rows.findLastIndex((row) => older.some((id) => hasId(row, id)));
+}
+
+/** A line between the neighbours of a missing message. Undefined for an empty list. */
+function gapOf(rows: readonly Row[], message: WantedMessage): Box | undefined {
+  const index = indexOfRowAbove(rows, message);
+  const above = rows[index]?.box;
+  const below = rows[index + 1]?.box;
+  const edges = [...(above?.height ? [above.y + above.height] : []), ...(below?.height ? [below.y] : [])];
+  const neighbour = above ?? below;
+  if (neighbour === undefined || edges.length === 0) return undefined;
+  return { ...neighbour, y: edges.reduce((sum, y) => sum + y) / edges.length, height: 0 };
+}

@@ -1,0 +1,97 @@
+/** `replay --screens` and `replay --playwright`: what the users in browsers have seen. */
+import { InputError } from '../../api/inputs.ts';
+import { markOutputFile } from '../../files/output-marker.ts';
+import { requireWritable, writeAtomically } from '../../files/write.ts';
+import { ExitCode } from '../../judge/exit-codes.ts';
+import { findingHeadline } from '../../report/finding.ts';
+import { failureReportOf, type RunResult, traceOf } from '../../run/index.ts';
+import type { Moment } from '../../run/moment.ts';
+import { tracePages } from '../../run/screens.ts';
+import type { ScenarioError } from '../../scenario/index.ts';
+import { timelineOf } from '../../timeline/causes.ts';
+import { optionsOfVisit } from '../exec-words.ts';
+import { openRun, type RunChoice } from '../open-run.ts';
+import { allowOnly, type OptionValues } from '../options.ts';
+import { OutputFolder } from '../output-folder.ts';
+import { inputFilesOf, requireDistinctFiles } from '../pictures.ts';
+import { drawScreens } from '../screens.ts';
+import type { Terminal } from '../terminal.ts';
+import { planMoment } from './visit.ts';
+
+export const pageOptions = {
+  screens: { value: 'file', help: 'draw the screens of all pages in an SVG file, at the finding or at --until' },
+  playwright: {
+    value: 'folder',
+    help: "write a trace of each page for Playwright's viewer, from the start or from --until",
+  },
+} as const;
+
+type PageRequest = OptionValues<typeof pageOptions> & RunChoice;
+
+const noPageRemedy = 'a page is a client that calls definePage of tutti/browser';
+
+/** @throws InputError, FileError */
+export function writeScreens(
+  given: string,
+  request: PageRequest,
+  until: Moment | undefined,
+  terminal: Terminal,
+): ExitCode {
+  allowOnly(request, 'screens', optionsOfVisit);
+  const { screens: file = '' } = request;
+  const opened = openRun(given, request);
+  const { prepared, options } = opened;
+  requireDistinctFiles([['screens', file]], [given, ...inputFilesOf(prepared)]);
+  requireWritable(file);
+  markOutputFile(file, prepared.system.projects ?? []);
+  terminal.progress(`${given}  replaying`);
+  const { result, execution, moment } = planMoment(opened, until, terminal);
+  const report = failureReportOf({ ...result, timeline: timelineOf(traceOf(execution), result) });
+  terminal.progress(`${given}  taking the screens`);
+  const isOfFinding = until === undefined && result.violations.length > 0;
+  const picture = drawScreens(options, report, isOfFinding ? undefined : moment);
+  if (picture === undefined) throw InputError.of('--screens', 'the run has no page at that moment', noPageRemedy);
+  writeAtomically(file, [picture.text]);
+  terminal.print(`wrote ${file}`);
+  return ExitCode.ok;
+}
+
+/** @throws InputError */
+export function writeTraces(
+  given: string,
+  request: PageRequest,
+  from: Moment | undefined,
+  terminal: Terminal,
+): ExitCode {
+  allowOnly(request, 'playwright', optionsOfVisit);
+  const { prepared, options, failure, withErrors } = openRun(given, request);
+  const fail = (problem: ScenarioError) => {
+    throw new InputError([{ ...problem, remedy: 'give another folder' }]);
+  };
+  const output = new OutputFolder(request.playwright ?? '', fail, prepared.system.projects);
+  terminal.progress(`${given}  tracing`);
+  const { result, zips, gaps } = withErrors(() => tracePages(options, from));
+  for (const gap of gaps) terminal.log(gap);
+  if (zips.size === 0) {
+    const remedy = from === undefined ? noPageRemedy : `${noPageRemedy}; the run has ${result.events} events`;
+    throw InputError.of('--playwright', 'no page has recorded a trace', remedy);
+  }
+  for (const [page, ofBrowsers] of [...zips].sort(([one], [other]) => (one < other ? -1 : 1))) {
+    for (const [index, zip] of ofBrowsers.entries()) {
+      const name = index === 0 ? `${page}.zip` : `${page}-${index + 1}.zip`;
+      output.writeBytes(name, zip);
+      terminal.print(`wrote ${output.pathOf(name)}`);
+    }
+  }
+  terminal.print(outcomeText(result, failure?.violation.signature, terminal));
+  terminal.print('to open a trace: npx playwright-core show-trace FILE');
+  return ExitCode.ok;
+}
+
+function outcomeText({ violations }: RunResult, signature: string | undefined, { colors }: Terminal): string {
+  const [first] = violations;
+  const found = first === undefined ? 'no finding' : `this finding:\n  ${findingHeadline(first, colors)}`;
+  if (signature === undefined) return `the traced run has ${found}`;
+  if (first?.signature === signature) return `the traced run still has ${found}`;
+  return `tracing has changed the timing, so give a later start with --until. The traced run has ${first ? 'only ' : ''}${found}`;
+}

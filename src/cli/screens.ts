@@ -1,0 +1,59 @@
+/** The pictures of pages: beside each failure file of a search, and beside the error of a page that does not work. */
+import { createHash } from 'node:crypto';
+import { join } from 'node:path';
+import { failureText, prepareFailure } from '../failures/file.ts';
+import { replayOptionsOf } from '../failures/replay.ts';
+import { screensFileOf } from '../report/entries.ts';
+import { findingTitle } from '../report/finding.ts';
+import type { Markup } from '../report/pictures/markup.ts';
+import { screensSvg } from '../report/pictures/screens.ts';
+import type { FailureReport, RunOptions } from '../run/index.ts';
+import { momentOfFinding, screensAt } from '../run/screens.ts';
+import type { ScenarioError } from '../scenario/index.ts';
+import type { FoundFailure } from '../search/entries.ts';
+import type { InterruptibleRuns } from './interruptible-runs.ts';
+import type { OutputFolder } from './output-folder.ts';
+import type { Terminal } from './terminal.ts';
+
+/** The screens at the first finding of the report, or at `moment`. Undefined if no page has started by then. */
+export function drawScreens(
+  options: RunOptions,
+  report: FailureReport,
+  moment = momentOfFinding(report),
+): Markup | undefined {
+  const [finding] = report.violations;
+  const screens = screensAt(options, moment, finding);
+  const headline = finding && `${findingTitle(finding)}: ${finding.description.split('; ', 1)}`;
+  return screens.pages.length === 0 ? undefined : screensSvg(screens, headline);
+}
+
+/** Each picture costs a run. An interrupt leaves out the remaining ones. Returns the names of the written files. */
+export function writeScreensOfFailures(
+  failures: readonly FoundFailure[],
+  output: OutputFolder,
+  { withInterrupts }: Pick<InterruptibleRuns, 'withInterrupts'>,
+  terminal: Terminal,
+): ReadonlySet<string> {
+  const written = new Set<string>();
+  for (const { file: saved, number } of failures) {
+    const { failure, report } = saved.recorded;
+    if (!failure.hasPages || output.failedFiles.has(saved.name)) continue;
+    const prepared = prepareFailure({ file: join(output.path, saved.name), failure, text: failureText(failure) });
+    if ('errors' in prepared) continue;
+    terminal.progress(`taking the screens of #${number}; Ctrl-C leaves out the remaining ones`);
+    const picture = withInterrupts(() => drawScreens(replayOptionsOf(failure, prepared), report));
+    if (picture === undefined) continue;
+    const name = screensFileOf(saved.name);
+    output.writeChunks(name, [picture.text]);
+    if (!output.failedFiles.has(name)) written.add(name);
+  }
+  return written;
+}
+
+/** Writes the screenshot of an error, and names the file in its remedy. */
+export function withSavedScreenshot({ screenshot, ...error }: ScenarioError, output: OutputFolder): ScenarioError {
+  if (screenshot === undefined) return error;
+  const name = `error-${createHash('sha256').update(screenshot).digest('hex').slice(0, 6)}.png`;
+  output.writeBytes(name, Buffer.from(screenshot, 'base64'));
+  return output.failedFiles.has(name) ? error : { ...error, remedy: `screenshot: ${output.pathOf(name)}` };
+}

@@ -1,0 +1,54 @@
+/**
+ * Decides that a page is defined wrongly: one of its steps fails without a fault, and has never worked. Each further
+ * attempt would cost seconds, so the run ends at once. A page that shows its own messages works, whatever others show.
+ */
+import type { Diagnostics } from './diagnostics.ts';
+import { quotable } from './last-words.ts';
+
+/** A server that listens may still be starting. Two attempts that time out take longer than this. */
+const loginPatienceUs = 15_000_000;
+
+/** Playwright lists each thing that it has waited for. */
+const maxQuotedLines = 6;
+
+const problems = new Map([
+  ['connect', 'cannot open its page'],
+  ['send', 'cannot send a message'],
+  ['edit', 'cannot edit a message'],
+  ['delete', 'cannot delete a message'],
+]);
+
+interface StepFailure {
+  readonly step: string;
+  readonly error: string;
+  readonly bootUs: number;
+  readonly nowUs: number;
+}
+
+/** Undefined if the step may still work, or the exit of a program explains its failure. `all` includes `page`. */
+export function describeBrokenPage(
+  { step, error, bootUs, nowUs }: StepFailure,
+  page: Diagnostics,
+  all: readonly Diagnostics[],
+): string | undefined {
+  const problem = problems.get(step);
+  const copies = all.filter(({ name }) => name === page.name);
+  const isBroken =
+    step === 'connect' ? page.loginCount === 0 && nowUs - bootUs >= loginPatienceUs : neverWorks(step, copies);
+  if (problem === undefined || !isBroken || all.some((program) => hasFailedSince(bootUs, program))) return undefined;
+  const lines = error.split('\n').filter((line) => line.trim() !== '' && line !== 'Call log:');
+  const quoted = lines.slice(0, maxQuotedLines).map(quotable);
+  const advice =
+    step === 'connect' ? ['If the service was still starting, give it a `ready` check, and name it in `after`'] : [];
+  return `${problem}, even without a fault: ${[...quoted, ...advice].join('\n')}`;
+}
+
+/** A single failure proves nothing: the product may have lost that message. */
+function neverWorks(step: string, copies: readonly Diagnostics[]): boolean {
+  const failureCount = copies.reduce((sum, { stepFailures }) => sum + (stepFailures.get(step)?.count ?? 0), 0);
+  return failureCount >= 2 && !copies.some((copy) => copy.hasEverSucceededIn(step));
+}
+
+function hasFailedSince(sinceUs: number, { crashes, finalExit, hasSucceeded }: Diagnostics): boolean {
+  return crashes.some(({ atUs }) => atUs >= sinceUs) || (finalExit !== undefined && !hasSucceeded);
+}

@@ -1,0 +1,176 @@
+/** Repeats a run for a look into its browsers: their screens at a moment, or their traces for Playwright's viewer. */
+import { itemAt } from '../base/lists.ts';
+import { getOrCreate } from '../base/maps.ts';
+import type { MessageId, NodeId, Violation } from '../contract/index.ts';
+import {
+  broadcastOf,
+  deliveredId,
+  eventKinds,
+  isObservation,
+  type PageControl,
+  type Screen,
+  type SimNode,
+  type Simulator,
+  type TraceEntry,
+  type WantedMessage,
+} from '../simulator/index.ts';
+import type { Execution, RunOptions } from './execution.ts';
+import { executeUntil, type Moment, stateOf } from './moment.ts';
+import type { RunResult } from './result.ts';
+import { runWithDetails } from './run.ts';
+
+export interface Screens {
+  readonly atUs: number;
+  /** The last event before the screenshots, and the digest up to it. */
+  readonly event: number;
+  readonly digest: string;
+  readonly pages: readonly PageScreen[];
+}
+
+export interface PageScreen extends Screen {
+  readonly name: string;
+  /** It has started in the audit, to read the history. */
+  readonly isNewReader: boolean;
+  /** Of the marked messages, those that it was asked to send. */
+  readonly sent: readonly MessageId[];
+}
+
+/** The nodes that have called `definePage` so far. */
+export function pagesOf({ nodes }: Simulator): readonly SimNode[] {
+  return nodes.flatMap((node) => (node?.spec.program?.isPage && node.runsOn === node ? node : []));
+}
+
+/** A message may be skipped before its sender shows it as sent. The timeline then ends after the finding's event. */
+export function momentOfFinding({ violations, timeline }: Pick<RunResult, 'violations' | 'timeline'>): Moment {
+  return { event: Math.max(violations[0]?.event ?? 0, timeline.at(-1)?.event ?? 0) };
+}
+
+type Marked = Pick<Violation, 'kind' | 'messageId' | 'related' | 'nodes'>;
+
+/** The screens of the members, and of the audit's readers that are at work or that the finding is about. */
+export function screensAt(options: RunOptions, moment: Moment, finding: Marked = { nodes: [] }): Screens {
+  const messages = new MessageOrder();
+  const ids = [finding.messageId, finding.kind === 'out-of-order' ? finding.related : undefined].flatMap(
+    (id) => id ?? [],
+  );
+  let screens: Screens = { atUs: 0, event: 0, digest: '', pages: [] };
+  const epilogue = (simulator: Simulator) => {
+    const isNewReader = (node: SimNode) => simulator.standbyNodes.includes(node);
+    const nodes = pagesOf(simulator).filter(
+      (node) => !isNewReader(node) || !node.retired || finding.nodes.includes(node.id),
+    );
+    const pages = nodes.map((node): PageScreen => {
+      const sent = ids.filter((id) => messages.senders.get(id) === node.id);
+      const remark = obstacleOf(node) ?? 'the run has reached a limit before the screenshot';
+      return { name: node.name, isNewReader: isNewReader(node), sent, remark, sightings: [] };
+    });
+    screens = { atUs: simulator.nowUs, event: simulator.events, digest: simulator.digest.hex(), pages };
+    const wanted = ids.map((id) => messages.wanted(id));
+    const reachable = nodes.filter((node) => obstacleOf(node) === undefined);
+    askPages(simulator, reachable, (node, page, done) =>
+      page.capture(wanted, (screen) => {
+        const index = nodes.indexOf(node);
+        pages[index] = { ...itemAt(pages, index), ...screen };
+        done();
+      }),
+    );
+  };
+  executeUntil(options, moment, epilogue, (entry) => messages.record(entry));
+  return screens;
+}
+
+/** The audit pauses a client when it needs no more from it. That is no fault, so the client may go on. */
+function obstacleOf(node: SimNode): string | undefined {
+  const state = stateOf(node);
+  if (state === 'down') return 'its browser is down';
+  return state === 'paused' && !node.retired ? 'its browser is paused' : undefined;
+}
+
+/** In an epilogue: lets only these nodes run, with sound disks, until each has called `done`. */
+function askPages(
+  simulator: Simulator,
+  nodes: readonly SimNode[],
+  ask: (node: SimNode, page: PageControl, done: () => void) => void,
+): void {
+  const waiting = new Set(nodes);
+  for (const node of simulator.nodes) if (node && !waiting.has(node)) simulator.nodeControl.pause(node.id);
+  if (waiting.size === 0) simulator.stop();
+  for (const node of nodes) {
+    node.disk.heal();
+    node.disk.removeLatency();
+    simulator.nodeControl.resume(node.id);
+    const done = () => {
+      waiting.delete(node);
+      if (waiting.size === 0) simulator.stop();
+    };
+    simulator.withPage(node.id, (page) => ask(node, page, done));
+  }
+}
+
+/** The order in which messages were first delivered or confirmed. It gives the place of a missing one. */
+class MessageOrder {
+  readonly senders = new Map<MessageId, NodeId>();
+  readonly #settled = new Set<MessageId>();
+
+  record(entry: TraceEntry): void {
+    const sent = broadcastOf(entry);
+    if (sent !== undefined) this.senders.set(sent.message.id, entry.node);
+    const isConfirmation = isObservation(entry, 'outcome') && entry.detail[2] === 'accepted';
+    const id = isConfirmation ? entry.detail[1] : deliveredId(entry);
+    if (id !== undefined) this.#settled.add(id);
+  }
+
+  wanted(id: MessageId): WantedMessage {
+    const settled = [...this.#settled];
+    return { id, older: this.#settled.has(id) ? settled.slice(0, settled.indexOf(id)) : settled };
+  }
+}
+
+export interface TracedPages {
+  /** Of the traced run, which differs from the untraced one. */
+  readonly result: RunResult;
+  /** By the name of a page: one zip for each of its browsers, in order. */
+  readonly zips: ReadonlyMap<string, readonly Uint8Array[]>;
+  /** The parts that are missing, and why. */
+  readonly gaps: readonly string[];
+}
+
+/** Records from the moment, or else from the start, to the end of the run. */
+export function tracePages(options: RunOptions, from: Moment = { atUs: 0 }): TracedPages {
+  const zips = new Map<string, Uint8Array[]>();
+  const gaps: string[] = [];
+  const recording = new Set<SimNode>();
+  let onEntry: (entry: TraceEntry) => void;
+  const onStart = ({ simulator }: Pick<Execution, 'simulator'>) => {
+    let hasBegun = false;
+    const start = (node: SimNode) => {
+      if (node.spec.role !== 'client' || node.state === 'down' || recording.has(node)) return;
+      recording.add(node);
+      simulator.withPage(node.id, (page) => page.startTrace((zip) => getOrCreate(zips, node.name, () => []).push(zip)));
+    };
+    const begin = () => {
+      hasBegun = true;
+      for (const node of simulator.nodes) if (node !== undefined) start(node);
+    };
+    onEntry = ({ what, node: id, event }) => {
+      if ('event' in from && event === from.event && !hasBegun) simulator.schedule(simulator.nowUs, begin);
+      if (what === 'boot' && hasBegun) simulator.schedule(simulator.nowUs, () => start(simulator.node(id)));
+      if (!eventKinds[what].endsProcess) return;
+      const node = simulator.node(id);
+      if (recording.delete(node) && node.spec.program?.isPage)
+        gaps.push(`${node.name}: a killed browser leaves no trace`);
+    };
+    if ('atUs' in from) simulator.schedule(from.atUs + 1, begin);
+    simulator.setEpilogue(() => {
+      const pages = pagesOf(simulator).filter((node) => recording.has(node));
+      askPages(simulator, pages, (node, page, done) =>
+        page.endTrace((problem) => {
+          if (problem !== undefined) gaps.push(`${node.name}: ${problem}`);
+          done();
+        }),
+      );
+    });
+  };
+  const { result } = runWithDetails(options, { tracer: { record: (entry) => onEntry(entry) }, onStart });
+  return { result, zips, gaps };
+}
