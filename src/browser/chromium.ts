@@ -23,6 +23,19 @@ const unwantedFlagsOfPlaywright = [
   '--disable-dev-shm-usage',
 ];
 
+/** The full browser asks for these by itself, and tutti would warn about each unknown host. */
+const hostsOfGoogle = [
+  'accounts.google.com',
+  '*clients*.google.com',
+  'content-autofill.googleapis.com',
+  'update.googleapis.com',
+];
+
+const resolverFlag = '--host-resolver-rules=';
+
+/** Chromium has no unwind tables, so tutti cannot always hide `rdrand` from its BoringSSL. */
+const withoutRdrand = { OPENSSL_ia32cap: '~0x4000000000000000' };
+
 const flags = [
   // One process halves Chromium's cost. The headless shell also does not pass the secure origin on to others.
   '--single-process',
@@ -49,11 +62,21 @@ export async function launchChromium({ url, launch = {} }: PageDefinition): Prom
     ignoreDefaultArgs: unwantedFlagsOfPlaywright,
     ...launch,
     executablePath,
-    env: { ...process.env, FONTCONFIG_FILE: configureFonts(), ...launch.env },
-    args: [`--unsafely-treat-insecure-origin-as-secure=${new URL(url).origin}`, ...flags, ...(launch.args ?? [])],
+    env: { ...process.env, ...withoutRdrand, FONTCONFIG_FILE: configureFonts(), ...launch.env },
+    args: argumentsOf(url, launch.args),
   });
   await context.addInitScript(steadyCaret);
   return context;
+}
+
+/** Chromium takes only the last of equal flags, so the user's rules for names join ours. */
+function argumentsOf(url: string, stated: readonly string[] = []): string[] {
+  const statedRules = stated
+    .filter((flag) => flag.startsWith(resolverFlag))
+    .map((flag) => flag.slice(resolverFlag.length));
+  const rules = [...statedRules, ...hostsOfGoogle.map((host) => `MAP ${host} ~NOTFOUND`)];
+  const secureOrigin = `--unsafely-treat-insecure-origin-as-secure=${new URL(url).origin}`;
+  return [secureOrigin, ...flags, ...stated, resolverFlag + rules.join(',')];
 }
 
 function findBrowser(stated: string | undefined): string {

@@ -3,7 +3,15 @@ import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, isAbsolute, join, relative, resolve } from 'node:path';
 import { kindOf } from '../files/read.ts';
-import { binariesOf, commandsOf, imageOfProgram, mountsOf, visibleNamesIn } from '../programs/index.ts';
+import {
+  binariesOf,
+  browserFilesOf,
+  commandsOf,
+  imageOfProgram,
+  locate,
+  mountsOf,
+  visibleNamesIn,
+} from '../programs/index.ts';
 import type { Translation } from '../scenario/compose/translate.ts';
 import type { ProgramPlan } from '../scenario/index.ts';
 import { versionsOf } from '../scenario/programs.ts';
@@ -108,11 +116,14 @@ function hashOfFile(path: string): string {
 }
 
 /**
- * By name: a hash of each binary that a command names, the digest of each image, and the version of Node if a program
- * is a Node module (`run`). Libraries are left out.
+ * By name: a hash of each binary that a command names and of a page's browser, the digest of each image, and the
+ * version of Node if a program is a Node module (`run`). Libraries are left out.
  */
 export function binaryBuilds(programs: readonly ProgramPlan[], folder: string): ReadonlyMap<string, string> {
   const binaries = new Map(programs.flatMap(versionsOf).flatMap((program) => [...binariesOf(program, folder)]));
+  const page = programs.find((program) => isPage(program, folder));
+  const browser = page && browserFilesOf(locate(page, folder).sourceRoot).binary;
+  if (browser !== undefined) binaries.set('Chromium', browser);
   const builds = new Map([...binaries].map(([name, path]) => [name, hashOfFile(path).slice(0, 16)]));
   for (const program of programs) {
     const image = imageOfProgram(program, folder);
@@ -122,6 +133,11 @@ export function binaryBuilds(programs: readonly ProgramPlan[], folder: string): 
   }
   if (programs.some(({ run }) => run !== undefined)) builds.set('Node.js', process.version);
   return builds;
+}
+
+function isPage(program: ProgramPlan, folder: string): boolean {
+  const mayBePage = program.role === 'client' && program.image === undefined;
+  return mayBePage && entryFilesOf(program, folder).some((file) => readFileSync(file).includes('tutti/browser'));
 }
 
 /** The main module, or the scripts and configuration files among the mounts and the arguments of the commands. */

@@ -2,6 +2,7 @@ export { binariesOf, commandsOf, cwdOnRealMachine, findBinary, installationRemed
 export { imageOfProgram } from './container.ts';
 export { identityOf } from './images/store.ts';
 export { whyLinuxIsUnavailable } from './linux/availability.ts';
+export { browserFilesOf } from './linux/files/browser.ts';
 export { visibleNamesIn } from './machine/files/overlay.ts';
 export { ProgramError } from './program-error.ts';
 export { foldersBelowHome, isInProjectOf, locate, mountsOf } from './project.ts';

@@ -41,7 +41,7 @@ export class TestNetwork {
       hosts: this.#hosts,
       socketFiles: { create: () => ({ errno: 'EROFS' }), find: () => ({ errno: 'ENOENT' }) },
       diagnostics: { unknownHosts: new Set(), warnings: this.warnings, hasUsedNetwork: false },
-      notify: (event) => this.after(0, () => this.onEvent(id, event)),
+      notify: (event) => this.after(0, () => event.type === 'socket' && this.onEvent(id, event)),
     });
     this.#stacks.set(id, stack);
     return stack;

@@ -1,5 +1,6 @@
 #include "readiness.h"
 #include <ifaddrs.h>
+#include <linux/rtnetlink.h>
 #include <net/if.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
@@ -206,9 +207,15 @@ static void interfaces(void) {
   while (!each->ifa_addr || each->ifa_addr->sa_family != AF_INET) each = each->ifa_next;
   SHOW(((struct sockaddr_in *)each->ifa_addr)->sin_addr.s_addr);
   SHOW(((struct sockaddr_in *)each->ifa_netmask)->sin_addr.s_addr);
-  SHOW(each->ifa_flags & IFF_LOOPBACK);
+  SHOW(each->ifa_flags);
   SHOW(if_nametoindex(each->ifa_name));
   SHOW(strcmp(if_indextoname(1, buffer), "lo"));
+  int watcher = socket(AF_NETLINK, SOCK_RAW, NETLINK_ROUTE);
+  struct sockaddr_nl name = {AF_NETLINK, .nl_groups = RTMGRP_LINK};
+  SHOW(bind(watcher, (void *)&name, 4));
+  SHOW(bind(watcher, (void *)&name, sizeof name));
+  name.nl_groups = 0;
+  SHOW(getsockname(watcher, (void *)&name, &(socklen_t){sizeof name}) ?: name.nl_groups);
 }
 
 int main(void) {
