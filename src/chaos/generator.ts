@@ -10,6 +10,7 @@ import {
 } from '../scenario/index.ts';
 import { declaredOf } from './declared.ts';
 import { type ChaosInput, isStated, withDrawn } from './input.ts';
+import { pageCostsUs } from './pages.ts';
 import { type Parameters, usualParameters } from './parameters.ts';
 import { type Profile, smallBytes } from './profile.ts';
 import { duration, type ScenarioFragment } from './random-stream.ts';
@@ -178,9 +179,9 @@ export class Generator {
   }
 
   newScript(parameters = this.usual): Script {
-    const { scenario, stated } = this.system;
+    const { scenario, stated, pages } = this.system;
     const sizeBytes = stated.size ? scenario.workload.sizeBytes : { min: 0, max: Number.POSITIVE_INFINITY };
-    return new Script({ ...parameters, limits: { ...scenario.limits, sizeBytes } });
+    return new Script({ ...parameters, pages, limits: { ...scenario.limits, sizeBytes } });
   }
 
   /** With the usual parameters. */
@@ -219,7 +220,25 @@ export class Generator {
     const messages = script.operations.reduce((sum, operation) => sum + costOfMessages(operation), 0);
     const restarts = script.faults.filter(({ fault }) => restartVerbs.includes(fault.verb)).length;
     const idle = (script.endUs / 1_000_000) * events.idleSecond;
-    return Math.ceil(users * crowdEvents.login + messages + restarts * events.restart + idle);
+    return Math.ceil(
+      users * crowdEvents.login + messages + restarts * events.restart + idle + this.#costOfPages(script),
+    );
+  }
+
+  /** The starts and loads of pages, and their large messages. The profile has the cost of short messages. */
+  #costOfPages({ faults, operations }: Script): number {
+    const { pages, profile } = this.system;
+    const usOfFault = ({ verb, target }: Fault) => {
+      if (verb === 'reload' || verb === 'second-tab') return pageCostsUs.load;
+      const hitPages = [target].flat().filter((name) => pages.some((page) => page === name));
+      return verb === 'restart-browser' || verb === 'crash' ? hitPages.length * pageCostsUs.start : 0;
+    };
+    const faultsUs = faults.reduce((sum, { fault }) => sum + usOfFault(fault), 0);
+    const bytes = operations.reduce(
+      (sum, each) => sum + (each.kind === 'broadcast' ? each.count * each.sizeBytes : 0),
+      0,
+    );
+    return (faultsUs + (pages.length * pageCostsUs.kilobyte * bytes) / 1_000) / profile.eventCostUs;
   }
 
   /** The scripts have equal worlds. Keys that the user has written take precedence over `environment`. */

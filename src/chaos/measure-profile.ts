@@ -1,11 +1,13 @@
 /** Reads the profile from the trace of the plan's first run. Each value comes from one situation of that run. */
 
 import { defined } from '../base/assert.ts';
+import { itemAt } from '../base/lists.ts';
 import { getOrCreate } from '../base/maps.ts';
 import type { MessageId, NodeId } from '../contract/index.ts';
 import type { Execution, RunResult, SituationResult } from '../run/index.ts';
 import { clientName, type Scenario } from '../scenario/index.ts';
 import type { SimNode, SimNodeSpec, TraceEntry } from '../simulator/index.ts';
+import { pageCostsUs, pageLimits } from './pages.ts';
 import { guessProfile, type Profile, type ProfiledNode, type Step, smallBytes } from './profile.ts';
 import type { EventData } from './script.ts';
 import { kindAt } from './situations/combine.ts';
@@ -32,6 +34,9 @@ const maxBootSteps = 6;
 const maxTimers = 40;
 const maxUsersOfList = 3;
 
+/** A page has one room, and shows a message without asking tutti. */
+const notForPages = ['join', 'leave', 'hold'];
+
 export interface TracedRun {
   readonly trace: Trace;
   readonly execution: Execution;
@@ -40,7 +45,7 @@ export interface TracedRun {
 /** `further` runs have the situations that the first has not reached. */
 export function measureProfile(first: TracedRun, further: readonly TracedRun[]): Profile {
   const { simulator, phases, scenario, diagnosis } = first.execution;
-  const runs = [first, ...further];
+  const runs = [first, ...further].map(withoutFilesOfBrowsers);
   const trace = runs.flatMap((run) => run.trace);
   const tracesIn = (kind: string) => runs.flatMap((run) => tracesOf(kind, run));
   const isProfiled = profiledNodesOf(scenario);
@@ -54,8 +59,13 @@ export function measureProfile(first: TracedRun, further: readonly TracedRun[]):
   const longest = (timeOf: (catchUp: CatchUp) => number) => Math.max(0, ...catchUps.map(timeOf));
   const recovery = recoveryOf(restart);
   const bootEndUs = phases.setupStartUs ?? phases.workloadStartUs ?? 0;
-  const startup = first.trace.filter(({ what, atUs }) => what === 'disk' && atUs < bootEndUs);
+  const startup = itemAt(runs, 0).trace.filter(({ what, atUs }) => what === 'disk' && atUs < bootEndUs);
   const ownCostUs = scenario.programs === undefined ? costsUs.protocolEvent : costsUs.programEvent;
+  const eventCostUs =
+    ownCostUs + Math.floor((costsUs.systemCall * diagnosis.systemCallCount()) / (simulator.events || 1));
+  const pages = nodes.filter(hasBrowser);
+  const deliveredBytes = trace.reduce((max, entry) => Math.max(max, deliveredBytesOf(entry)), smallBytes);
+  const timersOf = ({ spec }: SimNode) => [...(spec.program?.timersUs ?? [simulator.longestTimerUs])];
   const load = (node: SimNode) => path.filter((entry) => entry.node === node.id).length;
   return {
     nodes: nodes
@@ -75,13 +85,13 @@ export function measureProfile(first: TracedRun, further: readonly TracedRun[]):
     reconnectUs: catchUps.length === 0 ? defaults.reconnectUs : longest(({ waitUs }) => waitUs),
     catchUpUs: longest(({ entries }) => spanOf(entries)) || defaults.catchUpUs,
     restartUs: spanOf(recovery) || bootEndUs + defaults.restartUs,
-    timersUs: roundestOf(nodes.flatMap(({ spec }) => [...(spec.program?.timersUs ?? [simulator.longestTimerUs])])),
-    maxBytes: trace.reduce((max, entry) => Math.max(max, deliveredBytesOf(entry)), smallBytes),
+    timersUs: roundestOf(nodes.filter((node) => !hasBrowser(node)).flatMap(timersOf)),
+    maxBytes: pages.length > 0 ? Math.min(deliveredBytes, pageLimits.maxBytes) : deliveredBytes,
     survivesCrash: survivesCrash(phases.audit.crash, phases.situations.results()),
     keepsRoomsApart: false,
-    eventCostUs: ownCostUs + Math.floor((costsUs.systemCall * diagnosis.systemCallCount()) / (simulator.events || 1)),
+    eventCostUs,
     events: {
-      message: Math.max(5, eventsIn(path)),
+      message: Math.max(5, eventsIn(path)) + Math.ceil((pages.length * pageCostsUs.message) / eventCostUs),
       restart: startEvents + eventsIn(recovery),
       idleSecond: Math.max(1, idleEventsPerSecond(messages), ...catchUps.map(({ offlineEvents }) => offlineEvents)),
     },
@@ -123,6 +133,23 @@ function isClient({ spec }: SimNode): boolean {
   return spec.role === 'client';
 }
 
+function hasBrowser({ spec }: SimNode): boolean {
+  return spec.program?.handledRequests.has('tab') ?? false;
+}
+
+/** A browser keeps writing its caches and databases. These events are no steps, and get no numbers. */
+function withoutFilesOfBrowsers({ trace, execution }: TracedRun): TracedRun {
+  const pages = new Set(execution.simulator.participants.filter(hasBrowser).map(({ id }) => id));
+  if (pages.size === 0) return { trace, execution };
+  const kept: TraceEntry[] = [];
+  let droppedCount = 0;
+  for (const entry of trace) {
+    if (entry.what === 'disk' && pages.has(entry.node)) droppedCount++;
+    else kept.push({ ...entry, event: entry.event - droppedCount });
+  }
+  return { trace: kept, execution };
+}
+
 /** Success makes a job `isReady`. */
 function isFinishedJob({ spec: { role, program } }: SimNode): boolean {
   return role === 'server' && program.isReady && !program.isRunning;
@@ -133,14 +160,15 @@ function profileOfNode(node: SimNode, trace: Trace, messages: Trace): ProfiledNo
   const { name, spec, id } = node;
   const has = (what: string, kind: string, entries = trace) =>
     entries.some((entry) => entry.node === id && entry.what === what && entry.name === kind);
+  const requests = [...(spec.program?.handledRequests ?? (isClient(node) ? ['broadcast'] : []))].sort();
   return {
     name,
     program: programOf(spec),
     isClient: isClient(node),
     isReliable: spec.isReliable ?? false,
-    requests: [...(spec.program?.handledRequests ?? (isClient(node) ? ['broadcast'] : []))].sort(),
+    requests: hasBrowser(node) ? requests.filter((kind) => !notForPages.includes(kind)) : requests,
     hasDelivered: has('observe', 'delivered'),
-    takesAnyRoom: spec.program?.isReceiver ?? true,
+    takesAnyRoom: !hasBrowser(node) && (spec.program?.isReceiver ?? true),
     usesDisk: has('disk', 'write'),
     syncs: has('disk', 'sync', messages),
   };

@@ -1,12 +1,13 @@
 /** The times and counts from which situations build their scripts. The plan uses the usual ones, a random run draws its own. */
 import { usualBodyBytes } from '../run/index.ts';
 import type { Scenario } from '../scenario/index.ts';
+import { countPages, pageLimits } from './pages.ts';
 import { type Profile, smallBytes } from './profile.ts';
 import type { RandomStream } from './random-stream.ts';
 import type { ScriptOptions } from './script.ts';
 
 export interface Parameters
-  extends Omit<ScriptOptions, 'limits'>,
+  extends Omit<ScriptOptions, 'limits' | 'pages'>,
     Pick<Profile, 'reconnectUs' | 'catchUpUs' | 'restartUs'> {
   /** An ordinary outage. */
   readonly outageUs: number;
@@ -18,6 +19,8 @@ export interface Parameters
   readonly extremeUs: number;
   /** The messages of each sender in a short series. */
   readonly count: number;
+  /** The messages that a receiver must catch up on, to exceed a page. */
+  readonly backlog: number;
   /** A large body that the service is known to deliver. */
   readonly largeBytes: number;
   /** As many short messages as cost so many events of a cheap system. */
@@ -30,8 +33,11 @@ const secondUs = 1_000_000;
 const longEvents = 1_500;
 const extremeEvents = 12_000;
 
-/** Programs fail over within seconds, and protocols much faster. Few ordinary timeouts exceed two minutes. */
-const minLongUs = { programs: 15 * secondUs, protocol: 2 * secondUs };
+/**
+ * Programs fail over within seconds, and protocols much faster. The timeouts of a page are unknown, and often 30 s. Few
+ * ordinary timeouts exceed two minutes.
+ */
+const minLongUs = { pages: 35 * secondUs, programs: 15 * secondUs, protocol: 2 * secondUs };
 const maxLongUs = 150 * secondUs;
 
 /** Where an event takes more processor time than this, situations get fewer messages. */
@@ -43,10 +49,14 @@ const dearMessageUs = 150_000;
 export function usualParameters(profile: Profile, { programs, limits }: Scenario): Parameters {
   const { reconnectUs, catchUpUs, events } = profile;
   const idleUsFor = (cost: number) => Math.floor(cost / events.idleSecond) * secondUs;
-  const longUs = Math.max(minLongUs[programs ? 'programs' : 'protocol'], Math.min(maxLongUs, idleUsFor(longEvents)));
-  const messageUs = Math.min(profile.messageUs, secondUs / 5);
+  const hasPages = countPages(profile) > 0;
+  const kind = hasPages ? 'pages' : programs ? 'programs' : 'protocol';
+  const longUs = Math.max(minLongUs[kind], Math.min(maxLongUs, idleUsFor(longEvents)));
+  // The user of a page types on only after the confirmation.
+  const messageUs = Math.min(profile.messageUs + (hasPages ? profile.confirmationLagUs : 0), secondUs / 5);
   const restartUs = Math.min(profile.restartUs, 20 * secondUs);
   const weight = Math.max(1, profile.eventCostUs / cheapEventUs);
+  const messagesFor = (cost: number) => Math.ceil(cost / events.message / weight);
   return {
     messageUs,
     settleUs: 2 * Math.min(profile.deliveryUs, 2 * secondUs) + 5 * messageUs,
@@ -60,8 +70,9 @@ export function usualParameters(profile: Profile, { programs, limits }: Scenario
     longUs: Math.min(longUs, limits.absenceUs),
     extremeUs: Math.min(Math.max(5 * longUs, idleUsFor(extremeEvents)), limits.absenceUs),
     count: events.message * profile.eventCostUs > dearMessageUs ? 2 : 3,
+    backlog: hasPages ? pageLimits.backlog : Math.min(120, messagesFor(4_000)),
     largeBytes: profile.maxBytes,
-    messagesFor: (cost) => Math.ceil(cost / events.message / weight),
+    messagesFor,
   };
 }
 

@@ -7,6 +7,8 @@ import { defined } from '../base/assert.ts';
 import { itemAt, lastOf } from '../base/lists.ts';
 import type { Effect } from '../judge/index.ts';
 import type { GeneratedScenario, Generator } from './generator.ts';
+import { browserStartsOf } from './pages.ts';
+import type { Profile } from './profile.ts';
 import { maxRandomRunCost } from './random-run.ts';
 import type { Script } from './script.ts';
 import { effectOf } from './script-data.ts';
@@ -64,7 +66,7 @@ export const records: Readonly<Record<string, readonly PlanRecord[]>> = {
 };
 
 /** More situations in a run save little, and cost more runs after a finding. */
-const maxGroupSize = 8;
+const maxGroupSize = { pages: 12, others: 8 };
 
 /** The boot and the audit cost as much as so many restarts of all servers. */
 const restartsPerRun = 4;
@@ -102,7 +104,7 @@ export class Plan {
     const { core, rest, stageOf } = laterGroupsOf(generator, profiling.flat(), selection);
     this.#generator = generator;
     const hasCore = selection?.includes('core') ?? true;
-    const wholeCore = hasCore ? coreOf(generator.allKinds) : [];
+    const wholeCore = hasCore ? coreOf(generator.allKinds, generator.system) : [];
     this.coreBeyondLimits = namesOf(wholeCore.filter((situation) => !generator.isWithinLimits(situation)));
     this.#hasRandomRuns = selection?.includes(randomStage) ?? true;
     const share = this.#hasRandomRuns ? randomJobsOfFour[generator.system.hasPrograms ? 'programs' : 'protocol'] : 0;
@@ -181,7 +183,7 @@ export class Plan {
   }
 
   get #runCost(): number {
-    return restartsPerRun * this.#generator.system.profile.events.restart;
+    return runCostOf(this.#generator.system.profile);
   }
 
   get #randomRunUs(): number {
@@ -196,6 +198,11 @@ export class Plan {
   #situation(name: string): Situation {
     return defined(this.#situations.get(name), 'the situation of a name');
   }
+}
+
+/** The boot and the audit, in events. */
+function runCostOf(profile: Profile): number {
+  return restartsPerRun * profile.events.restart + browserStartsOf(profile);
 }
 
 /** The most random runs of a search that has nothing else, and no stated budget. */
@@ -237,12 +244,13 @@ function laterGroupsOf(generator: Generator, profiling: Group, selection: readon
   const needsNoKinds = selection?.every((name) => name === randomStage) ?? false;
   const kinds = needsNoKinds ? [] : generator.kinds;
   const taken = new Set(namesOf(profiling));
-  const core = coreOf(kinds).filter(({ name }) => !taken.has(name));
-  const repeats = repeatsOf(kinds);
+  const core = coreOf(kinds, generator.system).filter(({ name }) => !taken.has(name));
+  // Each repeat needs a run of its own, whose browsers would cost more than its situations.
+  const repeats = generator.system.pages.length > 0 ? [] : repeatsOf(kinds);
   for (const { name } of [...core, ...repeats.flat()]) taken.add(name);
   const restartsOf = (situation: Situation) =>
     generator.costOf(generator.scriptOf(situation)) / generator.system.profile.events.restart;
-  const rest = restOf(kinds, ({ name }) => taken.has(name), restartsOf);
+  const rest = restOf(kinds, generator.system, ({ name }) => taken.has(name), restartsOf);
   const stageOf = ({ name, row }: Situation): Stage =>
     taken.has(name) ? 'core' : row === pairsRow ? 'pairs' : 'steps';
   const isWanted = (situation: Situation) =>
@@ -291,10 +299,10 @@ const maxOvertakenGroups = 2;
 
 function groupsOf(situations: Group, generator: Generator, costsInRuns: readonly number[]): readonly Group[] {
   const { limits, system } = generator;
-  const maxCostAt = (place: number) =>
-    (costsInRuns[place] ?? lastOf(costsInRuns)) * restartsPerRun * system.profile.events.restart;
+  const maxCostAt = (place: number) => (costsInRuns[place] ?? lastOf(costsInRuns)) * runCostOf(system.profile);
+  const maxSize = maxGroupSize[system.pages.length > 0 ? 'pages' : 'others'];
   const fits = (group: OpenGroup, script: Script) => {
-    const hasRoom = group.situations.length < maxGroupSize && group.cost < group.maxCost;
+    const hasRoom = group.situations.length < maxSize && group.cost < group.maxCost;
     const isWithinLimits =
       group.cost + generator.costOf(script) <= limits.events && group.virtualUs + script.endUs <= limits.virtualUs;
     const hasPlace = script.placeInRun === 'any' || (script.placeInRun === 'last' && !group.hasEnd);

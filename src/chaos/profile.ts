@@ -55,9 +55,9 @@ export interface Profile {
   readonly catchUpUs: number;
   /** From a restart of all servers to the first new message that is confirmed or delivered. */
   readonly restartUs: number;
-  /** The durations of the system's own timers, the roundest first. */
+  /** The durations of the system's own timers, the roundest first. Those of pages are unknown. */
   readonly timersUs: readonly number[];
-  /** The largest body that was delivered. */
+  /** The largest body that was delivered, and that later situations can afford. */
   readonly maxBytes: number;
   /** False if the first run has failed at a crash of all servers. The audit's crash would then fail every run. */
   readonly survivesCrash: boolean;

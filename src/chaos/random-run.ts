@@ -5,6 +5,7 @@
  */
 import { latencyDistribution } from '../simulator/index.ts';
 import type { GeneratedScenario, Generator, NamedScript } from './generator.ts';
+import { browserStartsOf } from './pages.ts';
 import { drawParameters } from './parameters.ts';
 import { metro } from './protocols/outages.ts';
 import { RandomStream, type ScenarioFragment } from './random-stream.ts';
@@ -24,7 +25,8 @@ const maxOverlap = 2;
 /** The most events that the situations of one random run may cost. */
 export function maxRandomRunCost({ system: { profile }, limits }: Generator): number {
   const affordable = Math.max(maxCostUs / profile.eventCostUs, minCostRestarts * profile.events.restart);
-  return Math.min(affordable, limits.events);
+  // The situations must be worth the start of the browsers.
+  return Math.min(affordable + browserStartsOf(profile), limits.events);
 }
 
 /** Seed 1 has no faults, so `tutti run` is a first check of a scenario. */

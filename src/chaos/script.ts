@@ -27,6 +27,7 @@ type OfNodes<Verb, Keys = unknown> = { readonly verb: Verb; readonly target: Nod
 type LastingFault = { readonly forUs: number } & (
   | OfNodes<'crash' | 'deploy' | 'upgrade' | 'power-loss' | 'posix-power-loss'>
   | OfNodes<'disconnect' | 'silent-disconnect' | 'storm' | 'stop-reading' | 'slow-handler'>
+  | OfNodes<'second-tab' | 'hide-tab' | 'restart-browser'>
   | OfNodes<'pause' | 'disk-stall' | 'disk-full' | 'failing-syncs' | 'failing-writes'>
   | OfNodes<'slow', { readonly costUs: number }>
   | OfNodes<'grey', { readonly delayUs: number; readonly lossPpm: number }>
@@ -37,7 +38,7 @@ export type Fault =
   | LastingFault
   /** A negative step goes back. */
   | OfNodes<'clock-step', { readonly byUs: number }>
-  | OfNodes<'rot'>
+  | OfNodes<'rot' | 'reload'>
   | { readonly verb: 'reset'; readonly target: Cut };
 
 /** A fault waits for the `nth` such event, and then for `waitUs`. */
@@ -61,7 +62,7 @@ export interface Sender {
   readonly room: string;
 }
 
-export interface Broadcasts extends Sender, Required<Omit<Series, 'alphabet'>> {
+export interface Broadcasts extends Sender, Required<Omit<Series, 'alphabet' | 'isLoad'>> {
   readonly kind: 'broadcast';
   readonly alphabet: Alphabet | undefined;
   /** Of a single message that is changed later. */
@@ -86,6 +87,8 @@ export interface Series {
   readonly everyUs?: number;
   readonly sizeBytes?: number;
   readonly alphabet?: Alphabet;
+  /** The count is the point of the series, so a page types all of it if no plain client sends. */
+  readonly isLoad?: true;
 }
 
 /** The differences from the default world. Situations share a run only if their worlds are equal. */
@@ -102,11 +105,16 @@ export interface ScriptOptions {
   /** After this time, a message has arrived everywhere. */
   readonly settleUs: number;
   readonly sizeBytes: number;
+  /** The clients that are pages. */
+  readonly pages: readonly string[];
   readonly limits: { readonly sizeBytes: Range; readonly absenceUs: number; readonly clockStepUs: number };
 }
 
 /** The shortest time that a link keeps its state. */
 const minFaultUs = 1_000;
+
+/** The messages that a page types in one series: beside a plain client, which sends the bulk, and without one. */
+const maxSeriesOfPage = { besidePlain: 4, alone: 10 };
 
 export class Script {
   operations: TimedOperation[] = [];
@@ -159,11 +167,26 @@ export class Script {
   send(all: readonly Sender[], series: Series = {}): void {
     const senders = all.filter(({ client }) => !this.#silentClients.has(client));
     const { messageUs } = this.#options;
-    const { count = 1, everyUs = messageUs, alphabet } = series;
+    const { count: wanted = 1, everyUs = messageUs, alphabet } = series;
     const sizeBytes = this.#sizeWithinLimits(series.sizeBytes);
-    if (this.isSpecial({ sizeBytes, alphabet })) this.#specialMessages += count * senders.length;
-    const broadcasts = { kind: 'broadcast', count, everyUs: Math.ceil(everyUs), sizeBytes, alphabet } as const;
-    for (const sender of senders) this.operations.push({ atUs: this.nowUs, ...sender, ...broadcasts });
+    for (const sender of senders) {
+      const count = Math.min(wanted, this.#maxCountOf(sender, senders, series));
+      if (this.isSpecial({ sizeBytes, alphabet })) this.#specialMessages += count;
+      // A shorter series takes the same time.
+      const timing = {
+        atUs: this.nowUs,
+        count,
+        everyUs: Math.ceil(count < wanted ? (everyUs * wanted) / count : everyUs),
+      };
+      this.operations.push({ ...timing, ...sender, kind: 'broadcast', sizeBytes, alphabet });
+    }
+  }
+
+  #maxCountOf(sender: Sender, senders: readonly Sender[], { isLoad }: Series): number {
+    const isPage = ({ client }: Sender) => this.#options.pages.includes(client);
+    if (!isPage(sender)) return Number.POSITIVE_INFINITY;
+    if (!senders.every(isPage)) return maxSeriesOfPage.besidePlain;
+    return isLoad ? Number.POSITIVE_INFINITY : maxSeriesOfPage.alone;
   }
 
   /** Sends one message, and returns the name by which a request can change it. */

@@ -28,9 +28,13 @@ export function programReadBack(options: ReadBackOptions): ReadBack {
   };
 }
 
-/** Prefers a program that handles `read`, and then one that has delivered messages. Only lists show changes. */
+/**
+ * Prefers a program that handles `read`, and then one that has delivered messages. Only lists show changes. Among equals a page
+ * comes last, because each of its readers starts a browser.
+ */
 function finalReadersOf({ nodes, readers }: ReadBackOptions): readonly FinalReader[] {
-  const clients = nodes.filter(({ isClient }) => isClient);
+  const isPage = ({ status }: ProgramNode) => Number(status.handledRequests.has('tab'));
+  const clients = nodes.filter(({ isClient }) => isClient).sort((one, other) => isPage(one) - isPage(other));
   const reading = clients.find(({ status }) => status.handledRequests.has('read'));
   const receiving = clients.filter(({ status }) => status.deliveredIds.size > 0);
   const listing = receiving.find(({ status }) => ['edit', 'delete'].some((kind) => status.handledRequests.has(kind)));

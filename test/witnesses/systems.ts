@@ -25,15 +25,15 @@ const chats = {
 
 const protocolScenario = { protocol: 'mirrored-log', chaos: 'everything' };
 
-export const shapes = ['plain', 'crowd', 'pairs', 'protocol', 'editable'] as const;
+export const shapes = ['plain', 'crowd', 'pairs', 'protocol', 'editable', 'page'] as const;
 
 export type Shape = (typeof shapes)[number];
 
 function prepare(shape: Shape, mistake?: string) {
   if (shape === 'protocol') return prepareScenario(protocolScenario, { protocol: mirroredLog(mistake) });
-  if (shape === 'editable') {
+  if (shape === 'editable' || shape === 'page') {
     const set = mistake === undefined ? [] : [`programs.server.env.MISTAKE=${mistake}`];
-    return prepareScenario(fileOf('editable-chat/tutti.yaml'), { set });
+    return prepareScenario(fileOf(`${shape}-chat/tutti.yaml`), { set });
   }
   const programs = mistake === undefined ? [] : ['store', 'front', 'client'];
   const set = [...chats[shape], ...programs.map((name) => `programs.${name}.env.MISTAKE=${mistake}`)];

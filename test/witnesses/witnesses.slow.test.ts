@@ -8,6 +8,7 @@ import { moments } from '../../src/chaos/situations/moments.ts';
 import { traffic } from '../../src/chaos/situations/traffic.ts';
 import type { FindingKind } from '../../src/contract/index.ts';
 import { situationsMeant } from '../../src/harness/generated.ts';
+import { describeLinux } from '../linux/compare.ts';
 import { ReferenceSystem, type Shape, shapes } from './systems.ts';
 
 interface Witness {
@@ -53,6 +54,7 @@ const witnesses: Readonly<Record<string, Witness>> = {
   'is-slow': { in: 'is-slow/store', finds: 'lost' },
   'disk-is-full': { in: 'disk-is-full/store', finds: 'lost', needsAudit: true },
   'has-small-settings': { in: 'has-small-settings', finds: 'lost', shape: 'protocol' },
+  'tab-is-hidden': { in: 'tab-is-hidden/page', finds: 'not-delivered', shape: 'page' },
 
   // Events
   reconnects: { in: 'reconnects/client', finds: 'not-delivered' },
@@ -76,6 +78,9 @@ const witnesses: Readonly<Record<string, Witness>> = {
   'is-upgraded': { in: 'is-upgraded/store', finds: 'not-delivered' },
   'clock-jumps-ahead': { in: 'clock-jumps-ahead/store', finds: 'lost' },
   'disk-rots': { in: 'disk-rots', finds: 'lost', shape: 'protocol' },
+  reloads: { in: 'reloads/page', finds: 'not-delivered', shape: 'page' },
+  'opens-a-second-tab': { in: 'opens-a-second-tab/page', finds: 'not-delivered', shape: 'page' },
+  'restarts-its-browser': { in: 'restarts-its-browser/page', finds: 'not-delivered', shape: 'page' },
 
   // Moments
   'in-traffic': { in: 'crashes/store', finds: 'lost' },
@@ -138,7 +143,12 @@ it('each record has a witness', () => {
   expect(Object.keys(witnesses).sort()).toEqual(names.sort());
 });
 
-describe.each(shapes)('the %s system', (shape) => {
+for (const shape of shapes) {
+  if (shape === 'page') describeLinux('the page system', ['chromium'], () => testWitnesses(shape));
+  else describe(`the ${shape} system`, () => testWitnesses(shape));
+}
+
+function testWitnesses(shape: Shape): void {
   const own = Object.keys(witnesses).filter((record) => (witnesses[record]!.shape ?? 'plain') === shape);
 
   it.each(own)('%s exposes its witness', (record) => {
@@ -160,4 +170,4 @@ describe.each(shapes)('the %s system', (shape) => {
         .toEqual({ verdict: 'held', findings: [], questions: [] });
     }
   });
-});
+}

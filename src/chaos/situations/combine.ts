@@ -3,7 +3,15 @@
  * meets each condition on a common path (pairwise testing: Kuhn et al. 2004).
  */
 import { conditions } from './conditions.ts';
-import type { Cause, Context, Moment, PlanRecord, Strike, Traffic } from './define.ts';
+import {
+  type Cause,
+  type Context,
+  isOfTabs,
+  type Moment,
+  type PlanRecord,
+  type Strike,
+  type Traffic,
+} from './define.ts';
 import { events } from './events.ts';
 import { inTraffic } from './moments.ts';
 import type { Subject } from './subjects.ts';
@@ -106,6 +114,10 @@ function named(strikes: readonly Strike[]): readonly Strike[] {
 }
 
 function canMeet(first: Strike, second: Strike, system: System): boolean {
+  // A user also acts on a page that is offline. But a page has only one fault of its tabs at a time.
+  const ofTabs = [first, second].filter(({ cause }) => isOfTabs(cause));
+  if (ofTabs.length === 2) return first.subject.label !== second.subject.label;
+  if (ofTabs.length === 1) return haveCommonPath(first.subject, second.subject, system);
   const isStopped = (name: string) => first.cause.stopsNodes === true && first.subject.nodes.includes(name);
   const { target, peer = target, nodes } = second.subject;
   const hasStoppedEnd = nodes.length > 0 && [target, peer].some((end) => [end].flat().every(isStopped));

@@ -8,6 +8,7 @@ import {
   disks,
   endsOf,
   oneClient,
+  pages,
   type Subject,
   servers,
   undirectedLinks,
@@ -207,5 +208,16 @@ export const conditions: readonly Cause[] = [
     begin({ script, system }) {
       script.world = { ...script.world, settings: system.declared.smallSettings };
     },
+  }),
+
+  defineCondition({
+    name: 'tab-is-hidden',
+    witness: 'a page closes its connection in the background, and does not catch up',
+    classes: ['tabs'],
+    stopsNodes: true,
+    subjects: (system) => withPeers(pages(system), system),
+    // A hidden page costs little, and may first wait a minute for its user.
+    lengthUs: ({ longUs }) => 2 * longUs,
+    begin: ({ script }, { target }, forUs) => script.fault({ verb: 'hide-tab', target, forUs }),
   }),
 ];

@@ -73,6 +73,10 @@ export interface Cause extends PlanRecord {
   expose?(context: Context, subject: Subject): void;
 }
 
+export function isOfTabs({ classes }: Cause): boolean {
+  return classes.includes('tabs');
+}
+
 /** A condition or an event, with the nodes that it hits. */
 export interface Strike {
   readonly cause: Cause;

@@ -15,6 +15,7 @@ import {
   directedLinks,
   disks,
   endsOf,
+  pages,
   type Subject,
   servers,
   undirectedLinks,
@@ -170,6 +171,14 @@ const kicks = defineEvent({
     script.spread(system.sendersIn(room), 2, 4 * (outageUs + reconnectUs));
   },
 });
+
+/** The new document must go on where the old one has stopped, with its cursor and the numbers of its messages. */
+function talkAfterwards({ script, system, parameters }: Context, { nodes }: Subject): void {
+  script.wait(parameters.outageUs);
+  script.talk(system.senders.filter(({ client }) => nodes.includes(client)));
+}
+
+const ofPage = { classes: ['tabs'], subjects: pages, lengthUs: outage, expose: talkAfterwards } as const;
 
 export const reconnects = defineEvent({
   name: 'reconnects',
@@ -424,4 +433,37 @@ export const events: readonly Cause[] = [
   }),
 
   kicks,
+
+  defineEvent({
+    name: 'reloads',
+    witness: 'after each load, a page numbers its messages from 1 again',
+    ...ofPage,
+    stopsNodes: true,
+    lengthUs: noOutage,
+    // The others talk throughout the load, which slow links stretch to seconds.
+    begin({ script, system, parameters: { count, shortUs } }, { target, nodes }) {
+      const peer = system.senders.filter(({ client }) => !nodes.includes(client)).slice(-1);
+      script.fault({ verb: 'reload', target });
+      script.spread(peer, 4 * count, shortUs);
+    },
+  }),
+
+  defineEvent({
+    name: 'opens-a-second-tab',
+    witness: 'two tabs of a user give their messages the same numbers',
+    ...ofPage,
+    // The tab stays until it has loaded, also if a condition fails its first attempt. Then all talk.
+    begin({ script, system, parameters: { shortUs } }, { target }, lengthUs) {
+      script.fault({ verb: 'second-tab', target, forUs: lengthUs + shortUs });
+      script.at(script.nowUs + lengthUs + shortUs / 2, () => script.send(system.senders));
+    },
+  }),
+
+  defineEvent({
+    name: 'restarts-its-browser',
+    witness: 'a page keeps the number of its last message in a session cookie',
+    ...ofPage,
+    stopsNodes: true,
+    begin: ({ script }, { target }, forUs) => script.fault({ verb: 'restart-browser', target, forUs }),
+  }),
 ];

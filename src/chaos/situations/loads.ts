@@ -26,7 +26,7 @@ function defineLoad(
       const isLarge = series.sizeBytes !== undefined;
       const everyUs = isLarge ? Math.min(longUs / 3, 3_000_000) / series.count : messageUs;
       if (strike.cause.role === 'event') {
-        script.talk(peers, { ...series, everyUs });
+        script.talk(peers, { ...series, everyUs, isLoad: true });
         script.wait(outageUs);
         begin(context, strike);
         return;
@@ -35,7 +35,7 @@ function defineLoad(
       const leadUs = strike.subject.hasClient ? Math.min(settleUs, outageUs / 2) : restartUs;
       begin(context, strike, isLarge ? longUs : 2 * leadUs + outageUs + 2 * series.count * messageUs);
       script.wait(leadUs);
-      script.send(peers, { ...series, everyUs });
+      script.send(peers, { ...series, everyUs, isLoad: true });
     },
   });
 }
@@ -59,7 +59,7 @@ const maxFanOutBytes = 100_000_000;
 export const withABacklog = defineLoad(
   { name: 'with-a-backlog', witness: 'a catch-up ends after its first page' },
   takesLoad,
-  ({ parameters }) => ({ count: Math.min(120, parameters.messagesFor(4_000)), endsRun: false }),
+  ({ parameters }) => ({ count: parameters.backlog, endsRun: false }),
 );
 
 export const withMegabytes = defineLoad(

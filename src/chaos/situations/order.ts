@@ -5,6 +5,7 @@
 import { changes, hasChanges, withChanges } from './changes.ts';
 import { causes, kindAt, pairsOf, type Situation, situationsAt, strikesOf, trafficSituations } from './combine.ts';
 import { conditions } from './conditions.ts';
+import { type Cause, isOfTabs } from './define.ts';
 import { crashes, events } from './events.ts';
 import { inACrowd } from './loads.ts';
 import { inTraffic, moments, whenIdle } from './moments.ts';
@@ -57,6 +58,29 @@ const firstOfCore = [
   'crashes-in-a-crowd',
 ];
 
+/**
+ * With pages, a message costs a hundred times as much, and the mistakes lie in the client. So this shorter list takes
+ * the place of `firstOfCore`. In each pair, a message is pending when the user acts.
+ */
+const firstOfCoreWithPages = [
+  'reloads',
+  'link-fails-one-way+reloads',
+  'opens-a-second-tab',
+  'is-away+changes',
+  'tab-is-hidden',
+  'restarts-its-browser+changes',
+  'link-fails-one-way',
+  'is-away+opens-a-second-tab',
+  'has-slow-links+reloads',
+  'is-down+restarts-its-browser',
+  'hard-texts',
+  'all-send-at-once',
+  'is-away-with-a-backlog',
+  'is-away+reloads',
+  'opens-a-second-tab+changes',
+  'tab-is-hidden+crashes',
+];
+
 /** These kinds run again with other seeds, and each once right after a fresh boot. */
 export const strongest = ['crashes-when-idle', 'loses-power', 'connection-is-reset'];
 
@@ -97,6 +121,21 @@ const firstOfRest = [
   'loses-power-during-a-command',
 ];
 
+/** With pages, these come first, and then the kinds that other systems have in their core. */
+const firstOfRestWithPages = [
+  'reloads-at-each-step',
+  'reloads+changes',
+  'tab-is-hidden+changes',
+  'reloads-twice',
+  'link-stalls+opens-a-second-tab',
+  'link-fails-one-way+restarts-its-browser',
+  'restarts-its-browser-with-a-backlog',
+  'reloads-before-a-burst',
+  'tab-is-hidden-with-a-backlog',
+  'reconnects-in-a-reconnect',
+  'tab-is-hidden-for-very-long',
+];
+
 /** A further situation of a kind comes so many places later for each restart that the one before it costs. */
 const placesPerRestart = 2.5;
 
@@ -120,7 +159,6 @@ export interface Kind {
 /** All kinds that apply to the system. */
 export function kindsOf(system: System): readonly Kind[] {
   const strikes = new Map(causes.map((cause) => [cause, strikesOf(cause, system)]));
-  const placeOf = (cause: (typeof causes)[number]) => 2 + Math.max(events.indexOf(cause), conditions.indexOf(cause));
   const plain = traffic.map((record, place): Kind => {
     const situations = trafficSituations(record, system);
     return {
@@ -158,6 +196,12 @@ export function kindsOf(system: System): readonly Kind[] {
   return [...plain, ...steps, ...pairs, ...changing].filter(({ situations }) => situations.length > 0);
 }
 
+/** The records of pages come first, if they apply. They are listed last, so that the others keep their places. */
+function placeOf(cause: Cause): number {
+  const list = cause.role === 'event' ? events : conditions;
+  return 2 + (isOfTabs(cause) ? list.filter(isOfTabs) : list).indexOf(cause);
+}
+
 /** A request may take a sender out of its room, and other rooms would need messages of their own. */
 function takesChanges({ name }: Kind): boolean {
   const isOfRequest = causes.some((cause) => cause.isRequest && cause.name === name);
@@ -169,19 +213,21 @@ function kindWithChanges({ name, stage, rank, situations }: Kind): Kind {
 }
 
 /** The first situation for each program. Of a kind that only a list has put into the core, only the very first. */
-export function coreOf(kinds: readonly Kind[]): readonly Situation[] {
-  const own = kinds.filter(({ name, isBasic }) => isBasic || firstOfCore.includes(name));
+export function coreOf(kinds: readonly Kind[], { pages }: System): readonly Situation[] {
+  const first = pages.length > 0 ? firstOfCoreWithPages : firstOfCore;
+  const own = kinds.filter(({ name, isBasic }) => isBasic || first.includes(name));
   const firsts = own.map((kind) => {
     const isFirst = (situation: Situation) =>
       situation === kind.situations.find(({ program, isRepeat }) => !isRepeat && program === situation.program);
     return { ...kind, situations: kind.isBasic ? kind.situations.filter(isFirst) : kind.situations.slice(0, 1) };
   });
-  return inOrder(firsts, firstOfCore, () => placesPerProgram);
+  return inOrder(firsts, first, () => placesPerProgram);
 }
 
 /** `restartsOf` gives the cost of a situation, as a number of restarts of all servers. */
 export function restOf(
   kinds: readonly Kind[],
+  { pages }: System,
   isTaken: (situation: Situation) => boolean,
   restartsOf: (situation: Situation) => number,
 ): readonly Situation[] {
@@ -189,7 +235,8 @@ export function restOf(
     const situations = kind.situations.filter((situation) => !isTaken(situation));
     return { ...kind, situations: situations.sort((one, other) => Number(one.isRepeat) - Number(other.isRepeat)) };
   });
-  return inOrder(open, firstOfRest, (situation) => placesPerRestart * Math.max(1, restartsOf(situation)));
+  const first = pages.length > 0 ? [...firstOfRestWithPages, ...firstOfCore] : firstOfRest;
+  return inOrder(open, first, (situation) => placesPerRestart * Math.max(1, restartsOf(situation)));
 }
 
 function inOrder(

@@ -1,6 +1,7 @@
 /** The things that a condition or an event hits: a server, several servers, clients, or a link. */
 import { defined } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
+import { isPage } from '../pages.ts';
 import type { ProfiledNode, Step } from '../profile.ts';
 import type { Nodes, Trigger } from '../script.ts';
 import type { System } from './system.ts';
@@ -115,6 +116,12 @@ export function clients(system: System, applies: (node: ProfiledNode) => boolean
 /** The last client of each program. If there are three, it only reads. */
 export function oneClient(system: System, applies: (node: ProfiledNode) => boolean = () => true): readonly Subject[] {
   return victimsOf(system, applies).map((nodes) => clientSubject(nodes.slice(-1)));
+}
+
+/** One page of each program. It sends if any does, and the faults of clients and of their links hit it too. */
+export function pages(system: System): readonly Subject[] {
+  const sends = ({ name }: ProfiledNode) => system.senders.some(({ client }) => client === name);
+  return victimsOf(system, isPage).map((nodes) => clientSubject([nodes.find(sends) ?? itemAt(nodes, 0)]));
 }
 
 /** The consumers of a work queue are part of the service. In traffic, the subject is one that has just got a job. */

@@ -2,6 +2,7 @@
 import { clientName, clientNumber, type FaultClass, type Scenario } from '../../scenario/index.ts';
 import type { ProgramPlan } from '../../scenario/types.ts';
 import type { SystemUnderTest } from '../../simulator/index.ts';
+import { isPage } from '../pages.ts';
 import type { Profile, ProfiledNode } from '../profile.ts';
 import type { Sender, World } from '../script.ts';
 
@@ -66,6 +67,11 @@ export class System {
 
   get hasPrograms(): boolean {
     return this.scenario.programs !== undefined;
+  }
+
+  /** The names of the clients that are pages. */
+  get pages(): readonly string[] {
+    return this.profile.nodes.filter(isPage).map(({ name }) => name);
   }
 
   get isQueue(): boolean {

@@ -65,6 +65,7 @@ const usualRuns = usual.all();
 const withUsers = (keys: object = {}) =>
   chaosWith({ programs: { ...cluster.programs, client: { ...cluster.programs.client, users: 500 } }, ...keys });
 const crowd = withUsers();
+const pages = chaosWith({}, {}, ['tab']);
 
 describe('a plan', () => {
   it('has a valid scenario for each kind of situation', () => {
@@ -72,7 +73,7 @@ describe('a plan', () => {
     const claims = chaosWith({ 'may-lose': { of: ['db'] } }, db, ['edit', 'delete', 'kick', 'removed']);
     const byKind = new Map(claims.plan.entries.map(({ name }) => [name.replace(/\/[^+]*/g, ''), name]));
     for (const name of byKind.values()) expect(broadcastsIn(claims.scenarioOf([name])), name).not.toEqual([]);
-    const used = [claims, crowd].flatMap(({ plan }) =>
+    const used = [claims, crowd, pages].flatMap(({ plan }) =>
       plan.parts.flatMap((part) => part.records.map(({ name }) => name)),
     );
     const all = Object.values(records).flatMap((own) => own.map(({ name }) => name));
@@ -337,5 +338,46 @@ describe('random runs', () => {
         return name.includes(' + ') && new Set(faults.map(({ verb }) => classOfFault(verb))).size > 1;
       });
     expect(scenarios.some(overlaps)).toBe(true);
+  });
+});
+
+describe('a plan with pages', () => {
+  const coreOf = ({ entries }: typeof pages.plan) => entries.filter(({ stage }) => stage === 'core');
+  const countSentBy = (scenario: Scenario, node: string) =>
+    broadcastsIn(scenario)
+      .filter((each) => each.node === node)
+      .reduce((sum, { count = 1 }) => sum + count, 0);
+
+  it('begins with the records of pages, also while the page is offline', () => {
+    const names = coreOf(pages.plan).flatMap(({ name, job }) => (job === 1 ? name : []));
+    expect(names).toContain('reloads/client');
+    expect(coreOf(pages.plan).map(({ name }) => name)).toContain('is-away/client+reloads/client');
+    expect(pages.plan.entries.some(({ name }) => isMeant({ name, stage: 'pairs' }, 'tab-is-hidden+reloads'))).toBe(
+      false,
+    );
+    for (const { name } of coreOf(pages.plan)) expect(broadcastsIn(pages.scenarioOf([name])), name).not.toEqual([]);
+  });
+
+  it('has short series, except for a backlog', () => {
+    expect(countSentBy(usual.scenarioOf(['pipelined-sends']), 'c1')).toBeGreaterThan(50);
+    expect(countSentBy(pages.scenarioOf(['pipelined-sends']), 'c1')).toBeLessThan(15);
+    expect(countSentBy(pages.scenarioOf(['is-away-with-a-backlog/client']), 'c1')).toBeGreaterThan(50);
+  });
+
+  it('leaves the bulk to a plain client', () => {
+    const { client } = cluster.programs;
+    const programs = { db: cluster.programs.db, client: { ...client, count: 2 }, bot: { ...client, count: 1 } };
+    const prepared = prepareScenario({ ...cluster, programs }, {});
+    const [page1, page2, bot] = prepared.scenario.programs!.flatMap(({ clients }) => clients);
+    const [like] = clusterProfile.nodes.filter(({ isClient }) => isClient);
+    const nodes = [
+      ...clusterProfile.nodes.filter(({ isClient }) => !isClient),
+      ...[page1!, page2!].map((name) => ({ ...like!, name, requests: ['broadcast', 'tab'] })),
+      { ...like!, name: bot!, program: 'bot' },
+    ];
+    const plan = chaosOf(prepared).plan({ ...clusterProfile, nodes, keepsRoomsApart: false });
+    const { scenario } = withGenerated(prepared, plan.scenarioOf(['is-away-with-a-backlog/client']));
+    expect(countSentBy(scenario, page1!)).toBeLessThan(10);
+    expect(countSentBy(scenario, bot!)).toBeGreaterThan(50);
   });
 });
