@@ -225,7 +225,7 @@ function endTestOf(fault: TraceEntry): ((entry: TraceEntry) => boolean) | undefi
       (entry) => isAtNode(entry, 'boot') || (isAtNode(entry, 'resume', 'slowdown-end') && entry.name === name),
     );
   // A page has one fault at a time, and the heal records its end.
-  if (what === 'tab' && name !== 'reload') return (entry) => isAtNode(entry, 'boot', 'tab');
+  if (what === 'tab' && name !== 'reload') return (entry) => entry !== fault && isAtNode(entry, 'boot', 'tab');
   if (what === 'disk-fault' && (name === 'stall' || name === 'full'))
     return orHealed((entry) => entry.node === node && entry.name === `${name}-end`);
   if (operationOf(fault)?.kind !== 'disconnect') return undefined;
