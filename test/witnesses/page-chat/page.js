@@ -1,4 +1,4 @@
-// The page of the only user who has one. It numbers its messages, so that the server can recognize a retry.
+// The page of the only user who has one. Each message has a key, so that the server can recognize a retry.
 const has = (mistake) => document.body.dataset.mistake === mistake;
 const input = document.querySelector('input');
 const texts = [];
@@ -26,16 +26,15 @@ function follow(query) {
   };
 }
 
-function nextNumber() {
+function nextKey() {
   if (has('restarts-its-browser')) {
     const number = Number(document.cookie.split('=')[1] ?? 0) + 1;
     // biome-ignore lint/suspicious/noDocumentCookie: the Cookie Store API is asynchronous
     document.cookie = `number=${number}`;
     return number;
   }
-  const trustsMemory = has('reloads') || has('opens-a-second-tab');
-  numberInTab = (trustsMemory ? numberInTab : Number(localStorage.number ?? 0)) + 1;
-  localStorage.number = numberInTab;
+  if (!has('reloads') && !has('opens-a-second-tab')) return crypto.randomUUID();
+  localStorage.number = ++numberInTab;
   return numberInTab;
 }
 
@@ -44,7 +43,7 @@ input.onkeydown = async ({ key }) => {
   const text = input.value;
   echoes.set(text, true);
   render();
-  await fetch('/', { method: 'POST', body: JSON.stringify({ key: nextNumber(), text }) });
+  await fetch('/', { method: 'POST', body: JSON.stringify({ key: nextKey(), text }) });
   if (echoes.has(text)) echoes.set(text, false);
   render();
 };
