@@ -37,9 +37,14 @@ const resolverFlag = '--host-resolver-rules=';
 const withoutRdrand = { OPENSSL_ia32cap: '~0x4000000000000000' };
 
 const flags = [
-  // One process halves Chromium's cost. The headless shell also does not pass the secure origin on to others.
-  '--single-process',
+  // Each process is costly, so there are only two. With `--single-process`, Chromium often aborts while it quits, and
+  // loses the last cookies and localStorage.
   '--no-zygote',
+  '--in-process-gpu',
+  '--renderer-process-limit=1',
+  '--disable-site-isolation-trials',
+  // This replaces Playwright's list, which has the second feature.
+  '--enable-features=NetworkServiceInProcess2,CDPScreenshotNewSurface',
   '--disable-gpu',
   '--disable-software-rasterizer',
   // `ignoreHTTPSErrors` does not cover the scripts of service workers.
@@ -76,7 +81,9 @@ function argumentsOf(url: string, stated: readonly string[] = []): string[] {
     .map((flag) => flag.slice(resolverFlag.length));
   const rules = [...statedRules, ...hostsOfGoogle.map((host) => `MAP ${host} ~NOTFOUND`)];
   const secureOrigin = `--unsafely-treat-insecure-origin-as-secure=${new URL(url).origin}`;
-  return [secureOrigin, ...flags, ...stated, resolverFlag + rules.join(',')];
+  // The headless shell does not pass that flag on to its renderer.
+  const renderer = `--renderer-cmd-prefix=/proc/self/exe ${secureOrigin}`;
+  return [secureOrigin, renderer, ...flags, ...stated, resolverFlag + rules.join(',')];
 }
 
 function findBrowser(stated: string | undefined): string {
