@@ -182,11 +182,14 @@ export class Script {
     }
   }
 
-  #maxCountOf(sender: Sender, senders: readonly Sender[], { isLoad }: Series): number {
+  /** The user of a page waits for each confirmation, so a faster series only gets fewer messages into its time. */
+  #maxCountOf(sender: Sender, senders: readonly Sender[], { count = 1, everyUs, isLoad }: Series): number {
     const isPage = ({ client }: Sender) => this.#options.pages.includes(client);
     if (!isPage(sender)) return Number.POSITIVE_INFINITY;
     if (!senders.every(isPage)) return maxSeriesOfPage.besidePlain;
-    return isLoad ? Number.POSITIVE_INFINITY : maxSeriesOfPage.alone;
+    if (isLoad) return count;
+    const inTime = everyUs ? Math.ceil((count * everyUs) / this.#options.messageUs) : count;
+    return Math.min(inTime, maxSeriesOfPage.alone);
   }
 
   /** Sends one message, and returns the name by which a request can change it. */
