@@ -2,7 +2,6 @@
  * `tutti/browser`: a client that is a user in a real browser. Chromium runs on the client's machine, and the project's
  * own Playwright drives it. Outside tutti, `definePage` does nothing.
  */
-import { existsSync } from 'node:fs';
 import { defineClient, simulation } from '../user/index.ts';
 import { mistakeIn, type PageDefinition } from './definition.ts';
 import { PageUser } from './page-user.ts';
@@ -38,7 +37,6 @@ export function definePage<Setup = unknown>(definition: PageDefinition<Setup>): 
 }
 
 function mistakeInScenario(assignment: { readonly shared: boolean } | null): string | undefined {
-  if (!existsSync('/dev/tutti')) return 'under `run:`, which cannot start a browser; write `exec: node FILE`';
   if (assignment === null) return 'as a server; add `role: client`';
   return assignment.shared ? 'with `users`; each page needs a machine of its own, so use `count`' : undefined;
 }

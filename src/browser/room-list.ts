@@ -11,7 +11,7 @@ import type { Tabs } from './tabs.ts';
 import { keyOfRow } from './texts.ts';
 
 /** A page has this long to render after a scroll, and to load after a change of its list. */
-const renderMs = 100;
+export const renderMs = 100;
 export const loadMs = 500;
 
 export class RoomList {

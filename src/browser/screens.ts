@@ -2,13 +2,18 @@
  * Answers tutti's requests for a screenshot and for a trace. They come only in a replay, or at an error. tutti draws
  * the marks, so the page stays as it is.
  */
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { CDPSession, Page } from 'playwright-core';
 import type { PageUser } from './page-user.ts';
+import { renderMs } from './room-list.ts';
 import type { Box, Row } from './sightings.ts';
 import { listen, reasonOf, report } from './simulation.ts';
 import type { Tabs } from './tabs.ts';
-import { indexOfId } from './texts.ts';
+import { indexOfId, keyOfRow } from './texts.ts';
 import type { Tracing } from './tracing.ts';
+
+/** tutti waits 30 s for a screenshot. */
+const maxScrollSteps = 200;
 
 interface WantedMessage {
   readonly id: string;
@@ -49,6 +54,7 @@ async function capture(user: PageUser | undefined, wanted: readonly WantedMessag
   const session = await freeze(page);
   // A hidden tab paints nothing.
   await tabs.show();
+  if (wanted[0] !== undefined && tabs.overflows) await seek(tabs, page, session, wanted[0]);
   const sightings = await findMessages(tabs, page, wanted);
   // Playwright's own screenshot waits for fonts, and the network is gone.
   const { data: png } = await session.send('Page.captureScreenshot');
@@ -65,6 +71,20 @@ async function freeze(page: Page): Promise<CDPSession> {
     session.send('Emulation.setScriptExecutionDisabled', { value: true }),
   ]);
   return session;
+}
+
+/** A virtualized list has only the rows near its view, and needs its scripts to render others. */
+async function seek(tabs: Tabs, page: Page, session: CDPSession, message: WantedMessage): Promise<void> {
+  for (let step = 0; step < maxScrollSteps; step++) {
+    const rows = await tabs.rows(page);
+    const above = indexOfRowAbove(rows, message);
+    const hasRowBelow = rows.slice(above + 1).some(({ text }) => keyOfRow(text) !== undefined);
+    if (rows.some((row) => hasId(row, message.id)) || (above >= 0 && hasRowBelow)) break;
+    await session.send('Emulation.setScriptExecutionDisabled', { value: false });
+    if (!(await tabs.scroll(page, above < 0 ? -1 : 1))) break;
+    await sleep(renderMs);
+  }
+  await session.send('Emulation.setScriptExecutionDisabled', { value: true });
 }
 
 /** Scrolls to the first message, or to its place. */
@@ -91,13 +111,12 @@ function indexOfRowAbove(rows: readonly Row[], { older }: WantedMessage): number
   return rows.findLastIndex((row) => older.some((id) => hasId(row, id)));
 }
 
-/** A line between the neighbours of a missing message. Undefined for an empty list. */
+/** A line between the neighbours of a missing message. Undefined if the list does not reach back to its place. */
 function gapOf(rows: readonly Row[], message: WantedMessage): Box | undefined {
   const index = indexOfRowAbove(rows, message);
   const above = rows[index]?.box;
   const below = rows[index + 1]?.box;
-  const edges = [...(above?.height ? [above.y + above.height] : []), ...(below?.height ? [below.y] : [])];
-  const neighbour = above ?? below;
-  if (neighbour === undefined || edges.length === 0) return undefined;
-  return { ...neighbour, y: edges.reduce((sum, y) => sum + y) / edges.length, height: 0 };
+  if (above === undefined) return below && message.older.length === 0 ? { ...below, height: 0 } : undefined;
+  const bottom = above.y + above.height;
+  return { ...above, y: below?.height ? (bottom + below.y) / 2 : bottom, height: 0 };
 }

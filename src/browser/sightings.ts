@@ -34,7 +34,7 @@ export interface WatchedWindow {
   tuttiLook(): void;
   /** Scrolls by most of the box: -1 is up, and 1 is down. Returns whether the list has moved. */
   tuttiScroll(direction: -1 | 1): boolean;
-  /** The list at this moment, after the row with this index has come into view. */
+  /** The list at this moment, after the row with this index has come into view. It follows no newer message then. */
   tuttiRows(index: number | undefined): readonly Row[];
   /** A selector for an innermost element whose text matches the regular expression. */
   tuttiFind(pattern: string): string | undefined;

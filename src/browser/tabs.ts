@@ -1,6 +1,6 @@
 /** The browser of one user: its tabs, and the list that the tab in front shows. */
 import { readFileSync } from 'node:fs';
-import type { BrowserContext, Frame, Locator, Page } from 'playwright-core';
+import type { BrowserContext, ConsoleMessage, Frame, Locator, Page } from 'playwright-core';
 import { launchChromium } from './chromium.ts';
 import type { PageDefinition } from './definition.ts';
 import type { Entry, Row, Sighting, WatchedWindow } from './sightings.ts';
@@ -107,7 +107,9 @@ export class Tabs {
     // Closing the context alone would skip `pagehide`, in which pages save their state.
     for (const page of this.#pages.toReversed()) await page.goto('about:blank').catch(() => {});
     await this.#tracing.beforeQuit();
-    await this.#context?.close();
+    const context = this.#context;
+    this.#context = undefined;
+    await context?.close();
   }
 
   async openSecond(): Promise<void> {
@@ -149,9 +151,9 @@ export class Tabs {
   }
 
   #bringToFront(page: Page): void {
-    page.on('pageerror', (error) => console.log(`page error: ${error.stack || error.message}`));
+    page.on('pageerror', (error) => console.log(`page error: ${describeError(error)}`));
     page.on('console', (line) => {
-      if (line.type() === 'error') console.log(`console error: ${line.text()}`);
+      if (line.type() === 'error') console.log(`console error: ${describeLine(line)}`);
     });
     page.on('crash', () => console.log('page error: the tab has crashed'));
     page.on('framedetached', (frame) => {
@@ -174,6 +176,7 @@ export class Tabs {
   }
 
   #onClose(): void {
+    if (this.#context !== undefined) console.log('page error: the browser has crashed');
     this.#context = undefined;
     this.#pages = [];
     this.#onDocument();
@@ -183,6 +186,19 @@ export class Tabs {
     this.#sightings.clear();
     this.#listener.onDocument();
   }
+}
+
+/** A timeline quotes only the first line, so that also names the file and line of the error. */
+function describeError({ stack, message }: Error): string {
+  const place = /^\s+at .*?([^/\s]+:\d+):\d+\)?$/m.exec(stack ?? '')?.[1];
+  const text = stack || message;
+  return place === undefined ? text : text.replace(/$/m, () => ` (${place})`);
+}
+
+/** Chromium's text for a failed request lacks the address. */
+function describeLine(line: ConsoleMessage): string {
+  const text = line.text();
+  return text.startsWith('Failed to load resource') ? `${text} (${line.location().url})` : text;
 }
 
 function patternOfId(id: string): RegExp {

@@ -1,4 +1,4 @@
-/** Recognizes the output of a healthy server, which explains no failure. */
+/** Recognizes the output of a healthy program, which explains no failure. */
 
 /** Postgres reports the progress of each checkpoint and recovery. */
 const progressLine = /\bLOG: +(checkpoint|redo|database system is ready)/;
@@ -6,8 +6,11 @@ const progressLine = /\bLOG: +(checkpoint|redo|database system is ready)/;
 /** Postgres and Redis print this line after their recovery. */
 const readyLine = /\bready to accept connections/i;
 
+/** Chromium reports each request that fails during a fault. */
+const failedRequestLine = /^console error: .*\bnet::ERR_/;
+
 export function isRoutine(line: string): boolean {
-  return progressLine.test(line);
+  return progressLine.test(line) || failedRequestLine.test(line);
 }
 
 /** Equal for lines that differ only in times and process ids. */

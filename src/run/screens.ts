@@ -21,7 +21,7 @@ import { runWithDetails } from './run.ts';
 
 export interface Screens {
   readonly atUs: number;
-  /** The last event before the screenshots, and the digest up to it. */
+  /** The last event before the screenshots, and the digest up to it, which is that of the ordinary run. */
   readonly event: number;
   readonly digest: string;
   readonly pages: readonly PageScreen[];
@@ -86,14 +86,13 @@ function obstacleOf(node: SimNode): string | undefined {
   return state === 'paused' && !node.retired ? 'its browser is paused' : undefined;
 }
 
-/** In an epilogue: lets only these nodes run, with sound disks, until each has called `done`. */
+/** In an epilogue: lets these nodes run, with sound disks, until each has called `done`. */
 function askPages(
   simulator: Simulator,
   nodes: readonly SimNode[],
   ask: (node: SimNode, page: PageControl, done: () => void) => void,
 ): void {
   const waiting = new Set(nodes);
-  for (const node of simulator.nodes) if (node && !waiting.has(node)) simulator.nodeControl.pause(node.id);
   if (waiting.size === 0) simulator.stop();
   for (const node of nodes) {
     node.disk.heal();

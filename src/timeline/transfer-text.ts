@@ -97,7 +97,7 @@ export function shapeOf(text: string): string {
 
 /** Headers that say nothing about messages, and credentials. */
 const routineHeader =
-  /^(host|connection|keep-alive|upgrade|origin|user-agent|te|pragma|cache-control|transfer-encoding|(accept|content|sec)\b[\w-]*|cookie|[\w-]*(authorization|api-key))$/i;
+  /^(host|connection|keep-alive|upgrade(-insecure-requests)?|origin|referer|user-agent|te|pragma|cache-control|transfer-encoding|(accept|content|sec)\b[\w-]*|cookie|[\w-]*(authorization|api-key))$/i;
 
 /** Unlike a trace, shows the headers of a request, because one may hold the cursor. */
 function describeHttp({ start, isRequest, headers, body }: NonNullable<Decoded['http']>): string {

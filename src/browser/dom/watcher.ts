@@ -23,6 +23,7 @@ function watch(messages: string, pending: PendingMark, followsNewest: boolean): 
   const page = window as unknown as WatchedWindow;
   let reported = JSON.stringify([[], false]);
   let isScheduled = false;
+  let isFollowing = followsNewest;
   let isScrolling = false;
 
   const schedule = () => {
@@ -40,7 +41,7 @@ function watch(messages: string, pending: PendingMark, followsNewest: boolean): 
     const hasChanged = current !== reported;
     if (hasChanged) void page.tuttiSees({ entries, overflows, isNew: false });
     reported = current;
-    isScrolling = followsNewest && (hasChanged || isScrolling) && scrollOneStep(scroller, 1);
+    isScrolling = isFollowing && (hasChanged || isScrolling) && scrollOneStep(scroller, 1);
     if (isScrolling) schedule();
   });
 
@@ -50,8 +51,10 @@ function watch(messages: string, pending: PendingMark, followsNewest: boolean): 
   };
   page.tuttiScroll = (direction) => scrollOneStep(scrollerOf(visibleMatches(roots, messages).at(-1)), direction);
   page.tuttiRows = (index) => {
+    isFollowing = false;
     const elements = visibleMatches(roots, messages);
-    if (index !== undefined) elements[index]?.scrollIntoView({ block: 'center', behavior: 'instant' });
+    for (const nth of index === undefined ? [] : [index - 1, index + 1, index])
+      elements[nth]?.scrollIntoView({ block: 'nearest', behavior: 'instant' });
     return elements.map((element) => ({ ...entryOf(element, pending), box: boxInView(element) }));
   };
   page.tuttiFind = (pattern) => findText(roots, new RegExp(pattern));

@@ -50,7 +50,7 @@ function captionOf({ name, isNewReader, sent, remark, sightings }: PageScreen): 
 
 function describeSighting({ id, elements, gap, elsewhere }: Sighting): string {
   if (elements.length === 0) {
-    const place = gap === undefined ? '' : '; it belongs at the dashed line';
+    const place = gap === undefined ? ', or any message before it' : '; it belongs at the dashed line';
     const other = elsewhere === undefined ? '' : `. Its text is in "${elsewhere}", which \`messages\` does not match`;
     return `does not show ${id}${place}${other}`;
   }

@@ -29,7 +29,7 @@ export interface Sighting {
   readonly id: MessageId;
   /** The elements that show the message. One that is out of view has no height. */
   readonly elements: readonly (Box & { readonly isPending: boolean })[];
-  /** Without elements: the edge of a neighbour at which the message belongs. */
+  /** Without elements: the line at which the message belongs, if the list reaches back to that. */
   readonly gap?: Box | undefined;
   /** Without elements: a selector of another element that has the message's text. */
   readonly elsewhere?: string | undefined;

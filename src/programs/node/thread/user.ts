@@ -5,10 +5,13 @@ import { errorOf, simulatorOneWay } from './system.ts';
 
 type Listener = (request: object) => unknown;
 
+const pageNeedsExec = 'calls definePage under `run:`, which cannot start a browser; write `exec: node FILE`';
+
 export function installUserApi(): void {
   const listeners = new Map<string, readonly Listener[]>();
   const simulation = {
     subscribe(kind: string, listener: Listener) {
+      if (kind === 'screen') simulation.misused(pageNeedsExec);
       listeners.set(kind, [...(listeners.get(kind) ?? []), listener]);
       keepAlive(listeners, true);
     },
