@@ -46,6 +46,7 @@ async function capture(user: PageUser | undefined, wanted: readonly WantedMessag
   const page = user?.tabs.front;
   if (user === undefined || page === undefined) return { remark: 'its browser is closed, or is starting' };
   const { tabs, isOpening } = user;
+  if (tabs.hasCrashed) return { remark: 'its tab has crashed' };
   const remarks = [
     ...(tabs.hasSecond ? ['this is its second tab'] : []),
     ...(tabs.isHidden ? ['the tab is hidden, so the user does not see this'] : []),

@@ -26,6 +26,7 @@ export class Tabs {
   #pages: Page[] = [];
   /** The frames of the tab in front that show messages. */
   readonly #sightings = new Map<Frame, Sighting>();
+  readonly #crashed = new WeakSet<Page>();
   #isHidden = false;
 
   constructor(definition: PageDefinition, followsNewest: boolean, tracing: Tracing, listener: TabListener) {
@@ -38,6 +39,10 @@ export class Tabs {
   /** Undefined while the browser is closed. */
   get front(): Page | undefined {
     return this.#pages.at(-1);
+  }
+
+  get hasCrashed(): boolean {
+    return this.front !== undefined && this.#crashed.has(this.front);
   }
 
   get hasSecond(): boolean {
@@ -155,7 +160,10 @@ export class Tabs {
     page.on('console', (line) => {
       if (line.type() === 'error') console.log(`console error: ${describeLine(line)}`);
     });
-    page.on('crash', () => console.log('page error: the tab has crashed'));
+    page.on('crash', () => {
+      this.#crashed.add(page);
+      console.log('page error: the tab has crashed');
+    });
     page.on('framedetached', (frame) => {
       if (this.#sightings.delete(frame)) this.#listener.onList();
     });

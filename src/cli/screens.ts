@@ -10,7 +10,7 @@ import { screensSvg } from '../report/pictures/screens.ts';
 import type { FailureReport, RunOptions } from '../run/index.ts';
 import { momentOfFinding, screensAt } from '../run/screens.ts';
 import type { ScenarioError } from '../scenario/index.ts';
-import type { FoundFailure } from '../search/entries.ts';
+import { type FoundFailure, worstFirst } from '../search/entries.ts';
 import type { InterruptibleRuns } from './interruptible-runs.ts';
 import type { OutputFolder } from './output-folder.ts';
 import type { Terminal } from './terminal.ts';
@@ -27,15 +27,21 @@ export function drawScreens(
   return screens.pages.length === 0 ? undefined : screensSvg(screens, headline);
 }
 
-/** Each picture costs a run. An interrupt leaves out the remaining ones. Returns the names of the written files. */
+/**
+ * Each picture costs a run, so the worst findings come first. None begins after an interrupt, or after `limitMs`.
+ * Returns the names of the written files.
+ */
 export function writeScreensOfFailures(
   failures: readonly FoundFailure[],
   output: OutputFolder,
   { withInterrupts }: Pick<InterruptibleRuns, 'withInterrupts'>,
   terminal: Terminal,
+  limitMs = Number.POSITIVE_INFINITY,
 ): ReadonlySet<string> {
+  const endMs = performance.now() + limitMs;
   const written = new Set<string>();
-  for (const { file: saved, number } of failures) {
+  for (const { file: saved, number } of worstFirst(failures)) {
+    if (performance.now() > endMs) break;
     const { failure, report } = saved.recorded;
     if (!failure.hasPages || output.failedFiles.has(saved.name)) continue;
     const prepared = prepareFailure({ file: join(output.path, saved.name), failure, text: failureText(failure) });

@@ -64,12 +64,12 @@ describeLinux('the screens of pages', ['chromium'], () => {
   it('leave the run before their moment as it is, show nothing later, and name the state of each browser', () => {
     const options = runOptionsOf(prepareScenario(`${fixtures}/states.yaml`, {}), scheduleOfSeed('1'));
     const { event, digest, printed } = runBeyondAnswerOfServer(options);
-    expect(printed).toContain('page error: the browser has crashed\n');
+    expect(printed).toContain('page error: the tab has crashed\n');
     const { pages, ...moment } = screensAt(options, { event }, { messageId: 'c1-s1', nodes: [] });
     expect(moment).toMatchObject({ event, digest });
     expect(pages.map(({ png, ...page }) => ({ ...page, hasPicture: png !== undefined }))).toMatchObject([
       { name: 'c1', hasPicture: true, remark: undefined, sightings: [{ elements: [{ isPending: true }] }] },
-      { name: 'c2', hasPicture: true, remark: 'the room is not open yet' },
+      { name: 'c2', hasPicture: false, remark: 'its tab has crashed' },
       { name: 'c3', hasPicture: true, remark: 'the tab is hidden, so the user does not see this' },
       { name: 'c4', hasPicture: false, remark: 'its browser is closed, or is starting' },
       { name: 'c5', hasPicture: false, remark: 'its browser is paused' },

@@ -176,9 +176,12 @@ function logShard(option: ShardOption | undefined, environment: Environment, ter
     terminal.log(`running shard ${option.shard.index} of ${option.shard.of}, as set by ${option.from}`);
 }
 
+/** The summary waits for the screens. For those that it leaves out, it prints the command. */
+const screensBudget = { minMs: 60_000, shareOfSearch: 0.1 };
+
 /** The runs block this thread, so a listener for signals could not end them. */
 async function takeScreens(
-  { failures }: ExplorationSummary,
+  { failures, results }: ExplorationSummary,
   output: OutputFolder,
   ofSearch: Interrupts,
   terminal: Terminal,
@@ -187,7 +190,8 @@ async function takeScreens(
   ofSearch.stop();
   const interrupts = await watchInterruptsDuringRuns();
   try {
-    return writeScreensOfFailures(failures, output, interrupts, terminal);
+    const limitMs = Math.max(screensBudget.minMs, screensBudget.shareOfSearch * results.timing.wallMs);
+    return writeScreensOfFailures(failures, output, interrupts, terminal, limitMs);
   } finally {
     if (interrupts.deadline.isInterrupted) await awaitDuplicateSignal();
     interrupts.stop();
