@@ -40,9 +40,9 @@ function visit(folder: string, url: string, faults: readonly object[] = []) {
   return runAlone(folder, '', { faults, scenario });
 }
 
-/** Chromium saves cookies after 30 s. */
 const faults = [
   { at: '1s', 'second-tab': 'c1', for: '2s' },
+  { at: '5s', 'restart-browser': 'c1' },
   { at: '35s', crash: 'c1', restart: '1s' },
   { at: '38s', 'power-loss': 'c1', restart: '1s' },
   { at: '42s', disconnect: 'c1', for: '4s' },
@@ -65,6 +65,7 @@ describeLinux('Chromium', ['openssl', `${installation}/chromium`, `${installatio
       'hello from another tab',
       'visit 3, stored 2, tabs 1, leader true, broken []',
       'visit 4, stored 2, tabs 1, leader true, broken []',
+      'visit 5, stored 2, tabs 1, leader true, broken []',
       'offline, worker false',
       'online, worker true',
     ]);
