@@ -105,9 +105,9 @@ function explainInversion(trails: Trails, violation: Violation, late: Trail, ear
   const [victim = 0, witness] = nodes;
   const inversionAt = (client: NodeId, first: Trail, second: Trail) => {
     const inversion = findInversion(client, first, second);
-    // A list rightly puts an older page above, and reverses a page that begins with the newest message.
-    const isPlacedByList = inversion?.node === client && trails.showsList(client);
-    return isPlacedByList ? undefined : inversion;
+    // The history for a list may begin with its newest message, so only the order in which a sender wrote is evidence.
+    const isAtSender = inversion?.node === second.sender && second.sender !== client;
+    return trails.showsList(client) && !isAtSender ? undefined : inversion;
   };
   const ofVictim = trails.isUnreadable ? undefined : inversionAt(victim, early, late);
   const ofWitness = witness === undefined ? undefined : inversionAt(witness, late, early);

@@ -407,13 +407,10 @@ describe('a wrong order names the first program whose output has it', () => {
     expect(explain(all, finding)).toEqual({ signature, facts });
   });
 
-  it.each([
-    ['server is the first program that wrote c1-2 before c1-1', swapped],
-    ['', inOrder],
-  ])('only in the headline if the client shows a list, and never that client: %s', (facts, page) => {
+  it.each([swapped, inOrder])('unless the client shows a list, whose pages may come in any order: %s', (page) => {
     const steps = [uploaded('c1-1'), uploaded('c1-2'), first.answers(page), shows(c2, 'c1-2', 'c1-1')];
     const finding = { kind: 'out-of-order', messageId: 'c1-1', related: 'c1-2', nodes: [c2] } as const;
-    expect(explain(steps, finding)).toEqual({ signature: undefined, facts });
+    expect(explain(steps, finding)).toEqual({ signature: undefined, facts: '' });
   });
 
   it('is not a sender that has read its confirmations in the right order', () => {
