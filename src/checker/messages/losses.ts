@@ -361,8 +361,10 @@ export class LossCheck {
         const nodes = likelyReceivers(miss).map(({ node }) => node);
         const found = isLost ? this.#describeLost(message, nodes) : this.#describeUndelivered(message, nodes);
         const node = itemAt(nodes, 0);
-        const excerpt = this.#lists.find(message.room, node)?.describe(message);
-        if (excerpt === undefined) return found;
+        const list = this.#lists.find(message.room, node);
+        // After a later restart or reload, the list is no longer the one that has missed the message.
+        if (list === undefined || list.resetSeq > message.writtenOffSeq) return found;
+        const excerpt = list.describe(message);
         return { ...found, description: `${found.description}; ${this.#facts.nameOfNode(node)} shows ${excerpt}` };
       },
     });
