@@ -2,7 +2,7 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { resolve } from 'node:path';
-import type { BrowserContext, BrowserType } from 'playwright-core';
+import type { BrowserContext, BrowserType, Selectors } from 'playwright-core';
 import { simulation } from '../user/index.ts';
 import type { PageDefinition } from './definition.ts';
 import { configureFonts } from './fonts.ts';
@@ -58,9 +58,18 @@ const steadyCaret = `{
   document.adoptedStyleSheets.push(sheet);
 }`;
 
+/** Finds a message as the watcher reads it. Playwright's `hasText` would join `c1-7` and the time `12:03` to one word. */
+const messageEngine = `({
+  query: (root, pattern) => globalThis.tuttiMatches?.(pattern)[0],
+  queryAll: (root, pattern) => globalThis.tuttiMatches?.(pattern) ?? [],
+})`;
+
+let chromium: Promise<BrowserType> | undefined;
+
 export async function launchChromium({ url, launch = {} }: PageDefinition): Promise<BrowserContext> {
   const executablePath = findBrowser(launch.executablePath);
-  const context = await loadPlaywright().launchPersistentContext(profileFolder, {
+  chromium ??= loadChromium();
+  const context = await (await chromium).launchPersistentContext(profileFolder, {
     viewport,
     reducedMotion: 'reduce',
     ignoreHTTPSErrors: true,
@@ -95,11 +104,17 @@ function findBrowser(stated: string | undefined): string {
   );
 }
 
-function loadPlaywright(): BrowserType {
+async function loadChromium(): Promise<BrowserType> {
+  const playwright = loadPlaywright();
+  await playwright.selectors.register('message', messageEngine);
+  return playwright.chromium;
+}
+
+function loadPlaywright(): { readonly chromium: BrowserType; readonly selectors: Selectors } {
   const require = createRequire(resolve(process.argv[1] ?? 'index.js'));
   for (const name of playwrightPackages) {
     try {
-      return require(name).chromium;
+      return require(name);
     } catch (error) {
       if (Object(error).code !== 'MODULE_NOT_FOUND') throw error;
     }

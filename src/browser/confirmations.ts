@@ -1,6 +1,6 @@
 /** The messages and changes that the user has submitted, until the page shows them as done. */
 import type { Entry } from './sightings.ts';
-import { indexOfId, showsText } from './texts.ts';
+import { beginningOf, indexOfId, keyOfRow, showsText } from './texts.ts';
 
 /** Tests the list in front. */
 export type Expectation = (entries: readonly Entry[]) => boolean;
@@ -9,10 +9,23 @@ export function isSettled(text: string): Expectation {
   return (entries) => entries.some((entry) => !entry.pending && showsText(entry.text, text));
 }
 
-/** A placeholder may keep the id. */
-export function isGone(id: string, text: string): Expectation {
+/**
+ * `before` is the list that still has the message. A placeholder may keep the id. A list that is loading, or has
+ * scrolled on, lacks the message too. So a row from above it must remain, or else the next one.
+ */
+export function isGone(id: string, before: readonly Entry[]): Expectation {
+  const [text = id] = before.flatMap((entry) => beginningOf(entry.text, id) ?? []);
+  const keys = keysOf(before);
+  const index = keys.findIndex((key) => indexOfId(key, id) >= 0);
+  const neighbors = index === 0 ? keys.slice(1, 2) : keys.slice(0, index);
+  const coversPlace: Expectation = (entries) =>
+    neighbors.length === 0 || keysOf(entries).some((key) => neighbors.includes(key));
   const remains = (entry: Entry) => (entry.pending ? indexOfId(entry.text, id) >= 0 : showsText(entry.text, text));
-  return (entries) => !entries.some(remains);
+  return (entries) => coversPlace(entries) && !entries.some(remains);
+}
+
+function keysOf(entries: readonly Entry[]): readonly string[] {
+  return entries.flatMap(({ text }) => keyOfRow(text) ?? []);
 }
 
 export class Confirmations {

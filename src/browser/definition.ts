@@ -19,7 +19,7 @@ export interface TypedMessage {
 
 export interface ShownMessage {
   readonly id: string;
-  /** The match of `messages` that shows it. */
+  /** The match of `messages` that shows it. It finds nothing while an editor replaces the text. */
   readonly message: Locator;
 }
 

@@ -11,7 +11,7 @@ import { loadMs, RoomList } from './room-list.ts';
 import { invalidSelectorIn, whyUnconfirmed } from './selectors.ts';
 import { listen, report, reportFailure } from './simulation.ts';
 import { stepLimitMs, Tabs } from './tabs.ts';
-import { beginningOf, idOf } from './texts.ts';
+import { idOf } from './texts.ts';
 import type { Tracing } from './tracing.ts';
 
 type TabAction = 'reload' | 'open' | 'close' | 'hide' | 'show' | 'quit' | 'launch';
@@ -124,9 +124,9 @@ export class PageUser {
     return this.#change(async (page) => {
       const message = this.tabs.locate(page, id).first();
       await message.waitFor();
-      const [text = id] = this.tabs.entries.flatMap((entry) => beginningOf(entry.text, id) ?? []);
+      const isDone = isGone(id, this.tabs.entries);
       await this.#definition.delete?.(page, { id, message });
-      return isGone(id, text);
+      return isDone;
     });
   }
 
@@ -181,6 +181,7 @@ export class PageUser {
       if (action !== undefined) report({ type: 'tab', action });
     } catch (error) {
       reportFailure('open', error);
+      console.log('`open` runs again in each new document, so it must also work for a user who is logged in');
       const dueMs = performance.now() + delayMs;
       this.#opening = { needs: 'address', dueMs, delayMs: Math.min(2 * delayMs, retryMs.max), action };
     }

@@ -36,6 +36,8 @@ export interface WatchedWindow {
   tuttiScroll(direction: -1 | 1): boolean;
   /** The list at this moment, after the row with this index has come into view. It follows no newer message then. */
   tuttiRows(index: number | undefined): readonly Row[];
+  /** The elements of the list whose text matches the regular expression. */
+  tuttiMatches(pattern: string): readonly unknown[];
   /** A selector for an innermost element whose text matches the regular expression. */
   tuttiFind(pattern: string): string | undefined;
 }

@@ -63,11 +63,11 @@ export class Tabs {
 
   /** The elements of a message in the tab in front. */
   locate(page: Page, id: string): Locator {
-    return this.#matches(page).filter({ hasText: patternOfId(id) });
+    return this.#listFrame(page).locator(`message=${patternOfId(id).source}`);
   }
 
   countMatches(page: Page): Promise<number> {
-    return this.#matches(page).count();
+    return this.#listFrame(page).locator(this.#definition.messages).filter({ visible: true }).count();
   }
 
   /** The list at this moment, with boxes in the tab's viewport. The row with `index` first comes into view. */
@@ -145,10 +145,6 @@ export class Tabs {
     if (this.front === undefined || !this.#isHidden) return;
     this.#isHidden = false;
     await showTab(this.front);
-  }
-
-  #matches(page: Page): Locator {
-    return this.#listFrame(page).locator(this.#definition.messages).filter({ visible: true });
   }
 
   #listFrame(page: Page): Frame {

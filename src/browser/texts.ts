@@ -3,9 +3,9 @@
  * and shorten the text. So only the id and the word after it are compared, which also tells the edits apart.
  */
 
-/** No markup changes such a word. */
-const plainWord = /^[a-z\d]+(?:-[a-z\d]+)*$/i;
-const nextWord = /([a-z\d]+(?:-[a-z\d]+)*)(\s*(?:…|\.\.\.))?/i;
+const nextWord = /([\p{L}\d][\p{L}\p{M}\d]*(?:-[a-z\d]+)*)(\s*(?:…|\.\.\.))?/u;
+/** No markup changes the first word of such a body. An emoji may become an image or a name. */
+const plainStart = /^"?[\p{L}\d]/u;
 
 /** The index of the id as a whole word, or -1. An id may contain another: `probe-general-c1.2`. */
 export function indexOfId(shown: string, id: string): number {
@@ -23,10 +23,11 @@ export function idOf(sent: string): string {
 
 /** Whether the element shows this version of a message. */
 export function showsText(shown: string, sent: string): boolean {
-  const [id = '', firstWord = ''] = sent.split(' ', 2);
+  const [id = '', start = ''] = sent.split(' ', 2);
   const index = indexOfId(shown, id);
   if (index < 0) return false;
-  if (!plainWord.test(firstWord)) return true;
+  if (!plainStart.test(start)) return true;
+  const [, firstWord = ''] = nextWord.exec(start) ?? [];
   const [, word = '', ellipsis] = nextWord.exec(shown.slice(index + id.length)) ?? [];
   return ellipsis === undefined ? word === firstWord : firstWord.startsWith(word);
 }

@@ -12,6 +12,6 @@ describeLinux('a virtualized list with markup', ['chromium'], () => {
 
   it('shows a hole in an older page', () => {
     const { findings } = simulate(scenario, { set: ['programs.server.env.BUG=hole'] });
-    expect(findings).toMatchObject([{ kind: 'lost', messageId: 'c1-s3' }]);
+    expect(findings).toMatchObject([{ kind: 'lost', description: expect.stringMatching(/^c1-s3 /) }]);
   });
 });

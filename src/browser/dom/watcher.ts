@@ -57,6 +57,8 @@ function watch(messages: string, pending: PendingMark, followsNewest: boolean): 
       elements[nth]?.scrollIntoView({ block: 'nearest', behavior: 'instant' });
     return elements.map((element) => ({ ...entryOf(element, pending), box: boxInView(element) }));
   };
+  page.tuttiMatches = (pattern) =>
+    visibleMatches(roots, messages).filter((element) => new RegExp(pattern).test(textOf(element)));
   page.tuttiFind = (pattern) => findText(roots, new RegExp(pattern));
   // A style sheet or an animation can reveal an element without a mutation.
   for (const type of ['load', 'animationend', 'transitionend']) document.addEventListener(type, schedule, true);
@@ -89,12 +91,25 @@ function observeRoots(onChange: () => void): Set<Document | ShadowRoot> {
 
 /** In the order on the screen: a list may reverse its elements with CSS, or reuse them for other rows. */
 function visibleMatches(roots: Iterable<Document | ShadowRoot>, selector: string): readonly Element[] {
-  return [...roots]
+  const elements = [...roots]
     .flatMap((root) => [...root.querySelectorAll(selector)])
-    .filter((element) => isVisible(element) && !element.parentElement?.closest(selector))
-    .map((element) => ({ element, top: element.getBoundingClientRect().top }))
-    .sort((one, other) => one.top - other.top)
-    .map(({ element }) => element);
+    .filter((element) => isVisible(element) && !element.parentElement?.closest(selector));
+  const rewinds = [...roots].flatMap((root) => root.getAnimations()).flatMap(seekToEnd);
+  const rows = elements.map((element) => ({ element, top: element.getBoundingClientRect().top }));
+  for (const rewind of rewinds) rewind();
+  return rows.sort((one, other) => one.top - other.top).map(({ element }) => element);
+}
+
+/** A row that slides in passes other rows, so only its destination counts. Returns the function that undoes this. */
+function seekToEnd(animation: Animation): (() => void) | [] {
+  const { currentTime, playState, effect } = animation;
+  const endMs = effect?.getComputedTiming().endTime;
+  if (playState !== 'running' || typeof endMs !== 'number' || endMs === Infinity) return [];
+  // The end itself would finish the animation.
+  animation.currentTime = endMs - 1;
+  return () => {
+    animation.currentTime = currentTime;
+  };
 }
 
 function isVisible(element: Element): boolean {
@@ -112,11 +127,11 @@ function textOf(element: Element): string {
   return piecesOf(element).reduce(joinPieces, '').replace(/\s+/g, ' ').trim();
 }
 
-/** The texts of its nodes. A draft in an editor is no message yet. */
+/** The texts of its displayed nodes. A draft in an editor is no message yet. */
 function piecesOf(node: Node): readonly string[] {
   if (node instanceof Text) return node.data === '' ? [] : [node.data];
   const isDraft = node instanceof HTMLTextAreaElement || (node instanceof HTMLElement && node.isContentEditable);
-  if (isDraft || !(node instanceof Element) || node instanceof HTMLStyleElement) return [];
+  if (isDraft || !(node instanceof Element) || getComputedStyle(node).display === 'none') return [];
   return [...(node.shadowRoot?.childNodes ?? []), ...node.childNodes].flatMap(piecesOf);
 }
 

@@ -10,6 +10,9 @@ import type { ReportedList } from './user-messages.ts';
 /** No rendering puts it into a text. It stands for bytes that are no UTF-8. */
 const replacementCharacter = '\ufffd';
 
+const severalInOne =
+  'shows several messages in one match of `messages`, and only the first counts; select each message';
+
 export class SentTexts {
   /** Each message and its edits, oldest first. */
   readonly #versions = new Map<MessageId, string[]>();
@@ -21,10 +24,10 @@ export class SentTexts {
   }
 
   /** Leaves out the entries without an id, such as dates, notices and the placeholders of deleted messages. */
-  recognize(list: ReportedList): ReportedList {
+  recognize(list: ReportedList, warnings: Set<string>): ReportedList {
     const wasPending = new Set(list.pending);
     const entries = list.texts.flatMap((shown, index) => {
-      const text = this.#recognized.get(shown) ?? this.#textBehind(shown);
+      const text = this.#recognized.get(shown) ?? this.#textBehind(shown, warnings);
       if (text === undefined) return [];
       this.#recognized.set(shown, text);
       return { text, isPending: wasPending.has(index) };
@@ -34,10 +37,11 @@ export class SentTexts {
   }
 
   /** If the element shows no version, this is its text from the id on: an altered message, or a placeholder. */
-  #textBehind(shown: string): string | undefined {
+  #textBehind(shown: string, warnings: Set<string>): string | undefined {
     const found = [...this.#versions].map(([id, versions]) => ({ id, versions, index: indexOfId(shown, id) }));
-    const [first] = found.filter(({ index }) => index >= 0).sort((one, other) => one.index - other.index);
+    const [first, second] = found.filter(({ index }) => index >= 0).sort((one, other) => one.index - other.index);
     if (first === undefined) return undefined;
+    if (second !== undefined) warnings.add(severalInOne);
     const { id, versions, index } = first;
     const isGarbled = (sent: string) => shown.includes(replacementCharacter) && !sent.includes(replacementCharacter);
     const version = versions.findLast((sent) => showsText(shown, sent) && !isGarbled(sent));

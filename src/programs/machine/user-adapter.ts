@@ -173,11 +173,14 @@ export class UserAdapter {
   #shows(report: Extract<UserReport, { type: 'shows' }>, observe: Observer): void {
     const { room } = report;
     const isPage = this.#diagnostics.handledRequests.has('tab');
-    const list = isPage ? this.#sentTexts.recognize(report) : report;
+    const list = isPage ? this.#sentTexts.recognize(report, this.#diagnostics.warnings) : report;
     const { change, settled } = listChangeOf(this.#lists.get(room) ?? emptyList, list);
     this.#lists.set(room, list);
     observe.listed(room, change);
-    for (const message of settled) {
+    // The list is the final read, so the audit must still wait for the messages that have only scrolled by.
+    const isScrollingReader = isPage && this.#finalDeliveries !== undefined;
+    if (isScrollingReader) this.#diagnostics.deliveredIds.delete(room);
+    for (const message of isScrollingReader ? settledMessagesOf(list) : settled) {
       getOrCreate(this.#diagnostics.deliveredIds, room, () => new Set()).add(message.id);
       if (this.#finalDeliveries === undefined) observe.delivered(room, 0, message);
     }
