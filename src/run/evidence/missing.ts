@@ -66,7 +66,9 @@ function signatureOfMiss({ trails, reconnects }: Evidence, { check }: Violation,
   const isDropped = dropped !== undefined && !reconnects.isBetween(victim, dropped.readIndex, untilIndex);
   if (isDropped) return `${trails.programOf(dropped.to)} reads a message, and does not deliver it`;
   if (check !== 'undelivered') return undefined;
-  if (trail.reports.some(({ node }) => node === victim)) return 'a message vanishes from the list of a client';
+  const shown = trail.reports.filter(({ node }) => node === victim);
+  if (shown.some(({ isPending }) => !isPending)) return 'a message vanishes from the list of a client';
+  if (shown.length > 0) return 'a client shows a delivered message only as pending';
   if (trails.isUnreadable) return undefined;
   if (reconnects.isAround(trail, victim, untilIndex)) return 'a client that reconnects misses a message';
   const holder = lastHolder(trails, miss);

@@ -26,6 +26,8 @@ export interface Report {
   readonly node: NodeId;
   readonly index: number;
   readonly message: Message;
+  /** In a list, with the mark of a local echo. */
+  readonly isPending: boolean;
   readonly room: RoomId;
   /** Counts the boots of the client and its reads from the start. Each may repeat all messages. */
   readonly pass: number;
@@ -215,7 +217,8 @@ export class Trails {
       if (isObservation(entry, 'delivered') && this.showsList(node)) continue;
       const beginsPass = entry.what === 'boot' || (isObservation(entry, 'readReturned') && entry.detail[1] === 1);
       if (beginsPass) passes.set(node, (passes.get(node) ?? 0) + 1);
-      for (const message of reportedIn(entry)) this.#addReport({ node, index, message, pass: passes.get(node) ?? 0 });
+      for (const { message, isPending } of reportedIn(entry))
+        this.#addReport({ node, index, message, isPending, pass: passes.get(node) ?? 0 });
     }
   }
 
@@ -254,8 +257,9 @@ export function lastReadBy({ carriers }: Trail, node: NodeId, index: number): Re
   return reads.sort((one, other) => one.readIndex - other.readIndex).at(-1);
 }
 
-function reportedIn(entry: TraceEntry): readonly Message[] {
-  if (isObservation(entry, 'delivered')) return [entry.detail[2]];
-  if (isObservation(entry, 'readReturned')) return entry.detail[2];
-  return isObservation(entry, 'listed') ? entry.detail[1].entries.map(({ message }) => message) : [];
+function reportedIn(entry: TraceEntry): readonly Pick<Report, 'message' | 'isPending'>[] {
+  const settled = (message: Message) => ({ message, isPending: false });
+  if (isObservation(entry, 'delivered')) return [settled(entry.detail[2])];
+  if (isObservation(entry, 'readReturned')) return entry.detail[2].map(settled);
+  return isObservation(entry, 'listed') ? entry.detail[1].entries : [];
 }

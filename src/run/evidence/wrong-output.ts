@@ -23,12 +23,14 @@ export function explainDuplicate({ trails }: Evidence, violation: Violation, tra
   const isInOneQueue = reports.length < 2;
   const isForAll = !isInOneQueue && isRepeatedForAll(trails, trail);
   const uploads = trails.uploadsOf(trail, untilIndex);
-  if (isReadOnce)
+  const isRetried = uploads.length > 1 && (isForAll || isInOneQueue);
+  // A sender has its first copy without a read.
+  if (isReadOnce && !(isRetried && victim === sender))
     return explanation(
       `${trails.programOf(victim)} delivers a message twice that it reads once`,
       `${name} read it once`,
     );
-  if (uploads.length > 1 && (isForAll || isInOneQueue)) {
+  if (isRetried) {
     const fact = `${trails.nameOf(sender)} sent it ${uploads.length} times`;
     return explanation('a message that its sender retries is delivered twice', fact);
   }

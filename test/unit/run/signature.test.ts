@@ -119,6 +119,14 @@ describe('a message that a client misses', () => {
     );
   });
 
+  it('has vanished only if the list had it without the mark of a local echo', () => {
+    const signatureWith = (isPending: boolean) =>
+      missed(uploaded('c1-2'), report(c2, 'listed', 'general', { entries: [{ message: message('c1-2'), isPending }] }))
+        .signature;
+    expect(signatureWith(false)).toBe('a message vanishes from the list of a client');
+    expect(signatureWith(true)).toBe('a client shows a delivered message only as pending');
+  });
+
   it('does not take the first connection for a reconnect', () => {
     const late = socket(c3, server);
     const steps = [uploaded('c1-2'), late.connect, uploaded('c1-3'), late.answers(text('c1-3')), delivers(c3, 'c1-3')];
@@ -265,6 +273,11 @@ describe('a duplicate', () => {
     expect(explain([passed('c1-1'), ...steps], { kind: 'duplicated', messageId: 'c1-1', nodes: [c2] }).signature).toBe(
       signature,
     );
+  });
+
+  it('is a retry also for its sender, which reads only the second copy', () => {
+    const steps = [passed('c1-1'), retry, again(), sender.answers(text('c1-1')), shows(c1, 'c1-1', 'c1-1')];
+    expect(explain(steps, { kind: 'duplicated', messageId: 'c1-1', nodes: [c1] }).facts).toBe('c1 sent it 2 times');
   });
 });
 
