@@ -243,11 +243,18 @@ export class PageUser {
           });
         } catch (error) {
           reject(error);
-          // An open editor would hide the message.
-          await page.keyboard.press('Escape').catch(() => {});
+          await this.#escape(page);
         }
       });
     });
+  }
+
+  /** An open editor would hide the message. In some pages, Escape closes the room, which the user then opens again. */
+  async #escape(page: Page): Promise<void> {
+    const hadList = this.tabs.entries.length > 0;
+    await page.keyboard.press('Escape').catch(() => {});
+    await sleep(loadMs);
+    if (hadList && this.tabs.entries.length === 0) this.#opening ??= firstTry('login');
   }
 
   async #expect(expectation: Expectation): Promise<void> {
