@@ -14,4 +14,14 @@ describeLinux('a virtualized list with markup', ['chromium'], () => {
     const { findings } = simulate(scenario, { set: ['programs.server.env.BUG=hole'] });
     expect(findings).toMatchObject([{ kind: 'lost', description: expect.stringMatching(/^c1-s3 /) }]);
   });
+
+  it('shares its room with a plain client', () => {
+    const { verdict, findings, questions } = simulate(scenario.replace('virtualized.yaml', 'mixed.yaml'));
+    expect({ verdict, findings, questions }).toEqual({ verdict: 'held', findings: [], questions: [] });
+  });
+
+  it('is an error if the selector matches the whole list', () => {
+    const set = ['programs.client.env.MESSAGES="#room"'];
+    expect(() => simulate(scenario, { set })).toThrow('several messages in one match');
+  });
 });

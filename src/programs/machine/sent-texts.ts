@@ -10,9 +10,6 @@ import type { ReportedList } from './user-messages.ts';
 /** No rendering puts it into a text. It stands for bytes that are no UTF-8. */
 const replacementCharacter = '\ufffd';
 
-const severalInOne =
-  'shows several messages in one match of `messages`, and only the first counts; select each message';
-
 export class SentTexts {
   /** Each message and its edits, oldest first. */
   readonly #versions = new Map<MessageId, string[]>();
@@ -23,11 +20,14 @@ export class SentTexts {
     getOrCreate(this.#versions, idOf(text), () => []).push(text);
   }
 
-  /** Leaves out the entries without an id, such as dates, notices and the placeholders of deleted messages. */
-  recognize(list: ReportedList, warnings: Set<string>): ReportedList {
+  /**
+   * Leaves out the entries without an id, such as dates, notices and the placeholders of deleted messages. Of several
+   * messages in one entry the first counts, and `onSeveral` gets its id.
+   */
+  recognize(list: ReportedList, onSeveral: (first: MessageId) => void): ReportedList {
     const wasPending = new Set(list.pending);
     const entries = list.texts.flatMap((shown, index) => {
-      const text = this.#recognized.get(shown) ?? this.#textBehind(shown, warnings);
+      const text = this.#recognized.get(shown) ?? this.#textBehind(shown, onSeveral);
       if (text === undefined) return [];
       this.#recognized.set(shown, text);
       return { text, isPending: wasPending.has(index) };
@@ -37,11 +37,11 @@ export class SentTexts {
   }
 
   /** If the element shows no version, this is its text from the id on: an altered message, or a placeholder. */
-  #textBehind(shown: string, warnings: Set<string>): string | undefined {
+  #textBehind(shown: string, onSeveral: (first: MessageId) => void): string | undefined {
     const found = [...this.#versions].map(([id, versions]) => ({ id, versions, index: indexOfId(shown, id) }));
     const [first, second] = found.filter(({ index }) => index >= 0).sort((one, other) => one.index - other.index);
     if (first === undefined) return undefined;
-    if (second !== undefined) warnings.add(severalInOne);
+    if (second !== undefined) onSeveral(first.id);
     const { id, versions, index } = first;
     const isGarbled = (sent: string) => shown.includes(replacementCharacter) && !sent.includes(replacementCharacter);
     const version = versions.findLast((sent) => showsText(shown, sent) && !isGarbled(sent));

@@ -5,6 +5,7 @@
  */
 
 import { getOrCreate } from '../../base/maps.ts';
+import { idOf } from '../../browser/texts.ts';
 import { messageIdOf, messageOf } from '../../contract/bytes/index.ts';
 import type { ChangeOperation, Message, MessageId, Observer, Operation, RoomId } from '../../contract/index.ts';
 import { recordContractViolation } from '../../simulator/sandbox/guard.ts';
@@ -18,6 +19,9 @@ const encoder = new TextEncoder();
 
 const needsLists =
   'has `edit` or `delete`, and reports single messages; yield or deliver `{ list }`, so that tutti sees each change';
+
+const severalInOne =
+  'shows several messages in one match of `messages`, and only the first counts; select each message';
 
 interface AdapterOptions {
   readonly diagnostics: Diagnostics;
@@ -173,7 +177,7 @@ export class UserAdapter {
   #shows(report: Extract<UserReport, { type: 'shows' }>, observe: Observer): void {
     const { room } = report;
     const isPage = this.#diagnostics.handledRequests.has('tab');
-    const list = isPage ? this.#sentTexts.recognize(report, this.#diagnostics.warnings) : report;
+    const list = isPage ? this.#sentTexts.recognize(report, (first) => this.#onSeveralInEntry(room, first)) : report;
     const { change, settled } = listChangeOf(this.#lists.get(room) ?? emptyList, list);
     this.#lists.set(room, list);
     observe.listed(room, change);
@@ -184,6 +188,13 @@ export class UserAdapter {
       getOrCreate(this.#diagnostics.deliveredIds, room, () => new Set()).add(message.id);
       if (this.#finalDeliveries === undefined) observe.delivered(room, 0, message);
     }
+  }
+
+  /** An entry that grows is a container. One that appears with several messages may show a bug of the product. */
+  #onSeveralInEntry(room: RoomId, first: MessageId): void {
+    const hasGrown = this.#lists.get(room)?.texts.some((text) => idOf(text) === first);
+    if (hasGrown) recordContractViolation('misused', severalInOne, undefined);
+    else this.#diagnostics.warnings.add(severalInOne);
   }
 
   /** A login may pass through several documents, which never show a list. */

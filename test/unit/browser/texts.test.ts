@@ -13,8 +13,9 @@ describe('a rendered text', () => {
   const probes = ['probe-general-c1 dolce', 'probe-general-c1.2 dolce'];
   const sent = new SentTexts();
   for (const text of [plain, hard, 'c1-2 größer', 'c1-3 🎻 più', ...edits, ...probes]) sent.add(text);
-  const warnings = new Set<string>();
-  const recognize = (...texts: string[]) => sent.recognize({ texts, pending: [], fromStart: false }, warnings).texts;
+  const firstOfSeveral: string[] = [];
+  const onSeveral = (first: string) => void firstOfSeveral.push(first);
+  const recognize = (...texts: string[]) => sent.recognize({ texts, pending: [], fromStart: false }, onSeveral).texts;
 
   it.each([
     ['an author and a time', 'c1 12:03 c1-1 dolce forte largo 12:04', plain],
@@ -41,13 +42,13 @@ describe('a rendered text', () => {
 
   it('is left out without an id, and the marks of the others follow', () => {
     const list = { texts: ['c2 has joined', 'c1-13 dolce', 'c1-1 dolce'], pending: [0, 2], fromStart: true };
-    expect(sent.recognize(list, warnings)).toEqual({ texts: [plain], pending: [0], fromStart: true });
+    expect(sent.recognize(list, onSeveral)).toEqual({ texts: [plain], pending: [0], fromStart: true });
   });
 
-  it('gets a warning only if it has several messages', () => {
-    expect([...warnings]).toEqual([]);
+  it('is named only if it has several messages', () => {
+    expect(firstOfSeveral).toEqual([]);
     recognize('c1-1 dolce c1-2 größer');
-    expect([...warnings]).toEqual([expect.stringContaining('several messages in one match')]);
+    expect(firstOfSeveral).toEqual(['c1-1']);
   });
 });
 
