@@ -61,7 +61,8 @@ export function explainStranded(
       : `${messageId} did not reach ${nameOfReceiver(guarantees, name)}`;
   const reason =
     `${missing} in ${formatDuration(waitedUs)} without faults or new messages. ` +
-    'The wait ended only after a later message: a wake-up is missing, or a timeout is longer than heal.within';
+    'The wait ended only after a later message: a wake-up is missing, a timeout is longer than heal.within, ' +
+    'or a list has moved past the gap';
   const stuck = explainStuck(run, { cause: 'stranded', nodes, reason });
   return { messageId, stuck: { ...stuck, details: { ...stuck.details, stranded: { messageId, event, atUs } } } };
 }
