@@ -25,9 +25,12 @@ const retryMs = { min: 1_000, max: 4_000 };
 /** tutti waits 30 s for all logins, and must know before why one hangs. */
 const loginLimitMs = 25_000;
 
-/** `needs` is the next step toward an open room. */
+/**
+ * `needs` is the next step toward an open room. `room`: the page has closed the room within its document. The user
+ * never reloads then, because that would cure a page that has crashed.
+ */
 interface Opening {
-  readonly needs: 'address' | 'reload' | 'login';
+  readonly needs: 'address' | 'reload' | 'login' | 'room';
   readonly dueMs: number;
   readonly delayMs: number;
   /** The fault that has its effect once the room is open. */
@@ -68,6 +71,7 @@ export class PageUser {
     this.tabs = new Tabs(definition, !isReader, tracing, {
       onDocument: () => this.#onDocument(),
       onList: () => this.#onList(),
+      onRoomClosed: () => this.#onRoomClosed(),
     });
   }
 
@@ -156,7 +160,7 @@ export class PageUser {
         this.#opening = { ...firstTry('address'), action };
         return;
       case 'close':
-        await this.#returnToFirstTab();
+        await this.tabs.closeSecond(() => this.#onReturnToFirstTab());
         break;
       case 'reload':
         this.#opening = firstTry('reload');
@@ -168,8 +172,7 @@ export class PageUser {
     report({ type: 'tab', action });
   }
 
-  async #returnToFirstTab(): Promise<void> {
-    if (!(await this.tabs.closeSecond())) return;
+  #onReturnToFirstTab(): void {
     this.#opening = this.#openingOfFirstTab;
     if (this.#opening === undefined) user.subscribed(this.#visit.room);
   }
@@ -181,9 +184,10 @@ export class PageUser {
       if (action !== undefined) report({ type: 'tab', action });
     } catch (error) {
       reportFailure('open', error);
-      console.log('`open` runs again in each new document, so it must also work for a user who is logged in');
+      if (this.#opening === undefined) return;
       const dueMs = performance.now() + delayMs;
-      this.#opening = { needs: 'address', dueMs, delayMs: Math.min(2 * delayMs, retryMs.max), action };
+      const next = this.#opening.needs === 'room' ? 'room' : 'address';
+      this.#opening = { needs: next, dueMs, delayMs: Math.min(2 * delayMs, retryMs.max), action };
     }
   }
 
@@ -192,7 +196,7 @@ export class PageUser {
     const page = this.tabs.front;
     if (page === undefined) throw new Error('the browser has closed');
     if (needs === 'reload' && page.url().startsWith('http')) await page.reload();
-    else if (needs !== 'login') await page.goto(this.#definition.url);
+    else if (needs === 'reload' || needs === 'address') await page.goto(this.#definition.url);
     await this.#definition.open?.(page, this.#visit);
     this.#opening = undefined;
     this.#seekingDueMs = performance.now() + loadMs;
@@ -243,18 +247,11 @@ export class PageUser {
           });
         } catch (error) {
           reject(error);
-          await this.#escape(page);
+          // An open editor would hide the message.
+          await page.keyboard.press('Escape').catch(() => {});
         }
       });
     });
-  }
-
-  /** An open editor would hide the message. In some pages, Escape closes the room, which the user then opens again. */
-  async #escape(page: Page): Promise<void> {
-    const hadList = this.tabs.entries.length > 0;
-    await page.keyboard.press('Escape').catch(() => {});
-    await sleep(loadMs);
-    if (hadList && this.tabs.entries.length === 0) this.#opening ??= firstTry('login');
   }
 
   async #expect(expectation: Expectation): Promise<void> {
@@ -273,27 +270,41 @@ export class PageUser {
       const delayMs = await list.seekStart(this.tabs, page);
       if (delayMs !== undefined) this.#seekingDueMs = performance.now() + delayMs;
     } catch (error) {
-      reportFailure('older', error);
+      if (list === this.#list) reportFailure('older', error);
     }
     if (list.isFromStart !== wasFromStart) this.#reportList();
   }
 
   /** The application may also replace its document by itself, for example with its login form. */
   #onDocument(): void {
+    if (this.#opening?.needs === 'room') this.#opening = undefined;
+    this.#opening ??= firstTry(this.tabs.front?.url().startsWith('http') ? 'login' : 'address');
+    this.#restartList();
+  }
+
+  /** The room may come back by itself, so the user waits a moment. */
+  #onRoomClosed(): void {
+    this.#opening ??= { ...firstTry('room'), dueMs: performance.now() + patienceMs };
+    this.#restartList();
+  }
+
+  #restartList(): void {
     this.#document.abort();
     this.#document = new AbortController();
-    this.#list = new RoomList(this.#definition.older, this.#isReader);
-    this.#opening ??= firstTry(this.tabs.front?.url().startsWith('http') ? 'login' : 'address');
+    this.#list = this.#list.restart();
     if (this.isFollowing) report({ type: 'reloaded', room: this.#visit.room });
     this.#wake();
   }
 
   #onList(): void {
     const { entries } = this.tabs;
+    if (this.#opening?.needs === 'room' && entries.length > 0) this.#opening = undefined;
     this.#list.show(entries);
     this.#reportList();
     this.#confirmations.onList(entries);
-    this.#seekingDueMs ??= performance.now() + loadMs;
+    // A member scrolls up only while the room is quiet.
+    if (this.tabs.overflows && !this.#isReader) this.#seekingDueMs = performance.now() + 2 * loadMs;
+    else this.#seekingDueMs ??= performance.now() + loadMs;
     this.#wake();
   }
 

@@ -1,6 +1,7 @@
 /**
  * The list of the room as tutti gets it, and the user's search for its start. A member follows the newest messages,
- * and asks for older ones only while the list does not fill its box. A new reader scrolls back through all.
+ * and asks for older ones until the list fills its box. Above a full box, it only checks that older ones can be loaded.
+ * A new reader scrolls back through all.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Page } from 'playwright-core';
@@ -23,6 +24,10 @@ export class RoomList {
   /** The page has jumped over rows that the reader has not seen. */
   #hasGap = false;
   #isScrollingBack = false;
+  /** The first message of the room, as this user has seen it in any document. */
+  #firstKey: string | undefined;
+  /** A member has found older rows above its full box. */
+  #hasFoundOlder = false;
 
   constructor(older: PageDefinition['older'], isReader: boolean) {
     this.#older = older;
@@ -37,6 +42,13 @@ export class RoomList {
     return this.entries.map(({ text }) => keyOfRow(text)).find((key) => key !== undefined);
   }
 
+  /** The list of the user's next document. */
+  restart(): RoomList {
+    const list = new RoomList(this.#older, this.#isReader);
+    list.#firstKey = this.#firstKey;
+    return list;
+  }
+
   show(window: readonly Entry[]): void {
     const joined = this.#isScrollingBack ? joinWindow(this.entries, window) : window;
     this.#hasGap = joined === undefined;
@@ -46,12 +58,32 @@ export class RoomList {
   /** Takes one step toward the start of the room. Returns the delay before the next, unless the list must change first. */
   async seekStart(tabs: Tabs, page: Page): Promise<number | undefined> {
     if (this.#isReader && (await this.#scroll(tabs, page))) return renderMs;
-    const isTopInView = this.#isReader ? !this.#hasGap : !tabs.overflows;
-    if (this.#older === undefined || !isTopInView) return undefined;
-    const key = this.#oldestKey;
-    const hasOlder = this.#older !== false && (await this.#older(page)) !== false;
-    this.#start = hasOlder ? undefined : { key };
+    if (this.#older === undefined || this.#hasGap) return undefined;
+    if (!this.#isReader && tabs.overflows) return this.#lookAtTop(tabs, page);
+    const hasOlder = await this.#loadOlder(page);
+    this.#firstKey ??= this.#start?.key;
     return hasOlder ? 2 * loadMs : undefined;
+  }
+
+  async #loadOlder(page: Page): Promise<boolean> {
+    const key = this.#oldestKey;
+    const hasOlder = typeof this.#older === 'function' && (await this.#older(page)) !== false;
+    this.#start = hasOlder ? undefined : { key };
+    return hasOlder;
+  }
+
+  /** New messages may fill the box of a page that has lost its history. */
+  async #lookAtTop(tabs: Tabs, page: Page): Promise<undefined> {
+    const key = this.#oldestKey;
+    if (key === this.#firstKey) this.#start = { key };
+    if (key === this.#firstKey || this.#hasFoundOlder) return;
+    await tabs.jump(page, 'top');
+    try {
+      await sleep(loadMs);
+      this.#hasFoundOlder = this.#oldestKey !== key || (await this.#loadOlder(page));
+    } finally {
+      await tabs.jump(page, 'bottom');
+    }
   }
 
   /** A room may open at its first unread message, so the reader first goes to the bottom. */

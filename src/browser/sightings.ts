@@ -10,8 +10,8 @@ export interface Sighting {
   readonly entries: readonly Entry[];
   /** The list is longer than its box. */
   readonly overflows: boolean;
-  /** The first report of a document. */
-  readonly isNew: boolean;
+  /** `document`: the first report of a document. `closed`: the list has gone, and a text field of the room with it. */
+  readonly change: 'document' | 'list' | 'closed';
 }
 
 /** In pixels of the viewport. */
@@ -34,6 +34,8 @@ export interface WatchedWindow {
   tuttiLook(): void;
   /** Scrolls by most of the box: -1 is up, and 1 is down. Returns whether the list has moved. */
   tuttiScroll(direction: -1 | 1): boolean;
+  /** Jumps to an end of the list. At the top, the list follows no newer message. */
+  tuttiJump(end: 'top' | 'bottom'): void;
   /** The list at this moment, after the row with this index has come into view. It follows no newer message then. */
   tuttiRows(index: number | undefined): readonly Row[];
   /** The elements of the list whose text matches the regular expression. */

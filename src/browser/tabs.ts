@@ -14,6 +14,8 @@ export interface TabListener {
   /** Another document has come to the front, or none is left. Its list is empty. */
   onDocument(): void;
   onList(): void;
+  /** The document shows something else in place of the room, such as a login form. */
+  onRoomClosed(): void;
 }
 
 export class Tabs {
@@ -95,6 +97,10 @@ export class Tabs {
     return this.#listFrame(page).evaluate((by) => (globalThis as unknown as WatchedWindow).tuttiScroll(by), direction);
   }
 
+  jump(page: Page, end: 'top' | 'bottom'): Promise<void> {
+    return this.#listFrame(page).evaluate((to) => (globalThis as unknown as WatchedWindow).tuttiJump(to), end);
+  }
+
   /** Starts the browser with one empty tab, unless it runs. */
   async launch(): Promise<void> {
     if (this.#context !== undefined) return;
@@ -123,16 +129,16 @@ export class Tabs {
     this.#bringToFront(await this.#context.newPage());
   }
 
-  /** Returns whether there was a second tab. */
-  async closeSecond(): Promise<boolean> {
+  /** `onReturn` runs before the first tab reports its list. */
+  async closeSecond(onReturn: () => void): Promise<void> {
     const [first, second] = this.#pages;
-    if (first === undefined || second === undefined) return false;
+    if (first === undefined || second === undefined) return;
     this.#pages = [first];
     this.#onDocument();
+    onReturn();
     await second.close();
     await showTab(first);
     for (const frame of first.frames()) await frame.evaluate('globalThis.tuttiLook?.()');
-    return true;
   }
 
   async hide(): Promise<void> {
@@ -170,8 +176,13 @@ export class Tabs {
 
   #onSighting(page: Page, frame: Frame, sighting: Sighting): void {
     if (page !== this.front) return;
-    if (sighting.isNew && frame === page.mainFrame()) {
+    if (sighting.change === 'document' && frame === page.mainFrame()) {
       this.#onDocument();
+      return;
+    }
+    if (sighting.change === 'closed') {
+      this.#sightings.delete(frame);
+      this.#listener.onRoomClosed();
       return;
     }
     if (sighting.entries.length > 0) this.#sightings.set(frame, sighting);

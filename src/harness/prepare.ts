@@ -13,7 +13,6 @@ import {
   protocolSystem,
   type RunOptions,
   type RunResult,
-  rejectBrokenPage,
   rejectMisuse,
   runWithDetails,
   type SetupError,
@@ -33,9 +32,10 @@ import {
 } from '../scenario/index.ts';
 import { nextVersionOf } from '../scenario/programs.ts';
 import type { SystemUnderTest } from '../simulator/index.ts';
-import { type Schedule, seedOf } from '../simulator/random/index.ts';
+import { type Schedule, scheduleOfSeed, seedOf } from '../simulator/random/index.ts';
 import { timelineOf } from '../timeline/causes.ts';
 import { didYouMean } from '../values/wording.ts';
+import { rejectBrokenOpen, rejectBrokenSteps } from './broken-page.ts';
 import { registry } from './built-in-protocols.ts';
 import { readCompose } from './compose.ts';
 import { binaryBuilds, builtInProtocolFingerprint, programsFingerprint } from './fingerprint.ts';
@@ -353,6 +353,13 @@ export interface ExecutedRun {
   profile(): Profile;
 }
 
+/** The same programs and rooms with another script, on a sound network. */
+function controlOptionsOf(prepared: PreparedScenario, script: PreparedScenario['data']): RunOptions | undefined {
+  const { compose, programs, topology, guarantees } = prepared.data;
+  const control = prepareWith(prepared, { compose, programs, topology, guarantees, ...script });
+  return control && runOptionsOf(control, scheduleOfSeed(control.scenario.seed));
+}
+
 /** Executes a schedule once. The result's notes name settings of the scenario that the protocol ignores. */
 export function executePrepared(given: PreparedScenario, schedule: Schedule, extra: ExtraRunOptions = {}): ExecutedRun {
   const { keepsTrace, tracer, keepGoing, onProgress, onNotice } = extra;
@@ -367,7 +374,8 @@ export function executePrepared(given: PreparedScenario, schedule: Schedule, ext
   );
   rejectMisuse(result, execution);
   // The first run of a plan has no faults.
-  if (!prepared.isGenerated) rejectBrokenPage(options, execution);
+  if (!prepared.isGenerated) rejectBrokenSteps(options, execution);
+  if (result.verdict !== 'held') rejectBrokenOpen(execution, (script) => controlOptionsOf(prepared, script));
   let { trace } = execution;
   return {
     prepared,

@@ -24,7 +24,7 @@ export {
   type TimelineStep,
   withEachSignatureFirst,
 } from './result.ts';
-export { rejectBrokenPage, rejectMisuse, run, runWithDetails } from './run.ts';
+export { rejectMisuse, run, runWithDetails } from './run.ts';
 export { checkDeterminism, type SelfCheck } from './self-check.ts';
 export { knownNamesOf, machineNameOf, nodeNamesOf } from './setup/known-names.ts';
 export { buildNodeLayout, ScheduleError, SetupError } from './setup/layout.ts';

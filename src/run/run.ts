@@ -7,7 +7,7 @@ import { judgeRun, type ReachedLimit } from '../judge/index.ts';
 import { classOfFault } from '../scenario/fault-catalogue.ts';
 import { clientNumber, formatDuration } from '../scenario/index.ts';
 import type { SimNode } from '../simulator/index.ts';
-import { describeSeed, scheduleOfSeed } from '../simulator/random/index.ts';
+import { describeSeed } from '../simulator/random/index.ts';
 import { type Execution, type ExecutionOptions, execute, isEarlyEnd, type RunOptions } from './execution.ts';
 import { auditOf } from './facts/audit.ts';
 import { boundsOf } from './facts/bounds.ts';
@@ -178,18 +178,6 @@ function rejectTabsWithoutPage({ scenario, simulator, nemesis }: Execution): voi
     const message = `${rule.verb} needs a client of definePage, and ${other.name} is none. Use crash or pause`;
     throw new SetupError(message, ['faults', index, rule.verb]);
   }
-}
-
-/**
- * A page needs seconds to show that a step does not work, and a written fault may come first. The same run without
- * faults then tells a wrong definition from a broken system.
- *
- * @throws SetupError
- */
-export function rejectBrokenPage(options: RunOptions, { simulator, scenario, diagnosis }: Execution): void {
-  const hasPage = simulator.participants.some(({ spec }) => spec.program?.isPage);
-  if (!hasPage || scenario.faults.length === 0 || diagnosis.findBrokenClient() === undefined) return;
-  run({ ...options, scenario: { ...scenario, faults: [] }, schedule: scheduleOfSeed(scenario.seed) });
 }
 
 /** A client that has never worked tests nothing. But a fault, a crash or a server that is not ready may be the cause. */

@@ -110,10 +110,15 @@ function askPages(
 class MessageOrder {
   readonly senders = new Map<MessageId, NodeId>();
   readonly #settled = new Set<MessageId>();
+  /** By message, the number of those that were settled when it was sent. */
+  readonly #settledBefore = new Map<MessageId, number>();
 
   record(entry: TraceEntry): void {
     const sent = broadcastOf(entry);
-    if (sent !== undefined) this.senders.set(sent.message.id, entry.node);
+    if (sent !== undefined) {
+      this.senders.set(sent.message.id, entry.node);
+      this.#settledBefore.set(sent.message.id, this.#settled.size);
+    }
     const isConfirmation = isObservation(entry, 'outcome') && entry.detail[2] === 'accepted';
     const id = isConfirmation ? entry.detail[1] : deliveredId(entry);
     if (id !== undefined) this.#settled.add(id);
@@ -121,7 +126,8 @@ class MessageOrder {
 
   wanted(id: MessageId): WantedMessage {
     const settled = [...this.#settled];
-    return { id, older: this.#settled.has(id) ? settled.slice(0, settled.indexOf(id)) : settled };
+    const place = this.#settled.has(id) ? settled.indexOf(id) : this.#settledBefore.get(id);
+    return { id, older: settled.slice(0, place) };
   }
 }
 

@@ -19,9 +19,21 @@ describeLinux('a virtualized list with markup', ['chromium'], () => {
     const { verdict, findings, questions } = simulate(scenario.replace('virtualized.yaml', 'mixed.yaml'));
     expect({ verdict, findings, questions }).toEqual({ verdict: 'held', findings: [], questions: [] });
   });
+});
 
-  it('is an error if the selector matches the whole list', () => {
-    const set = ['programs.client.env.MESSAGES="#room"'];
-    expect(() => simulate(scenario, { set })).toThrow('several messages in one match');
+describeLinux('a page that only one tab may use', ['chromium'], () => {
+  const runWith = (bug: string) =>
+    simulate('test/fixtures/pages/one-tab/one-tab.yaml', { set: [`programs.server.env.BUG=${bug}`] });
+
+  it('holds, because the user opens the room again', () => {
+    expect(runWith('none')).toMatchObject({ verdict: 'held' });
+  });
+
+  it('shows a history that is lost behind a full box', () => {
+    expect(runWith('forgets').findings).toMatchObject([{ description: expect.stringMatching(/^c1-s1 has vanished/) }]);
+  });
+
+  it('is not reloaded after it has gone blank', () => {
+    expect(runWith('blank')).toMatchObject({ verdict: 'violated' });
   });
 });

@@ -94,6 +94,8 @@ describeLinux('a wrong definition of a page', ['chromium'], () => {
     ['open', /user\.mjs:\d+:\d+: c1 cannot open its page.*\n.*getByText\('Sign in'\)/],
     ['input', /user\.mjs:\d+:\d+: c1 cannot send a message.*\n.*getByLabel\('Say'\)/],
     ['pending', /`pending` \(".own"\) still marks c1-/],
+    ['older', /c\d cannot load older messages.*\n.*getByText\('Load more'\)/],
+    ['list', /several messages in one match/],
   ])('is an error with a screenshot: %s', async (mistake, expected) => {
     const error = await errorOf('explore', 'mistake.yaml', `env.MISTAKE=${mistake}`);
     expect(error).toMatch(expected);
@@ -103,6 +105,12 @@ describeLinux('a wrong definition of a page', ['chromium'], () => {
   it('is an error also if a written fault comes first', async () => {
     const error = await errorOf('run', 'throws.yaml', 'env.MISTAKE=messages');
     expect(error).toMatch(/`messages` \(".message"\) matches no visible element; \S+ is in "ol > li.own > span.text"/);
+    expectScreenshot(error);
+  });
+
+  it('is an error if `open` works only for a user who is logged out', async () => {
+    const error = await errorOf('run', 'reload.yaml', 'env.MISTAKE=once');
+    expect(error).toMatch(/c1 cannot open its page after a reload.*Your name/s);
     expectScreenshot(error);
   });
 

@@ -46,7 +46,7 @@ const exemptions: readonly Exemption[] = [
   exempt('src/simulator/network/transport.ts', 'for…in', 'sums the sizes of properties, as above'),
   exempt('src/programs/node/thread/process.ts', 'prints or exits: process.exitCode', 'is the process of a program'),
   exempt('src/user/index.ts', 'prints or exits: console.log', 'runs in a client program, whose output reports quote'),
-  ...['tabs', 'simulation', 'page-user'].map((name) =>
+  ...['tabs', 'simulation'].map((name) =>
     exempt(`src/browser/${name}.ts`, 'prints or exits: console.log', 'runs in a client program, as above'),
   ),
   exempt('src/api/vitest.ts', 'prints or exits: console.log', 'a matcher has no other way to report a pass'),

@@ -25,6 +25,7 @@ function watch(messages: string, pending: PendingMark, followsNewest: boolean): 
   let isScheduled = false;
   let isFollowing = followsNewest;
   let isScrolling = false;
+  let fields: readonly Element[] = [];
 
   const schedule = () => {
     if (!isScheduled) requestAnimationFrame(afterCallbacksOfPage);
@@ -39,7 +40,10 @@ function watch(messages: string, pending: PendingMark, followsNewest: boolean): 
     const overflows = scroller !== undefined;
     const current = JSON.stringify([entries, overflows]);
     const hasChanged = current !== reported;
-    if (hasChanged) void page.tuttiSees({ entries, overflows, isNew: false });
+    const isClosed = entries.length === 0 && !fields.every(isVisible);
+    if (hasChanged || isClosed) void page.tuttiSees({ entries, overflows, change: isClosed ? 'closed' : 'list' });
+    if (isClosed) fields = [];
+    else if (entries.length > 0) fields = fieldsOfRoom(roots, fields);
     reported = current;
     isScrolling = isFollowing && (hasChanged || isScrolling) && scrollOneStep(scroller, 1);
     if (isScrolling) schedule();
@@ -50,6 +54,11 @@ function watch(messages: string, pending: PendingMark, followsNewest: boolean): 
     schedule();
   };
   page.tuttiScroll = (direction) => scrollOneStep(scrollerOf(visibleMatches(roots, messages).at(-1)), direction);
+  page.tuttiJump = (end) => {
+    const scroller = scrollerOf(visibleMatches(roots, messages).at(-1));
+    isFollowing = end === 'bottom';
+    scroller?.scrollBy({ top: isFollowing ? scroller.scrollHeight : -scroller.scrollHeight, behavior: 'instant' });
+  };
   page.tuttiRows = (index) => {
     isFollowing = false;
     const elements = visibleMatches(roots, messages);
@@ -62,7 +71,7 @@ function watch(messages: string, pending: PendingMark, followsNewest: boolean): 
   page.tuttiFind = (pattern) => findText(roots, new RegExp(pattern));
   // A style sheet or an animation can reveal an element without a mutation.
   for (const type of ['load', 'animationend', 'transitionend']) document.addEventListener(type, schedule, true);
-  void page.tuttiSees({ entries: [], overflows: false, isNew: true });
+  void page.tuttiSees({ entries: [], overflows: false, change: 'document' });
 }
 
 /** A page may change its DOM in a later callback of the same frame, so the function runs in the task after the paint. */
@@ -98,6 +107,14 @@ function visibleMatches(roots: Iterable<Document | ShadowRoot>, selector: string
   const rows = elements.map((element) => ({ element, top: element.getBoundingClientRect().top }));
   for (const rewind of rewinds) rewind();
   return rows.sort((one, other) => one.top - other.top).map(({ element }) => element);
+}
+
+/** The text fields that stay beside the list, such as the composer. The field of a later dialog is none of them. */
+function fieldsOfRoom(roots: Iterable<Document | ShadowRoot>, known: readonly Element[]): readonly Element[] {
+  if (known.length > 0 && known.every(isVisible)) return known;
+  return [...roots]
+    .flatMap((root) => [...root.querySelectorAll('input, textarea, [contenteditable]')])
+    .filter(isVisible);
 }
 
 /** A row that slides in passes other rows, so only its destination counts. Returns the function that undoes this. */

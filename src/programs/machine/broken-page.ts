@@ -16,6 +16,7 @@ const problems = new Map([
   ['send', 'cannot send a message'],
   ['edit', 'cannot edit a message'],
   ['delete', 'cannot delete a message'],
+  ['older', 'cannot load older messages'],
 ]);
 
 interface StepFailure {
@@ -33,8 +34,9 @@ export function describeBrokenPage(
 ): string | undefined {
   const problem = problems.get(step);
   const copies = all.filter(({ name }) => name === page.name);
-  const isBroken =
-    step === 'connect' ? page.loginCount === 0 && nowUs - bootUs >= loginPatienceUs : neverWorks(step, copies);
+  const cannotLogIn = page.loginCount === 0 && nowUs - bootUs >= loginPatienceUs;
+  // A wrong `older` works as long as it has nothing to load, so its first failure counts.
+  const isBroken = step === 'connect' ? cannotLogIn : step === 'older' || neverWorks(step, copies);
   if (problem === undefined || !isBroken || all.some((program) => hasFailedSince(bootUs, program))) return undefined;
   const lines = error.split('\n').filter((line) => line.trim() !== '' && line !== 'Call log:');
   const quoted = lines.slice(0, maxQuotedLines).map(quotable);

@@ -79,13 +79,14 @@ export class Diagnostics implements ProgramStatus {
   loginCount = 0;
   isReceiver = false;
   isPage = false;
+  /** A mistake in the definition of a page, which its list has shown. */
+  listMistake: string | undefined;
   /** Of a page that has never worked: a PNG as base64. */
   screenshot: string | undefined;
   /** Of `send`, `edit`, `delete` and `kick`, the steps that the service has confirmed. A refused change counts too. */
   readonly answeredSteps = new Set<string>();
   /** By step of a client library: how often it has failed, and the latest reason. */
   readonly stepFailures = new Map<string, { readonly count: number; readonly reason: string }>();
-  /** By step: the failure with which it had failed too often and too long for a server that is only starting. */
   readonly persistentFailures = new Map<string, Crash>();
   /** By step, such as `command failover`: the latest reason. */
   readonly commandFailures = new Map<string, string>();

@@ -339,6 +339,8 @@ export class ProgramMachine implements Machine<Packet> {
     else if (report.type === 'listens' && report.kind === 'screen') this.#onPageStart();
     else this.#users.report(report);
     if (report.type === 'failed') this.#onStepFailed(report);
+    const { listMistake } = this.#options.diagnostics;
+    if (listMistake !== undefined) this.#rejectPage(listMistake);
   }
 
   /** Unlike any other listener, that of `screen` shows no login. */
@@ -352,14 +354,18 @@ export class ProgramMachine implements Machine<Packet> {
     const { hosts, diagnostics, allDiagnostics = [], mayExit: isFinalReader } = this.#options;
     if (step.startsWith('command ') || hosts.notYetListeningTargetOf(host.id) !== undefined) return;
     diagnostics.stepFailedUnexpectedly(step, { error, event: host.event(), atUs: host.nowUs() });
-    if (!diagnostics.isPage || isFinalReader || this.page.isFrozen || host.hasFaultHappened()) return;
-    if (step === 'older')
-      diagnostics.warnings.add(`fails in \`older\` without a fault: ${diagnostics.stepFailures.get(step)?.reason}`);
+    // A new reader may lack an account. But it is often the only user who loads older messages.
+    const isExcused = host.hasFaultHappened() || (isFinalReader && step !== 'older');
+    if (!diagnostics.isPage || isExcused) return;
     const failure = { step, error, bootUs: this.#bootUs, nowUs: host.nowUs() };
     const description = describeBrokenPage(failure, diagnostics, allDiagnostics);
-    if (description === undefined) return;
+    if (description !== undefined) this.#rejectPage(description, stack);
+  }
+
+  #rejectPage(description: string, stack = ''): void {
+    if (this.page.isFrozen) return;
     this.page.capture([], ({ png }) => {
-      diagnostics.screenshot = png;
+      this.#options.diagnostics.screenshot = png;
       recordContractViolation('misused', description, this.#withRealPaths({ stack }));
     });
   }

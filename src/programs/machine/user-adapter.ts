@@ -193,7 +193,7 @@ export class UserAdapter {
   /** An entry that grows is a container. One that appears with several messages may show a bug of the product. */
   #onSeveralInEntry(room: RoomId, first: MessageId): void {
     const hasGrown = this.#lists.get(room)?.texts.some((text) => idOf(text) === first);
-    if (hasGrown) recordContractViolation('misused', severalInOne, undefined);
+    if (hasGrown) this.#diagnostics.listMistake = severalInOne;
     else this.#diagnostics.warnings.add(severalInOne);
   }
 

@@ -27,6 +27,8 @@ export interface ProgramStatus {
   /** How often a step of its client library has failed, and the latest failure: `connect failed: …`. */
   readonly failureCount: number;
   readonly lastFailure: string | undefined;
+  /** By step: the failure with which it had failed too often and too long for a server that is only starting. */
+  readonly persistentFailures: ReadonlyMap<string, { readonly event: number; readonly error: string }>;
   /** One of its processes has ended with exit code 0. */
   readonly hasCompleted: boolean;
   /** The durations of its timers and timeouts, with three significant digits. Short ones are left out. */
