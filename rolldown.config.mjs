@@ -60,6 +60,16 @@ const licenses = {
 
 export default defineConfig([
   {
+    input: 'src/report/pictures/browser/main.tsx',
+    tsconfig: 'src/report/pictures/browser/tsconfig.json',
+    output: {
+      file: 'dist/report/pictures/viewer.js',
+      minify: true,
+      // Each HTML report is a copy of Preact.
+      postBanner: `/* Preact: ${readFileSync('node_modules/preact/LICENSE', 'utf8').replaceAll('\r', '')} */`,
+    },
+  },
+  {
     input: ['src/programs/node/thread/start.ts', 'src/programs/node/thread/main.ts'],
     platform: 'node',
     output: { dir: 'dist/programs/node/thread', format: 'cjs', entryFileNames: '[name].cjs' },

@@ -23,5 +23,5 @@ export function listEvents(
 }
 
 export function stepsJson(steps: readonly TimelineStep[]): readonly object[] {
-  return steps.map(({ mark, nodes: _, ...step }) => ({ ...step, mark: mark ?? null }));
+  return steps.map(({ mark, nodes: _, index: _index, ...step }) => ({ ...step, mark: mark ?? null }));
 }

@@ -5,12 +5,12 @@ import { resolve } from 'node:path';
 import type { Failure } from '../failures/failure.ts';
 import { replayOptionsOf } from '../failures/replay.ts';
 import { requireWritable, writeAtomically } from '../files/write.ts';
+import { type Deadline, unlessAborted } from '../harness/deadline.ts';
 import type { PreparedScenario } from '../harness/prepare.ts';
 import type { DiagramData } from '../report/pictures/diagram-data.ts';
-import type { Markup } from '../report/pictures/markup.ts';
+import type { PageRun } from '../report/pictures/findings.ts';
 import type { Overview } from '../report/pictures/overview.ts';
-import { type PageRun, pictureOf, reportPageOf, runPageOf } from '../report/pictures/page.ts';
-import { perfettoChunks } from '../report/pictures/perfetto.ts';
+import { pictureOf, reportPageOf, runPageOf } from '../report/pictures/page.ts';
 import { type DiagramLimits, recordDiagram } from '../report/pictures/record.ts';
 import { svgOf } from '../report/pictures/svg.ts';
 import { type RunOptions, type RunResult, SetupError, signatureOf } from '../run/index.ts';
@@ -24,45 +24,30 @@ import type { Terminal } from './terminal.ts';
 export const pictureOptions = {
   html: { value: 'file', help: 'draw the run in a web page that needs no server' },
   svg: { value: 'file', help: 'draw its main events in a small picture' },
-  perfetto: { value: 'file', help: 'export the run for ui.perfetto.dev' },
   history: { value: 'file', help: 'export its messages and faults as a log for tutti check' },
 } as const;
 
 type PictureRequest = OptionValues<typeof pictureOptions>;
 type Format = keyof typeof pictureOptions;
 
-/** The most trace entries (two or three per event) and nodes to draw. A page of this size has about 1 MB. */
-const pageLimits: DiagramLimits = { entries: 50_000, nodes: 40 };
+/** Enough for 100,000 events, in a page of a few megabytes. */
+const pageLimits: DiagramLimits = { rows: 300_000, nodes: 40, payloadLength: 32_000_000 };
 
-const formats: Readonly<
-  Record<Exclude<Format, 'history'>, readonly [DiagramLimits, (run: PicturedRun) => Iterable<string>]>
-> = {
-  html: [pageLimits, (run) => [pageOfRun(run)]],
-  svg: [pageLimits, ({ timeline }) => [svgOf(timeline).text]],
-  perfetto: [{ entries: 500_000, nodes: 1_000 }, ({ timeline }) => perfettoChunks(timeline)],
-};
-
-interface PicturedRun extends PageRun, Pick<RunToDraw, 'folder'> {
-  readonly result: RunResult;
-  readonly timeline: DiagramData;
-  /** Executes the run again, if it has pages. */
-  drawScreens(): Markup | undefined;
-}
-
-export interface RunToDraw extends Pick<PageRun, 'counterexample' | 'command'> {
+export interface RunToDraw extends Omit<PageRun, 'result'> {
   /** The folder of its scenario. It gives the page its name. */
   readonly folder: string;
   readonly options: RunOptions;
-  /** The names of the nodes of its violation. */
-  readonly involvedNodes: readonly string[];
   /** Undefined if the run passes. The run is executed again for the picture, and has to end in the same way. */
   readonly signature: string | undefined;
 }
 
-/** A failure of a report, with the result that the search has found. */
-export interface ReportedRun extends RunToDraw, Pick<PageRun, 'result' | 'file'> {
-  /** The scenario expects this result, so a report shows it after the unexpected ones. */
-  readonly isExpected?: boolean;
+/** A run of a report, with the result that the search has found. */
+export type ReportedRun = PageRun | (PageRun & RunToDraw);
+
+interface RecordedRun extends RunToDraw {
+  readonly result: RunResult;
+  readonly diagram: DiagramData;
+  readonly hasPages: boolean;
 }
 
 /** The requested formats with their files. */
@@ -89,7 +74,7 @@ export function requireDistinctFiles(
     const use = uses.get(realPathOf(file));
     if (use !== undefined)
       throw InputError.of(`--${option}`, `${file} is ${use}, and would be overwritten`, 'give another file');
-    if (option in formats) requireWritable(file);
+    if (option === 'html' || option === 'svg') requireWritable(file);
     uses.set(realPathOf(file), `the file of --${option}`);
   }
 }
@@ -100,81 +85,83 @@ function realPathOf(path: string): string {
 
 /** @throws FileError */
 export function writePictures(run: RunToDraw, request: PictureRequest, terminal: Terminal): void {
-  const recorded = new Map<DiagramLimits, PicturedRun>();
+  let recorded: RecordedRun | undefined;
   for (const [format, file] of pictureFiles(request)) {
     if (format === 'history') {
       writeHistory(run.options, file, terminal);
       continue;
     }
-    const [limits, chunksOf] = formats[format];
     terminal.progress(`${file}  drawing`);
-    const pictured = recorded.get(limits) ?? record(run, limits);
-    recorded.set(limits, pictured);
-    writeAtomically(file, chunksOf(pictured));
-    terminal.log([`wrote ${file}`, ...pictured.timeline.omitted].join('\n  '));
+    recorded ??= record(run, pageLimits);
+    const { diagram, result, warning = [] } = recorded;
+    const title = result.violations[0]?.description ?? result.scenario;
+    writeAtomically(file, [format === 'html' ? pageOfRun(recorded) : svgOf(diagram, title).text]);
+    terminal.log([`wrote ${file}`, warning, diagram.omitted].flat().join('\n  '));
   }
 }
 
-function record({ options, involvedNodes, signature, ...rest }: RunToDraw, limits: DiagramLimits): PicturedRun {
-  const { timeline, result, hasPages } = recordDiagram(options, limits, involvedNodes, signature);
-  const moment = result.violations.length === 0 ? { event: result.events } : undefined;
-  const screens = () => (hasPages ? drawScreens(options, result, moment) : undefined);
-  if (signatureOf(result) === signature) return { ...rest, timeline, result, drawScreens: screens };
+function record(run: RunToDraw, limits: DiagramLimits): RecordedRun {
+  const { options, signature } = run;
+  const recorded = { ...run, ...recordDiagram(options, limits, signature) };
+  if (signatureOf(recorded.result) === signature) return recorded;
   const warning = `This is not the original run, whose result was ${signature ?? 'held'}: the code has changed, or is not deterministic.`;
-  return {
-    ...rest,
-    counterexample: undefined,
-    result,
-    warning,
-    drawScreens: screens,
-    timeline: { ...timeline, omitted: [warning, ...timeline.omitted] },
-  };
+  return { ...recorded, counterexample: undefined, file: undefined, warning };
 }
 
-function pageOfRun(run: PicturedRun): string {
-  return runPageOf(projectNameOf(run.folder), { ...run, picture: pictureOf(run.timeline), screens: run.drawScreens() });
+function pageOfRun(run: RecordedRun): string {
+  const { options, result, diagram, hasPages } = run;
+  const moment = result.violations.length === 0 ? { event: result.events } : undefined;
+  const screens = hasPages ? drawScreens(options, result, moment) : undefined;
+  return runPageOf(projectNameOf(run.folder), { ...run, picture: pictureOf(diagram), screens });
 }
 
 export function runPage(run: RunToDraw): string {
   return pageOfRun(record(run, pageLimits));
 }
 
-/** Each picture costs a run or two, and up to 1 MB. */
+/** Each picture costs a run or two. */
 const maxPictures = 20;
 
+interface ReportOptions {
+  /** That of the scenarios. */
+  readonly folder: string;
+  readonly terminal: Terminal;
+  /** A finding that is not drawn by then has only its story. The worst finding is always drawn. */
+  readonly deadline?: Deadline | undefined;
+}
+
 /**
- * The report with all its failures, and then again after each picture. A picture executes its run again, so a signal
- * may end the process at any time. `folder` is that of the scenarios.
+ * The report with all its runs, and then again after each picture. A picture executes its run again, so a signal may
+ * end the process at any time.
  */
 export function* reportPages(
-  all: readonly ReportedRun[],
+  runs: readonly ReportedRun[],
   overview: Overview,
-  folder: string,
-  terminal: Terminal,
+  { folder, terminal, deadline }: ReportOptions,
 ): Generator<string> {
   const project = projectNameOf(folder);
-  const runs = [...all.filter(({ isExpected }) => !isExpected), ...all.filter(({ isExpected }) => isExpected)];
   const toDraw = runs.slice(0, maxPictures);
-  const limits = { ...pageLimits, entries: Math.min(pageLimits.entries, Math.floor(200_000 / toDraw.length)) };
-  const sections: PageRun[] = [...runs];
-  yield reportPageOf(project, sections, overview);
+  const { rows, nodes, payloadLength } = pageLimits;
+  const limits = { rows: Math.ceil(rows / toDraw.length), nodes, payloadLength: payloadLength / toDraw.length };
+  const pages: PageRun[] = [...runs];
+  yield reportPageOf(project, pages, overview);
   for (const [nth, run] of toDraw.entries()) {
+    const limit = nth === 0 ? undefined : deadline;
+    if (limit?.hasPassed || !('options' in run)) continue;
     terminal.progress(`drawing failure ${nth + 1} of ${toDraw.length}; Ctrl-C leaves out the remaining pictures`);
-    sections[nth] = withPicture(run, limits);
-    yield reportPageOf(project, sections, overview);
+    const options = { ...run.options, onProgress: () => limit?.abortIfPassed() };
+    pages[nth] = unlessAborted(() => withPicture({ ...run, options }, limits)) ?? run;
+    yield reportPageOf(project, pages, overview);
   }
 }
 
-function withPicture(run: ReportedRun, limits: DiagramLimits): PageRun {
-  const { scenario, seed, planned } = run.result;
+/** The finding of the search stays in the report, also if the run now ends in another way. */
+function withPicture(run: PageRun & RunToDraw, limits: DiagramLimits): PageRun {
   try {
-    const { timeline, result, ...rest } = record(run, limits);
-    return {
-      ...rest,
-      result: { ...result, scenario, seed, planned },
-      picture: pictureOf(timeline),
-      screens: rest.drawScreens(),
-    };
+    const { diagram, warning, result } = record(run, limits);
+    if (warning !== undefined) return { ...run, warning: 'Not drawn: the replay ends in another way.' };
+    const { timeline, copiesBeforeLoss } = result;
+    return { ...run, result: { ...run.result, timeline, copiesBeforeLoss }, picture: pictureOf(diagram) };
   } catch (error) {
     if (!(error instanceof SetupError)) throw error;
     return { ...run, warning: `Not drawn: ${error.message}` };
@@ -190,7 +177,6 @@ export function failureToDraw(failure: Failure, prepared: PreparedScenario, comm
     folder: prepared.folder ?? '.',
     command,
     signature,
-    involvedNodes: violation.nodes,
     counterexample: signature === undefined ? undefined : counterexample,
   };
 }

@@ -41,7 +41,7 @@ export async function replaySeed(
   const exitCode = exitCodeOf(result);
   if (!json) terminal.print(seedReplayText(result, { colors: terminal.colors, listing, command }));
   const folder = prepared.folder ?? '.';
-  writePictures({ options, folder, command, signature: signatureOf(result), involvedNodes: [] }, request, terminal);
+  writePictures({ options, folder, command, signature: signatureOf(result) }, request, terminal);
   if (json) {
     const { scenario, seed, digest, events } = result;
     const timeline = stepsJson(listing ?? result.timeline);

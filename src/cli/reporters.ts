@@ -7,9 +7,11 @@ import { dirname } from 'node:path';
 import { InputError } from '../api/inputs.ts';
 import { failureText, prepareFailure } from '../failures/file.ts';
 import { appendText } from '../files/write.ts';
+import type { Deadline } from '../harness/deadline.ts';
 import { isTrustedPath } from '../harness/trust.ts';
 import { type ExitCode, exitCodeOf } from '../judge/exit-codes.ts';
 import { merge, outOfTime } from '../judge/index.ts';
+import { screensFileOf } from '../report/entries.ts';
 import {
   annotations,
   commandLine,
@@ -25,9 +27,11 @@ import {
   resultTable,
   runLine,
 } from '../report/index.ts';
+import type { Markup } from '../report/pictures/markup.ts';
 import { questionLines } from '../report/verdict.ts';
 import { nameOfRun } from '../run/index.ts';
 import { formatError } from '../scenario/index.ts';
+import { worstFirst } from '../search/entries.ts';
 import { type ExplorationResults, type Shard, unsharded } from '../search/results.ts';
 import { blobLines, blobName } from '../search/shards.ts';
 import { type ExplorationSummary, isOutOfTime, savedFileNames, summarize } from '../search/summary.ts';
@@ -69,15 +73,12 @@ export interface ReportRequest {
   readonly knownErrors?: readonly ErrorJson[];
   /** The failures were not printed when they were found. */
   readonly showsFailures?: boolean;
-  /** Names of the pictures with screens that were written. */
-  readonly screens?: ReadonlySet<string> | undefined;
-}
-
-/** The reports for people, which differ between commands. */
-export interface Presentation {
-  printText(): void;
-  /** Each version of the page has more pictures than the one before. */
-  htmlPages(errors: readonly string[]): Iterable<string>;
+  /** The pictures with screens that were written, by their names. */
+  readonly screens?: ReadonlyMap<string, Markup> | undefined;
+  /** Runs that the HTML report shows after the findings, such as those with an expected finding. */
+  readonly otherRuns?: readonly ReportedRun[];
+  /** The end of `--for`. */
+  readonly deadline?: Deadline;
 }
 
 /** Writes the failure files and the screenshots of errors, and removes the files that are no longer needed. */
@@ -90,10 +91,7 @@ export function saveExploration(results: ExplorationResults, output: OutputFolde
 
 /** Writes the reports. Returns the exit code. */
 export function reportExploration(exploration: ExplorationSummary, request: ReportRequest): ExitCode {
-  return writeReports(exploration, request, {
-    printText: () => printExploration(exploration, request),
-    htmlPages: (errors) => explorationPages(exploration, errors, request),
-  });
+  return writeReports(exploration, request, () => printExploration(exploration, request));
 }
 
 function printExploration(
@@ -114,11 +112,7 @@ function printExploration(
 }
 
 /** Returns the exit code. */
-export function writeReports(
-  exploration: ExplorationSummary,
-  request: ReportRequest,
-  presentation: Presentation,
-): ExitCode {
+export function writeReports(exploration: ExplorationSummary, request: ReportRequest, printText: () => void): ExitCode {
   const { output, terminal, json, knownErrors = [], environment } = request;
   const { results } = exploration;
   const bug = results.bug === undefined ? [] : [usageError('tutti', bugReport(results.bug))];
@@ -143,7 +137,7 @@ export function writeReports(
     for (const line of annotationLines) terminal.annotate('stderr', line);
     for (const piece of reportChunks(report())) terminal.print(piece);
   } else {
-    presentation.printText();
+    printText();
     for (const line of annotationLines) terminal.annotate('stdout', line);
     if (results.bug !== undefined) terminal.log(bugReport(results.bug));
   }
@@ -156,7 +150,7 @@ export function writeReports(
     const page = reportFiles(results.shard).html;
     const errorTexts = errors().map(({ file, message }) => `${file}: ${message}`);
     const notes = results.ended === 'interrupted' ? ['The command was interrupted.', ...errorTexts] : errorTexts;
-    for (const version of presentation.htmlPages(notes)) {
+    for (const version of htmlPages(exploration, notes, request)) {
       output.write(page, version);
       if (output.failedFiles.has(page)) break;
     }
@@ -180,33 +174,38 @@ function writeFiles(
   if (wanted.has('json')) output.writeChunks(files.json, json());
 }
 
-function explorationPages(
-  { batches, failures, results, tables: planTables }: ExplorationSummary,
+/** Each version of the page has more pictures than the one before. */
+function htmlPages(
+  { batches, failures, known, results, tables: planTables }: ExplorationSummary,
   errors: readonly string[],
-  { output: { path: out }, terminal }: ReportRequest,
+  { output: { path: out }, terminal, screens, otherRuns = [], deadline }: ReportRequest,
 ): Iterable<string> {
   const notes = [...errors, ...results.runsWithoutResult.map((run) => `No result for ${nameOfRun(run)}: ${run.why}`)];
-  const runs = failures.flatMap(({ file: saved, report, testCase, seed, planned }): ReportedRun | [] => {
-    const file = pathInFolder(out, saved.name);
-    const { failure } = saved.recorded;
-    const prepared = prepareFailure({ file, failure, text: failureText(failure) });
-    if ('errors' in prepared) {
-      notes.push(...prepared.errors.map((error) => `Not drawn: ${formatError(error)}`));
-      return [];
-    }
+  const runs = worstFirst(failures).map((entry): ReportedRun => {
+    const { file: saved, report, testCase, seed, planned } = entry;
     const { name, protocol, mutant } = testCase;
+    const { failure } = saved.recorded;
+    const file = pathInFolder(out, saved.name);
+    const command = commandLine({ command: 'replay', file });
     const result = { ...report, scenario: name, protocol, mutant, seed, planned };
-    return { ...failureToDraw(failure, prepared, commandLine({ command: 'replay', file })), result, file };
+    const run = { result, entry, file, command, screens: screens?.get(screensFileOf(saved.name)) };
+    const prepared = prepareFailure({ file, failure, text: failureText(failure) });
+    if ('errors' in prepared) return { ...run, warning: `Not drawn: ${prepared.errors.map(formatError).join(' ')}` };
+    return { ...failureToDraw(failure, prepared, command), ...run };
   });
   const tables = new Map(
     batches.flatMap(({ batch, testCase }) =>
       planTables.filter((one) => one.testCase === testCase).map((one) => [batch, resultTable(one, out)] as const),
     ),
   );
-  const overview = { batches: batches.map(({ batch }) => batch), notes, tables };
+  const overview = { batches: batches.map(({ batch }) => batch), notes, tables, known };
   // A shard may name any folder.
   const folder = dirname(results.testCases.at(-1)?.file ?? '.');
-  return reportPages(runs, overview, isTrustedPath(folder) ? folder : '.', terminal);
+  return reportPages([...runs, ...otherRuns], overview, {
+    folder: isTrustedPath(folder) ? folder : '.',
+    terminal,
+    deadline,
+  });
 }
 
 function* runLines({ results }: ExplorationSummary): Generator<string> {

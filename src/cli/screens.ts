@@ -28,20 +28,18 @@ export function drawScreens(
 }
 
 /**
- * Each picture costs a run, so the worst findings come first. None begins after an interrupt, or after `limitMs`.
- * Returns the names of the written files.
+ * Each picture costs a run, so the worst findings come first. Only the worst may begin after the deadline. Returns the
+ * written pictures, by the names of their files.
  */
 export function writeScreensOfFailures(
   failures: readonly FoundFailure[],
   output: OutputFolder,
-  { withInterrupts }: Pick<InterruptibleRuns, 'withInterrupts'>,
+  { withInterrupts, deadline }: Pick<InterruptibleRuns, 'withInterrupts' | 'deadline'>,
   terminal: Terminal,
-  limitMs = Number.POSITIVE_INFINITY,
-): ReadonlySet<string> {
-  const endMs = performance.now() + limitMs;
-  const written = new Set<string>();
+): ReadonlyMap<string, Markup> {
+  const written = new Map<string, Markup>();
   for (const { file: saved, number } of worstFirst(failures)) {
-    if (performance.now() > endMs) break;
+    if (written.size === 0 ? deadline.isInterrupted : deadline.hasPassed) break;
     const { failure, report } = saved.recorded;
     if (!failure.hasPages || output.failedFiles.has(saved.name)) continue;
     const prepared = prepareFailure({ file: join(output.path, saved.name), failure, text: failureText(failure) });
@@ -51,7 +49,7 @@ export function writeScreensOfFailures(
     if (picture === undefined) continue;
     const name = screensFileOf(saved.name);
     output.writeChunks(name, [picture.text]);
-    if (!output.failedFiles.has(name)) written.add(name);
+    if (!output.failedFiles.has(name)) written.set(name, picture);
   }
   return written;
 }

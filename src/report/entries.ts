@@ -13,7 +13,7 @@ export interface EntryOptions {
   /** Names of failure files that could not be written. */
   readonly unwritten: ReadonlySet<string>;
   /** Names of the pictures with screens that were written. */
-  readonly screens?: ReadonlySet<string> | undefined;
+  readonly screens?: Pick<ReadonlySet<string>, 'has'> | undefined;
 }
 
 /** The name of the picture beside a failure file. */

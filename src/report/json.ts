@@ -54,7 +54,7 @@ function runJson(result: RunResult): Report['runs'][number] {
     ...(backlogs.length > 0 && { backlogs }),
     violation,
     otherViolations,
-    timeline: result.timeline.map(({ mark, nodes: _, ...step }) => ({ ...step, mark: mark ?? null })),
+    timeline: result.timeline.map(({ mark, nodes: _, index: _index, ...step }) => ({ ...step, mark: mark ?? null })),
     situations: result.situations.map((each) => ({ ...each, faults: Object.fromEntries([...each.faults].sort()) })),
     wallMs: Math.round(result.wallMs),
     faults: Object.fromEntries([...result.faults].sort()),

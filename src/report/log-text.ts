@@ -17,7 +17,7 @@ export interface LogLine {
 }
 
 /** The first finding of a failed run. */
-export function findingLogLine(result: RunResult): LogLine {
+function findingLogLine(result: RunResult): LogLine {
   const { event, atUs, description } = itemAt(result.violations, 0);
   const text = `${failureTitle(result)}: ${description}`;
   return { atUs, event, kind: 'violation', node: null, text: printable(text) };

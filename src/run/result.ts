@@ -17,6 +17,8 @@ export interface TimelineStep {
   readonly detail?: string;
   /** The node of the event, and the other end of its packet. */
   readonly nodes?: readonly NodeId[];
+  /** @internal Of its entry in the trace. */
+  readonly index?: number;
 }
 
 /** The state of a message on one replica. */

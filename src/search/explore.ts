@@ -6,6 +6,7 @@
  * repeat. With a fixed number of jobs, the runs and their failures do not depend on the number of workers.
  */
 
+import type { Failure } from '../failures/failure.ts';
 import { type Regression, regressionExpectation } from '../failures/regressions.ts';
 import { variationCount } from '../failures/variations.ts';
 import { type Deadline, nowMs } from '../harness/deadline.ts';
@@ -35,6 +36,8 @@ export interface ExplorationOptions extends PoolOptions, SeedLoopOptions, JobOpt
   readonly forMs: number | undefined;
   /** Whether a run that has healed may finish after `forMs`. */
   readonly finishesIfHealed: boolean;
+  /** Whether the caller replays a failure for pictures. The search then leaves a part of `forMs` for that. */
+  readonly isDrawn?: (failure: Failure) => boolean;
   /** The part of the jobs that this machine runs. Undefined: all. */
   readonly shard: Shard | undefined;
   /** The most runs for shrinking one failure; 0 does not shrink. */
@@ -69,12 +72,13 @@ const minVariationsMs = 30_000;
 
 /** How long it takes to shrink most failures. */
 const shrinkMs = 60_000;
+const minDrawingMs = 2_000;
 
 /** Errors in scenarios and protocols are returned in the results, not thrown. */
 export async function explore(plan: ExplorePlan, given: ExplorationOptions): Promise<ExplorationResults> {
   const startedMs = nowMs();
   const options = { ...given, deadline: given.deadline.within(given.forMs) };
-  const { shard = unsharded, deadline } = options;
+  const { shard = unsharded } = options;
   const testCases = testCasesOf(plan);
   const isFirstShard = shard.index === 1;
   const pool = openPool(sourcesOf(plan, options.workers), options);
@@ -90,6 +94,7 @@ export async function explore(plan: ExplorePlan, given: ExplorationOptions): Pro
     await loop.run(jobsOf(searches, loop, options));
     const budgetMs = Math.max(minShrinkMs, nowMs() - startedMs);
     if (options.shrinkRuns > 0) {
+      const deadline = options.deadline.within(options.deadline.leftMs - drawingMs(loop, options));
       await shrinkFailures(loop, pool, {
         ...options,
         deadline: deadline.within(Math.min(budgetMs, deadline.leftMs / 2)),
@@ -207,15 +212,23 @@ function testCasesOf({ regressions, scenarios }: ExplorePlan): readonly TestCase
   ];
 }
 
+/** Screens and diagram each take a run, which is rarely longer than the longest one of the search. */
+function drawingMs({ shown, longestRunMs }: SeedLoop, { forMs = 0, isDrawn }: ExplorationOptions): number {
+  const count = shown.filter(({ failure }) => isDrawn?.(failure)).length;
+  return Math.min(forMs / 4, 2 * count * Math.max(longestRunMs, minDrawingMs));
+}
+
 function* jobsOf(
   searches: readonly Jobs[],
   loop: SeedLoop,
   options: ExplorationOptions,
 ): Generator<Job | Promise<unknown>> {
   const { shard = unsharded, forMs, deadline, shrinkRuns, finishesIfHealed } = options;
-  // Reserves time for shrinking the failures found so far.
+  // Reserves time for shrinking and drawing the failures found so far.
   const leftMs = () =>
-    deadline.leftMs - (forMs && shrinkRuns > 0 ? Math.min(forMs / 3, loop.shown.length * shrinkMs) : 0);
+    deadline.leftMs -
+    drawingMs(loop, options) -
+    (forMs && shrinkRuns > 0 ? Math.min(forMs / 3, loop.shown.length * shrinkMs) : 0);
   let open = searches;
   for (let jobIndex = 0; open.length > 0; jobIndex++) {
     for (const jobs of open) {

@@ -78,6 +78,7 @@ export class SeedLoop {
   /** By test case, the real paths of the files and folders that its runs have read. */
   readonly filesRead = new Map<number, Set<string>>();
   bug: { readonly message: string; readonly stack: string } | undefined;
+  longestRunMs = 0;
   readonly testCases: readonly TestCase[];
   readonly #pool: Pool;
   readonly #options: SeedLoopOptions;
@@ -260,6 +261,7 @@ export class SeedLoop {
     if (generated !== undefined) this.#generated.set(result, generated);
     const ran = { testCase, jobIndex, result, selfCheck: undefined };
     this.#runs.push(ran);
+    this.longestRunMs = Math.max(this.longestRunMs, result.wallMs);
     const filesRead = getOrCreate(this.filesRead, testCase, () => new Set());
     for (const path of reply.filesRead) filesRead.add(path);
     for (const found of reply.failures) this.#addFailure(job, recordOf(found, request));

@@ -31,7 +31,7 @@ export function timelineOfFaults(trace: Trace): readonly TimelineStep[] {
   return overviewOf(givenOf(trace, { event, atUs, nodes: [] }));
 }
 
-function givenOf(trace: Trace, finding: TimelineFinding): Given {
+export function givenOf(trace: Trace, finding: TimelineFinding): Given {
   const { nodes } = trace;
   const machineOf = (id: NodeId) => nodes[id]?.machine;
   const isShared = nodes.some((node) => node?.machine !== undefined);

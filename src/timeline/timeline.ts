@@ -242,7 +242,7 @@ function stepOf({ entries, nameOf }: Story, { index, isFault }: Line, text: stri
   const entry = itemAt(entries, index);
   const { atUs, event, node, other } = entry;
   const nodes = [node, other].filter((id) => id !== 0).map(Math.abs);
-  return { atUs, event, text, mark: isFault ? 'fault' : undefined, detail: describeEvent(entry, nameOf), nodes };
+  return { atUs, event, text, mark: isFault ? 'fault' : undefined, detail: describeEvent(entry, nameOf), nodes, index };
 }
 
 /** If the lines show several connections between two nodes, each gets its number. */

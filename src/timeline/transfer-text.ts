@@ -24,6 +24,8 @@ const randomId = /(?=[\w-]*\d)(?=[\w-]*[a-z])[\w-]{20,}/gi;
 /** One message of a protocol. Its text is a printable line, in which ids stand for the texts of messages. */
 export type Command = Omit<Decoded, 'length' | 'inner'>;
 
+type Messages = Pick<Story, 'messages'>;
+
 const commands = new WeakMap<Transfer, readonly Command[]>();
 
 /** A read that takes longer has met a fault or backpressure. */
@@ -56,7 +58,7 @@ function listIds({ followed }: Story, ids: readonly MessageId[]): string {
   return `${distinct.length} messages (${list}) `;
 }
 
-export function commandsOf(story: Story, transfer: Transfer): readonly Command[] {
+export function commandsOf(story: Messages, transfer: Transfer): readonly Command[] {
   const { content, ids } = transfer;
   return getOrCreate(commands, transfer, () => {
     if (!(content instanceof Uint8Array))
@@ -80,13 +82,13 @@ export function commandsOf(story: Story, transfer: Transfer): readonly Command[]
   });
 }
 
-export function textOf(story: Story, transfer: Transfer): string {
+export function textOf(story: Messages, transfer: Transfer): string {
   return commandsOf(story, transfer)
     .map(({ text }) => text)
     .join('; ');
 }
 
-export function isHeartbeat(story: Story, transfer: Transfer): boolean {
+export function isHeartbeat(story: Messages, transfer: Transfer): boolean {
   return commandsOf(story, transfer).every((command) => command.isHeartbeat);
 }
 
@@ -114,7 +116,7 @@ function withoutChunkSize(bytes: Uint8Array): Uint8Array {
 }
 
 /** Removes as much of the message's text as follows its id, also if it is cut, or escaped as in JSON or a form. */
-function withoutBody(text: string, id: MessageId, { messages }: Story): string {
+function withoutBody(text: string, id: MessageId, { messages }: Messages): string {
   if (!text.includes(id)) return text;
   const { bytes } = defined(messages.get(id), 'a mentioned message');
   const body = Buffer.from(bytes.subarray(id.length, maxDecodedCharacters)).toString();

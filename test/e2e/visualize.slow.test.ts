@@ -26,8 +26,8 @@ it('the picture of the README is what --svg writes', async () => {
   await tutti(folder, ['run', 'my-chat/tutti.yaml', '--svg', 'lost.svg']);
   const svg = readFileSync(join(folder, 'lost.svg'), 'utf8');
   if (process.env.UPDATE_TRANSCRIPTS === '1') writeFileSync('scenarios/lost.svg', svg);
-  // The microseconds of a program depend on the version of Node.
-  const withoutTimes = (text: string) => text.replace(/\d\.\d{6}s/g, '');
+  // The times of a program depend on the version of Node.
+  const withoutTimes = (text: string) => text.replace(/\d\.\d+s/g, '');
   expect(withoutTimes(svg)).toBe(withoutTimes(readFileSync('scenarios/lost.svg', 'utf8')));
 });
 
@@ -40,7 +40,7 @@ it('the picture of the manual is what --svg writes', () => {
 
 it('a picture never replaces the failure file', async () => {
   symlinkSync(failureFile, join(folder, 'link.json'));
-  const { code, err } = await tutti(folder, ['replay', failureFile, '--perfetto', 'link.json']);
+  const { code, err } = await tutti(folder, ['replay', failureFile, '--svg', 'link.json']);
   expect([code, err]).toEqual([2, expect.stringContaining('would be overwritten')]);
 });
 
@@ -52,19 +52,8 @@ it.each([
   const words = [command, ...failing, '--seeds', '100000', '--reporter', 'html', '--out', out];
   const interruptAt = () => existsSync(out) && readdirSync(out).some((name) => name.endsWith('.json'));
   expect((await tutti(folder, [...words, '--set', 'expect=held'], { signal, interruptAt })).code).toBe(130);
-  expect(readFileSync(join(out, 'report.html'), 'utf8')).toMatch(/was interrupted.*✗ lost.*<figure/s);
+  expect(readFileSync(join(out, 'report.html'), 'utf8')).toMatch(/was interrupted.*✗ lost.*data-diagram/s);
 });
-
-/** Keeps the texts of the latest frame that lie within the canvas. */
-const spyOnCanvas = `{
-  const { prototype } = CanvasRenderingContext2D, { fillText, setTransform } = prototype;
-  prototype.setTransform = function (...values) { window.texts = []; setTransform.apply(this, values); };
-  prototype.fillText = function (text, x, y) {
-    const top = this.canvas.getBoundingClientRect().top, at = y + this.getTransform().f;
-    if (at > 0 && at < this.canvas.height && top + at < innerHeight) texts.push(text);
-    fillText.call(this, text, x, y);
-  };
-}`;
 
 describe.skipIf(chromiumPath === undefined)('in a browser (skipped if Chromium is not on the PATH)', () => {
   let browser: Browser;
@@ -74,7 +63,7 @@ describe.skipIf(chromiumPath === undefined)('in a browser (skipped if Chromium i
   }, 120_000);
 
   /** The test fails if the page logs anything, throws, or loads another file. */
-  async function open(file: string, width = 1366) {
+  async function open(file: string, fragment = '', width = 1366) {
     const page = await browser.newPage({ viewport: { width, height: 768 } });
     const url = pathToFileURL(join(folder, file)).href;
     const problems: string[] = [];
@@ -82,77 +71,96 @@ describe.skipIf(chromiumPath === undefined)('in a browser (skipped if Chromium i
     page.on('pageerror', ({ message }) => problems.push(message));
     page.on('request', (request) => request.url() === url || problems.push(request.url()));
     onTestFinished(() => expect(problems).toEqual([]));
-    await page.addInitScript(spyOnCanvas);
-    await page.goto(url);
-    if (file.endsWith('.html')) await page.waitForSelector('.live');
-    return { page, drawn: () => page.evaluate<string>('texts.join("|")') };
+    await page.goto(url + fragment);
+    const pane = (name: string) => page.getByRole('listbox', { name });
+    const selectedIn = (name: string) => pane(name).locator('[aria-selected=true]').textContent();
+    return { page, pane, selectedIn, event: () => page.textContent('.event') };
   }
 
-  it('the violation and the names of nodes are in view', async () => {
-    const { page, drawn } = await open('run.html');
-    expect(await drawn()).toMatch(/✗ lost: c1-13 .*\|chat1\|c1$/);
-    await page.selectOption('[name=level]', 'all');
-    expect(await drawn()).toMatch(/timer heartbeat fires.*✗ lost: c1-13 .*\|chat1\|c1$/);
+  it('a report opens with its findings and their commands, and leads to the story of the terminal', async () => {
+    const { page, pane } = await open('failures/report.html');
+    expect(await page.textContent('.overview')).toMatch(/violated.*✗ lost.*tutti replay .*tutti accept .*power-loss \d/s);
+    await page.click('.card a');
+    await pane('Story').waitFor();
+    const story = await pane('Story').locator('.label').allTextContents();
+    expect(story.length).toBeGreaterThan(3);
+    for (const line of story) expect(replayed).toContain(line);
+    await page.goBack();
+    await page.locator('.card').first().waitFor();
   });
 
-  it('the story has the words of the terminal, and is in view', async () => {
-    const { page } = await open('failures/report.html');
-    const story = await page.locator('article').first().locator('h2, .terminal > div').allTextContents();
-    const timeline = story.filter((line) => /^. +\d+\.\d{3}s /.test(line));
-    expect(timeline.length).toBeGreaterThan(3);
-    for (const line of [story[0], ...timeline]) expect(replayed).toContain(line);
-    const { y, height } = (await page.locator('article').first().boundingBox())!;
-    expect(y + height).toBeLessThan(768);
+  it.each(['.time-bar', '.story', '.sequence', '.logs'])(
+    'a click in %s selects a moment in all panes',
+    async (part) => {
+      const { page, selectedIn, event } = await open('run.html');
+      await page.locator(part).getByText('loses power').first().click();
+      expect(await event()).toContain('loses power');
+      const time = await page.getByRole('slider').getAttribute('aria-valuetext');
+      for (const name of ['Story', 'Diagram', 'Logs'])
+        expect(await selectedIn(name)).toContain(`${time}chat1 loses power`);
+    },
+  );
+
+  it('shows timers only on request, and follows a message', async () => {
+    const { page, pane } = await open('run.html');
+    expect(await pane('Diagram').textContent()).not.toContain('timer');
+    await page.getByLabel('Events').selectOption('all');
+    expect(await pane('Diagram').textContent()).toContain('timer');
+    await page.getByLabel('Message').selectOption('c1-13');
+    const labels = await pane('Diagram').locator('.sent .label').allTextContents();
+    expect(labels).not.toEqual([]);
+    for (const label of labels) expect(label).toContain('c1-13');
   });
 
-  it('fits the width of a phone', async () => {
-    const { page } = await open('failures/report.html', 390);
+  it('searches and steps by keyboard', async () => {
+    const { page, pane, event } = await open('run.html');
+    await pane('Story').press('End');
+    expect(await page.locator('.sequence .exact.violation').count()).toBe(1);
+    await page.keyboard.type('/LOSES POWER\n');
+    expect(await page.textContent('mark')).toBe('loses power');
+    expect(await page.textContent('output')).toBe('1 of 1');
+    for (const key of ['Tab', 'ArrowDown']) await page.keyboard.press(key);
+    expect(await event()).not.toContain('loses power');
+  });
+
+  it('fits a phone, has a dark theme, and prints a picture', async () => {
+    const { page, pane } = await open('failures/report.html', '#finding-1', 390);
+    await pane('Story').waitFor();
     expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(390);
-  });
-
-  it('follows a message', async () => {
-    const { page, drawn } = await open('run.html');
-    expect(await drawn()).toContain('|ack|');
-    await page.selectOption('[name=message]', 'c1-13');
-    expect(await drawn()).toMatch(/send c1-13.*delivers c1-13.*loses power/);
-    expect(await drawn()).not.toContain('|ack|');
-  });
-
-  it('searches and steps by keyboard, and describes the event under the mouse', async () => {
-    const { page } = await open('run.html');
-    await page.focus('.scroller');
-    await page.keyboard.type('/loses power\n');
-    expect(await page.textContent('.event')).toContain('not synced');
-    for (const key of ['Escape', 'ArrowDown']) await page.keyboard.press(key);
-    expect(await page.textContent('.event')).toContain('chat1 boots');
-    await page.hover('canvas', { position: { x: 200, y: 40 } });
-    expect(await page.textContent('.event')).toContain('is asked to broadcast');
-  });
-
-  it('an exploration lists verdicts and faults, and prints each failure as a picture', async () => {
-    const { page } = await open('failures/report.html');
-    expect(await page.textContent('body')).toMatch(/chat-server +✗.violated.*power-loss \d/s);
+    await page.emulateMedia({ colorScheme: 'dark' });
+    expect(await page.evaluate('getComputedStyle(document.body).backgroundColor')).toBe('rgb(20, 23, 28)');
     await page.emulateMedia({ media: 'print' });
-    expect([await page.isVisible('svg'), await page.isVisible('canvas')]).toEqual([true, false]);
+    expect([await page.isVisible('svg'), await page.isVisible('.viewer')]).toEqual([true, false]);
   });
 
-  it('has the logs beside the picture, folds a long one, and shows no handshake', async () => {
+  it('has the whole payloads and logs of programs, and shows no handshake', async () => {
     await tutti(folder, ['init', '--program', 'noisy']);
     const server = join(folder, 'noisy/server.mjs');
     const noise = "for (let nth = 0; nth < 5000; nth++) console.log('<img src=x>', nth);";
     writeFileSync(server, `${readFileSync(server, 'utf8')}\n${noise}`);
     await tutti(folder, ['run', 'noisy/tutti.yaml', '--html', 'noisy.html']);
-    const { page, drawn } = await open('noisy.html', 1900);
+    const { page, pane, selectedIn, event } = await open('noisy.html');
     expect(await page.title()).toBe('noisy');
-    await page.locator('.lines .violation').hover();
-    expect(await page.textContent('.event')).toContain('never got');
-    expect(await drawn()).toContain('GET /general');
-    expect(await drawn()).not.toMatch(/SYN|timer|prints/);
-    await page.evaluate('document.querySelector(".scroller").scrollTop = 0');
-    await page.getByText('4998 more lines of server').click();
-    await page.getByText('<img src=x> 3', { exact: false }).first().waitFor();
-    expect(await page.locator('.lines > div').count()).toBeLessThan(50);
+    await pane('Diagram').getByText('GET /general').first().click();
+    expect(await event()).toMatch(/GET \/general\S* HTTP\/1.1\r\n.*\r\n\r\n$/s);
+    expect(await pane('Diagram').textContent()).not.toMatch(/SYN|timer|<img/);
+    await page.keyboard.type('/<img src=x> 2345\n');
+    expect(await selectedIn('Logs')).toContain('server | <img src=x> 2345');
     expect(await page.locator('img').count()).toBe(0);
+  });
+
+  it('opens a run of 100,000 events, from the first to the last', async () => {
+    const scenario =
+      'protocol: chat-server\ntopology: { clients: 10, rooms: 1 }\nworkload: { broadcasts: 5700, every: 20ms }';
+    writeFileSync(join(folder, 'long.yaml'), scenario);
+    await tutti(folder, ['run', 'long.yaml', '--html', 'long.html']);
+    const { page, pane, event } = await open('long.html');
+    await page.getByLabel('Events').selectOption('all');
+    await pane('Diagram').press('Home');
+    expect(await event()).toMatch(/^Event \d at/);
+    await pane('Diagram').press('End');
+    expect(await event()).toMatch(/^Event \d{6} at/);
+    expect(await page.locator('.row').count()).toBeLessThan(1_000);
   });
 
   it('hostile packets, errors and seeds stay text', async () => {
@@ -163,8 +171,10 @@ describe.skipIf(chromiumPath === undefined)('in a browser (skipped if Chromium i
       .replace('heads.set(room, position);', `throw new Error(${literal});`);
     writeFileSync(join(folder, 'hostile.ts'), protocol);
     await tutti(folder, ['run', './hostile.ts', '--seed', hostile, '--html', 'hostile.html', '--svg', 'hostile.svg']);
-    const { page } = await open('hostile.html');
-    expect(await page.textContent('h2')).toContain(hostile);
+    const { page, pane, event } = await open('hostile.html');
+    expect(await page.textContent('.summary')).toContain(hostile);
+    await pane('Diagram').locator('.sent').first().click();
+    expect(await event()).toContain('<img src=x onerror=alert(1)>');
     expect(await page.locator('img').count()).toBe(0);
     const svg = (await open('hostile.svg')).page;
     expect(await svg.evaluate('document.querySelectorAll("img, parsererror").length')).toBe(0);

@@ -97,6 +97,7 @@ const packages: ReadonlyMap<string, readonly string[]> = new Map([
   ['minizlib', ['programs/images/unpacker.ts']],
   ['fzstd', ['programs/images/unpacker.ts']],
   ['playwright-core', ['browser']],
+  ['preact', ['report/pictures/browser']],
   ['chalk', ['report', 'cli']],
   ['commander', ['cli']],
   [
@@ -213,7 +214,7 @@ function inspectFile({ path, text }: SourceFile, layers: Layers): Breach[] {
   const vague = path.split(/[/.-]/).find((word) => /^(utils?|helpers?|common)$/.test(word));
   if (vague !== undefined) report('names', 0, `"${vague}" names nothing`);
 
-  const { program, errors, comments } = parseSync(path, text, { lang: 'ts', sourceType: 'module' });
+  const { program, errors, comments } = parseSync(path, text, { sourceType: 'module' });
   for (const error of errors) report('syntax', error.labels[0]?.start ?? 0, error.message);
   for (const { start, value } of comments) {
     if (/^[\s*]*(?:See|As in) [^.]*\.?[\s*]*$/.test(value)) report('comments', start, 'only points elsewhere');
@@ -318,7 +319,7 @@ function mayUsePackage(place: string, name: string): boolean {
   const owner = name.startsWith('node:') ? name : name.split('/')[0];
   const wide = name.startsWith('node:') ? (packages.get('node:') ?? []) : [];
   const allowed = [...wide, ...(packages.get(owner ?? '') ?? [])];
-  return allowed.includes(place) || allowed.includes(folderOf(place));
+  return allowed.some((each) => place === each || place.startsWith(`${each}/`));
 }
 
 /** Only `cli` prints and exits. */

@@ -4,8 +4,10 @@
  */
 
 import { availableParallelism } from 'node:os';
+import { Deadline } from '../../harness/deadline.ts';
 import type { ExitCode } from '../../judge/exit-codes.ts';
 import { ExplorationProgress, runLine } from '../../report/index.ts';
+import type { Markup } from '../../report/pictures/markup.ts';
 import { nameOfRun } from '../../run/index.ts';
 import { formatError } from '../../scenario/index.ts';
 import { defaultOptions, type ExplorationOptions, explore } from '../../search/explore.ts';
@@ -116,6 +118,7 @@ export async function exploreScenarios(
   // Without workers the runs block this thread.
   const inMainThread = settings.workers === 0 ? await watchInterruptsDuringRuns() : undefined;
   const interrupts = inMainThread ?? watchInterrupts(stopSignals);
+  const deadline = new Deadline().within(settings.forMs);
   const shard = shardOption?.shard ?? unsharded;
   const hasChaos = plan.scenarios.some(({ prepared }) => prepared.scenario.chaos !== undefined);
   const total = settings.seeds === 'default' ? (hasChaos ? undefined : defaultSeeds) : settings.seeds;
@@ -129,6 +132,7 @@ export async function exploreScenarios(
       ...settings,
       shard: shardOption?.shard,
       deadline: interrupts.deadline,
+      isDrawn: ({ hasPages }) => hasPages === true || reporters.has('html'),
       withInterrupts: inMainThread?.withInterrupts,
       onOutput: (text) => terminal.log(text.trimEnd()),
       listener: {
@@ -156,13 +160,13 @@ export async function exploreScenarios(
     });
     const timing = { ...results.timing, wallMs: performance.now() - startedMs };
     const exploration = saveExploration({ ...results, timing }, output);
-    const screens = await takeScreens(exploration, output, interrupts, terminal);
+    const screens = await takeScreens(exploration, output, interrupts, deadline, terminal);
     // Pictures take long, and a signal must end them.
     if (reporters.has('html')) {
       if (results.ended === 'interrupted') await awaitDuplicateSignal();
       interrupts.stop();
     }
-    return reportExploration(exploration, { reporters, json, output, terminal, environment, screens });
+    return reportExploration(exploration, { reporters, json, output, terminal, environment, screens, deadline });
   } finally {
     clearInterval(progressTimer);
     interrupts.stop();
@@ -184,14 +188,16 @@ async function takeScreens(
   { failures, results }: ExplorationSummary,
   output: OutputFolder,
   ofSearch: Interrupts,
+  { leftMs }: Deadline,
   terminal: Terminal,
-): Promise<ReadonlySet<string> | undefined> {
+): Promise<ReadonlyMap<string, Markup> | undefined> {
   if (ofSearch.deadline.isInterrupted || !failures.some(({ file }) => file.recorded.failure.hasPages)) return undefined;
   ofSearch.stop();
   const interrupts = await watchInterruptsDuringRuns();
   try {
     const limitMs = Math.max(screensBudget.minMs, screensBudget.shareOfSearch * results.timing.wallMs);
-    return writeScreensOfFailures(failures, output, interrupts, terminal, limitMs);
+    const deadline = interrupts.deadline.within(Math.min(limitMs, leftMs));
+    return writeScreensOfFailures(failures, output, { ...interrupts, deadline }, terminal);
   } finally {
     if (interrupts.deadline.isInterrupted) await awaitDuplicateSignal();
     interrupts.stop();

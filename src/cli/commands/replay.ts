@@ -145,7 +145,7 @@ export async function replayFailure(given: string, options: ReplayRequest, termi
     terminal.print(replayText(result, { colors, file, protocol, found, toolVersion, listing, saved }));
   }
   // Pictures execute the run again. If they fail, their error is the one object that `--json` prints.
-  writePictures(failureToDraw(failure, prepared, command), options, terminal);
+  writePictures({ ...failureToDraw(failure, prepared, command), file }, options, terminal);
   if (json) terminal.print(JSON.stringify(replayJson(result, { file, exitCode, listing, saved }), undefined, 2));
   return exitCode;
 }

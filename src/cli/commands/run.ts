@@ -22,15 +22,10 @@ import {
   repeatCall,
   shortDuration,
 } from '../../report/index.ts';
+import type { PageRun } from '../../report/pictures/findings.ts';
+import type { Markup } from '../../report/pictures/markup.ts';
 import { section } from '../../report/sections.ts';
-import {
-  type Batch,
-  labelOfRun,
-  nodeNamesOf,
-  type RunResult,
-  signatureOf,
-  withEachSignatureFirst,
-} from '../../run/index.ts';
+import { type Batch, labelOfRun, type RunResult, signatureOf, withEachSignatureFirst } from '../../run/index.ts';
 import { formatError, type ScenarioError } from '../../scenario/index.ts';
 import type { FoundFailure } from '../../search/entries.ts';
 import { defaultOptions, type ExplorationOptions, explore } from '../../search/explore.ts';
@@ -58,14 +53,12 @@ import {
   inputFilesOf,
   pictureFiles,
   pictureOptions,
-  type ReportedRun,
-  reportPages,
+  type RunToDraw,
   requireDistinctFiles,
   writePictures,
 } from '../pictures.ts';
 import {
   type Environment,
-  type Presentation,
   type Reporter,
   reporterOption,
   reportersOf,
@@ -114,7 +107,8 @@ export const runCommand = defineCommand({
 /** The results so far. */
 interface RunOutcome {
   readonly summaries: ExplorationSummary[];
-  readonly toDraw: ReportedRun[];
+  readonly toDraw: (PageRun & RunToDraw)[];
+  readonly screens: Map<string, Markup>;
   /** Traces and pictures that could not be written. */
   readonly errors: ScenarioError[];
   /** The virtual time at which an interrupt ended a run. */
@@ -140,7 +134,7 @@ export async function runScenarios(
   if (rerunExitCode !== undefined) return rerunExitCode;
   const scenarios = planRuns(plan, options);
   const runs = countRuns(scenarios);
-  const outcome: RunOutcome = { summaries: [], toDraw: [], errors: [], reachedUs: 0 };
+  const outcome: RunOutcome = { summaries: [], toDraw: [], screens: new Map(), errors: [], reachedUs: 0 };
   const addError = (error: ScenarioError | undefined) => {
     if (error === undefined) return;
     outcome.errors.push(error);
@@ -176,6 +170,7 @@ export async function runScenarios(
       const summary = summarize({ ...results, errors }, (name, failure) => saveFailure(output, name, failure));
       if (!json) for (const error of errors) terminal.log(formatError(error));
       const screens = writeScreensOfFailures(summary.failures, output, interrupts, terminal);
+      for (const [name, picture] of screens) outcome.screens.set(name, picture);
       outcome.summaries.push(summary);
       output.removeCreatedExcept(new Set(outcome.summaries.flatMap(savedFileNames)));
       for (const { batch } of summary.batches) {
@@ -198,7 +193,9 @@ export async function runScenarios(
   const timing = { wallMs: performance.now() - startedMs, workers: 0 };
   const joined = joinSummaries(outcome.summaries, { ended: isInterrupted ? 'interrupted' : 'done', timing });
   const request = { reporters, json, output, terminal, environment, knownErrors: outcome.errors.map(errorJson) };
-  return writeReports(joined, request, presentationOf(joined, outcome, scenarios, terminal));
+  return writeReports(joined, { ...request, ...picturesOf(joined, outcome) }, () =>
+    printEnd(joined, outcome, scenarios, terminal),
+  );
 }
 
 /** Undefined if no scenario is large. */
@@ -207,25 +204,24 @@ function flagsIfLarge(all: readonly ScenarioRuns['prepared'][]): readonly string
   return all.some(({ system }) => system.cost.needsCodeCache) ? [] : largeRunFlags;
 }
 
-/** The text has only the last lines, because each scenario was printed when it was done. */
-function presentationOf(
+function picturesOf({ failures }: ExplorationSummary, { toDraw, screens }: RunOutcome) {
+  const hasEntry = ({ signature, result }: PageRun & RunToDraw) =>
+    failures.some((entry) => entry.signature === signature && entry.testCase.name === result.scenario);
+  return { screens, otherRuns: toDraw.filter((run) => !hasEntry(run)) };
+}
+
+/** Each scenario was printed when it was done. */
+function printEnd(
   summary: ExplorationSummary,
-  { toDraw, reachedUs }: RunOutcome,
+  { reachedUs }: RunOutcome,
   scenarios: readonly ScenarioRuns[],
   terminal: Terminal,
-): Presentation {
+): void {
   const { ended, timing } = summary.results;
-  const isInterrupted = ended === 'interrupted';
   const batches = summary.batches.map(({ batch }) => batch);
-  return {
-    printText() {
-      if (isInterrupted) terminal.print(interruptedLine(batches, countRuns(scenarios), reachedUs));
-      if (scenarios.length > 1 && batches.length > 0)
-        terminal.print(batchesSummary(batches, timing.wallMs, terminal.colors));
-    },
-    htmlPages: (notes) =>
-      reportPages(toDraw, { batches, notes }, dirname(scenarios.at(-1)?.prepared.file ?? '.'), terminal),
-  };
+  if (ended === 'interrupted') terminal.print(interruptedLine(batches, countRuns(scenarios), reachedUs));
+  if (scenarios.length > 1 && batches.length > 0)
+    terminal.print(batchesSummary(batches, timing.wallMs, terminal.colors));
 }
 
 function countRuns(scenarios: readonly (ScenarioRuns | Batch)[]): number {
@@ -288,7 +284,7 @@ function checkOutputs(
 }
 
 /** The first run of each signature. If the command makes only one run, that one. */
-function runsToDraw(one: ScenarioRuns, { runs }: Batch, isOnlyRun: boolean, request: RunRequest): ReportedRun[] {
+function runsToDraw(one: ScenarioRuns, { runs }: Batch, isOnlyRun: boolean, request: RunRequest): RunOutcome['toDraw'] {
   // A variation has another scenario and schedule. `tutti replay` saves it as a failure, which can be drawn.
   const drawable = one.regression === undefined ? runs : runs.filter(({ seed }) => seed === one.runs[0]?.seed);
   const findings = drawable.flatMap((run, nth) => {
@@ -300,11 +296,9 @@ function runsToDraw(one: ScenarioRuns, { runs }: Batch, isOnlyRun: boolean, requ
     if (!isOnlyRun && (signature === undefined || signatures.indexOf(signature) < nth)) return [];
     const schedule = one.regression?.failureFile.failure.schedule ?? scheduleOfSeed(planned.seed);
     const options = { ...runOptionsOf(scenarioOfRun(one.prepared, planned), schedule), keepGoing: request.keepGoing };
-    const names = nodeNamesOf(options);
-    const involvedNodes = result.violations[0]?.nodes.flatMap((id) => names[id - 1] ?? []) ?? [];
     const command = commandLine(rerunOf(one, result, request));
     const folder = one.prepared.folder ?? dirname(one.prepared.file);
-    return { options, folder, result, involvedNodes, signature, command, isExpected: result.verdict === 'held' };
+    return { options, folder, result, signature, command };
   });
 }
 
@@ -337,7 +331,7 @@ function batchPrinter(planned: readonly ScenarioRuns[], options: RunRequest, out
     batch: Batch,
     one: ScenarioRuns,
     { failures, allowedExits }: ExplorationSummary,
-    screens: ReadonlySet<string>,
+    screens: ReadonlyMap<string, Markup>,
   ) => {
     const entryOptions = { colors, out: output.path, unwritten: output.failedFiles, screens };
     const rerun = (result: RunResult) => rerunOf(one, result, options);

@@ -1,48 +1,46 @@
-/** A run as plain data, ready to be drawn or exported. Browsers load this shape, so the file imports nothing. */
+/** A run as plain data, ready to be drawn. This file also runs in the browser, so it imports nothing. */
 
 export interface DiagramData {
   /** Names. Rows and spans refer to nodes by their index here. */
   readonly nodes: readonly string[];
-  /** In order of events. A violation is the last row. */
+  /** In the order of the trace. The index of a row is the moment that the panes of a page select. */
   readonly rows: readonly Row[];
+  /** The lines of the timeline, as the terminal prints them. */
+  readonly story: readonly StoryLine[];
   readonly spans: readonly Span[];
   /** Sentences about the events and nodes that are left out. */
   readonly omitted: readonly string[];
 }
 
-/** One line of the diagram: an event, or something within an event, such as a delivery or a lost packet. */
+/** Each level also shows the rows of the levels before it. */
+export const levels = ['story', 'traffic', 'all'] as const;
+
+export type Level = (typeof levels)[number];
+
+/** An event, or something within an event, such as a delivery or a write to a socket. */
 export interface Row {
   readonly event: number;
   readonly atUs: number;
-  /** The receiver, for a packet. -1: no single node. */
+  /** The sender, for an arrow. -1: no single node. */
   readonly node: number;
+  /** The receiver, for an arrow. */
+  readonly to?: number | undefined;
   /**
-   * `copy`: a packet that has arrived before. `request`: a user or an operator asks a node to act. `step`: a timer, a
-   * disk operation, a boot, or a fault's end. `output`: one line of the log, which is the `text`.
+   * `sent` and `unread` are arrows: a packet of a protocol, or a write of a program. `request`: a user or an operator
+   * asks a node to act. `output`: one line of a log. `step`: a read, a timer, a disk operation, or the end of a fault.
    */
-  readonly kind:
-    | 'packet'
-    | 'copy'
-    | 'corrupt'
-    | 'lost'
-    | 'request'
-    | 'observation'
-    | 'output'
-    | 'fault'
-    | 'step'
-    | 'violation';
-  /** A few words. */
+  readonly kind: 'sent' | 'unread' | 'request' | 'observation' | 'output' | 'fault' | 'step' | 'violation';
+  readonly level: Level;
   readonly label: string;
-  /** A sentence, then further lines: the content, and the packets that were sent. */
-  readonly text: string;
-  /** For a packet: the index of the row in which it was sent, if the timeline has that row. */
-  readonly sentIn?: number | undefined;
-  /** The ids of the messages involved. */
+  readonly payload?: string | undefined;
+  /** For an arrow, the row of its read. For a read, the row of its arrow. */
+  readonly counterpart?: number | undefined;
   readonly messageIds: readonly string[];
-  /** `cause`: it led to the violation. `routine`: a timer or a heartbeat without any further effect. */
-  readonly rank: 'cause' | 'normal' | 'routine';
-  /** A timer, or a segment that opens a TCP connection or only acknowledges. It is never a main event. */
-  readonly isBackground?: boolean;
+}
+
+export interface StoryLine {
+  readonly row: number;
+  readonly text: string;
 }
 
 /** A fault with a duration. */
@@ -51,7 +49,23 @@ export interface Span {
   readonly kind: 'down' | 'slow' | 'link';
   /** For a fault of links between two groups of nodes: the smaller group. */
   readonly nodes: readonly number[];
-  readonly fromEvent: number;
-  /** Undefined if it lasts until the end. */
-  readonly toEvent?: number;
+  /** Indices of rows. `to` is undefined if the fault lasts until the end. */
+  readonly from: number;
+  readonly to?: number | undefined;
+}
+
+/** The nodes that these rows need as columns. */
+export function columnsOf(rows: readonly Row[]): readonly number[] {
+  const nodes = new Set(rows.flatMap(({ node, to = node }) => [node, to]));
+  return [...nodes].filter((node) => node >= 0).sort((one, other) => one - other);
+}
+
+/** The latest fault that a node has between a row and the one above it. */
+export function faultAt({ spans }: DiagramData, node: number, row: number): Span['kind'] | undefined {
+  return spans.findLast(({ nodes, from, to = row }) => from < row && row <= to && nodes.includes(node))?.kind;
+}
+
+/** In milliseconds, as in a timeline. */
+export function formatTime(atUs: number): string {
+  return `${(Math.floor(atUs / 1_000) / 1_000).toFixed(3)}s`;
 }

@@ -23,5 +23,10 @@ function textOf(value: Value): string {
   // XML has no way to write most control characters.
   return value
     .replace(/[&<>"']/g, (sign) => `&#${sign.charCodeAt(0)};`)
-    .replace(/(?!\n)[\p{Cc}\p{Cs}\ufffe\uffff]/gu, '·');
+    .replace(/(?!\n)[\p{Cc}\p{Cs}\p{Bidi_Control}\ufffe\uffff]/gu, '·');
+}
+
+/** SVG wraps no text. A word that is longer than a line is split. */
+export function wrapLine(line: string, maxLength: number): readonly string[] {
+  return line.match(new RegExp(`\\S.{0,${maxLength - 1}}(?= |$)|\\S.{${maxLength - 1}}`, 'gmu')) ?? [];
 }

@@ -3,7 +3,7 @@ import { itemAt } from '../../base/lists.ts';
 import type { PageScreen, Screens } from '../../run/screens.ts';
 import type { Box, Sighting } from '../../simulator/index.ts';
 import { formatTimestamp } from '../format.ts';
-import { type Markup, markup } from './markup.ts';
+import { type Markup, markup, wrapLine } from './markup.ts';
 import { palette } from './style.ts';
 
 const maxColumns = 3;
@@ -95,9 +95,7 @@ function textAt(x: number, y: number, lines: readonly string[]): readonly Markup
 }
 
 function wrap(lines: readonly string[], width: number): readonly string[] {
-  const length = Math.floor(width / characterWidth);
-  const piece = new RegExp(`\\S.{0,${length - 1}}(?= |$)|\\S.{${length - 1}}`, 'gmu');
-  return lines.flatMap((line) => line.match(piece) ?? []);
+  return lines.flatMap((line) => wrapLine(line, Math.floor(width / characterWidth)));
 }
 
 /** The header of a PNG has its size in bytes 16 to 23. */

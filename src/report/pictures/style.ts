@@ -1,5 +1,21 @@
-/** The style sheets. Canvas and SVG take their colours from the same variables. */
-import { type Color, font, headerHeight, rowHeight } from './diagram.ts';
+/** The style sheets. The page and the SVG files have the same colours. */
+import type { Row } from './diagram-data.ts';
+
+/** Colours by purpose. `paper` is the background, `ink` the text, `rule` a node's line. */
+export type Color = 'paper' | 'ink' | 'faint' | 'rule' | 'packet' | 'observation' | 'fault' | 'violation';
+
+export const font = '12px ui-monospace, Menlo, Consolas, "DejaVu Sans Mono", monospace';
+
+export const colorOfKind: Readonly<Record<Row['kind'], Color>> = {
+  sent: 'packet',
+  unread: 'fault',
+  request: 'ink',
+  observation: 'observation',
+  output: 'ink',
+  fault: 'fault',
+  step: 'ink',
+  violation: 'violation',
+};
 
 export const palette: Readonly<Record<Color, readonly [light: string, dark: string]>> = {
   paper: ['#ffffff', '#14171c'],
@@ -17,90 +33,103 @@ const variables = (scheme: 0 | 1) =>
     .map(([name, pair]) => `--${name}:${pair[scheme]};`)
     .join('');
 
-/** The viewer's script adds the class `live` to a figure, and replaces its static SVG with an interactive canvas. */
-export const pageStyle = `
+const tint = (color: Color, percent: number) => `color-mix(in srgb, var(--${color}) ${percent}%, var(--paper))`;
+
+const kindStyle = Object.entries(colorOfKind).map(([kind, color]) => `.${kind} { color: var(--${color}); }`);
+
+const reportStyle = `
 :root { color-scheme: light dark; ${variables(0)} }
 @media screen and (prefers-color-scheme: dark) { :root { ${variables(1)} } }
 * { box-sizing: border-box; }
 body { margin: 0; background: var(--paper); color: var(--ink); font: 14px/1.45 system-ui, sans-serif; overflow-wrap: anywhere; }
-h1 { font-size: 20px; margin: 0 0 4px; }
-h1 .faint, h2 .faint { font-size: 14px; font-weight: normal; }
-h2 { font-size: 16px; margin: 0; }
-h1, h2, article small { white-space: pre-wrap; }
-p, pre, figure { margin: 0; }
-header, .terminal, ul, details { margin: 6px 0 12px; }
-header { margin-top: 0; }
+h1 { font-size: 22px; margin: 8px 0; white-space: pre-wrap; }
+h1 .faint { font-size: 14px; font-weight: normal; }
+h2 { font-size: 17px; margin: 24px 0 8px; }
+h3 { font-size: 16px; margin: 0; }
+p, pre, dd { margin: 0; }
+a { color: var(--packet); }
+pre, code, .terminal, .rows, .time-bar { font: ${font}; line-height: 1.4; }
+pre, code, .terminal, .summary, .label { white-space: pre-wrap; }
+code { background: ${tint('rule', 30)}; padding: 1px 4px; border-radius: 3px; }
+summary, button, .row, .track { cursor: pointer; }
+svg { display: block; max-width: 100%; height: auto; }
+small, dt, nav, time, .faint { color: var(--faint); }
+dl { display: grid; grid-template-columns: max-content minmax(0, 1fr); gap: 3px 12px; margin: 8px 0 0; }
 ul { padding-left: 18px; }
-li { margin-bottom: 4px; }
-a { color: inherit; }
-pre, code, .terminal { font: ${font}; line-height: 1.45; white-space: pre-wrap; }
-code { display: inline-block; background: color-mix(in srgb, var(--rule) 30%, transparent); padding: 1px 3px; }
-small { display: block; font-size: 12px; }
-small, summary, ::placeholder, .faint { color: var(--faint); }
-input, select, button { font: inherit; font-size: 13px; max-width: 130px; }
+.command { user-select: all; }
 .good { color: var(--observation); }
 .bad { color: var(--violation); }
 .warn { color: var(--fault); }
 .strong, td.bad, td.warn { font-weight: bold; }
+.overview { max-width: 1040px; margin: auto; padding: 12px 16px; }
+.card { margin: 10px 0; padding: 10px 14px; border: 1px solid var(--rule); border-radius: 6px; }
+.screens { width: auto; max-height: 60vh; margin: 8px 0; }
+.terminal { margin: 10px 0; }
 .terminal > div { min-height: 6px; padding-left: var(--margin); text-indent: calc(-1 * var(--margin)); }
 .table { overflow: auto; }
 table { border-collapse: collapse; width: 100%; font-size: 13px; overflow-wrap: normal; }
-th, td { border-bottom: 1px solid var(--rule); padding: 1px 6px; font-weight: normal; text-align: left; }
-tr:first-child th { color: var(--faint); vertical-align: bottom; }
+th, td { border-bottom: 1px solid var(--rule); padding: 2px 6px; font-weight: normal; text-align: left; }
+tr:first-child th { color: var(--faint); }
 .results tr > * + * { text-align: center; }
-.results tr > :first-child { padding-left: 0; white-space: nowrap; }
-td.bad { background: color-mix(in srgb, var(--violation) 12%, transparent); }
-td a:only-child { display: block; }
-section { padding: 12px 16px; }
-.plain { max-width: 860px; margin: auto; }
-.run { display: grid; gap: 8px 24px; grid-template-columns: minmax(0, 1fr); }
-.run .bounds { border-top: 1px solid var(--rule); }
-* + .run { border-top: 1px solid var(--rule); }
-article { scroll-margin-top: 12px; }
-article:target h2 { background: color-mix(in srgb, var(--violation) 12%, transparent); }
-form, .scroller, figcaption, .logs { display: none; }
-.logs { position: relative; flex: 0 0 50%; min-width: 0; border-left: 1px solid var(--rule); font: ${font}; }
-.logs > b { position: absolute; inset: 0 0 auto; z-index: 1; padding: 0 8px; font-weight: normal; line-height: ${headerHeight}px; background: var(--paper); border-bottom: 1px solid var(--rule); }
-.logs > div { height: 100%; overflow: auto hidden; }
-.lines { width: max-content; min-width: 100%; }
-.lines > div { height: ${rowHeight}px; padding: 0 8px; line-height: ${rowHeight}px; white-space: pre; tab-size: 4; }
-.lines .cause { font-weight: bold; }
-.lines .fold { color: var(--faint); cursor: pointer; }
-.lines .fault { color: var(--fault); }
-.lines .selected { background: color-mix(in srgb, var(--packet) 14%, transparent); }
-.lines .violation { color: var(--violation); background: color-mix(in srgb, var(--violation) 14%, transparent); }
-svg { max-width: 100%; height: auto; }
+.results th { white-space: nowrap; }
+td.bad { background: ${tint('violation', 12)}; }
+td a { color: inherit; }
+.run { padding: 8px 16px; }
+.run h2 { margin: 0; }
 @media screen {
-  .run header .table:not(:has(.results)) { max-height: 40vh; }
-  .live { display: flex; flex-direction: column; gap: 6px; height: 85vh; min-height: 440px; }
-  .live form { display: flex; flex-wrap: wrap; gap: 6px; }
-  .live svg { display: none; }
-  .live .scroller { display: block; flex: 1 1 0; overflow: auto; border: 1px solid var(--rule); }
-  .view { position: sticky; top: 0; left: 0; display: flex; overflow: hidden; }
-  canvas { flex: none; cursor: pointer; }
-  .live figcaption { display: block; height: 84px; overflow: auto; font-size: 12px; }
-  .live figcaption details { margin: 0; }
+  section.run:not(:target), .overview:has(~ .run:target), .run:has(.viewer > *) .static { display: none; }
 }
-@media screen and (min-width: 800px) {
-  .with-logs .logs { display: block; }
-}
-@media screen and (min-width: 1100px) {
-  .run:not(:has(.with-logs)) { grid-template: auto 1fr / minmax(0, 1fr) minmax(0, 1fr); row-gap: 0; }
-  figure:not(.with-logs) { grid-area: 1 / 2 / 3; }
-  .live:not(.with-logs) { position: sticky; top: 12px; height: calc(100vh - 24px); }
-  .run:has(.with-logs) .story:has(.table) { display: grid; gap: 24px; grid-template-columns: minmax(0, 2fr) minmax(0, 3fr); }
-}
-@media screen and (min-width: 1800px) {
-  .run:has(.with-logs) { grid-template: auto 1fr / minmax(0, 1fr) minmax(0, 2fr); row-gap: 0; }
-  .run:has(.with-logs) .story:has(.table) { display: block; }
-  .with-logs { grid-area: 1 / 2 / 3; }
-  .live { position: sticky; top: 12px; height: calc(100vh - 24px); }
-}
-@media screen and (max-width: 500px) {
-  section { padding: 12px 10px; }
-  table { font-size: 12px; }
-  th, td { padding: 2px; }
-  .results tr:first-child th { writing-mode: vertical-rl; rotate: 180deg; text-align: left; vertical-align: middle; }
-}
-@media print { :root { color-scheme: light; } .run { display: block; } * + .run { break-before: page; } }
+@media print { :root { color-scheme: light; } section.run { break-before: page; } }
 `;
+
+const viewerStyle = `
+${kindStyle.join('\n')}
+.viewer { display: none; gap: 8px; margin-top: 8px; grid-template-columns: minmax(0, 1fr); }
+@media screen { .viewer:not(:empty) { display: grid; } }
+.viewer i { position: absolute; }
+.pane { display: flex; flex-direction: column; min-height: 0; max-height: 70vh; border: 1px solid var(--rule); border-radius: 6px; overflow: hidden; }
+.pane h3, .pane :is(input, select, button), output { font-size: 12px; }
+.pane > h3, .controls { display: flex; flex-wrap: wrap; align-items: center; gap: 4px 8px; padding: 4px 8px; background: ${tint('rule', 25)}; }
+.controls select { max-width: 130px; }
+.controls input { flex: 1; min-width: 120px; }
+.rows, .event pre { position: relative; flex: 1; overflow: hidden auto; outline-offset: -2px; }
+.event pre { padding: 6px 8px; }
+.row { display: flex; background: var(--paper); }
+.row:hover { background: ${tint('rule', 20)}; }
+.row[aria-selected=true] { box-shadow: inset 0 -1px var(--packet); }
+.row.exact { background: ${tint('packet', 14)}; box-shadow: inset 3px 0 var(--packet); }
+.row time { flex: 0 0 76px; min-width: 0; padding: 2px 8px 0 0; text-align: right; }
+.row > .label { min-width: 0; padding: 2px 8px 2px 0; }
+.row.violation { font-weight: bold; }
+.row.violation .label::before { content: "✗ "; }
+.row.fault .label::before { content: "! "; }
+.more { display: block; margin: 4px auto; }
+.names { position: sticky; top: 0; z-index: 1; display: flex; padding: 3px 0 3px 76px; background: var(--paper); border-bottom: 1px solid var(--rule); }
+.names b { flex: 1 1 0; min-width: 0; text-align: center; }
+.upright b { display: flex; align-items: center; writing-mode: vertical-rl; }
+.lanes { position: relative; flex: 1; display: flex; min-width: 0; padding: 2px 4px 14px 0; background: inherit; }
+.lanes .label { position: relative; flex: none; max-width: calc(100% - 6px); margin-left: 6px; background: inherit; }
+.lifeline { top: 0; bottom: 0; border-left: 1px solid var(--rule); }
+.lifeline.down { border-left: 1px dashed var(--fault); }
+.lifeline.slow, .lifeline.link { margin-left: -2px; border-left: 5px solid ${tint('fault', 50)}; }
+.dot { bottom: 5px; width: 7px; height: 7px; margin-left: -3px; border-radius: 50%; background: currentColor; }
+.arrow { bottom: 8px; border-top: 1px solid; }
+.arrow.back { scale: -1 1; }
+.arrow::after { content: ""; position: absolute; right: 0; top: -5px; border: 4.5px solid transparent; border-right: 0; border-left: 9px solid; }
+.unread .arrow { border-top-style: dashed; }
+.unread .arrow::after { content: "✕"; top: -9px; right: 3px; border: 0; font-style: normal; }
+.lane, .track { position: relative; height: 18px; }
+.lane button { position: absolute; padding: 0 6px; border: 0; background: none; color: var(--fault); font: inherit; text-align: left; white-space: nowrap; overflow: hidden; text-overflow: ellipsis; }
+.lane .at-end { text-align: right; }
+.bar { top: 1px; bottom: 1px; border-left: 2px solid var(--fault); background: ${tint('fault', 18)}; }
+.track { background: ${tint('rule', 30)}; touch-action: none; user-select: none; }
+.cursor { top: -2px; bottom: -2px; border-left: 2px solid var(--ink); }
+.scale { display: flex; justify-content: space-between; }
+@media (min-width: 1000px) {
+  .viewer { height: calc(100vh - 96px); min-height: 560px; grid-template: auto minmax(0, 5fr) minmax(0, 2fr) auto / minmax(0, 2fr) minmax(0, 3fr); }
+  .time-bar, .viewer > small { grid-column: 1 / 3; }
+  .pane { max-height: none; }
+}
+`;
+
+export const pageStyle = reportStyle + viewerStyle;

@@ -1,92 +1,76 @@
-/** A small picture of a run, 700 pixels wide: the causes of its violation, its faults, and the messages involved. */
-import { Diagram, font, type Pen, rowHeight } from './diagram.ts';
-import type { DiagramData, Row } from './diagram-data.ts';
-import { Markup, markup } from './markup.ts';
-import { palette } from './style.ts';
+/** The story of a run as a small sequence diagram. Each row has its own lines, so distances show order and not time. */
+import { columnsOf, type DiagramData, faultAt, formatTime, type Row } from './diagram-data.ts';
+import { Markup, markup, wrapLine } from './markup.ts';
+import { type Color, colorOfKind, font, palette } from './style.ts';
 
-const width = 700;
-const maxRows = 32;
-const maxNodes = 14;
+const width = 760;
+const gutterWidth = 76;
+const headerHeight = 28;
+const lineHeight = 16;
+const markHeight = 16;
+const letterWidth = 7.25;
+const maxLineLength = Math.floor((width - gutterWidth) / letterWidth) - 1;
 
 /** Light colours are attributes, for viewers without style sheets. */
 const darkStyle = Object.values(palette)
-  .map(([light, dark]) => `[fill="${light}"]{fill:${dark}}[stroke="${light}"]{stroke:${dark}}`)
+  .map(
+    ([light, dark]) =>
+      `.story-picture [fill="${light}"]{fill:${dark}}.story-picture [stroke="${light}"]{stroke:${dark}}`,
+  )
   .join('');
 
-export function svgOf(timeline: DiagramData): Markup {
-  const diagram = new Diagram(timeline, mainRows(timeline), width);
-  const notes = [
-    ...(diagram.indices.length < timeline.rows.length ? ['Only the main events are shown.'] : []),
-    ...timeline.omitted,
-  ];
-  const height = diagram.height + notes.length * rowHeight;
-  const shapes: Markup[] = [];
-  const pen: Pen = {
-    line: (points, color, isDashed) =>
-      shapes.push(
-        markup`<polyline points="${points.map((value) => [value, ' '])}" fill="none" stroke="${palette[color][0]}"${isDashed && markup` stroke-dasharray="4 3"`}/>\n`,
-      ),
-    box: (x, y, boxWidth, boxHeight, color, opacity) =>
-      shapes.push(
-        markup`<rect x="${x}" y="${y}" width="${boxWidth}" height="${boxHeight}" fill="${palette[color][0]}" opacity="${opacity}"/>\n`,
-      ),
-    dot: (x, y, color) => shapes.push(markup`<circle cx="${x}" cy="${y}" r="3" fill="${palette[color][0]}"/>\n`),
-    // An outline in the background colour (`paper`) keeps text readable over lines.
-    text: (x, y, text, color) =>
-      shapes.push(
-        markup`<text x="${x}" y="${y + 4}" fill="${palette[color][0]}" stroke="${palette.paper[0]}">${text}</text>\n`,
-      ),
-  };
-  diagram.draw(pen, { left: 0, top: 0, width: diagram.width, height });
-  for (const [nth, note] of notes.entries()) pen.text(96, diagram.height + (nth + 0.5) * rowHeight, note, 'faint');
-  const style = `text{font:${font};white-space:pre;paint-order:stroke;stroke-width:4;stroke-linejoin:round}@media screen and (prefers-color-scheme:dark){${darkStyle}}`;
-  return markup`<svg xmlns="http://www.w3.org/2000/svg" role="img" width="${diagram.width}" height="${height}" viewBox="0 0 ${diagram.width} ${height}" stroke-width="1.3">
-<title>${timeline.rows.find(({ kind }) => kind === 'violation')?.text ?? 'The end of a run'}</title>
+/** An outline in the colour of the background keeps a text readable over lines. */
+const style = `.story-picture text{font:${font};white-space:pre;paint-order:stroke;stroke-width:4}@media screen and (prefers-color-scheme:dark){${darkStyle}}`;
+
+export function svgOf(diagram: DiagramData, title: string): Markup {
+  const shown = [...diagram.rows.entries()].filter(([, { level }]) => level === 'story');
+  const columns = columnsOf(shown.map(([, row]) => row));
+  const xOf = (node: number) =>
+    node < 0 ? gutterWidth : gutterWidth + ((columns.indexOf(node) + 0.5) * (width - gutterWidth)) / columns.length;
+  const shapes = columns.map((node) => {
+    const name = diagram.nodes[node] ?? '';
+    return text(xOf(node) - (name.length * letterWidth) / 2, 18, name, 'ink');
+  });
+  let top = headerHeight;
+  for (const [index, row] of shown) {
+    const lines = wrapLine(row.kind === 'violation' ? `✗ ${row.label}` : row.label, maxLineLength);
+    const bottom = top + lines.length * lineHeight + markHeight;
+    const labelWidth = Math.max(0, ...lines.map(({ length }) => length + 1)) * letterWidth;
+    const left = Math.min(xOf(row.node) + 6, xOf(row.to ?? row.node) + 6, width - labelWidth);
+    shapes.push(
+      ...columns.map((node) => lifeline(xOf(node), top, bottom, faultAt(diagram, node, index))),
+      text(4, top + lineHeight, formatTime(row.atUs).padStart(9), 'faint'),
+      ...lines.map((line, nth) => text(left, top + (nth + 1) * lineHeight, line, colorOfKind[row.kind])),
+      markOf(row, xOf, bottom - markHeight / 2),
+    );
+    top = bottom;
+  }
+  return markup`<svg xmlns="http://www.w3.org/2000/svg" class="story-picture" role="img" width="${width}" height="${top}" viewBox="0 0 ${width} ${top}" stroke-width="1.3">
+<title>${title}</title>
 <style>${new Markup(style)}</style>
+<rect width="100%" height="100%" fill="${palette.paper[0]}"/>
 ${shapes}</svg>\n`;
 }
 
-/** Selects rows group by group in order of importance, latest rows first, until the picture is full. */
-export function mainRows(timeline: DiagramData): number[] {
-  const { rows } = timeline;
-  const causes = rows.filter(({ rank }) => rank === 'cause');
-  // Packets and reads also carry messages that have no part in the failure.
-  const messageIds = new Set(
-    causes.flatMap((row) =>
-      row.kind === 'packet' || row.kind === 'output' || row.messageIds.length > 1 ? [] : row.messageIds,
-    ),
-  );
-  const nodes = new Set(causes.map(({ node }) => node));
-  const isAboutMessage = (row: Row) => row.messageIds.some((messageId) => messageIds.has(messageId));
-  // Events in which an involved node reports one of these messages, for example as delivered.
-  const observationEvents = new Set(
-    rows.flatMap((row) => (row.kind === 'observation' && isAboutMessage(row) && nodes.has(row.node) ? row.event : [])),
-  );
-  // The events that end a fault of a node, such as a restart.
-  const endsOfFaults = new Set(timeline.spans.flatMap(({ kind, toEvent }) => (kind === 'link' ? [] : toEvent)));
-  const groups: readonly ((row: Row) => boolean)[] = [
-    ({ rank }) => rank === 'cause',
-    (row) => row.kind === 'lost' && isAboutMessage(row) && nodes.has(row.node),
-    ({ kind, event }) => kind === 'fault' || (kind !== 'observation' && endsOfFaults.has(event)),
-    ({ kind, event }) => kind === 'packet' && observationEvents.has(event),
-    (row) => isAboutMessage(row) && nodes.has(row.node),
-    // If no message is involved: everything except idle timers and heartbeats.
-    ({ rank }) => messageIds.size === 0 && rank === 'normal',
-  ];
-  const chosen = new Set<number>();
-  const columns = new Set<number>();
-  for (const [nth, isInGroup] of groups.entries()) {
-    // Many faults must not push the packets out.
-    const limit = nth === 1 || nth === 2 ? Math.min(maxRows, chosen.size + 8) : maxRows;
-    for (let index = rows.length - 1; index >= 0 && chosen.size < limit; index--) {
-      const row = rows[index] as Row;
-      const sendingRow = rows[row.sentIn ?? index];
-      const ends = [row.node, sendingRow?.node ?? -1];
-      if (row.isBackground || (row.kind === 'output' && row.rank !== 'cause')) continue;
-      if (!isInGroup(row) || new Set([...columns, ...ends]).size > maxNodes) continue;
-      chosen.add(index);
-      for (const node of ends) columns.add(node);
-    }
-  }
-  return [...chosen].sort((a, b) => a - b);
+function text(x: number, y: number, line: string, color: Color): Markup {
+  return markup`<text x="${x}" y="${y}" fill="${palette[color][0]}" stroke="${palette.paper[0]}">${line}</text>\n`;
+}
+
+const dashed = new Markup(' stroke-dasharray="4 3"');
+
+function lifeline(x: number, top: number, bottom: number, fault: ReturnType<typeof faultAt>): Markup {
+  const [color] = fault === undefined ? palette.rule : palette.fault;
+  const pattern = fault === 'down' ? dashed : fault && new Markup(' stroke-width="5" opacity=".5"');
+  return markup`<path d="M${x} ${top}V${bottom}" stroke="${color}"${pattern}/>\n`;
+}
+
+function markOf({ node, to, kind }: Row, xOf: (node: number) => number, y: number): Markup {
+  const [color] = palette[colorOfKind[kind]];
+  const dot = markup`${node >= 0 && markup`<circle cx="${xOf(node)}" cy="${y}" r="3" fill="${color}"/>\n`}`;
+  if (to === undefined) return dot;
+  const end = xOf(to);
+  const back = 8 * Math.sign(xOf(node) - end);
+  const head = kind === 'unread' ? `l${back} 8m0 -8l${-back} 8` : `m${back} 0l${-back} 4l${back} 4`;
+  return markup`${dot}<path d="M${xOf(node)} ${y}H${end}" stroke="${color}"${kind === 'unread' && dashed}/>
+<path d="M${end} ${y - 4}${head}" fill="none" stroke="${color}"/>\n`;
 }

@@ -6,7 +6,7 @@ import { Markup, markup } from './markup.ts';
 const paint = (name: keyof Colors) => (text: string) => `\ufdd0${name} ${text}\ufdd1`;
 const marks = /\ufdd0(good|bad|warn|strong|faint) |\ufdd1/g;
 
-/** For the lines that `inColors` and `terminalText` take. */
+/** For the lines that `terminalText` takes. */
 export const colors: Colors = {
   good: paint('good'),
   bad: paint('bad'),
@@ -16,7 +16,7 @@ export const colors: Colors = {
   ofNode: (_, text) => text,
 };
 
-export function inColors(line: string): Markup {
+function inColors(line: string): Markup {
   const escaped = markup`${line}`.text;
   return new Markup(escaped.replace(marks, (_, name) => (name ? `<span class="${name}">` : '</span>')));
 }

@@ -123,8 +123,15 @@ class IdSearch {
         const character = String.fromCharCode(Number.parseInt(percent || unicode || '2f', 16));
         return this.#characters.has(character) ? character : sequence;
       });
-    const plain = Array.from(text.matchAll(this.#anyId), ({ 0: id, index }) => ({ id, offset: index }));
-    return [...plain, ...this.#inBase64(text)].sort((a, b) => a.offset - b.offset);
+    return [...this.#inPlain(text), ...this.#inBase64(text)].sort((a, b) => a.offset - b.offset);
+  }
+
+  /** `matchAll` copies the pattern in each call. For a run with 5,700 ids, that took 20 s. */
+  #inPlain(text: string): readonly Occurrence[] {
+    const found: Occurrence[] = [];
+    for (let match = this.#anyId.exec(text); match !== null; match = this.#anyId.exec(text))
+      found.push({ id: match[0], offset: match.index });
+    return found;
   }
 
   #inBase64(text: string): readonly Occurrence[] {
@@ -133,8 +140,8 @@ class IdSearch {
         const offset = index - characters;
         const [encoded = ''] = /^[\w+/-]*/.exec(text.slice(offset, offset + this.#windowCharacters)) ?? [];
         const decoded = Buffer.from(encoded, 'base64').toString('latin1', bytes);
-        const [first] = decoded.matchAll(this.#anyId);
-        return first?.index === 0 ? { id: first[0], offset } : [];
+        const [first] = this.#inPlain(decoded);
+        return first?.offset === 0 ? { id: first.id, offset } : [];
       }),
     );
   }
@@ -180,7 +187,7 @@ function bufferOf({ buffer, byteOffset, length }: Uint8Array): Buffer {
 }
 
 /** The payloads of the masked frames at the start of the bytes (RFC 6455, section 5.2). */
-function maskedPayloads(bytes: Uint8Array): readonly Uint8Array[] {
+export function maskedPayloads(bytes: Uint8Array): readonly Uint8Array[] {
   const payloads: Uint8Array[] = [];
   for (
     let offset = 0;

@@ -26,7 +26,7 @@ it('explore ends with a table, and each report names the file of a red cell', as
     for (const text of [out, read('summary.md'), read('failures/junit.xml')]) expect(text).toContain(file);
   }
   expect(out).toMatch(/\n {2}reconnects +✓ 1\n/);
-  expect(read('failures/report.html')).toMatch(/<th>loses power<td.*<a href="#run-0">/);
+  expect(read('failures/report.html')).toMatch(/<th>loses power<td.*<a href="#finding-\d">/);
   expect(read('failures/report.html')).not.toMatch(/<td class="bad">(?!<a )/);
 });
 

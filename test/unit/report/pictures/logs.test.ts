@@ -2,8 +2,6 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { protocolTemplate } from '../../../../src/cli/commands/init.ts';
 import { chooseProtocol, prepare, runOptionsOf } from '../../../../src/harness/prepare.ts';
-import type { Row } from '../../../../src/report/pictures/diagram-data.ts';
-import { foldLog } from '../../../../src/report/pictures/log-folds.ts';
 import { recordDiagram } from '../../../../src/report/pictures/record.ts';
 import { scheduleOfSeed } from '../../../../src/simulator/random/index.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
@@ -17,16 +15,10 @@ it('a long log loses its start, and pushes no event out of the picture', () => {
     chosen,
   );
   if ('errors' in prepared) throw new Error(prepared.errors[0]?.message);
-  const { timeline } = recordDiagram(runOptionsOf(prepared, scheduleOfSeed('1')), { entries: 500, nodes: 10 });
-  const { rows, omitted } = timeline;
+  const limits = { rows: 500, nodes: 10, payloadLength: 1e6 };
+  const { diagram } = recordDiagram(runOptionsOf(prepared, scheduleOfSeed('1')), limits);
+  const { rows, omitted } = diagram;
   expect(omitted).toEqual([expect.stringContaining('start of the logs')]);
-  expect(rows.findLast(({ kind }) => kind === 'output')?.text).toBe('line 999');
+  expect(rows.findLast(({ kind }) => kind === 'output')?.label).toBe('line 999');
   expect(rows.map(({ event }) => event)).toEqual(rows.map(({ event }) => event).sort((a, b) => a - b));
-});
-
-it('output is folded between the shown events, except its last lines and those that are kept', () => {
-  const events = [1, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10];
-  const rows = events.map((event) => ({ event }) as Row);
-  const { indices, folds } = foldLog(rows, new Set([0, 10]), [1, 2, 3, 4, 5, 6, 7, 8, 9], (index) => index === 7);
-  expect([indices, [...folds]]).toEqual([[1, 2, 5, 6, 7, 8, 9], [[2, [2, 3, 4]]]]);
 });

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { answerOf, boundsOf } from '../../../../src/report/pictures/overview.ts';
+import { answerOf, coverageOf } from '../../../../src/report/pictures/overview.ts';
 import type { ResultTable } from '../../../../src/report/table.ts';
 import { batchOf } from '../../../../src/run/index.ts';
 import { resultWith, scenarioWith } from '../../../support/results.ts';
@@ -21,26 +21,25 @@ const table: ResultTable = {
   advice: [{ text: `Claim \`${hostile}\`:`, command: hostile }],
   entries: ['#1 drawn.json', '#2 other.json', hostile],
 };
-const linkTo = (file: string) => (file === 'drawn.json' ? '#run-0' : undefined);
+const linkTo = (file: string) => (file === 'drawn.json' ? '#finding-1' : undefined);
 
-it('a table links the cells that have a picture, and the bounds name the files of all', () => {
+it('a table links the cells that have a page', () => {
   const batch = batchNamed('chat');
-  const overview = { batches: [batch], tables: new Map([[batch, table]]), notes: [] };
-  expect(answerOf('acme', overview, linkTo).text.match(/<a /g)).toHaveLength(1);
-  expect(boundsOf(overview, linkTo).text).toMatch(/drawn\.json.*other\.json/);
+  const overview = { batches: [batch], tables: new Map([[batch, table]]), known: [], notes: [] };
+  expect(coverageOf(overview, linkTo).text.match(/<a /g)).toHaveLength(1);
 });
 
 it('each finding of a cell links to its own failure', () => {
   const batch = batchNamed('chat');
   const rows = [{ name: 'crashes', cells: [{ text: '#1 #2', runs: 0, mark: 'bad' as const, files: ['a', 'b'] }] }];
-  const overview = { batches: [batch], tables: new Map([[batch, { ...table, rows }]]), notes: [] };
-  expect(answerOf('acme', overview, (file) => `#${file}`).text).toContain('<a href="#a">#1</a> <a href="#b">#2</a>');
+  const overview = { batches: [batch], tables: new Map([[batch, { ...table, rows }]]), known: [], notes: [] };
+  expect(coverageOf(overview, (file) => `#${file}`).text).toContain('<a href="#a">#1</a> <a href="#b">#2</a>');
 });
 
 it('several scenarios each keep their table or their bounds, and text of programs stays text', () => {
   const batches = [batchNamed(hostile), batchNamed('feed')];
-  const overview = { batches, tables: new Map([[batches[0]!, table]]), notes: [hostile] };
-  const html = answerOf(hostile, overview, linkTo).text + boundsOf(overview, linkTo).text;
+  const overview = { batches, tables: new Map([[batches[0]!, table]]), known: [], notes: [hostile] };
+  const html = answerOf(hostile, overview).text + coverageOf(overview, linkTo).text;
   expect(html).toMatch(/2 scenarios: 2 held.*<th>crashes.*feed.*exercised/s);
   expect(html).not.toContain('<img');
 });

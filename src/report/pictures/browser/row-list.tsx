@@ -1,0 +1,83 @@
+/** A pane with rows to select. It renders only the rows near the selected one, and more on request. */
+import type { ComponentChildren } from 'preact';
+import { useLayoutEffect, useRef } from 'preact/hooks';
+import { formatTime, type Row } from '../diagram-data.ts';
+import { type Moment, next, previous } from './selection.ts';
+
+interface RowListProps extends Moment {
+  readonly name: string;
+  readonly indices: readonly number[];
+  readonly header?: ComponentChildren;
+  children(row: Row, index: number): ComponentChildren;
+}
+
+/** On each side of the selected row, up to twice as many rows are elements. */
+const pageLength = 100;
+
+export function RowList({ name, indices, header, children, diagram, selected, select }: RowListProps) {
+  const box = useRef<HTMLDivElement>(null);
+  const position = indices.findLastIndex((index) => index <= selected);
+  const page = Math.floor(Math.max(0, position) / pageLength);
+  const start = Math.max(0, (page - 1) * pageLength);
+  const end = (page + 2) * pageLength;
+  useLayoutEffect(() => scrollToSelected(box.current), [selected, indices]);
+
+  const onKeyDown = (event: KeyboardEvent) => {
+    const targets = new Map([
+      ['ArrowDown', next(indices, selected)],
+      ['ArrowUp', previous(indices, selected)],
+      ['Home', indices[0]],
+      ['End', indices.at(-1)],
+    ]);
+    if (!targets.has(event.key)) return;
+    event.preventDefault();
+    select(targets.get(event.key));
+  };
+  const more = (count: number, side: string, target: number) =>
+    count > 0 && (
+      <button type="button" class="more" tabIndex={-1} onClick={() => select(indices[target])}>
+        {count.toLocaleString('en')} {side} rows
+      </button>
+    );
+  return (
+    <div
+      class="rows"
+      ref={box}
+      role="listbox"
+      tabIndex={0}
+      aria-label={name}
+      aria-activedescendant={position < 0 ? undefined : `${name}-${indices[position]}`}
+      onKeyDown={onKeyDown}
+    >
+      {header}
+      {more(start, 'earlier', start - 1)}
+      {indices.slice(start, end).map((index) => {
+        const row = diagram.rows[index] as Row;
+        return (
+          // biome-ignore lint/a11y/useKeyWithClickEvents lint/a11y/useFocusableInteractive: the list has focus and keys
+          <div
+            key={index}
+            id={`${name}-${index}`}
+            role="option"
+            class={`row ${row.kind} ${index === selected ? 'exact' : ''}`}
+            aria-selected={index === indices[position]}
+            onClick={() => select(index)}
+          >
+            <time>{formatTime(row.atUs)}</time>
+            {children(row, index)}
+          </div>
+        );
+      })}
+      {more(indices.length - end, 'later', end)}
+    </div>
+  );
+}
+
+/** `scrollIntoView` would also scroll the window. */
+function scrollToSelected(box: HTMLElement | null): void {
+  if (box === null) return;
+  const { offsetTop = 0, offsetHeight = 0 } = box.querySelector<HTMLElement>('[aria-selected=true]') ?? {};
+  const top = box.scrollTop + (box.querySelector<HTMLElement>('.names')?.offsetHeight ?? 0);
+  const isInView = offsetTop >= top && offsetTop + offsetHeight <= box.scrollTop + box.clientHeight;
+  if (!isInView) box.scrollTop = offsetTop + (offsetHeight - box.clientHeight) / 2;
+}

@@ -1,0 +1,56 @@
+/** Chooses rows by their indices, which are always in ascending order. */
+import { type DiagramData, type Level, levels, type Row } from '../diagram-data.ts';
+
+/** Each pane shows the selected row, or else its own last row before it. */
+export interface Moment {
+  readonly diagram: DiagramData;
+  readonly selected: number;
+  select(index: number | undefined): void;
+}
+
+export interface Filter {
+  readonly level: Level;
+  /** Empty for all. */
+  readonly message: string;
+  /** -1 for all. */
+  readonly node: number;
+}
+
+export function indicesOf({ rows }: DiagramData, test: (row: Row) => boolean): readonly number[] {
+  return rows.flatMap((row, index) => (test(row) ? index : []));
+}
+
+export function isLandmark({ kind }: Row): boolean {
+  return kind === 'fault' || kind === 'violation';
+}
+
+export function isInDiagram(row: Row, { level, message, node }: Filter): boolean {
+  if (row.kind === 'output' || levels.indexOf(row.level) > levels.indexOf(level)) return false;
+  const hasMessage = message === '' || row.messageIds.includes(message);
+  const hasNode = node < 0 || row.node === node || row.to === node;
+  return isLandmark(row) || (hasMessage && hasNode);
+}
+
+export function isInLog(row: Row, { node }: Filter): boolean {
+  const hasNode = node < 0 || row.node === node;
+  return isLandmark(row) || (row.kind === 'output' && hasNode);
+}
+
+/** Searches hidden rows too. */
+export function matchesOf(diagram: DiagramData, query: string): readonly number[] {
+  if (query === '') return [];
+  const pattern = patternOf(query);
+  return indicesOf(diagram, ({ label, payload = '' }) => pattern.test(label) || pattern.test(payload));
+}
+
+export function patternOf(query: string): RegExp {
+  return new RegExp(query.replace(/[^\w\s]/g, '\\$&'), 'i');
+}
+
+export function next(indices: readonly number[], selected: number): number | undefined {
+  return indices.find((index) => index > selected);
+}
+
+export function previous(indices: readonly number[], selected: number): number | undefined {
+  return indices.findLast((index) => index < selected);
+}

@@ -1,0 +1,120 @@
+/** The virtual time of a run from left to right, with its faults and the steps of its story. */
+import { useMemo } from 'preact/hooks';
+import { type DiagramData, formatTime, type Row } from '../diagram-data.ts';
+import { indicesOf, type Moment, next, previous } from './selection.ts';
+import { timeScaleOf } from './time-scale.ts';
+
+/** Positions are percent of the width. */
+interface Bar {
+  readonly index: number;
+  readonly left: number;
+  readonly right: number;
+}
+
+const maxLanes = 3;
+/** In percent. */
+const labelWidth = 24;
+
+export function TimeBar({ diagram, selected, select }: Moment) {
+  const { rows, story } = diagram;
+  const { percentOf, usAt } = useMemo(() => timeScaleOf(diagram), [diagram]);
+  const stops = useMemo(() => indicesOf(diagram, ({ level }) => level !== 'all'), [diagram]);
+  const { lanes, unlabeled } = useMemo(() => arrangeFaults(diagram), [diagram]);
+  const selectedUs = rows[selected]?.atUs ?? 0;
+  const endUs = rows.at(-1)?.atUs ?? 0;
+  const place = (index: number) => ({ left: `${percentOf(index)}%` });
+
+  const onPointer = ({ buttons, clientX, currentTarget }: PointerEvent) => {
+    if (buttons !== 1) return;
+    const { left, width } = (currentTarget as HTMLElement).getBoundingClientRect();
+    const distanceOf = (index: number) => Math.abs(percentOf(index) - (100 * (clientX - left)) / width);
+    select(stops.reduce((best, index) => (distanceOf(index) < distanceOf(best) ? index : best), selected));
+  };
+  const onKeyDown = ({ key }: KeyboardEvent) => {
+    if (key === 'ArrowRight') select(next(stops, selected));
+    if (key === 'ArrowLeft') select(previous(stops, selected));
+  };
+  return (
+    <div class="time-bar">
+      {lanes.map((lane) => (
+        <div key={lane[0]?.index} class="lane">
+          {lane.map((bar) => {
+            const { label } = rows[bar.index] as Row;
+            return [
+              <i key={bar} class="bar" style={extentOf(bar)} />,
+              <button
+                key={bar.index}
+                type="button"
+                title={label}
+                style={extentOf(withLabel(bar))}
+                class={isAtEnd(bar) ? 'at-end' : ''}
+                onClick={() => select(bar.index)}
+              >
+                {label}
+              </button>,
+            ];
+          })}
+        </div>
+      ))}
+      <div
+        class="track"
+        role="slider"
+        tabIndex={0}
+        aria-label="Time"
+        aria-valuemax={endUs}
+        aria-valuenow={selectedUs}
+        aria-valuetext={formatTime(selectedUs)}
+        onPointerDown={onPointer}
+        onPointerMove={onPointer}
+        onKeyDown={onKeyDown}
+      >
+        {unlabeled.map((bar) => (
+          <i key={bar.index} class="bar" style={extentOf(bar)} />
+        ))}
+        {story.map(({ row }) => (
+          <i key={row} class={`dot ${rows[row]?.kind}`} style={place(row)} />
+        ))}
+        <i class="cursor" style={place(selected)} />
+      </div>
+      <div class="scale">
+        {[0, 25, 50, 75, 100].map((percent) => (
+          <time key={percent}>{formatTime(usAt(percent))}</time>
+        ))}
+      </div>
+    </div>
+  );
+}
+
+function extentOf({ left, right }: Bar) {
+  return { left: `${left}%`, width: `${right - left}%` };
+}
+
+function isAtEnd({ left }: Bar): boolean {
+  return left + labelWidth > 100;
+}
+
+/** The room that a bar takes with its label. */
+function withLabel(bar: Bar): Bar {
+  if (isAtEnd(bar)) return { ...bar, left: bar.right - labelWidth };
+  return { ...bar, right: Math.max(bar.right, bar.left + labelWidth) };
+}
+
+/** The faults of the story get their labels first. A fault without room for one is only a mark on the track. */
+function arrangeFaults(diagram: DiagramData) {
+  const { percentOf } = timeScaleOf(diagram);
+  const ends = new Map(diagram.spans.map(({ from, to = diagram.rows.length - 1 }) => [from, to]));
+  const faults = ['story', 'traffic'].flatMap((wanted) =>
+    indicesOf(diagram, ({ kind, level }) => kind === 'fault' && level === wanted),
+  );
+  const lanes: Bar[][] = Array.from({ length: maxLanes }, () => []);
+  // Many faults share a pixel.
+  const unlabeled = new Map<string, Bar>();
+  for (const index of faults) {
+    const bar = { index, left: percentOf(index), right: percentOf(ends.get(index) ?? index) };
+    const { left, right } = withLabel(bar);
+    const lane = lanes.find((bars) => bars.map(withLabel).every((other) => other.right <= left || right <= other.left));
+    if (lane === undefined) unlabeled.set(`${bar.left.toFixed(1)} ${bar.right.toFixed(1)}`, bar);
+    else lane.push(bar);
+  }
+  return { lanes: lanes.filter((bars) => bars.length > 0), unlabeled: [...unlabeled.values()] };
+}

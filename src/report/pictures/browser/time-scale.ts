@@ -1,0 +1,30 @@
+/**
+ * The scale of the time bar. A story of milliseconds may lie in a run of minutes, so time gets only half of the width.
+ * The steps of the story share the other half equally.
+ */
+import type { DiagramData } from '../diagram-data.ts';
+
+export interface TimeScale {
+  percentOf(row: number): number;
+  usAt(percent: number): number;
+}
+
+export function timeScaleOf({ rows, story }: DiagramData): TimeScale {
+  const usOf = (row: number) => rows[row]?.atUs ?? 0;
+  const endUs = Math.max(1, usOf(rows.length - 1));
+  const times = [...new Set([0, ...story.map(({ row }) => usOf(row)), endUs])];
+  const percents = times.map((us, nth) => 50 * (us / endUs + nth / (times.length - 1)));
+  return {
+    percentOf: (row) => interpolate(usOf(row), times, percents),
+    usAt: (percent) => interpolate(percent, percents, times),
+  };
+}
+
+/** `xs` ascends. */
+function interpolate(x: number, xs: readonly number[], ys: readonly number[]): number {
+  const start = xs.findLastIndex((each) => each < x);
+  if (start < 0) return 0;
+  const [x0 = 0, x1 = x] = xs.slice(start);
+  const [y0 = 0, y1 = y0] = ys.slice(start);
+  return y0 + ((y1 - y0) * (x - x0)) / (x1 - x0);
+}

@@ -1,0 +1,66 @@
+/**
+ * The panes of a finding. One selected row drives them all, as in Playwright's trace viewer. Text from a run reaches
+ * the page only as text nodes.
+ */
+import { useMemo, useState } from 'preact/hooks';
+import type { DiagramData } from '../diagram-data.ts';
+import { Filters, Search } from './controls.tsx';
+import { EventDetails } from './event-details.tsx';
+import { RowList } from './row-list.tsx';
+import { type Filter, indicesOf, isInDiagram, isInLog, type Moment } from './selection.ts';
+import { Sequence } from './sequence.tsx';
+import { TimeBar } from './time-bar.tsx';
+
+const legend =
+  'A dashed arrow is not read. A dashed node is down; a thick one is offline, cut off, paused or slow. ' +
+  'Keys: Tab changes the pane, arrows step, / searches, Enter finds the next match.';
+
+export function Viewer({ diagram }: { readonly diagram: DiagramData }) {
+  const { story, nodes, omitted } = diagram;
+  const [selected, setSelected] = useState(story[0]?.row ?? 0);
+  const [filter, setFilter] = useState<Filter>({
+    level: story.length > 1 ? 'story' : 'traffic',
+    message: '',
+    node: -1,
+  });
+  const [query, setQuery] = useState('');
+  const steps = useMemo(() => story.map(({ row }) => row), [story]);
+  const shown = useMemo(() => indicesOf(diagram, (row) => isInDiagram(row, filter)), [diagram, filter]);
+  const logged = useMemo(() => indicesOf(diagram, (row) => isInLog(row, filter)), [diagram, filter]);
+  const moment: Moment = { diagram, selected, select: (index) => setSelected(index ?? selected) };
+  if (diagram.rows.length === 0) return null;
+  return (
+    <>
+      <TimeBar {...moment} />
+      <section class="pane story">
+        <h3>Story</h3>
+        <RowList name="Story" indices={steps} {...moment}>
+          {(_, index) => <span class="label">{story[steps.indexOf(index)]?.text}</span>}
+        </RowList>
+      </section>
+      <section class="pane sequence">
+        <div class="controls">
+          <h3>Diagram</h3>
+          <Filters diagram={diagram} filter={filter} onFilter={setFilter} />
+          <Search query={query} onQuery={setQuery} {...moment} />
+        </div>
+        <Sequence shown={shown} {...moment} />
+      </section>
+      <EventDetails query={query} {...moment} />
+      <section class="pane logs">
+        <h3>Logs and faults</h3>
+        <RowList name="Logs" indices={logged} {...moment}>
+          {({ kind, node, label }) => (
+            <span class="label">
+              {kind === 'output' && <b>{nodes[node]} | </b>}
+              {label}
+            </span>
+          )}
+        </RowList>
+      </section>
+      <small>
+        <span class="warn">{omitted.join(' ')}</span> {legend}
+      </small>
+    </>
+  );
+}

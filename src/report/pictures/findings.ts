@@ -1,0 +1,82 @@
+/** A finding in a report: its card in the list, and its own page. Both are complete without scripts. */
+import type { Counterexample } from '../../failures/failure.ts';
+import { type FailureReport, nameOfRun, type RunResult } from '../../run/index.ts';
+import type { FoundFailure } from '../../search/entries.ts';
+import { commandLine } from '../command.ts';
+import { entryLabel, struckText } from '../entries.ts';
+import { findingTitle } from '../finding.ts';
+import { runTitle } from '../run-text.ts';
+import { counterexampleSection, neededLines, timelineLines, violationLines } from '../violation.ts';
+import { type Markup, markup } from './markup.ts';
+import { verdictOf } from './overview.ts';
+import { colors, terminalText } from './terminal-text.ts';
+
+export interface PageRun {
+  readonly result: FailureReport & Pick<RunResult, 'scenario' | 'protocol' | 'mutant' | 'seed' | 'planned'>;
+  /** The command line that repeats the run. */
+  readonly command: string;
+  /** The path of its failure file. */
+  readonly file?: string | undefined;
+  /** Its entry in the report of a search. A finding with a waiver has none. */
+  readonly entry?: FoundFailure | undefined;
+  readonly counterexample?: Counterexample | undefined;
+  /** From `pictureOf`. Without it, the page names the command that draws the run. */
+  readonly picture?: Markup | undefined;
+  /** From `screensSvg`, for a run with pages. */
+  readonly screens?: Markup | undefined;
+  /** Set if the run has not ended as the original one did, or could not be executed again. */
+  readonly warning?: string | undefined;
+}
+
+export function cardOf(run: PageRun, link: string): Markup {
+  return markup`<article class="card">
+<h3><a href="${link}">${headlineOf(run)}</a></h3>
+${summaryOf(run)}${run.screens}${factsOf(run)}
+</article>\n`;
+}
+
+/** `above` leads back to the report. */
+export function findingPageOf(run: PageRun, above: Markup, below?: Markup): Markup {
+  const { result, picture, command, counterexample, screens } = run;
+  // `violationLines` begins with the headline.
+  const details = violationLines({ ...result, timeline: [] }, colors).slice(result.violations.length > 0 ? 1 : 0);
+  const shrunk = counterexampleSection({ ...(counterexample && { counterexample }) }, colors);
+  return markup`<header>${above}<h2>${headlineOf(run)}</h2>${summaryOf(run)}</header>
+${screens}
+<div class="static">${terminalText(timelineLines(result, colors))}</div>
+${picture ?? markup`<p class="faint">For the diagram and the logs: <code class="command">${command} --html run.html</code></p>`}
+${factsOf(run)}${terminalText([...details, ...shrunk])}${below}`;
+}
+
+function headlineOf({ result, entry }: PageRun): Markup {
+  const [finding] = result.violations;
+  if (finding === undefined) return verdictOf(result);
+  return markup`${entry && markup`<span class="bad">${entryLabel(entry.number)}</span> `}${finding.signature}`;
+}
+
+function summaryOf({ result, warning }: PageRun): Markup {
+  const [finding] = result.violations;
+  return markup`${warning && markup`<p class="warn">${warning}</p>`}
+${finding && markup`<p class="summary"><b class="bad">✗ ${findingTitle(finding)}</b> ${finding.description}</p>`}`;
+}
+
+function factsOf({ result, entry, counterexample, command, file }: PageRun): Markup {
+  const [finding] = result.violations;
+  const isPlanned = result.planned.length > 0;
+  const title = runTitle({ ...result, seed: isPlanned ? undefined : result.seed });
+  const needs = finding && counterexample && neededLines(findingTitle(finding), counterexample).join(' ');
+  const accept = finding && file && `${commandLine({ command: 'accept', file })} --reason TEXT`;
+  return markup`<dl>
+<dt>run<dd>${title}${isPlanned && `, ${nameOfRun(result)}`}
+${entry && markup`<dt>struck<dd>${struckOf(entry)}`}
+${needs && markup`<dt>shrunk<dd>${needs}`}
+<dt>replay<dd><code class="command">${command}</code>
+${accept && markup`<dt>accept<dd><code class="command">${accept}</code>`}
+</dl>`;
+}
+
+function struckOf(entry: FoundFailure): Markup {
+  const names = [...entry.situations, ...entry.seeds.map((seed) => `seed ${seed}`)];
+  if (names.length <= 1) return markup`${struckText(entry)}`;
+  return markup`<details><summary>${struckText(entry)}</summary>${names.map((name) => markup`<code>${name}</code> `)}</details>`;
+}

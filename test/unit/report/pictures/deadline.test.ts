@@ -1,0 +1,22 @@
+import { expect, it } from 'vitest';
+import { reportPages } from '../../../../src/cli/pictures.ts';
+import type { Terminal } from '../../../../src/cli/terminal.ts';
+import { Deadline } from '../../../../src/harness/deadline.ts';
+import { runOptionsOf } from '../../../../src/harness/prepare.ts';
+import { run, signatureOf } from '../../../../src/run/index.ts';
+import { scheduleOfSeed } from '../../../../src/simulator/random/index.ts';
+import { forgetfulServer, inlineScenario } from '../../../support/inline-scenario.ts';
+
+it.each([
+  ['each finding within its time', undefined, 2],
+  ['only the worst finding after its time', 0, 1],
+])('a report draws %s', (_, leftMs, count) => {
+  const options = runOptionsOf(inlineScenario(forgetfulServer), scheduleOfSeed('1'));
+  const result = run(options);
+  const found = { options, result, signature: signatureOf(result), folder: '.', command: 'tutti run' };
+  const terminal = { progress(_text: string) {} } as Terminal;
+  const request = { folder: '.', terminal, deadline: new Deadline().within(leftMs) };
+  const versions = [...reportPages([found, { ...found }], { batches: [], known: [], notes: [] }, request)];
+  expect(versions.at(-1)?.match(/data-diagram=/g)).toHaveLength(count);
+  expect(versions.at(-1)?.match(/class="card"/g)).toHaveLength(2);
+});
