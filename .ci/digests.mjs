@@ -5,7 +5,9 @@ import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 
 const [, , reportFile, ...majors] = process.argv;
-const protocols = ['chat-server', 'disk/power-loss-after-sync', 'everything'].map((name) => `scenarios/${name}.yaml`);
+const protocols = ['chat-server', 'disk/power-loss-after-sync', 'everything'].map(
+  (name) => `scenarios/protocols/${name}.yaml`,
+);
 /** Their packages use most of what differs between versions of Node. */
 const services = ['express', 'socket.io'].map((name) => `test/fixtures/services/${name}/chat.yaml`);
 

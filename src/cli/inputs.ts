@@ -203,7 +203,7 @@ export function planScenarios(given: readonly string[], request: ScenarioRequest
     );
   }
   const skipped = [
-    ...(files.length < found.files.length ? ['the examples in linux/'] : []),
+    ...(files.length < found.files.length ? ['examples/linux'] : []),
     ...(large.length > 0 ? [`large scenarios: ${large.join(', ')}`] : []),
   ];
   const skippedNote = skipped.length === 0 ? undefined : `skipped ${skipped.join(' and ')}; to run one, name its file`;

@@ -7,7 +7,7 @@ import { shippedPath } from './shipped-files.ts';
 export const shippedFolder = shippedPath('scenarios');
 
 /** These examples need Linux, servers and packages, so they run only on request. */
-export const linuxExamplesFolder = join(shippedFolder, 'linux');
+export const linuxExamplesFolder = join(shippedFolder, 'examples/linux');
 
 /** The paths of the scenarios, by name. */
 export function shippedScenarios(): ReadonlyMap<string, string> {

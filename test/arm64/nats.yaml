@@ -2,7 +2,7 @@ summary: JetStream does not sync, so the power fails only after Linux has writte
 programs:
   nats: { exec: nats-server -js -sd /data }
   client:
-    run: ../../scenarios/libraries/clients/nats.mjs
+    run: ../../scenarios/clients/nats.mjs
     role: client
     count: 2
     after: [nats]

@@ -17,7 +17,7 @@ const servers = {
   Redis: ['test/linux/systems/redis/redis.yaml', powerLoss('redis')],
   Postgres: ['test/linux/systems/postgres/postgres.yaml', powerLoss('db')],
   'NATS, in Go,': ['test/arm64/nats.yaml'],
-  'a Python server with Python clients': ['scenarios/linux/sqlite/sqlite-full.yaml', powerLoss('server')],
+  'a Python server with Python clients': ['scenarios/examples/linux/sqlite/sqlite-full.yaml', powerLoss('server')],
 } as const;
 
 describe.runIf(process.arch === 'arm64')('on arm64', () => {
@@ -33,7 +33,7 @@ describe.runIf(process.arch === 'arm64')('on arm64', () => {
     }
 
     it('Redis loses a message with `everysec`, and the failure replays', () => {
-      const failure = simulate('scenarios/linux/redis/redis-everysec.yaml').failure()!;
+      const failure = simulate('scenarios/examples/linux/redis/redis-everysec.yaml').failure()!;
       expect(failure).toMatchObject({ architecture: 'arm64', violation: { kind: 'lost' } });
       expect(replay(failure)).toMatchObject({ isReproduced: true, result: { digest: failure.digest } });
     });

@@ -10,10 +10,10 @@ import { join, resolve } from 'node:path';
 import { median, type Row } from './table.ts';
 
 const workloads = [
-  { command: 'run scenarios/tiny.yaml', pairs: 9 },
-  { command: 'explore scenarios/everything.yaml --seeds 100 --workers 1', pairs: 3 },
-  { command: 'explore scenarios/linux/etcd/etcd.yaml --seeds 3 --workers 1', pairs: 3 },
-  { command: 'run scenarios/large/room-100k.yaml', pairs: 3 },
+  { command: 'run scenarios/protocols/tiny.yaml', pairs: 9 },
+  { command: 'explore scenarios/protocols/everything.yaml --seeds 100 --workers 1', pairs: 3 },
+  { command: 'explore scenarios/examples/linux/etcd/etcd.yaml --seeds 3 --workers 1', pairs: 3 },
+  { command: 'run scenarios/protocols/large/room-100k.yaml', pairs: 3 },
 ];
 
 export function* againstRows(revision = process.argv[2] ?? 'HEAD'): Iterable<Row> {

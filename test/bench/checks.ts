@@ -66,7 +66,7 @@ function growthRow(): Row {
   const perMessageNs = (broadcasts: number) => {
     // Without restarts: a replica that comes back reports its whole log again.
     const set = ['protocol=rooms', `workload.broadcasts=${broadcasts}`, 'workload.reads=0'];
-    const recording = recordingOf(optionsOf('scenarios/steady.yaml', set));
+    const recording = recordingOf(optionsOf('scenarios/protocols/steady.yaml', set));
     checkingNs(recording);
     const samples = Array.from({ length: rounds }, () => checkingNs(recording));
     return (median(samples) * recording.events) / broadcasts;
@@ -89,10 +89,10 @@ export function checksRows(): readonly Row[] {
     checksRow(
       'checks, a cluster of 12 clients, every event dear',
       undefined,
-      'scenarios/network/flaky-network.yaml',
+      'scenarios/protocols/network/flaky-network.yaml',
       [],
     ),
-    checksRow('checks, one room of 1,000 members', 0.5, 'scenarios/steady.yaml', large),
+    checksRow('checks, one room of 1,000 members', 0.5, 'scenarios/protocols/steady.yaml', large),
     growthRow(),
   ];
 }

@@ -25,7 +25,7 @@ interface Cluster {
   readonly rules: number;
 }
 
-const rooms: Cluster = { protocol: 'rooms', scenario: 'scenarios/replicas/leader-crash.yaml', rules: 2 };
+const rooms: Cluster = { protocol: 'rooms', scenario: 'scenarios/protocols/replicas/leader-crash.yaml', rules: 2 };
 
 function clusterRow({ protocol, scenario, rules }: Cluster, perSecond: number, goal: number): Row {
   const everyUs = 1_000_000 / perSecond;

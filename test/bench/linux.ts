@@ -31,12 +31,12 @@ type Runner = (seed: number) => RunResult;
 
 export async function* linuxRows(): AsyncIterable<Row> {
   for (const name of examples) {
-    const file = `scenarios/linux/${name}.yaml`;
+    const file = `scenarios/examples/linux/${name}.yaml`;
     const runSeed = runnerOf(file, readFileSync(file, 'utf8'));
     if (runSeed !== undefined) yield speedRow(name, runSeed);
   }
   yield* bootRows();
-  const runSeed = runnerOf('scenarios/linux/leaks.yaml', leakScenario);
+  const runSeed = runnerOf('scenarios/examples/linux/leaks.yaml', leakScenario);
   if (runSeed !== undefined) yield* leakRows(runSeed);
 }
 

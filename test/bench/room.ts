@@ -1,6 +1,6 @@
 /**
  * One room of ever more members, each of whom delivers everything: what a delivery and an event cost,
- * against a bare loop with as much pending, and where the time goes. `scenarios/large/room-100k.yaml` with
+ * against a bare loop with as much pending, and where the time goes. `scenarios/protocols/large/room-100k.yaml` with
  * fewer members, its crashes and losses included; the time is that of whole runs.
  */
 import { run } from '../../src/run/index.ts';
@@ -21,7 +21,7 @@ const bareEvents = 1_000_000;
 
 function optionsFor(members: number, broadcasts = 100) {
   const gateways = Math.max(2, members / 2_000);
-  return optionsOf('scenarios/large/room-100k.yaml', [
+  return optionsOf('scenarios/protocols/large/room-100k.yaml', [
     `topology.clients=${members}`,
     `topology.gateways=${gateways}`,
     `workload.broadcasts=${broadcasts}`,

@@ -24,7 +24,7 @@ it.each(['rooms', 'chat-server'])('%s holds', (protocol) => {
 });
 
 it('a failure has the drawn scenario, and shrinking takes its lines away', () => {
-  const run = firstViolation('scenarios/everything.yaml', 'exactly-once', { mutant: 'new-id-on-resend' });
+  const run = firstViolation('scenarios/protocols/everything.yaml', 'exactly-once', { mutant: 'new-id-on-resend' });
   expect(run.failure()?.scenario).toEqual(run.generatedScenario);
   const small = shrink(run);
   expect(replay(small).isReproduced).toBe(true);
@@ -46,8 +46,8 @@ it('a protocol file needs no scenario', () => {
 
 it('finds the message that a plain Socket.IO chat loses', () => {
   const programs = {
-    server: { run: 'scenarios/programs/socketio/plain.js' },
-    client: { run: 'scenarios/programs/socketio/client.js', role: 'client', count: 3 },
+    server: { run: 'test/fixtures/chats/socketio/plain.js' },
+    client: { run: 'test/fixtures/chats/socketio/client.js', role: 'client', count: 3 },
   };
   expect(firstViolation({ programs, chaos: 'everything' }, 'all-or-nothing').violations[0]?.description).toContain(
     'never got',

@@ -7,12 +7,14 @@ import { expectSameFindings } from '../support/exported-history.ts';
 import { portableFiles, shipped } from '../support/shipped.ts';
 
 /** All programs report through the same adapter, so a few of them stand for the others. */
-const ofPrograms = ['http-chat', 'http-chat-with-history', 'socketio-repeats', 'deploy-loses'];
+const ofPrograms = ['http-chat', 'http-chat-with-history', 'deploy-loses'];
 
 const scenarios = [...portableFiles].filter(([name]) => {
   const { programs, large, topology } = shipped(name);
   return programs === undefined ? large !== true && topology.clients <= 50 : ofPrograms.includes(name);
 });
+
+scenarios.push(['socketio-repeats', 'test/fixtures/chats/socketio-repeats.yaml']);
 
 it.each(scenarios)('%s', (_name, file) => {
   const prepared = prepare({ file, text: readFileSync(file, 'utf8') });

@@ -37,14 +37,14 @@ it.each(['--version', '--help'])('tutti %s loads no command, and none of the lar
 });
 
 it('tutti run loads only the bundle, the contract and the protocols', () => {
-  const files = loadedFiles(temporaryFolder(), 'dist/cli/main.js', 'run', 'scenarios/tiny.yaml');
+  const files = loadedFiles(temporaryFolder(), 'dist/cli/main.js', 'run', 'scenarios/protocols/tiny.yaml');
   expect(files.filter((file) => !/^dist\/(base|bundle|contract|protocols)\//.test(file))).toEqual(['dist/cli/main.js']);
   expect(files).toContain('dist/protocols/rooms/replica/leader.js');
   expect(files).toContain('dist/contract/index.js');
 });
 
 it('simulate() loads nothing of explore', () => {
-  const program = "import { simulate } from 'tutti'; simulate('scenarios/tiny.yaml')";
+  const program = "import { simulate } from 'tutti'; simulate('scenarios/protocols/tiny.yaml')";
   const files = loadedFiles(temporaryFolder(), '--input-type=module', '--eval', program);
   expect(files).toContain('dist/run/run.js');
   expect(files.filter((file) => /^dist\/search\/(?!chaos)/.test(file))).toEqual([]);

@@ -8,7 +8,7 @@ import { replay } from '../../src/api/index.ts';
 import { roomsWith } from '../../src/protocols/rooms/index.ts';
 import { correctRules, type Rules } from '../../src/protocols/rooms/state/rules.ts';
 
-const folder = 'scenarios/regressions';
+const folder = 'scenarios/protocols/regressions';
 
 /** For each file, a wrong rule of `rooms` that restores its bug. */
 const mutants: Readonly<Record<string, Partial<Rules>>> = {

@@ -24,7 +24,9 @@ describe('a protocol', () => {
     (guarantee) => {
       const options = { mutant: 'keeps-uncommitted-tail', set: [`guarantees.${guarantee}`, 'sometimes=[]'] };
       const checksOf = (seed: number) =>
-        simulate('scenarios/network/leader-isolated.yaml', { ...options, seed }).violations.map(({ check }) => check);
+        simulate('scenarios/protocols/network/leader-isolated.yaml', { ...options, seed }).violations.map(
+          ({ check }) => check,
+        );
       expect([1, 2, 3, 4, 5].some((seed) => checksOf(seed).includes('overwritten'))).toBe(true);
     },
   );

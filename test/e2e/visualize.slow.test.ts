@@ -11,7 +11,7 @@ import { chromiumPath } from '../support/executables.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'tutti-'));
 afterAll(() => rmSync(folder, { recursive: true }));
-const failing = [resolve('scenarios/chat-server.yaml'), '--mutant', 'ack-before-sync'];
+const failing = [resolve('scenarios/protocols/chat-server.yaml'), '--mutant', 'ack-before-sync'];
 let failureFile = '';
 let replayed = '';
 
@@ -25,10 +25,10 @@ it('the picture of the README is what --svg writes', async () => {
   await tutti(folder, ['init', '--program', 'my-chat']);
   await tutti(folder, ['run', 'my-chat/tutti.yaml', '--svg', 'lost.svg']);
   const svg = readFileSync(join(folder, 'lost.svg'), 'utf8');
-  if (process.env.UPDATE_TRANSCRIPTS === '1') writeFileSync('scenarios/lost.svg', svg);
+  if (process.env.UPDATE_TRANSCRIPTS === '1') writeFileSync('scenarios/manual/lost.svg', svg);
   // The times of a program depend on the version of Node.
   const withoutTimes = (text: string) => text.replace(/\d\.\d+s/g, '');
-  expect(withoutTimes(svg)).toBe(withoutTimes(readFileSync('scenarios/lost.svg', 'utf8')));
+  expect(withoutTimes(svg)).toBe(withoutTimes(readFileSync('scenarios/manual/lost.svg', 'utf8')));
 });
 
 it('the picture of the manual is what --svg writes', () => {
@@ -79,7 +79,9 @@ describe.skipIf(chromiumPath === undefined)('in a browser (skipped if Chromium i
 
   it('a report opens with its findings and their commands, and leads to the story of the terminal', async () => {
     const { page, pane } = await open('failures/report.html');
-    expect(await page.textContent('.overview')).toMatch(/violated.*✗ lost.*tutti replay .*tutti accept .*power-loss \d/s);
+    expect(await page.textContent('.overview')).toMatch(
+      /violated.*✗ lost.*tutti replay .*tutti accept .*power-loss \d/s,
+    );
     await page.click('.card a');
     await pane('Story').waitFor();
     const story = await pane('Story').locator('.label').allTextContents();

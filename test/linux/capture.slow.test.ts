@@ -8,8 +8,8 @@ import { describeLinux } from './compare.ts';
 
 /** `field` has the text of a message that a client sends. */
 const systems = [
-  ['redis-server', 'scenarios/linux/redis/redis-always.yaml', 'redis', 'resp.bulk_string.value'],
-  ['postgres', 'scenarios/linux/postgres/outbox-locked.yaml', 'db', 'pgsql.val.data'],
+  ['redis-server', 'scenarios/examples/linux/redis/redis-always.yaml', 'redis', 'resp.bulk_string.value'],
+  ['postgres', 'scenarios/examples/linux/postgres/outbox-locked.yaml', 'db', 'pgsql.val.data'],
   ['mosquitto', 'test/fixtures/mqtt/mqtt.yaml', 'broker', 'mqtt.msg'],
 ] as const;
 

@@ -1,6 +1,6 @@
 /**
  * Replays a failure that another machine has recorded. To record it again, delete the file and run
- * `tutti shrink scenarios/linux/redis/redis-everysec.yaml --out test/fixtures/failures/redis-everysec.json`.
+ * `tutti shrink scenarios/examples/linux/redis/redis-everysec.yaml --out test/fixtures/failures/redis-everysec.json`.
  */
 import { expect, it } from 'vitest';
 import { replay } from '../../src/api/index.ts';

@@ -78,7 +78,7 @@ export type ExploreRequest = OptionValues<typeof exploreOptions>;
 export const exploreCommand = defineCommand({
   arguments: [scenariosArgument],
   options: exploreOptions,
-  example: 'tutti explore scenarios/disk --for 5m',
+  example: 'tutti explore tutti.yaml --for 5m',
   details: `Under chaos, the default is the core of the plan, and as much more as about five minutes of one processor buy.
 
 Exit codes:

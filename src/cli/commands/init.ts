@@ -124,8 +124,8 @@ function programStart(folder: string): Start {
   return {
     templates: [
       { path, text: programScenarioTemplate, about: 'a scenario: who takes part, and what goes wrong' },
-      copy('server.mjs', 'programs/http-chat/server.mjs', 'a chat server: replace it with your own service'),
-      copy('client.mjs', 'libraries/clients/sse.mjs', 'a person who uses it'),
+      copy('server.mjs', 'examples/node/http-chat/server.mjs', 'a chat server: replace it with your own service'),
+      copy('client.mjs', 'clients/sse.mjs', 'a person who uses it'),
     ],
     next: `Run it, and see which message somebody misses:\n  npx tutti run ${shellQuoted(path)}`,
   };

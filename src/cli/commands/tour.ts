@@ -73,8 +73,8 @@ function writeChat(): string {
   const files = {
     'package.json': '{}\n',
     'tutti.yaml': chatScenario,
-    'server.mjs': readFileSync(shippedPath('scenarios/programs/http-chat/server-with-log.mjs')),
-    'client.mjs': readFileSync(shippedPath('scenarios/libraries/clients/sse.mjs')),
+    'server.mjs': readFileSync(shippedPath('scenarios/examples/node/http-chat/server-with-log.mjs')),
+    'client.mjs': readFileSync(shippedPath('scenarios/clients/sse.mjs')),
   };
   for (const [name, content] of Object.entries(files)) writeFileSync(join(folder, name), content);
   return folder;

@@ -1,4 +1,4 @@
-/** The clients in `scenarios/libraries`: what each needs, and what its server claims in its safest settings. */
+/** The clients in `scenarios/clients`: what each needs, and what its server claims in its safest settings. */
 import { type FaultClass, faultClasses } from '../../scenario/index.ts';
 import { instructionsOf } from './mentions.ts';
 import { type ComposeService, repositoryOf } from './services.ts';
@@ -148,14 +148,14 @@ export function serverOf({ definition: { image = '', build } }: ComposeService):
 
 export function nodeClient(name: string, packages: Client['packages']): Client {
   return {
-    files: { 'client.mjs': `scenarios/libraries/clients/${name}.mjs` },
+    files: { 'client.mjs': `scenarios/clients/${name}.mjs` },
     start: { run: './client.mjs' },
     packages,
   };
 }
 
 export const pageSkeleton = {
-  files: { 'user.mjs': 'scenarios/libraries/skeletons/user.mjs' },
+  files: { 'user.mjs': 'scenarios/clients/skeletons/user.mjs' },
   start: { exec: 'node user.mjs' },
   packages: { 'playwright-core': '1.66.1' },
 } as const satisfies Client;
@@ -171,15 +171,15 @@ export const skeletons: Readonly<Record<string, Client>> = {
   socketio: nodeClient('socketio', { 'socket.io-client': '4.8.4' }),
   page: pageSkeleton,
   python: {
-    files: { 'client.py': 'scenarios/libraries/skeletons/client.py' },
+    files: { 'client.py': 'scenarios/clients/skeletons/client.py' },
     start: { exec: 'python3 client.py' },
     packages: {},
   },
   go: {
     files: {
-      'client.go': 'scenarios/libraries/skeletons/client.go',
+      'client.go': 'scenarios/clients/skeletons/client.go',
       'tutti/tutti.go': 'src/user/tutti.go',
-      'go.mod': 'scenarios/libraries/skeletons/go.mod',
+      'go.mod': 'scenarios/clients/skeletons/go.mod',
     },
     start: { exec: './client' },
     packages: {},

@@ -16,7 +16,7 @@ interface Obstacle {
 const dockerOptions = '--security-opt seccomp=unconfined --security-opt apparmor=unconfined';
 const inDocker = `in Docker: ${dockerOptions}`;
 const packageFolder = resolve(fileURLToPath(import.meta.url), '../../../..');
-const containerfile = join(packageFolder, 'scenarios/linux/Containerfile');
+const containerfile = join(packageFolder, 'scenarios/examples/linux/Containerfile');
 
 const obstacles = {
   platform: {

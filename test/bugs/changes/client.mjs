@@ -1,7 +1,7 @@
 // The client of the shipped team chat. VARIANT plants one mistake from a public report in its SDK.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Chat } from '../../../scenarios/programs/team-chat/sdk.mjs';
-import { Store } from '../../../scenarios/programs/team-chat/store.mjs';
+import { Chat } from '../../../scenarios/examples/node/team-chat/sdk.mjs';
+import { Store } from '../../../scenarios/examples/node/team-chat/store.mjs';
 import { override } from './plant.mjs';
 
 const downloadLimit = 32 * 1024;
@@ -92,4 +92,4 @@ const mistakes = {
 };
 
 mistakes[process.env.VARIANT]?.();
-await import('../../../scenarios/programs/team-chat/client.mjs');
+await import('../../../scenarios/examples/node/team-chat/client.mjs');

@@ -1,5 +1,5 @@
 // The server of the shipped team chat. VARIANT plants one mistake from a public report.
-import { Room, Service } from '../../../scenarios/programs/team-chat/service.mjs';
+import { Room, Service } from '../../../scenarios/examples/node/team-chat/service.mjs';
 import { override } from './plant.mjs';
 
 /** The reported servers work in steps: a transaction, a snapshot, or a round of pushes. */
@@ -77,4 +77,4 @@ const mistakes = {
 };
 
 mistakes[process.env.VARIANT]?.();
-await import('../../../scenarios/programs/team-chat/server.mjs');
+await import('../../../scenarios/examples/node/team-chat/server.mjs');

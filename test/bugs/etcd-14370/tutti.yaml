@@ -7,6 +7,6 @@ programs:
     aliases: [etcd1, etcd2, etcd3]
     restart: 1s
     env: { VERSION: buggy }
-  client: { run: ../../../scenarios/linux/etcd/client.mjs, role: client, count: 2, after: [etcd] }
+  client: { run: ../../../scenarios/examples/linux/etcd/client.mjs, role: client, count: 2, after: [etcd] }
 topology: { rooms: [general] }
 chaos: everything

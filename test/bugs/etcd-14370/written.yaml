@@ -7,7 +7,7 @@ programs:
     aliases: [etcd1, etcd2, etcd3]
     restart: 1s
     env: { VERSION: buggy }
-  client: { run: ../../../scenarios/linux/etcd/client.mjs, role: client, count: 2, after: [etcd] }
+  client: { run: ../../../scenarios/examples/linux/etcd/client.mjs, role: client, count: 2, after: [etcd] }
 topology: { rooms: [general] }
 workload: { broadcasts: 6, every: 500ms, senders: [c1] }
 faults:

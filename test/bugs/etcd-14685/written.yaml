@@ -10,7 +10,7 @@ programs:
     restart: 1s
     commands: { defragment: "curl -fsS -d {} http://localhost:2379/v3/maintenance/defragment" }
     env: { VERSION: buggy }
-  client: { run: ../../../scenarios/linux/etcd/client.mjs, role: client, count: 2, after: [etcd] }
+  client: { run: ../../../scenarios/examples/linux/etcd/client.mjs, role: client, count: 2, after: [etcd] }
 topology: { rooms: [general] }
 heal: { within: 15s }
 operations:

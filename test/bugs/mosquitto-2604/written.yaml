@@ -10,9 +10,9 @@ programs:
     after: [hub]
     env: { VERSION: buggy }
   sender:
-    { run: ../../../scenarios/libraries/clients/mqtt.mjs, role: client, after: [edge], env: { SERVER: "mqtt://edge" } }
+    { run: ../../../scenarios/clients/mqtt.mjs, role: client, after: [edge], env: { SERVER: "mqtt://edge" } }
   reader:
-    { run: ../../../scenarios/libraries/clients/mqtt.mjs, role: client, after: [hub], env: { SERVER: "mqtt://hub" } }
+    { run: ../../../scenarios/clients/mqtt.mjs, role: client, after: [hub], env: { SERVER: "mqtt://hub" } }
 guarantees: { to: subscribed, delivery: at-least-once, order: none }
 topology: { rooms: [general] }
 workload: { broadcasts: 6, every: 1s, senders: [sender] }

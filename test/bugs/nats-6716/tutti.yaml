@@ -5,7 +5,7 @@ programs:
     env: { VERSION: buggy, RELEASE: current }
     upgrade: { env: { RELEASE: next } }
   client:
-    run: ../../../scenarios/libraries/clients/nats.mjs
+    run: ../../../scenarios/clients/nats.mjs
     role: client
     count: 2
     after: [nats]

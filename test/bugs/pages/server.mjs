@@ -1,5 +1,5 @@
 // The server of the shipped web chat. VARIANT plants one mistake from a public report in the script of its page.
-import { files } from '../../../scenarios/linux/web-chat/server.mjs';
+import { files } from '../../../scenarios/examples/linux/web-chat/server.mjs';
 import { override } from '../changes/plant.mjs';
 
 /** These functions run in the page. */

@@ -1,1 +1,1 @@
-import '../../../scenarios/linux/web-chat/user.mjs';
+import '../../../scenarios/examples/linux/web-chat/user.mjs';

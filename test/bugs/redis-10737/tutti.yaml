@@ -5,7 +5,7 @@ programs:
     restart: 1s
     env: { VERSION: buggy }
   client:
-    run: ../../../scenarios/libraries/clients/redis.mjs
+    run: ../../../scenarios/clients/redis.mjs
     role: client
     count: 2
     after: [redis]

@@ -7,7 +7,7 @@ import { outcomeOf } from '../../support/fixture-chat.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const program = (path: string) => ({ run: resolve(`scenarios/${path}.mjs`) });
-const server = program('programs/http-chat/server-with-log');
+const server = program('examples/node/http-chat/server-with-log');
 
 describe('a small capacity', () => {
   /** Each of three clients sends a message at the same moment. */
@@ -15,7 +15,7 @@ describe('a small capacity', () => {
     return simulate({
       programs: {
         server: { ...server, capacity: 2 },
-        client: { ...program('libraries/clients/sse'), role: 'client', count: 3, after: ['server'] },
+        client: { ...program('clients/sse'), role: 'client', count: 3, after: ['server'] },
         ...others,
       },
       topology: { rooms: ['general'] },
@@ -57,7 +57,7 @@ describe('a small capacity', () => {
 
 describe('after the crash of a server', () => {
   const crash = (name: string, ...set: string[]) =>
-    simulate(`scenarios/programs/${name}.yaml`, {
+    simulate(`scenarios/examples/node/${name}.yaml`, {
       set: ['faults=[{ at: 500ms, crash: chat }]', 'expect=held', ...set],
     });
 

@@ -6,18 +6,22 @@ import { loadFailure, replay, simulate } from '../../../src/api/index.ts';
 import '../../../src/api/vitest.ts';
 import { portableFiles, shipped } from '../../support/shipped.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
+import { filesIn } from '../../support/transcripts.ts';
 
-const scenarios = [...portableFiles].filter(([name]) => shipped(name).programs !== undefined);
+const examples = [...portableFiles.values()].filter((file) => shipped(file).programs !== undefined);
+const scenarios = [...examples, ...filesIn('test/fixtures/chats', '.yaml')];
 
 describe('the programs of', () => {
-  it.each(scenarios)('%s end as the scenario expects', (_name, file) => {
+  it.each(scenarios)('%s end as the scenario expects', (file) => {
     const { verdict, findings, questions, unmet } = simulate(file);
     expect({ verdict, unmet }, JSON.stringify({ findings, questions })).toEqual({ verdict: 'held', unmet: [] });
   });
 });
 
 it('tutti cluster serve fails its scenario if replicas acknowledge before they sync', () => {
-  const run = simulate('scenarios/programs/rooms.yaml', { set: ['programs.s1r.args=[--mutant, ack-before-sync]'] });
+  const run = simulate('scenarios/protocols/cluster/rooms.yaml', {
+    set: ['programs.s1r.args=[--mutant, ack-before-sync]'],
+  });
   expect(run.violations[0]).toMatchObject({ kind: 'lost', property: 'persisted' });
   expect(run.faults.get('power-loss')).toBe(5);
 });
@@ -25,20 +29,20 @@ it('tutti cluster serve fails its scenario if replicas acknowledge before they s
 it('a failure of programs repeats from any folder, and reports that their code has changed', () => {
   const folder = temporaryFolder();
   cpSync('scenarios', join(folder, 'tests'), { recursive: true });
-  const failure = simulate(join(folder, 'tests/programs/http-chat.yaml')).failure();
+  const failure = simulate(join(folder, 'tests/examples/node/http-chat.yaml')).failure();
   if (failure === undefined) throw new Error('the chat loses no message');
   // As if tutti had run in this folder.
-  const moved = { ...failure, folder: 'tests/programs', scenarioFile: 'tests/programs/http-chat.yaml' };
+  const moved = { ...failure, folder: 'tests/examples/node', scenarioFile: 'tests/examples/node/http-chat.yaml' };
   const file = writeFailureFile(moved, join(folder, 'failures'), 'moved.json');
   expect(replay(file)).toMatchObject({ isReproduced: true, isChanged: false });
 
-  const server = join(folder, 'tests/programs/http-chat/server.mjs');
+  const server = join(folder, 'tests/examples/node/http-chat/server.mjs');
   writeFileSync(server, `${readFileSync(server, 'utf8')}\n// Changed.\n`);
   expect(replay(loadFailure(file))).toMatchObject({ isReproduced: true, isChanged: true });
 });
 
 it('the matcher of vitest shrinks a failure of programs to what it needs', () => {
-  const run = simulate('scenarios/programs/http-chat.yaml', { set: ['expect=held'] });
+  const run = simulate('scenarios/examples/node/http-chat.yaml', { set: ['expect=held'] });
   expect(() => expect(run).toHold({ failureFolder: false })).toThrow(
     /to 2, and each one is needed\n.*c1 is asked to disconnect.*\n.*is asked to broadcast/,
   );

@@ -10,7 +10,7 @@ type Edit = readonly [before: string, after: string];
 
 function chatWith(edits: readonly Edit[], keys: object): string {
   const files = ['client.mjs', 'server.mjs'].map((name) =>
-    readFileSync(`scenarios/programs/paged-chat/${name}`, 'utf8'),
+    readFileSync(`scenarios/examples/node/paged-chat/${name}`, 'utf8'),
   );
   for (const [before] of edits) expect(files.join()).toContain(before);
   const [client = '', server = ''] = files.map((file) => edits.reduce((text, edit) => text.replace(...edit), file));

@@ -9,7 +9,7 @@ function run(file: string, ...options: string[]) {
 }
 
 it("finds the example's bug, and leaves the caches of clients out of the timeline", async () => {
-  const { out } = await run('scenarios/programs/team-chat.yaml', '--set', 'programs.server.env.BUG=catch-up');
+  const { out } = await run('scenarios/examples/node/team-chat.yaml', '--set', 'programs.server.env.BUG=catch-up');
   expect(out).toMatch(/✗ diverged +c2 shows the original of \S+ but \S+ shows the deletion/);
   expect(out).not.toContain('-general.json');
 });

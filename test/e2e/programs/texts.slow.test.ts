@@ -7,7 +7,7 @@ import { summarize } from '../../../src/search/summary.ts';
 import { runExploration } from '../../support/exploration.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
-const sseClient = join(import.meta.dirname, '../../../scenarios/libraries/clients/sse.mjs');
+const sseClient = join(import.meta.dirname, '../../../scenarios/clients/sse.mjs');
 
 /** A chat over server-sent events. `onLarge` is its reaction to more than 5,000 bytes. */
 function chat(onLarge: string, keys: object, lineBreak = '\\ndata: ') {

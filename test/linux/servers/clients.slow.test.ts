@@ -1,5 +1,5 @@
 /**
- * The clients of `scenarios/libraries/clients` against their servers. Each scenario in `clients` has the server's safest
+ * The clients of `scenarios/clients` against their servers. Each scenario in `clients` has the server's safest
  * settings, and the classes of faults that it claims to survive. Only `npm run test:servers` runs these tests.
  */
 import { join } from 'node:path';

@@ -64,7 +64,7 @@ export const examples: readonly Example[] = [
   programs('queue', { to: 'one', delivery: 'at-least-once' }),
 ];
 
-const pagedChat = (name: string) => resolve(`scenarios/programs/paged-chat/${name}.mjs`);
+const pagedChat = (name: string) => resolve(`scenarios/examples/node/paged-chat/${name}.mjs`);
 
 export const exampleWithLists: Example = {
   name: 'programs that report lists',

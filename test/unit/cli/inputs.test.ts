@@ -58,8 +58,8 @@ describe('scenario files', () => {
   });
 
   it.each([
-    ['scenarios/power-loss.yaml', 'scenarios/disk/power-loss.yaml'],
-    ['power-loss.yaml', 'scenarios/disk/power-loss.yaml'],
+    ['scenarios/power-loss.yaml', 'scenarios/protocols/disk/power-loss.yaml'],
+    ['power-loss.yaml', 'scenarios/protocols/disk/power-loss.yaml'],
     ['scenarios', 'scenarios'],
   ])('that are missing, but ship with tutti: %s', (given, own) => {
     const folder = temporaryFolder({ 'power-losses.yaml': '', 'scenario/x.yaml': '' });

@@ -7,7 +7,7 @@ programs:
     ready: 9092
     restart: 1s
   client:
-    run: ../../../../scenarios/libraries/clients/kafka.mjs
+    run: ../../../../scenarios/clients/kafka.mjs
     role: client
     count: 2
     after: [kafka]

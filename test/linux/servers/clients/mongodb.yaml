@@ -5,7 +5,7 @@ programs:
     restart: 1s
   init: { run: ../mongodb/init.mjs, after: [db], reliable: true, env: { JOURNAL: "yes" } }
   client:
-    run: ../../../../scenarios/libraries/clients/mongodb.mjs
+    run: ../../../../scenarios/clients/mongodb.mjs
     role: client
     count: 2
     after: [init]

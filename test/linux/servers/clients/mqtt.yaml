@@ -6,7 +6,7 @@ programs:
     env: { PERSISTENCE: "true" }
     restart: 1s
   client:
-    run: ../../../../scenarios/libraries/clients/mqtt.mjs
+    run: ../../../../scenarios/clients/mqtt.mjs
     role: client
     count: 3
     after: [broker]

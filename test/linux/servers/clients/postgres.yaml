@@ -7,7 +7,7 @@ programs:
       initdb -D /data -U postgres -A trust --locale=C --wal-segsize=1 --no-sync
       echo 'host all all all trust' >> /data/pg_hba.conf
   client:
-    run: ../../../../scenarios/libraries/clients/postgres.mjs
+    run: ../../../../scenarios/clients/postgres.mjs
     role: client
     count: 2
     after: [db]

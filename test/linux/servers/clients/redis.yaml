@@ -5,7 +5,7 @@ programs:
     env: { FSYNC: always }
     restart: 1s
   client:
-    run: ../../../../scenarios/libraries/clients/redis.mjs
+    run: ../../../../scenarios/clients/redis.mjs
     role: client
     count: 2
     after: [redis]

@@ -6,7 +6,7 @@ programs:
     exec: java -Xmx1G -Xms1G -server -XX:+UseG1GC -XX:MaxGCPauseMillis=20 -cp 'libs/*' kafka.Kafka server.properties
     ready: 9092
   client:
-    run: ../../../../scenarios/libraries/clients/kafka.mjs
+    run: ../../../../scenarios/clients/kafka.mjs
     role: client
     count: 2
     after: [kafka]

@@ -6,7 +6,7 @@ programs:
     exec: mongod --replSet chat --bind_ip_all
   init: { run: ./init.mjs, after: [db] }
   client:
-    run: ../../../../scenarios/libraries/clients/mongodb.mjs
+    run: ../../../../scenarios/clients/mongodb.mjs
     role: client
     count: 2
     after: [init]

@@ -6,7 +6,7 @@ programs:
     user: root
     files: { /etc/mosquitto/conf.d/chat.conf: "listener 1883\nallow_anonymous true\n" }
   client:
-    run: ../../../../scenarios/libraries/clients/mqtt.mjs
+    run: ../../../../scenarios/clients/mqtt.mjs
     role: client
     count: 2
     after: [broker]

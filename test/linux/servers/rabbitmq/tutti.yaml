@@ -7,7 +7,7 @@ programs:
     ready: 5672
     files: { /etc/rabbitmq/rabbitmq.conf: "loopback_users = none\n" }
   client:
-    run: ../../../../scenarios/libraries/clients/rabbitmq.mjs
+    run: ../../../../scenarios/clients/rabbitmq.mjs
     role: client
     count: 2
     after: [rabbit]

@@ -1,9 +1,9 @@
 name: nats
 summary: Three NATS servers keep every confirmed message through a crash and a power loss of one, at random times.
 programs:
-  nats: { exec: nats-server -c nats.conf --name $HOSTNAME, cwd: ../../../../scenarios/linux/nats, count: 3 }
+  nats: { exec: nats-server -c nats.conf --name $HOSTNAME, cwd: ../../../../scenarios/examples/linux/nats, count: 3 }
   client:
-    run: ../../../../scenarios/libraries/clients/nats.mjs
+    run: ../../../../scenarios/clients/nats.mjs
     role: client
     count: 2
     after: [nats]

@@ -3,7 +3,7 @@ summary: Redis does not sync its log, so a power loss takes confirmed messages.
 programs:
   redis: { exec: redis-server --protected-mode no --appendonly yes --appendfsync no }
   client:
-    run: ../../../../scenarios/libraries/clients/redis.mjs
+    run: ../../../../scenarios/clients/redis.mjs
     role: client
     count: 2
     after: [redis]

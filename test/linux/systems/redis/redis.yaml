@@ -5,7 +5,7 @@ programs:
     # After a crash, Redis does not sync the log that it loads. See ../README.md.
     exec: sync; exec redis-server --protected-mode no --appendonly yes --appendfsync always --auto-aof-rewrite-min-size 1kb
   client:
-    run: ../../../../scenarios/libraries/clients/redis.mjs
+    run: ../../../../scenarios/clients/redis.mjs
     role: client
     count: 2
     after: [redis]

@@ -15,7 +15,7 @@ programs:
         plugin_opt_sync extra
         plugin_opt_flush_period 0
   client:
-    run: ../../../../scenarios/libraries/clients/mqtt.mjs
+    run: ../../../../scenarios/clients/mqtt.mjs
     role: client
     count: 2
     after: [broker]

@@ -10,7 +10,7 @@ programs:
         jetstream { store_dir: /data, max_memory_store: 64MB, max_file_store: 1GB, sync_interval: always }
         cluster { name: chat, port: 6222, routes: [nats://nats1:6222, nats://nats2:6222, nats://nats3:6222] }
   client:
-    run: ../../../../scenarios/libraries/clients/nats.mjs
+    run: ../../../../scenarios/clients/nats.mjs
     role: client
     count: 2
     after: [nats]

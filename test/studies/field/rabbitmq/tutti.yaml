@@ -8,7 +8,7 @@ programs:
     restart: 1s
     files: { /etc/rabbitmq.conf: "loopback_users = none\n" }
   client:
-    run: ../../../../scenarios/libraries/clients/rabbitmq.mjs
+    run: ../../../../scenarios/clients/rabbitmq.mjs
     role: client
     count: 2
     after: [rabbit]

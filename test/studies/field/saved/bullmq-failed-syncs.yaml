@@ -10,7 +10,7 @@ programs:
     restart: 1s
   client:
     {
-      run: ../../../../scenarios/linux/bullmq/client.mjs,
+      run: ../../../../scenarios/examples/linux/bullmq/client.mjs,
       role: client,
       count: 2,
       after: [redis],

@@ -3,7 +3,7 @@ seed: 109
 programs:
   nats: { exec: nats-server -c nats.conf --name $HOSTNAME, count: 3, restart: 1s }
   client:
-    run: ../../../../scenarios/libraries/clients/nats.mjs
+    run: ../../../../scenarios/clients/nats.mjs
     role: client
     count: 2
     after: [nats]

@@ -1,7 +1,0 @@
-# yaml-language-server: $schema=./scenario.schema.json
-name: everything
-summary: The plan, and random runs that draw their own cluster, settings and faults; every guarantee must hold.
-protocol: rooms
-chaos: everything
-# For `tutti run`: the first random run that has all classes of faults.
-seed: 8

@@ -1,0 +1,11 @@
+# yaml-language-server: $schema=../../scenario.schema.json
+summary: Two gateways forward their confirmed messages at SIGTERM, so a rolling deploy loses nothing.
+programs:
+  store: { run: ./http-chat/server-with-history.mjs }
+  server: { run: ./http-chat/batching-gateway.mjs, count: 2, after: [store], env: { DRAIN: 'yes' } }
+  client: { run: ../../clients/sse.mjs, role: client, count: 2, after: [server] }
+guarantees: { order: per-sender }
+topology: { rooms: [general] }
+workload: { broadcasts: 20, every: 100ms }
+faults:
+  - { at: 1500ms, deploy: server, grace: 2s }

@@ -1,0 +1,12 @@
+# yaml-language-server: $schema=../../scenario.schema.json
+summary: 50 users reconnect at once. The login admits only a few at a time, so all of them return.
+programs:
+  accounts: { run: ./storm/accounts.mjs, capacity: 10 }
+  login: { run: ./storm/login.mjs, after: [accounts], env: { MAX_LOOKUPS: '6' } }
+  chat: { run: ./http-chat/server-with-log.mjs }
+  client: { run: ./storm/client.mjs, role: client, users: 50, after: [login, chat] }
+topology: { rooms: [general] }
+workload: { broadcasts: 3, every: 1s, senders: [c1] }
+faults:
+  - { at: 1500ms, storm: client, for: 1s }
+heal: { within: 20s }
