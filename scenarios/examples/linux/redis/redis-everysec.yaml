@@ -17,4 +17,6 @@ workload: { broadcasts: 30, every: 100ms }
 heal: { within: 15s }
 faults:
   - { at: 1900ms, power-loss: redis, restart: 300ms }
+# With some seeds, the unsynced data survives.
+seed: 3
 expect: lost
