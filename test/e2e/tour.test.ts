@@ -1,10 +1,10 @@
 import { execFileSync } from 'node:child_process';
-import { readFileSync, symlinkSync } from 'node:fs';
+import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 
-it('`npm start` shows the table of a plan, a lost message, its proven fix, and a large room', () => {
+it('`npm start` shows the table of a plan, a lost message, its replay, a fix that works, and a large room', () => {
   // The folder has no source, so a second build would fail.
   const folder = temporaryFolder({ 'package.json': readFileSync('package.json', 'utf8') });
   symlinkSync(resolve('dist'), join(folder, 'dist'));
@@ -15,6 +15,13 @@ it('`npm start` shows the table of a plan, a lost message, its proven fix, and a
   expect(out).toMatch(/loses power +#1/);
   expect(out).toMatch(/✗ lost .*\(persisted\)/);
   expect(readFileSync(/in a browser: (.*)/.exec(out)![1]!, 'utf8')).toContain('c2-s1');
-  expect(out).toMatch(/✓ +held +no longer fails +chat.*\n.*[4-8] of 8 failed before, 0 of 8 now/);
-  expect(out).toMatch(/✓ +held +1,\d{3},\d{3} deliveries checked/);
+  expect(out).toMatch(/Findings, worst first.*\n +#1 .*\n +in 2 situations/);
+  expect(out).not.toContain('#2');
+  expect(out).toMatch(/✗ +violated +reproduced/);
+  expect(out).toMatch(/✓ +held +100,000 deliveries checked/);
+
+  const [, options, server = ''] = /pass (.*) to appendFileSync in (.*)\./.exec(out)!;
+  writeFileSync(server, readFileSync(server, 'utf8').replace('(log, record)', `(log, record, ${options})`));
+  const words = ['dist/cli/main.js', 'replay', /npx tutti replay (.*)/.exec(out)![1]!];
+  expect(execFileSync('node', words, { env, encoding: 'utf8' })).toMatch(/✓ +held +no longer fails/);
 });

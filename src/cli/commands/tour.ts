@@ -1,4 +1,4 @@
-/** `tutti tour`, which `npm start` runs: finds a bug in a Node service, proves its fix, and runs a large room. */
+/** `tutti tour`, which `npm start` runs: finds a bug in a Node service, replays it, and runs a large room. */
 
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -9,24 +9,17 @@ import { prepareScenario } from '../../api/inputs.ts';
 import { simulate } from '../../api/simulate.ts';
 import { defined } from '../../base/assert.ts';
 import type { Failure } from '../../failures/failure.ts';
-import { withVariationCounts } from '../../failures/variations.ts';
 import { Deadline } from '../../harness/deadline.ts';
 import { shippedPath } from '../../installation/shipped-files.ts';
 import { ExitCode } from '../../judge/exit-codes.ts';
-import {
-  findingLines,
-  formatCount,
-  replayHeadline,
-  resultTable,
-  shortDuration,
-  tableText,
-  variationLines,
-} from '../../report/index.ts';
+import { entryLines } from '../../report/entries.ts';
+import { formatCount, foundTexts, replayHeadline, resultTable, shortDuration, tableText } from '../../report/index.ts';
 import { verdictText } from '../../report/verdict.ts';
 import { defaultOptions, explore } from '../../search/explore.ts';
-import { summarize } from '../../search/summary.ts';
 import { defineCommand } from '../options.ts';
+import { OutputFolder } from '../output-folder.ts';
 import { failureToDraw, runPage } from '../pictures.ts';
+import { saveExploration } from '../reporters.ts';
 import type { Terminal } from '../terminal.ts';
 
 const chatScenario = `name: chat
@@ -38,18 +31,13 @@ chaos: [disconnects, crashes, power-loss]
 `;
 
 /** The plan's first run adds four more. */
-const situations = ['loses-power/server'];
-
-const fix = {
-  before: 'appendFileSync(log, record);',
-  after: 'appendFileSync(log, record, { flush: true });',
-};
+const situations = ['loses-power/server', 'loses-power-when-idle/server'];
 
 const largeRoom = {
   name: 'large-room',
   protocol: 'rooms',
   topology: { gateways: 10, clients: 10_000, rooms: 1 },
-  workload: { broadcasts: 100, every: '10ms' },
+  workload: { broadcasts: 10, every: '100ms' },
   faults: [{ at: '500ms', crash: 'leader', restart: '1s' }],
 };
 
@@ -60,7 +48,7 @@ export const tourCommand = defineCommand({
   action: async (_options, terminal) => {
     const folder = writeChat();
     const failure = await showPlan(folder, terminal);
-    await showFix(folder, failure, terminal);
+    await showReplay(folder, failure, terminal);
     await showLargeRoom(terminal);
     terminal.print(nextSteps);
     return ExitCode.ok;
@@ -84,40 +72,30 @@ async function showPlan(folder: string, terminal: Terminal): Promise<Failure> {
   const { colors } = terminal;
   await showTitle('1. An ordinary Node chat server runs on a simulated machine. What does it survive?', terminal);
   const prepared = prepareScenario(join(folder, 'tutti.yaml'), {});
-  const { tables, failures } = summarize(
-    await explore(
-      { regressions: [], scenarios: [{ input: prepared.input, prepared }] },
-      { ...defaultOptions, situations, shrinkRuns: 0, deadline: new Deadline() },
-    ),
+  const results = await explore(
+    { regressions: [], scenarios: [{ input: prepared.input, prepared }] },
+    { ...defaultOptions, situations, shrinkRuns: 0, deadline: new Deadline() },
   );
-  const { report, file } = defined(failures[0], 'the lost message of the tour');
-  const { failure } = file.recorded;
-  const table = resultTable(defined(tables[0], 'the plan of the tour'), folder);
-  const page = join(folder, 'lost.html');
-  writeFileSync(page, runPage(failureToDraw(failure, prepared, 'tutti tour')));
+  const output = new OutputFolder(join(folder, 'failures'), ({ message }) => terminal.log(message), [folder]);
+  const exploration = saveExploration(results, output);
+  const { tables, failures, known } = exploration;
+  const { failure } = defined(failures[0], 'the lost message of the tour').file.recorded;
+  const table = resultTable(defined(tables[0], 'the plan of the tour'), output.path);
+  const options = { colors, out: output.path, unwritten: output.failedFiles };
+  for (const text of foundTexts(exploration, options)) terminal.print(text);
   terminal.print(tableText({ ...table, facts: [], advice: [] }, colors));
-  terminal.print(
-    [
-      `${colors.bad('#1')} ${colors.strong(failure.violation.signature)}`,
-      ...findingLines(report, colors),
-      '',
-      `  See this run in a browser: ${page}`,
-      '',
-    ].join('\n'),
-  );
-  await nextTurn();
-  return withVariationCounts(failure, prepared, {});
+  terminal.print(entryLines(failures, known, false, options).join('\n'));
+  const page = join(output.path, 'lost.html');
+  writeFileSync(page, runPage(failureToDraw(failure, prepared, 'tutti tour')));
+  terminal.print(`\n  See this run in a browser: ${page}\n`);
+  return failure;
 }
 
-async function showFix(folder: string, failure: Failure, terminal: Terminal): Promise<void> {
-  const { colors } = terminal;
-  await showTitle('2. Now the server syncs each message. The failure is replayed, also with other timing.', terminal);
-  const server = join(folder, 'server.mjs');
-  writeFileSync(server, readFileSync(server, 'utf8').replace(fix.before, fix.after));
-  terminal.print(`  ${colors.bad(`- ${fix.before}`)}\n  ${colors.good(`+ ${fix.after}`)}\n`);
-  await nextTurn();
-  const replayed = replay(failure);
-  terminal.print(`  ${replayHeadline(replayed, colors)}\n     variations: ${variationLines(replayed).join('; ')}\n`);
+async function showReplay(folder: string, failure: Failure, terminal: Terminal): Promise<void> {
+  await showTitle('2. A replay repeats the failure exactly.', terminal);
+  terminal.print(`  ${replayHeadline(replay(failure), terminal.colors)}\n`);
+  terminal.print(`  To try a fix, pass { flush: true } to appendFileSync in ${join(folder, 'server.mjs')}.`);
+  terminal.print('  Then run the replay command above. It also tries other timing.\n');
 }
 
 async function showLargeRoom(terminal: Terminal): Promise<void> {
@@ -138,4 +116,5 @@ async function showTitle(title: string, terminal: Terminal): Promise<void> {
 const nextSteps = `Next:
   npx tutti init                    beside a compose file: a scenario and a client for your own services
   npx tutti init --program my-chat  a Node service and its scenario, to try all of this
-  scenarios/manual/tutorial.md      from a compose file to a proven fix and a regression`;
+  scenarios/manual/tutorial.md      from a compose file to a proven fix and a regression
+  scenarios/manual/bugs.md          the bugs that tutti has found in real products`;

@@ -1,4 +1,4 @@
-// The same chat, with its history in a file. It knows nothing of tutti. `tutti tour` finds its bug, and fixes it.
+// The same chat, with its history in a file. It knows nothing of tutti. `tutti tour` finds its bug.
 import { appendFileSync, existsSync, readFileSync, truncateSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
