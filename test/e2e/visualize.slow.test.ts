@@ -21,7 +21,7 @@ beforeAll(async () => {
   replayed = (await tutti(folder, ['replay', failureFile, '--html', 'run.html', '--svg', 'run.svg'])).out;
 }, 120_000);
 
-it('the picture of the README is what --svg writes', async () => {
+it('the picture of the Node service is what --svg writes', async () => {
   await tutti(folder, ['init', '--program', 'my-chat']);
   await tutti(folder, ['run', 'my-chat/tutti.yaml', '--svg', 'lost.svg']);
   const svg = readFileSync(join(folder, 'lost.svg'), 'utf8');
