@@ -158,10 +158,11 @@ export function* reportPages(
 /** The finding of the search stays in the report, also if the run now ends in another way. */
 function withPicture(run: PageRun & RunToDraw, limits: DiagramLimits): PageRun {
   try {
-    const { diagram, warning, result } = record(run, limits);
+    const { diagram, warning, result, hasPages } = record(run, limits);
     if (warning !== undefined) return { ...run, warning: 'Not drawn: the replay ends in another way.' };
     const { timeline, copiesBeforeLoss } = result;
-    return { ...run, result: { ...run.result, timeline, copiesBeforeLoss }, picture: pictureOf(diagram) };
+    const screens = run.screens ?? (hasPages ? drawScreens(run.options, result) : undefined);
+    return { ...run, result: { ...run.result, timeline, copiesBeforeLoss }, screens, picture: pictureOf(diagram) };
   } catch (error) {
     if (!(error instanceof SetupError)) throw error;
     return { ...run, warning: `Not drawn: ${error.message}` };

@@ -24,15 +24,12 @@ export function findingLines(run: FailureReport, colors: Colors, { source, repea
   const headline = leadsWithStuck(run)
     ? stuckHeadline(violation.description, colors)
     : findingHeadline(violation, colors);
-  const isDelay = violation.kind === 'stuck' || violation.kind === 'late';
   const [first, ...rest] = headline.split('\n');
   return [
     `  ${first}${source === undefined ? '' : `   ${colors.strong(escapeLineBreaks(source))}`}`,
     ...rest.map((line) => `    ${line}`),
     ...timelineLines(run, colors).map(escapeLineBreaks),
-    ...section('backlog', isDelay ? backlogLines(run.backlogs) : [], colors.warn),
-    ...(leadsWithStuck(run) ? lastOutputLines(run, colors) : []).map(escapeLineBreaks),
-    ...section('on disk', run.copiesBeforeLoss ? describeCopiesBeforeLoss(run.copiesBeforeLoss) : [], colors.warn),
+    ...stateLines(run, colors),
     ...section('repeat', repeat === undefined ? [] : [commandLine(repeat)], colors.strong),
   ];
 }
@@ -40,9 +37,27 @@ export function findingLines(run: FailureReport, colors: Colors, { source, repea
 /** All findings of a run: the first as a block, the others by name, then the counts. Without one, its open questions. */
 export function violationLines(run: FailureReport, colors: Colors): string[] {
   if (run.violations.length === 0) return questionLines(run, colors);
+  return [...findingLines(run, colors), '', ...remainderLines(run, colors)];
+}
+
+/** `violationLines` without the headline and the timeline. */
+export function detailLines(run: FailureReport, colors: Colors): string[] {
+  if (run.violations.length === 0) return questionLines(run, colors);
+  return [...stateLines(run, colors), ...remainderLines(run, colors)];
+}
+
+function stateLines(run: FailureReport, colors: Colors): string[] {
+  const { kind } = itemAt(run.violations, 0);
+  const isDelay = kind === 'stuck' || kind === 'late';
   return [
-    ...findingLines(run, colors),
-    '',
+    ...section('backlog', isDelay ? backlogLines(run.backlogs) : [], colors.warn),
+    ...(leadsWithStuck(run) ? lastOutputLines(run, colors) : []).map(escapeLineBreaks),
+    ...section('on disk', run.copiesBeforeLoss ? describeCopiesBeforeLoss(run.copiesBeforeLoss) : [], colors.warn),
+  ];
+}
+
+function remainderLines(run: FailureReport, colors: Colors): string[] {
+  return [
     ...section('also', otherViolationLines(run.violations), colors.strong),
     ...countsSection(run, colors),
     ...questionLines(run, colors),

@@ -103,6 +103,13 @@ describe.skipIf(chromiumPath === undefined)('in a browser (skipped if Chromium i
     },
   );
 
+  it('a dot of the time bar selects its step, and the logs have the end of a fault', async () => {
+    const { page, pane } = await open('run.html');
+    await page.click('.track .violation');
+    expect(await page.locator('.story .exact.violation').count()).toBe(1);
+    expect(await pane('Logs').textContent()).toContain('chat1 boots');
+  });
+
   it('shows timers only on request, and follows a message', async () => {
     const { page, pane } = await open('run.html');
     expect(await pane('Diagram').textContent()).not.toContain('timer');

@@ -122,7 +122,7 @@ const packages: ReadonlyMap<string, readonly string[]> = new Map([
   ['node:module', ['simulator/sandbox/guard.ts']],
   ['node:path', ['simulator/sandbox/stack-trace.ts']],
   ['node:url', ['simulator/sandbox/stack-trace.ts']],
-  ['node:buffer', ['simulator/digest/seal.ts']],
+  ['node:buffer', ['simulator/digest/seal.ts', 'report/pictures/payloads.ts']],
   ['vitest', ['api/vitest.ts']],
   ['fast-check', ['api/fast-check.ts']],
 ]);

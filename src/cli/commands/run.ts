@@ -186,7 +186,7 @@ export async function runScenarios(
   }
   const { isInterrupted } = deadline;
   try {
-    if (outcome.toDraw[0] !== undefined && !isInterrupted) writePictures(outcome.toDraw[0], options, terminal);
+    if (!isInterrupted) drawOnlyRun(outcome, options, output, terminal);
   } catch (error) {
     addError(fileProblem(error));
   }
@@ -202,6 +202,18 @@ export async function runScenarios(
 function flagsIfLarge(all: readonly ScenarioRuns['prepared'][]): readonly string[] | undefined {
   if (!all.some(({ scenario }) => scenario.large === true)) return undefined;
   return all.some(({ system }) => system.cost.needsCodeCache) ? [] : largeRunFlags;
+}
+
+function drawOnlyRun(
+  { toDraw, summaries }: RunOutcome,
+  request: RunRequest,
+  output: OutputFolder,
+  terminal: Terminal,
+): void {
+  const [run] = toDraw;
+  if (run === undefined) return;
+  const entry = summaries[0]?.failures.find(({ signature }) => signature === run.signature);
+  writePictures({ ...run, file: entry && output.pathOf(entry.file.name) }, request, terminal);
 }
 
 function picturesOf({ failures }: ExplorationSummary, { toDraw, screens }: RunOutcome) {

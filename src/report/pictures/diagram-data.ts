@@ -7,6 +7,8 @@ export interface DiagramData {
   readonly rows: readonly Row[];
   /** The lines of the timeline, as the terminal prints them. */
   readonly story: readonly StoryLine[];
+  /** The rows that `replay --logs` prints, and the violation. */
+  readonly log: readonly number[];
   readonly spans: readonly Span[];
   /** Sentences about the events and nodes that are left out. */
   readonly omitted: readonly string[];

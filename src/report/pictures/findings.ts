@@ -6,7 +6,7 @@ import { commandLine } from '../command.ts';
 import { entryLabel, struckText } from '../entries.ts';
 import { findingTitle } from '../finding.ts';
 import { runTitle } from '../run-text.ts';
-import { counterexampleSection, neededLines, timelineLines, violationLines } from '../violation.ts';
+import { counterexampleSection, detailLines, neededLines, timelineLines } from '../violation.ts';
 import { type Markup, markup } from './markup.ts';
 import { verdictOf } from './overview.ts';
 import { colors, terminalText } from './terminal-text.ts';
@@ -38,8 +38,7 @@ ${summaryOf(run)}${run.screens}${factsOf(run)}
 /** `above` leads back to the report. */
 export function findingPageOf(run: PageRun, above: Markup, below?: Markup): Markup {
   const { result, picture, command, counterexample, screens } = run;
-  // `violationLines` begins with the headline.
-  const details = violationLines({ ...result, timeline: [] }, colors).slice(result.violations.length > 0 ? 1 : 0);
+  const details = detailLines(result, colors);
   const shrunk = counterexampleSection({ ...(counterexample && { counterexample }) }, colors);
   return markup`<header>${above}<h2>${headlineOf(run)}</h2>${summaryOf(run)}</header>
 ${screens}
@@ -51,6 +50,8 @@ ${factsOf(run)}${terminalText([...details, ...shrunk])}${below}`;
 function headlineOf({ result, entry }: PageRun): Markup {
   const [finding] = result.violations;
   if (finding === undefined) return verdictOf(result);
+  if (entry === undefined && result.verdict !== 'violated')
+    return markup`${verdictOf(result)}, with a known or expected finding: ${finding.signature}`;
   return markup`${entry && markup`<span class="bad">${entryLabel(entry.number)}</span> `}${finding.signature}`;
 }
 

@@ -1,30 +1,40 @@
 /** The whole content of an event as text. */
+import { isUtf8 } from 'node:buffer';
 import { maskedPayloads } from '../../run/trace/mentions.ts';
+
+/** The first bytes of WebSocket frames with text or binary data (RFC 6455, 5.2). */
+const dataFrames = [0x01, 0x02, 0x81, 0x82];
 
 /** Bytes stay as they were on the wire or the disk. Any other value becomes JSON. */
 export function payloadOf(content: unknown): string | undefined {
   if (typeof content === 'string') return content;
-  if (!(content instanceof Uint8Array)) return JSON.stringify(content, replaceBytes, 2);
-  const unmasked = maskedPayloads(content).map(textOf);
+  if (!(content instanceof Uint8Array)) return JSON.stringify(content, toJson, 2);
+  const unmasked = dataFrames.includes(content[0] ?? 0) ? maskedPayloads(content).map(textOf) : [];
   if (unmasked.length === 0) return textOf(content);
-  return ['As WebSocket frames, unmasked:', ...unmasked, '', 'On the wire:', textOf(content)].join('\n');
+  return ['Unmasked, if these are WebSocket frames:', ...unmasked, '', 'On the wire:', textOf(content)].join('\n');
 }
 
 /** A `Buffer` has already become JSON in `value`. */
-function replaceBytes(this: Record<string, unknown>, key: string, value: unknown): unknown {
+function toJson(this: Record<string, unknown>, key: string, value: unknown): unknown {
   const original = this[key];
   if (original instanceof Uint8Array) return textOf(original);
+  if (value instanceof Map || value instanceof Set) return [...value];
+  if (typeof value === 'number' && !Number.isFinite(value)) return String(value);
   return typeof value === 'bigint' ? String(value) : value;
 }
 
-/** UTF-8 if the bytes are valid. Each byte that cannot be printed becomes `\x00`. */
+/** In Latin-1: the bytes of one character of UTF-8, or any other byte that is no plain text. */
+const special = /[\xc2-\xdf][\x80-\xbf]|[\xe0-\xef][\x80-\xbf]{2}|[\xf0-\xf4][\x80-\xbf]{3}|(?!\r\n)[^ -~\n\t]/g;
+
+/** UTF-8 where the bytes are valid. Each byte that cannot be printed becomes `\x00`. */
 function textOf({ buffer, byteOffset, length }: Uint8Array): string {
-  const bytes = Buffer.from(buffer, byteOffset, length);
-  const text = bytes.toString();
-  if (text.includes('\ufffd')) return bytes.toString('latin1').replace(/[^ -~]/g, escapeByte);
-  return text.replace(/(?![\n\t]|\r\n)[\p{Cc}\p{Bidi_Control}]/gu, (character) =>
-    Buffer.from(character).toString('latin1').replace(/./gs, escapeByte),
-  );
+  const latin1 = Buffer.from(buffer, byteOffset, length).toString('latin1');
+  return latin1.replace(special, (sequence) => {
+    if (sequence.length === 1) return escapeByte(sequence);
+    const bytes = Buffer.from(sequence, 'latin1');
+    const isPrintable = isUtf8(bytes) && !/[\p{Cc}\p{Bidi_Control}]/u.test(bytes.toString());
+    return isPrintable ? bytes.toString() : sequence.replace(/./gs, escapeByte);
+  });
 }
 
 function escapeByte(character: string): string {

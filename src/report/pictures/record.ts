@@ -56,10 +56,10 @@ function involvedNodes({ timeline, violations }: RunResult): ReadonlySet<NodeId>
 }
 
 /** The nodes of the timeline, and the first ones of each role. */
-function shownNodes({ participants, standbyNodes }: Simulator, result: RunResult, maxCount: number): readonly NodeId[] {
+function shownNodes(simulator: Simulator, result: RunResult, maxCount: number): readonly NodeId[] {
   const involved = involvedNodes(result);
   const counts = { client: 0, gateway: 0, replica: 0, server: 0 };
-  return [...participants, ...standbyNodes]
+  return [...simulator.participantsAndUsers, ...simulator.standbyNodes]
     .map(({ id, spec }) => ({ id, rank: involved.has(id) ? 0 : ++counts[spec.role] }))
     .sort((one, other) => one.rank - other.rank)
     .slice(0, maxCount)
@@ -87,8 +87,10 @@ function diagramOf({ trace, result, nodes, log }: RecordedRun, limits: DiagramLi
   const given = givenOf(trace, violations[0] ?? { event: lastEvent, atUs: result.virtualUs, nodes: [] });
   const entries = given.entries.filter(({ event }) => event <= lastEvent);
   const narrator = new Narrator(given);
+  // A process with several users has a column too, for the traffic that belongs to none of them.
+  const columns = [...new Set(nodes.flatMap((id) => [given.processOf(id), id]))];
   const isShown = ({ what, node, other }: TraceEntry) =>
-    eventKinds[what].fault === 'link' || [node, other].every((id) => id === 0 || columnOf(nodes, id) >= 0);
+    eventKinds[what].fault === 'link' || [node, other].every((id) => id === 0 || columns.includes(id));
 
   const spans = spansOf(entries, isShown);
   const steps = timeline.map((step) => placeStep(step, entries, narrator));
@@ -105,10 +107,14 @@ function diagramOf({ trace, result, nodes, log }: RecordedRun, limits: DiagramLi
   });
 
   const lines = outputLines(entries, isShown, log);
+  const logged = new Set<TraceEntry | undefined>(log.entries.flatMap(({ entry }) => (isOutput(entry) ? [] : entry)));
   const output = lines
     .slice(-limits.rows)
     .map(({ index, entry, line }) => ({ index, draft: narrator.outputOf(entry, line) }));
   const placed = [...output, ...steps, ...others].sort((one, other) => one.index - other.index);
+  const isInLog = ({ index, draft }: Placed) =>
+    ['output', 'violation'].includes(draft.kind) || logged.has(entries[index]);
+  const numbered = renumber(placed, spans, columns, limits);
 
   const hiddenCount = trace.nodes.length - 1 - nodes.length;
   const firstEvent = entries[events.at(-limits.rows) ?? 0]?.event ?? 0;
@@ -116,14 +122,15 @@ function diagramOf({ trace, result, nodes, log }: RecordedRun, limits: DiagramLi
     events.length > limits.rows && `Before event ${formatCount(firstEvent)}, only the story and the faults are kept.`,
     lastEvent > trace.lastEvent && `The events after ${formatCount(trace.lastEvent)} are left out.`,
     lines.length > limits.rows && 'The start of the logs is left out; tutti replay --logs prints all.',
+    numbered.rows.some(({ payload }) => payload === omittedPayload) && 'Older payloads are left out.',
     hiddenCount > 0 && `The events of ${pluralize(hiddenCount, 'more node')} are left out.`,
   ].filter((sentence) => sentence !== false);
-  return { nodes: nodes.map(given.nameOf), ...renumber(placed, spans, nodes, limits), omitted };
-}
-
-/** A process with several users has a negative id. */
-function columnOf(nodes: readonly NodeId[], id: NodeId): number {
-  return nodes.indexOf(Math.abs(id));
+  return {
+    ...numbered,
+    nodes: columns.map(given.nameOf),
+    log: placed.flatMap((each, row) => (isInLog(each) ? row : [])),
+    omitted,
+  };
 }
 
 /** Replaces the indices of entries with those of rows, and the ids of nodes with columns. */
@@ -135,8 +142,8 @@ function renumber(placed: readonly Placed[], spans: readonly Span[], nodes: read
       const { content: _, node, to, counterpart, ...rest } = draft;
       return {
         ...rest,
-        node: columnOf(nodes, node),
-        to: to === undefined ? undefined : columnOf(nodes, to),
+        node: nodes.indexOf(node),
+        to: to === undefined ? undefined : nodes.indexOf(to),
         counterpart: rowOf.get(counterpart),
         payload: payloads.get(draft),
       };
@@ -144,7 +151,7 @@ function renumber(placed: readonly Placed[], spans: readonly Span[], nodes: read
     story: placed.flatMap(({ step }, row) => (step === undefined ? [] : { row, text: step.text })),
     spans: spans.map((span) => ({
       kind: span.kind,
-      nodes: [...new Set(span.nodes.map((id) => columnOf(nodes, id)))],
+      nodes: [...new Set(span.nodes.map((id) => nodes.indexOf(id)))],
       from: rowOf.get(span.from) ?? 0,
       to: rowOf.get(span.to),
     })),

@@ -86,7 +86,7 @@ export class Narrator {
   #arrowOf({ event, atUs }: TraceEntry, transfer: Transfer): Draft {
     const { from, to, ids, content, readIndex } = transfer;
     const messageIds = [...new Set(ids)];
-    const text = shorten(textOf(this, transfer).trim());
+    const text = shorten(textOf(this, transfer).trim()) || '(white space)';
     // An encoding or the cut may hide an id.
     const hiddenIds = messageIds.filter((id) => !text.includes(id));
     const remarks = [hiddenIds.length > 0 && `with ${shorten(hiddenIds.join(', '))}`, this.#fateOf(transfer)];
@@ -96,7 +96,7 @@ export class Narrator {
       atUs,
       node: from,
       to,
-      kind: readIndex === undefined ? 'unread' : 'sent',
+      kind: readIndex === undefined && !this.#isInFlight(transfer) ? 'unread' : 'sent',
       level: ids.length === 0 && isHeartbeat(this, transfer) ? 'all' : 'traffic',
       label: remark === '' ? text : `${text}  (${remark})`,
       content,
@@ -107,9 +107,16 @@ export class Narrator {
 
   /** Undefined if the receiver reads it at once. */
   #fateOf(transfer: Transfer): string | undefined {
+    if (this.#isInFlight(transfer)) return 'not read yet';
     if (transfer.readIndex === undefined) return transfer.reads.length === 0 ? 'not read' : 'read only in part';
     const delayUs = this.#delayUsOf(transfer);
     return delayUs > promptUs ? `read ${shortDuration(delayUs)} later` : undefined;
+  }
+
+  #isInFlight({ index, readIndex }: Transfer): boolean {
+    const { entries } = this.#given;
+    const endUs = itemAt(entries, entries.length - 1).atUs;
+    return readIndex === undefined && itemAt(entries, index).atUs + promptUs >= endUs;
   }
 
   #delayUsOf({ index, readIndex = index }: Transfer): number {
@@ -124,7 +131,7 @@ function kindOf(entry: TraceEntry): Row['kind'] {
   if (what === 'lost') return entry.name === 'drop' ? 'fault' : 'step';
   if (isFault(entry) || what === 'data-loss' || what === 'exit-reason') return 'fault';
   if (what === 'operation') return 'request';
-  return what === 'observe' ? 'observation' : 'step';
+  return what === 'observe' && entry.name !== 'printed' ? 'observation' : 'step';
 }
 
 function levelOf(entry: TraceEntry): Level {

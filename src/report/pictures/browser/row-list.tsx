@@ -29,7 +29,7 @@ export function RowList({ name, indices, header, children, diagram, selected, se
       ['Home', indices[0]],
       ['End', indices.at(-1)],
     ]);
-    if (!targets.has(event.key)) return;
+    if (event.altKey || !targets.has(event.key)) return;
     event.preventDefault();
     select(targets.get(event.key));
   };

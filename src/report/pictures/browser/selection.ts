@@ -16,11 +16,11 @@ export interface Filter {
   readonly node: number;
 }
 
-export function indicesOf({ rows }: DiagramData, test: (row: Row) => boolean): readonly number[] {
-  return rows.flatMap((row, index) => (test(row) ? index : []));
+export function indicesOf({ rows }: DiagramData, test: (row: Row, index: number) => boolean): readonly number[] {
+  return rows.flatMap((row, index) => (test(row, index) ? index : []));
 }
 
-export function isLandmark({ kind }: Row): boolean {
+function isLandmark({ kind }: Row): boolean {
   return kind === 'fault' || kind === 'violation';
 }
 
@@ -31,16 +31,19 @@ export function isInDiagram(row: Row, { level, message, node }: Filter): boolean
   return isLandmark(row) || (hasMessage && hasNode);
 }
 
-export function isInLog(row: Row, { node }: Filter): boolean {
-  const hasNode = node < 0 || row.node === node;
-  return isLandmark(row) || (row.kind === 'output' && hasNode);
+export function logOf({ rows, log }: DiagramData, { node }: Filter): readonly number[] {
+  if (node < 0) return log;
+  return log.filter((index) => rows[index]?.kind !== 'output' || rows[index].node === node);
 }
 
 /** Searches hidden rows too. */
 export function matchesOf(diagram: DiagramData, query: string): readonly number[] {
   if (query === '') return [];
   const pattern = patternOf(query);
-  return indicesOf(diagram, ({ label, payload = '' }) => pattern.test(label) || pattern.test(payload));
+  const story = new Map(diagram.story.map(({ row, text }) => [row, text]));
+  return indicesOf(diagram, ({ label, payload }, index) =>
+    [label, payload, story.get(index)].some((text = '') => pattern.test(text)),
+  );
 }
 
 export function patternOf(query: string): RegExp {

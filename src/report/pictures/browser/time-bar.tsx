@@ -11,6 +11,7 @@ interface Bar {
   readonly right: number;
 }
 
+const dotRadiusPx = 5;
 const maxLanes = 3;
 /** In percent. */
 const labelWidth = 24;
@@ -28,7 +29,8 @@ export function TimeBar({ diagram, selected, select }: Moment) {
     if (buttons !== 1) return;
     const { left, width } = (currentTarget as HTMLElement).getBoundingClientRect();
     const distanceOf = (index: number) => Math.abs(percentOf(index) - (100 * (clientX - left)) / width);
-    select(stops.reduce((best, index) => (distanceOf(index) < distanceOf(best) ? index : best), selected));
+    const dot = story.findLast(({ row }) => (distanceOf(row) / 100) * width <= dotRadiusPx);
+    select(dot?.row ?? stops.reduce((best, index) => (distanceOf(index) < distanceOf(best) ? index : best), selected));
   };
   const onKeyDown = ({ key }: KeyboardEvent) => {
     if (key === 'ArrowRight') select(next(stops, selected));
@@ -46,7 +48,7 @@ export function TimeBar({ diagram, selected, select }: Moment) {
                 key={bar.index}
                 type="button"
                 title={label}
-                style={extentOf(withLabel(bar))}
+                style={extentOf(isAtEnd(bar) ? { ...withLabel(bar), right: bar.left } : withLabel(bar))}
                 class={isAtEnd(bar) ? 'at-end' : ''}
                 onClick={() => select(bar.index)}
               >
@@ -95,7 +97,7 @@ function isAtEnd({ left }: Bar): boolean {
 
 /** The room that a bar takes with its label. */
 function withLabel(bar: Bar): Bar {
-  if (isAtEnd(bar)) return { ...bar, left: bar.right - labelWidth };
+  if (isAtEnd(bar)) return { ...bar, left: bar.left - labelWidth };
   return { ...bar, right: Math.max(bar.right, bar.left + labelWidth) };
 }
 

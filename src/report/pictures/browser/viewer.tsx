@@ -7,7 +7,7 @@ import type { DiagramData } from '../diagram-data.ts';
 import { Filters, Search } from './controls.tsx';
 import { EventDetails } from './event-details.tsx';
 import { RowList } from './row-list.tsx';
-import { type Filter, indicesOf, isInDiagram, isInLog, type Moment } from './selection.ts';
+import { type Filter, indicesOf, isInDiagram, logOf, type Moment } from './selection.ts';
 import { Sequence } from './sequence.tsx';
 import { TimeBar } from './time-bar.tsx';
 
@@ -26,7 +26,7 @@ export function Viewer({ diagram }: { readonly diagram: DiagramData }) {
   const [query, setQuery] = useState('');
   const steps = useMemo(() => story.map(({ row }) => row), [story]);
   const shown = useMemo(() => indicesOf(diagram, (row) => isInDiagram(row, filter)), [diagram, filter]);
-  const logged = useMemo(() => indicesOf(diagram, (row) => isInLog(row, filter)), [diagram, filter]);
+  const logged = useMemo(() => logOf(diagram, filter), [diagram, filter]);
   const moment: Moment = { diagram, selected, select: (index) => setSelected(index ?? selected) };
   if (diagram.rows.length === 0) return null;
   return (

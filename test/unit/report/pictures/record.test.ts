@@ -24,7 +24,7 @@ const { rows, nodes, spans } = diagram;
 describe('a diagram', () => {
   it('has every event, and joins each arrow with its read', () => {
     expect(new Set(rows.map(({ event }) => event)).size).toBe(result.events);
-    const arrows = rows.filter(({ kind }) => kind === 'sent');
+    const arrows = rows.filter(({ kind, label }) => kind === 'sent' && !label.includes('not read yet'));
     expect(arrows.length).toBeGreaterThan(30);
     for (const { node, to, counterpart = -1 } of arrows) {
       expect(rows[counterpart]).toMatchObject({ node: to, label: expect.stringContaining(`from ${nodes[node]}`) });
@@ -77,10 +77,19 @@ it('the story of a failure is its timeline, also beyond the limit of rows', () =
   expect(diagram.rows.at(-1)?.event).toBe(result.violations[0]?.event);
 });
 
+it('in a crowd, each arrow has both ends, and a shared process has its own column', () => {
+  const crowd = prepareScenario('scenarios/examples/node/http-chat.yaml', { set: ['programs.client.users=60'] });
+  const { rows, nodes } = recordDiagram(runOptionsOf(crowd, scheduleOfSeed('1')), limits).diagram;
+  expect(rows.flatMap(({ node, to }) => (to === undefined ? [] : [node, to]))).not.toContain(-1);
+  expect(nodes).toContainEqual(expect.stringContaining('the process of'));
+});
+
 it.each([
   [Buffer.from('grüße\r\n'), 'grüße\r\n'],
   [Buffer.from('a\u202eb'), 'a\\xe2\\x80\\xaeb'],
   [Buffer.from([0x61, 0xff, 0]), 'a\\xff\\x00'],
+  [Buffer.concat([Buffer.from([0x81, 6]), Buffer.from('мир')]), '\\x81\\x06мир'],
+  [Buffer.from('\nПривет'), '\nПривет'],
   [{ bytes: Buffer.from('a'), count: 1n }, '{\n  "bytes": "a",\n  "count": "1"\n}'],
 ])('a payload loses no byte (%#)', (content, text) => {
   expect(payloadOf(content)).toBe(text);
