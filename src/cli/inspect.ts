@@ -12,7 +12,7 @@ import { InputError } from '../scenario/errors.ts';
 import type { ProgramPlan } from '../scenario/index.ts';
 import { didYouMean } from '../values/wording.ts';
 import { filesIn, type openFailure, type PreparedFailure } from './inputs.ts';
-import { type OptionValues, requireMode } from './options.ts';
+import type { OptionValues } from './options.ts';
 import type { Terminal } from './terminal.ts';
 
 /** Chrome and VS Code look here first. */
@@ -24,7 +24,6 @@ export const inspectOptions = {
     isValueOptional: true,
     help: 'wait for Chrome or VS Code, and debug the protocol, all programs with run:, or one program or node',
   },
-  inspectPort: { value: 'port', help: `its port on 127.0.0.1; 0 is any free one (default: ${defaultPort})` },
 } as const;
 
 type OpenRequest = Parameters<typeof openFailure>[1];
@@ -36,20 +35,18 @@ export interface InspectThreadData {
   readonly memory: Int32Array;
 }
 
-/** Does nothing without `--inspect`. @throws InputError if there is nothing to debug, or the port is not free. */
+/** Does nothing without `--inspect`. @throws InputError if there is nothing to debug, or no port can be opened. */
 export async function inspectIfAsked(
   { file, failure, prepared }: Pick<PreparedFailure, 'file' | 'prepared'> & Partial<PreparedFailure>,
   request: OptionValues<typeof inspectOptions> & OpenRequest,
   terminal: Terminal,
 ): Promise<void> {
-  requireMode(request, 'inspect', ['inspectPort']);
   if (request.inspect === undefined) return;
-  const port = parsePort(request.inspectPort);
   const programs = selectPrograms(prepared, request.inspect);
   // Loaded on demand, because Node may be built without its inspector.
   const { inspect } = await import('../inspector/inspector.ts');
   const digest = await inspect({
-    port,
+    port: defaultPort,
     title: `tutti replay ${file}`,
     files: programs.flatMap(({ program }) => sourceFilesOf(program, prepared)),
     nodes: programs.flatMap(({ nodes }) => nodes),
@@ -63,16 +60,9 @@ export async function inspectIfAsked(
     },
   }).catch((error) => {
     if (error?.syscall !== 'listen') throw error;
-    const reason = error.code === 'EADDRINUSE' ? 'is in use' : `cannot be opened (${error.code})`;
-    throw InputError.of('--inspect', `port ${port} ${reason}`, 'choose another one with --inspect-port');
+    throw InputError.of('--inspect', `no port can be opened (${error.code})`, 'allow tutti to listen on 127.0.0.1');
   });
   terminal.log(outcomeText(digest, failure?.digest));
-}
-
-function parsePort(text = String(defaultPort)): number {
-  if (/^\d{1,5}$/.test(text) && Number(text) < 2 ** 16) return Number(text);
-  const message = `expected a port from 0 to 65535, found ${JSON.stringify(text)}`;
-  throw InputError.of('--inspect-port', message, 'the address is always 127.0.0.1');
 }
 
 interface Selection {

@@ -11,7 +11,7 @@ import { InputError } from '../scenario/errors.ts';
 import { duration, type QuantityKind, readQuantity } from '../values/units.ts';
 import type { Terminal } from './terminal.ts';
 
-/** One option. Its flag comes from its key in the table: `keepGoing` is `--keep-going`. */
+/** One option. Its flag comes from its key in the table: `stopOnFirst` is `--stop-on-first`. */
 interface OptionSpec {
   readonly help: string;
   /** The letter of the short flag. */

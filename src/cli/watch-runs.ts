@@ -12,14 +12,13 @@ import type { TraceFile } from './trace-file.ts';
 interface WatchContext {
   readonly terminal: Terminal;
   readonly trace: TraceFile | undefined;
-  readonly keepGoing: boolean | undefined;
   /** Gets the virtual time that the run in progress has reached, and 0 once the run has a result. */
   readonly onReached: (virtualUs: number) => void;
 }
 
 export function watchRuns(planned: ScenarioRuns, context: WatchContext): TaskWrapper {
   const { name, runs } = planned;
-  const { terminal, trace, keepGoing, onReached } = context;
+  const { terminal, trace, onReached } = context;
   return (task, perform) => {
     const isRun = task.kind === 'run';
     const status = isRun ? `${task.jobIndex + 1} of ${runs.length}` : `${nameOfRun(task)} again`;
@@ -31,7 +30,6 @@ export function watchRuns(planned: ScenarioRuns, context: WatchContext): TaskWra
     terminal.progress(`${name}  ${status}`);
     const reply = perform({
       tracer,
-      keepGoing,
       onProgress: (reached) => {
         if (isRun) onReached(reached.virtualUs);
         progress.update(reached);

@@ -79,7 +79,7 @@ export interface Failure {
   readonly otherSignatures?: readonly string[];
   /** The labels of the rules whose faults have struck, except those that repeat at random times. */
   readonly struckFaults?: readonly string[];
-  /** Set if the run was to continue to its end after a violation, as with a mutant or `--keep-going`. */
+  /** Set if the run was to continue to its end after a violation, as with a mutant or a waiver. */
   readonly keepGoing?: true;
   /** The length of the run, if it went on after the violating event. */
   readonly events?: number;

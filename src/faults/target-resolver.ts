@@ -83,7 +83,7 @@ export class TargetResolver {
         return this.#draw(this.#gateways(), 1, decision, isEligible, preferred);
       }
       default: {
-        const shard = target.shard ?? this.#drawShard(decision);
+        const shard = this.#drawShard(decision);
         const voters = this.#votersOf(shard);
         const majority = majorityOf(voters);
         const count = target.kind === 'majority' ? majority : voters.length - majority;
@@ -125,7 +125,7 @@ export class TargetResolver {
         return clients.some((client) => gatewayOf(client.id) === id);
       }
       default:
-        return isOfShard(node, target.shard) && this.#votersOf(shardOf(node)).includes(id);
+        return node.spec.role === 'replica' && this.#votersOf(shardOf(node)).includes(id);
     }
   }
 

@@ -23,11 +23,11 @@ function isLocal({ headers }: IncomingMessage): boolean {
   return /^(?:localhost|127\.0\.0\.1|\[::1\])(?::\d+)?$/i.test(headers.host ?? '');
 }
 
-/** Port 0 is any free one. @throws the error of `listen`. */
+/** Takes any free port if `port` is not available. @throws the error of `listen`. */
 export async function listen(port: number, title: string, onSocket: (socket: WebSocket) => void) {
   const id = randomUUID();
   const server = createServer().listen(port, loopback);
-  await once(server, 'listening');
+  await once(server, 'listening').catch(() => once(server.listen(0, loopback), 'listening'));
   const address = `${loopback}:${(server.address() as AddressInfo).port}`;
   server.on('request', (request, response) => {
     const page = isLocal(request) ? pageOf(request, { id, title }) : undefined;

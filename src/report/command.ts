@@ -3,7 +3,7 @@
 import type { RunIdentity } from '../run/index.ts';
 import type { TestCase } from '../search/results.ts';
 
-/** Values of a command's options by name: `keepGoing: true` is `--keep-going`. */
+/** Values of a command's options by name: `stopOnFirst: true` is `--stop-on-first`. */
 type OptionValues = Readonly<Record<string, string | boolean | readonly string[] | undefined>>;
 
 /** An invocation of the command line. */
@@ -36,7 +36,7 @@ export function commandLine({ command, file, options = {} }: CommandCall): strin
   return ['npx', 'tutti', command, fileArgument(file), ...optionWords].map(shellQuoted).join(' ');
 }
 
-/** `--keep-going` for `keepGoing`, or `--no-keep-going`. */
+/** `--stop-on-first` for `stopOnFirst`, or `--no-shrink`. */
 export function optionFlag(name: string, isOn = true): string {
   return `--${isOn ? '' : 'no-'}${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
 }

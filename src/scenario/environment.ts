@@ -268,9 +268,6 @@ export const diskSchema = mapping({
     'Fraction of writes, truncations, renames and removals that fail. A failed one may have been done.',
   ),
   'fail-sync': diskFraction('Fraction of syncs that fail. The data then stays in the cache, marked as clean.'),
-  'max-errors': count(1, 1_000_000_000)
-    .optional()
-    .describe('After this many failed reads, writes and syncs, a disk works again. Default: no limit.'),
   lie: diskFraction('Fraction of syncs that report success but write nothing.'),
   tear: diskFraction('Fraction of unsynced sectors that a power loss leaves half written.'),
 }).transform((input) => ({
@@ -279,7 +276,6 @@ export const diskSchema = mapping({
   failReadPpm: input['fail-read'],
   failWritePpm: input['fail-write'],
   failSyncPpm: input['fail-sync'],
-  ...(input['max-errors'] !== undefined && { maxErrors: input['max-errors'] }),
   liePpm: input.lie,
   tearPpm: input.tear,
 }));

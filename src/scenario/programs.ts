@@ -433,9 +433,10 @@ export function wordOf(target: Target): string | undefined {
       return `${target.role}s`;
     case 'named':
       return target.names.length === 1 ? target.names[0] : undefined;
-    case 'leader':
     case 'minority':
     case 'majority':
+      return target.kind;
+    case 'leader':
       return target.shard === undefined ? target.kind : undefined;
     default:
       return undefined;

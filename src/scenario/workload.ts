@@ -4,7 +4,6 @@ import type { z } from 'zod';
 import {
   addIssue,
   count,
-  countRange,
   keyword,
   list,
   mapOf,
@@ -104,10 +103,6 @@ export const workloadSchema = mapping({
       'Of generated bodies. Each adds to the one before: ascii, unicode (up to four bytes in UTF-8), punctuation (quotes, backslashes, equal bodies), multiline.',
     ),
   reads: count(0, 1_000_000).prefault(0).describe('Number of history reads, spread over the same time.'),
-  'read-limit': countRange()
-    .refine((range) => range.min > 0, 'a read asks for at least 1 message')
-    .prefault('1..20')
-    .describe('Largest number of messages per read.'),
   refused: quantity(fraction)
     .prefault('10%')
     .describe('Largest fraction of broadcasts that the protocol may refuse. Beyond it the run is unknown.'),
@@ -120,7 +115,6 @@ export const workloadSchema = mapping({
   ...(input['owed-size'] !== undefined && { maxOwedBytes: input['owed-size'] }),
   alphabet: input.alphabet,
   reads: input.reads,
-  readLimit: input['read-limit'],
   membership: input.membership,
   refusedPpm: input.refused,
 }));
@@ -246,13 +240,11 @@ const disconnect: z.ZodType<PlannedOperation> = mapping({
 const read: z.ZodType<PlannedOperation> = mapping({
   ...timeKeys,
   client,
-  read: anyRoomName().describe('The room whose history is read.'),
-  from: count(1, Number.MAX_SAFE_INTEGER).prefault(1).describe('The first position.'),
-  limit: count(1, 1_000_000).prefault(10).describe('Largest number of messages.'),
+  read: anyRoomName().describe('The room whose first ten messages are read.'),
 }).transform((input) => ({
   ...timeOf(input),
   node: input.client,
-  operation: { kind: 'read', room: input.read, from: input.from, limit: input.limit },
+  operation: { kind: 'read', room: input.read, from: 1, limit: 10 },
 }));
 
 const argument = scalar<string | number | boolean>(

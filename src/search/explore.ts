@@ -57,7 +57,6 @@ export const defaultOptions = {
   shrinkRuns: 2_000,
   workers: 0,
   heartbeatTimeoutMs: 120_000,
-  memoryMb: undefined,
   listener: {},
 } satisfies Omit<ExplorationOptions, 'deadline'>;
 

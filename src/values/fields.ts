@@ -5,7 +5,7 @@
 
 import { z } from 'zod';
 import { defined } from '../base/assert.ts';
-import { type Issue, type QuantityKind, type ReadResult, readCountRange, readQuantity, readRange } from './units.ts';
+import { type Issue, type QuantityKind, type ReadResult, readQuantity, readRange } from './units.ts';
 import { didYouMean, nearest, quoteValue } from './wording.ts';
 
 export type JsonSchema = Readonly<Record<string, unknown>>;
@@ -190,15 +190,6 @@ export function quantity(kind: QuantityKind) {
 
 export function quantityRange(kind: QuantityKind) {
   return scalar((value) => readRange(kind, value), unitJson(kind, true));
-}
-
-export function countRange() {
-  return scalar(readCountRange, {
-    anyOf: [
-      { type: 'integer', minimum: 0 },
-      { type: 'string', pattern: '^\\d+(\\.\\.\\d+)?$' },
-    ],
-  });
 }
 
 /** The JSON Schema of a value as the user writes it, without `$schema`. */

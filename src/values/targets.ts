@@ -21,7 +21,7 @@ export type Target =
   | { readonly kind: 'leader'; readonly shard: number | undefined }
   | { readonly kind: 'one'; readonly role: 'replica' | 'gateway' | 'client' | 'server' | 'node' }
   | { readonly kind: 'all'; readonly role: 'replica' | 'gateway' | 'client' | 'server' | 'node' }
-  | { readonly kind: 'minority' | 'majority'; readonly shard: number | undefined }
+  | { readonly kind: 'minority' | 'majority' }
   | { readonly kind: 'gateway-of'; readonly client: ClientTarget };
 
 export type ClientTarget =
@@ -56,8 +56,8 @@ export type EventPattern =
 const targetsByWord: ReadonlyMap<string, Target> = new Map<string, Target>([
   ['it', { kind: 'it' }],
   ['leader', { kind: 'leader', shard: undefined }],
-  ['minority', { kind: 'minority', shard: undefined }],
-  ['majority', { kind: 'majority', shard: undefined }],
+  ['minority', { kind: 'minority' }],
+  ['majority', { kind: 'majority' }],
   ['replica', { kind: 'one', role: 'replica' }],
   ['gateway', { kind: 'one', role: 'gateway' }],
   ['client', { kind: 'one', role: 'client' }],
@@ -104,12 +104,6 @@ const ofShard = mapping({ shard: count(1, 64).describe('Number of the shard, fro
 const shardLeader: z.ZodType<Target> = mapping({ leader: ofShard.describe('The node that leads a shard.') }).transform(
   (input): Target => ({ kind: 'leader', shard: input.leader.shard }),
 );
-const shardMinority: z.ZodType<Target> = mapping({
-  minority: ofShard.describe('As many replicas of the shard as it can lose.'),
-}).transform((input): Target => ({ kind: 'minority', shard: input.minority.shard }));
-const shardMajority: z.ZodType<Target> = mapping({
-  majority: ofShard.describe('More than half of the replicas of the shard.'),
-}).transform((input): Target => ({ kind: 'majority', shard: input.majority.shard }));
 
 /** The clients of a protocol are `c1`, `c2` and so on. The protocol names the other nodes. */
 export const clientPattern = /^c[1-9]\d*$/;
@@ -131,13 +125,11 @@ const clientGateway: z.ZodType<Target> = mapping({
 
 /** `leader`, node names such as `q1` or `[q1, q2]`, `{ leader: { shard: 1 } }`, `{ gateway-of: c3 }`. */
 export const targetSchema = oneOf<Target>(
-  [targetWord, nodeNames, shardLeader, shardMinority, shardMajority, clientGateway],
+  [targetWord, nodeNames, shardLeader, clientGateway],
   (value) => {
     if (Array.isArray(value)) return nodeNames;
     if (typeof value !== 'object' || value === null) return targetWord;
-    if ('minority' in value) return shardMinority;
-    if ('gateway-of' in value) return clientGateway;
-    return 'majority' in value ? shardMajority : shardLeader;
+    return 'gateway-of' in value ? clientGateway : shardLeader;
   },
 ).meta({ id: 'target' });
 

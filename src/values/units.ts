@@ -117,19 +117,17 @@ export function readQuantity(kind: QuantityKind, value: unknown): ReadResult<num
 
 /** `400ms..900ms`, both ends included; a single value stands for both ends. */
 export function readRange(kind: QuantityKind, value: unknown): ReadResult<Range> {
-  return readEnds(value, (end) => readQuantity(kind, end));
-}
-
-/** `1..20`, or a single whole number of at least 0. */
-export function readCountRange(value: unknown): ReadResult<Range> {
-  return readEnds(value, (end) =>
-    /^\d{1,9}$/.test(String(end))
-      ? { value: Number(end) }
-      : {
-          problem: `expected a whole number or a range of them, found ${quoteValue(end)}`,
-          remedy: 'ranges are written 1..20',
-        },
-  );
+  const ends: readonly unknown[] = typeof value === 'string' ? value.split('..') : [value];
+  const first = readQuantity(kind, ends[0]);
+  if ('problem' in first) return first;
+  if (ends.length === 1) return { value: { min: first.value, max: first.value } };
+  const last = readQuantity(kind, ends[1]);
+  if ('problem' in last) return last;
+  if (ends.length > 2) return { problem: `expected one "..", found ${quoteValue(value)}` };
+  if (first.value > last.value) {
+    return { problem: `the range ${quoteValue(value)} is reversed; did you mean "${ends[1]}..${ends[0]}"?` };
+  }
+  return { value: { min: first.value, max: last.value } };
 }
 
 /** `0s`, `250us`, `20.5ms`, `1.5s`, `2m`, `7d`. {@link readQuantity} reads the result back as the same number. */
@@ -150,20 +148,6 @@ export function formatFraction(ppm: number): string {
 export function formatSize(bytes: number): string {
   if (bytes === 0 || bytes % 1_024 !== 0) return `${bytes}B`;
   return bytes % 1_048_576 === 0 ? `${bytes / 1_048_576}MiB` : `${bytes / 1_024}KiB`;
-}
-
-function readEnds(value: unknown, read: (end: unknown) => ReadResult<number>): ReadResult<Range> {
-  const ends: readonly unknown[] = typeof value === 'string' ? value.split('..') : [value];
-  const first = read(ends[0]);
-  if ('problem' in first) return first;
-  if (ends.length === 1) return { value: { min: first.value, max: first.value } };
-  const last = read(ends[1]);
-  if ('problem' in last) return last;
-  if (ends.length > 2) return { problem: `expected one "..", found ${quoteValue(value)}` };
-  if (first.value > last.value) {
-    return { problem: `the range ${quoteValue(value)} is reversed; did you mean "${ends[1]}..${ends[0]}"?` };
-  }
-  return { value: { min: first.value, max: last.value } };
 }
 
 /** Uses only integer arithmetic, because decimals such as 0.1 have no exact binary form. */

@@ -95,11 +95,12 @@ describe('an exploration with worker threads', () => {
     expect(hanging.runsWithoutResult).toMatchObject([{ seed: '2', why: 'no sign of life for 1s' }]);
     expect(hanging.runs.map(({ result }) => result.seed)).toEqual(['1', '3']);
     // Slow, because a thread collects garbage for long before it gives up.
-    const words = ['explore', 'a.yaml', '-n', '3', '-w', '1', '--json', '-p', './hoards.ts', '--memory', '64'];
-    expect(reportOf(await tutti(folder, words))).toMatchObject({
+    const words = ['explore', 'a.yaml', '-n', '3', '-w', '1', '--json', '-p', './hoards.ts'];
+    const environment = { NODE_OPTIONS: '--max-old-space-size=64' };
+    expect(reportOf(await tutti(folder, words, { environment }))).toMatchObject({
       exitCode: 3,
       runs: [{ seed: '1' }, { seed: '3' }],
-      runsWithoutResult: [{ seed: '2', why: 'out of memory, with 64 MB of heap' }],
+      runsWithoutResult: [{ seed: '2', why: 'out of memory' }],
     });
   });
 

@@ -189,21 +189,15 @@ describe('programs', () => {
   });
 });
 
-it('refuses foreign host names, a taken port and wrong options, and ends at Ctrl-C while it waits', async () => {
+it('refuses foreign host names and unknown programs, avoids a taken port, and ends at Ctrl-C while it waits', async () => {
   const { folder, file } = await failingProject(programFiles);
   const { address, child, ended } = await startInspected(folder, [file, '--inspect']);
   const [response] = await once(get(`http://${address}/json/list`, { headers: { host: 'example.com' } }), 'response');
   expect(response.resume().statusCode).toBe(404);
-  const cases = [
-    [['--inspect', '--inspect-port', address.split(':')[1]!], 'is in use'],
-    [['--inspect', '--inspect-port', '0.0.0.0:9229'], 'the address is always 127.0.0.1'],
-    [['--inspect', 'servr'], 'did you mean "server"?'],
-    [['--inspect-port', '0'], 'needs --inspect'],
-  ] as const;
-  for (const [words, message] of cases) {
-    const result = await tutti(folder, ['replay', file, ...words]);
-    expect(result).toMatchObject({ code: 2, err: expect.stringContaining(message) });
-  }
+  const second = await startInspected(folder, [file, '--inspect']);
+  expect(second.address).not.toBe(address);
+  const misspelled = await tutti(folder, ['replay', file, '--inspect', 'servr']);
+  expect(misspelled).toMatchObject({ code: 2, err: expect.stringContaining('did you mean "server"?') });
   child.kill('SIGINT');
   await ended;
   expect(child.signalCode).toBe('SIGINT');

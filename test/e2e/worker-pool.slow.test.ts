@@ -8,7 +8,6 @@ import type { Task } from '../../src/search/workers/tasks.ts';
 
 const options = {
   heartbeatTimeoutMs: 600_000,
-  memoryMb: undefined,
 };
 
 const runTask = (): Task => ({ kind: 'run', testCase: 0, jobIndex: 0, seed: '1', deadline: new Deadline() });

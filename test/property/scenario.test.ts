@@ -68,7 +68,7 @@ settings: { page: 2 }
 network: { latency: { client-server: mobile }, loss: 1%, duplicate: { client-server: 0.5% } }
 disk: { latency: { p50: 1ms, p90: 2ms, p99: 3ms, max: 4ms }, sector: 64B }
 clocks: &clocks { skew: 1ms, drift: 50ppm }
-workload: { broadcasts: 4, every: 1ms..2ms, senders: [c1], reads: 2, read-limit: 1..3 }
+workload: { broadcasts: 4, every: 1ms..2ms, senders: [c1], reads: 2 }
 operations:
   - { at: 20ms, client: c2, broadcast: general, text: "hello: world" }
   - { at: 1s, node: q1, command: move, arguments: { a: 1 } }

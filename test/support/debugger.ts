@@ -7,7 +7,7 @@ import { startTutti } from './command.ts';
 
 /** Returns when the command waits for a debugger. */
 export async function startInspected(folder: string, words: readonly string[]) {
-  const command = startTutti(folder, ['replay', ...words, '--inspect-port', '0']);
+  const command = startTutti(folder, ['replay', ...words]);
   onTestFinished(() => void command.child.kill());
   await vi.waitUntil(() => command.err().includes('ws://') || command.child.exitCode !== null, { timeout: 120_000 });
   const [, address = ''] = /ws:\/\/([\d.:]+)/.exec(command.err()) ?? [];

@@ -156,7 +156,6 @@ export function scenarioWith(expect: Scenario['expect'], seed = '1'): Scenario {
       senders: 'even',
       sizeBytes: { min: 16, max: 16 },
       reads: 0,
-      readLimit: { min: 1, max: 1 },
       membership: 0,
       refusedPpm: 100_000,
       alphabet: 'ascii',

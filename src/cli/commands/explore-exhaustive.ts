@@ -45,7 +45,6 @@ export const exhaustiveOptions = optionGroup('Exhaustive search:', {
     value: 'count',
     help: 'delayed or lost packets, crashes and power losses in one run, at most (default: 2)',
   },
-  keepGoing: { short: 'k', help: 'continue after a failure, and collect one of each kind' },
 });
 
 /** All options that apply to `--exhaustive`. */
@@ -85,10 +84,8 @@ export async function exploreExhaustively(
     const result = await searchExhaustively(prepared, {
       deviations,
       workers,
-      keepsGoing: request.keepGoing ?? false,
       toolVersion,
       heartbeatTimeoutMs: defaultOptions.heartbeatTimeoutMs,
-      memoryMb: undefined,
       deadline: interrupts.deadline,
       onOutput: (text) => terminal.log(text.trimEnd()),
       onProgress: (progress) => terminal.progress(`${prepared.scenario.name}  ${describeProgress(progress)}`),

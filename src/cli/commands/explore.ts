@@ -67,7 +67,6 @@ const exploreOptions = {
   ...optionGroup('Output:', { reporter: reporterOption }),
   ...optionGroup('Workers:', {
     workers: workersOption,
-    memory: { value: 'mb', help: 'heap of each worker thread (default: its share of 3/4 of the memory, at most 4096)' },
     timeout: { value: 'time', help: 'give up a run that takes so long (default: 5m for programs)' },
   }),
   ...exhaustiveOptions,
@@ -101,7 +100,7 @@ export async function exploreScenarios(
   const startedMs = performance.now();
   const given = orDefaultScenarios(files);
   if (request.exhaustive === true) return exploreExhaustively(given, request, terminal);
-  requireMode(request, 'exhaustive', ['deviations', 'keepGoing']);
+  requireMode(request, 'exhaustive', ['deviations']);
   const { shardOption, ...settings } = readExploreOptions(request, environment);
   const reporters = reportersOf(request.reporter ?? [], environment);
   const plan = planScenarios(withOwnRegressions(given), request);
@@ -232,7 +231,6 @@ function readExploreOptions(request: ExploreRequest, environment: Environment): 
       request.selfCheck === undefined ? defaultOptions.selfCheckPpm : parsePpm('--self-check', request.selfCheck),
     timeoutMs: request.timeout === undefined ? undefined : parseMs('--timeout', request.timeout),
     shrinkRuns: shrink ? defaultOptions.shrinkRuns : 0,
-    memoryMb: request.memory === undefined ? undefined : parseCount('--memory', request.memory, 16, 1_000_000),
     stopOnFirst,
   };
 }

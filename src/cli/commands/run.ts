@@ -78,9 +78,6 @@ const runOptions = {
     verbose: { short: 'v', help: 'print all details, also of scenarios that hold' },
     reporter: reporterOption,
   }),
-  ...optionGroup('Runs:', {
-    keepGoing: { short: 'k', help: 'continue after a violation, and report all of them' },
-  }),
   ...optionGroup('Files of a single run:', {
     ...traceOptions,
     ...pictureOptions,
@@ -156,7 +153,7 @@ export async function runScenarios(
   const isDrawing = reporters.has('html') || pictureFiles(options).length > 0;
   const { deadline, withInterrupts } = interrupts;
   const onReached = (virtualUs: number) => (outcome.reachedUs = virtualUs);
-  const context = { terminal, trace, keepGoing: options.keepGoing, onReached };
+  const context = { terminal, trace, onReached };
   const listener = watchFailures(output, terminal, json);
   try {
     for (const planned of scenarios) {
@@ -307,7 +304,7 @@ function runsToDraw(one: ScenarioRuns, { runs }: Batch, isOnlyRun: boolean, requ
   return findings.flatMap(({ result, signature, planned }, nth) => {
     if (!isOnlyRun && (signature === undefined || signatures.indexOf(signature) < nth)) return [];
     const schedule = one.regression?.failureFile.failure.schedule ?? scheduleOfSeed(planned.seed);
-    const options = { ...runOptionsOf(scenarioOfRun(one.prepared, planned), schedule), keepGoing: request.keepGoing };
+    const options = runOptionsOf(scenarioOfRun(one.prepared, planned), schedule);
     const command = commandLine(rerunOf(one, result, request));
     const folder = one.prepared.folder ?? dirname(one.prepared.file);
     return { options, folder, result, signature, command };
@@ -320,7 +317,7 @@ function rerunOf(
   options: RunRequest,
 ): CommandCall {
   if (regression !== undefined) return { command: 'replay', file };
-  const repeated = Object.entries(options).filter(([name]) => name in scenarioOptions || name === 'keepGoing');
+  const repeated = Object.entries(options).filter(([name]) => name in scenarioOptions);
   return repeatCall(file, result, Object.fromEntries(repeated));
 }
 

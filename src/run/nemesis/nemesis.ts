@@ -325,7 +325,10 @@ function targetLabel(target: Target): string {
       return `${target.role}s`;
     case 'gateway-of':
       return `gateway-of-${targetLabel(target.client)}`;
-    default:
+    case 'minority':
+    case 'majority':
+      return target.kind;
+    case 'leader':
       return target.shard === undefined ? target.kind : `${target.kind}-of-${target.shard}`;
   }
 }

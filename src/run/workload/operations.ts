@@ -143,13 +143,15 @@ function broadcastIntent(options: WorkloadOptions, choices: WorkloadChoices, nth
   };
 }
 
+const messagesPerRead = { min: 1, max: 20 };
+
 /** Reads go back at most twice the retention, so about half of them begin before the oldest kept message. */
 function readIntent(options: WorkloadOptions, choices: WorkloadChoices, nth: number): Intent['resolve'] {
-  const { plan, rooms, retention } = options;
+  const { rooms, retention } = options;
   const wantedReader = choices.client(decisionOf('read', nth, 'reader'), nth);
   const wantedRoom = choices.room(decisionOf('read', nth, 'room'));
   const fromPpm = choices.fractionPpm(decisionOf('read', nth, 'from'), 0);
-  const limit = Math.max(1, choices.inRange(decisionOf('read', nth, 'limit'), plan.readLimit));
+  const limit = Math.max(1, choices.inRange(decisionOf('read', nth, 'limit'), messagesPerRead));
   return (soFar) => {
     const found = nearestMember(soFar.membership, rooms, wantedRoom, wantedReader);
     if (found === undefined) return undefined;

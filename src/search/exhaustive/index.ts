@@ -35,8 +35,8 @@ import { type Deviation, type NodeOutage, scheduleOf, withOutageFaults } from '.
 export interface SearchOptions extends PoolOptions {
   /** The most deviations in one run. */
   readonly deviations: number;
-  /** Whether the search continues after a failure. */
-  readonly keepsGoing: boolean;
+  /** Whether the search continues after a failure. Default: false. */
+  readonly keepsGoing?: boolean;
   /** Whether runs that reach the same state are merged. Default: true. */
   readonly prunes?: boolean;
   /** Name and version of tutti, for the failure file. */
@@ -80,7 +80,7 @@ export interface SearchResult {
 
 /** @throws SetupError if scenario and protocol do not fit each other. */
 export async function searchExhaustively(prepared: PreparedScenario, options: SearchOptions): Promise<SearchResult> {
-  const { keepsGoing, prunes = true, deadline, toolVersion } = options;
+  const { keepsGoing = false, prunes = true, deadline, toolVersion } = options;
   const {
     nodes,
     workloadStartUs,

@@ -15,8 +15,6 @@ export interface PoolOptions {
   readonly workers: number;
   /** A worker that is silent for longer is ended. */
   readonly heartbeatTimeoutMs: number;
-  /** Heap of each thread. Undefined: an equal share of the available memory. */
-  readonly memoryMb: number | undefined;
   /** Only without threads. */
   readonly wrapTask?: TaskWrapper | undefined;
   /** Only without threads: runs a task so that an interrupt ends it at once. Returns undefined then. */
@@ -64,8 +62,7 @@ class ThreadPool implements Pool {
 
   constructor(sources: readonly TestCaseSource[], options: PoolOptions) {
     this.size = options.workers;
-    const memoryMb = options.memoryMb ?? heapPerWorkerMb(options.workers);
-    this.#start = () => new WorkerThread(sources, { ...options, memoryMb });
+    this.#start = () => new WorkerThread(sources, options);
     this.#threads = Array.from({ length: options.workers });
   }
 
@@ -103,12 +100,12 @@ class WorkerThread {
   #interruptTimer: NodeJS.Timeout | undefined;
   #checksWithoutHeartbeat = 0;
 
-  constructor(sources: readonly TestCaseSource[], options: PoolOptions & { readonly memoryMb: number }) {
-    const { memoryMb, heartbeatTimeoutMs, onOutput } = options;
+  constructor(sources: readonly TestCaseSource[], options: PoolOptions) {
+    const { workers, heartbeatTimeoutMs, onOutput } = options;
     this.#heartbeatTimeoutMs = heartbeatTimeoutMs;
     this.#worker = new Worker(new URL('./worker.js', import.meta.url), {
       workerData: sources,
-      resourceLimits: { maxOldGenerationSizeMb: memoryMb },
+      resourceLimits: { maxOldGenerationSizeMb: heapPerWorkerMb(workers) },
       stdout: true,
       stderr: onOutput !== undefined,
     });
@@ -132,7 +129,7 @@ class WorkerThread {
       })
       .on('error', (error: Error) => {
         const isMemory = 'code' in error && error.code === 'ERR_WORKER_OUT_OF_MEMORY';
-        this.#fail(isMemory ? `out of memory, with ${memoryMb} MB of heap` : `its worker died: ${error.message}`);
+        this.#fail(isMemory ? 'out of memory' : `its worker died: ${error.message}`);
       })
       .on('exit', (code) => this.#fail(`its worker ended by itself, with code ${code}`));
   }

@@ -92,7 +92,7 @@ export type SeedReply =
 /** A loaded scenario or regression. */
 export type LoadedTestCase = Regression | { readonly prepared: PreparedScenario };
 
-interface TaskHooks extends Pick<ExtraRunOptions, 'tracer' | 'keepGoing' | 'onNotice'> {
+interface TaskHooks extends Pick<ExtraRunOptions, 'tracer' | 'onNotice'> {
   onProgress(progress: Progress): void;
 }
 
@@ -158,7 +158,7 @@ function runRegression(
   hooks: TaskHooks,
 ): RanReply {
   const runRecorded = () => {
-    const keepGoing = hooks.keepGoing ?? keepsGoing(failure, prepared);
+    const keepGoing = keepsGoing(failure, prepared);
     const ran = executePrepared(withLeadingSignature(prepared, failure.violation), failure.schedule, {
       ...hooks,
       keepGoing,
@@ -171,8 +171,8 @@ function runRegression(
   return { kind: 'ran', result: { ...failed, scenario: name, timeline }, failures: [], filesRead: execution.filesRead };
 }
 
-function selfCheck(task: SelfCheckTask, prepared: PreparedScenario, { keepGoing, onProgress }: TaskHooks): SeedReply {
+function selfCheck(task: SelfCheckTask, prepared: PreparedScenario, { onProgress }: TaskHooks): SeedReply {
   const schedule = scheduleOfSeed(task.seed);
   const options = runOptionsOf(scenarioForSchedule(prepared, schedule, onProgress), schedule);
-  return { kind: 'checked', selfCheck: checkDeterminism({ ...options, keepGoing, onProgress }, task) };
+  return { kind: 'checked', selfCheck: checkDeterminism({ ...options, onProgress }, task) };
 }

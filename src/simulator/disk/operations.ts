@@ -232,8 +232,6 @@ export interface DiskFaults {
   readonly failWritePpm: number;
   /** Syncs fail, and the sectors are never made durable unless they are written again. */
   readonly failSyncPpm: number;
-  /** After this many of these three failures, the disk has no more. Default: no limit. */
-  readonly maxErrors?: number;
   /** Syncs report success and make nothing durable. */
   readonly liePpm: number;
   /** Half of an unsynced sector survives a power loss. */
@@ -270,12 +268,11 @@ const faultClasses: Readonly<Record<OperationKind, FaultClass>> = {
 };
 
 export class DiskFaultInjector {
-  /** Each fails one operation, the oldest first. They do not count towards `maxErrors`. */
+  /** Each fails one operation, the oldest first. */
   readonly plannedFailures = new Set<PlannedFailure>();
   readonly #node: DiskOwner;
   readonly #context: DiskContext;
   #faults: DiskFaults;
-  #errors = 0;
 
   constructor(node: DiskOwner, faults: DiskFaults, context: DiskContext) {
     this.#node = node;
@@ -305,12 +302,9 @@ export class DiskFaultInjector {
   }
 
   #drawRandomFailure(kind: FaultClass, operationId: OperationId): 0 | 1 | 2 {
-    const { failReadPpm, failWritePpm, failSyncPpm, maxErrors } = this.#faults;
+    const { failReadPpm, failWritePpm, failSyncPpm } = this.#faults;
     const ppm = kind === 'read' ? failReadPpm : kind === 'write' ? failWritePpm : failSyncPpm;
-    if (ppm === 0 || this.#errors === maxErrors) return 0;
-    const mode = this.#drawMode(diskDecision(operationId, 'failure'), ppm);
-    if (mode !== 0) this.#errors++;
-    return mode;
+    return ppm === 0 ? 0 : this.#drawMode(diskDecision(operationId, 'failure'), ppm);
   }
 
   isLyingSync(operationId: OperationId): boolean {

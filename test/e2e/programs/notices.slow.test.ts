@@ -27,7 +27,6 @@ async function noticesOf(keys: object, options: Partial<PoolOptions> = {}) {
   const pool = openPool([{ kind: 'scenario', input, protocol: undefined }], {
     workers: 0,
     heartbeatTimeoutMs: 60_000,
-    memoryMb: undefined,
     ...options,
   });
   const notices: string[] = [];

@@ -4,9 +4,9 @@ import { commandLine, optionFlag, shellQuoted } from '../../../src/report/comman
 
 describe('commandLine', () => {
   it('contains the given file and options', () => {
-    const options = { seed: '7', mutant: undefined, protocol: './my room.ts', keepGoing: true, shrink: false };
+    const options = { seed: '7', mutant: undefined, protocol: './my room.ts', stopOnFirst: true, shrink: false };
     expect(commandLine({ command: 'run', file: 'scenarios/a.yaml', options })).toBe(
-      `npx tutti run scenarios/a.yaml --seed 7 --protocol './my room.ts' --keep-going --no-shrink`,
+      `npx tutti run scenarios/a.yaml --seed 7 --protocol './my room.ts' --stop-on-first --no-shrink`,
     );
   });
 

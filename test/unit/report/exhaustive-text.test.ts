@@ -16,10 +16,8 @@ it('does not say that everything holds with fewer deviations if a worker died', 
   const search = { deviations: 1, workers: 0 };
   const result = await searchExhaustively(prepared, {
     ...search,
-    keepsGoing: false,
     toolVersion: 'tutti',
     heartbeatTimeoutMs: 120_000,
-    memoryMb: undefined,
     deadline: new Deadline(),
     onOutput: ignore,
     onProgress: ignore,

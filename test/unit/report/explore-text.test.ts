@@ -78,7 +78,7 @@ describe('an exploration as text', () => {
   sometimes   leader-changed 3
   never       rooms: torn
   no result   steady seed 2: out of memory, with 64 MB of heap
-              raise --timeout or --memory, or see where it hangs with \`tutti run\`
+              raise --timeout, lower --workers, or see where it hangs with \`tutti run\`
 
   ✗ leader-crash  rooms
   ? steady  rooms

@@ -208,7 +208,6 @@ describe('within a section', () => {
     ['workload: { senders: [ann] }', '3:23: there is no client ann'],
     ['workload: { senders: [] }', '3:22: expected at least one sender, found none'],
     ['workload: { senders: [c1, c99] }', '3:27: there is no client c99'],
-    ['workload: { read-limit: 0..4 }', '3:25: a read asks for at least 1 message'],
     ['workload: { size: 3 }', '3:19: 3 has no unit'],
     ['topology: { clients: 0 }', '3:22: broadcasts: 100, but there are no clients'],
     ['limits: { handler: 1.5us }', '3:20: "1.5us" is finer than 1us'],
@@ -263,7 +262,6 @@ describe('an operation', () => {
     ['{ at: 1s, client: c1, join: a b }', '4:33: expected a room name, found "a b"'],
     ['{ at: 1s, client: c1, broadcast: general, text: 5 }', '4:53: expected text, found 5'],
     ['{ at: 1s, client: c1, broadcast: general, from: 1 }', '4:47: unknown key "from"'],
-    ['{ at: 1s, client: c1, read: general, from: 0 }', '4:48: expected a whole number of at least 1, found 0'],
     ['{ at: 31m, client: c1, join: general }', '4:11: 31m is past the end: limits.virtual is 30m'],
     ['{ at: 1s, node: q1, command: move, arguments: [1] }', '4:51: expected a mapping of arguments, found a list'],
     [

@@ -60,7 +60,6 @@ describe('a scenario file', () => {
         senders: 'even',
         sizeBytes: { min: 16, max: 200 },
         reads: 0,
-        readLimit: { min: 1, max: 20 },
         membership: 0,
         refusedPpm: 100_000,
         alphabet: 'ascii',
@@ -233,14 +232,13 @@ it('disks, clocks, limits and heal are read in their units', () => {
 
 it('a workload is read in its units', () => {
   const told =
-    'workload: { broadcasts: 4, every: 2ms..9ms, senders: [c2, c1], size: 1B..1KiB, reads: 5, read-limit: 3, membership: 6, refused: 0.5% }';
+    'workload: { broadcasts: 4, every: 2ms..9ms, senders: [c2, c1], size: 1B..1KiB, reads: 5, membership: 6, refused: 0.5% }';
   expect(scenario(told).workload).toEqual({
     broadcasts: 4,
     everyUs: { min: 2_000, max: 9_000 },
     senders: [2, 1],
     sizeBytes: { min: 1, max: 1_024 },
     reads: 5,
-    readLimit: { min: 3, max: 3 },
     membership: 6,
     refusedPpm: 5_000,
     alphabet: 'ascii',
@@ -259,7 +257,6 @@ it.each([
   ['connect: c2', 'c2', { kind: 'connect' }],
   ['disconnect: c2', 'c2', { kind: 'disconnect' }],
   ['client: c2, read: general', 'c2', { kind: 'read', room: 'general', from: 1, limit: 10 }],
-  ['client: c2, read: general, from: 5, limit: 2', 'c2', { kind: 'read', room: 'general', from: 5, limit: 2 }],
   ['node: q1, command: move-room', 'q1', { kind: 'command', name: 'move-room', arguments: {} }],
   [
     'node: q1, command: add, arguments: { a: x, b: 2, c: true }',
@@ -343,9 +340,8 @@ describe('a fault', () => {
   it.each([
     ['leader', { kind: 'leader', shard: undefined }],
     ['{ leader: { shard: 2 } }', { kind: 'leader', shard: 2 }],
-    ['minority', { kind: 'minority', shard: undefined }],
-    ['{ minority: { shard: 1 } }', { kind: 'minority', shard: 1 }],
-    ['{ majority: { shard: 1 } }', { kind: 'majority', shard: 1 }],
+    ['minority', { kind: 'minority' }],
+    ['majority', { kind: 'majority' }],
     ['{ gateway-of: c1 }', { kind: 'gateway-of', client: { kind: 'named', names: ['c1'] } }],
     ['{ gateway-of: client }', { kind: 'gateway-of', client: { kind: 'one', role: 'client' } }],
     ['client', { kind: 'one', role: 'client' }],

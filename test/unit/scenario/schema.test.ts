@@ -72,7 +72,7 @@ describe('the JSON Schema of scenarios', () => {
     'network: { latency: { client-server: mobile }, loss: 1%, duplicate: { server-server: 200ppm } }',
     'network: { latency: { p50: 1ms, p90: 2ms, p99: 3ms, max: 4ms } }',
     'network: { straggle: 0%, straggle-delay: 1s..2s }',
-    'workload: { every: 1ms..2.5ms, senders: [c1, c2], size: 0, read-limit: 1..5 }',
+    'workload: { every: 1ms..2.5ms, senders: [c1, c2], size: 0 }',
     'operations: [ { at: 1s, connect: c1 }, { at: 1s, node: q1, command: x, arguments: { a: true } } ]',
     'faults: [ { every: 1s, crash: [q1, q2] }, { at: 1s, partition: { from: q1, to: { leader: { shard: 1 } } } } ]',
     'at-least: { drop: 3, crash: { of: 50% } }',

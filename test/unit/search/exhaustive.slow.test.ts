@@ -29,10 +29,8 @@ async function exhausted(prepared: PreparedScenario, options: Partial<SearchOpti
   return searchExhaustively(prepared, {
     deviations: 1,
     workers: 0,
-    keepsGoing: false,
     toolVersion: 't',
     heartbeatTimeoutMs: 60_000,
-    memoryMb: undefined,
     deadline: new Deadline(),
     onOutput: () => undefined,
     onProgress: () => undefined,

@@ -5,7 +5,6 @@ import {
   formatFraction,
   formatSize,
   fraction,
-  readCountRange,
   readQuantity,
   readRange,
   size,
@@ -148,11 +147,4 @@ describe('a range', () => {
     expect(readRange(duration, text)).toMatchObject({ problem });
   });
 
-  it('of whole numbers has no unit', () => {
-    expect(readCountRange('1..20')).toEqual({ value: { min: 1, max: 20 } });
-    expect(readCountRange(7)).toEqual({ value: { min: 7, max: 7 } });
-    expect(readCountRange('20..1')).toMatchObject({ problem: 'the range "20..1" is reversed; did you mean "1..20"?' });
-    expect(readCountRange(1.5)).toMatchObject({ problem: 'expected a whole number or a range of them, found 1.5' });
-    expect(readCountRange(-1)).toMatchObject({ problem: 'expected a whole number or a range of them, found -1' });
-  });
 });

@@ -98,7 +98,8 @@ describe('tutti replay', () => {
 
   it('shows the timeline of the recorded finding, names the others, and follows the messages of each', async () => {
     const out = temporaryFolder();
-    const request = { set: ['network.loss=10%', 'network.duplicate=10%'], keepGoing: true, out };
+    // A run that expects a finding continues after the first.
+    const request = { set: ['network.loss=10%', 'network.duplicate=10%', 'expect=altered'], out };
     const scenario = join(temporaryFolder({ 'a.yaml': 'protocol: newsfeed\nworkload: { broadcasts: 20 }' }), 'a.yaml');
     await runScenarios([scenario], request, fakeTerminal().terminal);
     const files = readdirSync(out).map((name) => readFileSync(join(out, name), 'utf8'));

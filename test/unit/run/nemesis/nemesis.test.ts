@@ -137,10 +137,10 @@ describe('the target', () => {
     expect(sorted(all('server'), 's1 g1 c1 c2')).toEqual(['g1', 's1']);
     expect(sorted(all('node'), 's1 g1 c1')).toEqual(['c1', 'g1', 's1']);
     expect(sorted(named('c2', 's1'), 's1 g1 c1 c2')).toEqual(['c2', 's1']);
-    expect(new Set(sorted({ kind: 'minority', shard: 1 }, 's1 s2 s3 s4 s5 t1')).size).toBe(2);
-    expect(new Set(sorted({ kind: 'majority', shard: 1 }, 's1 s2 s3 s4 s5 t1')).size).toBe(3);
-    expect(sorted({ kind: 'majority', shard: 1 }, 's1 s2 s3 t1')).not.toContain('t1');
-    expect(sorted({ kind: 'minority', shard: undefined }, 's1 c1')).toEqual([]);
+    expect(new Set(sorted({ kind: 'minority' }, 's1 s2 s3 s4 s5 t1')).size).toBe(2);
+    expect(new Set(sorted({ kind: 'majority' }, 's1 s2 s3 s4 s5 t1')).size).toBe(3);
+    expect(sorted({ kind: 'majority' }, 's1 s2 s3 t1')).not.toContain('t1');
+    expect(sorted({ kind: 'minority' }, 's1 c1')).toEqual([]);
   });
 
   it('counts current voters: a minority leaves a majority of each set', () => {
@@ -167,7 +167,7 @@ describe('the target', () => {
 
   it('can be a random replica of a random shard', () => {
     const world = new FakeSimulator('s1 s2 s3 t1 t2 t3');
-    const minority: Target = { kind: 'minority', shard: undefined };
+    const minority: Target = { kind: 'minority' };
     nemesis(world, [again({ min: 100, max: 100 }, { verb: 'crash', target: minority, restart: exactly(1) })]);
     const names = world.runUntil(10_000).filter((line) => line.includes('crash'));
     expect(new Set(names.map((line) => line.split(' ')[2])).size).toBe(6);

@@ -15,7 +15,7 @@ describe('rule labels', () => {
       rule({ verb: 'crash', target: { kind: 'leader', shard: 2 }, restart: some }),
       rule({ verb: 'power-loss', 'file-system': 'ext4', target: { kind: 'all', role: 'replica' }, restart: some }),
       rule({ verb: 'pause', target: { kind: 'named', names: ['s1', 'g2'] }, for: some }),
-      rule({ verb: 'partition', cut: { kind: 'isolate', target: { kind: 'minority', shard: undefined } }, for: some }),
+      rule({ verb: 'partition', cut: { kind: 'isolate', target: { kind: 'minority' } }, for: some }),
       rule({
         verb: 'partition',
         cut: { kind: 'between', a: { kind: 'one', role: 'replica' }, b: { kind: 'all', role: 'gateway' } },

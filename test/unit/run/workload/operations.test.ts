@@ -11,7 +11,6 @@ const quiet: WorkloadPlan = {
   senders: 'even',
   sizeBytes: { min: 5, max: 40 },
   reads: 0,
-  readLimit: { min: 1, max: 10 },
   refusedPpm: 100_000,
   alphabet: 'ascii',
   membership: 0,
@@ -156,7 +155,7 @@ describe('reads', () => {
       expect(operation.from).toBeGreaterThanOrEqual(Math.max(1, newest - 19));
       expect(operation.from).toBeLessThanOrEqual(newest + 1);
       expect(operation.limit).toBeGreaterThanOrEqual(1);
-      expect(operation.limit).toBeLessThanOrEqual(10);
+      expect(operation.limit).toBeLessThanOrEqual(20);
       if (operation.from <= newest - 10) behind++;
     }
     expect(numbers.sort((a, b) => a - b)).toEqual(Array.from({ length: 60 }, (_, index) => index + 1));

@@ -23,14 +23,6 @@ describe('a failure', () => {
     ]);
   });
 
-  it('happens at most maxErrors times, over all kinds of operations', () => {
-    const world = diskThat({ failReadPpm: often, failSyncPpm: often, maxErrors: 2 });
-    world.decided.set('read s1 a #2 failure', 1).set('sync s1 a #1 failure', 1).set('read s1 a #3 failure', 1);
-    const read = () => world.ask<Uint8Array>((disk, done) => disk.read('a', 0, 4, done)).error?.code;
-    const sync = () => world.ask<undefined>((disk, done) => disk.sync('a', done)).error?.code;
-    expect([read(), read(), sync(), read()]).toEqual([undefined, 'io', 'io', undefined]);
-  });
-
   it('of a read is an error and no bytes', () => {
     const world = diskThat({ failReadPpm: often });
     world.decided.set('read s1 a #1 failure', 1).set('list s1 directory #1 failure', 2);
