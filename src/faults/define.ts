@@ -1,6 +1,7 @@
 /** The record that defines a kind of fault. Its schema, its type and its entry in the catalogue follow from it. */
 import type { z } from 'zod';
 import { quantityRange } from '../values/fields.ts';
+import type { Restriction } from '../values/system-kind.ts';
 import type { CutShape, Target } from '../values/targets.ts';
 import type { TimingInput } from '../values/timing.ts';
 import { duration, type Issue } from '../values/units.ts';
@@ -52,6 +53,8 @@ export interface FaultKind<Action extends { readonly verb: string }> extends Fau
   readonly verb: Action['verb'];
   /** The value of the verb. Default: a target. */
   readonly takes?: keyof Subjects;
+  /** Default: it applies to programs and to protocols. */
+  readonly onlyFor?: Restriction;
   /** Its keys, beside the verb and those of timing. */
   readonly keys: z.core.$ZodShape;
   /** For the catalogue: the names of its decisions, beside `happens`, `gap` and `target`. */

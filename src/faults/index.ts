@@ -3,6 +3,7 @@
 import type { z } from 'zod';
 import { defined } from '../base/assert.ts';
 import { keysOf, mapping, verbSchema } from '../values/fields.ts';
+import { onlyFor } from '../values/system-kind.ts';
 import { cutSchema, targetSchema } from '../values/targets.ts';
 import { type AtLeast, type Timing, type TimingInput, timingKeys, timingOf } from '../values/timing.ts';
 import type { FaultKind, PlannedNode } from './define.ts';
@@ -51,9 +52,11 @@ export function longestFaultUs(action: FaultAction, nodes: readonly PlannedNode[
   return kindOf(action).longestUs?.(action, nodes) ?? ('for' in action ? action.for.max : 0);
 }
 
-function ruleSchema({ verb, takes = 'target', summary, keys }: FaultKind<FaultAction>): z.ZodType<FaultRule> {
-  const subject =
+function ruleSchema(kind: FaultKind<FaultAction>): z.ZodType<FaultRule> {
+  const { verb, takes = 'target', summary, keys } = kind;
+  const described =
     takes === 'cut' ? cutSchema.describe(`${summary} ${cutSchema.description}`) : targetSchema.describe(summary);
+  const subject = kind.onlyFor ? onlyFor(kind.onlyFor.system, kind.onlyFor.remedy, described) : described;
   const ownKeys = keysOf(keys);
   return mapping({ ...timingKeys, [verb]: subject, ...keys }).transform((parsed, context) => {
     const input = parsed as TimingInput & Readonly<Record<string, unknown>>;

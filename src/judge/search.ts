@@ -7,7 +7,11 @@ import { type Judgement, merge, type OpenQuestion } from './verdict.ts';
 
 /** A run that has reached its timeout, or whose worker has died. */
 export function noResult(reason: string): OpenQuestion {
-  return { kind: 'no-result', reason, remedy: 'raise --timeout, lower --workers, or see where it hangs with `tutti run`' };
+  return {
+    kind: 'no-result',
+    reason,
+    remedy: 'raise --timeout, lower --workers, or see where it hangs with `tutti run`',
+  };
 }
 
 export function divergence(reason: string): OpenQuestion {

@@ -1,5 +1,4 @@
 /** Checks the edits, deletions and kicks among the operations, and the names of their messages. */
-import { changeKinds } from '../contract/index.ts';
 import { didYouMean } from '../values/wording.ts';
 import { errorAt, type ScenarioError } from './errors.ts';
 import type { SourceDocument } from './source.ts';
@@ -10,7 +9,6 @@ export function checkChanges(
   operations: readonly (PlannedOperation | undefined)[],
   source: SourceDocument,
 ): readonly ScenarioError[] {
-  const isProtocol = !source.has(['programs']) && !source.has(['compose']);
   const named = operations.flatMap((planned, index) => {
     const name = planned?.operation.kind === 'broadcast' ? planned.operation.name : undefined;
     return planned === undefined || name === undefined ? [] : { ...planned, name, index };
@@ -21,8 +19,6 @@ export function checkChanges(
     const error = (key: string, message: string, remedy: string) =>
       errorAt(source.locationOf(['operations', index, key]), message, remedy);
     const { kind } = operation;
-    if (isProtocol && changeKinds.some((each) => each === kind))
-      return error(kind, `a protocol gets no ${kind}`, 'only the clients of programs edit, delete and kick');
     if (kind === 'kick' && operation.member === node)
       return error(kind, `${node} cannot kick itself`, 'name another member, or use leave');
     const name = kind !== 'command' && 'name' in operation ? operation.name : undefined;

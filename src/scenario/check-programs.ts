@@ -1,43 +1,46 @@
-/** Checks scenarios of programs: rejects keys that apply only to protocols, and faults whose target is no program. */
+/** Checks that a scenario has one kind of system and only its keys, and that the programs which it names exist. */
 
 import { joinShortened } from '../values/fields.ts';
+import { restrictedKeys } from '../values/system-kind.ts';
 import type { Issue } from '../values/units.ts';
 import { didYouMean, nearest } from '../values/wording.ts';
 import type { UncheckedScenario } from './checks.ts';
 import { errorAt, type ScenarioError } from './errors.ts';
 import { wordOf } from './programs.ts';
 import { targetsOf } from './rule-targets.ts';
+import { fileSchema } from './schema.ts';
 import type { Path, SourceDocument } from './source.ts';
-import type { ProgramPlan, Scenario, Target } from './types.ts';
+import type { ProgramPlan, Target } from './types.ts';
 
-/** A scenario has either programs or a protocol. `keys` are those that a scenario may have. */
-export function checkProgramsOrProtocol(source: SourceDocument, keys: readonly string[]): readonly ScenarioError[] {
+/** A scenario needs programs or a protocol. */
+export function checkProgramsOrProtocol(source: SourceDocument): readonly ScenarioError[] {
+  const keys: readonly string[] = fileSchema.keyof().options;
   const given = source.keysAt([]);
   const alternatives = ['programs', 'protocol'];
-  const found = alternatives.filter((key) => given.includes(key));
-  if (found.length === 1) return [];
-  if (found.length === 2) {
-    const message = 'a scenario has programs or a protocol, and this one has both';
-    return [errorAt(source.locationOfKey(['protocol']), message, 'remove one of them')];
-  }
+  if (alternatives.some((key) => given.includes(key))) return [];
   // A misspelled key is reported as unknown.
   if (given.some((key) => !keys.includes(key) && alternatives.includes(nearest(key, keys) ?? ''))) return [];
   const remedy = 'programs are your services as they are, a protocol is written for tutti';
   return [errorAt(source.locationAt(0), '"programs" or "protocol" is missing', remedy)];
 }
 
-type Programs = readonly ProgramPlan[];
-
-interface ProgramScenario extends UncheckedScenario {
-  readonly heal: Scenario['heal'] | undefined;
+/** Rejects the keys of the other kind of system. `data` is the plain data of `source`. */
+export function checkKeysOfSystem(data: unknown, source: SourceDocument): readonly ScenarioError[] {
+  if (!source.has(['programs']) && !source.has(['protocol'])) return [];
+  const own = source.has(['programs']) ? 'programs' : 'protocols';
+  return restrictedKeys(fileSchema, data)
+    .filter(({ system }) => system !== own)
+    .map(({ path, remedy }) =>
+      errorAt(source.locationOfKey(path), `\`${path.at(-1)}\` has no effect on ${own}`, remedy),
+    );
 }
 
+type Programs = readonly ProgramPlan[];
+
 export function checkPrograms(
-  { programs, topology, heal, network, faults, operations }: ProgramScenario,
+  { programs, topology, network, faults, operations }: UncheckedScenario,
   source: SourceDocument,
 ): readonly ScenarioError[] {
-  if (source.has(['audit']) && !source.has(['programs']))
-    return [errorAt(source.locationOfKey(['audit']), 'only programs have an audit', 'remove this key')];
   if (programs === undefined) return [];
   const errors = programs.flatMap((program) => [
     ...checkAfter(program, programs, source),
@@ -45,14 +48,6 @@ export function checkPrograms(
   ]);
   const addError = (path: Path, message: string, remedy?: string) =>
     errors.push(errorAt(source.locationOf(path), message, remedy));
-  const countRemedy = '`count` of a program sets the number of its copies';
-  for (const key of ['shards', 'replicas', 'gateways']) {
-    if (source.has(['topology', key]))
-      errors.push(errorAt(source.locationOfKey(['topology', key]), `programs have no ${key}`, countRemedy));
-  }
-  if (heal?.mode === 'quorum') {
-    addError(['heal', 'mode'], 'programs have no shards, so there is no quorum to heal', 'remove this key');
-  }
   const clients = programs.reduce((sum, program) => sum + program.clients.length, 0);
   if (topology !== undefined && topology.clients > clients) {
     const message = `expected at most ${clients} clients, found ${topology.clients}`;

@@ -15,6 +15,7 @@ import {
   scalar,
   sortedKeys,
 } from '../values/fields.ts';
+import { onlyFor } from '../values/system-kind.ts';
 import type { Target } from '../values/targets.ts';
 import { duration, fraction, maxDriftPpm, rate, size } from '../values/units.ts';
 import { didYouMean, quoteValue } from '../values/wording.ts';
@@ -178,7 +179,11 @@ function perRolePair<Value>(single: z.ZodType<Value>, defaultValue: Value, singl
   const forAll = single.transform((value) => forEachPair(() => value));
   const byRolePair = mapping({
     'client-server': single.optional().describe('Links with a client at one end.'),
-    'gateway-replica': single.optional().describe('Links between a gateway and a replica.'),
+    'gateway-replica': onlyFor(
+      'protocols',
+      'use server-server',
+      single.optional().describe('Links between a gateway and a replica.'),
+    ),
     'server-server': single.optional().describe('All other links: between replicas, or between server programs.'),
   }).transform((input) => forEachPair((link) => input[link] ?? defaultValue));
   return oneOf<Record<RolePair, Value>>([forAll, byRolePair], (value) =>
@@ -217,7 +222,7 @@ export const networkSchema = mapping({
     .describe('How much later such a copy arrives.'),
   wire: keyword(['plain', 'encoded'] as const)
     .prefault('plain')
-    .describe("encoded: every packet passes through the protocol's codec. plain: packets stay objects."),
+    .describe('encoded: every packet is encoded to bytes and decoded. plain: packets stay objects.'),
   corrupt: faultFraction('Fraction of packets in which one to three bits flip; needs wire: encoded'),
   bandwidth: perRolePair<z.output<typeof bandwidth> | undefined>(bandwidth, undefined, ['rate', 'buffer'])
     .optional()
@@ -298,14 +303,12 @@ export const limitsSchema = mapping({
   absence: quantity(duration)
     .refine((us) => us >= 1_000, 'expected at least 1ms; for a plan without faults, state `chaos: []`')
     .prefault('14d')
-    .describe(
-      'For chaos with programs, and for variations: longest fault, such as the absence of a client, and longest silence.',
-    ),
+    .describe('For the plan and for variations: longest fault, such as the absence of a client, and longest silence.'),
   'clock-step': quantity(duration).prefault('14d').describe('For chaos: largest step of a wall clock.'),
   handler: quantity(duration)
     .refine((us) => us >= 1_000 && us % 1_000 === 0, 'expected whole milliseconds, at least 1ms')
     .prefault('10s')
-    .describe('Longest processor time for one handler of the protocol.'),
+    .describe('Longest processor time for one event, such as a packet or a timer.'),
 }).transform((input) => ({
   events: input.events,
   virtualUs: input.virtual,

@@ -14,6 +14,7 @@ import {
   type Scenario,
   scenarioKeys,
 } from '../scenario/index.ts';
+import { appliesTo, type SystemKind } from '../values/system-kind.ts';
 import { cutSchema } from '../values/targets.ts';
 
 export interface CatalogueEntry extends FaultDescription {
@@ -31,6 +32,7 @@ export interface CatalogueEntry extends FaultDescription {
    * incarnation, and `FILES` for a file name with its numbers masked, such as `log-#`.
    */
   readonly decisionId?: string;
+  readonly onlyFor?: { readonly system: SystemKind };
   /** Whether runs count it. */
   readonly isCounted: boolean;
 }
@@ -157,6 +159,7 @@ const nodeFaults = entriesOf('node', [
   },
   {
     name: 'posix-power-loss',
+    onlyFor: { system: 'programs' },
     summary: 'A power loss with file-system: posix. It keeps only what fsync guarantees, which is less than ext4 does.',
     chaosClass: 'posix-power-loss',
     causes: ['power-loss'],
@@ -183,6 +186,7 @@ const nodeFaults = entriesOf('node', [
 const clientFaults = entriesOf('client', [
   {
     name: 'held-message',
+    onlyFor: { system: 'programs' },
     summary: 'A message reaches a client with a slow handler, and waits there.',
     causes: ['slow-handler'],
     scenario: 'slow-job',
@@ -327,6 +331,10 @@ export const catalogue: readonly CatalogueEntry[] = faultCategories.flatMap((cat
   ),
 );
 
+export function faultsFor(system: SystemKind | undefined): readonly CatalogueEntry[] {
+  return catalogue.filter(({ onlyFor }) => appliesTo(system, onlyFor?.system));
+}
+
 /** The names that a scenario's `at-least` may use. */
 export const faultCounterNames: readonly string[] = catalogue
   .filter(({ isCounted }) => isCounted)
@@ -345,19 +353,20 @@ export function randomFaultRates(scenario: Scenario): readonly (readonly [string
 type LabeledText = readonly [label: string, text: string];
 
 /** How a scenario causes the fault. The descriptions and defaults of keys come from the schema. */
-export function usageOf({ name, keys = [], causes }: CatalogueEntry): readonly LabeledText[] {
+export function usageOf({ name, keys = [], causes }: CatalogueEntry, system?: SystemKind): readonly LabeledText[] {
   const kind = faultKinds.find(({ verb }) => verb === name);
   if (kind !== undefined) {
     const subject = kind.takes === 'cut' ? 'CUT' : 'TARGET';
     return [
       ['set by', `faults: [{ at: 1s, ${name}: ${subject} }]`],
       ...(kind.takes === 'cut' ? [[subject, `${cutSchema.description}`] as const] : []),
-      ...describeKeys(kind.keys).map(describeKey),
+      ...describeKeys(kind.keys, system).map(describeKey),
     ];
   }
-  const settings = scenarioKeys().filter(({ path }) => keys.includes(path));
+  const isPossible = (cause: string) => faultsFor(system).some((entry) => entry.name === cause);
+  const settings = scenarioKeys(system).filter(({ path }) => keys.includes(path));
   return [
-    ...(causes === undefined ? [] : [['follows from', causes.join(', ')] as const]),
+    ...(causes === undefined ? [] : [['follows from', causes.filter(isPossible).join(', ')] as const]),
     ...settings.map(describeKey),
   ];
 }

@@ -37,10 +37,6 @@ export function checkMayLose(
   programs: readonly ProgramPlan[] | undefined,
   source: SourceDocument,
 ): readonly ScenarioError[] {
-  if (stated.length > 0 && !source.has(['programs'])) {
-    const remedy = 'remove this key; a protocol states its fault budget in its code';
-    return [errorAt(source.locationOfKey(['may-lose']), 'may-lose needs programs', remedy)];
-  }
   if (programs === undefined) return [];
   const errorOf = (path: Path, { problem, remedy }: Issue) => errorAt(source.locationOf(path), problem, remedy);
   return stated.flatMap((limit, index) => {

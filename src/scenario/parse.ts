@@ -3,7 +3,7 @@ import { isMap, isScalar } from 'yaml';
 import { z } from 'zod';
 import { faultSchema } from '../faults/index.ts';
 import { checkNames, type KnownNames, type ParseOptions } from './check-names.ts';
-import { checkPrograms, checkProgramsOrProtocol } from './check-programs.ts';
+import { checkKeysOfSystem, checkPrograms, checkProgramsOrProtocol } from './check-programs.ts';
 import { checkSections } from './checks.ts';
 import { addServices, type ComposeReader } from './compose/merge.ts';
 import type { Translation } from './compose/translate.ts';
@@ -63,13 +63,16 @@ export function parseScenario(
   if (!('data' in plainData)) return { errors: sortErrors(plainData) };
 
   const { data } = plainData;
+  // Errors in the values of these keys would only mislead.
+  const keyErrors = checkKeysOfSystem(data, source);
+  if (keyErrors.length > 0) return { errors: sortErrors(keyErrors) };
   const whole = fileSchema.safeParse(data);
   const parts = readParts(data);
   const checked = checkNames(parts, source, names, options);
   const isMapping = typeof data === 'object' && data !== null && !Array.isArray(data);
   const errors = [
     ...(whole.success ? [] : describeIssues(whole.error, source)),
-    ...(isMapping ? checkProgramsOrProtocol(source, fileSchema.keyof().options) : []),
+    ...(isMapping ? checkProgramsOrProtocol(source) : []),
     ...checkSections(parts, source),
     ...checkPrograms(parts, source),
     ...checkMayLose(parts.mayLose, parts.programs, source),
@@ -180,7 +183,6 @@ function readParts(data: unknown) {
     operations: entries('operations', operationSchema),
     faults: entries('faults', faultSchema).map((rule) => rule && resolveTargets(rule, programs ?? [])),
     mayLose: read('may-lose', sections['may-lose']) ?? [],
-    heal: read('heal', sections.heal),
     limits: read('limits', sections.limits),
     network: read('network', sections.network),
     sometimes: read('sometimes', sections.sometimes) ?? [],

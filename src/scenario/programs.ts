@@ -390,16 +390,13 @@ function nameProblem(name: string, hostNames: readonly string[], taken: Readonly
 }
 
 /** Programs notice a broken connection by heartbeats of many seconds, so they need longer than protocols to recover. */
-export const programDefaults = [
-  [['heal', 'within'], '3m'],
-  [['deadlines', 'response'], '2m'],
-] as const;
+export const healWithinOfPrograms = '3m';
 
 /** Adds the defaults that `programs` implies, unless the file sets these keys. */
 export function completePrograms(source: SourceDocument): void {
   const programs = source.nodeAt(['programs']);
   if (!isMap(programs)) return;
-  for (const [path, value] of programDefaults) setDefault(source.document, path, value);
+  setDefault(source.document, ['heal', 'within'], healWithinOfPrograms);
   let clients = 0;
   for (const { value } of programs.items) {
     if (!isMap(value) || value.get('role') !== 'client') continue;

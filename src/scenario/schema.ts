@@ -19,6 +19,7 @@ import {
   text,
   textMatching,
 } from '../values/fields.ts';
+import { appliesTo, jsonSchemaWithRestrictions, onlyFor, type SystemKind } from '../values/system-kind.ts';
 import { duration } from '../values/units.ts';
 import { quoteValue } from '../values/wording.ts';
 import { chaosSchema } from './chaos.ts';
@@ -27,7 +28,7 @@ import { atLeastsSchema, expectSchema, sometimesSchema } from './expect.ts';
 import { guaranteesSchema } from './guarantees.ts';
 import { knownSchema } from './known.ts';
 import { mayLoseSchema } from './may-lose.ts';
-import { programDefaults, programsSchema } from './programs.ts';
+import { healWithinOfPrograms, programsSchema } from './programs.ts';
 import { topologySchema } from './topology.ts';
 import { operationSchema, workloadSchema } from './workload.ts';
 
@@ -48,9 +49,10 @@ function timeLimit(defaultText: string, description: string) {
 }
 
 const deadlinesSchema = mapping({
-  response: timeLimit(
-    '5s',
-    'Longest time without a response to a broadcast or an earlier request, while no fault interferes.',
+  response: onlyFor(
+    'protocols',
+    'remove it; heal.within limits the wait for a response',
+    timeLimit('5s', 'Longest time without a response to a broadcast or an earlier request, while no fault interferes.'),
   ),
   delivery: timeLimit(
     '5s',
@@ -60,20 +62,26 @@ const deadlinesSchema = mapping({
 
 const healSchema = mapping({
   within: timeLimit('10s', 'Longest wait without progress for a missing delivery or response, after the chaos.'),
-  mode: keyword(['all', 'quorum'])
-    .prefault('all')
-    .describe(
-      'all: everything is healed, except nodes that never return. quorum: only clients, gateways and a quorum of each shard are healed; all other replicas stay broken or crash, and must not be needed.',
-    ),
+  mode: onlyFor(
+    'protocols',
+    'remove it; may-lose names the servers that may stay down',
+    keyword(['all', 'quorum'])
+      .prefault('all')
+      .describe(
+        'all: everything is healed, except nodes that never return. quorum: only clients, gateways and a quorum of each shard are healed; all other replicas stay broken or crash, and must not be needed.',
+      ),
+  ),
 }).transform((input) => ({ mode: input.mode, withinUs: input.within }));
 
 const auditSchema = mapping({
   crash: flag()
     .prefault(false)
     .describe(
-      'true: at the end of a run of programs, all servers crash, and a new client reads the history again. chaos sets it if persistence is claimed and crashes are allowed.',
+      'true: at the end of a run, all servers crash, and a new client reads the history again. chaos sets it if persistence is claimed and crashes are allowed.',
     ),
 });
+
+const systemRemedy = 'a scenario has either programs or a protocol; remove one of them';
 
 const composeFile = text();
 const composeFiles = list('paths', composeFile);
@@ -94,30 +102,54 @@ export const sections = {
   large: flag()
     .optional()
     .describe('true: a long scenario, which runs only if its file is named, not with its folder.'),
-  compose: oneOf<string | readonly string[]>([composeFile, composeFiles], (value) =>
-    Array.isArray(value) ? composeFiles : composeFile,
+  compose: onlyFor(
+    'programs',
+    systemRemedy,
+    oneOf<string | readonly string[]>([composeFile, composeFiles], (value) =>
+      Array.isArray(value) ? composeFiles : composeFile,
+    ),
   )
     .optional()
     .describe(
       'A compose file or a list of them, relative to the folder of this scenario. Each service is a program, and programs adds keys to it.',
     ),
-  programs: programsSchema.optional().describe('Services that run as they are. Their names are host names.'),
-  protocol: text()
-    .optional()
-    .describe(
-      'Without programs, the protocol to run: a name, or a file such as ./my-protocol.ts, relative to the folder of this scenario.',
-    ),
-  mutant: text().optional().describe('Known-bad variant of the protocol to run.'),
+  programs: onlyFor(
+    'programs',
+    systemRemedy,
+    programsSchema.optional().describe('Services that run as they are. Their names are host names.'),
+  ),
+  protocol: onlyFor(
+    'protocols',
+    systemRemedy,
+    text()
+      .optional()
+      .describe(
+        'The protocol to run: a name, or a file such as ./my-protocol.ts, relative to the folder of this scenario.',
+      ),
+  ),
+  mutant: onlyFor(
+    'protocols',
+    'choose a variant with env or args of the program',
+    text().optional().describe('Known-bad variant of the protocol to run.'),
+  ),
   guarantees: guaranteesSchema.prefault({}).describe('What the system claims. Default: atomic broadcast.'),
-  'may-lose': mayLoseSchema
-    .prefault([])
-    .describe(
-      'How many of which servers chaos may take away for good: { count: 1, of: [primary, standby] }, or a list of these.',
-    ),
+  'may-lose': onlyFor(
+    'programs',
+    'remove it; a protocol states its fault budget in its code',
+    mayLoseSchema
+      .prefault([])
+      .describe(
+        'How many of which servers chaos may take away for good: { count: 1, of: [primary, standby] }, or a list of these.',
+      ),
+  ),
   topology: topologySchema.prefault({}).describe('Nodes, rooms and members.'),
-  settings: mapOf('settings', count(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER))
-    .prefault({})
-    .describe('Settings of the protocol, by name.'),
+  settings: onlyFor(
+    'protocols',
+    'use env or args of the program',
+    mapOf('settings', count(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER))
+      .prefault({})
+      .describe('Settings of the protocol, by name.'),
+  ),
   network: networkSchema.prefault({}).describe('Latency and random faults of the network.'),
   disk: diskSchema.prefault({}).describe('Latency and random faults of the disks.'),
   clocks: clocksSchema.prefault({}).describe('Errors of the clocks.'),
@@ -142,11 +174,15 @@ export const sections = {
     .describe('Order of events in the same microsecond: fifo or random.'),
   deadlines: deadlinesSchema.prefault({}).describe('Time limits of liveness and bounded-latency.'),
   heal: healSchema.prefault({}).describe('What is healed after the chaos, and how long recovery may take.'),
-  audit: auditSchema.prefault({}).describe('The checks at the end of a run of programs.'),
+  audit: onlyFor(
+    'programs',
+    'remove it, or add a crash to faults',
+    auditSchema.prefault({}).describe('The checks at the end of a run.'),
+  ),
   limits: limitsSchema.prefault({}).describe('Limits that end a run, and limits for chaos.'),
   sometimes: sometimesSchema
     .prefault([])
-    .describe('Rare events of the protocol that must happen, by name. Else the run is unknown.'),
+    .describe('Rare events of the tested code that must happen, by name. Else the run is unknown.'),
   'at-least': atLeastsSchema
     .prefault({})
     .describe('Minimum counts of faults, by name. Below them the run is unknown. 0: the fault need not happen.'),
@@ -179,34 +215,35 @@ export interface KeyDescription {
   readonly defaultValue: string | undefined;
 }
 
-/** Every key of scenario files, without those of single faults and operations. */
-export function scenarioKeys(): readonly KeyDescription[] {
-  return describeKeys(sections);
+/** The keys of scenario files, without those of single faults and operations. */
+export function scenarioKeys(system?: SystemKind): readonly KeyDescription[] {
+  return describeKeys(sections, system);
 }
 
-export function describeKeys(keys: z.core.$ZodShape): readonly KeyDescription[] {
-  return keysOf(jsonSchemaOf(mapping(keys)), '');
+/** Without `system`, the keys for both kinds. */
+export function describeKeys(keys: z.core.$ZodShape, system?: SystemKind): readonly KeyDescription[] {
+  return keysOf(jsonSchemaWithRestrictions(mapping(keys)), '', system);
 }
 
-function keysOf(schema: JsonSchema, prefix: string): readonly KeyDescription[] {
+function keysOf(schema: JsonSchema, prefix: string, system: SystemKind | undefined): readonly KeyDescription[] {
   const properties = (schema.properties ?? {}) as Readonly<Record<string, JsonSchema>>;
   return Object.entries(properties).flatMap(([key, property]) => {
+    if (!appliesTo(system, property.onlyFor)) return [];
     const path = `${prefix}${key}`;
     const { description, default: value } = property;
     const isSection = property.properties !== undefined;
     const defaultValue = value === undefined || isSection ? undefined : JSON.stringify(value).replaceAll('"', '');
-    const [, defaultWithPrograms] = programDefaults.find(([keys]) => keys.join('.') === path) ?? [];
+    const hasOwnDefault = system === 'programs' && path === 'heal.within';
     // A mapping whose keys the user chooses, such as `programs`.
     const entry = (property.additionalProperties ?? {}) as JsonSchema;
     return [
       {
         path,
         summary: String(description ?? ''),
-        defaultValue:
-          defaultWithPrograms === undefined ? defaultValue : `${defaultValue}; programs: ${defaultWithPrograms}`,
+        defaultValue: hasOwnDefault ? healWithinOfPrograms : defaultValue,
       },
-      ...keysOf(property, `${path}.`),
-      ...keysOf(entry, `${path}.NAME.`),
+      ...keysOf(property, `${path}.`, system),
+      ...keysOf(entry, `${path}.NAME.`, system),
     ];
   });
 }

@@ -15,6 +15,7 @@ import {
   sortedKeys,
   textMatching,
 } from '../values/fields.ts';
+import { onlyFor } from '../values/system-kind.ts';
 import { quoteValue } from '../values/wording.ts';
 import { clientNumber, clientSchema, unknownClient } from './clients.ts';
 import type { ProgramPlan } from './programs.ts';
@@ -106,10 +107,20 @@ const retention = scalar<number>(
   { anyOf: [{ const: 'all' }, { type: 'integer', minimum: 1 }] },
 );
 
+const countRemedy = '`count` of a program sets the number of its copies';
+
 export const topologySchema = mapping({
-  shards: count(1, 64).prefault(1).describe('Number of shards. Each room belongs to one.'),
-  replicas: replicas.prefault(3).describe('Replicas per shard.'),
-  gateways: count(0, 1_000).prefault(2).describe('Number of gateways: nodes between clients and replicas.'),
+  shards: onlyFor(
+    'protocols',
+    countRemedy,
+    count(1, 64).prefault(1).describe('Number of shards. Each room belongs to one.'),
+  ),
+  replicas: onlyFor('protocols', countRemedy, replicas.prefault(3).describe('Replicas per shard.')),
+  gateways: onlyFor(
+    'protocols',
+    countRemedy,
+    count(0, 1_000).prefault(2).describe('Number of gateways: nodes between clients and replicas.'),
+  ),
   clients: count(0, maxClients)
     .prefault(12)
     .describe(
@@ -125,7 +136,11 @@ export const topologySchema = mapping({
     .describe(
       'Initial members of each room: all, none, skewed (1/n of all clients in the nth room), a number (the first clients), or a list of clients.',
     ),
-  retention: retention.prefault('all').describe('Messages that the protocol must keep per room; or all.'),
+  retention: onlyFor(
+    'protocols',
+    'use guarantees.history',
+    retention.prefault('all').describe('Messages that the protocol must keep per room; or all.'),
+  ),
 }).transform(({ members: defaultMembers, ...input }, context) => {
   const memberships = input.rooms.reduce(
     (sum, { members = defaultMembers }, nth) => sum + countMembers(members, input.clients, nth + 1),

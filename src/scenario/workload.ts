@@ -17,6 +17,7 @@ import {
   type VerbSchemas,
   verbSchema,
 } from '../values/fields.ts';
+import { onlyFor } from '../values/system-kind.ts';
 import { nodeName } from '../values/targets.ts';
 import { situationKey } from '../values/timing.ts';
 import { duration, fraction, size } from '../values/units.ts';
@@ -105,7 +106,7 @@ export const workloadSchema = mapping({
   reads: count(0, 1_000_000).prefault(0).describe('Number of history reads, spread over the same time.'),
   refused: quantity(fraction)
     .prefault('10%')
-    .describe('Largest fraction of broadcasts that the protocol may refuse. Beyond it the run is unknown.'),
+    .describe('Largest fraction of broadcasts that the system may refuse. Beyond it the run is unknown.'),
   membership: count(0, 1_000_000).prefault(0).describe('Number of joins and leaves, spread over the same time.'),
 }).transform((input) => ({
   broadcasts: input.broadcasts,
@@ -152,6 +153,8 @@ function timeOf({ in: situation, at: atUs }: StatedTime): Pick<PlannedOperation,
 
 const client = clientSchema().describe('The client that does it.');
 
+const changeRemedy = 'remove it; only the clients of programs edit, delete and kick';
+
 const broadcast: z.ZodType<PlannedOperation> = mapping({
   ...timeKeys,
   client,
@@ -161,7 +164,11 @@ const broadcast: z.ZodType<PlannedOperation> = mapping({
   alphabet: keyword(alphabets).optional().describe('With size. Default: workload.alphabet.'),
   count: count(1, 100_000).optional().describe('Number of messages. Default: 1.'),
   every: quantity(duration).optional().describe('With count: the time between two messages. Default: 0s.'),
-  name: text().optional().describe('Lets a later edit or delete refer to this message.'),
+  name: onlyFor(
+    'programs',
+    changeRemedy,
+    text().optional().describe('Lets a later edit or delete refer to this message.'),
+  ),
 }).transform((input, context) => {
   if (input.text !== undefined && input.size !== undefined) {
     addIssue(context, { problem: '"size" beside "text"', remedy: 'remove one of them' }, ['size'], true);
@@ -202,7 +209,7 @@ function roomOperation(kind: 'join' | 'leave', description: string) {
 const edit: z.ZodType<PlannedOperation> = mapping({
   ...timeKeys,
   client,
-  edit: text().describe("The name of the client's own message. Only for programs."),
+  edit: onlyFor('programs', changeRemedy, text().describe("The name of the client's own message.")),
   text: text().prefault('edited').describe('The new body.'),
 }).transform((input) => ({
   ...timeOf(input),
@@ -213,13 +220,17 @@ const edit: z.ZodType<PlannedOperation> = mapping({
 const deletion: z.ZodType<PlannedOperation> = mapping({
   ...timeKeys,
   client,
-  delete: text().describe("The name of the client's own message. Only for programs."),
+  delete: onlyFor('programs', changeRemedy, text().describe("The name of the client's own message.")),
 }).transform((input) => ({ ...timeOf(input), node: input.client, operation: { kind: 'delete', name: input.delete } }));
 
 const kick: z.ZodType<PlannedOperation> = mapping({
   ...timeKeys,
   client,
-  kick: clientSchema().describe('The member that the client removes, with all its devices. Only for programs.'),
+  kick: onlyFor(
+    'programs',
+    changeRemedy,
+    clientSchema().describe('The member that the client removes, with all its devices.'),
+  ),
   room: anyRoomName().describe('The room from which it is removed.'),
 }).transform((input) => ({
   ...timeOf(input),

@@ -92,6 +92,15 @@ export function sortedEntries<Value>(
   return Object.entries(mapping).sort(([one], [other]) => (one < other ? -1 : 1));
 }
 
+/** The `pick` of each `oneOf`, by the input of its pipe, which copies of the schema share. */
+const pickers = new WeakMap<z.core.$ZodType, (value: unknown) => z.ZodType | Issue>();
+
+/** The schema that a `oneOf` picks for this value. Undefined if none fits, or for any other pipe. */
+export function alternativeOf(pipe: z.ZodPipe, value: unknown): z.ZodType | undefined {
+  const picked = pickers.get(pipe.in)?.(value);
+  return picked === undefined || 'problem' in picked ? undefined : picked;
+}
+
 /**
  * A value that can be written in several ways. `pick` chooses one by the value, and only its issues are reported. If
  * none fits, `pick` returns an issue, in which `key` names the wrong key.
@@ -101,8 +110,9 @@ export function oneOf<Value>(
   pick: (value: unknown) => z.ZodType<Value> | (Issue & { readonly key?: string }),
 ) {
   let anyOf: readonly JsonSchema[] | undefined;
-  return z
-    .unknown()
+  const input = z.unknown();
+  pickers.set(input, pick);
+  return input
     .transform((value, context): Value => {
       const schema = pick(value);
       if ('problem' in schema) {

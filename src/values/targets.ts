@@ -124,14 +124,11 @@ const clientGateway: z.ZodType<Target> = mapping({
 }).transform((input): Target => ({ kind: 'gateway-of', client: input['gateway-of'] }));
 
 /** `leader`, node names such as `q1` or `[q1, q2]`, `{ leader: { shard: 1 } }`, `{ gateway-of: c3 }`. */
-export const targetSchema = oneOf<Target>(
-  [targetWord, nodeNames, shardLeader, clientGateway],
-  (value) => {
-    if (Array.isArray(value)) return nodeNames;
-    if (typeof value !== 'object' || value === null) return targetWord;
-    return 'gateway-of' in value ? clientGateway : shardLeader;
-  },
-).meta({ id: 'target' });
+export const targetSchema = oneOf<Target>([targetWord, nodeNames, shardLeader, clientGateway], (value) => {
+  if (Array.isArray(value)) return nodeNames;
+  if (typeof value !== 'object' || value === null) return targetWord;
+  return 'gateway-of' in value ? clientGateway : shardLeader;
+}).meta({ id: 'target' });
 
 const isolate: z.ZodType<CutShape> = mapping({
   isolate: targetSchema.describe('These nodes on one side, all others on the other.'),

@@ -1,15 +1,17 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { quickPages } from '../support/manual.ts';
-import { reference } from '../support/reference.ts';
+import { referencePages } from '../support/reference.ts';
 import { asUserProject, describeTranscripts } from '../support/transcripts.ts';
 
 describeTranscripts(['README.md', ...quickPages], asUserProject);
 
 it('the reference is up to date (UPDATE_TRANSCRIPTS=1 records it)', async () => {
-  const [path, generated] = ['scenarios/manual/reference.md', await reference()];
-  if (process.env.UPDATE_TRANSCRIPTS === '1') writeFileSync(path, generated);
-  expect(readFileSync(path, 'utf8')).toBe(generated);
+  for (const [name, generated] of Object.entries(await referencePages())) {
+    const path = `scenarios/manual/${name}`;
+    if (process.env.UPDATE_TRANSCRIPTS === '1') writeFileSync(path, generated);
+    expect(readFileSync(path, 'utf8')).toBe(generated);
+  }
 });
 
 it("the README's table is the one that the tutorial's test has seen", () => {

@@ -13,7 +13,8 @@ import { ExitCode } from '../../judge/exit-codes.ts';
 import { type Colors, columnWidths, formatRow } from '../../report/index.ts';
 import { knownNamesOf } from '../../run/index.ts';
 import { catalogue, usageOf } from '../../scenario/fault-catalogue.ts';
-import { type KeyDescription, parseScenario, scenarioKeys } from '../../scenario/index.ts';
+import { parseScenario, scenarioKeys } from '../../scenario/index.ts';
+import { type SystemKind, systemKinds } from '../../values/system-kind.ts';
 import { pickOne } from '../errors.ts';
 import { findScenarioFiles, orDefaultScenarios } from '../inputs.ts';
 import { defaultScenariosHelp, defineCommand, jsonOption, type OptionValues } from '../options.ts';
@@ -39,21 +40,24 @@ const listOptions = {
 export const listCommand = defineCommand({
   arguments: [
     { syntax: '<kind>', help: listKinds.join(' | ') },
-    { syntax: '[folder...]', help: `for scenarios: where to look (default: ${defaultScenariosHelp})` },
+    {
+      syntax: '[scope...]',
+      help: `for keys: programs or protocols; for scenarios: their folders (default: ${defaultScenariosHelp})`,
+    },
   ],
   options: listOptions,
-  example: 'tutti list properties --verbose',
+  example: 'tutti list keys programs',
   action: listItems,
 });
 
 function listItems(
   kind: string,
-  folders: readonly string[],
+  scopes: readonly string[],
   options: OptionValues<typeof listOptions>,
   terminal: Terminal,
 ): ExitCode {
   const chosen = pickOne('tutti list', kind, listKinds);
-  const items = itemsOf[chosen](folders);
+  const items = itemsOf[chosen](scopes);
   if (options.json === true) {
     const list = items.map(({ name, columns, summary, details }) => ({
       name,
@@ -68,7 +72,7 @@ function listItems(
   return ExitCode.ok;
 }
 
-const itemsOf: Readonly<Record<(typeof listKinds)[number], (folders: readonly string[]) => readonly Item[]>> = {
+const itemsOf: Readonly<Record<(typeof listKinds)[number], (scopes: readonly string[]) => readonly Item[]>> = {
   scenarios: scenarioItems,
   protocols: () => [...registry.values()].map(protocolItem),
   properties: () => {
@@ -93,12 +97,22 @@ const itemsOf: Readonly<Record<(typeof listKinds)[number], (folders: readonly st
         details: [...usageOf(entry), ...decisionDetails, ...budgetDetails],
       };
     }),
-  keys: () => scenarioKeys().map(keyItem),
+  keys: (scopes) => {
+    const chosen = scopes.map((scope) => pickOne('tutti list keys', scope, systemKinds));
+    return (chosen.length > 0 ? chosen : systemKinds).flatMap(keyItems);
+  },
 };
 
-/** A key of scenario files: `network.loss`. */
-function keyItem({ path, summary, defaultValue = '' }: KeyDescription): Item {
-  return { name: path, columns: [['default', defaultValue]], summary, details: [] };
+function keyItems(system: SystemKind): readonly Item[] {
+  return scenarioKeys(system).map(({ path, summary, defaultValue = '' }) => ({
+    name: path,
+    columns: [
+      ['for', system],
+      ['default', defaultValue],
+    ],
+    summary,
+    details: [],
+  }));
 }
 
 /** How a fault counts against a protocol's fault budget. */

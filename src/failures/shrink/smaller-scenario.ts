@@ -166,7 +166,8 @@ export function* smallClusters(huge: PreparedScenario): Generator<Candidate> {
     let data = withKeys(withRooms(huge.data, rooms, huge), 'topology', { clients });
     // Clients need a second gateway to reconnect to.
     if (topology.gateways > Math.max(2, clients)) data = withAtMost(data, 'gateways', Math.max(2, clients));
-    data = withKeys(withKeys(data, 'settings', Object.fromEntries(sizes)), 'workload', {
+    if (sizes.length > 0) data = withKeys(data, 'settings', Object.fromEntries(sizes));
+    data = withKeys(data, 'workload', {
       broadcasts: scaled(workload.broadcasts),
       reads: scaled(workload.reads),
       membership: scaled(workload.membership),

@@ -2,6 +2,7 @@
 
 import { bernoulli } from '../../simulator/random/index.ts';
 import { flag, quantity } from '../../values/fields.ts';
+import { onlyFor } from '../../values/system-kind.ts';
 import type { Target } from '../../values/targets.ts';
 import { fraction } from '../../values/units.ts';
 import type { FaultContext } from '../context.ts';
@@ -23,16 +24,13 @@ export const clientFaults = [
     scenario: 'reconnects',
     keys: {
       for: durationKey('100ms..1s', 'Time until it connects again.'),
-      silent: flag()
-        .prefault(false)
-        .describe('For programs: packets vanish and no connection is reset, as on a phone without signal.'),
+      silent: onlyFor(
+        'programs',
+        'use partition: { isolate: client }',
+        flag().prefault(false).describe('Packets vanish and no connection is reset, as on a phone without signal.'),
+      ),
     },
     decisions: ['lasts'],
-    check({ silent }, { hasPrograms }) {
-      if (hasPrograms || !silent) return undefined;
-      const problem = 'only programs disconnect silently, and this scenario has a protocol';
-      return { key: 'silent', problem, remedy: 'use partition: { isolate: client }' };
-    },
     inject({ target, for: durationUs, silent }, { context, draw }) {
       const isEligible = (node: FaultTarget) => canDisconnect(node, context);
       const clients = silent ? draw.nodes(target, isEligible) : draw.users(target, isEligible);

@@ -1,5 +1,6 @@
 /** Faults of nodes. When a fault ends, a node that has restarted in the meantime is left alone. */
 import { keyword, oneOf, quantityRange } from '../../values/fields.ts';
+import { onlyFor } from '../../values/system-kind.ts';
 import type { Target } from '../../values/targets.ts';
 import { duration, type Range } from '../../values/units.ts';
 import type { FaultContext } from '../context.ts';
@@ -33,9 +34,11 @@ export const nodeFaults = [
     scenario: 'power-loss',
     keys: {
       restart: restartKey('Time until power returns.'),
-      'file-system': keyword(['ext4', 'posix'])
-        .optional()
-        .describe('posix keeps only what fsync guarantees, as the disks of protocols always do. Default: ext4.'),
+      'file-system': onlyFor(
+        'programs',
+        'remove it; the disk of a protocol always keeps only what fsync guarantees',
+        keyword(['ext4', 'posix']).optional().describe('posix keeps only what fsync guarantees. Default: ext4.'),
+      ),
     },
     decisions: ['lasts'],
     longestUs: longestOutageUs,

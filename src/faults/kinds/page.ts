@@ -12,7 +12,13 @@ interface PageAction {
   readonly for?: Range;
 }
 
-const ofPage = { category: 'client', chaosClass: 'tabs', scenario: 'web-chat-tabs', check, inject } as const;
+const ofPage = {
+  category: 'client',
+  chaosClass: 'tabs',
+  scenario: 'web-chat-tabs',
+  onlyFor: { system: 'programs', remedy: 'use crash or pause' },
+  inject,
+} as const;
 
 export const pageFaults = [
   defineFault({
@@ -47,11 +53,6 @@ export const pageFaults = [
     ...ofPage,
   }),
 ];
-
-function check({ verb }: PageAction, { hasPrograms }: { readonly hasPrograms: boolean }) {
-  if (hasPrograms) return undefined;
-  return { key: verb, problem: 'only pages have tabs, and this scenario has a protocol', remedy: 'use crash or pause' };
-}
 
 function isFreePage(node: FaultTarget): boolean {
   const { program } = node.spec;

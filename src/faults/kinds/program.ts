@@ -32,7 +32,7 @@ const rollingDeploy = {
     restart: durationKey('50ms..500ms', 'Time from the end of a process to the start of the new one.'),
   },
   decisions: ['grace', 'lasts'],
-  check: checkHasPrograms,
+  onlyFor: { system: 'programs', remedy: 'use crash' },
   longestUs: longestDeployUs,
   inject: injectDeploy,
 } as const;
@@ -51,7 +51,7 @@ export const programFaults = [
       restart: durationKey('50ms..500ms', 'If the signal ends the process: time until a new one starts.'),
     },
     decisions: ['lasts'],
-    check: checkHasPrograms,
+    onlyFor: { system: 'programs', remedy: 'use crash' },
     longestUs: ({ restart }) => restart.max,
     inject({ target, name, restart }, { context, draw }) {
       const nodes = draw.nodes(target, hasProcess);
@@ -87,14 +87,7 @@ export const programFaults = [
     scenario: 'reset',
     keys: {},
     decisions: [...cutDecisions, 'connection'],
-    check({ verb }, { hasPrograms }) {
-      if (hasPrograms) return undefined;
-      return {
-        key: verb,
-        problem: 'only programs have connections, and this scenario has a protocol',
-        remedy: 'use partition',
-      };
-    },
+    onlyFor: { system: 'programs', remedy: 'use partition' },
     inject({ verb, cut }, injection) {
       const { nodeControl, counters } = injection.context.simulator;
       const ends = linksOf(cut, injection).flatMap(([peers, nodes]) =>
@@ -144,11 +137,6 @@ function injectDeploy({ verb, target, grace, restart }: Deploy, { context, draw 
 
 function ownGraceUs({ stop }: Pick<PlannedNode, 'stop'>): number {
   return stop?.graceUs ?? defaultGraceUs;
-}
-
-function checkHasPrograms({ verb }: { readonly verb: string }, { hasPrograms }: { readonly hasPrograms: boolean }) {
-  if (hasPrograms) return undefined;
-  return { key: verb, problem: 'only programs get signals, and this scenario has a protocol', remedy: 'use crash' };
 }
 
 /** A node can be up without a process: its program may be a one-off job that has finished. */

@@ -45,11 +45,7 @@ export const slowdownFaults = [
     scenario: 'slow-job',
     keys: { for: durationKey('1s..15s', 'Time until it reports the held messages, in order.') },
     decisions: ['lasts'],
-    check({ verb }, { hasPrograms }) {
-      if (hasPrograms) return undefined;
-      const problem = 'only programs hold messages, and this scenario has a protocol';
-      return { key: verb, problem, remedy: 'use stop-reading' };
-    },
+    onlyFor: { system: 'programs', remedy: 'use stop-reading' },
     inject: (action, injection) => slowDown(action, canHold, injection),
   }),
 ];

@@ -62,5 +62,5 @@ it('connections survive a disconnect only if it is silent', () => {
 
 it('a protocol cannot disconnect silently', () => {
   const keys = 'protocol: rooms, faults: [{ at: 1s, disconnect: client, silent: true }]';
-  expect(() => inlineScenario(keys)).toThrow('only programs disconnect silently');
+  expect(() => inlineScenario(keys)).toThrow('`silent` has no effect on protocols');
 });

@@ -18,5 +18,5 @@ it.each([
 
 it('rejects a change in a protocol', () => {
   const scenario = { protocol: 'chat-server', operations: [hello, { at: '2s', client: 'c1', edit: 'hello' }] };
-  expect(() => prepareScenario(scenario, {})).toThrow('a protocol gets no edit');
+  expect(() => prepareScenario(scenario, {})).toThrow('`edit` has no effect on protocols');
 });

@@ -87,7 +87,7 @@ describe('a scenario of programs', () => {
 
 describe('of programs it is an error', () => {
   it.each([
-    ['protocol: chat-server', '6:1: a scenario has programs or a protocol, and this one has both'],
+    ['protocol: chat-server', '6:1: `protocol` has no effect on programs'],
     ['faults: [{ at: 1s, crash: sever }]', '6:27: there is no program "sever"; did you mean "server"?'],
     ['faults: [{ at: 1s, crash: [shop1, shop3] }]', '6:27: there is no program "shop3"; did you mean "shop"?'],
     ['workload: { senders: [persn] }', '6:23: there is no client persn; did you mean "person1"?'],
@@ -101,10 +101,13 @@ describe('of programs it is an error', () => {
     ['faults: [{ at: 1s, rot: server }]', '6:25: programs do not say what damage they survive, so nothing would rot'],
     ['network: { regions: { eu: { nodes: [shp] } } }', '6:37: there is no program "shp"; did you mean "shop"?'],
     ['topology: { clients: 4 }', '6:22: expected at most 3 clients, found 4'],
-    ['topology: { shards: 2 }', '6:13: programs have no shards'],
-    ['heal: { mode: quorum }', '6:15: programs have no shards, so there is no quorum to heal'],
-    ['settings: { page: 5 }', '6:13: unknown setting "page"'],
-    ['mutant: forgets', '6:9: unknown mutant "forgets"'],
+    ['topology: { shards: 2 }', '6:13: `shards` has no effect on programs'],
+    ['heal: { mode: quorum }', '6:9: `mode` has no effect on programs'],
+    ['topology: { retention: 5 }', '6:13: `retention` has no effect on programs'],
+    ['deadlines: { response: 1s }', '6:14: `response` has no effect on programs'],
+    ['settings: { page: 1 }', '6:1: `settings` has no effect on programs'],
+    ['network: { loss: { gateway-replica: 1% } }', '6:20: `gateway-replica` has no effect on programs'],
+    ['mutant: forgets', '6:1: `mutant` has no effect on programs'],
   ])('%s', (line, error) => {
     expect(errorsOf(`${head}${line}\n`)).toEqual([`x.yaml:${error}`]);
   });
@@ -175,7 +178,7 @@ describe('may-lose', () => {
 
   it('is not for protocols', () => {
     expect(errorsOf('protocol: rooms\nmay-lose: { of: [s1r1, s1r2] }')).toContain(
-      'x.yaml:2:1: may-lose needs programs',
+      'x.yaml:2:1: `may-lose` has no effect on protocols',
     );
   });
 });

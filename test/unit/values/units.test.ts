@@ -146,5 +146,4 @@ describe('a range', () => {
   ])('cannot be %j', (text, problem) => {
     expect(readRange(duration, text)).toMatchObject({ problem });
   });
-
 });

@@ -19,7 +19,6 @@ programs:
 topology: { rooms: [general], clients: 2 }
 guarantees: { to: one, delivery: at-least-once }
 heal: { within: 1m }
-deadlines: { response: 2m }
 at-least: { failed-sync: 0 }
 disk: { fail-sync: 9.1% }
 event-order: random

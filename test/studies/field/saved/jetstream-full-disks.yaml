@@ -10,7 +10,6 @@ programs:
     env: { SERVER: "nats://nats1,nats://nats2,nats://nats3" }
 topology: { rooms: [general], clients: 2 }
 heal: { within: 1m }
-deadlines: { response: 2m }
 at-least: { failed-read: 0 }
 disk: { latency: hdd, fail-read: 9.5% }
 event-order: random

@@ -137,9 +137,9 @@ describe('the target', () => {
     expect(sorted(all('server'), 's1 g1 c1 c2')).toEqual(['g1', 's1']);
     expect(sorted(all('node'), 's1 g1 c1')).toEqual(['c1', 'g1', 's1']);
     expect(sorted(named('c2', 's1'), 's1 g1 c1 c2')).toEqual(['c2', 's1']);
-    expect(new Set(sorted({ kind: 'minority' }, 's1 s2 s3 s4 s5 t1')).size).toBe(2);
-    expect(new Set(sorted({ kind: 'majority' }, 's1 s2 s3 s4 s5 t1')).size).toBe(3);
-    expect(sorted({ kind: 'majority' }, 's1 s2 s3 t1')).not.toContain('t1');
+    expect(new Set(sorted({ kind: 'minority' }, 's1 s2 s3 s4 s5')).size).toBe(2);
+    expect(new Set(sorted({ kind: 'majority' }, 's1 s2 s3 s4 s5')).size).toBe(3);
+    expect(sorted({ kind: 'majority' }, 's1 s2 s3 t1 t2 t3').join(' ')).toMatch(/^(s\d s\d|t\d t\d)$/);
     expect(sorted({ kind: 'minority' }, 's1 c1')).toEqual([]);
   });
 
@@ -149,7 +149,7 @@ describe('the target', () => {
       const act: FaultAction = {
         verb: 'power-loss',
         'file-system': 'ext4',
-        target: { kind, shard: 1 },
+        target: { kind },
         restart: exactly(1),
       };
       nemesis(world, [again({ min: 100, max: 100 }, act)], { votersOf: () => sets });
