@@ -112,7 +112,9 @@ it('runs an addon that computes, and a logger that would start a thread', () => 
 });
 
 it('lets a program end whose addon has queued native work', () => {
-  const folder = temporaryFolder({ 'main.cjs': `import('@platformatic/kafka');` });
+  // A full garbage collection queues the finalizers of the addon.
+  const garbage = 'const kept = []; for (let i = 0; i < 100; i++) kept[i % 20] = new Array(100_000).fill(i);';
+  const folder = temporaryFolder({ 'main.cjs': `require('@node-rs/crc32'); ${garbage}` });
   symlinkSync(resolve('node_modules'), join(folder, 'node_modules'));
   expect(runAlone(folder, 'main.cjs', { within: '1s' }).ending).toContain('code 0');
 });

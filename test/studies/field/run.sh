@@ -68,5 +68,9 @@ if [ ! -f "$prefix/installed" ]; then
   install
   mkdir -p "$prefix" && touch "$prefix/installed"
 fi
+# The shipped client imports this package, and each `npm ci` removes it.
+if [ "$name" = kafka ] && [ ! -d ../../../node_modules/@platformatic/kafka ]; then
+  npm install --no-save --prefix ../../.. @platformatic/kafka@1.35.0
+fi
 
 PATH=$prefix/bin:$prefix/sbin:$PATH exec node ../../../dist/cli/main.js explore "$name/tutti.yaml" --workers 1 --no-shrink "$@"
