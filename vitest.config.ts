@@ -1,5 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { defineConfig, type Plugin } from 'vitest/config';
+import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
 const source = (file: string) => fileURLToPath(new URL(`./src/${file}`, import.meta.url));
 
@@ -17,6 +18,21 @@ const built: Plugin = {
 const slow = 'test/**/*.slow.test.ts';
 /** These tests mock modules, install the guard or send signals. They always run the source, where mocks work. */
 const isolated = 'test/**/*.isolated.test.ts';
+
+/** These short files run whole tables of scenarios, mutants or pages. */
+const longTests =
+  /\/(?:digests|examples|large-scenarios|manual|manual-pages|mutants|planted-bugs|public-bug|sabotage|servers|systems|tour|transcripts|witnesses)\.(?:slow\.)?test\.ts$/;
+
+/** Without times from an earlier run, vitest starts short files last. A long test then leaves the other cores idle. */
+class LongTestsFirst extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const rankOf = ({ moduleId }: TestSpecification) => (longTests.test(moduleId) ? 0 : 1);
+    const sorted = await super.sort(files);
+    return sorted.sort(
+      (one, other) => one.project.name.localeCompare(other.project.name) || rankOf(one) - rankOf(other),
+    );
+  }
+}
 
 /** `.ci/run` counts the tests in this file. */
 const report = process.env.TUTTI_TEST_REPORT;
@@ -36,6 +52,7 @@ export default defineConfig(({ mode }) => {
     },
     test: {
       ...(report && { reporters: ['default', 'json'], outputFile: report }),
+      sequence: { sequencer: LongTestsFirst },
       projects: [
         { extends: true, test: { name: 'isolated', include: [isolated], setupFiles } },
         { extends: true, plugins, test: { name: 'slow', include: [slow], setupFiles } },

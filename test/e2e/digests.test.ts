@@ -18,7 +18,7 @@ const found: Record<string, unknown> = {};
 /** Faults that happened in the scenario that the catalogue names. */
 const shown = new Set<string>();
 
-/** The faults of pages need a browser. See linux/page-faults.slow.test.ts. */
+/** The faults of pages need a browser. See linux/examples.slow.test.ts. */
 const counted = catalogue.filter(({ isCounted, chaosClass }) => isCounted && chaosClass !== 'tabs');
 
 const shipped = readdirSync('scenarios', { recursive: true, encoding: 'utf8' })
