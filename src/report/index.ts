@@ -9,7 +9,7 @@ export { type Colors, colorsAt, columnWidths, formatCount, formatRow, pluralize,
 export { explorationReport, joinLines, reportChunks, reportOf, runLine } from './json.ts';
 export { type ErrorJson, type Report, reportJsonSchema, reportSchema } from './json-schema.ts';
 export { ExplorationProgress, RunProgress } from './progress.ts';
-export { replayHeadline, replayText, shrinkText, variationLines } from './replay-text.ts';
+export { replayHeadline, replayText, shrinkText } from './replay-text.ts';
 export {
   batchesSummary,
   batchText,
@@ -20,4 +20,3 @@ export {
 export { changesSinceRecordingSection } from './sections.ts';
 export { resultTable, tableText } from './table.ts';
 export { type TraceEntry, traceEndLine, traceHeaderLine, traceLine } from './trace.ts';
-export { findingLines } from './violation.ts';
