@@ -122,7 +122,7 @@ function diagramOf({ trace, result, nodes, log }: RecordedRun, limits: DiagramLi
     events.length > limits.rows && `Before event ${formatCount(firstEvent)}, only the story and the faults are kept.`,
     lastEvent > trace.lastEvent && `The events after ${formatCount(trace.lastEvent)} are left out.`,
     lines.length > limits.rows && 'The start of the logs is left out; tutti replay --logs prints all.',
-    numbered.rows.some(({ payload }) => payload === omittedPayload) && 'Older payloads are left out.',
+    numbered.rows.some(({ payload }) => payload === omittedPayload) && 'Some payloads are left out.',
     hiddenCount > 0 && `The events of ${pluralize(hiddenCount, 'more node')} are left out.`,
   ].filter((sentence) => sentence !== false);
   return {
@@ -200,10 +200,12 @@ function outputLines(entries: readonly TraceEntry[], isShown: (entry: TraceEntry
 
 const omittedPayload = '(left out, because the page is full)';
 
-/** The rows of the story get their payloads first, then the other traffic, and the latest before the older. */
+/** The story gets its payloads first, then the other traffic. A download must not push out many requests. */
 function payloadsOf(placed: readonly Placed[], maxLength: number): ReadonlyMap<Draft, string> {
   const payloads = new Map<Draft, string>();
-  const drafts = placed.map(({ draft }) => draft).reverse();
+  const sizeOf = ({ content }: Draft) => (content instanceof Uint8Array ? content.length : 0);
+  const latestFirst = placed.map(({ draft }) => draft).reverse();
+  const drafts = latestFirst.toSorted((one, other) => sizeOf(one) - sizeOf(other));
   let room = maxLength;
   for (const draft of levels.flatMap((wanted) => drafts.filter(({ level }) => level === wanted))) {
     if (draft.content === undefined || draft.content === draft.label) continue;

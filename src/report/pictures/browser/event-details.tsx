@@ -11,7 +11,8 @@ export function EventDetails({
 }: Moment & { readonly query: string }) {
   const { event, atUs, node, to, label, payload, counterpart } = rows[selected] as Row;
   const other = rows[counterpart ?? -1];
-  const text = [label, payload ?? other?.payload ?? []].flat().join('\n\n');
+  const content = payload ?? other?.payload ?? label;
+  const text = content === label ? label : `${label}\n\n${content}`;
   const start = query === '' ? -1 : text.search(patternOf(query));
   const end = start + query.length;
   const box = useRef<HTMLPreElement>(null);
