@@ -30,6 +30,6 @@ export { knownNamesOf, machineNameOf, nodeNamesOf } from './setup/known-names.ts
 export { buildNodeLayout, ScheduleError, SetupError } from './setup/layout.ts';
 export { protocolSystem } from './setup/protocol-system.ts';
 export { topologyOf } from './setup/simulator-config.ts';
-export { describeAtNode, describeEvent, type NameOf } from './trace/describe.ts';
+export { describeEvent, type NameOf } from './trace/describe.ts';
 export type { Trace } from './trace/recorder.ts';
 export { usualBodyBytes } from './workload/body.ts';
