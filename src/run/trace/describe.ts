@@ -57,10 +57,11 @@ export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
     case 'disk-damage':
       return `the disk of ${node} reports a sync, and makes nothing durable`;
     case 'timer':
+      return `${node}: timer ${entry.name} fires`;
     case 'disk':
-      return `${node}: ${describeAtNode(entry, nameOf)}`;
+      return `${node}: ${describeDiskOperation(entry)}`;
     case 'operation':
-      return `${node} is ${describeAtNode(entry, nameOf)}`;
+      return `${node} is asked to ${describeOperation(entry.detail)}`;
     case 'boot':
       return `${node} boots`;
     case 'crash':
@@ -110,25 +111,13 @@ export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
     case 'violation':
       return entry.detail.description;
     case 'observe':
-      return `${node} ${entry.name === 'printed' ? '' : 'reports '}${describeAtNode(entry, nameOf)}`;
+      return `${node} ${describeObservation(entry, nameOf)}`;
   }
 }
 
-/** For a reader who knows the node: the frequent kinds of entries are described without it. */
-export function describeAtNode(entry: TraceEntry, nameOf: NameOf): string {
-  switch (entry.what) {
-    case 'timer':
-      return `timer ${entry.name} fires`;
-    case 'disk':
-      return describeDiskOperation(entry);
-    case 'operation':
-      return `asked to ${describeOperation(entry.detail)}`;
-    case 'observe':
-      if (entry.name === 'printed') return `prints: ${firstLine(entry.detail[0])}`;
-      return `${entry.name}${describeReport(entry, nameOf)}`;
-    default:
-      return describeEvent(entry, nameOf);
-  }
+function describeObservation(entry: EntryOf<'observe'>, nameOf: NameOf): string {
+  if (entry.name === 'printed') return `prints: ${firstLine(entry.detail[0])}`;
+  return `reports ${entry.name}${describeReport(entry, nameOf)}`;
 }
 
 function describeSocketCall({ name, detail }: SocketCall, peer: string): string {
