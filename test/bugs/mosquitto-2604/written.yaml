@@ -9,10 +9,8 @@ programs:
     restart: 1s
     after: [hub]
     env: { VERSION: buggy }
-  sender:
-    { run: ../../../scenarios/clients/mqtt.mjs, role: client, after: [edge], env: { SERVER: "mqtt://edge" } }
-  reader:
-    { run: ../../../scenarios/clients/mqtt.mjs, role: client, after: [hub], env: { SERVER: "mqtt://hub" } }
+  sender: { run: ../../../scenarios/clients/mqtt.mjs, role: client, after: [edge], env: { SERVER: "mqtt://edge" } }
+  reader: { run: ../../../scenarios/clients/mqtt.mjs, role: client, after: [hub], env: { SERVER: "mqtt://hub" } }
 guarantees: { to: subscribed, delivery: at-least-once, order: none }
 topology: { rooms: [general] }
 workload: { broadcasts: 6, every: 1s, senders: [sender] }

@@ -2,7 +2,14 @@ name: sqlite-unsynced
 summary: With synchronous=normal, a power loss takes confirmed messages from SQLite.
 programs:
   server: { exec: python3 server.py, cwd: ../../../../scenarios/examples/linux/sqlite, env: { SYNCHRONOUS: normal } }
-  client: { exec: python3 client.py, cwd: ../../../../scenarios/examples/linux/sqlite, role: client, count: 2, after: [server] }
+  client:
+    {
+      exec: python3 client.py,
+      cwd: ../../../../scenarios/examples/linux/sqlite,
+      role: client,
+      count: 2,
+      after: [server],
+    }
 topology: { rooms: [general] }
 disk: { latency: { p50: 2ms, p90: 4ms, p99: 8ms, max: 10ms } }
 workload: { broadcasts: 40, every: 75ms }
