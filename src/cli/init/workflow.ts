@@ -24,8 +24,8 @@ jobs:
       - run: sudo apt-get update && sudo apt-get install -y bubblewrap
       - run: npm ci${prepare === undefined ? '' : ` && ${prepare}`}
       # Add steps here that install or build the binaries of your exec: lines.
-      # Runs the regressions and about five minutes of the plan. --for 20m searches for longer.
-      - run: npx tutti explore tutti.yaml
+      # Runs the regressions, and under chaos about five minutes of the plan. --for 20m searches for longer.
+      - run: npx tutti explore tutti.yaml --reporter html
       - uses: actions/upload-artifact@v4
         if: failure()
         with: { name: tutti-failures, path: ${inRepository('failures')} }

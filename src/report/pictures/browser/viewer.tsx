@@ -12,6 +12,7 @@ import { Sequence } from './sequence.tsx';
 import { TimeBar } from './time-bar.tsx';
 
 const legend =
+  'The time bar stretches the story. ' +
   'A dashed arrow is not read. A dashed node is down; a thick one is offline, cut off, paused or slow. ' +
   'Keys: Tab changes the pane, arrows step, / searches, Enter finds the next match.';
 
