@@ -5,22 +5,30 @@ import { beginningOf, indexOfId, keyOfRow, showsText } from './texts.ts';
 /** Tests the list in front. */
 export type Expectation = (entries: readonly Entry[]) => boolean;
 
+export interface DeletedMessage {
+  readonly id: string;
+  /** The original text and each edit. They come from tutti, because an earlier process may have sent them. */
+  readonly versions: readonly string[];
+}
+
 export function isSettled(text: string): Expectation {
   return (entries) => entries.some((entry) => !entry.pending && showsText(entry.text, text));
 }
 
 /**
- * `before` is the list that still has the message. A placeholder may keep the id. A list that is loading, or has
- * scrolled on, lacks the message too. So a row from above it must remain, or else the next one.
+ * `before` is the list that still has the message. A placeholder may keep the id, but shows none of the `versions`.
+ * A list that is loading, or has scrolled on, lacks the message too. So a row from above it must remain, or else the
+ * next one.
  */
-export function isGone(id: string, before: readonly Entry[]): Expectation {
+export function isGone({ id, versions }: DeletedMessage, before: readonly Entry[]): Expectation {
   const [text = id] = before.flatMap((entry) => beginningOf(entry.text, id) ?? []);
   const keys = keysOf(before);
   const index = keys.findIndex((key) => indexOfId(key, id) >= 0);
   const neighbors = index === 0 ? keys.slice(1, 2) : keys.slice(0, index);
   const coversPlace: Expectation = (entries) =>
     neighbors.length === 0 || keysOf(entries).some((key) => neighbors.includes(key));
-  const remains = (entry: Entry) => (entry.pending ? indexOfId(entry.text, id) >= 0 : showsText(entry.text, text));
+  const showsVersion = (entry: Entry) => [text, ...versions].some((version) => showsText(entry.text, version));
+  const remains = (entry: Entry) => (entry.pending ? indexOfId(entry.text, id) >= 0 : showsVersion(entry));
   return (entries) => coversPlace(entries) && !entries.some(remains);
 }
 

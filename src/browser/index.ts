@@ -63,7 +63,7 @@ function runPage(definition: PageDefinition, isReader: boolean): void {
     },
     receive: (connection, subscription) => connection.follow(subscription),
     edit: definition.edit && ((connection, message) => connection.edit(message)),
-    delete: definition.delete && ((connection, { id }) => connection.delete(id)),
+    delete: definition.delete && ((connection, request) => connection.delete({ versions: [], ...request })),
     close() {},
   });
 }

@@ -5,7 +5,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Page } from 'playwright-core';
 import { type Subscription, user } from '../user/index.ts';
-import { Confirmations, type Expectation, isGone, isSettled } from './confirmations.ts';
+import { Confirmations, type DeletedMessage, type Expectation, isGone, isSettled } from './confirmations.ts';
 import type { PageDefinition, TypedMessage, Visit } from './definition.ts';
 import { loadMs, RoomList } from './room-list.ts';
 import { invalidSelectorIn, whyUnconfirmed } from './selectors.ts';
@@ -124,11 +124,11 @@ export class PageUser {
     });
   }
 
-  delete(id: string): Promise<void> {
+  delete({ id, versions }: DeletedMessage): Promise<void> {
     return this.#change(async (page) => {
       const message = this.tabs.locate(page, id).first();
       await message.waitFor();
-      const isDone = isGone(id, this.tabs.entries);
+      const isDone = isGone({ id, versions }, this.tabs.entries);
       await this.#definition.delete?.(page, { id, message });
       return isDone;
     });

@@ -20,6 +20,10 @@ export class SentTexts {
     getOrCreate(this.#versions, idOf(text), () => []).push(text);
   }
 
+  versionsOf(id: MessageId): readonly string[] {
+    return [...(this.#versions.get(id) ?? [])];
+  }
+
   /**
    * Leaves out the entries without an id, such as dates, notices and the placeholders of deleted messages. Of several
    * messages in one entry the first counts, and `onSeveral` gets its id.

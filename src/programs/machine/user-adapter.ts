@@ -65,6 +65,10 @@ export class UserAdapter {
     return this.#assignment && rooms ? { ...this.#assignment, rooms } : this.#assignment;
   }
 
+  get #isPage(): boolean {
+    return this.#diagnostics.handledRequests.has('tab');
+  }
+
   /** A new process shows nothing yet. */
   started(): void {
     this.#lists.clear();
@@ -99,9 +103,12 @@ export class UserAdapter {
       }
       case 'edit':
       case 'delete':
-      case 'kick':
+      case 'kick': {
         if (operation.kind === 'edit') this.#sentTexts.add(operation.text);
-        return requestOfChange(operation, this.#changes.push(operation) - 1);
+        const request = requestOfChange(operation, this.#changes.push(operation) - 1);
+        const needsVersions = request.kind === 'delete' && this.#isPage;
+        return needsVersions ? { ...request, versions: this.#sentTexts.versionsOf(request.id) } : request;
+      }
       default:
         return operation;
     }
@@ -176,7 +183,7 @@ export class UserAdapter {
   /** Each message that settles is also a delivery, for triggers, profiles and timelines. */
   #shows(report: Extract<UserReport, { type: 'shows' }>, observe: Observer): void {
     const { room } = report;
-    const isPage = this.#diagnostics.handledRequests.has('tab');
+    const isPage = this.#isPage;
     const list = isPage ? this.#sentTexts.recognize(report, (first) => this.#onSeveralInEntry(room, first)) : report;
     const { change, settled } = listChangeOf(this.#lists.get(room) ?? emptyList, list);
     this.#lists.set(room, list);

@@ -33,7 +33,8 @@ type Action =
   /** `change` is the number for the report `changed`. */
   | ({ readonly change: number; readonly room: string } & (
       | { readonly kind: 'edit'; readonly id: string; readonly text: string }
-      | { readonly kind: 'delete'; readonly id: string }
+      /** Only a page gets `versions`: the original text and each edit. */
+      | { readonly kind: 'delete'; readonly id: string; readonly versions?: readonly string[] }
       | { readonly kind: 'kick'; readonly name: string }
     ))
   | { readonly kind: 'connect' | 'disconnect' }

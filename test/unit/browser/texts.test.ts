@@ -61,9 +61,16 @@ describe('a confirmation', () => {
   });
 
   it('takes a placeholder for a deletion, unless it has the mark', () => {
-    const isDeleted = isGone('c1-1', [{ text: 'c1-1 dolce', pending: false }]);
+    const isDeleted = isGone({ id: 'c1-1', versions: ['c1-1 dolce'] }, [{ text: 'c1-1 dolce', pending: false }]);
     expect(isDeleted([{ text: 'c1-1 dolce', pending: false }])).toBe(false);
     expect(isDeleted([{ text: 'c1-1 was deleted', pending: true }])).toBe(false);
+    expect(isDeleted([{ text: 'c1-1 was deleted', pending: false }])).toBe(true);
+  });
+
+  it('takes no return to an older text for a deletion', () => {
+    const versions = ['c1-1 dolce', 'c1-1 c1-edit-s1 mezzo', 'c1-1 c1-edit-s2 piano'];
+    const isDeleted = isGone({ id: 'c1-1', versions }, [{ text: 'c1-1 c1-edit-s2 piano', pending: false }]);
+    expect(versions.filter((text) => isDeleted([{ text, pending: false }]))).toEqual([]);
     expect(isDeleted([{ text: 'c1-1 was deleted', pending: false }])).toBe(true);
   });
 
@@ -75,7 +82,7 @@ describe('a confirmation', () => {
     ['1234', '456', false],
     ['345', '56', false],
   ])('of the deletion of 3 from %s is the list "%s": %s', (before, after, isConfirmed) => {
-    expect(isGone('c1-3', rows(before))(rows(after))).toBe(isConfirmed);
+    expect(isGone({ id: 'c1-3', versions: ['c1-3'] }, rows(before))(rows(after))).toBe(isConfirmed);
   });
 });
 
