@@ -42,8 +42,11 @@ export function explainDuplicate({ trails }: Evidence, violation: Violation, tra
     );
   if (first === undefined || second === undefined) return {};
   const server = trails.nameOf(second.from);
-  if (isForAll && trail.reports.some(({ node }) => trails.isNewReader(node)))
-    return explanation('a new reader gets a message twice that was sent once', `${trails.nameOf(sender)} sent it once`);
+  if (isForAll && trail.reports.some(({ node }) => trails.isNewReader(node))) {
+    const ofReader = trails.isNewReader(victim) ? '' : ', and a new reader got it twice too';
+    const fact = `${trails.nameOf(sender)} sent it once${ofReader}`;
+    return explanation('a message that was sent once is delivered twice', fact);
+  }
   if (first.connection !== second.connection)
     return explanation(
       'a client gets a message again on another connection',

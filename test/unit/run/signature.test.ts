@@ -266,13 +266,19 @@ describe('a duplicate', () => {
       'a message that its sender retries is delivered twice',
       [retry, first.answers(text('c1-1')), shows(c2, 'c1-1'), delivers(c2, 'c1-1')],
     ],
-    ['a new reader gets a message twice that was sent once', [again(), read, read]],
-    ['a new reader gets a message twice that was sent once', [...edited, again(), read, read]],
+    ['a message that was sent once is delivered twice', [again(), read, read]],
+    ['a message that was sent once is delivered twice', [...edited, again(), read, read]],
     ['a message that its sender retries is delivered twice', [retry, ...edited, again(), read, read]],
   ])('has the signature: %s', (signature, steps) => {
     expect(explain([passed('c1-1'), ...steps], { kind: 'duplicated', messageId: 'c1-1', nodes: [c2] }).signature).toBe(
       signature,
     );
+  });
+
+  it('tells a member from the new reader that has the same duplicate', () => {
+    const steps = [passed('c1-1'), again(), read, read];
+    const { facts } = explain(steps, { kind: 'duplicated', messageId: 'c1-1', nodes: [c2] });
+    expect(facts).toBe('c1 sent it once, and a new reader got it twice too');
   });
 
   it('is a retry also for its sender, which reads only the second copy', () => {
