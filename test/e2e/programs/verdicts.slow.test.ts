@@ -266,6 +266,7 @@ describe('a stuck run', () => {
       'liveness/stranded',
       expect.stringMatching(/^c1-3 did not reach c1 in 10s without faults or new messages. The wait ended only/),
     ]);
+    expect(reasonOf(run)).toContain('Only a control run waited that long');
     expect(run.timeline.at(-1)?.text).toContain('got c1-3');
   });
 
