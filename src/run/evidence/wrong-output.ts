@@ -8,7 +8,7 @@ import { isRead, lastReadBy, type ReadTransfer, type Report, type Trail, type Tr
 
 export function explainDuplicate({ trails }: Evidence, violation: Violation, trail: Trail): Explanation {
   const { description, nodes, event } = violation;
-  const { message, sender } = trail;
+  const { sender } = trail;
   const victim = itemAt(nodes, 0);
   const name = trails.nameOf(victim);
   const explanation = (signature: string, fact?: string) => ({
@@ -19,7 +19,7 @@ export function explainDuplicate({ trails }: Evidence, violation: Violation, tra
   const untilIndex = trails.endOf(event);
   const reports = trail.reports.filter(({ node, index }) => node === victim && index < untilIndex);
   const [first, second] = readsOfCopies(trail, reports.slice(-2));
-  const isReadOnce = first !== undefined && first === second && namesOnce(first, message);
+  const isReadOnce = first !== undefined && first === second && isOnlyCopy(trail, first);
   const isInOneQueue = reports.length < 2;
   const isForAll = !isInOneQueue && isRepeatedForAll(trails, trail);
   const uploads = trails.uploadsOf(trail, untilIndex);
@@ -47,6 +47,8 @@ export function explainDuplicate({ trails }: Evidence, violation: Violation, tra
     const fact = `${trails.nameOf(sender)} sent it once${ofReader}`;
     return explanation('a message that was sent once is delivered twice', fact);
   }
+  // Another mention of the id, in this write or an earlier one, may be a copy or only a reference.
+  if (first === second) return {};
   if (first.connection !== second.connection)
     return explanation(
       'a client gets a message again on another connection',
@@ -60,11 +62,20 @@ function readsOfCopies(trail: Trail, reports: readonly Report[]): readonly (Read
   const reads = reports.map(({ node, index }) => lastReadBy(trail, node, index));
   const [first, second] = reads;
   if (second === undefined || first !== second || !namesOnce(second, trail.message)) return reads;
-  const others = { ...trail, carriers: trail.carriers.filter((each) => each !== second) };
-  const previous = lastReadBy(others, second.to, second.readIndex + 1);
+  const previous = previousRead(trail, second);
   const isOneRead = previous !== undefined && second.reads.includes(previous.readIndex);
   const isOneReport = reports[0]?.index === reports[1]?.index;
   return previous !== undefined && (isOneRead || isOneReport) ? [previous, second] : reads;
+}
+
+function previousRead(trail: Trail, read: ReadTransfer): ReadTransfer | undefined {
+  const others = { ...trail, carriers: trail.carriers.filter((each) => each !== read) };
+  return lastReadBy(others, read.to, read.readIndex + 1);
+}
+
+/** A client may read two copies before it reports the first. */
+function isOnlyCopy(trail: Trail, read: ReadTransfer): boolean {
+  return namesOnce(read, trail.message) && previousRead(trail, read) === undefined;
 }
 
 function namesOnce({ ids }: Transfer, message: Message): boolean {

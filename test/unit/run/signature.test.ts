@@ -275,6 +275,16 @@ describe('a duplicate', () => {
     );
   });
 
+  it.each<[string, Steps]>([
+    ['two writes', [first.answers(text('c1-1')), first.answers(text('c1-1'))]],
+    ['one write', [first.answers('{"id":"c1-1","text":"c1-1"}')]],
+  ])('blames only a retry if the id comes twice in %s before the first report', (_, reads) => {
+    const finding = { kind: 'duplicated', messageId: 'c1-1', nodes: [c2] } as const;
+    const steps = [...reads, shows(c2, 'c1-1'), shows(c2, 'c1-1')];
+    expect(explain([uploaded('c1-1'), ...steps], finding)).toEqual({ signature: undefined, facts: '' });
+    expect(explain([uploaded('c1-1'), retry, ...steps], finding).facts).toBe('c1 sent it 2 times');
+  });
+
   it('tells a member from the new reader that has the same duplicate', () => {
     const steps = [passed('c1-1'), again(), read, read];
     const { facts } = explain(steps, { kind: 'duplicated', messageId: 'c1-1', nodes: [c2] });
