@@ -4,7 +4,7 @@
  */
 import { stripVTControlCharacters } from 'node:util';
 import { defined } from '../../base/assert.ts';
-import { parseFrame, preferredFrame, type StackFrame } from './stack-frames.ts';
+import { panicsForCaller, parseFrame, preferredFrame, type StackFrame } from './stack-frames.ts';
 
 const maxLastLines = 4;
 const maxLinesAfterError = 3;
@@ -113,8 +113,10 @@ export class LastWords {
   #addFrame(text: string): void {
     const frame = parseFrame(text, this.#previousText);
     this.#previousText = text;
-    if (frame?.precedesError) this.#pendingFrame = preferredFrame(frame, this.#pendingFrame);
-    else if (this.#error) this.#error.frame = preferredFrame(this.#error.frame, frame);
+    if (frame === undefined) return;
+    if (frame.precedesError) this.#pendingFrame = preferredFrame(frame, this.#pendingFrame);
+    else if (this.#error)
+      this.#error.frame = panicsForCaller(frame) ? undefined : preferredFrame(this.#error.frame, frame);
   }
 }
 

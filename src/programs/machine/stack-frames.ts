@@ -48,6 +48,11 @@ export function parseFrame(text: string, previousText: string): StackFrame | und
   return undefined;
 }
 
+/** Go's loggers panic for their caller. Their own frames are the same for each bug. */
+export function panicsForCaller({ functionName = '' }: StackFrame): boolean {
+  return /\.Panic(f|ln|w)?$/.test(functionName);
+}
+
 /** Of two frames of one stack, the one to show: the inner one, unless only the outer one is the user's code. */
 export function preferredFrame(inner: StackFrame | undefined, outer: StackFrame | undefined): StackFrame | undefined {
   return inner === undefined || (inner.isLibrary && outer?.isLibrary === false) ? outer : inner;

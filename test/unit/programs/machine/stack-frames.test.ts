@@ -20,6 +20,18 @@ main.(*Store).save(0xc000012345, {0x0, 0x0})
 main.serve(...)
 \t/go/src/chat/main.go:40`;
 
+const goWithLogger = `panic: tocommit(73) is out of range
+
+goroutine 18 [running]:
+go.uber.org/zap/zapcore.(*CheckedEntry).Write(0xc000012345, {0x0, 0x0, 0x0})
+\t/go/pkg/mod/go.uber.org/zap@v1.17.0/zapcore/entry.go:234 +0x31c
+go.uber.org/zap.(*SugaredLogger).Panicf(...)
+\t/go/pkg/mod/go.uber.org/zap@v1.17.0/sugar.go:159
+main.(*raftLogger).Panicf(0xc000012345, {0x4b, 0x1})
+\t/go/src/chat/logger.go:101 +0x45
+go.etcd.io/etcd/raft/v3.(*raftLog).commitTo(0xc000012345, 0x49)
+\t/go/pkg/mod/go.etcd.io/etcd/raft/v3@v3.5.7/log.go:237 +0xf3`;
+
 const node = `SyntaxError: Unexpected end of JSON input
     at JSON.parse (<anonymous>)
     at decode (/app/node_modules/codec/index.js:4:15)
@@ -35,6 +47,7 @@ Caused by: java.lang.NumberFormatException: For input string: "x"
 it.each([
   ['Python', python, { file: '/app/server.py', line: 3, functionName: 'parse' }],
   ['Go', go, { file: '/go/src/chat/store.go', line: 21, functionName: 'main.(*Store).save' }],
+  ['Go, without the logger that panics', goWithLogger, { line: 237 }],
   ['Node', node, { file: '/app/server.mjs', line: 12, functionName: 'Socket.onData' }],
   ['Java', java, { file: 'Parser.java', line: 14, functionName: 'chat.Parser.parse' }],
   ['a package alone', node.split('\n').slice(0, 3).join('\n'), { line: 4, functionName: 'decode' }],
