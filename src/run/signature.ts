@@ -6,12 +6,12 @@
  */
 
 import type { MessageCheck } from '../checker/index.ts';
-import type { ContractViolation, MessageId, NodeId, Violation } from '../contract/index.ts';
+import type { ContractViolation, NodeId, Violation } from '../contract/index.ts';
 import { allowedExitProperty } from '../simulator/diagnosis.ts';
 import type { Simulator } from '../simulator/index.ts';
 import { explainDivergence } from './evidence/changes.ts';
 import { followUpsOf, type TakenUsOf } from './evidence/cursors.ts';
-import type { DiskFate, StoredFile } from './evidence/disks.ts';
+import type { Disks, StoredFile } from './evidence/disks.ts';
 import { Evidence, type Explanation } from './evidence/explanation.ts';
 import { explainByLoss, explainMissing } from './evidence/missing.ts';
 import { explainExit, explainStall } from './evidence/stalls.ts';
@@ -131,9 +131,9 @@ export function followUpsAmong(
   return evidence === undefined ? new Map() : followUpsOf(evidence, traced, takenUsOf);
 }
 
-/** Undefined if neither the disks nor the trace can tell. */
-export function diskFateOf(messageId: MessageId, execution: Execution): DiskFate | undefined {
-  return evidenceOf(execution)?.disks.fateOf(messageId);
+/** Undefined without a trace. */
+export function disksOf(execution: Execution): Disks | undefined {
+  return evidenceOf(execution)?.disks;
 }
 
 export function explainFinding(evidence: Evidence, violation: Violation): Explanation {

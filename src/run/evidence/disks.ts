@@ -83,6 +83,11 @@ export class Disks {
     return this.#hasDataLoss ? this.#followFiles().lastCopyLosses.get(id) : undefined;
   }
 
+  /** The power loss that has taken the message from this node, unless the node has written it again. */
+  lossAt(node: NodeId, id: MessageId): PowerLoss | undefined {
+    return this.#hasDataLoss ? this.#followFiles().lossesByNode.get(node)?.get(id) : undefined;
+  }
+
   #findStored(): ReadonlyMap<MessageId, Place> {
     if (this.#stored !== undefined) return this.#stored;
     const stored = new Map<MessageId, Place>();
@@ -103,6 +108,7 @@ class DiskHistory {
   /** For each message that was ever written: its fate, provided that no disk has it at the end. */
   readonly fates = new Map<MessageId, DiskFate>();
   readonly lastCopyLosses = new Map<MessageId, PowerLoss>();
+  readonly lossesByNode = new Map<NodeId, Map<MessageId, PowerLoss>>();
   /** The messages that were written only once, and whose end a power loss has taken. */
   readonly torn = new Map<MessageId, PowerLoss>();
   readonly isReadable: boolean;
@@ -177,6 +183,7 @@ class DiskHistory {
       }
       if (this.fates.has(id)) this.#rewritten.add(id);
       this.torn.delete(id);
+      this.lossesByNode.get(place.node)?.delete(id);
       state.messages.set(id, endOffset);
       this.fates.set(id, { state: 'removed', ...place });
     }
@@ -212,6 +219,7 @@ class DiskHistory {
 
   #lose(id: MessageId, loss: PowerLoss): void {
     this.fates.set(id, loss);
+    getOrCreate(this.lossesByNode, loss.node, () => new Map()).set(id, loss);
     const hasCopy = [...this.#files.values()].some((files) =>
       [...files.values()].some(({ messages }) => messages.has(id)),
     );

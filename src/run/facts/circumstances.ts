@@ -3,7 +3,7 @@ import type { Operation, Violation } from '../../contract/index.ts';
 import { type FaultClass, faultClasses } from '../../faults/index.ts';
 import { classOfFault } from '../../scenario/fault-catalogue.ts';
 import type { Execution } from '../execution.ts';
-import { diskFateOf } from '../signature.ts';
+import { disksOf } from '../signature.ts';
 
 /** A situation, from its start to that of the next one. */
 interface Period {
@@ -69,18 +69,26 @@ export class Circumstances {
     const { messages, history } = this.#execution.checker;
     const message = this.#messageOf(violation);
     if (violation.kind !== 'lost' || message?.firstReceiver === undefined) return undefined;
-    const fate = diskFateOf(message.id, this.#execution);
+    const fate = disksOf(this.#execution)?.fateOf(message.id);
     if (fate?.state === 'power-loss' || fate?.state === 'disk-lost') return fate.atUs;
     const takenSeq = messages.historyLosses.takenSeqOf(message) ?? never;
     return takenSeq === never ? undefined : history.moments.of(takenSeq).atUs;
   }
 
-  /** A message was fine in its own situation, if a replica has overwritten it later, or a fault has taken it from all disks. */
+  /**
+   * A message was fine in its own situation, if a replica has overwritten it later. So it was if a fault has taken it
+   * from all disks, or from the copy that lacks it.
+   */
   #destroyedUsOf(violation: Violation): number | undefined {
-    if (violation.check === 'overwritten') return violation.atUs;
+    const { check, nodes, messageId = '' } = violation;
+    if (check === 'overwritten') return violation.atUs;
+    if (violation.kind !== 'lost') return undefined;
+    const disks = disksOf(this.#execution);
+    const copy = this.#isAtNewReader(violation) ? nodes[1] : undefined;
+    const lossAtCopy = copy === undefined ? undefined : disks?.lossAt(copy, messageId);
+    if (lossAtCopy !== undefined) return lossAtCopy.atUs;
     const takenUs = this.takenUsOf(violation);
-    const isStored =
-      takenUs !== undefined && diskFateOf(violation.messageId ?? '', this.#execution)?.state === 'stored';
+    const isStored = takenUs !== undefined && disks?.fateOf(messageId)?.state === 'stored';
     return isStored ? undefined : takenUs;
   }
 

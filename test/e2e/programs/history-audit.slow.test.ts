@@ -43,6 +43,19 @@ describe('a reader for each copy', () => {
     expect(audit?.copiesRead).toEqual(all);
   });
 
+  it('blames the power loss that has taken a message from one copy, and no earlier fault', () => {
+    const { violations } = run(programsOf('syncs-only-position from-list', three), {
+      situations: ['offline', 'power'],
+      workload: undefined,
+      operations: [{ in: 'offline', at: '0s', client: 'c1', broadcast: 'general', count: 3 }],
+      faults: [
+        { in: 'offline', at: '0s', disconnect: 'c2', for: '1s' },
+        { in: 'power', at: '1s', 'power-loss': 'chat3', restart: '200ms' },
+      ],
+    });
+    expect(violations).toMatchObject([{ kind: 'lost', situation: 'power', faults: ['power-loss'] }]);
+  });
+
   it('takes programs with the same code and port for copies', () => {
     const server = program('server', 'differs');
     const client = { ...program('client', 'from-list'), role: 'client', count: 2, after: all };
