@@ -272,7 +272,7 @@ export const diskSchema = mapping({
   'fail-write': diskFraction(
     'Fraction of writes, truncations, renames and removals that fail. A failed one may have been done.',
   ),
-  'fail-sync': diskFraction('Fraction of syncs that fail. The data then stays in the cache, marked as clean.'),
+  'fail-sync': diskFraction('Fraction of syncs that fail. The cache marks the data as clean, and may evict it.'),
   lie: diskFraction('Fraction of syncs that report success but write nothing.'),
   tear: diskFraction('Fraction of unsynced sectors that a power loss leaves half written.'),
 }).transform((input) => ({
