@@ -76,8 +76,8 @@ export class Circumstances {
   }
 
   /**
-   * A message was fine in its own situation, if a replica has overwritten it later. So it was if a fault has taken it
-   * from all disks, or from the copy that lacks it.
+   * When a replica overwrote the message, or a fault took it from all disks or from the copy that lacks it. Until then,
+   * the message was fine.
    */
   #destroyedUsOf(violation: Violation): number | undefined {
     const { check, nodes, messageId = '' } = violation;
