@@ -39,6 +39,7 @@ export type {
   ChangeCounts,
   CopiesBeforeLoss,
   FailureReport,
+  PacketCounts,
   Percentiles,
   ReplicaCopy,
   RunIdentity,

@@ -54,7 +54,10 @@ export interface Protocol<Packet extends AnyPacket = AnyPacket> {
   readonly commands?: Readonly<Partial<Record<NodeSpec['role'], readonly (string | CommandSpec)[]>>>;
   /** The names of its coverage points: rare code paths that it reports with `observe.sometimes`. */
   readonly sometimes?: readonly string[];
-  /** The kinds of packets that it keeps sending while idle. Default: any. */
+  /**
+   * The kinds of packets that it keeps sending while idle. Default: any. The report counts the declared kinds apart,
+   * except for packets that carry bytes, such as a message.
+   */
   readonly heartbeats?: readonly string[];
   /** The protocol writes or sends packets for ever, on purpose. Turns off the check for quiescence. */
   readonly neverQuiescent?: boolean;

@@ -8,6 +8,11 @@ export function formatCount(count: number): string {
   return String(count).replace(/\B(?=(\d{3})+$)/g, ',');
 }
 
+/** With at most one decimal, and none from 100 on: `4`, `12.5`, `1,235`. */
+export function formatAverage(average: number): string {
+  return average < 100 ? String(Math.round(average * 10) / 10) : formatCount(Math.round(average));
+}
+
 /** `3` and `packet` as `3 packets`. */
 export function pluralize(count: number, noun: string, plural = `${noun}s`): string {
   return `${formatCount(count)} ${count === 1 ? noun : plural}`;

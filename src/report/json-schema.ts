@@ -339,6 +339,13 @@ const runSchema = z.strictObject({
   // Messages that the workload sent.
   broadcasts: countSchema,
   deliveries: countSchema,
+  packets: z
+    .strictObject({
+      sent: countSchema.describe('without heartbeats'),
+      heartbeats: countSchema,
+      broadcasts: countSchema.describe('with the probes; divide `sent` by this number'),
+    })
+    .describe('the packets that nodes sent to other nodes'),
   outcomes: z.strictObject({ accepted: countSchema, refused: countSchema, unknown: countSchema }),
   confirmedChanges: changeCountsSchema,
   faults: countsSchema,

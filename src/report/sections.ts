@@ -6,11 +6,11 @@ import { minOutageUs } from '../checker/index.ts';
 import { changeKinds, completeGuarantees, isAtomicBroadcast } from '../contract/index.ts';
 import type { ChangedScenario, Changes } from '../failures/changes.ts';
 import type { Failure } from '../failures/failure.ts';
-import { nameOfRun, type Percentiles, type RunResult } from '../run/index.ts';
+import { nameOfRun, type Percentiles, packetsPerBroadcast, type RunResult } from '../run/index.ts';
 import { capacityLines } from './backlogs.ts';
 import { commandLine } from './command.ts';
 import { excusedLines, guaranteesText, ledgerText, persistenceText } from './finding.ts';
-import { type Colors, formatCount, pluralize, shortDuration } from './format.ts';
+import { type Colors, formatAverage, formatCount, pluralize, shortDuration } from './format.ts';
 import { slownessLines } from './slowness.ts';
 
 /** The longest line of a section, without its label. */
@@ -38,6 +38,7 @@ export function exercisedSections(runs: readonly RunResult[], colors: Colors, is
       'broadcast',
     )}: ${formatCount(accepted)} confirmed, ${formatCount(refused)} refused, ${formatCount(unknown)} unknown`,
     `${pluralize(deliveries, 'delivery', 'deliveries')}${deliveries === 0 ? '' : `, ${latencySummary(runs.map(({ latencyUs }) => latencyUs))}`}`,
+    packetsText(runs),
     ...outageLines(runs),
     ...capacityLines(runs.flatMap(({ backlogs }) => backlogs)),
     ...(reconnectCount === 0
@@ -60,6 +61,18 @@ export function exercisedSections(runs: readonly RunResult[], colors: Colors, is
     ...section('generated', runs.length === 1 ? generatedLines(runs[0]?.generatedScenario ?? {}) : [], colors.strong),
     ...remarkSections(runs, colors),
   ];
+}
+
+/** `420 packets, 4 per broadcast or probe, and 96 heartbeats` */
+function packetsText(runs: readonly RunResult[]): string {
+  const sent = runs.reduce((total, { packets }) => total + packets.sent, 0);
+  const heartbeats = runs.reduce((total, { packets }) => total + packets.heartbeats, 0);
+  const average = packetsPerBroadcast(runs);
+  return [
+    pluralize(sent, 'packet'),
+    ...(average === undefined ? [] : [`${formatAverage(average)} per broadcast or probe`]),
+    ...(heartbeats === 0 ? [] : [`and ${pluralize(heartbeats, 'heartbeat')}`]),
+  ].join(', ');
 }
 
 /** Facts that need attention whatever the verdict. */

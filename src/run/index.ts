@@ -14,6 +14,7 @@ export {
   leadsWithStuck,
   nameOfRun,
   type Percentiles,
+  packetsPerBroadcast,
   type RunIdentity,
   type RunResult,
   type RunUsage,

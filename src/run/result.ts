@@ -229,6 +229,7 @@ export interface RunResult extends Judgement {
   /** How many messages the workload sent, without probes. */
   readonly broadcasts: number;
   readonly deliveries: number;
+  readonly packets: PacketCounts;
   /** How many sends were confirmed, were rejected, or ended without the sender learning which. */
   readonly outcomes: { readonly accepted: number; readonly refused: number; readonly unknown: number };
   readonly confirmedChanges: ChangeCounts;
@@ -282,6 +283,26 @@ export function nameOfRun(run: RunIdentity): string {
   // A shrunk run has no seed.
   if (run.seed === 'defaults') return 'the recorded run';
   return run.planned?.length ? labelOfRun(run) : `seed ${run.seed}`;
+}
+
+/**
+ * The packets that nodes sent to other nodes in the whole run, also for connecting and reading. A lost packet counts,
+ * and a duplicate that the network makes does not. The packets of programs are TCP segments and UDP datagrams.
+ */
+export interface PacketCounts {
+  /** Without heartbeats. */
+  readonly sent: number;
+  /** Packets of a kind in `Protocol.heartbeats` that carry no bytes, and so no message. */
+  readonly heartbeats: number;
+  /** The broadcasts of the workload, and the probes, which cost packets too. */
+  readonly broadcasts: number;
+}
+
+/** The average over one or more runs, without heartbeats. Undefined without a broadcast. */
+export function packetsPerBroadcast(runs: readonly Pick<RunResult, 'packets'>[]): number | undefined {
+  const sent = runs.reduce((total, { packets }) => total + packets.sent, 0);
+  const broadcasts = runs.reduce((total, { packets }) => total + packets.broadcasts, 0);
+  return broadcasts === 0 ? undefined : sent / broadcasts;
 }
 
 /** The largest values in a run. */

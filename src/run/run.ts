@@ -42,6 +42,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
   const { schedule, mutant } = options;
   const { end, simulator, checker, phases, statistics, reconnectTimes, replicas, system, scenario } = execution;
   const { broadcasts, outcomes, latenciesUs, sometimesCounts } = statistics;
+  const { sent, heartbeats } = execution.packets;
   const deliveries = checker.messages.deliveryCount;
   const faults = simulator.counters.all;
   const { failedChecks, counts, hasDelivered, ...found } = findingsOf(execution);
@@ -93,6 +94,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     wallMs: 0,
     broadcasts,
     deliveries,
+    packets: { sent, heartbeats, broadcasts: broadcasts + statistics.probes },
     outcomes,
     confirmedChanges: phases.situations.changes.confirmedBetween(),
     faults,

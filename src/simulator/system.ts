@@ -28,6 +28,7 @@ export type Declarations = Pick<
   | 'commands'
   | 'mutants'
   | 'codec'
+  | 'heartbeats'
   | 'observes'
   | 'positions'
   | 'faultBudget'

@@ -48,6 +48,7 @@ export function resultWith(given: Partial<RunResult> = {}, expect: Scenario['exp
     usage: undefined,
     broadcasts: 400,
     deliveries: 4_800,
+    packets: { sent: 6_000, heartbeats: 900, broadcasts: 412 },
     outcomes: { accepted: 398, refused: 0, unknown: 2 },
     faults: new Map([
       ['drop', 212],

@@ -37,6 +37,7 @@ export const chatServer: Protocol<Packet> = {
   topologyOptions: [],
   codec,
   commands: {},
+  heartbeats: ['heartbeat', 'alive'],
   observes: ['connected', 'disconnected', 'applied', 'memberJoined', 'memberLeft', 'readStarted', 'readReturned'],
   layout: (topology) => layout(topology, 'sync'),
   diskReader: (node) => (node.role === 'replica' ? new LogReader(server) : undefined),

@@ -39,9 +39,10 @@ export class ChangeLog implements Property {
   }
 }
 
-/** Counts messages, outcomes and latencies. Probes are left out. */
+/** Counts messages, outcomes and latencies. Probes count only in `probes`. */
 export class Statistics implements Property {
   broadcasts = 0;
+  probes = 0;
   readonly outcomes = { accepted: 0, refused: 0, unknown: 0 };
   /** Only of first deliveries: a client that restarts may get the whole history again. */
   readonly latenciesUs = new Histogram();
@@ -60,7 +61,11 @@ export class Statistics implements Property {
   requested(node: NodeId, operation: Operation): void {
     if (operation.kind === 'disconnect') this.#offlineSinceUs.set(node, this.#nowUs());
     if (operation.kind === 'connect') this.#endAbsence(node);
-    if (operation.kind !== 'broadcast' || operation.isProbe) return;
+    if (operation.kind !== 'broadcast') return;
+    if (operation.isProbe) {
+      this.probes++;
+      return;
+    }
     this.broadcasts++;
     this.#outcomeOf.set(operation.message.id, undefined);
   }

@@ -92,6 +92,7 @@ describe('a batch that held', () => {
         '              persistence was not exercised: no server restarted while it had to keep a message',
         '  exercised   400 broadcasts: 398 confirmed, 0 refused, 2 unknown',
         '              4,800 deliveries, half within 2.1ms, 99% within 19ms, all within 412ms',
+        '              6,000 packets, 14.6 per broadcast or probe, and 900 heartbeats',
         '              after a fault, no receiver waited more than 1s',
         '              12s of virtual time, 81,234 events',
         '  faults      crash 3, drop 212',

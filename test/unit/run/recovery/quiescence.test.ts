@@ -14,7 +14,7 @@ function violationsWith(work: Work, declared: Partial<Protocol> = {}): string {
     'protocol: chat-server, topology: { clients: 2 }, workload: { broadcasts: 5, every: 10ms }, heal: { within: 2s }',
   );
   const worker: NodeSpec = { name: 'worker', role: 'gateway', boot: (host) => ({ receive: work(host) ?? (() => {}) }) };
-  const { codec: _, ...plain } = protocol;
+  const { codec: _, heartbeats: __, ...plain } = protocol;
   const busy: Protocol = { ...plain, ...declared, layout: (topology) => [...protocol.layout(topology), worker] };
   const result = run({ scenario, system: protocolSystem(busy), schedule: scheduleOfSeed('1') });
   return reasonOf(result) ?? result.violations.map(({ check, description }) => `${check}: ${description}`).join('\n');

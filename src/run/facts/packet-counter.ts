@@ -1,0 +1,33 @@
+/** Counts the packets that nodes send to other nodes, for the report. */
+import type { AnyPacket, NodeId } from '../../contract/index.ts';
+
+export class PacketCounter {
+  /** Without heartbeats. */
+  sent = 0;
+  heartbeats = 0;
+  readonly #heartbeatKinds: ReadonlySet<string>;
+  /** One packet often goes to many nodes in turn, and is classified once. */
+  #latest: AnyPacket | undefined;
+  #isLatestHeartbeat = false;
+
+  constructor(heartbeatKinds: readonly string[] = []) {
+    this.#heartbeatKinds = new Set(heartbeatKinds);
+  }
+
+  onSend(from: NodeId, to: NodeId, packet: AnyPacket): void {
+    if (from === to) return;
+    if (packet !== this.#latest) {
+      this.#latest = packet;
+      // One kind may serve both purposes: Raft's AppendEntries is a heartbeat only if it has no entries.
+      this.#isLatestHeartbeat = this.#heartbeatKinds.has(packet.kind) && !carriesBytes(packet);
+    }
+    if (this.#isLatestHeartbeat) this.heartbeats++;
+    else this.sent++;
+  }
+}
+
+function carriesBytes(value: unknown): boolean {
+  if (typeof value !== 'object' || value === null) return false;
+  if (value instanceof Uint8Array) return value.length > 0;
+  return (Array.isArray(value) ? value : Object.values(value)).some(carriesBytes);
+}

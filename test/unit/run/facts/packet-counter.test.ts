@@ -1,0 +1,32 @@
+import { expect, it } from 'vitest';
+import { makeMessage } from '../../../../src/contract/index.ts';
+import { PacketCounter } from '../../../../src/run/facts/packet-counter.ts';
+import { packetsPerBroadcast, protocolSystem, run } from '../../../../src/run/index.ts';
+import { scheduleOfSeed } from '../../../../src/simulator/random/index.ts';
+import { inlineScenario } from '../../../support/inline-scenario.ts';
+
+function runOf(keys: string) {
+  const { scenario, protocol } = inlineScenario(`${keys}, workload: { broadcasts: 10, every: 300ms }`);
+  return run({ scenario, system: protocolSystem(protocol), schedule: scheduleOfSeed('1') });
+}
+
+it('divides by all broadcasts, with the probes', () => {
+  const { packets } = runOf('protocol: newsfeed, topology: { clients: 4, gateways: 3, rooms: 1 }');
+  expect(packets.broadcasts).toBeGreaterThan(10);
+  // One post, two packets between gateways, and one for each client.
+  expect(packetsPerBroadcast([{ packets }])).toBe(1 + 2 + 4);
+});
+
+it('counts declared heartbeats apart', () => {
+  const { packets } = runOf('protocol: chat-server, topology: { clients: 2, rooms: 1 }');
+  expect(packets.heartbeats).toBeGreaterThan(0);
+});
+
+it('counts no loopback, and takes no packet with a message for a heartbeat', () => {
+  const counter = new PacketCounter(['append']);
+  const empty = { kind: 'append', entries: [] };
+  const full = { kind: 'append', entries: [makeMessage('a', '')] };
+  for (const to of [1, 2, 3]) counter.onSend(1, to, full);
+  for (const to of [1, 2]) counter.onSend(1, to, empty);
+  expect(counter).toMatchObject({ sent: 2, heartbeats: 1 });
+});
