@@ -55,10 +55,15 @@ export interface Protocol<Packet extends AnyPacket = AnyPacket> {
   /** The names of its coverage points: rare code paths that it reports with `observe.sometimes`. */
   readonly sometimes?: readonly string[];
   /**
-   * The kinds of packets that it keeps sending while idle. Default: any. The report counts the declared kinds apart,
-   * except for packets that carry bytes, such as a message.
+   * The kinds of packets that it keeps sending while idle. Default: any that a timer causes. The report counts the
+   * declared kinds apart, except for packets that carry bytes, such as a message.
    */
   readonly heartbeats?: readonly string[];
+  /**
+   * Only timers cause its heartbeats, so they must end when the timers stop. This finds a request and a response that
+   * cause each other for ever. Default: false, which allows a token that circulates.
+   */
+  readonly heartbeatsNeedTimers?: boolean;
   /** The protocol writes or sends packets for ever, on purpose. Turns off the check for quiescence. */
   readonly neverQuiescent?: boolean;
   /** Guarantees of its own, checked besides the common ones. */

@@ -42,7 +42,7 @@ export interface SystemUnderTest extends Declarations {
   /** Its coverage points, if they are known before the run. Then any other name is a contract violation. */
   readonly sometimes?: readonly string[];
   /** Set if it must become quiescent after the workload. */
-  readonly quiescence?: { readonly heartbeats: Protocol['heartbeats'] } | undefined;
+  readonly quiescence?: Pick<Protocol, 'heartbeats' | 'heartbeatsNeedTimers'> | undefined;
   /** Contract violations while its code was loaded. A run reports them, and has no nodes. */
   readonly violationsAtLoad?: readonly ContractViolation[];
   /** Its handlers wait for other threads, and enforce the limit of processor time on those. */

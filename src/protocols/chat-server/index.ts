@@ -38,6 +38,7 @@ export const chatServer: Protocol<Packet> = {
   codec,
   commands: {},
   heartbeats: ['heartbeat', 'alive'],
+  heartbeatsNeedTimers: true,
   observes: ['connected', 'disconnected', 'applied', 'memberJoined', 'memberLeft', 'readStarted', 'readReturned'],
   layout: (topology) => layout(topology, 'sync'),
   diskReader: (node) => (node.role === 'replica' ? new LogReader(server) : undefined),

@@ -191,6 +191,7 @@ export function roomsWith(rules: Rules): Protocol<Packet> {
       'requestVote',
       'requestVoteResponse',
     ],
+    heartbeatsNeedTimers: true,
     properties: [commandsApplied],
     // Each shard must survive one corrupted copy of each log entry, and the permanent loss of a minority of its voters.
     faultBudget: { badCopies: 1, lostNodes: 'minority', redundantFiles: hardStateFiles },

@@ -1,7 +1,7 @@
 /**
  * Checks that a system becomes quiescent once nothing is requested, pending or broken. First there must be a quiet
  * period, in which no server's disk grows and only heartbeats are sent. Then all timers stop, and the traffic must die
- * out, because only timers may cause heartbeats.
+ * out. Only declared heartbeats may go on without a timer, as the token of a ring does.
  *
  * Not checked: disks of clients, and periodic work with an interval longer than the quiet period.
  */
@@ -12,6 +12,8 @@ import type { Simulator } from '../../simulator/index.ts';
 export interface Activity {
   readonly node: NodeId;
   readonly description: string;
+  /** How a protocol declares that the activity is intended. */
+  readonly remedy: string;
 }
 
 /**
@@ -25,10 +27,15 @@ const maxEvents = 20_000;
 /** Without timers, only a disk operation can end a silence. This is longer than nearly all of them. */
 const finalSilenceUs = 100_000;
 
+/** Heartbeats that circulate must make this many hops without causing any other activity. */
+const minHops = 250;
+
 export interface QuiescenceOptions {
   readonly simulator: Simulator;
   /** The kinds of packets that count as heartbeats; undefined: every kind may be a heartbeat. */
   readonly heartbeats: readonly string[] | undefined;
+  /** The kinds of packets that may go on when the timers have stopped. */
+  readonly timerlessHeartbeats: readonly string[];
   readonly maxQuietPeriodUs: number;
   /** The last index of a node's log. It grows even if compaction keeps the disk small. */
   logLengthOf(node: NodeId): number;
@@ -44,6 +51,11 @@ export class QuiescenceWatch {
   #activity: Activity | undefined;
   #quietSince: { readonly atUs: number; readonly event: number };
   #areTimersStopped = false;
+  /** The heartbeats that were sent without a timer since the last activity. */
+  #hops = 0;
+  #lastHopUs = 0;
+  /** Each packet that is no heartbeat has arrived by this time. */
+  #lastOtherArrivalUs: number;
 
   constructor(options: QuiescenceOptions) {
     const { simulator, maxQuietPeriodUs, logLengthOf } = options;
@@ -56,6 +68,7 @@ export class QuiescenceWatch {
     this.quietPeriodUs = Math.min(maxQuietPeriodUs, 2 * simulator.longestTimerUs);
     this.#eventsBeforeWatch = simulator.events;
     this.#quietSince = { atUs: simulator.nowUs, event: simulator.events };
+    this.#lastOtherArrivalUs = simulator.lastArrivalUs;
     simulator.watchPackets((from, to, { kind }) => this.#onPacket(from, to, kind));
   }
 
@@ -65,7 +78,10 @@ export class QuiescenceWatch {
     this.#checkDisks();
     const activity = this.#activity;
     this.#activity = undefined;
-    if (activity !== undefined) this.#quietSince = { atUs: simulator.nowUs, event: simulator.events };
+    if (activity === undefined) return undefined;
+    this.#quietSince = { atUs: simulator.nowUs, event: simulator.events };
+    this.#hops = 0;
+    this.#lastOtherArrivalUs = simulator.lastArrivalUs;
     return activity;
   }
 
@@ -87,18 +103,32 @@ export class QuiescenceWatch {
     return this.#areTimersStopped;
   }
 
-  /** Whether the traffic has died out. `lastArrivalUs` is when the last packet in flight arrives. */
+  /** Whether the traffic has died out, or only heartbeats circulate. */
   get isQuiescent(): boolean {
-    const { nowUs, lastArrivalUs } = this.#options.simulator;
-    return this.#areTimersStopped && nowUs > Math.max(lastArrivalUs, this.#quietSince.atUs + finalSilenceUs);
+    const { simulator, maxQuietPeriodUs } = this.#options;
+    const quietUs = simulator.nowUs - this.#quietSince.atUs;
+    if (!this.#areTimersStopped || quietUs <= finalSilenceUs) return false;
+    const hasDiedOut = simulator.nowUs > Math.max(simulator.lastArrivalUs, this.#lastHopUs + finalSilenceUs);
+    const hasCirculated = this.#hops >= minHops || (this.#hops > 0 && quietUs > maxQuietPeriodUs);
+    return hasDiedOut || (hasCirculated && simulator.nowUs > this.#lastOtherArrivalUs);
   }
 
   #onPacket(from: NodeId, to: NodeId, kind: string): void {
-    const { simulator, heartbeats } = this.#options;
-    if (this.#activity !== undefined || (!this.#areTimersStopped && heartbeats?.includes(kind) !== false)) return;
+    const { simulator, heartbeats, timerlessHeartbeats } = this.#options;
+    if (this.#activity !== undefined) return;
+    const allowedKinds = this.#areTimersStopped ? timerlessHeartbeats : heartbeats;
+    if (allowedKinds === undefined || allowedKinds.includes(kind)) {
+      if (!this.#areTimersStopped) return;
+      this.#hops++;
+      this.#lastHopUs = simulator.nowUs;
+      return;
+    }
     const why = this.#areTimersStopped ? 'although no timer fires' : 'which is none of the `heartbeats`';
     const description = `${simulator.node(from).name} still sends ${simulator.node(to).name} ${kind}, ${why}`;
-    this.#activity = { node: from, description };
+    const remedy = heartbeats?.includes(kind)
+      ? 'remove `heartbeatsNeedTimers` from the protocol'
+      : `add "${kind}" to the protocol's \`heartbeats\`, or set \`neverQuiescent\``;
+    this.#activity = { node: from, description, remedy };
   }
 
   #checkDisks(): void {
@@ -110,7 +140,8 @@ export class QuiescenceWatch {
       if (sizeBytes <= server.sizeBytes && logLength <= server.logLength) continue;
       server.sizeBytes = Math.max(server.sizeBytes, sizeBytes);
       server.logLength = logLength;
-      this.#activity = { node: server.id, description: `${name} still adds data to its disk` };
+      const remedy = 'set `neverQuiescent` in the protocol';
+      this.#activity = { node: server.id, description: `${name} still adds data to its disk`, remedy };
     }
   }
 }

@@ -27,7 +27,7 @@ export function protocolSystem(protocol: Protocol, module: ProtocolModule = {}):
     ...instance,
     cost,
     sometimes: instance.sometimes ?? [],
-    quiescence: instance.neverQuiescent === true ? undefined : { heartbeats: instance.heartbeats },
+    quiescence: instance.neverQuiescent === true ? undefined : instance,
     violationsAtLoad: contractViolations,
     instantiate,
     layout(topology) {

@@ -14,7 +14,7 @@ function violationsWith(work: Work, declared: Partial<Protocol> = {}): string {
     'protocol: chat-server, topology: { clients: 2 }, workload: { broadcasts: 5, every: 10ms }, heal: { within: 2s }',
   );
   const worker: NodeSpec = { name: 'worker', role: 'gateway', boot: (host) => ({ receive: work(host) ?? (() => {}) }) };
-  const { codec: _, heartbeats: __, ...plain } = protocol;
+  const { codec: _, heartbeats, heartbeatsNeedTimers, ...plain } = protocol;
   const busy: Protocol = { ...plain, ...declared, layout: (topology) => [...protocol.layout(topology), worker] };
   const result = run({ scenario, system: protocolSystem(busy), schedule: scheduleOfSeed('1') });
   return reasonOf(result) ?? result.violations.map(({ check, description }) => `${check}: ${description}`).join('\n');
@@ -57,6 +57,32 @@ describe.each([1_000, 500_000])('work every %d µs', (gapUs) => {
 it('packets that answer each other for ever are not quiescent, unless the protocol says neverQuiescent', () => {
   expect(violationsWith(echo)).toMatch(/^not-quiescent: worker still sends worker ping, although no timer fires/);
   expect(violationsWith(echo, { neverQuiescent: true })).toBe('');
+});
+
+describe('a token that circulates without a timer', () => {
+  const heartbeats = ['heartbeat', 'alive', 'ping'];
+
+  it('is quiescent if it is a declared heartbeat', () => {
+    expect(violationsWith(echo, { heartbeats })).toBe('');
+  });
+
+  it('is not quiescent if heartbeats need timers', () => {
+    expect(violationsWith(echo, { heartbeats, heartbeatsNeedTimers: true })).toMatch(/ping, although no timer fires/);
+  });
+
+  it.each([2, 200])('hides no other packet that is sent once in %d hops', (period) => {
+    const pingPong: Work = (host) => {
+      let hops = 0;
+      ping(host);
+      return () => host.disk.list(() => host.send(host.id, { kind: ++hops % period === 0 ? 'pong' : 'ping' }));
+    };
+    expect(violationsWith(pingPong, { heartbeats })).toMatch(/^not-quiescent: worker still sends worker pong/);
+  });
+});
+
+it('names the remedies', () => {
+  expect(violationsWith(echo)).toMatch(/add "ping" to the protocol's `heartbeats`, or set `neverQuiescent`/);
+  expect(violationsWith(every(500_000, write))).toMatch(/If this is intended, set `neverQuiescent`/);
 });
 
 it('a client of rooms stops asking for the messages of a deleted room', () => {
