@@ -1,4 +1,4 @@
-/** Reads what the tested code declares: its commands, its rare branches, its fault budget and its settings. */
+/** Reads what the tested code declares: its commands, its rare branches and its settings. */
 import { getOrCreate } from '../base/maps.ts';
 import { type ChaosInput, isStated, withDrawn } from './input.ts';
 import { hasNamedNodes } from './protocols/scenario.ts';
@@ -8,10 +8,9 @@ import type { Declared } from './situations/system.ts';
 const known = new WeakMap<ScenarioFragment, Declared>();
 
 export function declaredOf(input: ChaosInput): Declared {
-  const { commands = {}, faultBudget, sometimes, sometimesInSource } = input.system;
+  const { commands = {}, sometimes, sometimesInSource } = input.system;
   return getOrCreate(known, input.data, () => ({
     commands,
-    ...(faultBudget && { faultBudget }),
     sometimes: sometimes ?? sometimesInSource ?? [],
     smallSettings: smallSettingsOf(input),
   }));

@@ -200,6 +200,7 @@ export class Checker implements Events {
   readonly memberJoined = this.#forward('memberJoined');
   readonly memberLeft = this.#forward('memberLeft');
   readonly becameLeader = this.#forward('becameLeader');
+  readonly recoveryEnded = this.#forward('recoveryEnded');
   readonly custom = this.#forward('custom');
   readonly sometimes = this.#forward('sometimes');
   readonly printed = this.#forward('printed');

@@ -15,6 +15,7 @@ export {
   isAtomicBroadcast,
   type StatedGuarantees,
 } from './guarantees.ts';
+export type { Model } from './model.ts';
 export {
   type ArgumentKind,
   type ListChange,
@@ -26,6 +27,7 @@ export {
   observationNames,
   observations,
 } from './observer.ts';
+export { defineProtocol, type Peer, type PeerHost, type PeerProtocol } from './peers.ts';
 export type { AnyPacket, Boot, Codec, Host, Process } from './process.ts';
 export type {
   ContentDifference,
@@ -48,7 +50,6 @@ export {
   type CommandSpec,
   commandArgumentKinds,
   commandName,
-  type FaultBudget,
   InvalidTopologyError,
   type Mutant,
   type NodeSpec,

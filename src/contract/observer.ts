@@ -80,6 +80,8 @@ export interface Observer {
   memberLeft(room: RoomId, client: NodeId, request: MessageId, position: number): void;
   /** This node leads its shard in this epoch, an integer from 0 on. */
   becameLeader(shard: number, epoch: number): void;
+  /** This server or peer has recovered from its restart, and no longer counts for `model.faulty`. */
+  recoveryEnded(): void;
   /** An event that only the protocol's own properties understand. */
   custom(name: string, room: RoomId, value: number): void;
   /** A coverage point: rare code that some runs should reach. `name` is one of the protocol's `sometimes`. */
@@ -160,6 +162,7 @@ export const observations: Readonly<Record<ObservationName, ObservationSpec>> = 
       ['epoch', 'integer'],
     ],
   },
+  recoveryEnded: { tag: 55, arguments: [] },
   custom: { tag: 49, arguments: [['name', 'text'], room, ['value', 'integer']] },
   sometimes: { tag: 46, arguments: [['name', 'declared name']] },
   printed: { tag: 50, arguments: [['text', 'text']] },

@@ -15,6 +15,8 @@ export interface NodeInfo {
   readonly disk: DiskReader | undefined;
   /** It always leads its shard. */
   readonly isFixedLeader?: boolean;
+  /** It is a client that other clients rely on. */
+  readonly isPeer?: boolean;
 }
 
 /** Time limits in virtual microseconds. */

@@ -1,6 +1,8 @@
-// The declaration of a protocol: its nodes, settings, commands, tolerated faults and buggy variants.
+// The declaration of a protocol: its nodes, settings, commands, model and buggy variants.
 
 import type { DiskReader } from './disk.ts';
+import type { StatedGuarantees } from './guarantees.ts';
+import type { Model } from './model.ts';
 import type { ObservationName } from './observer.ts';
 import type { AnyPacket, Codec, Host, Process } from './process.ts';
 import type { PropertyFactory } from './property.ts';
@@ -16,6 +18,8 @@ export interface NodeSpec<Packet extends AnyPacket = AnyPacket> {
   readonly shard?: number;
   /** It always leads its shard. Nodes that cannot reach it are not expected to make progress. */
   readonly isFixedLeader?: boolean;
+  /** For a client that other clients rely on, so that it counts for `model.faulty`. Default: true without servers. */
+  readonly isPeer?: boolean;
   boot(host: Host<Packet>): Process<Packet>;
   /** Files that are durable before the first event. */
   initialFiles?(): ReadonlyMap<string, Uint8Array>;
@@ -26,7 +30,11 @@ export interface Protocol<Packet extends AnyPacket = AnyPacket> {
   /** Lower-case letters, digits and hyphens. */
   readonly name: string;
   /** One line. */
-  readonly summary: string;
+  readonly summary?: string;
+  /** Its assumptions. A scenario may override each key. Default: fair-loss links, and any node may crash and restart. */
+  readonly model?: Partial<Model>;
+  /** Its claims. A scenario may override each key. Default: atomic broadcast. */
+  readonly guarantees?: StatedGuarantees;
   /** A pure function. Throws an `InvalidTopologyError` for a topology that the protocol cannot serve. */
   layout(topology: Topology): readonly NodeSpec<Packet>[];
   /** The parts of the topology that `layout` uses; default: all. */
@@ -46,7 +54,8 @@ export interface Protocol<Packet extends AnyPacket = AnyPacket> {
    * and 0 means no position. Only consecutive positions are checked in constant memory per client.
    */
   readonly positions?: 'consecutive' | 'sparse';
-  readonly faultBudget?: FaultBudget;
+  /** Files of a replica that are copies of each other. Within `model.damaged`, one of them stays undamaged. */
+  readonly redundantFiles?: readonly string[];
   /**
    * The commands that an operator may give to its nodes, by role. A scenario with another command is an error. Default:
    * any. `chaos: everything` issues only the commands that have a `CommandSpec`.
@@ -149,22 +158,4 @@ export interface Mutant<Packet extends AnyPacket> {
   readonly breaks: readonly string[];
   /** `protocol` is the correct one. */
   apply(protocol: Protocol<Packet>): Protocol<Packet>;
-}
-
-/**
- * The damage that a protocol claims to survive. It must also survive any number of crashes, power losses, disk errors,
- * stalls, full disks and torn sectors. In a shard with more damage, only safety is checked. Syncs that falsely report
- * success and bit rot in the last synced data exceed every budget.
- */
-export interface FaultBudget {
-  /** The number of a shard's current voters on which a log entry or a vote record may be corrupted. */
-  readonly badCopies: number;
-  /**
-   * How many replicas of a shard may be permanently lost with their disks: a number for the whole run, or `minority`:
-   * any, as long as more than half of the current voters remain, and at least half remain without damage. Without a
-   * disk reader all replicas count as voters. A fixed leader must never be lost.
-   */
-  readonly lostNodes: number | 'minority';
-  /** Files of a replica that are copies of each other. One of them has to stay undamaged. */
-  readonly redundantFiles?: readonly string[];
 }

@@ -28,7 +28,7 @@ export const decisionSchema: z.ZodType<Decision> = z.discriminatedUnion('about',
     what: z.enum(diskDecisionKinds),
   }),
   z.strictObject({
-    about: z.enum(['random', 'kernel', 'preemption', 'timer']),
+    about: z.enum(['random', 'kernel', 'preemption', 'timer', 'in-flight']),
     node: text,
     incarnation: nth,
     name: text,

@@ -1,8 +1,9 @@
 /** The state that all faults of a run share, and the timers that end them. */
 
 import { getOrCreate } from '../base/maps.ts';
-import type { NodeId } from '../contract/index.ts';
-import type { SimulatorControl } from './control.ts';
+import type { Model, NodeId } from '../contract/index.ts';
+import type { FaultTarget, SimulatorControl } from './control.ts';
+import { mayFail } from './faulty-nodes.ts';
 import { type ClusterView, TargetResolver } from './target-resolver.ts';
 
 export interface BadCopyBudget {
@@ -12,6 +13,8 @@ export interface BadCopyBudget {
 
 export interface FaultContextOptions extends ClusterView {
   readonly simulator: SimulatorControl;
+  /** Default: `all`. */
+  readonly faulty?: Model['faulty'];
   /** Default: no bad copy is tolerated. */
   readonly badCopies?: BadCopyBudget | undefined;
   readonly nodesByRegion?: ReadonlyMap<string, readonly NodeId[]>;
@@ -25,12 +28,16 @@ export class FaultContext {
   readonly userTargets: TargetResolver;
   readonly badCopies: BadCopyBudget;
   readonly nodesByRegion: ReadonlyMap<string, readonly NodeId[]>;
+  /** How often `admitsFailure` has said no. */
+  refusalCount = 0;
+  readonly #faulty: Model['faulty'];
   readonly #affected = new Map<string, Map<NodeId, number>>();
   #pendingCount = 0;
   #isFrozen = false;
 
   constructor(options: FaultContextOptions) {
     this.simulator = options.simulator;
+    this.#faulty = options.faulty ?? 'all';
     this.targets = new TargetResolver(options.simulator, options);
     const { participants, participantsAndUsers: all } = options.simulator;
     this.userTargets =
@@ -45,6 +52,13 @@ export class FaultContext {
    */
   affectedBy(fault: string): Map<NodeId, number> {
     return getOrCreate(this.#affected, fault, () => new Map());
+  }
+
+  /** Whether the model lets all these nodes go down now. If not, the fault must not happen. */
+  admitsFailure(nodes: readonly FaultTarget[]): boolean {
+    const isAdmitted = mayFail(nodes, this.simulator.participants, this.#faulty);
+    if (!isAdmitted) this.refusalCount++;
+    return isAdmitted;
   }
 
   /** Whether a fault has yet to end, or to take its next step. */

@@ -16,10 +16,11 @@ import type { Decisions } from '../simulator/random/index.ts';
 export interface FaultTarget {
   readonly id: NodeId;
   readonly name: string;
-  readonly spec: Pick<SimNodeSpec, 'role' | 'shard' | 'program' | 'stop'>;
+  readonly spec: Pick<SimNodeSpec, 'role' | 'shard' | 'isPeer' | 'program' | 'stop'>;
   readonly state: 'up' | 'paused' | 'down';
   readonly incarnation: number;
   readonly retired: boolean;
+  readonly isRecovering?: boolean;
   readonly tabFault?: TabFault | undefined;
   /** For a user in the process of another node, that node. Its state, incarnation and retirement count. */
   readonly runsOn: FaultTarget;

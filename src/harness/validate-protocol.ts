@@ -9,7 +9,6 @@ const callable = z.function();
 const name = z.string().regex(/^[a-z0-9-]+$/);
 const line = z.string().regex(/^.+$/);
 const lines = z.array(line);
-const count = z.int().nonnegative();
 const bounds = z.object({ min: z.int(), max: z.int() });
 
 /** `chaos` is a narrower range for generated scenarios. */
@@ -37,7 +36,7 @@ const mutant = z.object({
 /** Each description completes "must be". */
 const protocolSchema = z.object({
   name: name.describe('a name of lower-case letters, digits and hyphens'),
-  summary: line.describe('one line of text'),
+  summary: optional(line, 'one line of text'),
   layout: callable.describe('a function of the topology'),
   topologyOptions: optional(z.array(z.enum(topologyParts)), `a list of ${topologyParts.join(', ')}`),
   settings: optional(
@@ -51,10 +50,9 @@ const protocolSchema = z.object({
   admits: optional(callable, 'a function of a packet and the rights of a client'),
   diskReader: optional(callable, 'a function of a node'),
   observes: optional(z.array(z.enum(observationNames)), `a list of observations (${observationNames.join(', ')})`),
-  faultBudget: optional(
-    z.object({ badCopies: count, lostNodes: count.or(z.literal('minority')), redundantFiles: lines.optional() }),
-    '{ badCopies, lostNodes, redundantFiles? } with whole numbers, or lostNodes: minority, and names of files',
-  ),
+  model: optional(z.object(), '{ links, failures, faulty, lost, damaged }'),
+  guarantees: optional(z.object(), '{ delivery, order, uniform, to, persisted, history }'),
+  redundantFiles: optional(lines, 'a list of names of files'),
   commands: optional(
     z.partialRecord(z.enum(roles), commands),
     `lists by role (${roles.join(', ')}) of names or { name, arguments?, followedBy? }, where an argument is a list of values, a function or one of ${commandArgumentKinds.join(', ')}`,

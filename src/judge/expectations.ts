@@ -12,6 +12,7 @@ export const anyRunPpm = 0;
  * - `echoes`: every delivery may be a local echo.
  * - `persistence`: a server restarted, but nothing could show whether messages survived.
  * - `fault-rule`: an entry of the scenario's `faults` never happened.
+ * - `outside-model`: such an entry never happened, because it would have exceeded `model.faulty`.
  * - `fault-setting`: a fault of another section never happened, such as `network.loss`.
  * - `sometimes`: a coverage point was never reached.
  * - `refused`: too many messages were refused.
@@ -30,6 +31,7 @@ export interface UnmetExpectation {
     | 'change'
     | 'sometimes'
     | 'fault-rule'
+    | 'outside-model'
     | 'fault-setting'
     | 'at-least';
   readonly name: string;
@@ -59,6 +61,11 @@ export function questionOfUnmet({ kind, name, found, wanted }: UnmetExpectation)
       return unmet(`"${name}" never happened`, 'to allow this, remove it from `sometimes`');
     case 'fault-rule':
       return unmet(`fault "${name}" never happened`, allowMiss);
+    case 'outside-model':
+      return unmet(
+        `fault "${name}" is outside the model, and did not happen: too many nodes would be down or recovering`,
+        'raise `model.faulty`, or let the fault hit fewer nodes, or come later',
+      );
     case 'fault-setting':
       return unmet(`fault "${name}" never happened`, `to allow this, write \`at-least: { ${name}: 0 }\``);
     case 'at-least':

@@ -323,7 +323,7 @@ function missedFaults(runs: readonly RunResult[]): string[] {
   const [run] = runs;
   if (runs.length !== 1 || run === undefined || run.verdict !== 'held') return [];
   const names = run.unmet
-    .filter(({ kind }) => kind === 'fault-rule' || kind === 'fault-setting')
+    .filter(({ kind }) => ['fault-rule', 'outside-model', 'fault-setting'].includes(kind))
     .map(({ name }) => name);
   return names.length === 0 ? [] : [`with this seed these faults never happened: ${names.join(', ')}`];
 }

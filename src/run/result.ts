@@ -4,6 +4,7 @@ import { defined } from '../base/assert.ts';
 import type { MessageCounts, Persistence } from '../checker/index.ts';
 import type { ChangeKind, Guarantees, MessageId, NodeId, Violation } from '../contract/index.ts';
 import type { FindingIdentity, Judgement, ReachedLimit, UnmetExpectation } from '../judge/index.ts';
+import type { ModelPlan } from '../scenario/model.ts';
 import type { NodeOutput, RealUsage, RootCause, SparedVolume } from '../simulator/index.ts';
 
 /** One event that led to a violation: a line of its timeline. */
@@ -191,6 +192,7 @@ export interface RunResult extends Judgement {
   /** The situations of the plan that the run was to try. Empty for any other run. */
   readonly planned: readonly string[];
   readonly guarantees: Guarantees;
+  readonly model: ModelPlan;
   /** The scenario's `deadlines.delivery`, if it is stated and was checked. */
   readonly deliveryDeadlineUs: number | null;
   /** How many messages were sent and confirmed, how many showed each anomaly, and the longest outage. */

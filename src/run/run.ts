@@ -13,7 +13,7 @@ import { auditOf } from './facts/audit.ts';
 import { boundsOf } from './facts/bounds.ts';
 import { findingsOf, identify, judgeExits } from './facts/findings.ts';
 import { findOversized, hasUnprobedRoom } from './facts/size-limit.ts';
-import { type RunCounts, unmetExpectations } from './facts/unmet.ts';
+import { type RunCounts, skippedFaultWarnings, unmetExpectations } from './facts/unmet.ts';
 import { type Histogram, type Percentiles, type RunResult, type RunViolation, withSignatureFirst } from './result.ts';
 import { SetupError } from './setup/layout.ts';
 
@@ -83,6 +83,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     ...judgement,
     ...facts,
     guarantees: scenario.guarantees,
+    model: scenario.model,
     deliveryDeadlineUs: scenario.deadlines.hasDeliveryDeadline ? scenario.deadlines.deliveryUs : null,
     persistence,
     backlogs: phases.backlogs,
@@ -130,8 +131,9 @@ function unmetOf(execution: Execution, gaps: Pick<RunCounts, 'isSilent' | 'isPer
   });
 }
 
-function diagnosisOf({ diagnosis }: Execution, isFlawless: boolean) {
-  const { warnings, crashes } = diagnosis.remarks();
+function diagnosisOf({ diagnosis, scenario, nemesis }: Execution, isFlawless: boolean) {
+  const { warnings: ofPrograms, crashes } = diagnosis.remarks();
+  const warnings = [...ofPrograms, ...skippedFaultWarnings(scenario, nemesis)];
   const brokenClient = isFlawless ? undefined : diagnosis.findBrokenClient();
   return {
     warnings: brokenClient === undefined ? warnings : [brokenClient.message, ...warnings],

@@ -199,6 +199,8 @@ export interface KnownNames {
 }
 
 export interface ProtocolNames {
+  readonly model?: Protocol['model'];
+  readonly guarantees?: Protocol['guarantees'];
   /** Undefined if the protocol accepts any. */
   readonly commands?: Protocol['commands'];
   /** Undefined if the protocol may report any. */

@@ -1,6 +1,7 @@
 /** Parses the text of a scenario file into a scenario, or into a list of all its errors. */
 import { isMap, isScalar } from 'yaml';
 import { z } from 'zod';
+import { completeGuarantees } from '../contract/index.ts';
 import { faultSchema } from '../faults/index.ts';
 import { checkNames, type KnownNames, type ParseOptions } from './check-names.ts';
 import { checkKeysOfSystem, checkPrograms, checkProgramsOrProtocol } from './check-programs.ts';
@@ -8,8 +9,8 @@ import { checkSections } from './checks.ts';
 import { addServices, type ComposeReader } from './compose/merge.ts';
 import type { Translation } from './compose/translate.ts';
 import { errorAt, type ScenarioError, sortErrors } from './errors.ts';
-import { withRetention } from './guarantees.ts';
-import { checkMayLose, resolveLossLimit } from './may-lose.ts';
+import { checkGuarantees, withRetention } from './guarantees.ts';
+import { checkModel, completeModel, withDefaultsOfModel } from './model.ts';
 import { applyOverrides } from './overrides.ts';
 import { completePrograms, expandProgramsInRegions, programsProtocol, resolveTargets } from './programs.ts';
 import { fileSchema, sections } from './schema.ts';
@@ -69,22 +70,26 @@ export function parseScenario(
   const whole = fileSchema.safeParse(data);
   const parts = readParts(data);
   const checked = checkNames(parts, source, names, options);
+  const own = names.protocols.get(checked.protocol);
   const isMapping = typeof data === 'object' && data !== null && !Array.isArray(data);
   const errors = [
     ...(whole.success ? [] : describeIssues(whole.error, source)),
     ...(isMapping ? checkProgramsOrProtocol(source) : []),
     ...checkSections(parts, source),
     ...checkPrograms(parts, source),
-    ...checkMayLose(parts.mayLose, parts.programs, source),
+    ...checkGuarantees(parts.guarantees, own?.guarantees, source),
+    ...checkModel(parts, own?.model, source),
     ...checked.errors,
   ];
   if (!whole.success || errors.length > 0) return { errors: sortErrors(errors) };
 
   const { protocol, mutant, settings, sometimes, ignored } = checked;
   const name = whole.data.name ?? nameFromFile(options.absolutePath ?? file);
-  const { 'at-least': atLeast, 'event-order': eventOrder, 'may-lose': mayLose, ...stated } = whole.data;
+  const { 'at-least': atLeast, 'event-order': eventOrder, ...stated } = whole.data;
   const { programs = [], summary = '' } = stated;
-  const faults = parts.faults.filter((rule) => rule !== undefined);
+  const guarantees = completeGuarantees({ ...own?.guarantees, ...stated.guarantees });
+  const model = completeModel(stated.model, own?.model, programs);
+  const faults = parts.faults.filter((rule) => rule !== undefined).map((rule) => withDefaultsOfModel(rule, model));
   const network = expandProgramsInRegions(whole.data.network, programs);
   const topology = resolveMembers(stated.topology, stated.programs);
   const workload = resolveSenders(whole.data.workload, stated.programs, topology.clients);
@@ -95,9 +100,9 @@ export function parseScenario(
       ...stated,
       atLeast,
       eventOrder,
-      mayLose: mayLose.map((limit) => resolveLossLimit(limit, programs)),
+      model,
       deadlines,
-      guarantees: programs.length > 0 ? stated.guarantees : withRetention(stated.guarantees, topology.retention),
+      guarantees: programs.length > 0 ? guarantees : withRetention(guarantees, topology.retention),
       network,
       topology,
       workload,
@@ -182,7 +187,8 @@ function readParts(data: unknown) {
     chaos: read('chaos', sections.chaos),
     operations: entries('operations', operationSchema),
     faults: entries('faults', faultSchema).map((rule) => rule && resolveTargets(rule, programs ?? [])),
-    mayLose: read('may-lose', sections['may-lose']) ?? [],
+    guarantees: read('guarantees', sections.guarantees),
+    model: read('model', sections.model),
     limits: read('limits', sections.limits),
     network: read('network', sections.network),
     sometimes: read('sometimes', sections.sometimes) ?? [],

@@ -27,7 +27,7 @@ import { clocksSchema, diskSchema, limitsSchema, networkSchema } from './environ
 import { atLeastsSchema, expectSchema, sometimesSchema } from './expect.ts';
 import { guaranteesSchema } from './guarantees.ts';
 import { knownSchema } from './known.ts';
-import { mayLoseSchema } from './may-lose.ts';
+import { modelSchema } from './model.ts';
 import { healWithinOfPrograms, programsSchema } from './programs.ts';
 import { topologySchema } from './topology.ts';
 import { operationSchema, workloadSchema } from './workload.ts';
@@ -64,7 +64,7 @@ const healSchema = mapping({
   within: timeLimit('10s', 'Longest wait without progress for a missing delivery or response, after the chaos.'),
   mode: onlyFor(
     'protocols',
-    'remove it; may-lose names the servers that may stay down',
+    'remove it; model.lost names the servers that may stay down',
     keyword(['all', 'quorum'])
       .prefault('all')
       .describe(
@@ -132,16 +132,12 @@ export const sections = {
     'choose a variant with env or args of the program',
     text().optional().describe('Known-bad variant of the protocol to run.'),
   ),
-  guarantees: guaranteesSchema.prefault({}).describe('What the system claims. Default: atomic broadcast.'),
-  'may-lose': onlyFor(
-    'programs',
-    'remove it; a protocol states its fault budget in its code',
-    mayLoseSchema
-      .prefault([])
-      .describe(
-        'How many of which servers chaos may take away for good: { count: 1, of: [primary, standby] }, or a list of these.',
-      ),
-  ),
+  guarantees: guaranteesSchema
+    .prefault({})
+    .describe("What the system claims. Default: the protocol's own claims, or atomic broadcast."),
+  model: modelSchema
+    .prefault({})
+    .describe("The faults that the system claims to survive. Default: the protocol's own."),
   topology: topologySchema.prefault({}).describe('Nodes, rooms and members.'),
   settings: onlyFor(
     'protocols',

@@ -3,8 +3,8 @@
  * Most follow from the schemas, whose descriptions document them.
  */
 import type { z } from 'zod';
-import type { Deadlines } from '../contract/index.ts';
-import type { LossLimit } from './may-lose.ts';
+import type { Deadlines, Guarantees } from '../contract/index.ts';
+import type { ModelPlan } from './model.ts';
 import type { fileSchema } from './schema.ts';
 import type { TopologyPlan } from './topology.ts';
 import type { WorkloadPlan } from './workload.ts';
@@ -24,13 +24,15 @@ export type { Alphabet, PlannedOperation, WorkloadPlan } from './workload.ts';
 type Sections = Readonly<z.output<typeof fileSchema>>;
 
 /** A scenario with every default filled in. Times are in microseconds, and fractions in parts per million. */
-export interface Scenario extends Omit<Sections, 'at-least' | 'event-order' | 'may-lose' | 'topology' | 'workload'> {
+export interface Scenario
+  extends Omit<Sections, 'at-least' | 'event-order' | 'guarantees' | 'model' | 'topology' | 'workload'> {
   readonly name: string;
   readonly summary: string;
   readonly protocol: string;
   readonly topology: TopologyPlan;
   readonly workload: WorkloadPlan;
-  readonly mayLose: readonly LossLimit[];
+  readonly guarantees: Guarantees;
+  readonly model: ModelPlan;
   readonly eventOrder: Sections['event-order'];
   /** For programs, `deliveryUs` is checked only if the file sets it. */
   readonly deadlines: Deadlines & { readonly hasDeliveryDeadline?: true };

@@ -94,12 +94,17 @@ export class EventDispatcher {
 
   #deliverPacket(node: SimNode, slot: number): void {
     const log = this.#log;
-    const { inFlight } = this.#transport;
+    const { inFlight, crashedSenders } = this.#transport;
     const packet = inFlight.packet(slot);
     const from = inFlight.from(slot);
     const contentHash = inFlight.contentHash(slot);
     const cause = inFlight.cause(slot);
     inFlight.remove(slot);
+    if (crashedSenders.hasAny && !node.isOff && crashedSenders.losesPacket(from, node, packet.kind, cause)) {
+      const detail = packet instanceof EncodedPacket ? packet.packet : packet;
+      log.trace({ what: 'lost', name: 'sender-down', detail }, from, node.id, cause);
+      return;
+    }
     if (this.#transport.wire !== undefined && packet instanceof EncodedPacket) {
       this.#deliverEncoded(node, from, packet, contentHash, cause);
       return;

@@ -102,6 +102,7 @@ export class Simulator {
       log,
       runner,
       network,
+      decisions,
       codec,
       nodeCount: layout.length,
       encodesPackets: options.encodesPackets ?? false,

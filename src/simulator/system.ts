@@ -31,7 +31,9 @@ export type Declarations = Pick<
   | 'heartbeats'
   | 'observes'
   | 'positions'
-  | 'faultBudget'
+  | 'model'
+  | 'guarantees'
+  | 'redundantFiles'
   | 'properties'
 >;
 

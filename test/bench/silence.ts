@@ -22,6 +22,7 @@ export function silentWitness(): RunObserver {
     restored: nothing,
     memberJoined: nothing,
     memberLeft: nothing,
+    recoveryEnded: nothing,
     custom: nothing,
     becameLeader: nothing,
     sometimes: nothing,

@@ -1,5 +1,6 @@
 import type { LedgerEntry } from '../../src/checker/index.ts';
 import { completeGuarantees } from '../../src/contract/index.ts';
+import { defaultModel } from '../../src/contract/model.ts';
 import type { FindingIdentity } from '../../src/judge/index.ts';
 import { type Judgement, judgeRun } from '../../src/judge/index.ts';
 import type { RunResult } from '../../src/run/result.ts';
@@ -18,6 +19,7 @@ export function resultWith(given: Partial<RunResult> = {}, expect: Scenario['exp
     scenario: 'leader-crash',
     protocol: 'rooms',
     mutant: null,
+    model: defaultModel,
     guarantees: completeGuarantees({}),
     deliveryDeadlineUs: null,
     counts: countsWith(),
@@ -166,7 +168,7 @@ export function scenarioWith(expect: Scenario['expect'], seed = '1'): Scenario {
     faults: [],
     eventOrder: 'fifo',
     known: [],
-    mayLose: [],
+    model: defaultModel,
     deadlines: { responseUs: 5_000_000, deliveryUs: 5_000_000 },
     audit: { crash: false },
     heal: { mode: 'all', withinUs: 10_000_000 },

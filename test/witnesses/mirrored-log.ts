@@ -169,7 +169,8 @@ export function mirroredLog(mistake: string | undefined): Protocol<Packet> {
     commands: {},
     observes: ['connected', 'disconnected', 'applied', 'readStarted', 'readReturned'],
     sometimes: ['scrubbing'],
-    faultBudget: { badCopies: 1, lostNodes: 0, redundantFiles: files },
+    model: { damaged: 1 },
+    redundantFiles: files,
     settings: {
       window: { summary: 'The most requests that wait for the disk.', default: 64, min: 1, max: 1024 },
       scrubEvery: { summary: 'The requests between two rewrites of the files.', default: 1000, min: 8, max: 100_000 },

@@ -19,7 +19,7 @@ const chats = {
     'programs.front.count=2',
     'programs.front.env={ STORE: store1 }',
     'programs.client.env={ FRONTS: front1 front2 }',
-    'may-lose={ count: 1, of: [front] }',
+    'model.lost={ count: 1, of: [front] }',
   ],
 } as const;
 

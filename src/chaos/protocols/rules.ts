@@ -218,9 +218,9 @@ export class RuleGenerator {
   }
 
   permanentLoss(): readonly ScenarioFragment[] {
-    const { protocol, nodes, scenario } = this.#profile;
+    const { nodes, scenario } = this.#profile;
     const canLoseReplica =
-      (protocol.faultBudget?.lostNodes ?? 0) !== 0 &&
+      scenario.model.lost !== 0 &&
       scenario.topology.replicas >= 3 &&
       this.#isReplicated &&
       !nodes.some(({ isFixedLeader }) => isFixedLeader);

@@ -16,7 +16,7 @@ import { drawOperations, drawWorkload } from './workload.ts';
 
 /** @throws SetupError if the stated scenario does not fit the protocol. */
 export function drawProtocolRun(random: RandomStream, input: ChaosInput, classes: SeedClasses): ScenarioFragment {
-  const swarm = drawSwarmConfig(random.fork('swarm'), input.system, classes);
+  const swarm = drawSwarmConfig(random.fork('swarm'), input, classes);
   const { data, profile } = drawCluster(random, input, swarm);
   const { scenario, failoverUs } = profile;
   const { workload, durationUs } = drawWorkload(random.fork('workload'), profile, swarm, data);
@@ -45,8 +45,8 @@ export function drawProtocolRun(random: RandomStream, input: ChaosInput, classes
   });
 }
 
-function survivesLostReplicas({ protocol, scenario }: Profile): boolean {
-  return protocol.faultBudget?.lostNodes === 'minority' && scenario.topology.replicas >= 3;
+function survivesLostReplicas({ scenario }: Profile): boolean {
+  return scenario.model.lost === 'minority' && scenario.topology.replicas >= 3;
 }
 
 /** Deadlines allow for many unlucky elections in a row, and for retries that have backed off. */

@@ -1,7 +1,9 @@
 /** The features of runs of protocols, and their sets. Each seed aims its features at one role of nodes. */
+
 import { type CommandSpec, type ObservationName, roles } from '../../contract/index.ts';
 import { classOfFault } from '../../scenario/fault-catalogue.ts';
 import type { SystemUnderTest } from '../../simulator/index.ts';
+import type { ChaosInput } from '../input.ts';
 import type { RandomStream } from '../random-stream.ts';
 import type { SeedClasses } from './classes.ts';
 
@@ -96,7 +98,7 @@ export interface SwarmConfig {
 
 export function drawSwarmConfig(
   random: RandomStream,
-  protocol: SystemUnderTest,
+  { system: protocol, scenario }: ChaosInput,
   { classes, seedsBefore }: SeedClasses,
 ): SwarmConfig {
   const allows = (fault: string) => classes.some((name) => name === classOfFault(fault));
@@ -108,7 +110,7 @@ export function drawSwarmConfig(
   const isPossible = (feature: Feature) => {
     const { faults, observes } = featureSpecs[feature];
     // The protocol must claim to survive a damaged disk.
-    if (feature === 'rot' && !protocol.faultBudget?.badCopies) return false;
+    if (feature === 'rot' && scenario.model.damaged === 0) return false;
     if (feature === 'commands') return roles.some((owner) => commandsOf(protocol, owner).length > 0);
     return (faults?.some(allows) ?? true) && (observes === undefined || protocol.observes?.includes(observes) === true);
   };

@@ -1,8 +1,10 @@
 /** Events: what happens to a node, a connection or a member. The most productive ones come first. */
+
 import { defined } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
 import { devicesOf } from '../../scenario/clients.ts';
 import { defaultGraceUs } from '../../scenario/index.ts';
+import type { LossLimit } from '../../scenario/lost-servers.ts';
 import type { Parameters } from '../parameters.ts';
 import type { Sender } from '../script.ts';
 import { commandsOf, giveCommand } from './commands.ts';
@@ -58,8 +60,7 @@ export function forceFailovers(context: Context, program: string | undefined, ro
 
 /** The nodes of each claim that a server may be lost for good: its first ones, and then the others in turn. */
 function losses(system: System): readonly Subject[] {
-  const claims = system.hasPrograms ? system.scenario.mayLose : budgetOfReplicas(system);
-  const all = claims.flatMap(({ count, nodes }) => {
+  const all = lossLimitsOf(system).flatMap(({ count, nodes }) => {
     const candidates = system.servers.filter(({ name }) => nodes.includes(name));
     return candidates.map(({ program }, first): Subject => {
       const names = [...candidates, ...candidates].slice(first, first + count).map(({ name }) => name);
@@ -70,8 +71,10 @@ function losses(system: System): readonly Subject[] {
   return all.filter(({ label }, index) => all.findIndex((other) => other.label === label) === index);
 }
 
-function budgetOfReplicas(system: System): System['scenario']['mayLose'] {
-  const survives = system.declared.faultBudget?.lostNodes === 'minority' && system.scenario.topology.replicas >= 3;
+function lossLimitsOf(system: System): readonly LossLimit[] {
+  const { lost } = system.scenario.model;
+  if (typeof lost === 'object') return lost;
+  const survives = lost === 'minority' && system.scenario.topology.replicas >= 3;
   return survives ? [{ count: 1, nodes: system.copiesOf('replica') }] : [];
 }
 
@@ -420,7 +423,7 @@ export const events: readonly Cause[] = [
     witness: 'a server takes a damaged record for the end of its log, and ignores the intact copy',
     classes: ['disk-errors', 'crashes'],
     isFinal: true,
-    subjects: (system) => ((system.declared.faultBudget?.badCopies ?? 0) > 0 ? disks(system) : []),
+    subjects: (system) => (system.scenario.model.damaged > 0 ? disks(system) : []),
     lengthUs: noOutage,
     // The sectors of the last sync are spared, so the log must have others.
     begin({ script, system, parameters: { count, outageUs, largeBytes } }, { target }) {

@@ -18,7 +18,7 @@ export interface Stated {
 }
 
 /** What the tested code says about itself. */
-export interface Declared extends Pick<SystemUnderTest, 'commands' | 'faultBudget'> {
+export interface Declared extends Pick<SystemUnderTest, 'commands'> {
   readonly sometimes: readonly string[];
   /** The smallest values of a protocol's settings that work together. */
   readonly smallSettings: NonNullable<World['settings']>;

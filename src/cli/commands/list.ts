@@ -151,7 +151,7 @@ function scenarioItems(folders: readonly string[]): readonly Item[] {
 }
 
 function protocolItem(protocol: Protocol): Item {
-  const { name, summary, observes = [], commands = {}, sometimes = [], settings = {}, mutants = {} } = protocol;
+  const { name, summary = '', observes = [], commands = {}, sometimes = [], settings = {}, mutants = {} } = protocol;
   const about = (label: string, words: readonly string[]) => {
     return words.length === 0 ? [] : [[label, words.join(', ')] as const];
   };

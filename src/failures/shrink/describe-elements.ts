@@ -86,6 +86,8 @@ function describeDecision(decision: Decision, value: number | string, segments: 
       return describeDraw(decision, value);
     case 'preemption':
       return `thread ${decision.name} of ${decision.node} is preempted between two system calls`;
+    case 'in-flight':
+      return `${decision.nth === '*' ? 'every ' : ''}${decision.name} is lost, because its sender ${decision.node} crashes`;
     case 'timer':
       return `the timer ${decision.name} of ${decision.node} fires after other events of its microsecond`;
     case 'clock':

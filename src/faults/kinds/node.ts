@@ -20,6 +20,7 @@ export const nodeFaults = [
     longestUs: longestOutageUs,
     inject(outage, injection) {
       const nodes = injection.draw.nodes(outage.target, (node) => isRunning(node) && !hasFinished(node));
+      if (!injection.context.admitsFailure(nodes)) return false;
       for (const { id } of nodes) injection.context.simulator.nodeControl.crash(id);
       restartOrRetire(nodes, outage, injection);
       return nodes.length > 0;
@@ -45,7 +46,7 @@ export const nodeFaults = [
     inject(outage, injection) {
       const { target } = outage;
       const running = injection.draw.nodes(target, isRunning);
-      if (running.length === 0) return false;
+      if (running.length === 0 || !injection.context.admitsFailure(running)) return false;
       // A role or a list of names includes the nodes that are already down: their disks lose unsynced data too.
       const nodes = target.kind === 'all' || target.kind === 'named' ? injection.draw.nodes(target) : running;
       injection.context.simulator.nodeControl.powerLoss(
@@ -90,6 +91,7 @@ export const nodeFaults = [
     decisions: [],
     inject({ target }, { context, draw }) {
       const nodes = draw.nodes(target, ({ retired }) => !retired);
+      if (!context.admitsFailure(nodes)) return false;
       for (const { id } of nodes) context.simulator.nodeControl.wipe(id);
       return nodes.length > 0;
     },

@@ -55,6 +55,7 @@ export const programFaults = [
     longestUs: ({ restart }) => restart.max,
     inject({ target, name, restart }, { context, draw }) {
       const nodes = draw.nodes(target, hasProcess);
+      if (!context.admitsFailure(nodes)) return false;
       for (const node of nodes) {
         context.simulator.nodeControl.signal(node.id, name, draw.inRange(perNode('lasts', target, node), restart));
       }
@@ -118,7 +119,7 @@ function injectDeploy({ verb, target, grace, restart }: Deploy, { context, draw 
   // For other faults, the name of a program means one random copy.
   const allCopies: Target = target.kind === 'copy' ? { kind: 'named', names: target.names } : target;
   const nodes = draw.nodes(allCopies, (node) => hasProcess(node) && !deploying.has(node.id));
-  if (nodes.length === 0) return false;
+  if (nodes.length === 0 || !context.admitsFailure(nodes.slice(0, 1))) return false;
   counters.count(verb);
   const graceUs = grace && draw.inRange('grace', grace);
   const restartUs = draw.inRange('lasts', restart);
@@ -126,6 +127,10 @@ function injectDeploy({ verb, target, grace, restart }: Deploy, { context, draw 
   const roll = ([next, ...rest]: readonly FaultTarget[]) => {
     if (next === undefined) {
       for (const { id } of nodes) deploying.delete(id);
+      return;
+    }
+    if (!context.admitsFailure([next])) {
+      context.runAfter(readinessPollUs, () => roll([next, ...rest]));
       return;
     }
     replaceProcess(next, graceUs ?? ownGraceUs(next.spec), restartUs, context, () => roll(rest));

@@ -194,7 +194,8 @@ export function roomsWith(rules: Rules): Protocol<Packet> {
     heartbeatsNeedTimers: true,
     properties: [commandsApplied],
     // Each shard must survive one corrupted copy of each log entry, and the permanent loss of a minority of its voters.
-    faultBudget: { badCopies: 1, lostNodes: 'minority', redundantFiles: hardStateFiles },
+    model: { lost: 'minority', damaged: 1 },
+    redundantFiles: hardStateFiles,
     // The commands of operators. `drain` moves clients or leadership away from a node, `serve` accepts clients again,
     // `lead` asks for leadership, and `voters` changes the voters.
     commands: {

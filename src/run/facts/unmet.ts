@@ -22,12 +22,12 @@ export interface RunCounts {
   readonly isPersistenceUntestable?: boolean;
   readonly faults: ReadonlyMap<string, number>;
   readonly sometimes: ReadonlyMap<string, number>;
-  readonly nemesis: Pick<Nemesis, 'faultCounts' | 'labels'>;
+  readonly nemesis: Pick<Nemesis, 'faultCounts' | 'labels' | 'rulesOutsideModel'>;
 }
 
 /** A fault that the scenario configures, and that should therefore happen. */
 interface ConfiguredFault {
-  readonly kind: 'fault-rule' | 'fault-setting';
+  readonly kind: 'fault-rule' | 'outside-model' | 'fault-setting';
   readonly name: string;
   readonly found: number;
   /** Whether the fault is random, so that a single run may not have it. */
@@ -87,7 +87,8 @@ function configuredFaults(scenario: Scenario, runCounts: RunCounts): readonly Co
     const { atLeast, timing } = scenario.faults[rule] ?? {};
     if (atLeast?.count === 0) continue;
     const isRandom = timing?.kind === 'every';
-    configured.push({ kind: 'fault-rule', name, found: countOfRule(rule, scenario, runCounts), isRandom });
+    const kind = nemesis.rulesOutsideModel.has(rule) ? 'outside-model' : 'fault-rule';
+    configured.push({ kind, name, found: countOfRule(rule, scenario, runCounts), isRandom });
   }
   const addNamed = (name: string, found: number, isRandom: boolean) => {
     if (scenario.atLeast[name]?.count !== 0) configured.push({ kind: 'fault-setting', name, found, isRandom });
@@ -110,4 +111,11 @@ function occurrencesOf(randomFault: string, faults: RunCounts['faults']): number
   return catalogue
     .filter(({ name, causes }) => name === randomFault || causes?.includes(randomFault))
     .reduce((sum, { name }) => sum + (faults.get(name) ?? 0), 0);
+}
+
+/** One warning for each written fault that the model has prevented at some of its times. */
+export function skippedFaultWarnings({ faults, model }: Scenario, nemesis: RunCounts['nemesis']): readonly string[] {
+  return [...nemesis.rulesOutsideModel]
+    .filter((rule) => faults[rule]?.atLeast?.count !== 0 && nemesis.faultCounts[rule] !== 0)
+    .map((rule) => `fault "${nemesis.labels[rule]}" was skipped whenever it would exceed \`faulty: ${model.faulty}\``);
 }

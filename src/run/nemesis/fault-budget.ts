@@ -11,9 +11,13 @@
  * data synced last, and look like a torn write. The loss of a fixed leader also exceeds every budget.
  */
 
+import { assert } from '../../base/assert.ts';
 import type { ClusterStatus } from '../../checker/index.ts';
-import type { FaultBudget, Finding, NodeId, Property } from '../../contract/index.ts';
+import type { Finding, NodeId, Property, Protocol } from '../../contract/index.ts';
+import type { ModelPlan } from '../../scenario/model.ts';
 import type { DiskDamage, SimNodeSpec } from '../../simulator/index.ts';
+
+type DamageLimits = Pick<ModelPlan, 'lost' | 'damaged'> & { readonly redundantFiles?: Protocol['redundantFiles'] };
 
 type BudgetNode = Pick<SimNodeSpec, 'role' | 'shard' | 'isFixedLeader'>;
 
@@ -40,12 +44,16 @@ export class FaultBudgetTracker implements Property {
   /** By shard, the latest fault that counts against its voters. */
   readonly #latestFaults = new Map<number, string>();
 
-  /** Without a declared budget, no bad copy and no loss is allowed. */
-  constructor(faultBudget: FaultBudget | undefined, nodes: readonly BudgetNode[], status: BudgetStatus) {
+  constructor(
+    { lost, damaged, redundantFiles = [] }: DamageLimits,
+    nodes: readonly BudgetNode[],
+    status: BudgetStatus,
+  ) {
+    assert(typeof lost !== 'object', 'only programs name their lost servers');
     this.#status = status;
-    this.#badCopies = faultBudget?.badCopies ?? 0;
-    this.#lostNodes = faultBudget?.lostNodes ?? 0;
-    this.#redundantFiles = faultBudget?.redundantFiles ?? [];
+    this.#badCopies = damaged;
+    this.#lostNodes = lost;
+    this.#redundantFiles = redundantFiles;
     this.#nodes = nodes;
   }
 

@@ -65,6 +65,8 @@ export interface NemesisOptions extends FaultContextOptions {
  * So a replay without a seed has only the faults that it overrides, and removing one fault changes no other.
  */
 export class Nemesis {
+  /** The rules of which a fault did not happen, because more nodes would have been down than the model allows. */
+  readonly rulesOutsideModel = new Set<number>();
   readonly #simulator: SimulatorControl;
   readonly #rules: readonly FaultRule[];
   readonly #ruleIds: readonly RuleId[];
@@ -255,7 +257,10 @@ export class Nemesis {
     this.#context.setEventNode(event?.node ?? 0);
     const draw = this.#decisionsOf(rule, nth);
     const connection = event && connectionOf(event);
-    if (!kind.inject(faultRule, { context: this.#context, draw, connection })) return;
+    const refusalCountBefore = this.#context.refusalCount;
+    const isInjected = kind.inject(faultRule, { context: this.#context, draw, connection });
+    if (this.#context.refusalCount > refusalCountBefore) this.rulesOutsideModel.add(rule);
+    if (!isInjected) return;
     this.#faultCounts[rule] = itemAt(this.#faultCounts, rule) + 1;
     this.#injectedFaults.push({
       fault: { ...itemAt(this.#ruleIds, rule), nth },

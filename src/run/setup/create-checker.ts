@@ -65,12 +65,20 @@ export function createChecker(
   { clock, ...hooks }: CheckerHooks,
 ): CheckerWithReaders {
   const contractViolations = new ContractViolationBuffer();
-  const nodes = layout.nodes.map(({ name, role, shard, isFixedLeader = false }, index): NodeInfo => {
+  const nodes = layout.nodes.map(({ name, role, shard, isFixedLeader = false, isPeer = false }, index): NodeInfo => {
     const id = index + 1;
     const reader = layout.readers[index];
     const onContractViolation = (violation: ContractViolation) =>
       contractViolations.report(id, { ...violation, description: `${name} ${violation.description}` });
-    return { id, name, role, shard, isFixedLeader, disk: reader && new SafeDiskReader(reader, onContractViolation) };
+    return {
+      id,
+      name,
+      role,
+      shard,
+      isFixedLeader,
+      isPeer,
+      disk: reader && new SafeDiskReader(reader, onContractViolation),
+    };
   });
   const checker = new Checker({
     ...hooks,
@@ -81,6 +89,7 @@ export function createChecker(
       retention: topology.retention,
       deadlines: scenario.deadlines,
       guarantees: scenario.guarantees,
+      model: scenario.model,
       maxOwedBytes: scenario.workload.maxOwedBytes,
       observes: observationsOf(system),
       hasConsecutivePositions: system.positions !== 'sparse',
@@ -99,7 +108,11 @@ export function createChecker(
   const diskReaders = [undefined, ...nodes.map(({ disk }) => disk)];
   if (checker.cluster === undefined) return { checker, replicas: undefined, diskReaders };
   const status = new ClusterStatus(checker.cluster);
-  const budget = new FaultBudgetTracker(system.faultBudget, layout.nodes, status);
+  const budget = new FaultBudgetTracker(
+    { ...scenario.model, redundantFiles: system.redundantFiles },
+    layout.nodes,
+    status,
+  );
   checker.isBeyondBudget = (finding) => budget.excuses(finding);
   checker.addObserver(budget);
   return { checker, replicas: { status, budget }, diskReaders };

@@ -21,8 +21,10 @@ export function knownNamesOf(protocols: Iterable<Names>): KnownNames {
 }
 
 function protocolNamesOf(protocol: Names): ProtocolNames {
-  const { commands, sometimes = [], settings = {}, mutants = {} } = protocol;
+  const { model, guarantees, commands, sometimes = [], settings = {}, mutants = {} } = protocol;
   return {
+    model,
+    guarantees,
     commands,
     sometimes,
     settings: new Map(Object.entries(settings).sort(([a], [b]) => (a < b ? -1 : 1))),

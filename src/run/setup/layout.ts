@@ -103,7 +103,9 @@ export function buildNodeLayout(
   if (clients.length !== topology.clients) {
     throw new SetupError(`${system.name} lays out ${clients.length} clients instead of ${topology.clients}`);
   }
-  return { ...layout, clients, nodeId: (name) => ids.get(name) };
+  const hasServers = layout.nodes.some(({ role }) => role !== 'client');
+  const nodes = hasServers ? layout.nodes : layout.nodes.map((node) => ({ ...node, isPeer: node.isPeer ?? true }));
+  return { ...layout, nodes, clients, nodeId: (name) => ids.get(name) };
 }
 
 /**

@@ -22,6 +22,7 @@ export function topologyOf(scenario: Scenario, system: Declarations): Topology {
 export function networkOf(scenario: Scenario, nodesByRegion: ReadonlyMap<string, readonly NodeId[]>): NetworkModel {
   const { network } = scenario;
   return {
+    links: scenario.model.links,
     'client-server': linkOf(network['client-server']),
     'gateway-replica': linkOf(network['gateway-replica']),
     'server-server': linkOf(network['server-server']),

@@ -200,6 +200,7 @@ function describeLoss({ name, detail }: EntryOf<'lost'>, from: string, to: strin
   const packet = `${describePacket(detail)} from ${from}`;
   if (name === 'drop') return `the network loses ${packet} to ${to}`;
   if (name === 'cut') return `${packet} is lost to a partition on its way to ${to}`;
+  if (name === 'sender-down') return `${packet} to ${to} is lost, because its sender has crashed`;
   if (name === 'grey-drop') return `the grey link loses ${packet} to ${to}`;
   if (name === 'tail-drop') return `${packet} does not fit into the buffer to ${to}`;
   return `${packet} is lost, because ${to} is down`;

@@ -21,8 +21,9 @@ export class LinkControl {
     this.#transport = transport;
   }
 
-  /** Packets sent from now on are lost. */
-  cut(...ends: LinkEnds): Cut {
+  /** Packets sent from now on are lost. Reliable links hold them instead. */
+  cut(...ends: LinkEnds): Cut | Clog {
+    if (this.#network.links !== 'fair-loss') return this.clog(...ends);
     return this.#startFault({ kind: 'cut', ...linksBetween(ends) });
   }
 

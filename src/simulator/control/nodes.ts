@@ -154,6 +154,7 @@ export class NodeControl {
   #bootProtocol(node: SimNode, spec: NodeSpec): void {
     const host = new ProcessHost(node, this.#services);
     node.host = host;
+    node.awaitsRecoveryReport = node.incarnation > 1 && this.#services.validator.isAllowed(node.id, 'recoveryEnded');
     this.#runner.run(node, 'boot', '', () => {
       node.process = spec.boot(host);
       if (typeof node.process?.receive === 'function') return;
@@ -210,6 +211,7 @@ export class NodeControl {
     for (const id of ids) {
       const node = this.#node(id);
       if (node.retired) continue;
+      this.#services.transport.crashedSenders.add(node, 'power-loss', this.#log.event);
       this.#log.recordEvent({ what: 'power-loss', name: model }, id, node.incarnation, 0);
       this.#log.counters.count(model === 'posix' ? 'posix-power-loss' : 'power-loss');
       this.#runner.powerOff(node);
@@ -299,6 +301,7 @@ export class NodeControl {
   wipe(id: NodeId): void {
     const node = this.#node(id);
     if (node.retired) return;
+    this.#services.transport.crashedSenders.add(node, 'power-loss', this.#log.event);
     this.#log.recordEvent({ what: 'wipe' }, id, node.incarnation, 0);
     this.#log.counters.count('wipe');
     node.retired = true;
@@ -371,6 +374,7 @@ export class NodeControl {
   }
 
   #crash(node: SimNode, how?: ProgramEnding): void {
+    this.#services.transport.crashedSenders.add(node, 'crash', this.#log.event);
     this.#log.recordEvent({ what: 'crash', name: how }, node.id, node.incarnation, 0);
     this.#runner.endProcess(node, how === 'exit' && !this.#downByFault.has(node.id));
     // A program's kernel cancels the disk operations of its process itself.

@@ -30,7 +30,7 @@ export type TraceEntry = Happening & {
 
 export type Happening =
   | Unnamed<PacketStep, AnyPacket>
-  | Named<'lost', LossReason | 'down', AnyPacket>
+  | Named<'lost', LossReason | 'down' | 'sender-down', AnyPacket>
   | Unnamed<'operation', Operation>
   | Observation
   | Output

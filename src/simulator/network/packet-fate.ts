@@ -1,9 +1,10 @@
 /**
  * Decides the fate of each packet. Packets are datagrams: each may be lost, duplicated, delayed, corrupted, or followed
  * by a straggler, each by a separate decision. A link fault affects only packets that are sent while it is active, not
- * those already in flight. Loopback packets take a microsecond and never fail.
+ * those already in flight. Loopback packets take a microsecond and never fail. Reliable links only delay packets,
+ * whatever a recorded decision says.
  */
-import type { LinkOutage, NodeId, Role } from '../../contract/index.ts';
+import type { LinkOutage, Model, NodeId, Role } from '../../contract/index.ts';
 import type { Counters, EventLog } from '../engine/event-log.ts';
 import { drawDeferrals, type EventQueue } from '../engine/event-queue.ts';
 import type { LatencyDistribution } from '../engine/latency.ts';
@@ -95,10 +96,11 @@ export interface Fate {
 }
 
 export class Network {
+  readonly links: Model['links'];
   readonly linkFaults = new LinkFaults();
   /** Whether any link has a limit. Only then do the sizes of packets matter. */
   hasBandwidthLimit: boolean;
-  readonly #links: LinkTable;
+  readonly #table: LinkTable;
   readonly #stragglerUs: NetworkModel['stragglerUs'];
   readonly #decisions: PacketDecisions;
   readonly #counters: Counters;
@@ -133,13 +135,14 @@ export class Network {
     },
   ) {
     this.#queue = queue;
-    this.#links = new LinkTable(options.roles, options.model);
+    this.links = options.model.links ?? 'fair-loss';
+    this.#table = new LinkTable(options.roles, options.model);
     this.#stragglerUs = options.model.stragglerUs;
     this.#decisions = options.packets;
     this.#counters = log.counters;
     this.#fullBuffers = new FullBuffers(queue, log, this.#linkQueues);
     this.#hasRandomOrder = queue.hasRandomOrder;
-    this.hasBandwidthLimit = this.#links.hasBandwidthLimit;
+    this.hasBandwidthLimit = this.#table.hasBandwidthLimit;
   }
 
   allowRandomFaults(isAllowed: boolean): void {
@@ -174,7 +177,7 @@ export class Network {
     decisions.begin(from, to, kind, key);
     const hasLinkFaults = this.linkFaults.hasAny;
     if (hasLinkFaults && this.linkFaults.isCut(from, to)) return this.#lose('cut');
-    const link = this.#links.modelOf(from, to);
+    const link = this.#table.modelOf(from, to);
     let waitsUs = 0;
     if (this.hasBandwidthLimit && link.bandwidth !== undefined) {
       waitsUs = this.#queueDelayUs(from, to, link.bandwidth);
@@ -185,7 +188,7 @@ export class Network {
       if (delayUs < 0) return this.#lose('grey-drop');
       waitsUs += delayUs;
     }
-    if (!this.#hasNoRandomFaults) {
+    if (!this.#hasNoRandomFaults && this.links === 'fair-loss') {
       const { lossPpm, duplicatePpm, stragglePpm, corruptPpm } = link;
       if (this.#happens(PacketDecisionKind.loss, lossPpm)) return this.#lose('drop');
       if (this.#happens(PacketDecisionKind.duplicate, duplicatePpm)) {
@@ -216,7 +219,8 @@ export class Network {
   #queueDelayUs(from: NodeId, to: NodeId, bandwidth: Bandwidth): number {
     const { nowUs } = this.#queue;
     const isBusy = this.#linkQueues.drainedUs(from, to) > nowUs;
-    const leavesInUs = this.#linkQueues.enqueue(from, to, this.#sizeBytes, bandwidth, nowUs);
+    const limit = this.links === 'fair-loss' ? bandwidth : { ...bandwidth, bufferBytes: Number.POSITIVE_INFINITY };
+    const leavesInUs = this.#linkQueues.enqueue(from, to, this.#sizeBytes, limit, nowUs);
     if (leavesInUs < 0) this.#fullBuffers.report(from, to);
     else if (isBusy) this.#counters.count('queued');
     return leavesInUs;
@@ -236,7 +240,7 @@ export class Network {
   }
 
   #greyDelayUs({ lossPpm, delayUs: { min, max } }: GreyLink): number {
-    if (this.#happens(PacketDecisionKind.greyLoss, lossPpm)) return -1;
+    if (this.links === 'fair-loss' && this.#happens(PacketDecisionKind.greyLoss, lossPpm)) return -1;
     const decisions = this.#decisions;
     return decisions.resolve(
       PacketDecisionKind.greyDelay,
@@ -338,6 +342,8 @@ export interface RegionModel {
  * latency between two regions replaces that of the class.
  */
 export interface NetworkModel {
+  /** Default: `fair-loss`. */
+  readonly links?: Model['links'];
   readonly 'client-server': LinkModel;
   readonly 'gateway-replica': LinkModel;
   readonly 'server-server': LinkModel;

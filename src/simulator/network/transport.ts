@@ -19,7 +19,8 @@ import type { EventLog } from '../engine/event-log.ts';
 import { type EventQueue, encodeEvent, QueuedEvent } from '../engine/event-queue.ts';
 import type { HandlerRunner } from '../nodes/handler-runner.ts';
 import type { SimNode } from '../nodes/node.ts';
-import { mix32, uniformBelow } from '../random/index.ts';
+import { type Decisions, mix32, uniformBelow } from '../random/index.ts';
+import { CrashedSenders } from './crashed-senders.ts';
 import type { Clog } from './link-faults.ts';
 import type { Fate, Network } from './packet-fate.ts';
 
@@ -114,6 +115,7 @@ export class Transport {
   lastArrivalUs = 0;
   readonly watchers: PacketWatcher[] = [];
   readonly inFlight = new InFlightPackets();
+  readonly crashedSenders: CrashedSenders;
   readonly sealer = new Sealer();
   /** Encodes every packet; undefined if packets travel as objects. */
   readonly wire: Wire | undefined;
@@ -123,6 +125,8 @@ export class Transport {
   readonly #network: Network;
   readonly #codec: Codec<AnyPacket> | undefined;
   readonly #nodeCount: number;
+  /** Defined for FIFO links: when the last packet of each directed link arrives. */
+  readonly #lastArrivalsUs: Map<number, number> | undefined;
   #sent = 0;
   /** By kind: how many of its first packets were checked strictly. */
   readonly #strictCounts = new Map<string, number>();
@@ -138,6 +142,7 @@ export class Transport {
     readonly log: EventLog;
     readonly runner: HandlerRunner;
     readonly network: Network;
+    readonly decisions: Decisions;
     readonly nodeCount: number;
     readonly codec: Codec<AnyPacket> | undefined;
     readonly encodesPackets: boolean;
@@ -148,6 +153,8 @@ export class Transport {
     this.#runner = runner;
     this.#network = options.network;
     this.#nodeCount = options.nodeCount;
+    this.crashedSenders = new CrashedSenders(options.network.links, options.decisions);
+    this.#lastArrivalsUs = options.network.links === 'fifo' ? new Map() : undefined;
     this.#codec = codec;
     if (encodesPackets && codec === undefined) throw new Error('an encoded wire needs a codec');
     this.wire = encodesPackets && codec !== undefined ? new Wire(codec, runner, this.sealer) : undefined;
@@ -259,7 +266,14 @@ export class Transport {
     else clog.held.push({ from, to, slot, arrivalUs, deferrals });
   }
 
-  #enqueue(arrivalUs: number, to: NodeId, slot: number, deferrals: number): void {
+  #enqueue(earliestUs: number, to: NodeId, slot: number, deferrals: number): void {
+    let arrivalUs = earliestUs;
+    if (this.#lastArrivalsUs !== undefined) {
+      const link = this.inFlight.from(slot) * this.#nodeCount + to;
+      // Strictly later, because the events of one microsecond may be shuffled.
+      arrivalUs = Math.max(earliestUs, (this.#lastArrivalsUs.get(link) ?? 0) + 1);
+      this.#lastArrivalsUs.set(link, arrivalUs);
+    }
     if (arrivalUs > this.lastArrivalUs) this.lastArrivalUs = arrivalUs;
     this.#queue.enqueue(arrivalUs, encodeEvent(QueuedEvent.packet, to), slot, deferrals);
   }

@@ -46,6 +46,8 @@ export class SimNode {
   holdsMessages = false;
   /** The fault of its page that has yet to end. */
   tabFault: TabFault | undefined;
+  /** Whether a restarted process has yet to report `recoveryEnded`, which its protocol declares. */
+  awaitsRecoveryReport = false;
   incarnation = 0;
   retired = false;
   /** Packets that its application has not read yet. Defined only while it does not read. */
@@ -66,6 +68,14 @@ export class SimNode {
   /** Whether neither a process nor a kernel takes packets. */
   get isOff(): boolean {
     return this.state === 'down' && this.machine === undefined;
+  }
+
+  /** Whether it has a process that does not serve: one that is stopping, or one that is not yet back from a restart. */
+  get isRecovering(): boolean {
+    if (this.hasStopped || this.isTerminating) return true;
+    const { role, program } = this.spec;
+    if (program === undefined) return this.awaitsRecoveryReport;
+    return this.incarnation > 1 && !(role === 'client' ? program.hasLoggedIn : program.isReady);
   }
 
   /** Whether the issuer of a disk operation still runs. A kernel's operations end only with the power. */

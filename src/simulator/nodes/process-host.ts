@@ -260,6 +260,13 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
     this.#observer.becameLeader(this.id, shard, epoch);
   }
 
+  recoveryEnded(): void {
+    if (!this.#accepts('recoveryEnded')) return;
+    this.#addToDigest('recoveryEnded', 0, 0);
+    this.#node.awaitsRecoveryReport = false;
+    this.#observer.recoveryEnded(this.id);
+  }
+
   sometimes(name: string): void {
     if (!this.#accepts('sometimes', name)) return;
     this.#addToDigest('sometimes', 0, hashString(name));

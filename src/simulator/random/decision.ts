@@ -69,11 +69,11 @@ export interface DiskDecision extends OperationId {
 }
 
 /**
- * A random number of a process, a choice of its kernel, the preemption of a thread, or the order of a timer within its
- * microsecond.
+ * A random number of a process, a choice of its kernel, the preemption of a thread, the order of a timer within its
+ * microsecond, or the loss of a packet that was in flight when the process crashed.
  */
 export interface ProcessDecision {
-  readonly about: 'random' | 'kernel' | 'preemption' | 'timer';
+  readonly about: 'random' | 'kernel' | 'preemption' | 'timer' | 'in-flight';
   readonly node: string;
   readonly incarnation: number;
   /** For a preemption, the id of the thread. */
@@ -137,6 +137,7 @@ export function idOf(decision: Decision): string {
     case 'random':
     case 'kernel':
     case 'preemption':
+    case 'in-flight':
     case 'timer': {
       const { about, node, incarnation, name, connection, nth } = decision;
       const id = `${about} ${node}/${incarnation} ${withOptional(name, connection)} #${nth}`;
@@ -192,6 +193,7 @@ export function patternOf(decision: Decision): Decision {
     case 'random':
     case 'kernel':
     case 'preemption':
+    case 'in-flight':
     case 'timer':
     case 'workload':
       return { ...decision, nth: '*' };

@@ -13,5 +13,5 @@ programs:
   client: { run: ./client.mjs, role: client, count: 2, after: { create: completed }, env: { VERSION: buggy } }
 topology: { rooms: [general] }
 guarantees: { to: subscribed, delivery: at-most-once, order: none }
-may-lose: { count: 1, of: [redis] }
+model: { lost: { count: 1, of: [redis] } }
 chaos: [deploys, crashes, clocks]

@@ -70,7 +70,7 @@ const pages = chaosWith({}, {}, ['tab']);
 describe('a plan', () => {
   it('has a valid scenario for each kind of situation', () => {
     const db = { commands: { compact: 'request' }, upgrade: { env: { TRAITS: 'next' } } };
-    const claims = chaosWith({ 'may-lose': { of: ['db'] } }, db, ['edit', 'delete', 'kick', 'removed']);
+    const claims = chaosWith({ model: { lost: { of: ['db'] } } }, db, ['edit', 'delete', 'kick', 'removed']);
     const byKind = new Map(claims.plan.entries.map(({ name }) => [name.replace(/\/[^+]*/g, ''), name]));
     for (const name of byKind.values()) expect(broadcastsIn(claims.scenarioOf([name])), name).not.toEqual([]);
     const used = [claims, crowd, pages].flatMap(({ plan }) =>

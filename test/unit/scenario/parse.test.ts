@@ -68,7 +68,7 @@ describe('a scenario file', () => {
       faults: [],
       deadlines: { responseUs: 5_000_000, deliveryUs: 5_000_000 },
       eventOrder: 'fifo',
-      mayLose: [],
+      model: { links: 'fair-loss', failures: 'crash-recovery', faulty: 'all', lost: 0, damaged: 0 },
       known: [],
       heal: { mode: 'all', withinUs: 10_000_000 },
       limits: {

@@ -152,33 +152,34 @@ describe('after', () => {
   });
 });
 
-describe('may-lose', () => {
-  const mayLoseOf = (value: string) => scenarioOf(`${head}may-lose: ${value}\n`).scenario.mayLose;
+describe('model.lost', () => {
+  const lostOf = (value: string) => scenarioOf(`${head}model:\n    lost: ${value}\n`).scenario.model.lost;
 
   it('takes one limit or a list, and expands programs to their copies', () => {
-    expect(scenarioOf(head).scenario.mayLose).toEqual([]);
-    expect(mayLoseOf('{ of: [shop, shop1] }')).toEqual([{ count: 1, nodes: ['shop1', 'shop2'] }]);
-    expect(mayLoseOf('[{ of: [server, shop2] }, { count: 2, of: [server, shop] }]')).toEqual([
+    expect(scenarioOf(head).scenario.model.lost).toBe(0);
+    expect(lostOf('{ of: [shop, shop1] }')).toEqual([{ count: 1, nodes: ['shop1', 'shop2'] }]);
+    expect(lostOf('[{ of: [server, shop2] }, { count: 2, of: [server, shop] }]')).toEqual([
       { count: 1, nodes: ['server', 'shop2'] },
       { count: 2, nodes: ['server', 'shop1', 'shop2'] },
     ]);
   });
 
   it.each([
-    ['{ of: [shop, sevrer] }', '7:24: there is no server "sevrer"; did you mean "server"?'],
-    ['[{ of: [shop] }, { of: [shop, person1] }]', '7:41: person1 is a client, and only servers may be lost'],
-    ['{ of: [shop, db] }', '7:24: db is reliable, so it is never lost'],
-    ['{ count: 2, of: [shop] }', '7:20: no server is left after losing 2 of 2'],
-    ['{ of: [server] }', '7:11: no server is left after losing 1 of 1'],
+    ['{ of: [shop, sevrer] }', '8:24: there is no server "sevrer"; did you mean "server"?'],
+    ['[{ of: [shop] }, { of: [shop, person1] }]', '8:41: person1 is a client, and only servers may be lost'],
+    ['{ of: [shop, db] }', '8:24: db is reliable, so it is never lost'],
+    ['{ count: 2, of: [shop] }', '8:20: no server is left after losing 2 of 2'],
+    ['{ of: [server] }', '8:11: no server is left after losing 1 of 1'],
+    ['1', '8:11: for programs, `lost` must name the servers that can replace each other'],
   ])('rejects %s', (value, error) => {
-    expect(errorsOf(`${head}  db: { run: ./db.js, reliable: true }\nmay-lose: ${value}\n`)).toEqual([
+    expect(errorsOf(`${head}  db: { run: ./db.js, reliable: true }\nmodel:\n    lost: ${value}\n`)).toEqual([
       `x.yaml:${error}`,
     ]);
   });
 
-  it('is not for protocols', () => {
-    expect(errorsOf('protocol: rooms\nmay-lose: { of: [s1r1, s1r2] }')).toContain(
-      'x.yaml:2:1: `may-lose` has no effect on protocols',
+  it('takes no names for a protocol', () => {
+    expect(errorsOf('protocol: rooms\nmodel: { lost: { of: [s1r1, s1r2] } }')).toContain(
+      'x.yaml:2:16: for a protocol, `lost` counts the replicas of each shard',
     );
   });
 });

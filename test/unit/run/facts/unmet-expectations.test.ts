@@ -15,7 +15,7 @@ describe('unmet expectations', () => {
     isSilent: false,
     faults: new Map(),
     sometimes: new Map(),
-    nemesis: { faultCounts: [], labels: [], isDisabled: () => false },
+    nemesis: { faultCounts: [], labels: [], rulesOutsideModel: new Set<number>() },
   };
   const told = (broadcasts: number, refused: number) =>
     unmetExpectations(scenarioWith({ kind: 'held' }), { ...shown, broadcasts, refused }).map(describeUnmet);
@@ -74,7 +74,7 @@ describe('unmet expectations', () => {
     const nemesis = {
       faultCounts: [0, 0],
       labels: ['crash', 'crash/2'],
-      isDisabled: () => false,
+      rulesOutsideModel: new Set<number>(),
     };
     const lacks = unmetExpectations({ ...scenario, atLeast }, { ...shown, nemesis, broadcasts: 0, refused: 0 });
     expect(lacks.map(({ kind, name }) => `${kind} ${name}`)).toEqual([

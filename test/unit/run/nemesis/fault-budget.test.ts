@@ -15,7 +15,7 @@ const voting = (voters: (shard: number) => number[]) => ({
   shardsOf: (room?: string) => (room === undefined ? [1, 2] : [Number(room)]),
 });
 const twoShards = voting((shard) => (shard === 1 ? [1, 2, 3] : [4, 5, 6]));
-const budget = (badCopies: number) => new FaultBudgetTracker({ badCopies, lostNodes: 0 }, nodes, twoShards);
+const budget = (damaged: number) => new FaultBudgetTracker({ damaged, lost: 0 }, nodes, twoShards);
 
 describe('the fault budget', () => {
   it('allows bad copies on as many replicas per shard as the protocol declares', () => {
@@ -29,7 +29,7 @@ describe('the fault budget', () => {
 
   it('allows all but one of the redundant files of a node to go bad', () => {
     const made = new FaultBudgetTracker(
-      { badCopies: 1, lostNodes: 0, redundantFiles: ['hard-state-1', 'hard-state-2'] },
+      { damaged: 1, lost: 0, redundantFiles: ['hard-state-1', 'hard-state-2'] },
       nodes,
       twoShards,
     );
@@ -44,7 +44,7 @@ describe('the fault budget', () => {
   });
 
   it('allows no bad copy without a declaration', () => {
-    for (const made of [budget(0), new FaultBudgetTracker(undefined, nodes, twoShards)]) {
+    for (const made of [budget(0), new FaultBudgetTracker({ damaged: 0, lost: 0 }, nodes, twoShards)]) {
       expect(made.allowsBadCopy(1)).toBe(false);
       made.recordDamage(1, 'rot');
       expect(made.exceededBy).toEqual(['rot']);
@@ -56,7 +56,7 @@ describe('the fault budget', () => {
   });
 
   it('allows as many lost replicas per shard as declared, besides bad copies', () => {
-    const one = new FaultBudgetTracker({ badCopies: 1, lostNodes: 1 }, nodes, twoShards);
+    const one = new FaultBudgetTracker({ damaged: 1, lost: 1 }, nodes, twoShards);
     for (const node of [2, 5, 7, 8]) one.recordDamage(node, 'wipe');
     expect(one.exceededBy).toEqual([]);
     expect(one.allowsBadCopy(1)).toBe(true);
@@ -68,7 +68,7 @@ describe('the fault budget', () => {
     let voters = [1, 2, 3];
     const five = [1, 1, 1, 1, 1].map((shard) => ({ role: 'replica', shard }) as const);
     const made = new FaultBudgetTracker(
-      { badCopies: 0, lostNodes: 'minority' },
+      { damaged: 0, lost: 'minority' },
       five,
       voting(() => voters),
     );
@@ -82,11 +82,11 @@ describe('the fault budget', () => {
 
   it('counts bad copies towards that minority', () => {
     const three = [1, 1, 1].map((shard) => ({ role: 'replica', shard }) as const);
-    const made = new FaultBudgetTracker({ badCopies: 1, lostNodes: 'minority' }, three, twoShards);
+    const made = new FaultBudgetTracker({ damaged: 1, lost: 'minority' }, three, twoShards);
     expect(made.allowsBadCopy(1)).toBe(true);
     made.recordDamage(2, 'wipe');
     expect(made.allowsBadCopy(1)).toBe(false);
-    const other = new FaultBudgetTracker({ badCopies: 1, lostNodes: 'minority' }, three, twoShards);
+    const other = new FaultBudgetTracker({ damaged: 1, lost: 'minority' }, three, twoShards);
     other.recordDamage(1, 'rot');
     other.recordDamage(2, 'wipe');
     expect(other.exceededBy).toEqual(['wipe']);
@@ -95,7 +95,7 @@ describe('the fault budget', () => {
   it('goes by the voters now, whenever the damage happened', () => {
     let voters = [1, 2, 3];
     const made = new FaultBudgetTracker(
-      { badCopies: 1, lostNodes: 'minority' },
+      { damaged: 1, lost: 'minority' },
       nodes,
       voting(() => voters),
     );
@@ -121,7 +121,7 @@ describe('the fault budget', () => {
 
   it('is always exceeded by the loss of a fixed leader', () => {
     const generous = new FaultBudgetTracker(
-      { badCopies: 0, lostNodes: 3 },
+      { damaged: 0, lost: 3 },
       [{ role: 'replica', isFixedLeader: true }, { role: 'replica' }],
       twoShards,
     );
@@ -143,9 +143,9 @@ describe('a lone replica that falls silent because its disk rots', () => {
     `protocol: rooms, topology: { replicas: 1, clients: 2 }, workload: { broadcasts: 20, every: 20ms },
     faults: [{ at: 300ms, rot: replica, exempt: last-batch }, { at: 310ms, crash: replica, restart: 10ms }]`,
   );
-  const judged = (badCopies: number) => {
-    const other = { ...protocol, faultBudget: { badCopies, lostNodes: 0 } };
-    const result = run({ scenario, system: protocolSystem(other), schedule: scheduleOfSeed('2') });
+  const judged = (damaged: number) => {
+    const other = { ...scenario, model: { ...scenario.model, damaged, lost: 0 } };
+    const result = run({ scenario: other, system: protocolSystem(protocol), schedule: scheduleOfSeed('2') });
     return { outcome: outcomeOf(result), beyondBudget: result.beyondBudget };
   };
 

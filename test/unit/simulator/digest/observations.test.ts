@@ -140,6 +140,7 @@ const reports: Readonly<Record<ObservationName, readonly Action[]>> = {
     ({ observe }) => observe.memberLeft('a', 3, 'r2', 1),
     ({ observe }) => observe.memberLeft('a', 3, 'r1', 2),
   ],
+  recoveryEnded: [({ observe }) => observe.recoveryEnded()],
   custom: [
     ({ observe }) => observe.custom('x', 'a', 1),
     ({ observe }) => observe.custom('y', 'a', 1),

@@ -1,6 +1,7 @@
-/** The `may-lose:` section: how many of which servers the system claims to survive losing for good. */
+/** `model.lost` of programs: how many of which servers the system claims to survive losing for good. */
 
 import type { z } from 'zod';
+import type { Model } from '../contract/index.ts';
 import { count, joinShortened, list, mapping, oneOf, text } from '../values/fields.ts';
 import type { Issue } from '../values/units.ts';
 import { didYouMean } from '../values/wording.ts';
@@ -24,7 +25,7 @@ type StatedLimit = z.output<typeof limitSchema>;
 const oneLimit = limitSchema.transform((limit) => [limit]);
 const limits = list('mappings with count and of', limitSchema);
 
-export const mayLoseSchema = oneOf<readonly StatedLimit[]>([oneLimit, limits], (value) =>
+export const lossLimitsSchema = oneOf<readonly StatedLimit[]>([oneLimit, limits], (value) =>
   Array.isArray(value) ? limits : oneLimit,
 );
 
@@ -32,15 +33,30 @@ export function resolveLossLimit({ count, of }: StatedLimit, programs: readonly 
   return { count, nodes: [...new Set(of.flatMap((name) => nodesOfProgram(name, programs)))] };
 }
 
-export function checkMayLose(
-  stated: readonly StatedLimit[],
+const lostPath = ['model', 'lost'];
+
+const needsNames: Issue = {
+  problem: 'for programs, `lost` must name the servers that can replace each other',
+  remedy: 'write `lost: { count: 1, of: [primary, standby] }`',
+};
+
+const needsCount: Issue = {
+  problem: 'for a protocol, `lost` counts the replicas of each shard',
+  remedy: 'write `lost: 1` or `lost: minority`',
+};
+
+export function checkLossLimits(
+  stated: Model['lost'] | readonly StatedLimit[] | undefined,
   programs: readonly ProgramPlan[] | undefined,
   source: SourceDocument,
 ): readonly ScenarioError[] {
-  if (programs === undefined) return [];
+  if (stated === undefined || stated === 0) return [];
   const errorOf = (path: Path, { problem, remedy }: Issue) => errorAt(source.locationOf(path), problem, remedy);
+  const hasPrograms = source.has(['programs']);
+  if (typeof stated !== 'object') return hasPrograms ? [errorOf(lostPath, needsNames)] : [];
+  if (programs === undefined) return hasPrograms ? [] : [errorOf(lostPath, needsCount)];
   return stated.flatMap((limit, index) => {
-    const path = source.has(['may-lose', 'of']) ? ['may-lose'] : ['may-lose', index];
+    const path = source.has([...lostPath, 'of']) ? lostPath : [...lostPath, index];
     const errors = limit.of.flatMap((name, nth) => {
       const issue = nameIssue(name, programs);
       return issue === undefined ? [] : errorOf([...path, 'of', nth], issue);

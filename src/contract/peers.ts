@@ -1,0 +1,160 @@
+/**
+ * Protocols of equal nodes, as papers describe them: each peer broadcasts, receives packets and delivers. A peer is a
+ * client without servers. Each room is a group of its own, with fixed members.
+ */
+import type { Disk } from './disk.ts';
+import type { AnyPacket, Host, Process } from './process.ts';
+import type { NodeSpec, Protocol, Topology } from './protocol.ts';
+import type { Message, MessageId, NodeId, RoomId, RoomSpec } from './values.ts';
+
+/** The environment of one peer in one room. */
+export interface PeerHost<Packet extends AnyPacket> extends Host<Packet> {
+  /** The ids of all peers in the room, this one included. Every peer gets the same list. */
+  readonly peers: readonly NodeId[];
+  /** `peers` without this one. */
+  readonly others: readonly NodeId[];
+  /** The values of the protocol's `settings`. */
+  readonly settings: Topology['settings'];
+  /** Passes a message to the application. A peer's own message counts as confirmed when that peer delivers it. */
+  deliver(message: Message): void;
+}
+
+/** The handlers of a peer. They are synchronous, return nothing and do not throw. */
+export interface Peer<Packet extends AnyPacket> {
+  /** The application asks for this message to be delivered at all peers, this one included. */
+  broadcast(message: Message): void;
+  receive(from: NodeId, packet: Packet): void;
+}
+
+/** The members of `Protocol` that make sense only with a `layout`. */
+type LayoutKey = 'layout' | 'topologyOptions' | 'positions' | 'codec' | 'admits' | 'diskReader' | 'commands';
+
+/** A protocol whose nodes all run the same code. `topology.clients` is their number, and their names are c1, c2, … */
+export interface PeerProtocol<Packet extends AnyPacket> extends Omit<Protocol<Packet>, LayoutKey> {
+  /** Starts a peer: at the beginning, and after every crash. */
+  peer(host: PeerHost<Packet>): Peer<Packet>;
+}
+
+/**
+ * Defines a protocol, either of equal peers or with a `layout` of clients and servers. `Packet` is the union of its
+ * packets, and gives `host.send` and `receive` their types.
+ *
+ * @throws TypeError if the definition has both `peer` and `layout`.
+ * @example
+ * export default defineProtocol<{ kind: 'data'; message: Message }>({
+ *   name: 'send-to-all',
+ *   model: { links: 'reliable', failures: 'none' },
+ *   guarantees: { order: 'none', persisted: false },
+ *   peer: (host) => ({
+ *     broadcast(message) {
+ *       for (const peer of host.peers) host.send(peer, { kind: 'data', message });
+ *     },
+ *     receive: (_from, { message }) => host.deliver(message),
+ *   }),
+ * });
+ */
+export function defineProtocol<Packet extends AnyPacket>(
+  definition: PeerProtocol<Packet> | Protocol<Packet>,
+): Protocol<Packet> {
+  if (!('peer' in definition)) return definition;
+  if ('layout' in definition) throw new TypeError('a protocol has either `peer` or `layout`, not both');
+  const { peer, ...declarations } = definition;
+  const layout = (topology: Topology) =>
+    Array.from(
+      { length: topology.clients },
+      (_, index): NodeSpec<Packet> => ({
+        name: `c${index + 1}`,
+        role: 'client',
+        boot: (host) => bootNode(host, topology, peer),
+      }),
+    );
+  return { ...declarations, topologyOptions: [], positions: 'sparse', commands: {}, layout };
+}
+
+type StartPeer<Packet extends AnyPacket> = PeerProtocol<Packet>['peer'];
+
+/** A node runs one peer for each of its rooms. */
+function bootNode<Packet extends AnyPacket>(
+  host: Host<Packet>,
+  { rooms, settings }: Topology,
+  start: StartPeer<Packet>,
+): Process<Packet> {
+  const onlyRoom = rooms.length === 1 ? rooms[0]?.name : undefined;
+  const peersByRoom = new Map<RoomId | undefined, Peer<Packet>>();
+  for (const room of rooms.filter(({ members }) => members.includes(host.id))) {
+    const roomHost = onlyRoom === undefined ? hostForRoom(host, room.name) : host;
+    peersByRoom.set(room.name, startPeer(roomHost, room, settings, start));
+  }
+  return {
+    receive: (from, packet: Packet & { readonly room?: RoomId }) =>
+      peersByRoom.get(onlyRoom ?? packet.room)?.receive(from, packet),
+    perform(operation) {
+      if (operation.kind !== 'broadcast') return;
+      const { room, message } = operation;
+      host.observe.broadcast(room, message.id);
+      const peer = peersByRoom.get(room);
+      if (peer === undefined) return host.observe.outcome(room, message.id, 'refused', 'not a member');
+      return peer.broadcast(message);
+    },
+  };
+}
+
+function startPeer<Packet extends AnyPacket>(
+  host: Host<Packet>,
+  { name: room, members }: RoomSpec,
+  settings: Topology['settings'],
+  start: StartPeer<Packet>,
+): Peer<Packet> {
+  const unconfirmed = new Set<MessageId>();
+  const peer = start({
+    ...membersOf(host),
+    peers: [...members],
+    others: members.filter((member) => member !== host.id),
+    settings,
+    deliver(message) {
+      host.observe.delivered(room, 0, message);
+      if (unconfirmed.delete(message.id)) host.observe.outcome(room, message.id, 'accepted');
+    },
+  });
+  return {
+    receive: (from, packet) => peer.receive(from, packet),
+    broadcast(message) {
+      unconfirmed.add(message.id);
+      return peer.broadcast(message);
+    },
+  };
+}
+
+/** A host may have its members on its prototype, where spreading does not find them. */
+function membersOf<Packet extends AnyPacket>(host: Host<Packet>): Host<Packet> {
+  const { id, wallClockUs, monotonicUs, random, send, setTimer, clearTimer, disk, observe } = host;
+  return { id, wallClockUs, monotonicUs, random, send, setTimer, clearTimer, disk, observe };
+}
+
+/** Keeps the packets, timers and files of one room apart from those of the node's other rooms. */
+function hostForRoom<Packet extends AnyPacket>(host: Host<Packet>, room: RoomId): Host<Packet> {
+  const prefix = `${room}.`;
+  return {
+    ...membersOf(host),
+    send: (to, packet) => host.send(to, { ...packet, room }),
+    setTimer: (name, delayUs, fire) => host.setTimer(prefix + name, delayUs, fire),
+    clearTimer: (name) => host.clearTimer(prefix + name),
+    disk: diskWithPrefix(host.disk, prefix),
+  };
+}
+
+function diskWithPrefix(disk: Disk, prefix: string): Disk {
+  const ownNames = (files: readonly string[]) =>
+    files.filter((file) => file.startsWith(prefix)).map((file) => file.slice(prefix.length));
+  return {
+    list: (done) => disk.list((error, files) => done(error, error ? files : ownNames(files))),
+    size: (file, done) => disk.size(prefix + file, done),
+    read: (file, offset, length, done) => disk.read(prefix + file, offset, length, done),
+    write: (file, offset, bytes, done) => disk.write(prefix + file, offset, bytes, done),
+    truncate: (file, size, done) => disk.truncate(prefix + file, size, done),
+    sync: (file, done) => disk.sync(prefix + file, done),
+    rename: (from, to, done) => disk.rename(prefix + from, prefix + to, done),
+    remove: (file, done) => disk.remove(prefix + file, done),
+    syncDirectory: (done) => disk.syncDirectory(done),
+  };
+}

@@ -1,0 +1,34 @@
+/**
+ * Enforces `faulty` of the model: the limit on servers and peers that are down or recovering at once. Each fault that
+ * ends a process asks here first, so neither a search, nor a replay, nor shrinking can exceed the limit.
+ */
+import type { Model } from '../contract/index.ts';
+import type { FaultTarget } from './control.ts';
+
+/** Whether the model allows these nodes to fail now, beside those of `all` that are faulty already. */
+export function mayFail(nodes: readonly FaultTarget[], all: readonly FaultTarget[], limit: Model['faulty']): boolean {
+  if (limit === 'all' || !nodes.some(isCounted)) return true;
+  const counted = all.filter(isCounted);
+  const faultyCountOf = (group: readonly FaultTarget[]) =>
+    group.filter((node) => nodes.includes(node) || isFaulty(node)).length;
+  if (limit !== 'minority') return faultyCountOf(counted) <= limit;
+  return nodes.filter(isCounted).every((node) => {
+    const group = counted.filter((other) => groupOf(other) === groupOf(node));
+    return faultyCountOf(group) < group.length / 2;
+  });
+}
+
+/** Any number of plain clients may fail. A one-off job that has completed is no longer part of the system. */
+function isCounted({ spec: { role, isPeer, program } }: FaultTarget): boolean {
+  return role === 'client' ? isPeer === true : program?.hasCompleted !== true;
+}
+
+function groupOf({ spec: { role, shard = 1 } }: FaultTarget): string {
+  return role === 'replica' ? `shard ${shard}` : role;
+}
+
+/** A node that has yet to boot for the first time has not failed. */
+function isFaulty({ state, incarnation, retired, isRecovering }: FaultTarget): boolean {
+  const isDown = state === 'down' && incarnation > 0;
+  return isDown || retired || isRecovering === true;
+}

@@ -1,0 +1,193 @@
+/**
+ * The `model:` section: the faults that the system claims to survive. It overrides the protocol's own model, key by key.
+ * This file rejects what contradicts the model in every run. `faults/faulty-nodes.ts` enforces `faulty` during a run.
+ */
+import type { z } from 'zod';
+import { defaultModel, type Model, modelValues } from '../contract/model.ts';
+import { type FaultRule, kindOf } from '../faults/index.ts';
+import { count, keyword, mapping, oneOf } from '../values/fields.ts';
+import { onlyFor } from '../values/system-kind.ts';
+import { type NetworkPlan, rolePairs } from './environment.ts';
+import { errorAt, type ScenarioError } from './errors.ts';
+import { checkLossLimits, type LossLimit, lossLimitsSchema, resolveLossLimit } from './lost-servers.ts';
+import type { ProgramPlan } from './programs.ts';
+import type { Path, SourceDocument } from './source.ts';
+
+/** A complete model. Programs have no shards, so they name the servers that may be `lost`. */
+export interface ModelPlan extends Omit<Model, 'lost'> {
+  readonly lost: Model['lost'] | readonly LossLimit[];
+}
+
+const nodeCount = count(0, 1_000_000);
+
+function countOr<Word extends string>(words: readonly Word[]) {
+  const word = keyword(words, ', or a number');
+  return oneOf<Word | number>([word, nodeCount], (value) => (typeof value === 'number' ? nodeCount : word));
+}
+
+const lostReplicas = countOr(['minority']);
+
+export const modelSchema = mapping({
+  links: onlyFor(
+    'protocols',
+    'remove it; programs keep their real TCP and UDP',
+    keyword(modelValues.links)
+      .optional()
+      .describe(
+        'fair-loss: packets are lost, duplicated and reordered. reliable: between correct nodes each arrives once, so a partition only delays it. fifo: also in order.',
+      )
+      .meta({ default: defaultModel.links }),
+  ),
+  failures: keyword(modelValues.failures)
+    .optional()
+    .describe('crash-recovery: a crashed node restarts. crash-stop: it never returns. none: no node crashes.')
+    .meta({ default: defaultModel.failures }),
+  faulty: countOr(['all', 'minority'])
+    .optional()
+    .describe('How many servers and peers may be down or recovering at once: all, minority or a number.')
+    .meta({ default: defaultModel.faulty }),
+  lost: oneOf<Model['lost'] | z.output<typeof lossLimitsSchema>>([lostReplicas, lossLimitsSchema], (value) =>
+    typeof value === 'object' ? lossLimitsSchema : lostReplicas,
+  )
+    .optional()
+    .describe(
+      'How many servers may be lost for good, with their disks. For a protocol: a number or minority, of each shard. For programs: { count: 1, of: [primary, standby] }, or a list of these.',
+    )
+    .meta({ default: defaultModel.lost }),
+  damaged: onlyFor(
+    'protocols',
+    'remove it, or add a rot to faults',
+    nodeCount
+      .optional()
+      .describe("On how many of a shard's voters stored data may be corrupted.")
+      .meta({ default: defaultModel.damaged }),
+  ),
+});
+
+export type StatedModel = z.output<typeof modelSchema>;
+
+/** `own` is the protocol's model. Without failures, its limits for failed nodes have no meaning, and are dropped. */
+export function completeModel(
+  stated: StatedModel,
+  own: StatedModel = {},
+  programs: readonly ProgramPlan[] = [],
+): ModelPlan {
+  const links = stated.links ?? own.links ?? defaultModel.links;
+  const failures = stated.failures ?? own.failures ?? defaultModel.failures;
+  const damaged = stated.damaged ?? own.damaged ?? defaultModel.damaged;
+  if (failures === 'none') return { ...defaultModel, links, failures, damaged };
+  const faulty = stated.faulty ?? own.faulty ?? defaultModel.faulty;
+  const limits = stated.lost ?? own.lost ?? defaultModel.lost;
+  const lost = typeof limits === 'object' ? limits.map((limit) => resolveLossLimit(limit, programs)) : limits;
+  return { links, failures, faulty, lost, damaged };
+}
+
+/** The stated key that contradicts another key of the model. Undefined for a valid model. */
+export function findModelContradiction(
+  stated: StatedModel,
+  own?: StatedModel,
+): { readonly key: keyof Model; readonly reason: string; readonly remedy: string } | undefined {
+  const { failures, faulty, lost } = completeModel(stated, own);
+  const limitKey = (['faulty', 'lost'] as const).find((key) => (stated[key] ?? 0) !== 0);
+  if (limitKey === undefined) return undefined;
+  if (failures === 'none') {
+    const reason = `\`${limitKey}\` contradicts \`failures: none\`, under which no node fails`;
+    return { key: limitKey, reason, remedy: `remove \`${limitKey}\`, or state \`failures: crash-stop\`` };
+  }
+  const lostCount = typeof lost === 'object' ? Math.max(...lost.map(({ count }) => count)) : lost;
+  if (typeof faulty !== 'number' || typeof lostCount !== 'number' || lostCount <= faulty) return undefined;
+  const reason = `\`lost: ${lostCount}\` contradicts \`faulty: ${faulty}\`, because a lost node is down`;
+  return { key: limitKey, reason, remedy: 'raise `faulty`, or lower `lost`' };
+}
+
+/** The valid sections that the model restricts. Invalid faults are undefined. */
+interface Sections {
+  readonly model: StatedModel | undefined;
+  readonly programs: readonly ProgramPlan[] | undefined;
+  readonly network: NetworkPlan | undefined;
+  readonly faults: readonly (FaultRule | undefined)[];
+}
+
+/** A value that needs a weaker model. `what` is the subject of the error. */
+interface Conflict {
+  readonly path: Path;
+  readonly what: string;
+  readonly key: 'links' | 'failures';
+  readonly needs: Model['links' | 'failures'];
+}
+
+/** `own` is the protocol's model. */
+export function checkModel(
+  sections: Sections,
+  own: StatedModel | undefined,
+  source: SourceDocument,
+): readonly ScenarioError[] {
+  const { model: stated, programs, network, faults } = sections;
+  if (stated === undefined) return [];
+  const contradiction = findModelContradiction(stated, own);
+  if (contradiction !== undefined) {
+    const { key, reason, remedy } = contradiction;
+    return [errorAt(source.locationOf(['model', key]), reason, remedy)];
+  }
+  const model = completeModel(stated, own);
+  const conflicts = [
+    ...(network === undefined ? [] : networkConflicts(network, model)),
+    ...faults.flatMap((rule, index) => (rule && faultConflict(rule, ['faults', index], model, source)) ?? []),
+    ...endOfRunConflicts(model, source),
+  ];
+  const errors = conflicts.map(({ path, what, key, needs }) => {
+    const owner = stated[key] === undefined ? "the protocol's model" : 'the model';
+    const message = `${what} is outside ${owner}, which has \`${key}: ${model[key]}\``;
+    return errorAt(source.locationOf(path), message, `remove it, or state \`model: { ${key}: ${needs} }\``);
+  });
+  return [...errors, ...checkLossLimits(stated.lost, programs, source)];
+}
+
+/** The random faults of packets, each with the strongest links that have it. */
+const packetFaults = [
+  { key: 'loss', rate: 'lossPpm', needs: 'fair-loss' },
+  { key: 'duplicate', rate: 'duplicatePpm', needs: 'fair-loss' },
+  { key: 'straggle', rate: 'stragglePpm', needs: 'fair-loss' },
+  { key: 'corrupt', rate: 'corruptPpm', needs: 'fair-loss' },
+  { key: 'reorder', rate: 'reorderPpm', needs: 'reliable' },
+] as const;
+
+function networkConflicts(network: NetworkPlan, { links }: ModelPlan): readonly Conflict[] {
+  if (links === 'fair-loss') return [];
+  return packetFaults
+    .filter(({ rate, needs }) => needs !== links && rolePairs.some((pair) => network[pair][rate] > 0))
+    .map(({ key, needs }) => ({ path: ['network', key], what: `\`network.${key}\``, key: 'links', needs }));
+}
+
+function faultConflict(rule: FaultRule, path: Path, model: ModelPlan, source: SourceDocument): Conflict | undefined {
+  if (rule.verb === 'grey') {
+    const losesPackets = rule.loss > 0 && source.has([...path, 'loss']);
+    if (!losesPackets || model.links === 'fair-loss') return undefined;
+    return { path: [...path, 'loss'], what: 'packet loss', key: 'links', needs: 'fair-loss' };
+  }
+  const { chaosClass } = kindOf(rule);
+  const stopsNode = 'restart' in rule || rule.verb === 'wipe';
+  if (model.failures === 'crash-recovery' || !stopsNode) return undefined;
+  const statesRestart = 'restart' in rule && rule.restart !== 'never' && source.has([...path, 'restart']);
+  const needs = statesRestart || chaosClass === 'deploys' ? 'crash-recovery' : 'crash-stop';
+  if (needs === model.failures) return undefined;
+  const key = model.failures === 'none' || chaosClass === 'deploys' ? rule.verb : 'restart';
+  return { path: [...path, key], what: `\`${key}\``, key: 'failures', needs };
+}
+
+function endOfRunConflicts({ failures }: ModelPlan, source: SourceDocument): readonly Conflict[] {
+  const valueAt = (path: Path): unknown => source.nodeAt(path)?.toJSON();
+  const conflicts: Conflict[] = [];
+  if (valueAt(['audit', 'crash']) === true && failures !== 'crash-recovery')
+    conflicts.push({ path: ['audit', 'crash'], what: "the audit's crash", key: 'failures', needs: 'crash-recovery' });
+  if (valueAt(['heal', 'mode']) === 'quorum' && failures === 'none')
+    conflicts.push({ path: ['heal', 'mode'], what: 'healing only a quorum', key: 'failures', needs: 'crash-stop' });
+  return conflicts;
+}
+
+/** The defaults of a fault depend on the model. `checkModel` has rejected stated values that differ from these. */
+export function withDefaultsOfModel(rule: FaultRule, { links, failures }: ModelPlan): FaultRule {
+  if (rule.verb === 'grey' && links !== 'fair-loss') return { ...rule, loss: 0 };
+  const isCrash = rule.verb === 'crash' || rule.verb === 'power-loss';
+  return isCrash && failures === 'crash-stop' ? { ...rule, restart: 'never' } : rule;
+}

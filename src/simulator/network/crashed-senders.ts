@@ -1,0 +1,60 @@
+/**
+ * Decides which packets in flight are lost with their sender. A reliable link retransmits from the sender's memory, so
+ * it promises nothing once the sender has crashed (Cachin, Guerraoui and Rodrigues 2011, section 2.4.4). Under `fifo`
+ * the receiver also discards everything after a lost packet. A fair-loss link loses packets by itself, so there only a
+ * power loss takes some: those of the sender's last event, which have not left the machine.
+ */
+import { getOrCreate } from '../../base/maps.ts';
+import type { Model, NodeId } from '../../contract/index.ts';
+import type { SimNode } from '../nodes/node.ts';
+import type { Decisions } from '../random/index.ts';
+
+interface Crash {
+  readonly node: string;
+  readonly incarnation: number;
+  /** The packets of these events are at risk. Both bounds are inclusive. */
+  readonly firstEvent: number;
+  readonly lastEvent: number;
+  /** The packets that have been decided, by kind and receiver. */
+  readonly counts: Map<string, number>;
+  /** The receivers that have missed a packet. */
+  readonly gaps: Set<NodeId>;
+}
+
+export class CrashedSenders {
+  /** Saves the lookup for each packet of a run without such a crash. */
+  hasAny = false;
+  readonly #links: Model['links'];
+  readonly #decisions: Decisions;
+  /** The oldest first. */
+  readonly #crashes = new Map<NodeId, Crash[]>();
+
+  constructor(links: Model['links'], decisions: Decisions) {
+    this.#links = links;
+    this.#decisions = decisions;
+  }
+
+  /** The node is about to fail, after the event `lastEvent`. The kernel of a program has its own send buffers. */
+  add({ id, name, incarnation, spec }: SimNode, fault: 'crash' | 'power-loss', lastEvent: number): void {
+    const isFairLoss = this.#links === 'fair-loss';
+    if (spec.program !== undefined || (isFairLoss && fault === 'crash')) return;
+    const firstEvent = isFairLoss ? lastEvent : 0;
+    const crash: Crash = { node: name, incarnation, firstEvent, lastEvent, counts: new Map(), gaps: new Set() };
+    getOrCreate(this.#crashes, id, () => []).push(crash);
+    this.hasAny = true;
+  }
+
+  /** Call it once for each packet, when that is due. `sendEvent` is the event in which it was sent. */
+  losesPacket(from: NodeId, to: SimNode, kind: string, sendEvent: number): boolean {
+    const crash = this.#crashes.get(from)?.find(({ lastEvent }) => sendEvent <= lastEvent);
+    if (crash === undefined || sendEvent < crash.firstEvent) return false;
+    if (this.#links === 'fifo' && crash.gaps.has(to.id)) return true;
+    const name = `${kind} to ${to.name}`;
+    const nth = (crash.counts.get(name) ?? 0) + 1;
+    crash.counts.set(name, nth);
+    const decision = { about: 'in-flight', node: crash.node, incarnation: crash.incarnation, name, nth } as const;
+    const isLost = this.#decisions.decide(decision, 0, (word) => word & 1) !== 0;
+    if (isLost) crash.gaps.add(to.id);
+    return isLost;
+  }
+}
