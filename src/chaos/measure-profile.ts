@@ -310,21 +310,23 @@ function linksOf(trace: Trace, nodes: readonly SimNode[]): Profile['links'] {
  */
 function stepsOf(entries: Trace, nodes: readonly SimNode[]): readonly Step[] {
   const counts = new Map<string, { nth: number }>();
-  const handlers = new Set<number>();
-  return entries.flatMap((entry) => {
+  const counted = entries.flatMap((entry) => {
     const event = eventOf(entry, nodes);
     if (event === undefined) return [];
     const nth = ++getOrCreate(counts, JSON.stringify(event), () => ({ nth: 0 })).nth;
-    const isFirstOfHandler = entry.what !== 'send' || !handlers.has(entry.event);
-    if (entry.what === 'send') handlers.add(entry.event);
+    // A packet to the node itself is no step, but the fault that waits for a step counts it.
+    return entry.other === entry.node ? [] : { entry, event, nth };
+  });
+  return counted.map(({ entry, event, nth }, index) => {
+    const isInsideHandler = 'sent' in event && counted[index + 1]?.entry.event === entry.event;
     const node = nodes.find(({ id }) => id === entry.node);
     const program = programOf(defined(node, 'the node of a step').spec);
-    return { program, event, nth, isFirstOfHandler };
+    return { program, event, nth, isInsideHandler };
   });
 }
 
-function isStepOfNode({ isFirstOfHandler }: Step): boolean {
-  return isFirstOfHandler;
+function isStepOfNode({ isInsideHandler }: Step): boolean {
+  return !isInsideHandler;
 }
 
 function outerSteps(steps: readonly Step[]): readonly Step[] {
@@ -363,8 +365,12 @@ function eventOf(
     if (name === 'sync') return { synced: copiesOf(id) };
     if (name === 'rename') return { renamed: copiesOf(id) };
   }
+  if (copiesOf(other).length === 0) return undefined;
+  // The sends of a program are its writes, and not the segments of its kernel.
+  if (what === 'socket' && name === 'write') return { sent: 'data', from: copiesOf(id), to: copiesOf(other) };
+  if (what === 'send' && node.spec.program !== undefined) return undefined;
   const isPacket = what === 'send' || (what === 'receive' && isClient(node));
-  if (!isPacket || !hasPayload(detail, node) || other === id || copiesOf(other).length === 0) return undefined;
+  if (!isPacket || !hasPayload(detail, node)) return undefined;
   return what === 'send'
     ? { sent: detail.kind, from: copiesOf(id), to: copiesOf(other) }
     : { received: detail.kind, from: copiesOf(other), to: copiesOf(id) };

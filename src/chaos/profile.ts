@@ -27,8 +27,8 @@ export interface Step {
   readonly program: string;
   readonly event: EventData;
   readonly nth: number;
-  /** False for a packet that follows another one of the same handler. */
-  readonly isFirstOfHandler: boolean;
+  /** It is a send, and its handler sends more. */
+  readonly isInsideHandler: boolean;
 }
 
 export interface Profile {

@@ -4,6 +4,7 @@ import type {
   ClockControl,
   Counters,
   DiskControl,
+  DueFault,
   LinkControl,
   NodeControl,
   SimNodeSpec,
@@ -33,6 +34,7 @@ export interface SimulatorControl {
   readonly events: number;
   readonly decisions: Decisions;
   readonly runningHost: unknown;
+  readonly crashPoints: { offer(fault: DueFault): void };
   readonly counters: Counters;
   /** By id. */
   readonly nodes: readonly (FaultTarget | undefined)[];

@@ -11,6 +11,7 @@ export class FaultDecisions {
   readonly #context: FaultContext;
   readonly #fault: FaultId;
   readonly #node: string | undefined;
+  #victims: readonly FaultTarget[] | undefined;
 
   /** With a `node`, each name begins with it. */
   constructor(context: FaultContext, fault: FaultId, node?: string) {
@@ -26,6 +27,12 @@ export class FaultDecisions {
   /** The eligible nodes that the target means now. */
   nodes(target: Target, isEligible: IsEligible = () => true, name = 'target'): readonly FaultTarget[] {
     return this.#context.targets.resolve(target, this.#decisionOf(name), isEligible);
+  }
+
+  /** Like `nodes`, but only the first call chooses. A replay fixes one choice, even if the leader changes in between. */
+  victims(target: Target, isEligible: IsEligible): readonly FaultTarget[] {
+    this.#victims ??= this.nodes(target, isEligible);
+    return this.#victims.filter(isEligible);
   }
 
   /** Like `nodes`, with each user of a process as a node of its own. */

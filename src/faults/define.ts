@@ -63,6 +63,11 @@ export interface FaultKind<Action extends { readonly verb: string }> extends Fau
   check?(action: Action, scenario: { readonly hasPrograms: boolean }): (Issue & { readonly key: string }) | undefined;
   /** The longest time until the fault has ended. Default: the largest value of its key `for`, or 0. */
   longestUs?(action: Action, nodes: readonly PlannedNode[]): number;
+  /**
+   * The nodes whose processes `inject` would end now, if the model admits it. A fault with this method can interrupt
+   * a handler.
+   */
+  victims?(action: Action, injection: Injection): readonly FaultTarget[];
   /** Begins the fault, counts it unless the simulator does, and schedules its end. False if no node fits its target. */
   inject(action: Action, injection: Injection): boolean;
 }

@@ -1,12 +1,23 @@
 /** Whether an entry of the trace is the event that a fault waits for. */
 import type { NodeId } from '../contract/index.ts';
-import { isCompletedSync, packetOf, type TraceEntry } from '../simulator/index.ts';
+import { type CrashPoint, isCompletedSync, packetOf, type TraceEntry } from '../simulator/index.ts';
 import type { EventPattern, Target } from '../values/targets.ts';
 
 /** Whether a target includes a node right now. */
 export type MatchesTarget = (target: Target, node: NodeId) => boolean;
 
-export function matchesEvent(pattern: EventPattern, entry: TraceEntry, matchesTarget: MatchesTarget): boolean {
+export type TriggerEvent = TraceEntry | CrashPoint;
+
+/**
+ * A program sends `data` when it writes to a connection. The segments would be too late to cut a fan-out, because the
+ * kernel may hold them until the program has made all its writes.
+ */
+export function awaitsWrite(pattern: EventPattern): boolean {
+  return pattern.kind === 'sent' && pattern.packet === 'data';
+}
+
+export function matchesEvent(pattern: EventPattern, entry: TriggerEvent, matchesTarget: MatchesTarget): boolean {
+  if (entry.what === 'crash-point') return pattern.kind === 'crash-point' && matchesTarget(pattern.of, entry.node);
   const { what, node, other, name, detail } = entry;
   const isAt = (target: Target | undefined, id: NodeId) => target === undefined || matchesTarget(target, id);
   switch (pattern.kind) {
@@ -23,7 +34,11 @@ export function matchesEvent(pattern: EventPattern, entry: TraceEntry, matchesTa
       return what === 'disk' && name === 'rename' && detail === undefined && isAt(pattern.of, node);
     case 'synced':
       return isCompletedSync(entry) && isAt(pattern.of, node);
+    case 'crash-point':
+      return false;
     default: {
+      if (what === 'socket')
+        return name === 'write' && awaitsWrite(pattern) && isAt(pattern.from, node) && isAt(pattern.to, other);
       if (what !== (pattern.kind === 'sent' ? 'send' : 'receive')) return false;
       if (packetOf(entry)?.kind !== pattern.packet) return false;
       const [from, to] = pattern.kind === 'sent' ? [node, other] : [other, node];

@@ -28,7 +28,9 @@ export {
   changeOf,
   deliveredId,
   diskArgumentsOf,
+  type EffectKind,
   type EntryOf,
+  type Interruption,
   isCompletedSync,
   isFault,
   isObservation,
@@ -46,6 +48,7 @@ export {
 export type { LinkFault } from './network/link-faults.ts';
 export type { LinkModel, NetworkModel, RegionModel } from './network/packet-fate.ts';
 export type { PacketWatcher } from './network/transport.ts';
+export type { CrashPoint, DueFault } from './nodes/crash-points.ts';
 export { type ExecEnd, type ExecRequest, type Machine, type MachineHost, OutOfResources } from './nodes/machine.ts';
 export type { SimNode } from './nodes/node.ts';
 export type { Box, PageControl, Screen, Sighting, WantedMessage } from './nodes/page.ts';

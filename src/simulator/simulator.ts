@@ -25,6 +25,7 @@ import { FloodDetector } from './flood-detector.ts';
 import { Network, type NetworkModel } from './network/packet-fate.ts';
 import { type PacketWatcher, Transport } from './network/transport.ts';
 import { type ClockModel, NodeClock } from './nodes/clock.ts';
+import type { CrashPoints } from './nodes/crash-points.ts';
 import { HandlerRunner } from './nodes/handler-runner.ts';
 import { type ExecRequest, OutOfResources } from './nodes/machine.ts';
 import { nodeWithId, SimNode, type SimNodes } from './nodes/node.ts';
@@ -169,6 +170,10 @@ export class Simulator {
 
   get runningHost(): unknown {
     return this.#runner.runningHost;
+  }
+
+  get crashPoints(): Pick<CrashPoints, 'watch' | 'offer'> {
+    return this.#runner.crashPoints;
   }
 
   /** The most frequent pending events, such as "812 × appendEntries from s1r2 to s1r3". */

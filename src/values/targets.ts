@@ -51,7 +51,7 @@ export type EventPattern =
       readonly from: Target | undefined;
       readonly to: Target | undefined;
     }
-  | { readonly kind: 'wrote' | 'synced' | 'renamed'; readonly of: Target };
+  | { readonly kind: 'wrote' | 'synced' | 'renamed' | 'crash-point'; readonly of: Target };
 
 const targetsByWord: ReadonlyMap<string, Target> = new Map<string, Target>([
   ['it', { kind: 'it' }],
@@ -220,7 +220,7 @@ const sometimes: z.ZodType<EventPattern> = mapping({
 }).transform((input): EventPattern => ({ kind: 'sometimes', name: input.sometimes, of: input.of }));
 
 const sent: z.ZodType<EventPattern> = mapping({
-  sent: text().describe('A packet of this kind is sent and not lost.'),
+  sent: text().describe('A packet of this kind is sent and not lost. For a program, data is a write to a connection.'),
   from: targetSchema.optional().describe('Its senders. Default: any.'),
   to: targetSchema.optional().describe('Its receivers. Default: any.'),
 }).transform((input): EventPattern => ({ kind: 'sent', packet: input.sent, from: input.from, to: input.to }));
@@ -249,6 +249,12 @@ const renamed: z.ZodType<EventPattern> = mapping({
   ),
 }).transform((input): EventPattern => ({ kind: 'renamed', of: input.renamed }));
 
+const crashPoint: z.ZodType<EventPattern> = mapping({
+  'crash-point': targetSchema.describe(
+    'One of these nodes is about to send, or to call its disk. A crash comes before that call.',
+  ),
+}).transform((input): EventPattern => ({ kind: 'crash-point', of: input['crash-point'] }));
+
 const eventSchemas = new Map<string, z.ZodType<EventPattern>>([
   ['observed', observed],
   ['sometimes', sometimes],
@@ -257,12 +263,13 @@ const eventSchemas = new Map<string, z.ZodType<EventPattern>>([
   ['wrote', wrote],
   ['synced', synced],
   ['renamed', renamed],
+  ['crash-point', crashPoint],
 ]);
 
 /** `{ observed: becameLeader }`, `{ sent: append, from: leader }`, `{ synced: leader }`. */
 export const eventSchema = oneOf<EventPattern>([...eventSchemas.values()], (value) => {
   const remedy =
-    'events are written { observed: becameLeader }, { sometimes: NAME }, { sent: KIND }, { received: KIND }, { wrote: leader }, { synced: leader } or { renamed: leader }';
+    'events are written { observed: becameLeader }, { sometimes: NAME }, { sent: KIND }, { received: KIND }, { wrote: leader }, { synced: leader }, { renamed: leader } or { crash-point: leader }';
   if (typeof value !== 'object' || value === null || Array.isArray(value)) {
     return { problem: `expected an event, found ${quoteValue(value)}`, remedy };
   }

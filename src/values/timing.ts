@@ -85,7 +85,9 @@ export const timingKeys = {
   after: eventSchema.optional().describe('After an event of the run: a report, a packet or a sync.'),
   nth: count(1, 1_000_000).optional().describe('With after: which of these events. Default: the first.'),
   times: count(1, 1_000_000).optional().describe('With after: after how many of these events. Default: 1.'),
-  wait: quantityRange(duration).optional().describe('With after: the delay. Default: none.'),
+  wait: quantityRange(duration)
+    .optional()
+    .describe('With after: the delay. Default: none, so a crash comes before the next send or disk call.'),
   'at-least': atLeastSchema
     .optional()
     .describe('Minimum number of these faults in a run; below it the run is unknown. Default: 1.'),

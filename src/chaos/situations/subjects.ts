@@ -207,8 +207,8 @@ export function atStep(subject: Subject, step: Step, system: System): Subject | 
   const hasProgram = (nodes: Nodes) => [nodes].flat().some((name) => system.node(name)?.program === step.program);
   if (isRepeat) return undefined;
   if (peer === undefined) {
-    // A fault comes when the handler has returned, so the handler's later packets are no further steps of the node.
-    if (!step.isFirstOfHandler || !hasProgram(target)) return undefined;
+    // Most faults wait until the handler has returned, so its last send stands for all.
+    if (step.isInsideHandler || !hasProgram(target)) return undefined;
     return program === undefined ? subject : { ...subject, target: 'it' };
   }
   if (!('sent' in step.event)) return undefined;

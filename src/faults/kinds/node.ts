@@ -18,8 +18,9 @@ export const nodeFaults = [
     keys: { restart: restartKey('Time until a new process boots.') },
     decisions: ['lasts'],
     longestUs: longestOutageUs,
+    victims: victimsOfCrash,
     inject(outage, injection) {
-      const nodes = injection.draw.nodes(outage.target, (node) => isRunning(node) && !hasFinished(node));
+      const nodes = victimsOfCrash(outage, injection);
       if (!injection.context.admitsFailure(nodes)) return false;
       for (const { id } of nodes) injection.context.simulator.nodeControl.crash(id);
       restartOrRetire(nodes, outage, injection);
@@ -43,9 +44,10 @@ export const nodeFaults = [
     },
     decisions: ['lasts'],
     longestUs: longestOutageUs,
+    victims: victimsOfPowerLoss,
     inject(outage, injection) {
       const { target } = outage;
-      const running = injection.draw.nodes(target, isRunning);
+      const running = victimsOfPowerLoss(outage, injection);
       if (running.length === 0 || !injection.context.admitsFailure(running)) return false;
       // A role or a list of names includes the nodes that are already down: their disks lose unsynced data too.
       const nodes = target.kind === 'all' || target.kind === 'named' ? injection.draw.nodes(target) : running;
@@ -89,8 +91,10 @@ export const nodeFaults = [
     scenario: 'replace',
     keys: {},
     decisions: [],
-    inject({ target }, { context, draw }) {
-      const nodes = draw.nodes(target, ({ retired }) => !retired);
+    victims: victimsOfWipe,
+    inject(wipe, injection) {
+      const { context } = injection;
+      const nodes = victimsOfWipe(wipe, injection);
       if (!context.admitsFailure(nodes)) return false;
       for (const { id } of nodes) context.simulator.nodeControl.wipe(id);
       return nodes.length > 0;
@@ -101,6 +105,18 @@ export const nodeFaults = [
 interface Outage {
   readonly target: Target;
   readonly restart: Range | 'never';
+}
+
+function victimsOfCrash({ target }: Outage, { draw }: Injection): readonly FaultTarget[] {
+  return draw.victims(target, (node) => isRunning(node) && !hasFinished(node));
+}
+
+function victimsOfPowerLoss({ target }: Outage, { draw }: Injection): readonly FaultTarget[] {
+  return draw.victims(target, isRunning);
+}
+
+function victimsOfWipe({ target }: Pick<Outage, 'target'>, { draw }: Injection): readonly FaultTarget[] {
+  return draw.victims(target, ({ retired }) => !retired);
 }
 
 /** A one-off job, such as a migration, has no process to kill once it has succeeded. */

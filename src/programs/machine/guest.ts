@@ -114,8 +114,15 @@ export type GuestState =
 
 export type Exit = Extract<GuestState, { type: 'exited' }>;
 
+/** A system call throws this if the process crashes before the call. No more code of the guest may run. */
+export class CrashedInStep extends Error {}
+
 export interface Guest {
-  /** Never called during a system call. A guest that waits for the disk queues other events itself. */
+  /**
+   * Never called during a system call. A guest that waits for the disk queues other events itself.
+   *
+   * @throws CrashedInStep, after which `kill` follows.
+   */
   step(event: MachineEvent, clocks: ClockReadings): GuestState;
   /** A later `step` gets this event. May be called during a system call, and must run no code of the guest. */
   onEventQueued?(event: MachineEvent): void;

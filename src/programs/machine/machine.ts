@@ -99,10 +99,12 @@ export class ProgramMachine implements Machine<Packet> {
       disk: host.device,
       wallClockUs: host.wallClockUs,
       notify,
+      beforeDiskCall: () => this.#process?.passCrashPoint('disk call'),
       reportUnsupported: (description) => recordContractViolation('banned', description, undefined),
     });
     const { socketFiles } = this.#files;
-    this.#network = new NetworkStack({ host, hosts, diagnostics, notify, socketFiles });
+    const beforeSend = () => this.#process?.passCrashPoint('send');
+    this.#network = new NetworkStack({ host, hosts, diagnostics, notify, socketFiles, beforeSend });
     diagnostics.connections = () => this.#network.connections();
   }
 

@@ -9,10 +9,12 @@ import type { NodeId } from '../../contract/index.ts';
 import { FaultContext, type FaultContextOptions } from '../../faults/context.ts';
 import type { SimulatorControl } from '../../faults/control.ts';
 import { FaultDecisions } from '../../faults/decisions.ts';
+import type { Injection } from '../../faults/define.ts';
 import { kindOf } from '../../faults/index.ts';
+import type { TriggerEvent } from '../../faults/match-event.ts';
 import { startupSituation } from '../../scenario/index.ts';
 import type { CutShape, FaultRule, Target } from '../../scenario/types.ts';
-import { packetOf, type TraceEntry } from '../../simulator/index.ts';
+import { packetOf } from '../../simulator/index.ts';
 import {
   type FaultTime,
   faultName,
@@ -33,7 +35,7 @@ export interface InjectedFault extends ScheduledFault {
 /** The event for which a fault has waited. */
 interface Trigger {
   readonly name: string;
-  readonly entry: TraceEntry;
+  readonly entry: TriggerEvent;
 }
 
 interface Period {
@@ -94,7 +96,8 @@ export class Nemesis {
     this.#context = new FaultContext(options);
     this.#chaosEndUs = options.chaosEndUs;
     this.#faultCounts = options.rules.map(() => 0);
-    this.#triggers = new Triggers(options.rules, (target, node) => this.matchesTarget(target, node));
+    const hasPrograms = options.simulator.participants.some(({ spec }) => spec.program !== undefined);
+    this.#triggers = new Triggers(options.rules, (target, node) => this.matchesTarget(target, node), hasPrograms);
     this.#scheduled = options.scheduledFaults && new ScheduledFaults(options.scheduledFaults, this.labels);
     this.#eventNames = options.eventNames;
     this.#translate = options.translate;
@@ -164,7 +167,7 @@ export class Nemesis {
    * Needed only if a rule waits for events, or events need names. Events of the first boot trigger only `in: startup`,
    * and those from a client's setup to the workload nothing.
    */
-  onEvent(entry: TraceEntry, stage: 'boot' | 'setup' | 'workload' = 'workload'): void {
+  onEvent(entry: TriggerEvent, stage: 'boot' | 'setup' | 'workload' = 'workload'): void {
     if (this.#isFrozen) return;
     this.#eventNames?.onEvent(entry);
     if (stage === 'setup' || (stage === 'boot' && !this.#watchesStartup)) return;
@@ -227,7 +230,8 @@ export class Nemesis {
 
   /**
    * A rule waited for this event. Between two handlers the fault is injected at once, before the process handles the
-   * event. During a handler it is injected as soon as the handler returns.
+   * event. During a handler, a fault that ends the running process comes before its next send or disk call. Any other
+   * fault waits until the handler has returned.
    */
   #onTriggered(trigger: Trigger, rule: number, nth: number): void {
     const { timing } = this.#rules[rule] as FaultRule;
@@ -237,11 +241,32 @@ export class Nemesis {
   }
 
   #onFaultDue({ name, entry }: Trigger, rule: number, nth: number, delayUs: number): void {
-    const { nowUs, runningHost } = this.#simulator;
+    const { nowUs, runningHost, crashPoints } = this.#simulator;
     const isInHandler = runningHost !== undefined;
-    const inject = () => this.#inject(rule, nth, { after: name, delayUs }, entry);
+    const draw = this.#decisionsOf(rule, nth);
+    let isDone = false;
+    const inject = () => {
+      if (isDone) return;
+      isDone = true;
+      this.#inject(rule, nth, { after: name, delayUs }, this.#injectionOf(draw, entry));
+    };
+    const endsProcessOf = (node: NodeId) => this.#endsProcessOf(node, rule, this.#injectionOf(draw, entry));
     if (delayUs === 0 && !isInHandler) inject();
     else this.#simulator.schedule(nowUs + delayUs, inject);
+    if (delayUs === 0 && isInHandler) crashPoints.offer({ endsProcessOf, inject });
+  }
+
+  #endsProcessOf(node: NodeId, rule: number, injection: Injection): boolean {
+    if (this.#isFrozen) return false;
+    const faultRule = itemAt(this.#rules, rule);
+    const victims = kindOf(faultRule).victims?.(faultRule, injection) ?? [];
+    return victims.some(({ id }) => id === node) && this.#context.admitsFailure(victims);
+  }
+
+  /** Also makes `it` mean the node of the event. */
+  #injectionOf(draw: FaultDecisions, event?: TriggerEvent): Injection {
+    this.#context.setEventNode(event?.node ?? 0);
+    return { context: this.#context, draw, connection: event && connectionOf(event) };
   }
 
   #injectIfDecided(rule: number, nth: number): void {
@@ -249,16 +274,17 @@ export class Nemesis {
     this.#inject(rule, nth, { atUs: this.#simulator.nowUs - this.#workloadStartUs });
   }
 
-  #inject(rule: number, nth: number, when: FaultTime, event?: TraceEntry): void {
+  #inject(
+    rule: number,
+    nth: number,
+    when: FaultTime,
+    injection = this.#injectionOf(this.#decisionsOf(rule, nth)),
+  ): void {
     if (this.#isFrozen) return;
     const eventCountBefore = this.#simulator.events;
     const faultRule = this.#rules[rule] as FaultRule;
-    const kind = kindOf(faultRule);
-    this.#context.setEventNode(event?.node ?? 0);
-    const draw = this.#decisionsOf(rule, nth);
-    const connection = event && connectionOf(event);
     const refusalCountBefore = this.#context.refusalCount;
-    const isInjected = kind.inject(faultRule, { context: this.#context, draw, connection });
+    const isInjected = kindOf(faultRule).inject(faultRule, injection);
     if (this.#context.refusalCount > refusalCountBefore) this.rulesOutsideModel.add(rule);
     if (!isInjected) return;
     this.#faultCounts[rule] = itemAt(this.#faultCounts, rule) + 1;
@@ -280,7 +306,9 @@ export class Nemesis {
   }
 }
 
-function connectionOf(entry: TraceEntry): string | undefined {
+function connectionOf(entry: TriggerEvent): string | undefined {
+  if (entry.what === 'crash-point') return undefined;
+  if (entry.what === 'socket') return entry.detail.connection;
   const packet = packetOf(entry);
   return packet !== undefined && 'connection' in packet ? String(packet.connection) : undefined;
 }

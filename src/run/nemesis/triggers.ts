@@ -5,7 +5,7 @@
 
 import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId } from '../../contract/index.ts';
-import { type MatchesTarget, matchesEvent } from '../../faults/match-event.ts';
+import { awaitsWrite, type MatchesTarget, matchesEvent, type TriggerEvent } from '../../faults/match-event.ts';
 import { type EventPattern, type FaultRule, triggerEventsOf } from '../../scenario/index.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
 
@@ -22,11 +22,11 @@ function patternsOf(timing: FaultRule['timing']): readonly EventPattern[] {
 }
 
 /**
- * A topic is a coarse key for finding the rules that may match an entry. Invariant: an entry that matches a pattern has
- * the topic of the pattern.
+ * A topic is a coarse key for finding the rules that may match an entry. A rule sees only the entries that have the
+ * topic of one of its patterns.
  */
-function topicOfEntry({ what, name }: TraceEntry): string | undefined {
-  return what === 'observe' || what === 'disk' ? name : what;
+function topicOfEntry(entry: TriggerEvent): string | undefined {
+  return entry.what === 'observe' || entry.what === 'disk' ? entry.name : entry.what;
 }
 
 const topics = {
@@ -34,11 +34,13 @@ const topics = {
   wrote: 'write',
   synced: 'sync',
   renamed: 'rename',
+  'crash-point': 'crash-point',
   sent: 'send',
   received: 'receive',
 };
 
-function topicOfPattern(pattern: EventPattern): string {
+function topicOfPattern(pattern: EventPattern, hasPrograms: boolean): string {
+  if (hasPrograms && awaitsWrite(pattern)) return 'socket';
   return pattern.kind === 'observed' ? pattern.name : topics[pattern.kind];
 }
 
@@ -52,13 +54,13 @@ export class Triggers {
   /** The rules that wait for an event, in order, by its topic. Without this index, matching took 6% of a run. */
   readonly #rulesByTopic = new Map<string | undefined, Set<number>>();
 
-  constructor(rules: readonly FaultRule[], matchesTarget: MatchesTarget) {
+  constructor(rules: readonly FaultRule[], matchesTarget: MatchesTarget, hasPrograms: boolean) {
     this.#rules = rules;
     this.#matchesTarget = matchesTarget;
     this.#matchCounts = rules.map(() => 0);
     for (const [rule, { timing }] of rules.entries()) {
       for (const pattern of patternsOf(timing)) {
-        getOrCreate(this.#rulesByTopic, topicOfPattern(pattern), () => new Set()).add(rule);
+        getOrCreate(this.#rulesByTopic, topicOfPattern(pattern, hasPrograms), () => new Set()).add(rule);
       }
     }
   }
@@ -70,7 +72,7 @@ export class Triggers {
   }
 
   /** `originOf` gives the time from which a rule's times count. It is undefined until the rule's situation begins. */
-  onEvent(entry: TraceEntry, onTrigger: OnTrigger, originOf: (rule: number) => number | undefined = () => 0): void {
+  onEvent(entry: TriggerEvent, onTrigger: OnTrigger, originOf: (rule: number) => number | undefined = () => 0): void {
     const waiting = this.#rulesByTopic.get(topicOfEntry(entry));
     if (waiting === undefined) return;
     for (const rule of waiting) {
@@ -110,8 +112,9 @@ export class EventNames {
     this.#nameOf = nameOf;
   }
 
-  onEvent(entry: TraceEntry): void {
-    const words = this.#describe(entry);
+  onEvent(entry: TriggerEvent): void {
+    const words =
+      entry.what === 'crash-point' ? `${this.#nameOf(entry.node)} begins ${entry.effect}` : this.#describe(entry);
     const count = (this.#counts.get(words) ?? 0) + 1;
     this.#counts.set(words, count);
     this.latestSeries = words;
@@ -132,6 +135,8 @@ export class EventNames {
         return `${place} ${what === 'send' ? 'sends' : what} ${detail.kind} to ${this.#nameOf(other)}`;
       case 'observe':
         return `${place} observes ${name}`;
+      case 'socket':
+        return `${place} socket ${name} with ${this.#nameOf(other)}`;
       case 'timer':
         return `${place} timer ${name}`;
       case 'disk':

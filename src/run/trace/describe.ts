@@ -1,4 +1,5 @@
 /** Describes events, and the reasons why a room makes no progress, in words. */
+
 import type { ClusterStatus, StallReason } from '../../checker/index.ts';
 import {
   type AnyPacket,
@@ -12,6 +13,7 @@ import { formatDuration } from '../../scenario/index.ts';
 import type {
   ClockChange,
   EntryOf,
+  Interruption,
   Links,
   LostData,
   SocketCall,
@@ -66,7 +68,7 @@ export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
       return `${node} boots`;
     case 'crash':
       if (entry.name === 'SIGKILL') return `${node} has not exited in time, and gets SIGKILL`;
-      return entry.name === 'exit' ? `${node} exits` : `${node} crashes`;
+      return entry.name === 'exit' ? `${node} exits` : `${node} crashes${describeInterruption(entry.interruption)}`;
     case 'exit-reason':
       return `${node} ${firstLine(`ends with ${entry.detail}`)}${entry.frame === undefined ? '' : ` (${entry.frame})`}`;
     case 'output':
@@ -78,7 +80,7 @@ export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
     case 'upgrade':
       return `${node} is upgraded`;
     case 'power-loss':
-      return `${node} loses power${entry.name === 'posix' ? ' (file-system: posix, harsher than ext4)' : ''}`;
+      return `${node} loses power${describeInterruption(entry.interruption)}${entry.name === 'posix' ? ' (file-system: posix, harsher than ext4)' : ''}`;
     case 'pause':
       return `${node} is paused`;
     case 'resume':
@@ -89,7 +91,7 @@ export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
     case 'tab':
       return `${node} ${tabPhrases[entry.name]}`;
     case 'wipe':
-      return `the disk of ${node} is wiped, and ${node} never comes back`;
+      return `the disk of ${node} is wiped${describeInterruption(entry.interruption)}, and ${node} never comes back`;
     case 'retire':
       return `${node} is retired: nothing restarts or repairs it`;
     case 'clock':
@@ -321,4 +323,12 @@ function joinNames(nodes: readonly NodeId[], nameOf: NameOf): string {
   const all = nodes.slice(0, maxNamed).map(nameOf);
   if (nodes.length > maxNamed) all.push(`${nodes.length - maxNamed} more`);
   return all.length < 2 ? all.join('') : `${all.slice(0, -1).join(', ')} and ${all.at(-1)}`;
+}
+
+/** Empty for a crash between two handlers. */
+function describeInterruption(interruption: Interruption | undefined): string {
+  if (interruption === undefined) return '';
+  const { sendCount, before } = interruption;
+  if (sendCount === 0) return ` just before a ${before}`;
+  return ` after ${sendCount} of its sends${before === 'send' ? '' : ', just before a disk call'}`;
 }

@@ -2,7 +2,7 @@ import type { NodeId, NodeSpec, Observer } from '../../contract/index.ts';
 import { hashString } from '../digest/value-hash.ts';
 import type { FileSystemModel } from '../disk/context.ts';
 import type { EventLog } from '../engine/event-log.ts';
-import type { ProgramEnding, Slowdown, SocketCall } from '../engine/trace.ts';
+import type { EffectKind, ProgramEnding, Slowdown, SocketCall } from '../engine/trace.ts';
 import type { HandlerRunner } from '../nodes/handler-runner.ts';
 import type { ProcessExit, ProcessTask } from '../nodes/machine.ts';
 import { isSlowed, nodeWithId, type SimNode, type SimNodes, slowdowns } from '../nodes/node.ts';
@@ -115,6 +115,7 @@ export class NodeControl {
         this.#services.decisions.decide(ProcessHost.nextDraw(base, 'kernel', name, connection), 0, draw),
       decidePreemption: (tid: number, draw: (word: number) => number) =>
         this.#services.decisions.decide(ProcessHost.nextDraw(base, 'preemption', `${tid}`), 0, draw),
+      passCrashPoint: (effect: EffectKind) => this.#runner.crashPoints.pass(node, effect),
       observerOf: (id: NodeId) => this.#observerOf(this.#node(id)),
       schedule: (task: ProcessTask) => runQueue.add(task),
       nowUs: () => this.#services.queue.nowUs,
@@ -212,7 +213,12 @@ export class NodeControl {
       const node = this.#node(id);
       if (node.retired) continue;
       this.#services.transport.crashedSenders.add(node, 'power-loss', this.#log.event);
-      this.#log.recordEvent({ what: 'power-loss', name: model }, id, node.incarnation, 0);
+      this.#log.recordEvent(
+        { what: 'power-loss', name: model, interruption: node.interruption },
+        id,
+        node.incarnation,
+        0,
+      );
       this.#log.counters.count(model === 'posix' ? 'posix-power-loss' : 'power-loss');
       this.#runner.powerOff(node);
       this.#runner.endProcess(node);
@@ -302,7 +308,7 @@ export class NodeControl {
     const node = this.#node(id);
     if (node.retired) return;
     this.#services.transport.crashedSenders.add(node, 'power-loss', this.#log.event);
-    this.#log.recordEvent({ what: 'wipe' }, id, node.incarnation, 0);
+    this.#log.recordEvent({ what: 'wipe', interruption: node.interruption }, id, node.incarnation, 0);
     this.#log.counters.count('wipe');
     node.retired = true;
     this.#runner.powerOff(node);
@@ -375,7 +381,7 @@ export class NodeControl {
 
   #crash(node: SimNode, how?: ProgramEnding): void {
     this.#services.transport.crashedSenders.add(node, 'crash', this.#log.event);
-    this.#log.recordEvent({ what: 'crash', name: how }, node.id, node.incarnation, 0);
+    this.#log.recordEvent({ what: 'crash', name: how, interruption: node.interruption }, node.id, node.incarnation, 0);
     this.#runner.endProcess(node, how === 'exit' && !this.#downByFault.has(node.id));
     // A program's kernel cancels the disk operations of its process itself.
     if (node.machine === undefined) node.disk.crash();

@@ -20,7 +20,7 @@ import {
   noFaults,
   type PlannedFailure,
 } from './operations.ts';
-import { ProcessDisk } from './process-disk.ts';
+import { type DiskCaller, ProcessDisk } from './process-disk.ts';
 import type { Device, FileTree, Volume } from './volume.ts';
 
 export interface DiskModel {
@@ -95,9 +95,9 @@ export class SimDisk {
     for (const [name, bytes] of options.initial ?? []) this.#flatVolume().install(name, bytes);
   }
 
-  /** The disk API for one incarnation. Each method first calls `check` with its name. */
-  processDisk(incarnation: number, check: (call: keyof Disk) => void): Disk {
-    return new ProcessDisk(() => this.#flatVolume(), incarnation, check);
+  /** The disk API for one incarnation. */
+  processDisk(incarnation: number, caller: DiskCaller): Disk {
+    return new ProcessDisk(() => this.#flatVolume(), incarnation, caller);
   }
 
   /** The file system on this disk. `format` creates it at the first call, and again after a wipe. */

@@ -14,23 +14,28 @@ export const maxFileBytes = 2 ** 30;
 
 const noBytes = new Uint8Array(0);
 
+/** The process that uses the disk. */
+export interface DiskCaller {
+  /** Rejects a call from outside the process's own event handlers. */
+  check(call: keyof Disk): void;
+  /** Whether the process lives to make the call. */
+  passCrashPoint(): boolean;
+}
+
 export class ProcessDisk implements Disk {
   readonly #volume: () => FlatVolume;
   readonly #incarnation: number;
-  readonly #check: (call: keyof Disk) => void;
+  readonly #caller: DiskCaller;
 
-  /**
-   * `volume` mounts the file system on first use, so that an unused disk costs nothing. `check` rejects a call from
-   * outside the process's own event handlers.
-   */
-  constructor(volume: () => FlatVolume, incarnation: number, check: (call: keyof Disk) => void) {
-    this.#check = check;
+  /** `volume` mounts the file system on first use, so that an unused disk costs nothing. */
+  constructor(volume: () => FlatVolume, incarnation: number, caller: DiskCaller) {
+    this.#caller = caller;
     this.#volume = volume;
     this.#incarnation = incarnation;
   }
 
   readonly list = (done: DiskCallback<readonly string[]>): void => {
-    this.#check('list');
+    this.#caller.check('list');
     const volume = this.#volume();
     this.#issue(
       {
@@ -45,7 +50,7 @@ export class ProcessDisk implements Disk {
   };
 
   readonly size = (file: string, done: DiskCallback<number>): void => {
-    this.#check('size');
+    this.#caller.check('size');
     const volume = this.#volume();
     const maskedName = volume.names.maskedNameOf(file);
     const effect = () => {
@@ -56,7 +61,7 @@ export class ProcessDisk implements Disk {
   };
 
   readonly read = (file: string, offset: number, length: number, done: DiskCallback<Uint8Array>): void => {
-    this.#check('read');
+    this.#caller.check('read');
     const volume = this.#volume();
     const maskedName = volume.names.maskedNameOf(file);
     checkCount('offset', offset);
@@ -76,7 +81,7 @@ export class ProcessDisk implements Disk {
   };
 
   readonly write = (file: string, offset: number, bytes: Uint8Array, done: DiskCallback): void => {
-    this.#check('write');
+    this.#caller.check('write');
     const volume = this.#volume();
     const maskedName = volume.names.maskedNameOf(file);
     checkCount('offset', offset);
@@ -97,7 +102,7 @@ export class ProcessDisk implements Disk {
   };
 
   readonly truncate = (file: string, size: number, done: DiskCallback): void => {
-    this.#check('truncate');
+    this.#caller.check('truncate');
     const volume = this.#volume();
     const maskedName = volume.names.maskedNameOf(file);
     checkCount('size', size);
@@ -113,7 +118,7 @@ export class ProcessDisk implements Disk {
   };
 
   readonly sync = (file: string, done: DiskCallback): void => {
-    this.#check('sync');
+    this.#caller.check('sync');
     const volume = this.#volume();
     const maskedName = volume.names.maskedNameOf(file);
     const found = volume.cached().get(file);
@@ -132,7 +137,7 @@ export class ProcessDisk implements Disk {
   };
 
   readonly rename = (from: string, to: string, done: DiskCallback): void => {
-    this.#check('rename');
+    this.#caller.check('rename');
     const volume = this.#volume();
     const maskedName = `${volume.names.maskedNameOf(from)}>${volume.names.maskedNameOf(to)}`;
     const effect = (operationId: OperationId) => {
@@ -144,7 +149,7 @@ export class ProcessDisk implements Disk {
   };
 
   readonly remove = (file: string, done: DiskCallback): void => {
-    this.#check('remove');
+    this.#caller.check('remove');
     const volume = this.#volume();
     const maskedName = volume.names.maskedNameOf(file);
     const effect = (operationId: OperationId) => {
@@ -156,7 +161,7 @@ export class ProcessDisk implements Disk {
   };
 
   readonly syncDirectory = (done: DiskCallback): void => {
-    this.#check('syncDirectory');
+    this.#caller.check('syncDirectory');
     const volume = this.#volume();
     const { lastSequence } = volume.journal;
     const effect = (operationId: OperationId) => {
@@ -178,7 +183,7 @@ export class ProcessDisk implements Disk {
 
   #issue<Value>(operation: DiskOperation<Value>, done: DiskCallback<Value>): void {
     if (typeof done !== 'function') throw new TypeError(`${operation.kind} takes a callback, not ${typeof done}`);
-    this.#volume().device.operations.issue(this.#incarnation, operation, done);
+    if (this.#caller.passCrashPoint()) this.#volume().device.operations.issue(this.#incarnation, operation, done);
   }
 }
 

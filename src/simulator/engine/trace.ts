@@ -39,9 +39,8 @@ export type Happening =
   | Unnamed<'data-loss', LostData>
   | Named<'disk-damage', 'lying-sync'>
   | Named<'timer' | 'signal', string>
-  | Named<'power-loss', 'ext4' | 'posix'>
-  | Unnamed<'boot' | 'pause' | 'resume' | 'wipe' | 'retire' | 'upgrade' | 'heal'>
-  | Named<'crash', ProgramEnding | undefined>
+  | ProcessEnd
+  | Unnamed<'boot' | 'pause' | 'resume' | 'retire' | 'upgrade' | 'heal'>
   | ExitReason
   | Unnamed<'preemption', string>
   | Named<'degrade', Slowdown, { readonly costUs: number }>
@@ -62,6 +61,22 @@ type Named<What, Name, Detail = never> = What extends string
   : never;
 
 type WithDetail<Detail> = [Detail] extends [never] ? { readonly detail?: undefined } : { readonly detail: Detail };
+
+type ProcessEnd = { readonly interruption?: Interruption | undefined } & (
+  | Named<'crash', ProgramEnding | undefined>
+  | Named<'power-loss', 'ext4' | 'posix'>
+  | Unnamed<'wipe'>
+);
+
+export type EffectKind = 'send' | 'disk call';
+
+/** The place of a crash inside a handler. */
+export interface Interruption {
+  /** The sends of the handler that have happened. */
+  readonly sendCount: number;
+  /** The first effect that has not happened. */
+  readonly before: EffectKind;
+}
 
 export type PacketStep = 'send' | 'receive' | 'corrupt' | 'duplicate' | 'straggler';
 

@@ -9,6 +9,7 @@ import type { EventLog } from '../engine/event-log.ts';
 import type { EventQueue } from '../engine/event-queue.ts';
 import { BannedCall, guard, HostMisuse, recordContractViolation } from '../sandbox/guard.ts';
 import { describeThrown } from '../sandbox/stack-trace.ts';
+import { CrashPoints, type DueFault } from './crash-points.ts';
 import { type Machine, OutOfResources } from './machine.ts';
 import { isSlowed, type SimNode, slowdowns } from './node.ts';
 import type { RunQueue } from './run-queue.ts';
@@ -17,6 +18,7 @@ import { tabFaults } from './tab-faults.ts';
 export class HandlerRunner {
   /** The host of the process whose handler runs; undefined between events. */
   runningHost: Host<AnyPacket> | undefined;
+  readonly crashPoints: CrashPoints;
   readonly #queue: EventQueue;
   readonly #log: EventLog;
   #node: SimNode | undefined;
@@ -24,6 +26,7 @@ export class HandlerRunner {
   #name = '';
 
   constructor(queue: EventQueue, log: EventLog) {
+    this.crashPoints = new CrashPoints(queue, log);
     this.#queue = queue;
     this.#log = log;
   }
@@ -41,13 +44,15 @@ export class HandlerRunner {
     } catch (thrown) {
       this.#recordThrown(node, thrown);
     }
-    guard.isGuarding = false;
-    this.runningHost = undefined;
-    if (returned !== undefined || guard.contractViolations.length > 0) this.#checkReturned(node, returned);
+    this.#endHandler(node, returned)?.inject();
   }
 
   /** Runs any other handler. Error messages identify it by `what` and `name`: "timer election". */
   run(node: SimNode, what: string, name: string, handler: () => unknown): void {
+    this.#call(node, what, name, handler)?.inject();
+  }
+
+  #call(node: SimNode, what: string, name: string, handler: () => unknown): DueFault | undefined {
     this.#node = node;
     this.#handled = what;
     this.#name = name;
@@ -60,9 +65,16 @@ export class HandlerRunner {
     } catch (thrown) {
       this.#recordThrown(node, thrown);
     }
+    return this.#endHandler(node, returned);
+  }
+
+  /** Returns the crash that has become due during the handler. */
+  #endHandler(node: SimNode, returned: unknown): DueFault | undefined {
     guard.isGuarding = false;
     this.runningHost = undefined;
+    const crash = this.crashPoints.hasDueFault ? this.crashPoints.endHandler(node) : undefined;
     if (returned !== undefined || guard.contractViolations.length > 0) this.#checkReturned(node, returned);
+    return crash;
   }
 
   perform(node: SimNode, operation: Operation): void {
@@ -115,6 +127,7 @@ export class HandlerRunner {
     guard.isGuarding = false;
     this.runningHost = undefined;
     if (node === undefined || !isRunning) return false;
+    this.crashPoints.endHandler(node);
     const description = `does not return from handling ${this.#describeHandled()}; it was ended after ${afterMs} ms`;
     guard.contractViolations.push({ check: 'limit-exceeded', description });
     this.#reportContractViolations(node);
@@ -127,7 +140,8 @@ export class HandlerRunner {
     const { machine } = node;
     machine?.runQueue.clear();
     if (machine === undefined) this.#detach(node);
-    else this.run(node, 'kill', '', () => machine.kernel.killProcess());
+    // The last segments may trigger a crash, which must not end the process a second time.
+    else this.#call(node, 'kill', '', () => machine.kernel.killProcess());
     // All degradations end with the process, so the checker needs a `recovered` for each.
     const degradations =
       slowdowns.filter((slowdown) => isSlowed(node, slowdown)).length +
@@ -135,6 +149,7 @@ export class HandlerRunner {
       Number(node.hasStopped) +
       Number(node.isTerminating);
     node.state = 'down';
+    node.interruption = undefined;
     node.hasStopped = false;
     node.isTerminating = false;
     node.isDisconnected = false;

@@ -4,7 +4,7 @@
  */
 import type { AnyPacket, Host, NodeId, Observer, Operation, Process } from '../../contract/index.ts';
 import type { SimDisk } from '../disk/disk.ts';
-import type { SocketCall } from '../engine/trace.ts';
+import type { EffectKind, SocketCall } from '../engine/trace.ts';
 import type { PageControl } from './page.ts';
 import type { TabAction } from './tab-faults.ts';
 
@@ -50,6 +50,8 @@ export interface MachineHost<Packet extends AnyPacket = AnyPacket> extends Host<
   decide(name: string, connection: string, draw: (word: number) => number): number;
   /** Like `decide`, for whether a thread is preempted before its next system call. */
   decidePreemption(tid: number, draw: (word: number) => number): number;
+  /** Call this before each effect of the process. False: the process must stop there, and a crash ends the event. */
+  passCrashPoint(effect: EffectKind): boolean;
   /** Like `observe`, for any user of the process. */
   observerOf(user: NodeId): Observer;
   /** Runs a task of the process when this handler returns, or later if a fault delays the process. */

@@ -1,6 +1,6 @@
 import type { AnyPacket, Host, NodeId, OperationKind, Process } from '../../contract/index.ts';
 import type { SimDisk } from '../disk/disk.ts';
-import type { Slowdown } from '../engine/trace.ts';
+import type { Interruption, Slowdown } from '../engine/trace.ts';
 import type { SimNodeSpec } from '../system.ts';
 import type { NodeClock } from './clock.ts';
 import type { Machine } from './machine.ts';
@@ -48,6 +48,8 @@ export class SimNode {
   tabFault: TabFault | undefined;
   /** Whether a restarted process has yet to report `recoveryEnded`, which its protocol declares. */
   awaitsRecoveryReport = false;
+  /** Defined from the crash point at which its process has stopped until that crash is recorded. */
+  interruption: Interruption | undefined;
   incarnation = 0;
   retired = false;
   /** Packets that its application has not read yet. Defined only while it does not read. */

@@ -20,6 +20,7 @@ import type { RunDigest } from '../digest/digest.ts';
 import { hashAppend, hashMessages, hashString } from '../digest/value-hash.ts';
 import type { EventLog, RunObserver } from '../engine/event-log.ts';
 import type { EventQueue } from '../engine/event-queue.ts';
+import type { EffectKind } from '../engine/trace.ts';
 import type { Transport } from '../network/transport.ts';
 import type { Decision, Decisions } from '../random/index.ts';
 import { HostMisuse } from '../sandbox/guard.ts';
@@ -42,6 +43,9 @@ export interface SimulatorServices {
 /**
  * The `Host` of one process. It also takes the observations itself, so that a delivery costs no extra object. Every
  * call is rejected unless this process is handling an event.
+ *
+ * After a crash inside a handler, the host ignores the sends, disk calls and reports of the rest of that handler. An
+ * exception would not stop the handler, which can catch it.
  *
  * Protocols may destructure its methods, so they are bound on each access. Compiled code drops that step. Arrow functions
  * would cost 320 bytes per process, and a cache miss per call.
@@ -78,7 +82,10 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
   }
 
   get disk(): Disk {
-    this.#disk ??= this.#node.disk.processDisk(this.#node.incarnation, (call) => this.#check(`disk.${call}`));
+    this.#disk ??= this.#node.disk.processDisk(this.#node.incarnation, {
+      check: (call) => this.#check(`disk.${call}`),
+      passCrashPoint: () => this.#passCrashPoint('disk call'),
+    });
     return this.#disk;
   }
 
@@ -119,7 +126,14 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
 
   send(to: NodeId, packet: AnyPacket): void {
     this.#check('send');
-    this.#parts.transport.send(this.id, to, packet);
+    if (this.#passCrashPoint('send')) this.#parts.transport.send(this.id, to, packet);
+  }
+
+  /** The kernel of a program outlives the process, so its packets have no crash points. The system calls have them. */
+  #passCrashPoint(effect: EffectKind): boolean {
+    const { crashPoints } = this.#parts.runner;
+    if (!crashPoints.isWatched || this.#node.machine !== undefined) return true;
+    return crashPoints.pass(this.#node, effect);
   }
 
   setTimer(name: string, delayUs: number, fire: () => void): void {
@@ -294,7 +308,7 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
   #accepts(name: ObservationName, ...values: readonly unknown[]): boolean {
     const { log, validator } = this.#parts;
     const observation = { what: 'observe', name, detail: values } as const;
-    this.#countReport(name);
+    if (!this.#countReport(name)) return false;
     if (!validator.isValid(this.id, observation)) return this.#reject(name, values);
     log.trace(observation, this.id);
     return true;
@@ -308,16 +322,19 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
     position: number,
     message: Message,
   ): boolean {
-    this.#countReport(name);
+    if (!this.#countReport(name)) return false;
     if (!isValid) return this.#reject(name, [room, position, message]);
     const { log } = this.#parts;
     if (log.tracer !== undefined) log.trace({ what: 'observe', name, detail: [room, position, message] }, this.id);
     return true;
   }
 
-  #countReport(name: ObservationName): void {
+  /** False for a report that comes after the crash. */
+  #countReport(name: ObservationName): boolean {
     this.#check(name);
+    if (this.#parts.runner.crashPoints.isInterrupted) return false;
     if (name !== 'sometimes') this.#parts.log.reports++;
+    return true;
   }
 
   /** Records an invalid observation as a misuse of the host's API. */

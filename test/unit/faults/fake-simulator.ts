@@ -19,6 +19,7 @@ export class FakeSimulator implements SimulatorControl {
   nowUs = 0;
   events = 0;
   runningHost: unknown;
+  readonly crashPoints = { offer: () => undefined };
   readonly decisions: Decisions;
   readonly counters = new Counters(() => 0);
   readonly nodes: readonly (FakeNode | undefined)[];

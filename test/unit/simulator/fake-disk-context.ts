@@ -42,7 +42,7 @@ export class FakeDiskContext {
 
   /** The disk of the incarnation that lives. */
   get port(): Disk {
-    return this.disk.processDisk(this.incarnation, () => undefined);
+    return this.disk.processDisk(this.incarnation, { check: () => undefined, passCrashPoint: () => true });
   }
 
   #context(): DiskContext {

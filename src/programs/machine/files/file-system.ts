@@ -36,6 +36,8 @@ interface FileSystemOptions extends MachineImage {
   readonly disk: Pick<SimDisk, 'mount'>;
   wallClockUs(): number;
   notify(event: FileEvent): void;
+  /** The crash point of a call that needs the disk. It may throw. */
+  readonly beforeDiskCall?: () => void;
   /** Fails the run: the program has used something that cannot be simulated. */
   reportUnsupported(description: string): void;
 }
@@ -57,7 +59,7 @@ export class FileSystem {
     );
     this.#reportUnsupported = options.reportUnsupported;
     this.#directories = new DirectoryCalls(mounts, this.#changes);
-    this.#dispatcher = new DiskDispatcher(mounts, (answer) => {
+    this.#dispatcher = new DiskDispatcher(mounts, options.beforeDiskCall, (answer) => {
       this.#changes.flush();
       options.notify(answer);
     });

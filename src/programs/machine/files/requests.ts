@@ -51,13 +51,15 @@ const writingKinds: readonly OperationKind[] = ['create', 'write', 'truncate', '
 
 export class DiskDispatcher {
   readonly #mounts: MountTable;
+  readonly #beforeDiskCall: (() => void) | undefined;
   readonly #notify: (event: FileEvent) => void;
   readonly #cancelled = new Set<number>();
   #count = 0;
   #isPolling = false;
 
-  constructor(mounts: MountTable, notify: (event: FileEvent) => void) {
+  constructor(mounts: MountTable, beforeDiskCall: (() => void) | undefined, notify: (event: FileEvent) => void) {
     this.#mounts = mounts;
+    this.#beforeDiskCall = beforeDiskCall;
     this.#notify = notify;
   }
 
@@ -65,6 +67,7 @@ export class DiskDispatcher {
   answer<Value>(plan: Plan<Value>): Answer<Value> {
     if (!(plan instanceof DiskWork)) return plan;
     if (plan.paths.every((path) => this.#mounts.isTmpfsPath(path))) return plan.effect(offDiskOperation);
+    this.#beforeDiskCall?.();
     if (writingKinds.includes(plan.kind)) for (const path of plan.paths) this.#mounts.addWriter(path);
     const pending = ++this.#count;
     this.#start(pending, plan);

@@ -37,6 +37,8 @@ interface NetworkOptions {
   readonly diagnostics: Pick<Diagnostics, 'unknownHosts' | 'warnings' | 'hasUsedNetwork'>;
   /** Queues an event for the process. */
   notify(event: SocketEvent | LinkEvent): void;
+  /** The crash point of a call that sends to another machine: data, a datagram, a SYN or a FIN. It may throw. */
+  readonly beforeSend?: () => void;
 }
 
 const unbound: Readonly<Record<Family, SocketAddress>> = {
@@ -59,9 +61,9 @@ export class NetworkStack {
     status: (id) => this.#sockets.get(id)?.status ?? { errno: 'EBADF' },
     preview: (id, maxBytes) => this.#preview(id, maxBytes),
     closedCount: () => this.#table.closedCount,
-    write: (id, bytes) => this.#use(id, (socket) => this.#write(socket, bytes)),
-    shutdown: (id, options) => this.#use(id, (socket) => this.#shutdown(socket, options?.endsReading === true)),
-    close: (id) => void this.#use(id, (socket) => this.#close(socket)),
+    write: (id, bytes) => this.#send(id, (socket) => this.#write(socket, bytes)),
+    shutdown: (id, options) => this.#send(id, (socket) => this.#shutdown(socket, options?.endsReading === true)),
+    close: (id) => void this.#send(id, (socket) => this.#close(socket)),
     localAddress: (id) => this.#use(id, ({ local, family }) => inFamily(local ?? unbound[family], family)),
     peerAddress: (id, options) =>
       this.#use(id, ({ connection, peer, family }) =>
@@ -104,7 +106,10 @@ export class NetworkStack {
       ...options,
       resolver: this.calls,
       loopback: this.counters.loopback,
-      send: (node, packet) => this.#table.send(node, packet),
+      send: (node, packet) => {
+        options.beforeSend?.();
+        this.#table.send(node, packet);
+      },
       link: () => this.#table.link,
       nextId: () => ++this.#lastId,
     });
@@ -182,6 +187,13 @@ export class NetworkStack {
     const result = call(socket);
     this.#changed(socket);
     return result;
+  }
+
+  /** Like `#use`, for a call that the peer can notice. */
+  #send<Result>(id: SocketId, call: (socket: Socket) => Result): Result | Failure {
+    const connection = this.#sockets.get(id)?.connection;
+    if (connection?.medium === 'ethernet' && connection.state === 'established') this.#options.beforeSend?.();
+    return this.#use(id, call);
   }
 
   #changed(socket: Socket): void {
@@ -298,6 +310,7 @@ export class NetworkStack {
     const node = isLoopback(address) ? host.id : hosts.route(host.id, address, 'tcp', port);
     if (node === undefined) diagnostics.unknownHosts.add(address);
     if (node === undefined || (node !== host.id && this.#table.link === 'down')) return { errno: 'ENETUNREACH' };
+    if (node !== host.id) this.#options.beforeSend?.();
     const source = this.#sourceOf(socket, { address, port });
     if (isFailure(source)) return source;
     if (node !== host.id && isLoopback(source.address)) return { errno: 'EINVAL' };
