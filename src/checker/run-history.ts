@@ -64,6 +64,9 @@ export class RunHistory implements Property {
   readonly #positions = new Map<MessageId, number>();
   readonly #membershipRequests = new Map<MessageId, MembershipRequest>();
   readonly #durableClients = new Set<NodeId>();
+  /** A client has stopped once it is both down and retired, in either order. */
+  readonly #downClients = new Set<NodeId>();
+  readonly #retiredClients = new Set<NodeId>();
   /** `seq` is that of the first event after the power loss. */
   readonly #powerLosses: { readonly node: NodeId; readonly seq: number }[] = [];
   readonly #reads = new Map<
@@ -89,6 +92,7 @@ export class RunHistory implements Property {
       ...options,
       machineOf: (node) => machines.get(node) ?? node,
       guarantees,
+      isCrashStop: facts.model?.failures === 'crash-stop',
       checksLatency: hasLatencyLimit || this.reportsConnections,
       reachableSinceUs: this.reportsConnections ? cluster?.reachableSinceUs.bind(cluster) : undefined,
       latencyLimitUs: deadlines.deliveryUs,
@@ -102,6 +106,9 @@ export class RunHistory implements Property {
       nameOfNode: (node) => nodes[node]?.name ?? `node ${node}`,
     });
     const clients = nodes.filter((node) => node?.role === 'client');
+    for (const client of clients) {
+      if (client?.isPeer) this.#record({ type: 'peer', node: client.id, seq: this.#nextSeq(), atUs: 0 });
+    }
     for (const { name: room, members } of rooms) {
       for (const number of members) {
         const node = clients[number - 1]?.id;
@@ -340,10 +347,17 @@ export class RunHistory implements Property {
     }
   }
 
+  booted(node: NodeId): void {
+    this.#downClients.delete(node);
+    for (const user of this.#facts.otherUsers?.get(node) ?? []) this.booted(user);
+  }
+
   crashed(node: NodeId): void {
     if (!this.#isClient(node)) return;
     this.disconnected(node);
     this.add({ type: 'restarted', node, isDurable: this.#durableClients.has(node) });
+    this.#downClients.add(node);
+    if (this.#retiredClients.has(node)) this.add({ type: 'stopped', node });
     for (const user of this.#facts.otherUsers?.get(node) ?? []) this.crashed(user);
   }
 
@@ -357,6 +371,8 @@ export class RunHistory implements Property {
     for (const room of this.checker.rooms.values()) {
       if (room.receiverOf(node) !== undefined) this.add({ type: 'leaving', node, room: room.name });
     }
+    this.#retiredClients.add(node);
+    if (this.#downClients.has(node)) this.add({ type: 'stopped', node });
     for (const user of this.#facts.otherUsers?.get(node) ?? []) this.retired(user);
   }
 

@@ -4,18 +4,30 @@
  * no message is altered, invented or delivered in another room.
  */
 
-/** The first value of each key is its default, except that `to: one` has `order: none`. */
+/** The first value of `delivery` and of `to` is its default. The default of `order` is all of its values. */
 export const guaranteeValues = {
   delivery: ['exactly-once', 'at-least-once', 'at-most-once'],
-  order: ['total', 'per-sender', 'none'],
+  order: ['total', 'per-sender', 'causal', 'real-time'],
   to: ['members', 'subscribed', 'connected', 'one'],
 } as const;
+
+/**
+ * A claim about the order in which a receiver first gets two messages of a room.
+ *
+ * - `total`: all receivers agree on one order, which may be any.
+ * - `per-sender`: the messages of a sender keep the order of sending (FIFO), until the sender restarts.
+ * - `causal`: a message also follows all that its sender had got, and their causes. It includes `per-sender`.
+ * - `real-time`: a message follows all that were confirmed or delivered anywhere before it was sent.
+ */
+export type OrderClaim = (typeof guaranteeValues.order)[number];
 
 export interface Guarantees {
   /** `at-least-once` tolerates duplicates. `at-most-once` tolerates losses that a fault can explain. */
   readonly delivery: (typeof guaranteeValues.delivery)[number];
-  /** Checked on first deliveries. `total` implies FIFO order per sender, and real-time order. */
-  readonly order: (typeof guaranteeValues.order)[number];
+  /** Empty for any order. Invariant: sorted like `guaranteeValues.order`, and `causal` comes with `per-sender`. */
+  readonly order: readonly OrderClaim[];
+  /** False exempts the deliveries of clients that crash and never return, from all-or-nothing and from the order. */
+  readonly uniform: boolean;
   /**
    * `members`: all members of the room. `subscribed`: those with a durable subscription, also while they are offline.
    * `connected`: those that are subscribed and online (pub/sub). `one`: any one of them (a work queue).
@@ -27,19 +39,42 @@ export interface Guarantees {
   readonly history: 'all' | 'none' | number | { readonly ageUs: number };
 }
 
-export type StatedGuarantees = { readonly [Key in keyof Guarantees]?: Guarantees[Key] | undefined };
+/** Each key is optional, and `order` may also be one claim or `none`. */
+export type StatedGuarantees = {
+  readonly [Key in Exclude<keyof Guarantees, 'order'>]?: Guarantees[Key] | undefined;
+} & {
+  readonly order?: 'none' | OrderClaim | readonly OrderClaim[] | undefined;
+};
 
 /**
  * Fills in omitted keys so that they fit the stated ones.
  *
  * @example
- * completeGuarantees({ to: 'one' }).order; // 'none'
+ * completeGuarantees({ to: 'one' }).order; // []
  */
 export function completeGuarantees(stated: StatedGuarantees): Guarantees {
-  const { delivery = 'exactly-once', to = 'members' } = stated;
-  const { order = to === 'one' ? 'none' : 'total', persisted = !allowsMissedMessages({ delivery, to }) } = stated;
+  const { delivery = 'exactly-once', to = 'members', uniform = true } = stated;
+  const order = completeOrder(stated.order ?? (to === 'one' ? 'none' : guaranteeValues.order));
+  const { persisted = !allowsMissedMessages({ delivery, to }) } = stated;
   const { history = persisted && to === 'members' ? 'all' : 'none' } = stated;
-  return { delivery, order, to, persisted, history };
+  return { delivery, order, uniform, to, persisted, history };
+}
+
+function completeOrder(stated: NonNullable<StatedGuarantees['order']>): readonly OrderClaim[] {
+  const claims = new Set([stated].flat());
+  if (claims.has('causal')) claims.add('per-sender');
+  return guaranteeValues.order.filter((claim) => claims.has(claim));
+}
+
+/** Leaves out `per-sender` if `causal` includes it. */
+export function withoutImpliedClaims(order: readonly OrderClaim[]): readonly OrderClaim[] {
+  return order.includes('causal') ? order.filter((claim) => claim !== 'per-sender') : order;
+}
+
+/** As a scenario states it: `none`, `causal` or `[total, per-sender]`. */
+export function formatOrder(order: readonly OrderClaim[]): string {
+  const claims = withoutImpliedClaims(order);
+  return claims.length > 1 ? `[${claims.join(', ')}]` : (claims[0] ?? 'none');
 }
 
 /**
@@ -51,8 +86,11 @@ export function completeGuarantees(stated: StatedGuarantees): Guarantees {
 export function findContradiction(stated: StatedGuarantees): { key: keyof Guarantees; reason: string } | undefined {
   const { delivery, order, to, persisted } = completeGuarantees(stated);
   const { history = 'none' } = stated;
-  if (to === 'one' && order !== 'none') {
-    return { key: 'order', reason: `\`order: ${order}\` contradicts \`to: one\`: consumers of a queue share no order` };
+  if (to === 'one' && order.length > 0) {
+    return {
+      key: 'order',
+      reason: `\`order: ${formatOrder(order)}\` contradicts \`to: one\`: consumers of a queue share no order`,
+    };
   }
   if (history !== 'none' && (to === 'one' || delivery === 'at-most-once')) {
     const other = to === 'one' ? 'to: one' : 'delivery: at-most-once';
@@ -82,8 +120,10 @@ export function allowsMissedMessages({ delivery, to }: Pick<Guarantees, 'deliver
  * @example
  * isAtomicBroadcast(completeGuarantees({ order: 'per-sender' })); // false
  */
-export function isAtomicBroadcast({ delivery, order, to, persisted }: Guarantees): boolean {
-  return delivery === 'exactly-once' && order === 'total' && to === 'members' && persisted;
+export function isAtomicBroadcast({ delivery, order, uniform, to, persisted }: Guarantees): boolean {
+  const isOrdered = order.length === guaranteeValues.order.length;
+  const isAllOrNothing = to === 'members' && uniform;
+  return delivery === 'exactly-once' && isOrdered && isAllOrNothing && persisted;
 }
 
 /**

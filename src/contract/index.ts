@@ -13,6 +13,7 @@ export {
   type Guarantees,
   guaranteeValues,
   isAtomicBroadcast,
+  type OrderClaim,
   type StatedGuarantees,
 } from './guarantees.ts';
 export type { Model } from './model.ts';

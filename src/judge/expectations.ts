@@ -10,6 +10,7 @@ export const anyRunPpm = 0;
  *
  * - `deliveries`: no message was delivered.
  * - `echoes`: every delivery may be a local echo.
+ * - `agreement`: no room has two correct receivers.
  * - `persistence`: a server restarted, but nothing could show whether messages survived.
  * - `fault-rule`: an entry of the scenario's `faults` never happened.
  * - `outside-model`: such an entry never happened, because it would have exceeded `model.faulty`.
@@ -26,6 +27,7 @@ export interface UnmetExpectation {
   readonly kind:
     | 'deliveries'
     | 'echoes'
+    | 'agreement'
     | 'persistence'
     | 'refused'
     | 'change'
@@ -47,6 +49,11 @@ export function questionOfUnmet({ kind, name, found, wanted }: UnmetExpectation)
       return nothingDelivered;
     case 'echoes':
       return onlyEchoes;
+    case 'agreement':
+      return unmet(
+        'agreement was not tested: no room has two correct receivers',
+        'raise `topology.clients`, or let fewer of them crash for good',
+      );
     case 'persistence':
       return {
         kind: 'persistence',

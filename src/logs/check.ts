@@ -40,7 +40,7 @@ export interface CheckResult extends Judgement {
   readonly messages: number;
   readonly deliveries: number;
   readonly counts: MessageCounts;
-  /** One for each kind of finding. */
+  /** One for each kind of finding, and for each claim about order or uniformity. */
   readonly violations: readonly HistoryViolation[];
   /** Guarantees that the history cannot show, each with the reason. */
   readonly skippedChecks: readonly string[];
@@ -76,6 +76,7 @@ export function checkHistory(recording: Recording, options: CheckOptions): Check
   const coversStart = isOneFile || !isUnfinished;
   const checker = new MessageChecker({
     guarantees,
+    isCrashStop: logged?.crashStop ?? false,
     checksLatency,
     latencyLimitUs: Math.round((latencyMs ?? defaultLatencyMs) * 1_000),
     recoveryLimitUs: Math.round(healWithinMs * 1_000),
@@ -114,7 +115,7 @@ export function checkHistory(recording: Recording, options: CheckOptions): Check
 /** Each option replaces one key. A logged key that contradicts the options takes its default. */
 function mergeGuarantees(logged: StatedGuarantees = {}, options: StatedGuarantees = {}): StatedGuarantees {
   let merged = options;
-  for (const key of ['delivery', 'to', 'order', 'persisted', 'history'] as const) {
+  for (const key of ['delivery', 'to', 'order', 'uniform', 'persisted', 'history'] as const) {
     const candidate = { ...merged, [key]: options[key] ?? logged[key] };
     if (findContradiction(candidate) === undefined) merged = candidate;
   }

@@ -2,7 +2,8 @@
  * Translates a recording (a parsed log) to the events of the message checker. In one file, the order of lines is the
  * order of events. Several files have no common order: all lines of senders come first, and reads come last.
  */
-import type { HistoryEvent } from '../checker/index.ts';
+import type { Causes, HistoryEvent } from '../checker/index.ts';
+import { causesOf } from './causes.ts';
 import type { EventKind } from './line.ts';
 import type { Recording } from './recording.ts';
 
@@ -31,11 +32,15 @@ const memberKinds: readonly EventKind[] = [
   'removing',
 ];
 
-export function* eventsOf(recording: Recording, { isComplete, coversStart }: LogCompleteness): Iterable<HistoryEvent> {
+export function* eventsOf(
+  recording: Recording,
+  { isComplete, coversStart }: LogCompleteness,
+): Iterable<HistoryEvent | Causes> {
   const isOneFile = recording.files.length === 1;
   yield* earlierMessages(recording, isComplete);
   // Restarts are passed twice: here they end a sender's FIFO order, and below they let a receiver get messages again.
   if (!isOneFile) yield* linesOf(recording, (kind) => requestKinds.includes(kind) || kind === 'restarted');
+  if (!isOneFile) yield* causesOf(recording);
   // An outcome may be in an earlier file than its broadcast.
   if (!isOneFile) yield* linesOf(recording, (kind) => outcomeKinds.includes(kind));
   if (!isComplete) yield* impliedJoins(recording, coversStart);
@@ -100,6 +105,8 @@ function eventAt(recording: Recording, seq: number): HistoryEvent {
       };
     case 'applied':
       return { type, node, room: room(), message: message(), content, seq, atUs };
+    case 'peer':
+    case 'stopped':
     case 'disconnected':
       return { type, node, seq, atUs };
     case 'delivered':

@@ -56,6 +56,8 @@ function describeEvent(recording: Recording, seq: number): string {
       return `${node} applies ${message}`;
     case 'disconnected':
       return `${node} disconnects`;
+    case 'stopped':
+      return `${node} crashes for good`;
     case 'left':
     case 'leaving':
       return `${node} leaves`;

@@ -9,7 +9,7 @@ import type { WrittenLine } from './line.ts';
 
 export interface ExportedRun {
   readonly events: readonly HistoryEvent[];
-  readonly scenario: Pick<Scenario, 'guarantees' | 'deadlines' | 'heal'>;
+  readonly scenario: Pick<Scenario, 'guarantees' | 'model' | 'deadlines' | 'heal'>;
   readonly isFinished: boolean;
   nameOf(node: NodeId): string;
 }
@@ -19,7 +19,7 @@ const firstEventLine = 2;
 
 /** Yields the lines, each with its newline. */
 export function* exportHistory({ events, scenario, isFinished, nameOf }: ExportedRun): Iterable<string> {
-  const { guarantees, deadlines, heal } = scenario;
+  const { guarantees, model, deadlines, heal } = scenario;
   // Latency is checked only if the scenario sets a limit itself.
   const latencyMs = deadlines.hasDeliveryDeadline === true ? deadlines.deliveryUs / 1_000 : undefined;
   yield format({
@@ -28,6 +28,7 @@ export function* exportHistory({ events, scenario, isFinished, nameOf }: Exporte
     history: formatHistory(guarantees.history),
     latencyMs,
     healWithinMs: heal.withinUs / 1_000,
+    crashStop: model.failures === 'crash-stop' || undefined,
     complete: true,
     unfinished: !isFinished,
   });
@@ -51,6 +52,8 @@ function lineOf(event: HistoryEvent, nameOf: ExportedRun['nameOf']): WrittenLine
       };
     case 'applied':
       return { event: event.type, node: nameOf(event.node), room: event.room, ...idAndBodyOf(event) };
+    case 'peer':
+    case 'stopped':
     case 'disconnected':
       return { event: event.type, node: nameOf(event.node) };
     case 'delivered':

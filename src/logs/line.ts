@@ -7,6 +7,7 @@ import { z } from 'zod';
 import { itemAt } from '../base/lists.ts';
 import { guaranteeValues } from '../contract/index.ts';
 import { historySchema } from '../values/history.ts';
+import { orderSchema } from '../values/order.ts';
 import { didYouMean, quoteValue } from '../values/wording.ts';
 
 /** For lines that name no room. */
@@ -101,6 +102,8 @@ const lineSchema = z.discriminatedUnion('event', [
     node,
     durable: z.boolean().optional(),
   }),
+  line('stopped', 'the node has crashed, and never returns; `uniform: false` exempts its deliveries', { node }),
+  line('peer', 'the node is itself a part of the system: its own deliveries are no local echoes', { node }),
   line('fault', 'a fault begins', fault),
   line('recovered', 'the fault with this scope, node and peers ends', fault),
   line('contact', 'two nodes talk; with such lines, only a fault that the traffic has reached excuses anything', {
@@ -123,12 +126,15 @@ const lineSchema = z.discriminatedUnion('event', [
   }),
   line('options', 'defaults for the options of tutti check', {
     delivery: z.enum(guaranteeValues.delivery).optional(),
-    order: z.enum(guaranteeValues.order).optional(),
+    order: orderSchema.optional(),
+    uniform: z.boolean().optional(),
     to: z.enum(guaranteeValues.to).optional(),
     persisted: z.boolean().optional(),
     history: historySchema.optional(),
     latencyMs: z.number().positive().optional(),
     healWithinMs: z.number().positive().optional(),
+    // No server returns from a crash.
+    crashStop: z.boolean().optional(),
     // The log has every broadcast, join and fault.
     complete: z.boolean().optional(),
     // Messages are under way when the recording begins or ends.

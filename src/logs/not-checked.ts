@@ -34,9 +34,9 @@ export function findNotChecked(
     [unsent.length > 0 && !isComplete, `anyone sent ${unsentNames}`, 'no line has their event `broadcast`'],
     [recording.countOf('accepted') === 0, 'confirmed messages are kept', 'no line has the event `accepted`'],
     [!recording.hasBodies, 'messages are altered', 'no line has a `body`'],
-    [order === 'total' && !hasTwoReceivers, 'all get the same order', 'no room has two nodes with deliveries'],
+    [order.includes('total') && !hasTwoReceivers, 'all get the same order', 'no room has two nodes with deliveries'],
     [
-      order === 'total' && persisted && !isComplete && withoutPredecessor.length > 0,
+      order.includes('total') && persisted && !isComplete && withoutPredecessor.length > 0,
       `anything is missing before ${listNames(withoutPredecessor)}`,
       'no node was there before and after',
     ],
@@ -68,13 +68,9 @@ export function findNotChecked(
       'the system recovers in time after a fault',
       'only some lines have a `time`',
     ],
+    [hasSeveralFiles && order.includes('real-time'), 'messages keep real-time order', noOrder],
     [
-      hasSeveralFiles && order === 'total',
-      'messages of different senders keep the order in which they were sent',
-      noOrder,
-    ],
-    [
-      hasSeveralFiles && recipients === 'members' && order !== 'total' && recording.countOf('joined') > 0,
+      hasSeveralFiles && recipients === 'members' && !order.includes('total') && recording.countOf('joined') > 0,
       'clients get every message after `joined`',
       noOrder,
     ],

@@ -24,10 +24,10 @@ export function findRemedy(recording: Recording, finding: MessageFinding): strin
   if (kind === 'duplicated' && hasEarlier('delivered', recording.messages.numberOf(messageId))) {
     return `if ${name} restarted and forgot the messages that it had got, log \`restarted\` there`;
   }
-  // Showing one's own messages before they are confirmed can break the total order, but not the order per sender.
+  // Showing one's own messages before they are confirmed can break only these two orders.
   if (
     kind === 'out-of-order' &&
-    check !== 'sender-order' &&
+    (check === 'total-order' || check === 'real-time') &&
     hasEarlier('broadcast', recording.messages.numberOf(related ?? messageId))
   ) {
     return `if ${name} shows its own messages at once, log \`delivered\` when the server confirms them`;

@@ -1,10 +1,13 @@
 /** Text that all reports share: the headline of a finding, the counts of messages, and the guarantees. */
+
 import { causesOfKinds, excuses, type Ledger, type LedgerState } from '../checker/index.ts';
+import { withoutImpliedClaims } from '../contract/guarantees.ts';
 import {
   completeGuarantees,
   type FindingKind,
   findingKinds,
   type Guarantees,
+  guaranteeValues,
   isAtomicBroadcast,
 } from '../contract/index.ts';
 import type { RunResult } from '../run/index.ts';
@@ -120,15 +123,21 @@ const receivers = {
 
 /** The guarantees in words: `at-least-once, per-sender order, to all members, persisted`. */
 export function guaranteesText(guarantees: Guarantees): string {
-  const { delivery, order, to, persisted } = guarantees;
+  const { delivery, order, uniform, to, persisted } = guarantees;
   const parts = [
     delivery,
-    `${order === 'none' ? 'any' : order} order`,
+    orderText(order),
     receivers[to],
+    ...(uniform ? [] : ['not uniform']),
     persisted ? 'persisted' : 'not persisted',
     ...historyTexts(guarantees),
   ];
   return `${isAtomicBroadcast(guarantees) ? 'atomic broadcast: ' : ''}${parts.join(', ')}`;
+}
+
+function orderText(order: Guarantees['order']): string {
+  if (order.length === guaranteeValues.order.length) return 'all four orders';
+  return `${withoutImpliedClaims(order).join(' and ') || 'any'} order`;
 }
 
 /** Empty if the other guarantees imply the history. */

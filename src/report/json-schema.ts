@@ -266,7 +266,8 @@ const runSchema = z.strictObject({
   guarantees: z
     .strictObject({
       delivery: z.enum(guaranteeValues.delivery),
-      order: z.enum(guaranteeValues.order),
+      order: z.array(z.enum(guaranteeValues.order)).readonly(),
+      uniform: z.boolean(),
       to: z.enum(guaranteeValues.to),
       persisted: z.boolean(),
       history: z.union([z.enum(['all', 'none']), countSchema, z.strictObject({ ageUs: countSchema })]),

@@ -7,6 +7,7 @@ import { defined } from '../base/assert.ts';
 import { escapeLineBreaks } from '../base/escape.ts';
 import { itemAt } from '../base/lists.ts';
 import { getOrCreate } from '../base/maps.ts';
+import { formatOrder } from '../contract/guarantees.ts';
 import { type Judgement, merge, type Verdict, withoutCoverageGaps } from '../judge/index.ts';
 import type { RunResult } from '../run/index.ts';
 import { entriesOf, type PlanTable, roomsRow, type Stage, stages, type TriedSituation } from '../search/plan-table.ts';
@@ -229,7 +230,9 @@ function adviceOf({ testCase, runs, situations, totals, randomRuns, weakerGuaran
   });
   const unknown = withVerdict(situations, 'unknown').find(({ stage }) => stage === 'core');
   const unknownRuns = randomRuns.filter(({ verdict }) => verdict === 'unknown');
-  const claims = Object.entries(weakerGuarantees ?? {}).map(([key, value]) => `\`${key}: ${value}\``);
+  const claims = Object.entries(weakerGuarantees ?? {}).map(
+    ([key, value]) => `\`${key}: ${Array.isArray(value) ? formatOrder(value) : value}\``,
+  );
   const slowness = slownessLines(runs);
   const isGreen = runs.every(({ verdict }) => verdict !== 'violated');
   const hasCore = situations.filter(({ hasRun, stage }) => hasRun && stage === 'core').length === totals?.core.count;

@@ -120,6 +120,7 @@ function unmetOf(execution: Execution, gaps: Pick<RunCounts, 'isSilent' | 'isPer
   const { scenario, simulator, checker, phases, nemesis, statistics, operations } = execution;
   return unmetExpectations(scenario, {
     ...gaps,
+    isAgreementUntested: needsTwoReceivers(execution) && !checker.messages.hasTwoCorrectReceivers,
     deliveries: checker.messages.deliveryCount,
     broadcasts: statistics.broadcasts,
     refused: statistics.outcomes.refused,
@@ -129,6 +130,14 @@ function unmetOf(execution: Execution, gaps: Pick<RunCounts, 'isSilent' | 'isPer
     sometimes: statistics.sometimesCounts,
     nemesis,
   });
+}
+
+/** One client can test a server, and the consumers of a queue need not agree. Peers have only each other. */
+function needsTwoReceivers({ scenario: { guarantees, model }, simulator }: Execution): boolean {
+  if (guarantees.to === 'one') return false;
+  const clients = simulator.participants.filter(({ spec }) => spec.role === 'client');
+  const hasLostClients = model.failures === 'crash-stop' && clients.some(({ retired }) => retired);
+  return hasLostClients || clients.some(({ spec }) => spec.isPeer);
 }
 
 function diagnosisOf({ diagnosis, scenario, nemesis }: Execution, isFlawless: boolean) {

@@ -21,19 +21,20 @@ import type { StuckCause } from './result.ts';
 import type { Trace } from './trace/recorder.ts';
 
 const lost = 'a message is lost';
-const disordered = 'a client gets messages in the wrong order';
 const waits = 'a message waits although no fault is active';
 
 const phrasesOfMessages: Readonly<Record<MessageCheck, string>> = {
-  'total-order': disordered,
-  'sender-order': disordered,
-  'real-time': disordered,
+  'total-order': 'clients get messages in different orders',
+  'sender-order': 'a client gets the messages of one sender in the wrong order',
+  'causal-order': 'a client gets a message before its cause',
+  'real-time': 'a message overtakes one that was already confirmed or delivered',
   'delivered-twice': 'a client gets a message twice',
   'never-broadcast': 'a client gets a message that nobody sent in its room',
   'bytes-changed': 'a message arrives with an altered text',
   validity: lost,
   'accepted-lost': lost,
   undelivered: 'a client misses a message',
+  uniformity: 'only clients that crash get a message',
   'delivered-to-non-member': 'a client gets a message of a room that it is not in',
   'refused-yet-delivered': 'a refused message is delivered',
   'accepted-and-refused': 'a message is both confirmed and refused',
@@ -142,7 +143,7 @@ export function explainFinding(evidence: Evidence, violation: Violation): Explan
   if (kind === 'stuck') return explainStall(evidence, violation);
   const trail = evidence.trails.byId.get(messageId);
   const other = evidence.trails.byId.get(related);
-  if (trail === undefined) return {};
+  if (trail === undefined || check === 'uniformity') return {};
   if (kind === 'lost' || kind === 'not-delivered') return explainMissing(evidence, violation, trail);
   if (kind === 'diverged' && isKeyOf(phrasesOfMessages, check))
     return explainDivergence(evidence, violation, trail, phrasesOfMessages[check]);

@@ -2,6 +2,7 @@
 import { findContradiction, type Guarantees, guaranteeValues, type StatedGuarantees } from '../contract/index.ts';
 import { flag, keyword, mapping } from '../values/fields.ts';
 import { historySchema } from '../values/history.ts';
+import { orderSchema } from '../values/order.ts';
 import { errorAt, type ScenarioError } from './errors.ts';
 import type { SourceDocument } from './source.ts';
 
@@ -10,10 +11,16 @@ export const guaranteesSchema = mapping({
     .optional()
     .describe('at-least-once tolerates duplicates. at-most-once tolerates losses that a fault can explain.')
     .meta({ default: 'exactly-once' }),
-  order: keyword(guaranteeValues.order)
+  order: orderSchema
     .optional()
-    .describe('Order of first deliveries: total, per-sender or none. With `to: one` the default is none.')
-    .meta({ default: 'total' }),
+    .describe(
+      'Order of first deliveries: none, or one or a list of total (receivers agree), per-sender, causal and real-time. The default is all four, and none with `to: one`.',
+    )
+    .meta({ default: guaranteeValues.order }),
+  uniform: flag()
+    .optional()
+    .describe('false exempts the deliveries of clients that crash and never return, from all-or-nothing and order.')
+    .meta({ default: true }),
   to: keyword(guaranteeValues.to)
     .optional()
     .describe(

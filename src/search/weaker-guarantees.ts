@@ -1,17 +1,18 @@
 /** Finds the guarantees that a system could claim, so that its failed runs would hold. */
-import type { Guarantees } from '../contract/index.ts';
+import { itemAt } from '../base/lists.ts';
+import type { Guarantees, OrderClaim } from '../contract/index.ts';
 import type { RunResult } from '../run/index.ts';
 
-/**
- * The strongest guarantee without each check. Later entries override earlier ones. No guarantee drops a check of
- * missing messages: it only excuses some of them.
- */
-const guaranteesWithout = new Map<string, Partial<Guarantees>>([
-  ['delivered-twice', { delivery: 'at-least-once' }],
-  ['total-order', { order: 'per-sender' }],
-  ['real-time', { order: 'per-sender' }],
-  ['sender-order', { order: 'none' }],
+/** The claims that each check of the order refutes. */
+const refutedClaims = new Map<string, readonly OrderClaim[]>([
+  ['total-order', ['total']],
+  ['sender-order', ['per-sender', 'causal']],
+  ['causal-order', ['causal']],
+  ['real-time', ['real-time']],
 ]);
+
+/** No guarantee drops the other checks of missing messages: it only excuses some of them. */
+const optionalChecks = new Set([...refutedClaims.keys(), 'delivered-twice', 'uniformity']);
 
 /** The changes to the guarantees with which all these failed runs hold. Undefined if none are known. */
 export function weakerGuarantees(
@@ -23,8 +24,14 @@ export function weakerGuarantees(
     ({ violations, counts }) =>
       violations.length > 0 && !counts.excused.some(({ reason }) => reason === 'unfinished' || reason === 'stuck'),
   );
-  if (checks.size === 0 || !isExplained || [...checks].some((check) => !guaranteesWithout.has(check))) return undefined;
+  if (checks.size === 0 || !isExplained || [...checks].some((check) => !optionalChecks.has(check))) return undefined;
+  const { delivery, order } = itemAt(failed, 0).guarantees;
   // At-least-once would also forbid the losses that at-most-once has excused.
-  if (checks.has('delivered-twice') && failed[0]?.guarantees.delivery === 'at-most-once') return undefined;
-  return Object.assign({}, ...Array.from(guaranteesWithout, ([check, weaker]) => checks.has(check) && weaker));
+  if (checks.has('delivered-twice') && delivery === 'at-most-once') return undefined;
+  const refuted = [...checks].flatMap((check) => refutedClaims.get(check) ?? []);
+  return {
+    ...(checks.has('delivered-twice') && { delivery: 'at-least-once' }),
+    ...(refuted.length > 0 && { order: order.filter((claim) => !refuted.includes(claim)) }),
+    ...(checks.has('uniformity') && { uniform: false }),
+  };
 }

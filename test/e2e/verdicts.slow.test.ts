@@ -41,9 +41,13 @@ describe('a log', () => {
   });
 
   it.each([
-    [{ delivery: 'at-least-once' }, { order: 'none' }, { delivery: 'at-least-once', order: 'none' }],
-    [{ delivery: 'at-least-once', order: 'total' }, { to: 'one' }, { delivery: 'at-least-once', order: 'none' }],
-    [{ order: 'none', persisted: true }, { to: 'connected' }, { order: 'none', persisted: false }],
+    [{ delivery: 'at-least-once' }, { order: 'none' }, { delivery: 'at-least-once', order: [] }],
+    [
+      { delivery: 'at-least-once', order: ['total', 'causal', 'real-time'] },
+      { to: 'one' },
+      { delivery: 'at-least-once', order: [] },
+    ],
+    [{ order: 'none', persisted: true }, { to: 'connected' }, { order: [], persisted: false }],
   ] as const)('with the guarantees %j keeps those that the options %j leave alone', (logged, guarantees, expected) => {
     const recording = new Recording();
     recording.read('log.jsonl', [JSON.stringify({ event: 'options', ...logged })]);

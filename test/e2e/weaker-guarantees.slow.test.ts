@@ -4,7 +4,7 @@ import { findContradiction, guaranteeValues } from '../../src/contract/guarantee
 
 /** `to: one` is not weaker than atomic broadcast: it forbids a second receiver. */
 const combinations = guaranteeValues.delivery
-  .flatMap((delivery) => guaranteeValues.order.map((order) => ({ delivery, order })))
+  .flatMap((delivery) => ([guaranteeValues.order, 'per-sender', 'none'] as const).map((order) => ({ delivery, order })))
   .flatMap((each) => (['members', 'connected'] as const).map((to) => ({ ...each, to })))
   .flatMap((each) => [true, false].map((persisted) => ({ ...each, persisted })))
   .filter((each) => findContradiction(each) === undefined);

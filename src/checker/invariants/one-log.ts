@@ -132,10 +132,10 @@ class OneLog implements Property {
     const messageId = messageIdOf(bytes);
     const known = log.messageAt(position);
     if (known === messageId || cluster.mayHaveForgotten) return;
-    // Without `applied`, the first delivery decides a position. Only a total order makes it bind other clients.
+    // Without `applied`, the first delivery decides a position. Only a uniform total order makes it bind others.
     const hasOtherPosition = log.positionOf(messageId) !== undefined && guarantees.delivery !== 'at-least-once';
     const isDecided = known !== undefined || hasOtherPosition;
-    const isBinding = isDecided && guarantees.order === 'total';
+    const isBinding = isDecided && guarantees.order.includes('total') && guarantees.uniform;
     if (!this.#reportsApplied && !isBinding) return;
     const got = `${nameOf(node)} got ${messageId} as ${formatPosition(log, position)}`;
     const description = `${got}, but the log has ${known ?? 'nothing'} there`;

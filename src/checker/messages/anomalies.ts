@@ -1,7 +1,7 @@
 /** Groups the anomalies of single messages into findings. Leaves out those that another anomaly causes. */
 
 import { assert } from '../../base/assert.ts';
-import { itemAt, partitionPoint } from '../../base/lists.ts';
+import { itemAt } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { Finding, FindingKind, MessageId, NodeId, RoomId } from '../../contract/index.ts';
 import { messageChecks } from './checks.ts';
@@ -68,15 +68,23 @@ export class Anomalies {
     return this.#violated.size > 0;
   }
 
-  /** Keeps the earliest anomalies of each kind and message. */
+  /** Keeps the earliest anomalies of each claim and message. */
   add(anomaly: Anomaly): void {
     this.failedChecks.add(anomaly.check);
     const { kind } = messageChecks[anomaly.check];
     const byMessage = getOrCreate(this.#violated, kind, () => new Map<MessageId, readonly Anomaly[]>());
     const known = byMessage.get(anomaly.message.id) ?? [];
     const maxCount = repeatedKinds.has(kind) ? maxPerMessage : 1;
-    const place = partitionPoint(known, (each) => byEvent(each, anomaly) <= 0);
-    if (place < maxCount) byMessage.set(anomaly.message.id, known.toSpliced(place, 0, anomaly).slice(0, maxCount));
+    const rivals = known.filter((each) => claimOf(each) === claimOf(anomaly));
+    const lastKept = rivals[maxCount - 1];
+    if (lastKept !== undefined && byEvent(lastKept, anomaly) <= 0) return;
+    byMessage.set(anomaly.message.id, [...known.filter((each) => each !== lastKept), anomaly].sort(byEvent));
+  }
+
+  /** Removes all violations of a kind, so that its checks can run again. */
+  withdraw(kind: FindingKind): void {
+    this.#violated.delete(kind);
+    for (const check of this.failedChecks) if (messageChecks[check].kind === kind) this.failedChecks.delete(check);
   }
 
   /** Counts an anomaly that is no finding. */
@@ -111,7 +119,7 @@ export class Anomalies {
     return Object.fromEntries(counts.filter(([, count]) => count > 0));
   }
 
-  /** One for each kind and group, in order of events. A finding describes a probe only if it affects no other message. */
+  /** One for each claim and group, in order of events. A finding describes a probe only if it affects no other message. */
   findings(grouping?: Grouping<MessageFinding>): readonly MessageFinding[] {
     const anomalies = [...this.#violated].flatMap(([kind, byMessage]) =>
       [...byMessage.values()]
@@ -123,8 +131,7 @@ export class Anomalies {
     const groups = new Map<string, Anomaly[]>();
     for (const [index, anomaly] of anomalies.entries()) {
       const name = names[index];
-      if (name !== undefined)
-        getOrCreate(groups, `${messageChecks[anomaly.check].kind} ${name}`, () => []).push(anomaly);
+      if (name !== undefined) getOrCreate(groups, `${claimOf(anomaly)} ${name}`, () => []).push(anomaly);
     }
     assert(groups.size > 0 || anomalies.length === 0, 'a follow-up has a cause');
     return Array.from(groups.values(), findingOf).sort(byEvent);
@@ -156,6 +163,12 @@ export class Anomalies {
       return cause.takenSeq === undefined || cause.takenSeq < seq;
     });
   }
+}
+
+/** The checks of one kind share a finding, except for those that a system can claim separately. */
+function claimOf({ check }: Anomaly): string {
+  const { kind } = messageChecks[check];
+  return kind === 'out-of-order' || check === 'uniformity' ? check : kind;
 }
 
 function probesLast(a: Anomaly, b: Anomaly): number {

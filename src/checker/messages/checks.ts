@@ -19,6 +19,11 @@ export const messageChecks = {
     kind: 'out-of-order',
     rule: 'messages of one sender keep the order in which it sent them, until it restarts',
   },
+  'causal-order': {
+    property: 'ordered',
+    kind: 'out-of-order',
+    rule: 'a message follows all that its sender had got since its start, and their causes',
+  },
   'real-time': {
     property: 'ordered',
     kind: 'out-of-order',
@@ -48,6 +53,11 @@ export const messageChecks = {
     property: 'all-or-nothing',
     kind: 'not-delivered',
     rule: 'a message that exists reaches every client that it is owed to',
+  },
+  uniformity: {
+    property: 'all-or-nothing',
+    kind: 'not-delivered',
+    rule: 'a message that a client got before it crashed for good reaches all other members',
   },
   'delivered-to-non-member': { property: 'all-or-nothing', kind: 'unexpected', rule: 'only members get a message' },
   'refused-yet-delivered': {

@@ -68,6 +68,10 @@ export type HistoryFact =
     }
   /** Unless the client stores its progress (`isDurable`), its new incarnation may deliver old messages again. */
   | { readonly type: 'restarted'; readonly node: NodeId; readonly isDurable?: boolean | undefined }
+  /** The client has crashed, and never returns. All other clients are correct, also those that restart. */
+  | { readonly type: 'stopped'; readonly node: NodeId }
+  /** The client is itself a part of the system: it talks to other clients. These events precede its others. */
+  | { readonly type: 'peer'; readonly node: NodeId }
   /** The client's connection ends. A message that is overdue now is late, even if the next connection brings it. */
   | { readonly type: 'disconnected'; readonly node: NodeId }
   /**
@@ -122,5 +126,15 @@ export interface FaultPlace {
 }
 
 export type HistoryEvent = HistoryFact & Moment;
+
+/**
+ * The messages that a sender got between its previous message and this one. Only a history without a common clock
+ * states them: after all `sent` events and before any delivery, with causes before their effects.
+ */
+export interface Causes extends Moment {
+  readonly type: 'caused';
+  readonly message: MessageId;
+  readonly causes: readonly MessageId[];
+}
 
 export type EventOf<Type extends HistoryEvent['type']> = HistoryEvent & { readonly type: Type };

@@ -4,7 +4,8 @@
  * place and time.
  */
 import { assert } from '../../base/assert.ts';
-import type { NodeId } from '../../contract/index.ts';
+import { allowsMissedMessages, type NodeId } from '../../contract/index.ts';
+import type { Clients } from './clients.ts';
 import type { Fault, FaultLog, Path } from './fault-log.ts';
 import { type Interval, type MessageCheckerOptions, type MessageRecord, never, type Receiver } from './records.ts';
 
@@ -28,6 +29,7 @@ export interface Miss extends Path {
 
 export interface Facts extends MessageCheckerOptions {
   readonly faults: FaultLog;
+  readonly clients: Clients;
   /** The messages above the owed size, with the sizes of their bodies, in order of sending. */
   readonly oversized: ReadonlyMap<MessageRecord, number>;
 }
@@ -88,6 +90,12 @@ const rows = {
     text: 'the client left or unsubscribed first',
     applies: (miss, facts) => leaveOf(miss, facts) !== undefined,
   },
+  // 1. The peer c1 sends m1. 2. c1 crashes. 3. Nobody gets m1, or under `uniform: false` only clients that stop.
+  'sender-crashed': {
+    state: 'not owed',
+    text: 'its sender crashed, and no correct client got it',
+    applies: (miss, { clients }) => isUnconfirmed(miss) && clients.isOfCrashedPeer(miss.message),
+  },
   // 1. c2 subscribes. 2. c1 sends m1. 3. Within the latency limit a server crashes, or a fault ends c2's subscription.
   'not-connected': {
     state: 'tolerated',
@@ -98,10 +106,8 @@ const rows = {
   'not-persisted': {
     state: 'tolerated',
     text: 'not persisted, and a server restarted',
-    applies: (miss, { guarantees, faults }) =>
-      !guarantees.persisted &&
-      guarantees.to !== 'connected' &&
-      faults.find(miss, (fault) => fault.scope === 'crash' && overlaps(fault, miss.message.sentSeq, miss.skippedSeq)),
+    applies: (miss, facts) =>
+      !facts.guarantees.persisted && facts.guarantees.to !== 'connected' && findLostMemory(miss, facts),
   },
   // 1. c2 is cut off. 2. m1 is confirmed to c1. 3. The cut ends. 4. c2 gets m2, and never m1.
   'at-most-once': {
@@ -131,7 +137,8 @@ const rows = {
   unconfirmed: {
     state: 'tolerated',
     text: 'never confirmed, and a fault hit its path',
-    applies: (miss, facts) => isUnconfirmed(miss) && findFailedSend(miss, facts),
+    applies: (miss, facts) =>
+      isUnconfirmed(miss) && !isOwedByValidity(miss.message, facts) && findFailedSend(miss, facts),
   },
   // 1. A server loses power, and boots. 2. An idle hour passes. 3. c1's first send fails on the dead connection.
   'first-attempt': {
@@ -167,7 +174,9 @@ const rows = {
   stuck: {
     state: 'undecided',
     text: 'the client is stuck',
-    applies: ({ receivers, skippedSeq }) => skippedSeq === never && receivers.some(({ state }) => state === 'stuck'),
+    // A peer is a part of the system, so it cannot blame a server for being stuck.
+    applies: ({ receivers, skippedSeq }, { clients }) =>
+      skippedSeq === never && receivers.some(({ state, node }) => state === 'stuck' && !clients.isPeer(node)),
   },
   // 1. c1 sends m1. 2. The history ends before m1 is late. If m1 was skipped, it may still be refused.
   unfinished: {
@@ -255,6 +264,26 @@ export function excuseByFault(reason: ExcuseReason, fault: Fault, { sentSeq, sen
 export function isUnconfirmed({ message }: Pick<Path, 'message'>): boolean {
   const isStored = message.appliedSeq !== never || message.wasRead;
   return message.committedSeq === never && !isStored;
+}
+
+/** The system has the message of a peer from the start. It is owed unless the peer crashes or gives it up. */
+function isOwedByValidity(message: MessageRecord, { clients, guarantees }: Facts): boolean {
+  if (message.wasUnknown || allowsMissedMessages(guarantees)) return false;
+  return clients.isPeer(message.sender) && !clients.isOfCrashedPeer(message);
+}
+
+/** The crash that may have taken the message from memory. Under crash-stop, it takes it from all clients or from none. */
+function findLostMemory(miss: Miss, facts: Facts): Fault | undefined {
+  const { faults, clients, isCrashStop } = facts;
+  const { message, skippedSeq } = miss;
+  const { sender, sentSeq, firstReceiver } = message;
+  const findCrash = (filter: (fault: Fault) => boolean) =>
+    faults.find(miss, (fault) => overlaps(fault, sentSeq, skippedSeq) && filter(fault));
+  if (clients.dependsOnDisks(message))
+    return findCrash((fault) => faults.hits(fault, sender) && fault.peers === undefined);
+  if (!isCrashStop) return findCrash(({ scope }) => scope === 'crash');
+  if (firstReceiver !== undefined || isOwedByValidity(message, facts)) return undefined;
+  return findCrash(({ scope, startSeq }) => scope === 'crash' && startSeq > sentSeq);
 }
 
 /** Whether the system may have got the message twice. */
@@ -457,7 +486,8 @@ function isFirstAttempt(miss: Miss, { faults, latencyLimitUs }: Facts): boolean 
 function couldFaultExcuse(miss: Miss, facts: Facts): boolean {
   const { to, delivery, persisted } = facts.guarantees;
   if (isUnconfirmed(miss) || delivery === 'at-most-once') return true;
-  if (to !== 'connected') return !persisted;
+  const mayBeForgotten = !facts.isCrashStop || miss.message.firstReceiver === undefined;
+  if (to !== 'connected') return !persisted && mayBeForgotten;
   return (
     miss.receivers.some(({ subscriptions }) => subscriptions.length === 0) ||
     brokenSubscriptions(miss, facts).length > 0

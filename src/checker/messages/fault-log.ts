@@ -1,7 +1,7 @@
 /**
  * The faults of a history, and the bounds within which one can explain that a message is missing or late.
  *
- * - Place: the fault hit the sender, a receiver, or a server or link that their traffic has reached.
+ * - Place: the fault hit the sender, a receiver, any peer, or a server or link that their traffic has reached.
  * - Time: it ended at most the recovery limit before the sending, and began before the message was overdue or
  *   written off.
  */
@@ -58,8 +58,10 @@ export class FaultLog {
   readonly #machineOf: (node: NodeId) => NodeId;
   readonly #options: MessageCheckerOptions;
   readonly #rooms: ReadonlyMap<RoomId, Room>;
+  readonly #peers: ReadonlySet<NodeId>;
 
-  constructor(options: MessageCheckerOptions, rooms: ReadonlyMap<RoomId, Room>) {
+  constructor(options: MessageCheckerOptions, rooms: ReadonlyMap<RoomId, Room>, peers: ReadonlySet<NodeId>) {
+    this.#peers = peers;
     this.#rooms = rooms;
     this.#options = options;
     this.#machineOf = options.machineOf ?? ((node) => node);
@@ -200,7 +202,7 @@ export class FaultLog {
 
   /** All faults within the bounds of place, at any time. */
   on(path: Path): readonly Fault[] {
-    const clients = clientsOf(path);
+    const clients = this.#clientsOn(path);
     return this.#listsOf(clients).flatMap((faults) =>
       faults.filter((fault) => this.#isOnPath(fault, path.message, clients)),
     );
@@ -307,7 +309,7 @@ export class FaultLog {
 
   #findNearest(path: Path, filter: (fault: Fault) => boolean): Fault | undefined {
     const { sentSeq, sentUs, writtenOffSeq } = path.message;
-    const clients = clientsOf(path);
+    const clients = this.#clientsOn(path);
     const earliestEndUs = (sentUs ?? 0) - this.#options.recoveryLimitUs;
     const isInTime = ({ startSeq, endUs = never }: Fault) => endUs >= earliestEndUs && startSeq < writtenOffSeq;
     const isCandidate = (fault: Fault) => isInTime(fault) && filter(fault);
@@ -325,6 +327,11 @@ export class FaultLog {
       .filter((fault) => fault !== undefined)
       .sort((a, b) => distanceOf(a) - distanceOf(b))
       .find(({ startUs }) => !this.isOverdue(path, sentUs, startUs));
+  }
+
+  /** Any peer may have to relay, order or acknowledge a message. */
+  #clientsOn(path: Path): readonly NodeId[] {
+    return [...clientsOf(path).filter((node) => !this.#peers.has(node)), ...this.#peers];
   }
 
   #listsOf(clients: readonly NodeId[]): readonly (readonly Fault[])[] {

@@ -2,7 +2,7 @@
 import { defined } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
-import { descendantsOf } from './order.ts';
+import { descendantsOf } from './order-graph.ts';
 import {
   type MessageCheckerOptions,
   type MessageRecord,
@@ -70,16 +70,17 @@ export class GapFinder {
       if (deliveries.has(message) || candidates?.has(message) === false) return false;
       return isInMembership(message);
     };
-    const gaps = skippedMessages(delivered, isMissing);
+    const { order } = guarantees;
+    // Without any order, a later message of the sender proves no skip, but still serves the report.
+    const gaps = skippedMessages(delivered, isMissing, order.includes('per-sender') || order.length === 0);
     const sent = candidates ? [] : room.sentBetween(joinedSeq, leavingSeq);
     const applied = candidates ? [] : room.appliedBetween(joinedSeq, leftSeq);
-    for (const messages of [sent, applied, following]) {
+    for (const messages of [sent, applied, following, enclosed ?? []]) {
       for (const message of messages) if (!gaps.has(message) && isMissing(message)) gaps.set(message, undefined);
     }
-    const keepsRealTime = happensBefore === undefined && guarantees.order === 'total';
-    if (keepsRealTime && gaps.size > 0) {
-      addSkips(gaps, receiver, 'committedSeq', 'sentSeq');
-      if (room.applied.length > 0) addSkips(gaps, receiver, 'lastAppliedSeq', 'appliedSeq');
+    if (happensBefore === undefined && gaps.size > 0) {
+      if (order.includes('real-time')) addSkips(gaps, receiver, 'committedSeq', 'sentSeq');
+      if (order.includes('total') && room.applied.length > 0) addSkips(gaps, receiver, 'lastAppliedSeq', 'appliedSeq');
     }
     // This count does not trust `gaps`. If the search has overlooked a message, the ledger's sum is then wrong.
     const isSentInRange = ({ sentSeq }: MessageRecord) => joinedSeq < sentSeq && sentSeq <= leavingSeq;
@@ -108,12 +109,16 @@ function enclosedMessages({ deliveries }: Receiver, delivered: readonly MessageR
 }
 
 /** A delivered message skips the earlier messages of its sender, and those that other receivers got before it. */
-function skippedMessages(deliveries: readonly MessageRecord[], isMissing: (message: MessageRecord) => boolean): Gaps {
+function skippedMessages(
+  deliveries: readonly MessageRecord[],
+  isMissing: (message: MessageRecord) => boolean,
+  followsSenders: boolean,
+): Gaps {
   const gaps: Gaps = new Map();
   for (const delivered of deliveries) {
     const reached = [delivered];
     for (const { predecessors, previousOfSender, room } of reached) {
-      let ofSender = previousOfSender;
+      let ofSender = followsSenders ? previousOfSender : undefined;
       while (ofSender?.wasUnknown && isMissing(ofSender)) ofSender = ofSender.previousOfSender;
       for (const earlier of room.isOrderViolated ? [ofSender] : [...predecessors, ofSender]) {
         if (earlier === undefined || gaps.has(earlier)) continue;
@@ -144,7 +149,7 @@ function followingMessages(
 }
 
 /**
- * Under total order, real time proves skips too. With `committedSeq` as `earlier`, and `sentSeq` as `later`:
+ * Real-time order proves skips too. With `committedSeq` as `earlier`, and `sentSeq` as `later`:
  *
  * 1. m1 is confirmed to c1.
  * 2. c2 sends m2, so m2 follows m1 in the order.

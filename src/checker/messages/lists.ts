@@ -7,10 +7,12 @@ import { itemAt } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId } from '../../contract/index.ts';
 import type { Anomalies, Anomaly } from './anomalies.ts';
+import { findEffect, mayHaveEffectBy } from './causality.ts';
 import { deletionOf, mayStayPending } from './changes.ts';
 import type { EventOf, Moment } from './events.ts';
 import { type Facts, isUnconfirmed } from './excuses.ts';
-import { descendantsOf, type OrderCheck } from './order.ts';
+import type { OrderCheck } from './order.ts';
+import { descendantsOf } from './order-graph.ts';
 import { type MessageRecord, nameOfMessage, never, type Receiver, type Room } from './records.ts';
 import { type Entry, settledOf, VisibleList } from './visible-list.ts';
 
@@ -38,7 +40,7 @@ export class ListCheck {
     this.#facts = facts;
     this.#anomalies = anomalies;
     this.#order = order;
-    this.#hasFixedPlaces = facts.guarantees.order === 'total' && facts.guarantees.delivery !== 'at-least-once';
+    this.#hasFixedPlaces = facts.guarantees.order.includes('total') && facts.guarantees.delivery !== 'at-least-once';
   }
 
   /** Undefined if the client has reported none. */
@@ -122,7 +124,7 @@ export class ListCheck {
     const { order, delivery } = this.#facts.guarantees;
     const placedSeq = entries.reduce((seq, entry) => Math.min(seq, this.#placedSeq(entry)), never);
     const oldestBySender = new Map<MessageRecord, number>();
-    const keepsSenderOrder = order !== 'none' && delivery !== 'at-least-once';
+    const keepsSenderOrder = order.includes('per-sender') && delivery !== 'at-least-once';
     for (const { firstOfSender, sentSeq, wasUnknown } of keepsSenderOrder ? entries : [])
       if (!wasUnknown && !oldestBySender.has(firstOfSender)) oldestBySender.set(firstOfSender, sentSeq);
     const isSentLater: Test = ({ sentSeq, firstOfSender }) =>
@@ -150,13 +152,13 @@ export class ListCheck {
   }
 
   /**
-   * A message that is sent after this event is newer than the entry. Without a total order, a message may get its place
-   * only when it reaches a client. Under at-least-once the entry may be a retry, until it is confirmed.
+   * A message that is sent after this event is newer than the entry. Without a total order in real time, a message may get
+   * its place only when it reaches a client. Under at-least-once the entry may be a retry, until it is confirmed.
    */
   #placedSeq(entry: MessageRecord): number {
     const { room, firstReceiver, committedSeq, confirmedSeq } = entry;
     if (this.#facts.happensBefore !== undefined) return never;
-    if (this.#hasFixedPlaces) return committedSeq;
+    if (this.#hasFixedPlaces && this.#facts.guarantees.order.includes('real-time')) return committedSeq;
     const arrivedSeq = firstReceiver === undefined ? never : room.receiverOf(firstReceiver)?.deliveries.get(entry);
     if (arrivedSeq === undefined) return never;
     return confirmedSeq === never ? arrivedSeq : Math.max(arrivedSeq, confirmedSeq);
@@ -197,21 +199,25 @@ export class ListCheck {
     const mayBeLateCopy = this.#lateCopiesOf(list);
     const isCopy = (message: MessageRecord, index: number) => list.hasTwice(message) && list.indexOf(message) < index;
     const isOrdered = (message: MessageRecord, index: number) => !isCopy(message, index) && !mayBeLateCopy(message);
-    let { last, newest }: Partial<Entry> = entries[start - 1] ?? {};
+    let { last, newest, logicalTime = 0 }: Partial<Entry> = entries[start - 1] ?? {};
     for (let index = start; index < entries.length; index++) {
       const entry = itemAt(entries, index);
       const message = settledOf(entry);
       if (message !== undefined && isOrdered(message, index)) {
-        const above = { node, last, newest, ofSender: laterOfSameSender(entries, index, message) };
-        this.#order.checkEntry(above, message, seq, (earlier) => ({
+        const ofSender = message.wasUnknown ? undefined : laterOfSameSender(entries, index, message);
+        const effect = findEffect(message, possibleEffects(entries, index, message));
+        const evidenceOf = (earlier: MessageRecord) => ({
           excerpt: list.describe(message, earlier),
           witness: this.#findWitness(message, earlier),
-        }));
+        });
+        this.#order.check({ node, message, seq, last, newest, ofSender, effect, evidenceOf });
+        logicalTime = Math.max(logicalTime, message.logicalTime);
         last = message;
         if (message.sentSeq > (newest?.sentSeq ?? -1)) newest = message;
       }
       entry.last = last;
       entry.newest = newest;
+      entry.logicalTime = logicalTime;
     }
   }
 
@@ -246,6 +252,14 @@ export class ListCheck {
 function mayPrecedeDeleted(message: MessageRecord): boolean {
   const mayBeNewer = (other: MessageRecord) => other !== message && other.committedSeq > message.sentSeq;
   return message.room.changed.some((other) => deletionOf(other) !== undefined && mayBeNewer(other));
+}
+
+/** The entries above the index that the message may causally precede. In a sorted list, there are none. */
+function* possibleEffects(entries: readonly Entry[], index: number, message: MessageRecord): Iterable<MessageRecord> {
+  for (let above = index - 1; mayHaveEffectBy(message, entries[above]?.logicalTime ?? 0); above--) {
+    const { last } = itemAt(entries, above);
+    if (last !== undefined) yield last;
+  }
 }
 
 /** An entry above the index that the message's sender sent later. In a sorted list, the search ends at once. */

@@ -9,6 +9,7 @@ import { getOrCreate } from '../../base/maps.ts';
 import { allowsMissedMessages, type NodeId } from '../../contract/index.ts';
 import type { Anomalies } from './anomalies.ts';
 import { deletionOf } from './changes.ts';
+import type { MessageCheck } from './checks.ts';
 import {
   type Excuse,
   type ExcuseReason,
@@ -25,15 +26,10 @@ import { type Gap, GapFinder, type Missing } from './gaps.ts';
 import { LatencyCheck } from './latency.ts';
 import type { LedgerBuilder } from './ledger.ts';
 import type { ListAccount, ListCheck } from './lists.ts';
-import {
-  type MessageCheckerOptions,
-  type MessageRecord,
-  nameOfMessage,
-  never,
-  type Receiver,
-  type Room,
-} from './records.ts';
+import type { OrderCheck } from './order.ts';
+import { type MessageRecord, nameOfMessage, never, type Receiver, type Room } from './records.ts';
 import { findHiddenGap } from './segments.ts';
+import { isOwedOnlyIfUniform } from './uniformity.ts';
 
 /** A room can have as many gaps as clients times messages. After this many, the search only looks for a first finding. */
 const maxCountedGaps = 1_000_000;
@@ -56,13 +52,15 @@ export class LossCheck {
   readonly #facts: Facts;
   readonly #latency: LatencyCheck;
   readonly #lists: ListCheck;
+  readonly #order: OrderCheck;
   readonly #exempt = new Map<MessageRecord, Set<NodeId>>();
   /** The receivers that awaited a message when it was written off. */
   readonly #writtenOff = new Map<MessageRecord, ReadonlySet<Receiver>>();
   /** By room, the index of the receiver at which something was last pending. The next search starts there. */
   readonly #lastPending = new Map<Room, number>();
 
-  constructor(facts: Facts, lists: ListCheck) {
+  constructor(facts: Facts, lists: ListCheck, order: OrderCheck) {
+    this.#order = order;
     this.#lists = lists;
     this.#facts = facts;
     this.#latency = new LatencyCheck(facts);
@@ -127,7 +125,7 @@ export class LossCheck {
 
   /** Whether the guarantees forbid each gap, but the deliveries of one member may not show it. */
   #mayHideGap(room: Room): boolean {
-    const { guarantees, faults, oversized } = this.#facts;
+    const { guarantees, faults, oversized, clients } = this.#facts;
     // With a log, the gaps of each member are exact, and none can hide.
     if (room.applied.length > 0) return false;
     // The same conflict would show again.
@@ -136,7 +134,7 @@ export class LossCheck {
     const hasBlockedSender = [...oversized.keys()].some(isUnanswered);
     const hasDeletions = room.changed.some((message) => deletionOf(message) !== undefined);
     if (hasExpiries || hasBlockedSender || hasDeletions) return false;
-    if (guarantees.order !== 'total') return false;
+    if (!guarantees.order.includes('total') || clients.peers.size > 0) return false;
     return guarantees.to === 'members' && guarantees.persisted;
   }
 
@@ -220,8 +218,7 @@ export class LossCheck {
   }
 
   #missOf(receiver: Receiver, [message, laterMessage]: Gap, stage: Stage, list?: ListAccount): Miss {
-    const isOrdered = this.#facts.guarantees.order !== 'none';
-    const isSkipped = isOrdered && laterMessage !== undefined;
+    const isSkipped = laterMessage !== undefined && this.#doesSkipProveLoss(receiver);
     const skippedSeq = isSkipped ? receiver.deliveries.get(laterMessage) : undefined;
     assert(!receiver.deliveries.has(message), 'a gap is no delivery');
     const isExempt = this.isExempt(message, receiver.node);
@@ -230,6 +227,21 @@ export class LossCheck {
     return list
       ? { ...miss, laterMessage: undefined, skippedSeq: never, isBeforeList: list.isBeforeList(message) }
       : miss;
+  }
+
+  /** Peers are checked as in the literature: agreement is about the end of the history, whatever the order. */
+  #doesSkipProveLoss({ node }: Receiver): boolean {
+    const { guarantees, clients } = this.#facts;
+    if (guarantees.order.length === 0 || clients.isPeer(node)) return false;
+    return guarantees.uniform || !clients.isStopped(node);
+  }
+
+  #checkGapsOfPeers({ message, receivers }: Miss, anomalies: Anomalies): void {
+    const { guarantees, clients } = this.#facts;
+    if (allowsMissedMessages(guarantees) || guarantees.order.length === 0) return;
+    for (const receiver of receivers.filter(({ node, state }) => clients.isPeer(node) && state !== 'member')) {
+      if (guarantees.uniform || !clients.isStopped(receiver.node)) this.#order.checkGap(receiver, message, anomalies);
+    }
   }
 
   /** The messages whose loss may be a violation; undefined means all. */
@@ -276,6 +288,7 @@ export class LossCheck {
     if (excuse === undefined) this.#report(miss, anomalies);
     else if (stage === 'pending') return false;
     else if (!this.#reportLongWait(miss, excuse, accounts)) {
+      if (excuse.reason === 'left') this.#checkGapsOfPeers(miss, anomalies);
       this.#excuse(miss, isProbeOfStuckReceiver(miss) ? { reason: 'stuck' } : excuse, accounts);
       return false;
     }
@@ -344,15 +357,20 @@ export class LossCheck {
     return message.firstReceiver === undefined && !this.stored.has(message);
   }
 
+  #violatedCheckOf({ message, skippedSeq }: Miss): MessageCheck {
+    const { listsAllFaults, guarantees, faults, clients } = this.#facts;
+    if (isOwedOnlyIfUniform(message, this.#facts)) return 'uniformity';
+    if (guarantees.persisted && clients.dependsOnDisks(message)) return 'accepted-lost';
+    if (!this.#isLost(message)) return 'undelivered';
+    const hasCrashed = listsAllFaults && faults.mayHaveCrashed(message.sentSeq, skippedSeq);
+    return hasCrashed && guarantees.persisted ? 'accepted-lost' : 'validity';
+  }
+
   #report(miss: Miss, anomalies: Anomalies): void {
     const { message, laterMessage, skippedSeq } = miss;
-    const { listsAllFaults, guarantees, faults } = this.#facts;
     const isLost = this.#isLost(message);
-    const hasCrashed = listsAllFaults && faults.mayHaveCrashed(message.sentSeq, skippedSeq);
-    const breaksPersistence = hasCrashed && guarantees.persisted;
-    const lostCheck = breaksPersistence ? 'accepted-lost' : 'validity';
     anomalies.add({
-      check: isLost ? lostCheck : 'undelivered',
+      check: this.#violatedCheckOf(miss),
       message,
       related: laterMessage,
       room: message.room.name,
@@ -404,21 +422,25 @@ export class LossCheck {
 
   #describeLost(message: MessageRecord, receivers: readonly NodeId[]) {
     const subject = `${nameOfMessage(message.id)} ${describeCommit(message, this.#facts)}`;
-    const isEchoed = message.room.receivers.some(({ deliveries }) => deliveries.has(message));
+    const holders = message.room.receivers.filter(({ deliveries }) => deliveries.has(message));
+    const others = holders.some(({ node }) => this.#facts.clients.isStopped(node)) ? 'correct client' : 'other client';
     return {
-      description: `${subject}, and no ${isEchoed ? 'other ' : ''}client ever got it`,
+      description: `${subject}, and no ${holders.length > 0 ? others : 'client'} ever got it`,
       nodes: [...receivers, message.sender],
     };
   }
 
   #describeUndelivered(message: MessageRecord, receivers: readonly NodeId[]) {
-    const { nameOfNode, guarantees } = this.#facts;
+    const { nameOfNode, guarantees, clients } = this.#facts;
     const node = itemAt(receivers, 0);
     const { firstReceiver } = message;
     const name = nameOfMessage(message.id);
     if (firstReceiver !== undefined) {
-      const description = `${nameOfNode(node)} never got ${name}, which ${nameOfNode(firstReceiver)} got`;
-      return { description, nodes: [node, firstReceiver] };
+      const [correct] = clients.isStopped(firstReceiver) ? clients.correctReceiversOf(message) : [];
+      const witness = correct?.node ?? firstReceiver;
+      const when = clients.isStopped(witness) || clients.dependsOnDisks(message) ? ' before it crashed' : '';
+      const description = `${nameOfNode(node)} never got ${name}, which ${nameOfNode(witness)} got${when}`;
+      return { description, nodes: [node, witness] };
     }
     const server = this.stored.get(message);
     const where = server === undefined ? "in the room's history" : `on the disk of ${nameOfNode(server)}`;
@@ -465,11 +487,12 @@ function isProbeOfStuckReceiver({ message, receivers }: Miss): boolean {
 /** The reason why a message is owed: "was confirmed to c2". */
 export function describeCommit(
   { outcome, sender, firstReceiver, firstReplica }: MessageRecord,
-  { nameOfNode }: MessageCheckerOptions,
+  { nameOfNode, clients }: Facts,
 ): string {
   const name = sender === undefined ? 'its sender' : nameOfNode(sender);
   if (outcome === 'accepted') return `was confirmed to ${name}`;
   if (firstReceiver !== undefined) return `was delivered to ${nameOfNode(firstReceiver)}`;
   if (firstReplica !== undefined) return `was applied by ${nameOfNode(firstReplica)}`;
+  if (clients.isPeer(sender)) return `was sent by ${name}, which has not crashed since`;
   return `was sent by ${name} while no fault was active on its way`;
 }

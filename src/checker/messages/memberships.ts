@@ -53,6 +53,7 @@ export function restartClient(room: Room, event: EventOf<'restarted'>, { guarant
   room.lastSent.delete(event.node);
   for (let receiver = room.receiverOf(event.node); receiver !== undefined; receiver = receiver.previous) {
     receiver.hasDeliveredSinceBoot = false;
+    receiver.gotSinceSending = undefined;
     if (guarantees.to !== 'subscribed') endSubscription(receiver, event, true);
     if (event.isDurable !== true) receiver.incarnation = new Sequence(event.node, room.newDeliveries());
   }

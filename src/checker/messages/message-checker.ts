@@ -9,9 +9,11 @@ import { assert, defined } from '../../base/assert.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import { allowsMissedMessages, type Finding, type MessageId, type NodeId, type RoomId } from '../../contract/index.ts';
 import { Anomalies, type Anomaly, type MessageName } from './anomalies.ts';
+import { setCauses, takeCauses } from './causality.ts';
 import { deletionOf, isChange, type Version, versionWith } from './changes.ts';
+import { Clients } from './clients.ts';
 import { describeDifference, firstDifference } from './difference.ts';
-import type { EventOf, HistoryEvent, MessageCopy, Moment } from './events.ts';
+import type { Causes, EventOf, HistoryEvent, MessageCopy, Moment } from './events.ts';
 import { type Excuse, excuseByFault, type Facts, isUnanswered, mayBeRetried } from './excuses.ts';
 import { FaultLog } from './fault-log.ts';
 import type { Grouping, MessageFinding, MessageFindings, Pending, Persistence } from './findings.ts';
@@ -38,6 +40,7 @@ import {
 } from './records.ts';
 import { RemovalCheck } from './removals.ts';
 import { checkStates, differenceOfStates } from './states.ts';
+import { withdrawCommits } from './uniformity.ts';
 import { VersionCheck } from './versions.ts';
 import type { VisibleList } from './visible-list.ts';
 import { WriteOffs } from './write-offs.ts';
@@ -60,6 +63,7 @@ export class MessageChecker {
   readonly #viewers = new Map<Version, Set<NodeId>>();
   readonly #rooms = new Map<RoomId, Room>();
   readonly #oversized = new Map<MessageRecord, number>();
+  readonly #clients = new Clients();
   readonly #anomalies = new Anomalies();
   /** The entries of the final reads, and how many they must be. */
   readonly #readLedger: LedgerBuilder;
@@ -80,20 +84,20 @@ export class MessageChecker {
 
   constructor(options: MessageCheckerOptions) {
     this.#options = options;
-    this.faults = new FaultLog(options, this.#rooms);
+    this.faults = new FaultLog(options, this.#rooms, this.#clients.peers);
     this.historyLosses = new HistoryLosses(options, this.faults);
-    this.#order = new OrderCheck(options, this.#anomalies, this.faults);
-    const facts = { ...options, faults: this.faults, oversized: this.#oversized };
+    const facts = { ...options, faults: this.faults, clients: this.#clients, oversized: this.#oversized };
     this.#facts = facts;
+    this.#order = new OrderCheck(facts, this.#anomalies);
     this.#lists = new ListCheck(facts, this.#anomalies, this.#order);
-    this.#losses = new LossCheck(facts, this.#lists);
+    this.#losses = new LossCheck(facts, this.#lists, this.#order);
     this.#versions = new VersionCheck(facts, this.#anomalies, this.#lists);
     this.#removals = new RemovalCheck(facts, this.#anomalies);
     this.#writeOffs = new WriteOffs(this.faults);
     this.#latency = new LatencyCheck(facts);
     this.#outages = new OutageMeter(facts);
     this.#readLedger = new LedgerBuilder(options);
-    this.#persistence = new PersistenceEvidence(options.guarantees, this.faults);
+    this.#persistence = new PersistenceEvidence(options.guarantees, this.faults, this.#clients);
   }
 
   /** Whether an event has shown a violation. Missing messages do not count here. */
@@ -118,6 +122,12 @@ export class MessageChecker {
     const { hasShortList, readRooms } = this.#persistence;
     const isUnread = (room: RoomId) => !readRooms.has(room) && this.committed(room).length > 0;
     return hasShortList || [...this.#rooms.keys()].some(isUnread);
+  }
+
+  /** Whether some room with messages has two correct clients, which can agree or disagree. */
+  get hasTwoCorrectReceivers(): boolean {
+    const countIn = ({ clients }: Room) => clients.filter((node) => !this.#clients.isStopped(node)).length;
+    return [...this.#rooms.values()].some((room) => room.messages.length > 0 && countIn(room) > 1);
   }
 
   /** The servers that restarted after a message was confirmed or delivered. */
@@ -178,7 +188,7 @@ export class MessageChecker {
   }
 
   /** A message must be `sent`, and a client `joined`, before other events name them. */
-  record(event: HistoryEvent): void {
+  record(event: HistoryEvent | Causes): void {
     this.#nowUs = event.atUs ?? this.#nowUs;
     switch (event.type) {
       case 'delivered':
@@ -209,10 +219,17 @@ export class MessageChecker {
       case 'compared':
         this.#compared(event);
         break;
+      case 'caused':
+        this.#caused(event);
+        break;
+      case 'peer':
+        this.#clients.peers.add(event.node);
+        break;
       case 'restarted':
-        this.#versions.restarted(this.#rooms.values(), event);
-        this.#lists.restart(event);
-        for (const room of this.#rooms.values()) restartClient(room, event, this.#options);
+        this.#restarted(event);
+        break;
+      case 'stopped':
+        this.#stopped(event);
         break;
       case 'disconnected':
         this.#checkOverdue(event);
@@ -391,9 +408,41 @@ export class MessageChecker {
     const previous = room.lastSent.get(node);
     room.senders.add(node);
     room.lastSent.set(node, message);
-    if (previous === undefined || this.#options.happensBefore?.(previous.sentSeq, seq) === false) return;
-    message.previousOfSender = previous;
-    message.firstOfSender = previous.firstOfSender;
+    const { happensBefore, guarantees } = this.#options;
+    if (previous !== undefined && happensBefore?.(previous.sentSeq, seq) !== false) {
+      message.previousOfSender = previous;
+      message.firstOfSender = previous.firstOfSender;
+    }
+    if (happensBefore !== undefined || !guarantees.order.includes('causal')) return;
+    const receiver = room.receiverOf(node);
+    setCauses(message, receiver ? takeCauses(receiver, this.#clients.crashSeqs.get(node) ?? -1) : []);
+  }
+
+  #caused({ message, causes }: Causes): void {
+    if (!this.#options.guarantees.order.includes('causal')) return;
+    const got = causes.flatMap((id) => this.#messages.get(id) ?? []);
+    setCauses(defined(this.#messages.get(message), 'a message with causes'), got);
+  }
+
+  #restarted(event: EventOf<'restarted'>): void {
+    this.#clients.crashSeqs.set(event.node, event.seq);
+    this.#versions.restarted(this.#rooms.values(), event);
+    this.#lists.restart(event);
+    for (const room of this.#rooms.values()) restartClient(room, event, this.#options);
+  }
+
+  #stopped(event: EventOf<'stopped'>): void {
+    const { uniform, to } = this.#options.guarantees;
+    const rooms = [...this.#rooms.values()];
+    this.#clients.stopped.add(event.node);
+    // The other peers must go on without it. A crash without an end would excuse every delay.
+    if (this.#clients.isPeer(event.node)) this.faults.end({ ...event, type: 'recovered', scope: 'client' });
+    for (const room of rooms)
+      changeMembership(room, { ...event, type: 'leaving', room: room.name }, this.#options, undefined);
+    // A job stays done if its worker crashes later.
+    if (uniform || to === 'one') return;
+    for (const room of rooms) withdrawCommits(room, event.node, this.#facts);
+    this.#order.exempt(event.node, rooms);
   }
 
   #changeRequested(event: EventOf<'edit' | 'delete'>): void {
@@ -504,6 +553,7 @@ export class MessageChecker {
     const current = receiver.leftSeq === never ? receiver : defined(message.room.receiverOf(node), 'the receiver');
     current.lastDeliveryUs = atUs;
     if (isRepeat) return;
+    current.gotSinceSending?.push(message);
     if (receiver.showsList) incarnation?.deliveries.add(message, seq);
     else if (incarnation !== undefined) this.#order.append(incarnation, message, seq, position);
     this.#countProgress(message, receiver, isFirst);
@@ -607,11 +657,13 @@ export class MessageChecker {
     else this.progress.workload++;
   }
 
-  /** Without a total order, a sender may show its own message at any time before the system has it. */
+  /** Without a total order, a sender may show its own message at any time before the system has it. A peer is the system. */
   #isLocalEcho(message: MessageRecord, receipt: Receipt): boolean {
     const { order, to } = this.#options.guarantees;
     if (receipt.node !== message.sender || to === 'one') return false;
-    const mayShowEarly = order !== 'total' && message.room.clients.length > 1;
+    const hasOthers = message.room.clients.length > 1;
+    if (hasOthers && this.#clients.isPeer(receipt.node)) return false;
+    const mayShowEarly = !order.includes('total') && hasOthers;
     return isAtSending(receipt, message) || mayShowEarly;
   }
 
@@ -724,7 +776,7 @@ export class MessageChecker {
   }
 
   #reportUnread(message: MessageRecord, read: EventOf<'read'>, gaps: ReadGaps, advice: string): void {
-    const commit = describeCommit(message, this.#options);
+    const commit = describeCommit(message, this.#facts);
     const excuse = this.#excuseOfUnread(message, read);
     if (excuse !== undefined) {
       this.#anomalies.excuse('lost', message, excuse.reason);
@@ -740,7 +792,7 @@ export class MessageChecker {
   /** A copy lags if it lacks only the newest messages of another copy, and differs if it has skipped one. */
   #reportMissingFromHistory(message: MessageRecord, read: EventOf<'read'>, gaps: ReadGaps, advice: string): void {
     const { nameOfNode } = this.#options;
-    const commit = describeCommit(message, this.#options);
+    const commit = describeCommit(message, this.#facts);
     const holder = read.source?.holders.get(message.id);
     if (read.source !== undefined && holder !== undefined) {
       const differs = gaps.skips(message);

@@ -1,42 +1,31 @@
 /**
- * Checks the order of first deliveries. Two consecutive deliveries of a receiver are an edge of a graph, and a total
- * order exists as long as this graph has no cycle. Ranks keep the graph sorted topologically, so an edge that agrees
- * with them needs no search.
+ * Checks the order of first deliveries. Each delivery is tested against each claim separately, so that a violation of
+ * one claim hides no other. `order-graph.ts` decides the total order, and `causality.ts` the causal order.
  */
-import { assert, defined } from '../../base/assert.ts';
-import { itemAt } from '../../base/lists.ts';
-import type { NodeId } from '../../contract/index.ts';
+import { defined } from '../../base/assert.ts';
+import { getOrCreate } from '../../base/maps.ts';
+import type { NodeId, OrderClaim } from '../../contract/index.ts';
 import type { Anomalies } from './anomalies.ts';
-import type { FaultLog } from './fault-log.ts';
-import { type MessageCheckerOptions, type MessageRecord, nameOfMessage, type Sequence, unranked } from './records.ts';
+import { findEffect, mayHaveEffectBy } from './causality.ts';
+import type { Facts } from './excuses.ts';
+import { addEdge, assignRank, removeEdges } from './order-graph.ts';
+import { type MessageRecord, nameOfMessage, type Receiver, type Room, type Sequence, unranked } from './records.ts';
 
-/** The distance between new ranks. Leaves space for messages that the first receiver skipped. */
-const rankGap = 1024;
-
-/**
- * Each cycle costs a search. After this many messages out of order the graph stops growing, and only ranks are
- * compared.
- */
+/** Each cycle costs a search. After this many messages out of total order, only ranks are compared. */
 const maxOutOfOrder = 1_000;
 
-/**
- * `earlier` was delivered first, but belongs after the new message. `by` names the evidence: the order of sending, real
- * time, the system's own `positions`, or the deliveries of other `receivers`.
- */
-interface Inversion {
-  readonly by: 'sender-order' | 'real-time' | 'positions' | 'receivers';
-  readonly earlier: MessageRecord;
-}
-
-const checkOfEvidence = {
-  'sender-order': 'sender-order',
+const checkOfClaim = {
+  total: 'total-order',
+  'per-sender': 'sender-order',
+  causal: 'causal-order',
   'real-time': 'real-time',
-  positions: 'total-order',
-  receivers: 'total-order',
 } as const;
 
-/** The messages before a new one. */
-type Preceding = Pick<Sequence, 'node' | 'last' | 'newest'> & Partial<Pick<Sequence, 'lastPosition' | 'deliveries'>>;
+/** `earlier` was delivered first, but the claim puts it after the new message. */
+interface Inversion {
+  readonly claim: OrderClaim;
+  readonly earlier: MessageRecord;
+}
 
 /** An inversion in a list. `witness` has a list in the opposite order. */
 interface ListEvidence {
@@ -44,45 +33,45 @@ interface ListEvidence {
   readonly witness: NodeId | undefined;
 }
 
-export class OrderCheck {
-  readonly #options: MessageCheckerOptions;
-  readonly #anomalies: Anomalies;
-  readonly #faults: FaultLog;
-  /** Out of order against the guarantees. A message counts once, however many others overtook it. */
-  readonly #violated = new Set<MessageRecord>();
-  /** Out of order in a way that the guarantees allow. */
-  readonly #tolerated = new Set<MessageRecord>();
+/** A message takes its place in a sequence or a list. All other messages here stand before it. */
+interface Placement extends Pick<Sequence, 'node' | 'last' | 'newest'>, Partial<Pick<Sequence, 'deliveries'>> {
+  readonly message: MessageRecord;
+  readonly seq: number;
+  /** The newest one of the same sender. */
+  readonly ofSender: MessageRecord | undefined;
+  /** One that the message causally precedes. */
+  readonly effect: MessageRecord | undefined;
+  /** The system's own position of the message is not above that of `last`. */
+  readonly descends?: boolean;
+  readonly evidenceOf?: (earlier: MessageRecord) => ListEvidence;
+}
 
-  constructor(options: MessageCheckerOptions, anomalies: Anomalies, faults: FaultLog) {
-    this.#options = options;
+export class OrderCheck {
+  readonly #facts: Facts;
+  readonly #anomalies: Anomalies;
+  /** The messages of the inversions so far. A message counts once for a claim, however many others overtook it. */
+  readonly #inverted = new Map<OrderClaim | 'tolerated', Set<MessageRecord>>();
+  /** Kept only under `uniform: false`, because a later crash may exempt any of them. */
+  #placements: Placement[] | undefined;
+  #usesGraph: boolean;
+
+  constructor(facts: Facts, anomalies: Anomalies) {
+    const { order, uniform } = facts.guarantees;
+    this.#facts = facts;
     this.#anomalies = anomalies;
-    this.#faults = faults;
+    this.#placements = uniform || order.length === 0 ? undefined : [];
+    this.#usesGraph = order.includes('total');
   }
 
   /** Appends a message that the sequence does not have yet. */
   append(sequence: Sequence, message: MessageRecord, seq: number, position?: number | bigint): void {
-    if (message.rank === unranked) assignRank(message, sequence.last);
-    const needsSenderOrder = !message.wasUnknown && sequence.last !== undefined;
-    const ofSender = needsSenderOrder ? newestOfSameSender(sequence, message) : undefined;
-    const inversion = this.#findInversion(sequence, message, ofSender, position);
-    if (inversion !== undefined) this.#report(sequence, message, inversion, seq);
+    this.check(this.#placementAfter(sequence, message, seq, position));
     sequence.deliveries.add(message, seq);
     sequence.last = message;
     sequence.lastPosition = position;
     if (message.sentSeq > (sequence.newest?.sentSeq ?? -1)) sequence.newest = message;
+    if (message.logicalTime > sequence.logicalTime) sequence.logicalTime = message.logicalTime;
     if (sequence.newestBySender !== undefined) keepNewest(sequence.newestBySender, message);
-  }
-
-  /** Checks an entry of a list against those above it. `ofSender` is one of them that its sender sent later. */
-  checkEntry(
-    above: Preceding & { readonly ofSender: MessageRecord | undefined },
-    message: MessageRecord,
-    seq: number,
-    evidenceOf: (earlier: MessageRecord) => ListEvidence,
-  ): void {
-    if (message.rank === unranked) assignRank(message, above.last);
-    const inversion = this.#findInversion(above, message, message.wasUnknown ? undefined : above.ofSender, undefined);
-    if (inversion !== undefined) this.#report(above, message, inversion, seq, evidenceOf);
   }
 
   /** Adds a message that may come in any order. It must stay out of the index by sender, so that is built first. */
@@ -91,98 +80,167 @@ export class OrderCheck {
     sequence.deliveries.add(message, seq);
   }
 
-  #findInversion(
-    sequence: Preceding,
-    message: MessageRecord,
-    ofSender: MessageRecord | undefined,
-    position: number | bigint | undefined,
-  ): Inversion | undefined {
-    const { last, lastPosition, newest } = sequence;
-    const { guarantees, happensBefore } = this.#options;
-    if (last === undefined) return undefined;
-    if (ofSender !== undefined && ofSender.sentSeq > message.sentSeq) return { by: 'sender-order', earlier: ofSender };
-    const precedesNewest = newest !== undefined && message.committedSeq < newest.sentSeq;
-    if (precedesNewest && happensBefore === undefined) return { by: 'real-time', earlier: newest };
-    // A restarted server may number from the start.
-    const hasPositions = position !== undefined && lastPosition !== undefined;
-    const descends = hasPositions && position <= lastPosition;
-    if (descends && !this.#faults.mayHaveCrashed(last.sentSeq)) return { by: 'positions', earlier: last };
-    const usesGraph = guarantees.order === 'total' && this.#violated.size < maxOutOfOrder;
-    const agrees = usesGraph ? addEdge(last, message) : last.rank <= message.rank;
-    return agrees ? undefined : { by: 'receivers', earlier: last };
-  }
-
-  #report(
-    sequence: Preceding,
-    message: MessageRecord,
-    inversion: Inversion,
-    seq: number,
-    evidenceOf?: (earlier: MessageRecord) => ListEvidence,
-  ): void {
-    const { by, earlier } = inversion;
-    const { order } = this.#options.guarantees;
-    const isViolation = by === 'sender-order' ? order !== 'none' : order === 'total';
-    const check = checkOfEvidence[by];
-    if (isViolation) this.#anomalies.failedChecks.add(check);
-    const reported = isViolation ? this.#violated : this.#tolerated;
-    if (reported.has(message) || reported.has(earlier)) return;
-    reported.add(message).add(earlier);
-    if (!isViolation) {
+  check(placement: Placement): void {
+    const { message, last, descends } = placement;
+    if (message.rank === unranked) assignRank(message, last);
+    if (last === undefined) return;
+    this.#placements?.push(placement);
+    const inversions = this.#inversionsAtReceiver(placement);
+    if (descends || !this.#agreesWithOthers(last, message)) inversions.push({ claim: 'total', earlier: last });
+    const first = inversions[0];
+    if (first === undefined) return;
+    const violations = inversions.filter(({ claim }) => this.#facts.guarantees.order.includes(claim));
+    for (const violation of violations) this.#report(placement, violation);
+    if (violations.length === 0 && this.#isNew('tolerated', message, first.earlier))
       this.#anomalies.excuse('out-of-order', message, 'unordered');
-      return;
-    }
-    message.room.isOrderViolated = true;
-    const shown = withoutProbe(sequence, message, inversion);
-    const list = evidenceOf?.(shown.earlier);
-    this.#anomalies.add({
-      check,
-      message,
-      related: shown.earlier,
-      room: message.room.name,
-      seq,
-      describe: () => {
-        const { description, nodes } = this.#describe(sequence, message, shown, list);
-        return { description: list === undefined ? description : `${description}: ${list.excerpt}`, nodes };
-      },
-    });
   }
 
-  #describe({ node }: Preceding, message: MessageRecord, { by, earlier }: Inversion, list: ListEvidence | undefined) {
-    const { nameOfNode } = this.#options;
+  /** Under `uniform: false`, checks the history again without a client that has stopped. */
+  exempt(stopped: NodeId, rooms: Iterable<Room>): void {
+    const remaining = this.#placements?.filter(({ node }) => node !== stopped);
+    if (remaining === undefined) return;
+    for (const room of rooms) {
+      removeEdges(room);
+      room.isOrderViolated = false;
+    }
+    this.#anomalies.withdraw('out-of-order');
+    this.#inverted.clear();
+    this.#usesGraph = this.#facts.guarantees.order.includes('total');
+    this.#placements = [];
+    for (const placement of remaining) this.check(placement);
+  }
+
+  /**
+   * A peer that has stopped or left is owed nothing, but its deliveries must be a prefix of a valid order:
+   *
+   * 1. c1 gets m2, and crashes for good.
+   * 2. c2 gets m1, and then m2. Had c1 lived, it would have had to get m1 out of order.
+   */
+  checkGap(receiver: Receiver, message: MessageRecord, anomalies: Anomalies): void {
+    const { guarantees, clients, nameOfNode } = this.#facts;
+    const { node, deliveries, leavingSeq } = receiver;
+    const [witness] = clients.correctReceiversOf(message);
+    if (witness === undefined || receiver.showsList) return;
+    const placement = this.#placementAfter(receiver, message, leavingSeq, undefined);
+    const inversions = this.#inversionsAtReceiver(placement);
+    const later = deliveries.messages().find((each) => !witness.showsList && hasInOrder(witness, message, each));
+    if (later !== undefined) inversions.push({ claim: 'total', earlier: later });
+    for (const inversion of inversions.filter(({ claim }) => guarantees.order.includes(claim))) {
+      const { claim, earlier } = inversion;
+      const describe = () => {
+        const { conflict, other } = this.#conflictOf(placement, inversion, undefined);
+        const got = `${nameOfNode(node)} got ${nameOfMessage(earlier.id)} without ${nameOfMessage(message.id)}`;
+        const end = clients.isStopped(node) ? 'crashed' : 'left';
+        return { description: `${got} before it ${end}, but ${conflict}`, nodes: [node, other] };
+      };
+      const seq = Math.max(leavingSeq, defined(witness.deliveries.get(message), 'a delivery'));
+      anomalies.add({ check: checkOfClaim[claim], message, related: earlier, room: message.room.name, seq, describe });
+    }
+  }
+
+  #placementAfter(
+    sequence: Sequence,
+    message: MessageRecord,
+    seq: number,
+    position: number | bigint | undefined,
+  ): Placement {
+    const { node, last, lastPosition, newest, deliveries, logicalTime } = sequence;
+    const ofSender = message.wasUnknown || last === undefined ? undefined : newestOfSameSender(sequence, message);
+    const mayFollowEffect = mayHaveEffectBy(message, logicalTime);
+    const effect = mayFollowEffect ? findEffect(message, indexBySender(sequence).values()) : undefined;
+    const hasPositions = position !== undefined && lastPosition !== undefined;
+    const isLower = hasPositions && position <= lastPosition;
+    // A restarted server may number from the start.
+    const descends = isLower && !this.#facts.faults.mayHaveCrashed(defined(last, 'the last delivery').sentSeq);
+    return { node, message, seq, last, newest, deliveries, ofSender, effect, descends };
+  }
+
+  /** The inversions that need no comparison with other receivers. */
+  #inversionsAtReceiver({ message, ofSender, effect, newest }: Placement): Inversion[] {
+    const inversions: Inversion[] = [];
+    if (ofSender !== undefined && ofSender.sentSeq > message.sentSeq)
+      inversions.push({ claim: 'per-sender', earlier: ofSender });
+    if (effect !== undefined) inversions.push({ claim: 'causal', earlier: effect });
+    const precedesNewest = newest !== undefined && message.committedSeq < newest.sentSeq;
+    if (precedesNewest && this.#facts.happensBefore === undefined)
+      inversions.push({ claim: 'real-time', earlier: newest });
+    return inversions;
+  }
+
+  #agreesWithOthers(last: MessageRecord, message: MessageRecord): boolean {
+    return this.#usesGraph ? addEdge(last, message) : last.rank <= message.rank;
+  }
+
+  /** Records an inversion, unless one of its messages is part of an earlier one. */
+  #isNew(claim: OrderClaim | 'tolerated', message: MessageRecord, earlier: MessageRecord): boolean {
+    const inverted = getOrCreate(this.#inverted, claim, () => new Set());
+    if (inverted.has(message) || inverted.has(earlier)) return false;
+    inverted.add(message).add(earlier);
+    if (claim === 'total' && inverted.size >= maxOutOfOrder) this.#usesGraph = false;
+    return true;
+  }
+
+  #report(placement: Placement, inversion: Inversion): void {
+    const { node, message, seq, evidenceOf } = placement;
+    if (!this.#isNew(inversion.claim, message, inversion.earlier)) return;
+    message.room.isOrderViolated = true;
+    const shown = withoutProbe(placement, inversion);
+    const list = evidenceOf?.(shown.earlier);
+    const describe = () => {
+      const { conflict, other } = this.#conflictOf(placement, shown, list);
+      const late = nameOfMessage(message.id);
+      const action = list ? `shows ${late} below` : `got ${late} after`;
+      const text = `${this.#facts.nameOfNode(node)} ${action} ${nameOfMessage(shown.earlier.id)}, but ${conflict}`;
+      return { description: list ? `${text}: ${list.excerpt}` : text, nodes: [node, other] };
+    };
+    const check = checkOfClaim[shown.claim];
+    this.#anomalies.add({ check, message, related: shown.earlier, room: message.room.name, seq, describe });
+  }
+
+  /** Why the message belongs before the earlier one, and the other client that shows this. */
+  #conflictOf(
+    { node, message, descends }: Placement,
+    { claim, earlier }: Inversion,
+    list: ListEvidence | undefined,
+  ): { readonly conflict: string; readonly other?: NodeId | undefined } {
+    const { nameOfNode, guarantees, clients } = this.#facts;
+    const { receivers } = message.room;
     const late = nameOfMessage(message.id);
     const early = nameOfMessage(earlier.id);
-    const got = `${nameOfNode(node)} ${list ? `shows ${late} below` : `got ${late} after`} ${early}`;
-    if (by === 'sender-order') {
-      const sender = nameOfNode(defined(message.sender, 'the sender'));
-      return { description: `${got}, but ${sender} sent ${late} first`, nodes: [node] };
+    if (claim === 'real-time') return { conflict: `${late} was confirmed or delivered before ${early} was sent` };
+    if (claim !== 'total') {
+      const sender = defined(earlier.sender, 'the sender');
+      if (claim === 'per-sender') return { conflict: `${nameOfNode(sender)} sent ${late} first` };
+      const gotSeq = message.room.receiverOf(sender)?.deliveries.get(message);
+      const cause = gotSeq !== undefined && gotSeq < earlier.sentSeq ? late : `a message that follows ${late}`;
+      return { conflict: `${nameOfNode(sender)} had got ${cause} before it sent ${early}`, other: sender };
     }
-    if (by === 'real-time') {
-      return { description: `${got}, but ${late} was confirmed or delivered before ${early} was sent`, nodes: [node] };
-    }
-    if (by === 'positions')
-      return { description: `${got}, but ${late} does not have a higher position`, nodes: [node] };
+    if (descends) return { conflict: `${late} does not have a higher position` };
     if (list?.witness !== undefined)
-      return {
-        description: `${got}, but ${nameOfNode(list.witness)} shows ${late} first`,
-        nodes: [node, list.witness],
-      };
-    const witness = message.room.receivers.find((each) => !each.showsList && hasInOrder(each, message, earlier))?.node;
-    const others = message.room.receivers.some(({ showsList }) => showsList) ? 'other lists' : 'other deliveries';
-    const other = witness === undefined ? `${others} put` : `${nameOfNode(witness)} got`;
-    const conflict = witness === node ? 'it had got them in the opposite order before' : `${other} ${late} first`;
-    return { description: `${got}, but ${conflict}`, nodes: [node, witness] };
+      return { conflict: `${nameOfNode(list.witness)} shows ${late} first`, other: list.witness };
+    const counts = (each: Receiver) => !each.showsList && (guarantees.uniform || !clients.isStopped(each.node));
+    const other = receivers.find((each) => counts(each) && hasInOrder(each, message, earlier))?.node;
+    if (other === node) return { conflict: 'it had got them in the opposite order before' };
+    if (other !== undefined) return { conflict: `${nameOfNode(other)} got ${late} first`, other };
+    return {
+      conflict: `other ${receivers.some(({ showsList }) => showsList) ? 'lists' : 'deliveries'} put ${late} first`,
+    };
   }
 }
 
 /** A report names a probe only if no message of the workload has overtaken this one in the same way. */
-function withoutProbe({ deliveries }: Preceding, message: MessageRecord, inversion: Inversion): Inversion {
-  const { by, earlier } = inversion;
+function withoutProbe({ message, deliveries, seq }: Placement, inversion: Inversion): Inversion {
+  const { claim, earlier } = inversion;
   if (!earlier.isProbe || message.isProbe) return inversion;
+  if (claim === 'total' || deliveries === undefined) return inversion;
+  const isBefore = (other: MessageRecord) => defined(deliveries.get(other), 'a delivery') <= seq;
+  const others = deliveries.messages().filter((other) => !other.isProbe && isBefore(other));
   const hasOvertaken = (other: MessageRecord) => {
-    if (by === 'real-time') return message.committedSeq < other.sentSeq;
-    return by === 'sender-order' && other.firstOfSender === message.firstOfSender && other.sentSeq > message.sentSeq;
+    if (claim === 'real-time') return message.committedSeq < other.sentSeq;
+    return other.firstOfSender === message.firstOfSender && other.sentSeq > message.sentSeq;
   };
-  return { by, earlier: deliveries?.messages().find((other) => !other.isProbe && hasOvertaken(other)) ?? earlier };
+  const ofWorkload = claim === 'causal' ? findEffect(message, others) : others.find(hasOvertaken);
+  return { claim, earlier: ofWorkload ?? earlier };
 }
 
 function hasInOrder({ deliveries }: Sequence, first: MessageRecord, second: MessageRecord): boolean {
@@ -209,66 +267,4 @@ function indexBySender(sequence: Sequence): ReadonlyMap<MessageRecord, MessageRe
 function keepNewest(bySender: Map<MessageRecord, MessageRecord>, message: MessageRecord): void {
   const { sentSeq, firstOfSender } = message;
   if (sentSeq > (bySender.get(firstOfSender)?.sentSeq ?? -1)) bySender.set(firstOfSender, message);
-}
-
-function assignRank(message: MessageRecord, previous: MessageRecord | undefined): void {
-  const { room } = message;
-  const isInside = previous !== undefined && previous.rank < room.maxRank;
-  message.rank = isInside ? previous.rank + 1 : room.maxRank + rankGap;
-  room.maxRank = Math.max(room.maxRank, message.rank);
-}
-
-/** Returns false, and changes nothing, if the edge would close a cycle. */
-function addEdge(from: MessageRecord, to: MessageRecord): boolean {
-  if (from.successors.includes(to)) return true;
-  if (to.rank <= from.rank && !rerank(from, to)) return false;
-  assert(from.rank < to.rank, 'ranks sort the order graph');
-  from.successors = from.successors.concat(to);
-  to.predecessors = to.predecessors.concat(from);
-  return true;
-}
-
-/** Raises `to` or lowers `from`, whichever moves fewer messages. Returns false if `to` precedes `from`. */
-function rerank(from: MessageRecord, to: MessageRecord): boolean {
-  const searches = [shiftedRanks(from, to, 1), shiftedRanks(to, from, -1)];
-  for (let nth = 0; ; nth++) {
-    const step = itemAt(searches, nth % 2).next();
-    if (!step.done) continue;
-    for (const [message, rank] of step.value ?? []) {
-      message.rank = rank;
-      message.room.maxRank = Math.max(message.room.maxRank, rank);
-    }
-    return step.value !== undefined;
-  }
-}
-
-/**
- * The new ranks that move `moved` past `fixed`; undefined if `fixed` would have to move too. Yields after each message.
- */
-function* shiftedRanks(
-  fixed: MessageRecord,
-  moved: MessageRecord,
-  direction: 1 | -1,
-): Generator<void, ReadonlyMap<MessageRecord, number> | undefined> {
-  const ranks = new Map([[moved, fixed.rank + direction]]);
-  const queue = new Set([moved]);
-  for (const message of queue) {
-    queue.delete(message);
-    const rank = defined(ranks.get(message), 'the rank of a queued message');
-    for (const neighbor of direction === 1 ? message.successors : message.predecessors) {
-      if (neighbor === fixed) return undefined;
-      if (((ranks.get(neighbor) ?? neighbor.rank) - rank) * direction > 0) continue;
-      ranks.set(neighbor, rank + direction);
-      queue.add(neighbor);
-    }
-    yield;
-  }
-  return ranks;
-}
-
-/** The roots, and all messages up to `maxRank` that deliveries put after one of them. */
-export function descendantsOf(roots: Iterable<MessageRecord>, maxRank: number): ReadonlySet<MessageRecord> {
-  const found = new Set(roots);
-  for (const { successors } of found) for (const next of successors) if (next.rank <= maxRank) found.add(next);
-  return found;
 }

@@ -1,6 +1,7 @@
-/** Tracks whether a history has tested persistence: whether it shows that servers kept a message through a crash. */
+/** Tracks whether a history has tested persistence: whether it shows that servers or peers kept a message through a crash. */
 import { defined } from '../../base/assert.ts';
 import type { Guarantees, RoomId } from '../../contract/index.ts';
+import type { Clients } from './clients.ts';
 import type { Fault, FaultLog } from './fault-log.ts';
 import type { Persistence } from './findings.ts';
 import { type MessageRecord, never, type Receiver } from './records.ts';
@@ -13,9 +14,12 @@ export class PersistenceEvidence {
   readonly readRooms = new Set<RoomId>();
   readonly #guarantees: Guarantees;
   readonly #faults: FaultLog;
+  readonly #clients: Clients;
   #isTested = false;
+  #isTestedAtPeers = false;
 
-  constructor(guarantees: Guarantees, faults: FaultLog) {
+  constructor(guarantees: Guarantees, faults: FaultLog, clients: Clients) {
+    this.#clients = clients;
     this.#guarantees = guarantees;
     this.#faults = faults;
   }
@@ -23,6 +27,7 @@ export class PersistenceEvidence {
   of(messages: Iterable<MessageRecord>): Persistence {
     const { persisted, history } = this.#guarantees;
     if (!persisted) return 'not-claimed';
+    if (this.#isTestedAtPeers) return 'tested';
     if (![...messages].some(({ committedSeq }) => committedSeq < this.#lastCrashSeq)) return 'not-exercised';
     if (this.hasShortList) return 'untestable';
     if (this.#isTested) return 'tested';
@@ -34,6 +39,7 @@ export class PersistenceEvidence {
 
   /** Call this before the delivery is recorded. */
   delivered(message: MessageRecord, receiver: Receiver, seq: number): void {
+    if (this.#clients.peers.size > 0) this.#isTestedAtPeers ||= this.#hasOutlivedAllPeers(message);
     // The sender may have retried an unconfirmed message.
     const storedSeq = this.hasConfirmations ? message.confirmedSeq : message.committedSeq;
     if (this.#isTested || storedSeq > this.#lastCrashSeq) return;
@@ -48,6 +54,13 @@ export class PersistenceEvidence {
     this.readRooms.add(room);
     this.#isTested ||= checked.some(({ committedSeq }) => committedSeq < this.#lastCrashSeq);
     this.hasShortList ||= unchecked.length > 0;
+  }
+
+  /** A peer that keeps running may have the message in memory, even if it has not delivered it. */
+  #hasOutlivedAllPeers(message: MessageRecord): boolean {
+    const clients = this.#clients;
+    if (!clients.dependsOnDisks(message)) return false;
+    return [...clients.peers].every((peer) => clients.hasCrashedSince(peer, message.committedSeq));
   }
 
   get #lastCrashSeq(): number {

@@ -2,6 +2,7 @@
 import type { Guarantees } from '../../contract/index.ts';
 import { deletionOf } from './changes.ts';
 import type { EventOf, HistoryFact } from './events.ts';
+import { descendantsOf } from './order-graph.ts';
 import { type Change, type MessageRecord, never, type Room } from './records.ts';
 
 export type Read = Extract<HistoryFact, { type: 'read' }>;
@@ -29,6 +30,7 @@ export class ReadGaps {
   readonly #items: readonly MessageRecord[];
   readonly #mayHaveRetries: boolean;
   readonly #isOrdered: boolean;
+  readonly #keepsRealTime: boolean;
 
   /** `items` are the returned messages, with duplicates. `isInList` is given if they are only the newest part of a list. */
   constructor(
@@ -41,7 +43,8 @@ export class ReadGaps {
     this.#read = read;
     this.#items = items;
     this.#mayHaveRetries = mayHaveRetries(read, guarantees);
-    this.#isOrdered = guarantees.order === 'total';
+    this.#isOrdered = guarantees.order.includes('total');
+    this.#keepsRealTime = guarantees.order.includes('real-time');
     const returned = new Set(items);
     this.#absent = room.messages.filter((message) => message.committedSeq < read.startedSeq && !returned.has(message));
     this.#deleted = room.changed.filter((message) => deletionOf(message) !== undefined && !returned.has(message));
@@ -102,7 +105,7 @@ export class ReadGaps {
   #countPossiblyNewer(message: MessageRecord): number {
     const items = this.#items;
     if (this.#mayHaveRetries) return items.filter(({ confirmedSeq }) => confirmedSeq > message.sentSeq).length;
-    if (!this.#isOrdered) return items.filter((item) => !precedes(item, message)).length;
+    if (!this.#isOrdered || !this.#keepsRealTime) return items.filter((item) => !precedes(item, message)).length;
     return items.length - 1 - items.findLastIndex((item) => precedes(item, message));
   }
 
@@ -116,13 +119,19 @@ export class ReadGaps {
     const last = items.at(-1);
     if (!this.#isOrdered) return [];
     if (first === undefined || last === undefined) return [];
+    if (this.#mayHaveRetries && !this.#keepsRealTime) return [];
+    const isBefore = this.#keepsRealTime ? precedes : precedesInGraph;
     const confirmedSeq = items.reduce((earliest, item) => Math.min(earliest, item.confirmedSeq), never);
     return this.#absent.filter((message) => {
-      const isAfterStart = this.#mayHaveRetries ? confirmedSeq < message.sentSeq : precedes(first, message);
-      const isBeforeEnd = this.#read.extent !== 'page' || precedes(message, last);
+      const isAfterStart = this.#mayHaveRetries ? confirmedSeq < message.sentSeq : isBefore(first, message);
+      const isBeforeEnd = this.#read.extent !== 'page' || isBefore(message, last);
       return isAfterStart && isBeforeEnd;
     });
   }
+}
+
+function precedesInGraph(earlier: MessageRecord, later: MessageRecord): boolean {
+  return descendantsOf([earlier], later.rank).has(later);
 }
 
 function precedes(earlier: MessageRecord, later: MessageRecord): boolean {

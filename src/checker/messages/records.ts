@@ -17,6 +17,8 @@ export const unranked = -(2 ** 30);
 
 export interface MessageCheckerOptions {
   readonly guarantees: Guarantees;
+  /** Whether the model is crash-stop: no server returns from a crash. */
+  readonly isCrashStop?: boolean;
   /** How long a delivery may take. Under `to: connected`, a message is owed to clients subscribed that long. */
   readonly latencyLimitUs: number;
   /** Whether a delivery after the latency limit is a violation. */
@@ -106,6 +108,12 @@ export class MessageRecord {
   rank = unranked;
   predecessors: readonly MessageRecord[] = none;
   successors: readonly MessageRecord[] = none;
+  /** The messages of others that its sender got since `previousOfSender`. Empty unless causal order is claimed. */
+  causes: readonly MessageRecord[] = none;
+  /** A Lamport clock: above that of its causes and of `previousOfSender`. */
+  logicalTime = 0;
+  /** The lowest `logicalTime` of a message that has this one, or a later one of its sender, among its causes. */
+  firstEffectTime: number | undefined;
   /** In the order in which they were requested. */
   changes: readonly Change[] = none;
 
@@ -155,6 +163,8 @@ export class Sequence {
   newest: MessageRecord | undefined;
   /** The same for each incarnation of a sender, by `firstOfSender`. Built when it is first needed. */
   newestBySender: Map<MessageRecord, MessageRecord> | undefined;
+  /** The highest one of a delivered message. */
+  logicalTime = 0;
 
   constructor(node: NodeId, deliveries = new Deliveries<MessageRecord>()) {
     this.node = node;
@@ -183,6 +193,8 @@ export class Receiver extends Sequence {
   /** The most deliveries that one such incarnation had. */
   longestReplay = 0;
   hasDeliveredSinceBoot = false;
+  /** The deliveries since the latest message of this incarnation. Undefined before its first: most members never send. */
+  gotSinceSending: MessageRecord[] | undefined;
   lastDeliveryUs = 0;
   /** The same without repetitions and local echoes. */
   lastArrivalUs = 0;

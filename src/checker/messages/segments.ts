@@ -14,6 +14,7 @@ import { itemAt, lastOf, partitionPoint } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId } from '../../contract/index.ts';
 import type { Anomaly } from './anomalies.ts';
+import type { Facts } from './excuses.ts';
 import {
   type MessageCheckerOptions,
   type MessageRecord,
@@ -51,7 +52,7 @@ function hasUnbrokenSequence({ showsList, incarnation, unconfirmedJoinUs }: Rece
 }
 
 /** Call this only if no two members got messages in different orders. */
-export function findHiddenGap(room: Room, isFinished: boolean, options: MessageCheckerOptions): Anomaly | undefined {
+export function findHiddenGap(room: Room, isFinished: boolean, options: Facts): Anomaly | undefined {
   const committed = room.messages.filter(isCommitted);
   const byRange = new Map<string, readonly MessageRecord[]>();
   const committedOf = ({ deliveries }: Receiver) => {
@@ -61,6 +62,7 @@ export function findHiddenGap(room: Room, isFinished: boolean, options: MessageC
   };
   const members = room.receivers
     .filter(hasUnbrokenSequence)
+    .filter(({ node }) => options.guarantees.uniform || !options.clients.isStopped(node))
     .map((receiver) => ({ receiver, got: committedOf(receiver) }))
     .filter(({ got }) => got.length > 0);
   if (members.every(({ got }) => got.length === committed.length)) return undefined;
@@ -112,18 +114,19 @@ function findConflict({ messages }: Room, members: readonly Member[], constraint
 }
 
 /**
- * The total order respects real-time order and each sender's order. The first message that a member gets precedes all
- * that are sent after its join. If the member stays, the last one that it gets is the last of all, once all messages
- * have had time to arrive (`isFinished`).
+ * The total order respects real time and each sender's order, if they are claimed. The first message that a member gets
+ * precedes all that are sent after its join. If the member stays, the last one that it gets is the last of all, once all
+ * messages have had time to arrive (`isFinished`).
  */
 function constraintsOf(
   room: Room,
   members: readonly Member[],
   isFinished: boolean,
-  { happensBefore }: MessageCheckerOptions,
+  { happensBefore, guarantees: { order } }: MessageCheckerOptions,
 ): Constraints {
+  const keepsRealTime = happensBefore === undefined && order.includes('real-time');
   const ends = Float64Array.from(room.messages, ({ committedSeq }) =>
-    happensBefore ? Number.MAX_VALUE : committedSeq,
+    keepsRealTime ? committedSeq : Number.MAX_VALUE,
   );
   const last = new Set<MessageRecord>();
   const afterJoins = new Map<MessageRecord, MessageRecord[]>();
@@ -148,7 +151,7 @@ function constraintsOf(
   // By index, the latest earlier message of the same sender that has a fixed place.
   const ofSender: (MessageRecord | undefined)[] = [];
   for (const { previousOfSender: previous } of room.messages) {
-    if (previous === undefined) ofSender.push(undefined);
+    if (previous === undefined || !order.includes('per-sender')) ofSender.push(undefined);
     else if (isCommitted(previous) && !previous.wasUnknown) ofSender.push(previous);
     else ofSender.push(ofSender[previous.index]);
   }

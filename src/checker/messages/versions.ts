@@ -256,7 +256,8 @@ export class VersionCheck {
     const isBehind = isDeletion(floor) || placeOf(version) < placeOf(floor);
     const mayComeLate = hasNoPlace(version, this.#facts) && !(isDeletion(floor) && isChange(version));
     if (!isBehind || mayComeLate) return;
-    if (this.#facts.guarantees.order === 'none') {
+    // Receivers may agree on an order that puts the older version last.
+    if (this.#facts.guarantees.order.every((claim) => claim === 'total')) {
       this.#anomalies.excuse('reverted', message, 'unordered');
       return;
     }

@@ -15,6 +15,8 @@ export interface Entry {
   last?: MessageRecord | undefined;
   /** The ordered entry so far that was sent last. */
   newest?: MessageRecord | undefined;
+  /** The highest one of the ordered entries so far. */
+  logicalTime?: number;
 }
 
 /** A message has vanished from below the entry `above`. */

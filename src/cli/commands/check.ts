@@ -6,13 +6,15 @@ import { type CheckOptions, type CheckResult, checkHistory, findMissingTime } fr
 import { Recording } from '../../logs/recording.ts';
 import { checkText } from '../../report/index.ts';
 import { readHistory } from '../../values/history.ts';
+import { readOrder } from '../../values/order.ts';
 import { pickOne } from '../errors.ts';
 import { defineCommand, jsonOption, type OptionValues, parseMs } from '../options.ts';
 import { type Terminal, toolVersion } from '../terminal.ts';
 
 const checkOptions = {
   delivery: { value: 'guarantee', help: 'exactly-once (default), at-least-once or at-most-once' },
-  order: { value: 'guarantee', help: 'total (default), per-sender or none' },
+  order: { value: 'claims', help: 'none, or some of total,per-sender,causal,real-time (default: all)' },
+  uniform: { value: 'true|false', help: 'whether the deliveries of `stopped` nodes count (default: true)' },
   to: { value: 'receivers', help: 'members (default), subscribed, connected (pub/sub) or one (a work queue)' },
   persisted: { value: 'true|false', help: 'whether messages survive restarts of servers (default: true)' },
   history: { value: 'extent', help: 'what a final read returns: all, the newest (100), the recent (1d) or none' },
@@ -57,9 +59,11 @@ function parseOptions(options: OptionValues<typeof checkOptions>): CheckOptions 
   const persisted = pick('persisted', ['true', 'false']);
   const history = options.history === undefined ? undefined : readHistory(options.history);
   if (history !== undefined && 'problem' in history) throw InputError.of('--history', history.problem);
+  const uniform = pick('uniform', ['true', 'false']);
   const guarantees = {
     delivery: pick('delivery', guaranteeValues.delivery),
-    order: pick('order', guaranteeValues.order),
+    order: options.order === undefined ? undefined : parseOrder(options.order),
+    uniform: uniform && uniform === 'true',
     to: pick('to', guaranteeValues.to),
     persisted: persisted && persisted === 'true',
     history: history?.value,
@@ -73,6 +77,12 @@ function parseOptions(options: OptionValues<typeof checkOptions>): CheckOptions 
     isComplete: options.complete,
     isUnfinished: options.unfinished,
   };
+}
+
+function parseOrder(text: string): StatedGuarantees['order'] {
+  const order = readOrder(text.includes(',') ? text.split(',').map((word) => word.trim()) : text);
+  if ('problem' in order) throw InputError.of('--order', order.problem);
+  return order.value;
 }
 
 function checkAndPrint(

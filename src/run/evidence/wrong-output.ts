@@ -113,7 +113,9 @@ export function explainOrder({ trails }: Evidence, violation: Violation, late: T
   const explanation = explainInversion(trails, violation, late, early);
   // Whether a list shows the order of its reads depends on where its pages end. Only the headline can name a program.
   const isInList = violation.nodes.some((node) => trails.showsList(node));
-  return isInList ? { ...explanation, signature: undefined } : explanation;
+  if (isInList || explanation.signature === undefined) return { ...explanation, signature: undefined };
+  // A waiver for one claim about the order must not cover another.
+  return { ...explanation, signature: `${explanation.signature} (${violation.check})` };
 }
 
 function explainInversion(trails: Trails, violation: Violation, late: Trail, early: Trail): Explanation {

@@ -19,6 +19,7 @@ export interface RunCounts {
   readonly refused: number;
   readonly requestedChanges: readonly ChangeKind[];
   readonly confirmedChanges: ChangeCounts;
+  readonly isAgreementUntested?: boolean;
   readonly isPersistenceUntestable?: boolean;
   readonly faults: ReadonlyMap<string, number>;
   readonly sometimes: ReadonlyMap<string, number>;
@@ -53,6 +54,7 @@ export function unmetExpectations(scenario: Scenario, runCounts: RunCounts): rea
     require('change', kind, runCounts.confirmedChanges[kind]);
   // Each drawn run has only some faults and features.
   const sometimesPpm = scenario.isDrawn ? anyRunPpm : allRunsPpm;
+  if (runCounts.isAgreementUntested && !runCounts.isSilent) require('agreement', 'receivers', 0, 1, sometimesPpm);
   for (const name of scenario.sometimes)
     require('sometimes', name, runCounts.sometimes.get(name) ?? 0, 1, sometimesPpm);
   const configured = configuredFaults(scenario, runCounts);

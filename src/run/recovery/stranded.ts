@@ -94,7 +94,7 @@ export class StrandedWatch {
       return true;
     }
     // Without an order, or before its confirmation, a message may be overtaken.
-    const canProveLoss = guarantees.order !== 'none' && itemAt(awaited, 0).check !== 'unresolved';
+    const canProveLoss = guarantees.order.length > 0 && itemAt(awaited, 0).check !== 'unresolved';
     // After a stranded message, early probes would probably need a control run, which costs more than the wait.
     const waitsInFull = this.isControlling || this.#earlier.length > 0;
     const probesEarly = readBack.finalReaders().length > 0 && !waitsInFull;

@@ -10,7 +10,7 @@ describe.each([
   [{ delivery: 'at-least-once' }, 'no-dedupe', offline, 'duplicated', 'live', 'not-delivered'],
   [{ delivery: 'at-most-once' }, 'live', offline, 'not-delivered', 'double no-dedupe', 'duplicated'],
   [{ delivery: 'at-most-once' }, 'live', lateOffline, 'not-delivered', 'memory drop', 'lost'],
-  [{ order: 'total' }, 'plain', offline, 'held', 'echo', 'out-of-order'],
+  [{ order: ['total', 'causal', 'real-time'] }, 'plain', offline, 'held', 'echo', 'out-of-order'],
   [{ order: 'per-sender' }, 'echo', offline, 'out-of-order', 'swap', 'out-of-order'],
   [{ order: 'none' }, 'swap', {}, 'out-of-order', 'skip', 'not-delivered'],
   [{ to: 'members' }, 'plain', offline, 'held', 'live', 'not-delivered'],

@@ -304,7 +304,7 @@ describe('a stuck run', () => {
 
 it('a run stops waiting for a message that was skipped, but not for one that may still come in order', () => {
   const lengthOf = (guarantees: object) => runChat('skip', { guarantees, heal: { within: '3m' } }).virtualUs;
-  expect(lengthOf({ order: 'total' })).toBeLessThan(60_000_000);
+  expect(lengthOf({ order: ['total', 'causal', 'real-time'] })).toBeLessThan(60_000_000);
   expect(lengthOf({ order: 'none' })).toBeGreaterThan(180_000_000);
 });
 

@@ -70,7 +70,10 @@ export class Facts {
 
   forbidsSwap(first: MessageCopy, second: MessageCopy): boolean {
     const { order } = this.recording.scenario.guarantees;
-    return order === 'total' || (order === 'per-sender' && this.sendingOf(first).node === this.sendingOf(second).node);
+    return (
+      order.includes('total') ||
+      (order.includes('per-sender') && this.sendingOf(first).node === this.sendingOf(second).node)
+    );
   }
 
   get forbidsRepeat(): boolean {

@@ -17,7 +17,7 @@ const ofFinalRead = ['drop', 'repeat', 'swap', 'alter'].map((kind) => `${kind} i
 
 function isForbidden(kind: string, { scenario: { guarantees } }: Recording): boolean {
   if (kind.startsWith('repeat')) return guarantees.delivery !== 'at-least-once';
-  return !kind.startsWith('swap') || guarantees.order !== 'none';
+  return !kind.startsWith('swap') || guarantees.order.length > 0;
 }
 
 function sabotage(recording: Recording, damages: readonly Damage[]): void {
@@ -58,8 +58,8 @@ describe('a damaged history of lists', () => {
   it.each([
     ['all pages', {}, undefined],
     ['the newest 30', {}, 30],
-    ['the newest 30, in any order', { order: 'none' }, 30],
-    ['the newest 30, at least once', { delivery: 'at-least-once', order: 'per-sender' }, 30],
+    ['the newest 30, in any order', { order: [] }, 30],
+    ['the newest 30, at least once', { delivery: 'at-least-once', order: ['per-sender'] }, 30],
   ] as const)('does not pass, with %s', (_, weaker, length) => {
     recorded ??= record(exampleWithLists);
     const scenario = { ...recorded.scenario, guarantees: { ...recorded.scenario.guarantees, ...weaker } };

@@ -144,7 +144,7 @@ in 1 run, and needs no fault
 
 messages    400 sent, 398 confirmed: 0 lost, 0 duplicated, 0 out of order
             ledger of 800 possible deliveries: 796 delivered, 4 not owed
-checked     atomic broadcast: exactly-once, total order, to all members, persisted
+checked     atomic broadcast: exactly-once, all four orders, to all members, persisted
 npx tutti replay f/leader-crash-rooms-ordered-a824de.json</failure>
     </testcase>
   </testsuite>
@@ -174,7 +174,7 @@ describe('an exploration for GitHub', () => {
       '::error file=scenarios/leader-crash.yaml,title=leader-crash%3A exactly-once/twice::c7 delivered general#41 twice' +
         '%0A#1 exactly-once/twice%0Ain 1 run, and needs no fault%0A%0Amessages    400 sent, 398 confirmed: 0 lost, 0 duplicated, 0 out of order' +
         '%0A            ledger of 800 possible deliveries: 796 delivered, 4 not owed' +
-        '%0Achecked     atomic broadcast: exactly-once, total order, to all members, persisted' +
+        '%0Achecked     atomic broadcast: exactly-once, all four orders, to all members, persisted' +
         '%0Ashrunk      from 120 elements to 1, and each one is needed' +
         '%0A            crash-leader #1 happens (without this: held)%0Anpx tutti replay f/leader-crash-rooms-exactly-once-baf676.json',
     );

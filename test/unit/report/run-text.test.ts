@@ -87,7 +87,7 @@ describe('a batch that held', () => {
       lines(
         '✓  held      leader-crash  rooms  seed 1     81,234 events    4,800 deliveries   140ms',
         '',
-        '  checked     atomic broadcast: exactly-once, total order, to all members, persisted',
+        '  checked     atomic broadcast: exactly-once, all four orders, to all members, persisted',
         '              ledger of 800 possible deliveries: 796 delivered, 4 not owed',
         '              persistence was not exercised: no server restarted while it had to keep a message',
         '  exercised   400 broadcasts: 398 confirmed, 0 refused, 2 unknown',
@@ -179,7 +179,7 @@ describe('a batch that has not held', () => {
         '  also        ordered/gap: c7 jumped from 41 to 43 (and in 1 more situation)',
         '  messages    400 sent, 398 confirmed: 0 lost, 0 duplicated, 0 out of order',
         '              ledger of 800 possible deliveries: 796 delivered, 4 not owed',
-        '  checked     atomic broadcast: exactly-once, total order, to all members, persisted',
+        '  checked     atomic broadcast: exactly-once, all four orders, to all members, persisted',
       ),
     );
     expect(text(batchOf(held, [violation]))).toMatch(

@@ -9,10 +9,22 @@ function parse(...keys: string[]) {
 }
 
 it.each([
-  ['', { delivery: 'exactly-once', order: 'total', to: 'members', persisted: true }],
-  ['to: one', { order: 'none', persisted: true, history: 'none' }],
+  [
+    '',
+    {
+      delivery: 'exactly-once',
+      order: ['total', 'per-sender', 'causal', 'real-time'],
+      uniform: true,
+      to: 'members',
+      persisted: true,
+    },
+  ],
+  ['order: total', { order: ['total'] }],
+  ['order: [real-time, causal]', { order: ['per-sender', 'causal', 'real-time'] }],
+  ['order: none, uniform: false', { order: [], uniform: false }],
+  ['to: one', { order: [], persisted: true, history: 'none' }],
   ['history: 2s', { history: { ageUs: 2_000_000 } }],
-  ['to: connected', { order: 'total', persisted: false }],
+  ['to: connected', { order: ['total', 'per-sender', 'causal', 'real-time'], persisted: false }],
   ['delivery: at-most-once', { persisted: false }],
 ])('completes the guarantees "%s"', (key, guarantees) => {
   expect(parse(key)).toMatchObject({ scenario: { guarantees } });

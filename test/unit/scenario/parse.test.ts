@@ -81,7 +81,14 @@ describe('a scenario file', () => {
       sometimes: [],
       atLeast: {},
       expect: { kind: 'held' },
-      guarantees: { delivery: 'exactly-once', order: 'total', to: 'members', persisted: true, history: 'all' },
+      guarantees: {
+        delivery: 'exactly-once',
+        order: ['total', 'per-sender', 'causal', 'real-time'],
+        uniform: true,
+        to: 'members',
+        persisted: true,
+        history: 'all',
+      },
     });
   });
 

@@ -24,7 +24,9 @@ function* histories(guarantees: Guarantees, count: number) {
 
 function check(events: readonly HistoryEvent[], guarantees: Guarantees, isFinished = true): Findings {
   const { findings } = verdictOf(events, guarantees, { isFinished });
-  return Object.fromEntries(findings.map(({ kind, affectedMessageIds }) => [kind, [...affectedMessageIds].sort()]));
+  const idsOf = (wanted: string) =>
+    findings.flatMap(({ kind, affectedMessageIds }) => (kind === wanted ? affectedMessageIds : []));
+  return Object.fromEntries(findings.map(({ kind }) => [kind, [...new Set(idsOf(kind))].sort()]));
 }
 
 /**

@@ -75,7 +75,7 @@ export const anomalies: Readonly<Record<string, Anomaly>> = {
         ? events
         : replace(replace(events, target), next, next, { ...next, message: target.message });
     },
-    kind: ({ order }) => (order === 'none' ? undefined : 'out-of-order'),
+    kind: ({ order }) => (order.length === 0 ? undefined : 'out-of-order'),
   },
   delay: {
     plant: (events, { seq }) =>

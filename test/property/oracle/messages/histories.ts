@@ -10,9 +10,12 @@ import type { Choices } from '../choices.ts';
 import { anomalies, type Delivery, plant } from './anomalies.ts';
 import { latencyLimitUs, recoveryLimitUs } from './system.ts';
 
+/** `../claims` has the other combinations of claims about the order. */
+const orders = [guaranteeValues.order, ['per-sender'], []] as const;
+
 /** Every valid combination. A system that owes each message to each client keeps its whole history. */
 export const combinations: readonly Guarantees[] = guaranteeValues.delivery
-  .flatMap((delivery) => guaranteeValues.order.map((order) => ({ delivery, order })))
+  .flatMap((delivery) => orders.map((order) => ({ delivery, order, uniform: true })))
   .flatMap((stated) => guaranteeValues.to.map((to) => ({ ...stated, to })))
   .flatMap((stated) => [true, false].map((persisted) => ({ ...stated, persisted })))
   .filter((guarantees) => findContradiction(guarantees) === undefined)

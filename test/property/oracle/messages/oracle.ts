@@ -33,12 +33,12 @@ export function expectedFindings(view: View): Partial<Record<FindingKind, readon
   const sequences = sequencesOf(view);
   const isSeenBefore = (a: Message, b: Message, until = end.seq) =>
     sequences.some((times) => (times.get(a.id) ?? end.seq) < (times.get(b.id) ?? -1) && times.get(b.id)! < until);
-  const seenOrder = guarantees.order === 'total' ? closure(messages, isSeenBefore) : () => false;
+  const seenOrder = guarantees.order.includes('total') ? closure(messages, isSeenBefore) : () => false;
   const isInverted: Relation = (a, b) =>
     ((mustPrecede(view, a, b) || seenOrder(a, b)) && isSeenBefore(b, a)) ||
     (isSentFirst(view, a, b) && isSeenBefore(b, a, a.abandonedSeq));
   const inverted = ids((a) => messages.some((b) => isInverted(a, b) || isInverted(b, a)));
-  const hasAgreedOrder = guarantees.order === 'total' && inverted.length === 0;
+  const hasAgreedOrder = guarantees.order.includes('total') && inverted.length === 0;
   const precedes = closure(messages, (a, b) => mustPrecede(view, a, b) || (hasAgreedOrder && seenOrder(a, b)));
   const misses = messages.flatMap((message) => missesOf(view, message, precedes, hasAgreedOrder));
   const missed = new Set(misses.filter((miss) => !isExcused(view, miss)).map(({ message }) => message));
@@ -112,13 +112,13 @@ function sequencesOf(view: View): readonly ReadonlyMap<string, number>[] {
 }
 
 function isSentFirst({ guarantees }: View, a: Message, b: Message): boolean {
-  return guarantees.order !== 'none' && a.process === b.process && a.seq < b.seq;
+  return guarantees.order.includes('per-sender') && a.process === b.process && a.seq < b.seq;
 }
 
 function mustPrecede(view: View, a: Message, b: Message): boolean {
   return (
     (isSentFirst(view, a, b) && a.abandonedSeq === end.seq) ||
-    (view.guarantees.order === 'total' && a.commit.seq < b.seq)
+    (view.guarantees.order.includes('real-time') && a.commit.seq < b.seq)
   );
 }
 

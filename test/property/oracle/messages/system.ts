@@ -49,7 +49,7 @@ export class System {
   constructor(guarantees: Guarantees, choices: Choices) {
     this.#guarantees = guarantees;
     this.#choices = choices;
-    this.#hasEcho = guarantees.order !== 'total' && guarantees.to !== 'one' && choices.once(3);
+    this.#hasEcho = !guarantees.order.includes('total') && guarantees.to !== 'one' && choices.once(3);
     this.#reportsSubscriptions = choices.once(2);
     this.#dropsWhileOffline = guarantees.to === 'connected' || guarantees.delivery === 'at-most-once';
   }
@@ -107,7 +107,7 @@ export class System {
   /** Removes any message that may overtake those before it. */
   #take(queue: Message[]): Message | undefined {
     const picked = this.#choices.pick(queue);
-    const keepsOrder = this.#guarantees.order !== 'none';
+    const keepsOrder = this.#guarantees.order.includes('per-sender');
     const index = queue.findIndex(
       (each) => each === picked || (keepsOrder && each.sender === picked?.sender && !each.isAbandoned),
     );
@@ -130,7 +130,7 @@ export class System {
 
   #deliver({ node, isOnline, queue }: Client): void {
     if (!isOnline || queue.length === 0) return;
-    const message = (this.#guarantees.order === 'total' ? queue.shift() : this.#take(queue))!;
+    const message = (this.#guarantees.order.includes('total') ? queue.shift() : this.#take(queue))!;
     this.#add({ type: 'delivered', node, room, message: message.id, content: 'as sent' });
     if (this.#guarantees.delivery === 'at-least-once' && this.#choices.once(8)) queue.push(message);
   }

@@ -48,7 +48,7 @@ export function viewOf(events: readonly HistoryEvent[], guarantees: Guarantees) 
     };
   });
 
-  const mayEcho = guarantees.order !== 'total' && guarantees.to !== 'one';
+  const mayEcho = !guarantees.order.includes('total') && guarantees.to !== 'one';
   const messages = sent.map(({ message: id, node: sender, seq, atUs }) => {
     const outcomes = all('outcome').filter(({ message }) => message === id);
     const arrivals = sessions.flatMap(({ node, incarnations }) =>

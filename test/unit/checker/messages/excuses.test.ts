@@ -284,7 +284,7 @@ describe('a log that may lack lines', () => {
     expect([verdict, questions[0]?.reason]).toEqual(['unknown', expect.stringContaining('room attic')]);
   });
 
-  it.each(['total', 'per-sender', 'none'] as const)(
+  it.each([undefined, 'total', 'per-sender', 'none'] as const)(
     'owes a subscriber the messages between two that it got: %s',
     (order) => {
       const sender = ['m1', 'm2', 'm3'].flatMap((id) => confirmed(0, id));

@@ -1,0 +1,79 @@
+/**
+ * Two consecutive deliveries of a receiver are an edge of a graph, and a total order exists as long as this graph has no
+ * cycle. Ranks keep the graph sorted topologically, so an edge that agrees with them needs no search.
+ */
+import { assert, defined } from '../../base/assert.ts';
+import { itemAt } from '../../base/lists.ts';
+import type { MessageRecord, Room } from './records.ts';
+
+/** The distance between new ranks. Leaves space for messages that the first receiver skipped. */
+const rankGap = 1024;
+
+export function removeEdges({ messages }: Room): void {
+  for (const message of messages) {
+    message.predecessors = [];
+    message.successors = [];
+  }
+}
+
+export function assignRank(message: MessageRecord, previous: MessageRecord | undefined): void {
+  const { room } = message;
+  const isInside = previous !== undefined && previous.rank < room.maxRank;
+  message.rank = isInside ? previous.rank + 1 : room.maxRank + rankGap;
+  room.maxRank = Math.max(room.maxRank, message.rank);
+}
+
+/** Returns false, and changes nothing, if the edge would close a cycle. */
+export function addEdge(from: MessageRecord, to: MessageRecord): boolean {
+  if (from.successors.includes(to)) return true;
+  if (to.rank <= from.rank && !rerank(from, to)) return false;
+  assert(from.rank < to.rank, 'ranks sort the order graph');
+  from.successors = from.successors.concat(to);
+  to.predecessors = to.predecessors.concat(from);
+  return true;
+}
+
+/** Raises `to` or lowers `from`, whichever moves fewer messages. Returns false if `to` precedes `from`. */
+function rerank(from: MessageRecord, to: MessageRecord): boolean {
+  const searches = [shiftedRanks(from, to, 1), shiftedRanks(to, from, -1)];
+  for (let nth = 0; ; nth++) {
+    const step = itemAt(searches, nth % 2).next();
+    if (!step.done) continue;
+    for (const [message, rank] of step.value ?? []) {
+      message.rank = rank;
+      message.room.maxRank = Math.max(message.room.maxRank, rank);
+    }
+    return step.value !== undefined;
+  }
+}
+
+/**
+ * The new ranks that move `moved` past `fixed`; undefined if `fixed` would have to move too. Yields after each message.
+ */
+function* shiftedRanks(
+  fixed: MessageRecord,
+  moved: MessageRecord,
+  direction: 1 | -1,
+): Generator<void, ReadonlyMap<MessageRecord, number> | undefined> {
+  const ranks = new Map([[moved, fixed.rank + direction]]);
+  const queue = new Set([moved]);
+  for (const message of queue) {
+    queue.delete(message);
+    const rank = defined(ranks.get(message), 'the rank of a queued message');
+    for (const neighbor of direction === 1 ? message.successors : message.predecessors) {
+      if (neighbor === fixed) return undefined;
+      if (((ranks.get(neighbor) ?? neighbor.rank) - rank) * direction > 0) continue;
+      ranks.set(neighbor, rank + direction);
+      queue.add(neighbor);
+    }
+    yield;
+  }
+  return ranks;
+}
+
+/** The roots, and all messages up to `maxRank` that deliveries put after one of them. */
+export function descendantsOf(roots: Iterable<MessageRecord>, maxRank: number): ReadonlySet<MessageRecord> {
+  const found = new Set(roots);
+  for (const { successors } of found) for (const next of successors) if (next.rank <= maxRank) found.add(next);
+  return found;
+}

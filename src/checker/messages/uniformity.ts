@@ -1,0 +1,43 @@
+/**
+ * Uniform agreement (Hadzilacos and Toueg 1994, section 3.7) also counts the deliveries of clients that crash:
+ *
+ * 1. The peer c1 sends m1, and delivers it.
+ * 2. c1 crashes for good, and its packets are lost.
+ * 3. No correct client gets m1. They agree with each other, so only uniformity is violated.
+ */
+import { defined } from '../../base/assert.ts';
+import type { NodeId } from '../../contract/index.ts';
+import type { Facts } from './excuses.ts';
+import { type MessageRecord, never, type Room } from './records.ts';
+
+/** Whether the message is owed only because of clients that have stopped. */
+export function isOwedOnlyIfUniform(message: MessageRecord, { clients, guarantees, faults }: Facts): boolean {
+  const { sender, firstReceiver, confirmedSeq, appliedSeq, wasRead, sentSeq } = message;
+  const isOfPeer = clients.isPeer(sender);
+  const witness = firstReceiver ?? (isOfPeer ? sender : undefined);
+  if (!guarantees.uniform || guarantees.to === 'one' || !clients.isStopped(witness)) return false;
+  const [correctReceiver] = clients.correctReceiversOf(message);
+  if (correctReceiver !== undefined) return false;
+  if (!guarantees.persisted && faults.mayHaveCrashed(sentSeq) && !isOfPeer) return true;
+  if (appliedSeq !== never || wasRead) return false;
+  if (isOfPeer) return clients.isOfCrashedPeer(message) && !clients.dependsOnDisks(message);
+  return confirmedSeq === never && clients.isStopped(sender);
+}
+
+/** Under `uniform: false`, the deliveries of a stopped client commit no message. Nor do the confirmations of a peer. */
+export function withdrawCommits(room: Room, stopped: NodeId, { clients, timeOf }: Facts): void {
+  for (const message of room.messages) {
+    const isOwn = message.sender === stopped && clients.isPeer(stopped);
+    if (!isOwn && message.firstReceiver !== stopped) continue;
+    if (isOwn) message.confirmedSeq = never;
+    const arrivals = Array.from(clients.correctReceiversOf(message), ({ node, deliveries }) => ({
+      node,
+      seq: defined(deliveries.get(message), 'a delivery'),
+    }));
+    const [first] = arrivals.sort((a, b) => a.seq - b.seq);
+    message.firstReceiver = first?.node;
+    message.arrivedUs = first && timeOf(first.seq);
+    message.committedSeq = Math.min(message.confirmedSeq, first?.seq ?? never);
+    message.committedUs = message.committedSeq === never ? undefined : timeOf(message.committedSeq);
+  }
+}
