@@ -25,9 +25,10 @@ export function fingerprintOf(sources: readonly (readonly [name: string, text: s
   return hash.digest('hex').slice(0, 16);
 }
 
-/** For a protocol that comes with tutti: a hash of its folder. */
+/** For a protocol that comes with tutti: a hash of its folder, or of the folder that the textbook protocols share. */
 export function builtInProtocolFingerprint(name: string): string {
-  const folder = new URL(`../protocols/${name}/`, import.meta.url);
+  const ownFolder = new URL(`../protocols/${name}/`, import.meta.url);
+  const folder = existsSync(ownFolder) ? ownFolder : new URL('../textbook/', ownFolder);
   const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((file) =>
     /(?<!\.d)\.[jt]s$/.test(file),
   );

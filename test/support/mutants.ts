@@ -317,6 +317,15 @@ export const aims: Readonly<Record<string, Aim>> = {
     by: 'commands-applied',
   },
   'rooms old-voters-after-change': { in: 'grow-shrink', by: 'persisted' },
+  'viewstamped-replication truncates-before-state-transfer': {
+    in: 'test/fixtures/scenarios/vr-state-transfer.yaml',
+    by: 'persisted',
+  },
+  'viewstamped-replication diskless-recovery': {
+    in: 'test/fixtures/scenarios/vr-recovery.yaml',
+    by: 'persisted',
+    ...withoutActs('crash'),
+  },
 };
 
 /** Every mutant of every protocol. */
