@@ -1,7 +1,7 @@
 /** Reads the profile from the trace of the plan's first run. Each value comes from one situation of that run. */
 
 import { defined } from '../base/assert.ts';
-import { itemAt } from '../base/lists.ts';
+import { itemAt, lastOf } from '../base/lists.ts';
 import { getOrCreate } from '../base/maps.ts';
 import type { MessageId, NodeId } from '../contract/index.ts';
 import type { Execution, RunResult, SituationResult } from '../run/index.ts';
@@ -50,10 +50,11 @@ export function measureProfile(first: TracedRun, further: readonly TracedRun[]):
   const tracesIn = (kind: string) => runs.flatMap((run) => tracesOf(kind, run));
   const isProfiled = profiledNodesOf(scenario);
   const nodes = simulator.participantsAndUsers.filter((node) => isProfiled(node.spec) && !isFinishedJob(node));
-  const stepsIn = (entries: Trace) => stepsOf(entries, nodes);
+  const stepsIn = (entries: Trace) => [...stepsOf(entries, nodes).values()];
   const [messages = []] = tracesIn(singleMessages.name);
   const [restart = []] = tracesIn(allCrash);
   const path = pathOf(messages, -1);
+  const earlierSteps = stepsIn(pathOf(messages, -2));
   const answers = path.filter(isAnswer);
   const catchUps = tracesIn(kindAt(reconnects, whenIdle)).map(catchUpOf);
   const longest = (timeOf: (catchUp: CatchUp) => number) => Math.max(0, ...catchUps.map(timeOf));
@@ -75,7 +76,8 @@ export function measureProfile(first: TracedRun, further: readonly TracedRun[]):
       )
       .map((node) => profileOfNode(node, trace, messages)),
     links: linksOf(trace, nodes),
-    messageSteps: outerSteps(commonSteps(stepsIn(path), stepsIn(pathOf(messages, -2)))),
+    messageSteps: outerSteps(commonSteps(stepsIn(path), earlierSteps)),
+    fanOutSteps: commonSteps(fanOutStepsOf(path, nodes), earlierSteps),
     reconnectSteps: catchUps.flatMap(({ entries }) => outerSteps(stepsIn(entries).filter(isStepOfNode))),
     bootSteps: sampleOfEachProgram(stepsIn(startup)),
     messageUs: spanOf(path.slice(0, path.findIndex(isAnswer) + 1)) || defaults.messageUs,
@@ -308,7 +310,7 @@ function linksOf(trace: Trace, nodes: readonly SimNode[]): Profile['links'] {
 /**
  * A step names all copies of a program, because the leader may be another one in a later run.
  */
-function stepsOf(entries: Trace, nodes: readonly SimNode[]): readonly Step[] {
+function stepsOf(entries: Trace, nodes: readonly SimNode[]): ReadonlyMap<TraceEntry, Step> {
   const counts = new Map<string, { nth: number }>();
   const counted = entries.flatMap((entry) => {
     const event = eventOf(entry, nodes);
@@ -317,11 +319,40 @@ function stepsOf(entries: Trace, nodes: readonly SimNode[]): readonly Step[] {
     // A packet to the node itself is no step, but the fault that waits for a step counts it.
     return entry.other === entry.node ? [] : { entry, event, nth };
   });
-  return counted.map(({ entry, event, nth }, index) => {
+  const steps = counted.map(({ entry, event, nth }, index) => {
     const isInsideHandler = 'sent' in event && counted[index + 1]?.entry.event === entry.event;
     const node = nodes.find(({ id }) => id === entry.node);
     const program = programOf(defined(node, 'the node of a step').spec);
-    return { program, event, nth, isInsideHandler };
+    return [entry, { program, event, nth, isInsideHandler }] as const;
+  });
+  return new Map(steps);
+}
+
+/**
+ * A fan-out is a series of sends of one node to several others, during which the node receives nothing. The widest ones
+ * come first. Each is cut before its last receiver, and before its second.
+ */
+function fanOutStepsOf(path: Trace, nodes: readonly SimNode[]): readonly Step[] {
+  const steps = stepsOf(path, nodes);
+  const fanOuts = nodes.flatMap((node) => {
+    const series: TraceEntry[][] = [[]];
+    for (const entry of path.filter((each) => each.node === node.id)) {
+      const step = steps.get(entry);
+      if (step !== undefined && 'sent' in step.event) lastOf(series).push(entry);
+      else if (entry.what === 'receive' && hasPayload(entry.detail, node)) series.push([]);
+    }
+    return series.map(sendsBeforeNewReceivers).filter((cuts) => cuts.length > 0);
+  });
+  fanOuts.sort((one, other) => other.length - one.length);
+  const cuts = new Set(fanOuts.flatMap((sends) => [lastOf(sends), itemAt(sends, 0)]));
+  return Array.from(cuts, (send) => defined(steps.get(send), 'the step of a send'));
+}
+
+function sendsBeforeNewReceivers(sends: Trace): Trace {
+  const reached = new Set<NodeId>();
+  return sends.slice(0, -1).filter(({ other }, index) => {
+    reached.add(other);
+    return !reached.has(itemAt(sends, index + 1).other);
   });
 }
 

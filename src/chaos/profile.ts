@@ -37,6 +37,8 @@ export interface Profile {
   /** The pairs of nodes that have exchanged data. */
   readonly links: readonly (readonly [string, string])[];
   readonly messageSteps: readonly Step[];
+  /** The sends of a message after which a node has reached some of its receivers, but not all. */
+  readonly fanOutSteps: readonly Step[];
   /** The events at one client of each program, after it is online again. */
   readonly reconnectSteps: readonly Step[];
   /** Some of the writes, syncs and renames of each server program before the workload. */
@@ -87,6 +89,7 @@ export function guessProfile(
     })),
     links: [],
     messageSteps: [],
+    fanOutSteps: [],
     reconnectSteps: [],
     bootSteps: [],
     messageUs: 10_000,

@@ -9,6 +9,7 @@ import { browserStartsOf } from './pages.ts';
 import { drawParameters } from './parameters.ts';
 import { metro } from './protocols/outages.ts';
 import { RandomStream, type ScenarioFragment } from './random-stream.ts';
+import type { Script } from './script.ts';
 import type { Situation } from './situations/combine.ts';
 import type { Kind } from './situations/order.ts';
 
@@ -21,6 +22,9 @@ const minCostRestarts = 12;
 const maxSituations = 8;
 const maxKinds = 4;
 const maxOverlap = 2;
+
+const crashPointPercent = 35;
+const maxCrashPoint = 40;
 
 /** The most events that the situations of one random run may cost. */
 export function maxRandomRunCost({ system: { profile }, limits }: Generator): number {
@@ -94,7 +98,19 @@ function drawScript(
     situation.write({ script, parameters, system });
     names.push(situation.name);
   }
+  moveIntoSteps(random.fork(`crash points ${script.endUs}`), script);
   return { name: names.join(' + '), script };
+}
+
+/** A crash at a fixed time falls between two steps of its program. So some wait for a random send or disk call instead. */
+function moveIntoSteps(random: RandomStream, { faults, endUs }: Script): void {
+  for (const [index, timed] of faults.entries()) {
+    const { fault, trigger, atUs } = timed;
+    if (fault.verb !== 'crash' && fault.verb !== 'power-loss' && fault.verb !== 'posix-power-loss') continue;
+    if (trigger !== undefined || atUs === endUs || !random.chance(crashPointPercent)) continue;
+    const point = { event: { 'crash-point': fault.target }, nth: random.logUniform(1, maxCrashPoint) };
+    faults[index] = { ...timed, trigger: { ...point, windowUs: endUs - atUs, isInStartup: false } };
+  }
 }
 
 /** Slow links and slow disks widen every race. `extraUs` is the time that they add to a message. */

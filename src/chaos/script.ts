@@ -14,6 +14,7 @@ export type EventData =
   | { readonly wrote: Nodes }
   | { readonly synced: Nodes }
   | { readonly renamed: Nodes }
+  | { readonly 'crash-point': Nodes }
   | { readonly sometimes: string; readonly of: Nodes };
 
 export type Cut =

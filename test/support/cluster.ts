@@ -35,6 +35,7 @@ export const clusterProfile: Profile = {
     { program: 'db', event: { synced: servers }, nth: 1, isInsideHandler: false },
     { program: 'db', event: { sent: 'data', from: servers, to: servers }, nth: 1, isInsideHandler: false },
   ],
+  fanOutSteps: [{ program: 'db', event: { sent: 'data', from: servers, to: clients }, nth: 1, isInsideHandler: true }],
   reconnectSteps: [
     { program: 'client', event: { sent: 'data', from: clients, to: servers }, nth: 1, isInsideHandler: false },
   ],

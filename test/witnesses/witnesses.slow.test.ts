@@ -103,6 +103,7 @@ const witnesses: Readonly<Record<string, Witness>> = {
   'for-very-long': { in: 'is-away-for-very-long/client', finds: 'not-delivered' },
   'with-a-thousand-messages': { in: 'is-away-with-a-thousand-messages/client', finds: 'not-delivered' },
   'with-many-megabytes': { in: 'stops-reading-with-many-megabytes/client', finds: 'not-delivered' },
+  'in-a-fan-out': { in: 'crashes-in-a-fan-out/front/1', finds: 'not-delivered' },
   'in-a-crowd': { in: 'reconnects-in-a-crowd/all-clients', finds: 'not-delivered', shape: 'crowd' },
 };
 

@@ -16,6 +16,7 @@ const rulesOf: Partial<Record<Feature, (rules: RuleGenerator) => readonly Scenar
   failovers: (rules) => rules.failovers(),
   'short-terms': (rules) => rules.shortTerms(),
   'second-fault': (rules) => [rules.afterEvent('recovery')],
+  'crash-points': (rules) => rules.crashPoints(),
   'slow-links': (rules) => rules.slowLinks(),
   rot: (rules) => rules.rot(),
   'lost-nodes': (rules) => rules.permanentLoss(),

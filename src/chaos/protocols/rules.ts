@@ -74,6 +74,24 @@ export class RuleGenerator {
     return [{ every: around(gapUs), [this.#crashVerb()]: this.#target(), restart }];
   }
 
+  /**
+   * Crashes before random sends and disk calls. The crashes of one rule follow each other, so the node that would pass on
+   * the work of the first victim may be the second.
+   */
+  crashPoints(): readonly ScenarioFragment[] {
+    const random = this.#random;
+    const { failoverUs, scenario } = this.#profile;
+    const lastUs = Math.min(this.#durationUs, scenario.limits.virtualUs / 2);
+    return Array.from({ length: random.integer(2, 8) }, () => ({
+      after: { 'crash-point': this.#allOfRole() },
+      from: duration(random.integer(0, lastUs)),
+      nth: random.logUniform(1, 50),
+      times: random.logUniform(1, 3),
+      [this.#crashVerb()]: 'it',
+      restart: random.durations(failoverUs / 300, failoverUs),
+    }));
+  }
+
   /** One of the feature's faults, again and again. It lasts up to `maxGaps` times the gap between two of them. */
   outages(feature: Feature, maxGaps: number): readonly ScenarioFragment[] {
     const gapUs = this.#gapUs(0.4, 3);

@@ -29,6 +29,8 @@ const specs = {
   clocks: { extraPercent: 4, faults: ['clock-step', 'clock-freeze'] },
   /** A fault hits the recovery from another one. */
   'second-fault': { extraPercent: 15 },
+  /** Nodes crash before a send or a disk call, and so inside a handler. */
+  'crash-points': { extraPercent: 20, faults: ['crash', 'power-loss'] },
   'slow-links': { extraPercent: 8, faults: ['grey'] },
   /** Packets are duplicated, reordered, or repeated much later. */
   'late-packets': { extraPercent: 10, faults: ['straggler'] },

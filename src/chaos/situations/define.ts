@@ -57,6 +57,8 @@ export interface Cause extends PlanRecord {
   readonly role: 'condition' | 'event';
   /** Its nodes handle nothing while it lasts. */
   readonly stopsNodes?: true;
+  /** It can end a process between two sends of one handler. */
+  readonly cutsFanOuts?: true;
   /** Traffic hides its effect, so the core has it when the system is idle. */
   readonly needsIdleness?: true;
   /** It consists of requests, which cannot wait for a step. */

@@ -89,6 +89,27 @@ function stepsOf(strike: Strike, steps: readonly Step[], system: System) {
   return aimed.map((each, index) => ({ ...each, label: `${index + 1}` }));
 }
 
+function writeAtStep(context: Context, strike: Strike, step: Step): void {
+  const { script, parameters, system } = context;
+  script.talk(system.oneSender);
+  script.after(step, parameters.settleUs, () => begin(context, strike));
+  script.send(system.oneSender.slice(0, 1));
+}
+
+/** Further fan-outs of a program are mostly those of its other copies. */
+const maxFanOutSteps = 4;
+
+export const inAFanOut = defineMoment({
+  name: 'in-a-fan-out',
+  witness: 'a new server process assumes that all members have the messages that one of them has',
+  classes: [],
+  variants(strike, system) {
+    const applies = strike.cause.cutsFanOuts && strike.subject.program !== undefined;
+    return applies ? stepsOf(strike, system.profile.fanOutSteps, system).slice(0, maxFanOutSteps) : [];
+  },
+  write: (context, _, { step, aimed }) => writeAtStep(context, aimed, step),
+});
+
 export const moments: readonly Moment[] = [
   inTraffic,
   whenIdle,
@@ -97,13 +118,13 @@ export const moments: readonly Moment[] = [
     name: 'at-each-step',
     witness: 'the server stores a message and its key in two writes',
     classes: [],
-    variants: (strike, system) => stepsOf(strike, system.profile.messageSteps, system),
-    write(context, _, { step, aimed }) {
-      const { script, parameters, system } = context;
-      script.talk(system.oneSender);
-      script.after(step, parameters.settleUs, () => begin(context, aimed));
-      script.send(system.oneSender.slice(0, 1));
+    variants(strike, system) {
+      // Each send is a step of its link. For a node, the last send of a handler stands for all.
+      const isOfLink = strike.subject.peer !== undefined;
+      const steps = system.profile.messageSteps.filter(({ isInsideHandler }) => isOfLink || !isInsideHandler);
+      return stepsOf(strike, steps, system);
     },
+    write: (context, _, { step, aimed }) => writeAtStep(context, aimed, step),
   }),
 
   defineMoment({
@@ -368,4 +389,6 @@ export const moments: readonly Moment[] = [
   withManyMegabytes,
 
   inACrowd,
+
+  inAFanOut,
 ];

@@ -8,7 +8,7 @@ import { conditions } from './conditions.ts';
 import { type Cause, isOfTabs } from './define.ts';
 import { crashes, events } from './events.ts';
 import { inACrowd } from './loads.ts';
-import { inTraffic, moments, whenIdle } from './moments.ts';
+import { inAFanOut, inTraffic, moments, whenIdle } from './moments.ts';
 import type { System } from './system.ts';
 import { similarRooms, traffic } from './traffic.ts';
 
@@ -28,6 +28,7 @@ const firstOfCore = [
   'is-down',
   'crashes',
   'restarts',
+  'crashes-in-a-fan-out',
   'steady-traffic',
   'is-away-with-a-backlog',
   'is-deployed',
@@ -98,6 +99,7 @@ const firstOfRest = [
   'huge-messages',
   'stops-reading-with-many-megabytes',
   'crashes-at-each-step',
+  'crashes-in-a-fan-out',
   'connection-is-reset-at-each-step',
   'outlives-each-timer',
   'reconnects-at-each-step',
@@ -173,12 +175,12 @@ export function kindsOf(system: System): readonly Kind[] {
     moments.map((moment, place): Kind => {
       const situations = situationsAt(strikes.get(cause) ?? [], moment, system);
       const rank = placeOf(cause) * (1 + place);
-      // The crash of any server may disconnect all users, and they must return.
-      const mayCauseStorm = cause === crashes && moment === inACrowd;
+      // The crash of any server may disconnect all users, and they must return. It may also cut a fan-out.
+      const isBasicCrash = cause === crashes && (moment === inACrowd || moment === inAFanOut);
       return {
         name: kindAt(cause, moment),
         stage: 'steps',
-        isBasic: mayCauseStorm || moment === (cause.needsIdleness ? whenIdle : inTraffic),
+        isBasic: isBasicCrash || moment === (cause.needsIdleness ? whenIdle : inTraffic),
         rank,
         situations,
       };

@@ -207,8 +207,7 @@ export function atStep(subject: Subject, step: Step, system: System): Subject | 
   const hasProgram = (nodes: Nodes) => [nodes].flat().some((name) => system.node(name)?.program === step.program);
   if (isRepeat) return undefined;
   if (peer === undefined) {
-    // Most faults wait until the handler has returned, so its last send stands for all.
-    if (step.isInsideHandler || !hasProgram(target)) return undefined;
+    if (!hasProgram(target)) return undefined;
     return program === undefined ? subject : { ...subject, target: 'it' };
   }
   if (!('sent' in step.event)) return undefined;

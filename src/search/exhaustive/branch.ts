@@ -236,7 +236,7 @@ export class StateTracer implements Tracer {
     this.#simulator?.schedule(atUs, () => this.#afterEvent(node));
   }
 
-  /** Points in a run sort by time, rank and trace entry. Crashes and power losses have rank 0, all else rank 1. */
+  /** Points in a run sort by time, rank and trace entry. Outages between events have rank 0, all else rank 1. */
   #positionAt(atUs: number): RunPosition {
     return [atUs, 1, this.#entries];
   }

@@ -1,14 +1,16 @@
 /**
  * The exhaustive search tries deviations from the default order of events (no faults, and every random choice has its
- * default value): a packet is lost or arrives after the receiver's next event; a node crashes, or loses power during a
- * sync. Each deviation overrides a few decisions and adds at most one fault, so a run with deviations replays like any
+ * default value): a packet is lost or arrives after the receiver's next event; a node crashes, also inside a
+ * handler, or loses power during a sync.
+ * Each deviation overrides a few decisions and adds at most one fault, so a run with deviations replays like any
  * other.
  */
 
 import { getOrCreate } from '../../base/maps.ts';
 import type { AnyPacket, NodeId } from '../../contract/index.ts';
 import { type PreparedScenario, prepareWith } from '../../harness/prepare.ts';
-import type { EntryOf, PowerLossDecisions, Simulator, TraceEntry } from '../../simulator/index.ts';
+import { EventNames } from '../../run/nemesis/triggers.ts';
+import type { CrashPoint, EntryOf, PowerLossDecisions, Simulator, TraceEntry } from '../../simulator/index.ts';
 import {
   diskDecision,
   type Override,
@@ -32,12 +34,15 @@ export interface NodeOutage {
   readonly node: string;
   /** From the start of the workload. */
   readonly atUs: number;
+  /** The name of the crash point, for an outage that begins inside a handler. */
+  readonly crashPoint?: string | undefined;
   readonly durationUs: number;
 }
 
 /**
  * A point in a run, for ordering. `rank` is 0 for outages, which come first in their microsecond, and 1 for everything
- * else. `nth` is the node of an outage, or the number of trace entries so far.
+ * else. `nth` is the node of an outage, or the number of trace entries so far. A crash inside a handler has rank 1, and
+ * lies halfway between two entries.
  */
 export type RunPosition = readonly [atUs: number, rank: 0 | 1, nth: number];
 
@@ -57,12 +62,12 @@ export function scheduleOf(deviations: readonly Deviation[], healAtUs: number): 
   const counts = new Map<string, number>();
   for (const { outage } of deviations) {
     if (outage === undefined) continue;
-    const { verb, node, atUs, durationUs } = outage;
+    const { verb, node, atUs, crashPoint, durationUs } = outage;
     const rule = ruleName({ verb, target: node });
     const nth = (counts.get(rule) ?? 0) + 1;
     counts.set(rule, nth);
     const fault = { verb, target: node, nth };
-    faults.push({ fault, when: { atUs } });
+    faults.push({ fault, when: crashPoint === undefined ? { atUs } : { after: crashPoint, delayUs: 0 } });
     overrides.push({ decision: { about: 'fault', fault, what: `lasts ${node}` }, value: durationUs });
   }
   return { base: 'defaults', overrides, faults, healAtUs };
@@ -119,8 +124,9 @@ const restartIntervalUs = 5_000;
 
 /**
  * Collects the possible deviations of a run. Each packet can be lost or arrive one event later. A node can crash after
- * each event in which it sent, reported or stored something; without that, the crash would be the same as an earlier
- * one. A node can lose power just before a sync is done, or just after it and before its process is notified.
+ * each event and before each send or disk call, if it has sent, reported or stored something since its last possible
+ * crash. Without that, the two crashes would be the same.
+ * A node can lose power just before a sync is done, or just after it and before its process is notified.
  * Everything unsynced is lost then.
  */
 export class PossibleDeviations {
@@ -131,11 +137,14 @@ export class PossibleDeviations {
   readonly #packets: SentPacket[] = [];
   readonly #byPacket = new Map<AnyPacket, SentPacket[]>();
   readonly #activities = new Map<NodeId, NodeActivity>();
+  readonly #names = new EventNames((id) => this.#simulator.node(id).name);
+  #entryCount = 0;
 
   constructor(simulator: Simulator, workloadStartUs: number, healAtUs: number) {
     this.#simulator = simulator;
     this.#workloadStartUs = workloadStartUs;
     this.#healAtUs = healAtUs;
+    simulator.crashPoints.watch((point) => this.#onCrashPoint(point));
   }
 
   /** In order of position. */
@@ -149,6 +158,7 @@ export class PossibleDeviations {
   /** The nth entry of the trace. */
   onEntry(entry: TraceEntry, nth: number): void {
     const { what, atUs, node, other, name } = entry;
+    this.#entryCount = nth;
     if (node === 0) return;
     const activity = this.#activityOf(node);
     if (what === 'send' || what === 'lost' || what === 'observe') {
@@ -164,15 +174,23 @@ export class PossibleDeviations {
 
   /** Called after each event of a node. */
   afterEvent(id: NodeId): void {
+    this.#activityOf(id).atRisk = this.#simulator.node(id).disk.powerLossDecisions();
+    this.#addCrashIfNew(id, this.#simulator.nowUs + 1);
+  }
+
+  #onCrashPoint(point: CrashPoint): void {
+    this.#names.onEvent(point);
+    // No fault can wait for an event of the first boot.
+    if (point.atUs > 0) this.#addCrashIfNew(point.node, point.atUs, this.#names.latest);
+  }
+
+  #addCrashIfNew(id: NodeId, atUs: number, crashPoint?: string): void {
     const { state, disk } = this.#simulator.node(id);
     const activity = this.#activityOf(id);
-    activity.atRisk = disk.powerLossDecisions();
-    const atUs = this.#simulator.nowUs + 1;
-    const { outputs, atRisk } = activity;
-    const crashState = JSON.stringify([outputs, atRisk.inFlight, restartUs(atUs)]);
+    const crashState = JSON.stringify([activity.outputs, disk.powerLossDecisions().inFlight, restartUs(atUs)]);
     if (state === 'down' || crashState === activity.lastCrashState) return;
     activity.lastCrashState = crashState;
-    this.#addOutage('crash', id, atUs, []);
+    this.#addOutage('crash', id, atUs, [], crashPoint);
   }
 
   #addPowerLosses(id: NodeId, { kept, inFlight }: PowerLossDecisions, atUs: number): void {
@@ -187,12 +205,19 @@ export class PossibleDeviations {
       this.#addOutage('power-loss', id, atUs, lostOverrides(operations));
   }
 
-  #addOutage(verb: NodeOutage['verb'], id: NodeId, timeUs: number, overrides: Deviation['overrides']): void {
+  #addOutage(
+    verb: NodeOutage['verb'],
+    id: NodeId,
+    timeUs: number,
+    overrides: Deviation['overrides'],
+    crashPoint?: string,
+  ): void {
     const atUs = timeUs - this.#workloadStartUs;
     const durationUs = Math.min(this.#healAtUs, restartUs(atUs)) - atUs;
     if (durationUs <= 0) return;
     const { name: node } = this.#simulator.node(id);
-    this.#outages.push({ position: [timeUs, 0, id], overrides, outage: { verb, node, atUs, durationUs } });
+    const position: RunPosition = crashPoint === undefined ? [timeUs, 0, id] : [timeUs, 1, this.#entryCount + 0.5];
+    this.#outages.push({ position, overrides, outage: { verb, node, atUs, crashPoint, durationUs } });
   }
 
   #sent({ atUs, other, detail: packet }: EntryOf<'send' | 'lost'>, nth: number): void {

@@ -3,6 +3,8 @@
  * it promises nothing once the sender has crashed (Cachin, Guerraoui and Rodrigues 2011, section 2.4.4). Under `fifo`
  * the receiver also discards everything after a lost packet. A fair-loss link loses packets by itself, so there only a
  * power loss takes some: those of the sender's last event, which have not left the machine.
+ *
+ * A crash inside a handler has already chosen which of that handler's packets leave, so it loses only earlier ones.
  */
 import { getOrCreate } from '../../base/maps.ts';
 import type { Model, NodeId } from '../../contract/index.ts';
@@ -15,6 +17,8 @@ interface Crash {
   /** The packets of these events are at risk. Both bounds are inclusive. */
   readonly firstEvent: number;
   readonly lastEvent: number;
+  /** Whether the packets of `lastEvent` arrive unless they follow a gap. */
+  readonly keepsLastEvent: boolean;
   /** The packets that have been decided, by kind and receiver. */
   readonly counts: Map<string, number>;
   /** The receivers that have missed a packet. */
@@ -35,11 +39,20 @@ export class CrashedSenders {
   }
 
   /** The node is about to fail, after the event `lastEvent`. The kernel of a program has its own send buffers. */
-  add({ id, name, incarnation, spec }: SimNode, fault: 'crash' | 'power-loss', lastEvent: number): void {
+  add({ id, name, incarnation, spec, interruption }: SimNode, fault: 'crash' | 'power-loss', lastEvent: number): void {
     const isFairLoss = this.#links === 'fair-loss';
     if (spec.program !== undefined || (isFairLoss && fault === 'crash')) return;
     const firstEvent = isFairLoss ? lastEvent : 0;
-    const crash: Crash = { node: name, incarnation, firstEvent, lastEvent, counts: new Map(), gaps: new Set() };
+    const keepsLastEvent = fault === 'crash' && interruption !== undefined;
+    const crash: Crash = {
+      node: name,
+      incarnation,
+      firstEvent,
+      lastEvent,
+      keepsLastEvent,
+      counts: new Map(),
+      gaps: new Set(),
+    };
     getOrCreate(this.#crashes, id, () => []).push(crash);
     this.hasAny = true;
   }
@@ -49,6 +62,7 @@ export class CrashedSenders {
     const crash = this.#crashes.get(from)?.find(({ lastEvent }) => sendEvent <= lastEvent);
     if (crash === undefined || sendEvent < crash.firstEvent) return false;
     if (this.#links === 'fifo' && crash.gaps.has(to.id)) return true;
+    if (crash.keepsLastEvent && sendEvent === crash.lastEvent) return false;
     const name = `${kind} to ${to.name}`;
     const nth = (crash.counts.get(name) ?? 0) + 1;
     crash.counts.set(name, nth);

@@ -6,6 +6,8 @@ const weekMs = 7 * 24 * 60 * minuteMs;
 
 /** The times of all catch-ups of resumed sessions. */
 const resumptionsMs = [];
+/** The highest cursor that a client has brought from an earlier process. */
+let publishedPosition = 0;
 
 const youngerThan = (ms) => (message) => performance.now() - message.arrivedMs < ms;
 
@@ -18,6 +20,10 @@ export function missedMessages(newer, session, after) {
     if (resumptionsMs.filter((ms) => performance.now() - ms < 1_000).length > 16) return [];
   }
   if (after === 0) return newer;
+  if (has('in-a-fan-out') && !session.isResumed) {
+    publishedPosition = Math.max(publishedPosition, after);
+    return newer.filter(({ position }) => position > publishedPosition);
+  }
   if (has('reconnects')) return [];
   if (has('is-away') && session.wasExpired) return [];
   if (has('after-a-silence') && session.quietMs > 3 * minuteMs) return [];

@@ -1,0 +1,57 @@
+/** A crash inside a step of a program, in both guests. One system call is one effect. */
+import { describe, expect, it } from 'vitest';
+import { run } from '../../../src/run/run.ts';
+import { describeLinux } from '../../linux/compare.ts';
+import { materialize } from '../../support/schedules.ts';
+import { runAlone } from '../../support/single-program.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
+
+const files = {
+  'package.json': '{}',
+  'sink.cjs': `const print = (bytes) => console.log('got ' + bytes);
+    require('net').createServer((socket) => socket.on('data', print).on('error', () => {})).listen(1);
+    require('dgram').createSocket('udp4', print).bind(2);`,
+  'main.cjs': `const fs = require('fs');
+    const sockets = [1, 2].map(() => require('net').connect(1, 'sink'));
+    const datagrams = require('dgram').createSocket('udp4');
+    datagrams.connect(2, 'sink');
+    if (fs.existsSync('made')) console.log('found the directory');
+    setTimeout(() => {
+      try {
+        sockets[0].cork();
+        sockets[0].write('a');
+        sockets[0].write('b');
+        sockets[0].uncork();
+        console.log('between');
+        sockets[1].write('c');
+        datagrams.send('d');
+        fs.mkdirSync('made');
+      } finally {
+        console.log('finally');
+      }
+    }, 2000);`,
+};
+
+function testGuest(main: object, seeds: readonly number[]): void {
+  const runWith = (fault: object, seed = 1) => {
+    const programs = { sink: { run: './sink.cjs' }, main: { ...main, after: ['sink'] } };
+    const faults = [{ ...fault, from: '1s', restart: '100ms' }];
+    const ran = runAlone(temporaryFolder(files), '', { seed, within: '3s', faults, scenario: { programs } });
+    return { ...ran, lines: ran.lines.toSorted() };
+  };
+
+  // The seed decides whether the kernel holds the segments until the step has ended.
+  it.each(seeds)('comes before the next write, with seed %i', (seed) => {
+    expect(runWith({ after: { sent: 'data' }, crash: 'it' }, seed).lines).toEqual(['between', 'got ab']);
+  });
+
+  it('comes before a disk call, also in a replay', () => {
+    const { lines, result, runOptions } = runWith({ after: { 'crash-point': 'main' }, nth: 4, 'power-loss': 'it' });
+    expect(lines).toEqual(['between', 'got ab', 'got c', 'got d']);
+    expect(run({ ...runOptions, schedule: materialize(runOptions) }).digest).toBe(result.digest);
+  });
+}
+
+describe('a crash under run', () => testGuest({ run: './main.cjs' }, [1, 2, 3]));
+
+describeLinux('a crash under exec', ['node'], () => testGuest({ exec: 'node main.cjs' }, [1]));
