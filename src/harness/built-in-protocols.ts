@@ -2,9 +2,17 @@ import type { Protocol } from '../contract/index.ts';
 import { chatServer } from '../protocols/chat-server/index.ts';
 import { newsfeed } from '../protocols/newsfeed/index.ts';
 import { rooms } from '../protocols/rooms/index.ts';
+import bestEffort from '../protocols/textbook/best-effort.ts';
+import causal from '../protocols/textbook/causal.ts';
+import eagerReliable from '../protocols/textbook/eager-reliable.ts';
+import fixedSequencer from '../protocols/textbook/fixed-sequencer.ts';
+import skeen from '../protocols/textbook/skeen.ts';
+import uniformReliable from '../protocols/textbook/uniform-reliable.ts';
 import { viewstampedReplication } from '../protocols/textbook/viewstamped-replication.ts';
+
+const textbook = [bestEffort, eagerReliable, uniformReliable, causal, fixedSequencer, skeen, viewstampedReplication];
 
 /** The protocols that come with tutti, by name. */
 export const registry: ReadonlyMap<string, Protocol> = new Map(
-  [newsfeed, chatServer, rooms, viewstampedReplication].map((protocol: Protocol) => [protocol.name, protocol]),
+  [newsfeed, ...textbook, chatServer, rooms].map((protocol: Protocol) => [protocol.name, protocol]),
 );
