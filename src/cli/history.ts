@@ -14,7 +14,7 @@ export function historyLines(options: RunOptions): Iterable<string> {
     events.push(event);
   };
   const { result, execution } = runWithDetails(options, { onHistoryEvent });
-  // Damage beyond the fault budget may keep messages in flight forever.
+  // Damage outside the model may keep messages in flight forever.
   const isBlockedByDamage = result.counts.excused.some(({ reason }) => reason === 'beyond-budget');
   return exportHistory({
     events,

@@ -46,7 +46,7 @@ export function loadProtocol(file: string, timeLimitMs: number = defaultTimeLimi
   const source = readSource(path, fileName);
   const { evaluate, sources } = createModuleEvaluator(path, source);
 
-  const reloadProtocol = () => validateProtocol(defaultExport(evaluate(), fileName), fileName);
+  const reloadProtocol = () => validateProtocol(defaultExport(evaluate(), fileName), fileName, source);
   const { ended, value, thrown, contractViolations } = runUserCode(reloadProtocol, timeLimitMs);
   if (ended === 'timed-out') {
     throw InputError.of(

@@ -1,7 +1,10 @@
 /** Checks, member by member, that a value is a protocol. Its list of nodes is checked when `layout` is called. */
 import { z } from 'zod';
 import { commandArgumentKinds, observationNames, type Protocol, roles } from '../contract/index.ts';
-import { InputError } from '../scenario/errors.ts';
+import { errorAt, InputError } from '../scenario/errors.ts';
+import { keysOf, sortedKeys } from '../values/fields.ts';
+import { didYouMean, nearest } from '../values/wording.ts';
+import { findIssueOfClaims, type ProtocolIssue } from './validate-claims.ts';
 
 const topologyParts = ['shards', 'replicas', 'gateways', 'retention'];
 
@@ -73,26 +76,47 @@ function optional(schema: z.ZodType, requirement: string): z.ZodType {
   return schema.optional().describe(requirement);
 }
 
-/** @throws InputError for the first wrong member. */
-export function validateProtocol(value: unknown, file: string): Protocol {
-  const [issue] = protocolSchema.safeParse(value, { jitless: true }).error?.issues ?? [];
+/** `source` is the text of the file, for the line of an error. @throws InputError for the first wrong member. */
+export function validateProtocol(value: unknown, file: string, source = ''): Protocol {
   // Not zod's copy: methods of the protocol may need their own `this`.
-  if (issue === undefined) return value as Protocol;
+  const protocol = value as Protocol;
+  const issue = findIssueOfMembers(protocol) ?? findIssueOfClaims(protocol);
+  if (issue === undefined) return protocol;
+  throw new InputError([errorAt({ file, ...positionOf(issue.keys, source) }, issue.problem, issue.remedy)]);
+}
+
+function findIssueOfMembers(protocol: Protocol): ProtocolIssue | undefined {
+  const [issue] = protocolSchema.safeParse(protocol, { jitless: true }).error?.issues ?? [];
+  if (issue === undefined) return findMisspelledMember(protocol);
   const member = issue.path[0] as keyof Protocol | undefined;
+  const useDefine = "write `export default defineProtocol({ … })`, from 'tutti/contract', with name and peer or layout";
   if (member === undefined) {
-    throw InputError.of(
-      file,
-      `the default export must be a protocol, but is ${describeValue(value)}`,
-      'write `export default protocol`, with an object that has name, summary and layout',
-    );
+    const problem = `the default export must be a protocol, but is ${describeValue(protocol)}`;
+    return { keys: [], problem, remedy: useDefine };
   }
-  const found = (value as Protocol)[member];
-  const description = found === undefined ? 'missing' : describeValue(found);
-  throw InputError.of(
-    file,
-    `the protocol's \`${member}\` must be ${protocolSchema.shape[member].description}, but is ${description}`,
-    `correct \`${member}\`; the type Protocol of 'tutti/contract' says what each member means`,
-  );
+  const description = protocol[member] === undefined ? 'missing' : describeValue(protocol[member]);
+  const seeType = `correct \`${member}\`; the type Protocol of 'tutti/contract' says what each member means`;
+  return {
+    keys: [member],
+    problem: `the protocol's \`${member}\` must be ${protocolSchema.shape[member].description}, but is ${description}`,
+    remedy: 'peer' in protocol ? useDefine : seeType,
+  };
+}
+
+/** A protocol may have members of its own, but a misspelled `model` would silently give it the default. */
+function findMisspelledMember(protocol: Protocol): ProtocolIssue | undefined {
+  const absent = keysOf(protocolSchema.shape).filter((member) => !(member in protocol));
+  const key = sortedKeys(protocol).find((each) => !(each in protocolSchema.shape) && nearest(each, absent));
+  return key === undefined ? undefined : { keys: [key], problem: `unknown member "${key}"${didYouMean(key, absent)}` };
+}
+
+/** Finds each key after the one before, as far as the source spells them out. Line 0 if it has none of them. */
+function positionOf(keys: readonly string[], source: string): { line: number; column: number } {
+  const keysInSource = [...source.matchAll(/([\w$]+)['"]?\s*:/g)];
+  let offset = -1;
+  for (const key of keys) offset = keysInSource.find((each) => each[1] === key && each.index > offset)?.index ?? offset;
+  if (offset < 0) return { line: 0, column: 0 };
+  return { line: source.slice(0, offset).split('\n').length, column: offset - source.lastIndexOf('\n', offset) };
 }
 
 function describeValue(value: unknown): string {

@@ -2,11 +2,13 @@
 
 import type { Replay } from '../failures/replay.ts';
 import type { Judgement } from '../judge/index.ts';
+import type { ModelPlan } from '../scenario/model.ts';
 import type { SearchResult } from '../search/exhaustive/index.ts';
 import { type CommandCall, commandLine } from './command.ts';
 import { type Colors, formatCount, pluralize, shortDuration } from './format.ts';
 import { counterexampleJson, reportOf } from './json.ts';
 import type { ErrorJson, Report } from './json-schema.ts';
+import { modelText } from './model-text.ts';
 import { counterexampleText } from './run-text.ts';
 import { section } from './sections.ts';
 import { questionLines, verdictText } from './verdict.ts';
@@ -16,6 +18,7 @@ export interface ExhaustiveReport extends Judgement {
   readonly scenario: string;
   readonly protocol: string;
   readonly mutant: string | null;
+  readonly model: ModelPlan;
   /** The most deviations from the default order in one run. */
   readonly deviations: number;
   readonly notes: readonly string[];
@@ -39,6 +42,7 @@ export function exhaustiveText(search: ExhaustiveReport, colors: Colors, command
     headline,
     ...questionLines(search, colors),
     '',
+    ...section('model', [modelText(search)], colors.strong),
     ...section('searched', [`${pluralize(totalRuns(result), 'run')}: ${ofEach.join(', ')}`], colors.strong),
     ...section('states', [`${hasMoreStates ? 'more than ' : ''}${formatCount(states)} distinct ones`], colors.strong),
     ...section('bound', describeBound(search), result.isComplete ? colors.strong : colors.warn),

@@ -6,6 +6,7 @@
 import { z } from 'zod';
 import { excuseReasons } from '../checker/index.ts';
 import { changeKinds, findingKinds, guaranteeValues } from '../contract/index.ts';
+import { modelValues } from '../contract/model.ts';
 import { questionKinds } from '../judge/index.ts';
 import { faultClasses } from '../scenario/index.ts';
 import { stages } from '../search/plan-table.ts';
@@ -241,7 +242,7 @@ const ledgerEntriesSchema = z
           endUs: countSchema.nullable(),
         })
         .nullable()
-        .describe('null if undecided, and for damage beyond the fault budget'),
+        .describe('null if undecided, and for damage outside the model'),
     }),
   )
   .readonly();
@@ -273,6 +274,19 @@ const runSchema = z.strictObject({
       history: z.union([z.enum(['all', 'none']), countSchema, z.strictObject({ ageUs: countSchema })]),
     })
     .describe('the run was checked against these'),
+  model: z
+    .strictObject({
+      links: z.enum(modelValues.links),
+      failures: z.enum(modelValues.failures),
+      faulty: z.union([z.enum(['all', 'minority']), countSchema]),
+      lost: z.union([
+        z.literal('minority'),
+        countSchema,
+        z.array(z.strictObject({ count: countSchema, nodes: z.array(z.string()).readonly() })).readonly(),
+      ]),
+      damaged: countSchema,
+    })
+    .describe('the faults that the system claims to survive'),
   deliveryDeadlineUs: countSchema.nullable().describe('`deadlines.delivery`, if it is stated and was checked'),
   counts: z.strictObject({
     sent: countSchema,

@@ -189,7 +189,7 @@ function runsToShow({ runs, verdict }: Batch): readonly RunResult[] {
   return [...bySignature.values()].slice(0, maxRunsShown);
 }
 
-/** Warns about faults that exceed the fault budget. */
+/** Warns about faults that exceed the model. */
 function beyondBudgetLines({ protocol, runs }: Batch, colors: Colors): string[] {
   const names = new Set(runs.flatMap((run) => run.beyondBudget));
   if (names.size === 0) return [];

@@ -11,6 +11,7 @@ import { capacityLines } from './backlogs.ts';
 import { commandLine } from './command.ts';
 import { excusedLines, guaranteesText, ledgerText, persistenceText } from './finding.ts';
 import { type Colors, formatAverage, formatCount, pluralize, shortDuration } from './format.ts';
+import { modelText } from './model-text.ts';
 import { slownessLines } from './slowness.ts';
 
 /** The longest line of a section, without its label. */
@@ -183,6 +184,7 @@ export function checkedLines(runs: readonly RunResult[]): string[] {
   const isPass = hasCleanRun && runs.every(({ verdict }) => verdict !== 'violated');
   return [
     ...guaranteesLines(runs),
+    ...uniqueTexts(runs.map((run) => `model: ${modelText(run)}`)),
     deadlineText(runs.flatMap(({ deliveryDeadlineUs }) => deliveryDeadlineUs ?? [])),
     // The report of a single failure has its own counts.
     ...(runs.length > 1 || hasCleanRun

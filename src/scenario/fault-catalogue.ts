@@ -267,7 +267,7 @@ const diskFaults = entriesOf('disk', [
   },
   {
     name: 'lying-sync',
-    summary: 'A sync reports success but syncs nothing. Exceeds every fault budget.',
+    summary: 'A sync reports success but syncs nothing. It is outside every model.',
     keys: ['disk.lie'],
     rate: ({ disk }) => disk.liePpm,
     chaosClass: 'disk-errors',
@@ -291,7 +291,7 @@ const diskFaults = entriesOf('disk', [
   },
   {
     name: 'rot-of-last-batch',
-    summary: 'With exempt: nothing, rot hits the latest sync of files such as log-#. Exceeds every fault budget.',
+    summary: 'With exempt: nothing, rot hits the latest sync of files such as log-#. It is outside every model.',
     causes: ['rot'],
     decisionId: 'fault rot-TARGET #n place',
     budget: 'beyond',

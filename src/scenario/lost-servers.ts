@@ -40,7 +40,7 @@ const needsNames: Issue = {
   remedy: 'write `lost: { count: 1, of: [primary, standby] }`',
 };
 
-const needsCount: Issue = {
+export const needsCount: Issue = {
   problem: 'for a protocol, `lost` counts the replicas of each shard',
   remedy: 'write `lost: 1` or `lost: minority`',
 };

@@ -95,7 +95,7 @@ export async function exploreExhaustively(
     const ignored = ignoredSections(prepared);
     const notes =
       ignored.length === 0 ? [] : [`--exhaustive ignores these parts of the scenario: ${ignored.join(', ')}`];
-    const labels = { scenario: scenario.name, protocol: system.name, mutant, notes };
+    const labels = { scenario: scenario.name, protocol: system.name, model: scenario.model, mutant, notes };
     const found = saveFailures(result, output);
     const { expect } = scenario;
     const failures = found.map(({ replay }) => judgeRun(replay.result, expect));

@@ -5,15 +5,18 @@
 import { dirname } from 'node:path';
 import { InputError } from '../../api/inputs.ts';
 import { builtInProperties } from '../../checker/index.ts';
-import { commandName, type Protocol } from '../../contract/index.ts';
+import { commandName, completeGuarantees, type Protocol } from '../../contract/index.ts';
 import { readText } from '../../files/read.ts';
 import { registry } from '../../harness/built-in-protocols.ts';
 import { readCompose } from '../../harness/compose.ts';
 import { ExitCode } from '../../judge/exit-codes.ts';
+import { guaranteesText } from '../../report/finding.ts';
 import { type Colors, columnWidths, formatRow } from '../../report/index.ts';
+import { modelText } from '../../report/model-text.ts';
 import { knownNamesOf } from '../../run/index.ts';
 import { catalogue, usageOf } from '../../scenario/fault-catalogue.ts';
 import { parseScenario, scenarioKeys } from '../../scenario/index.ts';
+import { completeModel } from '../../scenario/model.ts';
 import { type SystemKind, systemKinds } from '../../values/system-kind.ts';
 import { pickOne } from '../errors.ts';
 import { findScenarioFiles, orDefaultScenarios } from '../inputs.ts';
@@ -85,7 +88,7 @@ const itemsOf: Readonly<Record<(typeof listKinds)[number], (scopes: readonly str
     catalogue.map((entry) => {
       const { name, category, summary, decisionId, budget, scenario } = entry;
       const decisionDetails = decisionId === undefined ? [] : [['decided by', decisionId] as const];
-      const budgetDetails = budget === undefined ? [] : [['budget', faultBudgetTexts[budget]] as const];
+      const budgetDetails = budget === undefined ? [] : [['model', limitTexts[budget]] as const];
       const columns: readonly LabeledText[] = [
         ['of', category],
         ['shown by', scenario],
@@ -115,11 +118,11 @@ function keyItems(system: SystemKind): readonly Item[] {
   }));
 }
 
-/** How a fault counts against a protocol's fault budget. */
-const faultBudgetTexts = {
-  'bad-copy': 'counts as a bad copy; drawn at random only for protocols that survive one',
-  'lost-node': 'counts as a lost node if it hits a replica',
-  beyond: 'more than any protocol survives; never drawn at random',
+/** How a fault counts against the model. */
+const limitTexts = {
+  'bad-copy': 'counts for model.damaged; drawn at random only within that limit',
+  'lost-node': 'counts for model.lost if it hits a replica',
+  beyond: 'outside every model; never drawn at random',
 } as const;
 
 function scenarioItems(folders: readonly string[]): readonly Item[] {
@@ -160,6 +163,8 @@ function protocolItem(protocol: Protocol): Item {
     columns: [],
     summary,
     details: [
+      ['claims', guaranteesText(completeGuarantees(protocol.guarantees ?? {}))],
+      ['model', modelText({ model: completeModel({}, protocol.model), protocol: name })],
       // Every protocol reports the first three.
       ...about('observes', ['broadcast', 'outcome', 'delivered', ...observes]),
       ...Object.entries(commands).flatMap(([role, words]) => about(`${role} commands`, words.map(commandName))),

@@ -89,7 +89,7 @@ export const diskFaults = [
     keys: {
       exempt: keyword<RotExemption>(['budget', 'last-batch', 'nothing'])
         .prefault('budget')
-        .describe('Data that does not rot: what the fault budget protects, the last synced batch, or nothing.'),
+        .describe('Data that does not rot: what model.damaged protects, the last synced batch, or nothing.'),
     },
     decisions: ['file', 'place', 'bits'],
     check({ verb, exempt }, { hasPrograms }) {
@@ -119,7 +119,7 @@ export const diskFaults = [
 
 /**
  * Data that is exempt from bit rot. `last-batch`: the data of the last sync, because damage there looks like a torn
- * write. `budget`: also data whose corruption would exceed the fault budget. `nothing`: any byte may rot.
+ * write. `budget`: also data whose corruption would exceed the model. `nothing`: any byte may rot.
  */
 export type RotExemption = 'budget' | 'last-batch' | 'nothing';
 

@@ -62,7 +62,7 @@ export class FinalRead implements Property {
     return room !== undefined && this.#readingMembers(room).length > 0;
   }
 
-  /** Stops waiting. Describes an unanswered read, unless damage beyond the fault budget explains it. */
+  /** Stops waiting. Describes an unanswered read, unless damage outside the model explains it. */
   giveUp(): Symptom | undefined {
     const { simulator, requests, checker } = this.#context;
     const pending = new Set(this.#awaited());

@@ -50,7 +50,7 @@ describe('Checker', () => {
     expect(() => checkScript('c1 broadcasts a', { properties: [hasty] })).toThrow(/listening reports .*unheard-of/);
   });
 
-  it('reports nothing that is missing beyond the fault budget, but all else', () => {
+  it('reports nothing that is missing outside the model, but all else', () => {
     const history = 'c1 broadcasts a b; s1 applies a at 1; c1 delivers a at 1; c1 delivers a at 1; healed; overdue';
     const checks = (beyondBudget: boolean) => findingsOf(history, { beyondBudget }).map(({ check }) => check);
     expect(checks(true)).toEqual(['delivered-twice']);

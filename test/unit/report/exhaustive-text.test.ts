@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { defaultModel } from '../../../src/contract/model.ts';
 import { replay } from '../../../src/failures/replay.ts';
 import { Deadline } from '../../../src/harness/deadline.ts';
 import { prepare } from '../../../src/harness/prepare.ts';
@@ -8,7 +9,7 @@ import { colorsAt } from '../../../src/report/format.ts';
 import { searchExhaustively } from '../../../src/search/exhaustive/index.ts';
 
 it('does not say that everything holds with fewer deviations if a worker died', async () => {
-  const text = `{ summary: One word., protocol: chat-server, mutant: ack-before-sync,
+  const text = `{ summary: One word., protocol: chat-server, model: defaultModel, mutant: ack-before-sync,
     topology: { clients: 1, rooms: 1 }, workload: { broadcasts: 1 } }`;
   const prepared = prepare({ file: 'a.yaml', text });
   if ('errors' in prepared) throw new Error(prepared.errors[0]?.message);
@@ -23,7 +24,16 @@ it('does not say that everything holds with fewer deviations if a worker died', 
     onProgress: ignore,
   });
   const found = result.found.map((each) => ({ replay: replay(each.failure, each.prepared), file: 'a.json' }));
-  const report = { ...search, scenario: 'a', protocol: 'chat-server', mutant: null, notes: [], found, wallMs: 1 };
+  const report = {
+    model: defaultModel,
+    ...search,
+    scenario: 'a',
+    protocol: 'chat-server',
+    mutant: null,
+    notes: [],
+    found,
+    wallMs: 1,
+  };
   const textWith = (workerDeaths: readonly string[]) =>
     exhaustiveText(
       { ...report, ...merge(...found.map(({ replay }) => replay)), result: { ...result, workerDeaths } },
