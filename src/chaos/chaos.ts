@@ -7,7 +7,7 @@ import { randomFaultRates } from '../scenario/fault-catalogue.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { classesOf, type GeneratedScenario, Generator, withSmallTopology } from './generator.ts';
 import { type ChaosInput, withDrawn } from './input.ts';
-import { profiledNodesOf, programOf } from './measure-profile.ts';
+import { isDeclaredPeer, profiledNodesOf, programOf } from './measure-profile.ts';
 import { Plan } from './plan.ts';
 import { guessProfile, type Profile } from './profile.ts';
 import { classesOfSeed } from './protocols/classes.ts';
@@ -64,6 +64,7 @@ export class Chaos {
         name: spec.name,
         program: programOf(spec),
         isClient: spec.role === 'client',
+        isPeer: isDeclaredPeer(spec),
         isReliable: spec.isReliable ?? false,
       }));
     const guess = guessProfile(nodes);

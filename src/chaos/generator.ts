@@ -90,12 +90,15 @@ function hasOutsiders({ topology: { rooms, clients } }: Scenario): boolean {
   return rooms.some(({ members }) => members.length < clients);
 }
 
-/** The rooms of the default world. Of three or more clients, one that only reads is outside the second room. */
+/**
+ * The rooms of the default world. Of three or more clients, one that only reads is outside the second room. Peers are
+ * in every room.
+ */
 function twoRooms(system: System): Rooms {
   const [first = 'general'] = system.rooms;
   const members = system.membersOf(first);
   const onlyReads = (name: string) => system.senders.every(({ client }) => client !== name);
-  const outsider = members.length < 3 ? undefined : members.findLast(onlyReads);
+  const outsider = members.length < 3 || system.peers.length > 0 ? undefined : members.findLast(onlyReads);
   return { [first]: { members: 'all' }, random: { members: members.filter((name) => name !== outsider) } };
 }
 

@@ -68,14 +68,18 @@ export function measureProfile(first: TracedRun, further: readonly TracedRun[]):
   const deliveredBytes = trace.reduce((max, entry) => Math.max(max, deliveredBytesOf(entry)), smallBytes);
   const timersOf = ({ spec }: SimNode) => [...(spec.program?.timersUs ?? [simulator.longestTimerUs])];
   const load = (node: SimNode) => path.filter((entry) => entry.node === node.id).length;
+  const links = linksOf(trace, nodes);
+  const clients = new Set(nodes.filter(isClient).map(({ name }) => name));
+  const linkedClients = links.filter((ends) => ends.every((name) => clients.has(name))).flat();
+  const isPeer = ({ name, spec }: SimNode) => isDeclaredPeer(spec) || linkedClients.includes(name);
   return {
     nodes: nodes
       .toSorted(
         (one, other) =>
           Number(isClient(one)) - Number(isClient(other)) || (isClient(one) ? 0 : load(other) - load(one)),
       )
-      .map((node) => profileOfNode(node, trace, messages)),
-    links: linksOf(trace, nodes),
+      .map((node) => ({ ...profileOfNode(node, trace, messages), isPeer: isPeer(node) })),
+    links,
     messageSteps: outerSteps(commonSteps(stepsIn(path), earlierSteps)),
     fanOutSteps: commonSteps(fanOutStepsOf(path, nodes), earlierSteps),
     reconnectSteps: catchUps.flatMap(({ entries }) => outerSteps(stepsIn(entries).filter(isStepOfNode))),
@@ -131,6 +135,11 @@ export function programOf({ program, role }: SimNodeSpec): string {
   return program?.name ?? role;
 }
 
+/** A further user has no machine for a fault to hit. */
+export function isDeclaredPeer({ isPeer, runsOn }: SimNodeSpec): boolean {
+  return isPeer === true && runsOn === undefined;
+}
+
 function isClient({ spec }: SimNode): boolean {
   return spec.role === 'client';
 }
@@ -158,7 +167,7 @@ function isFinishedJob({ spec: { role, program } }: SimNode): boolean {
 }
 
 /** `messages` is the part of the trace with single messages. */
-function profileOfNode(node: SimNode, trace: Trace, messages: Trace): ProfiledNode {
+function profileOfNode(node: SimNode, trace: Trace, messages: Trace): Omit<ProfiledNode, 'isPeer'> {
   const { name, spec, id } = node;
   const has = (what: string, kind: string, entries = trace) =>
     entries.some((entry) => entry.node === id && entry.what === what && entry.name === kind);

@@ -9,6 +9,8 @@ export interface ProfiledNode {
   /** For a protocol, the role of the node. */
   readonly program: string;
   readonly isClient: boolean;
+  /** It is a client that talks to other clients, so it gets the faults of a server. */
+  readonly isPeer: boolean;
   readonly isReliable: boolean;
   /** The kinds of requests that it listens for, such as `broadcast` and `join`. */
   readonly requests: readonly string[];
@@ -76,7 +78,7 @@ export const smallBytes = 200;
 
 /** The profile before the first run. That run keeps a value that it cannot measure. */
 export function guessProfile(
-  nodes: readonly Pick<ProfiledNode, 'name' | 'program' | 'isClient' | 'isReliable'>[],
+  nodes: readonly Pick<ProfiledNode, 'name' | 'program' | 'isClient' | 'isPeer' | 'isReliable'>[],
 ): Profile {
   return {
     nodes: nodes.map((node) => ({

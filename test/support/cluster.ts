@@ -14,8 +14,8 @@ const servers = ['db1', 'db2', 'db3'];
 const clients = ['c1', 'c2', 'c3'];
 
 const guessed = guessProfile([
-  ...servers.map((name) => ({ name, program: 'db', isClient: false, isReliable: false })),
-  ...clients.map((name) => ({ name, program: 'client', isClient: true, isReliable: false })),
+  ...servers.map((name) => ({ name, program: 'db', isClient: false, isPeer: false, isReliable: false })),
+  ...clients.map((name) => ({ name, program: 'client', isClient: true, isPeer: false, isReliable: false })),
 ]);
 
 export const clusterProfile: Profile = {

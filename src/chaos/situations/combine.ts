@@ -45,7 +45,10 @@ export function trafficSituations(traffic: Traffic, system: System): readonly Si
 }
 
 export function strikesOf(cause: Cause, system: System): readonly Strike[] {
-  return system.allows(...cause.classes) ? cause.subjects(system).map((subject) => ({ cause, subject })) : [];
+  const subjects = system.allows(...cause.classes) ? cause.subjects(system) : [];
+  // A program of peers may be a subject twice: as a server, and as a client.
+  const distinct = subjects.filter((subject) => subject === subjects.find(({ label }) => label === subject.label));
+  return distinct.map((subject) => ({ cause, subject }));
 }
 
 /** Traffic is the usual moment, so names leave it out. */

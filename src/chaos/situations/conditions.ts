@@ -1,5 +1,6 @@
 /** Conditions: what is wrong for a while. The most productive ones come first. */
 import type { Parameters } from '../parameters.ts';
+import type { ProfiledNode } from '../profile.ts';
 import type { Cause, Context } from './define.ts';
 import {
   backEnds,
@@ -27,8 +28,21 @@ function defineCondition(condition: Omit<Cause, 'role'>): Cause {
   return { ...condition, role: 'condition' };
 }
 
-/** The server's clients still reach it. Reliable servers stay on the other side, although no fault may name them. */
-export function splitOff({ script, system }: Context, target: Subject['target'], forUs: number): void {
+/** A server needs another server to be split off from, and a peer needs a link. */
+function canBeSplitOff({ name, isPeer }: ProfiledNode, { profile }: System): boolean {
+  if (isPeer) return profile.links.some((ends) => ends.includes(name));
+  return profile.nodes.filter(({ isClient }) => !isClient).length > 1;
+}
+
+/**
+ * A server's clients still reach it, and a peer is alone. Reliable servers stay on the other side, although no fault may
+ * name them.
+ */
+export function splitOff({ script, system }: Context, { target, nodes }: Pick<Subject, 'target' | 'nodes'>, forUs: number): void {
+  if (system.peers.some(({ name }) => nodes.includes(name))) {
+    script.fault({ verb: 'partition', target: { isolate: target }, forUs });
+    return;
+  }
   const all = system.servers.map(({ name }) => name);
   const hasReliable = system.profile.nodes.some(({ isClient, isReliable }) => !isClient && isReliable);
   const side = [target, ...system.clients.map(({ name }) => name)].flat();
@@ -83,9 +97,9 @@ export const conditions: readonly Cause[] = [
     name: 'is-split-off',
     witness: 'a server that cannot reach the others still confirms messages',
     classes: ['network'],
-    subjects: (system) => (system.profile.nodes.filter(({ isClient }) => !isClient).length > 1 ? servers(system) : []),
+    subjects: (system) => servers(system, (node) => canBeSplitOff(node, system)),
     lengthUs: long,
-    begin: (context, { target }, forUs) => splitOff(context, target, forUs),
+    begin: splitOff,
   }),
 
   defineCondition({

@@ -52,7 +52,7 @@ export function forceFailovers(context: Context, program: string | undefined, ro
   if (program === undefined || !system.isReplicated(program) || !system.allows('network')) return;
   const copies = system.copiesOf(program);
   for (const copy of Array.from({ length: rounds }, () => copies).flat()) {
-    script.optional(() => splitOff(context, copy, parameters.shortUs));
+    script.optional(() => splitOff(context, { target: copy, nodes: [copy] }, parameters.shortUs));
     script.wait(parameters.shortUs);
     script.wait(parameters.shortUs / 2);
   }

@@ -208,7 +208,8 @@ export const moments: readonly Moment[] = [
       const steps = system.profile.reconnectSteps.filter(
         ({ program }) => program === system.node(client ?? '')?.program,
       );
-      const applies = client !== undefined && isRepeatable(strike) && strike.subject.program !== undefined;
+      const { hasClient, program } = strike.subject;
+      const applies = client !== undefined && hasClient && isRepeatable(strike) && program !== undefined;
       return applies ? steps.map((step, index) => ({ label: `${index + 1}`, step, client })) : [];
     },
     write(context, strike, { step: { event, nth }, client }) {
@@ -345,13 +346,14 @@ export const moments: readonly Moment[] = [
     witness: 'a rare step empties both copies of a log before it writes them again',
     classes: [],
     variants(strike, system) {
-      const isOfAll = strike.subject.nodes.length === system.servers.length && !strike.subject.hasClient;
+      const { nodes, hasClient } = strike.subject;
+      const isOfAll = !hasClient && [system.servers, system.peers].some((all) => all.map(({ name }) => name).join() === nodes.join());
       const applies = isRepeatableEvent(strike) && isOfAll && strike.subject.peer === undefined;
       return applies ? system.declared.sometimes.map((name) => ({ label: name.replace(/\W+/g, '-'), name })) : [];
     },
     write(context, strike, { name }) {
       const { script, parameters, system } = context;
-      const { program } = itemAt(system.servers, 0);
+      const program = system.node(itemAt(strike.subject.nodes, 0))?.program;
       const { smallSettings: settings } = system.declared;
       if (Object.keys(settings).length > 0) script.world = { ...script.world, settings };
       const startUs = script.nowUs;

@@ -28,8 +28,9 @@ export function isOfClients({ hasClient, peer }: Subject): boolean {
   return hasClient && peer === undefined;
 }
 
-/** The senders that the strike does not hit, if there are any. */
+/** The senders that the strike does not hit, if there are any. A link between peers needs the messages of its ends. */
 export function peersOf({ subject }: Strike, senders: readonly Sender[]): readonly Sender[] {
+  if (subject.peer !== undefined && !subject.hasClient) return senders;
   const others = senders.filter(({ client }) => !subject.nodes.includes(client));
   return others.length > 0 ? others : senders;
 }

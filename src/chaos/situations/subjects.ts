@@ -1,4 +1,4 @@
-/** The things that a condition or an event hits: a server, several servers, clients, or a link. */
+/** The things that a condition or an event hits: a server, several servers, clients, or a link. Peers count as servers. */
 import { defined } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
 import { isPage } from '../pages.ts';
@@ -17,6 +17,7 @@ export interface Subject {
   readonly target: Nodes;
   /** The second end of a link. */
   readonly peer?: Nodes;
+  /** False for peers that are hit as servers. */
   readonly hasClient: boolean;
   /** A further copy of a program, or a further link between the same programs. */
   readonly isRepeat: boolean;
@@ -33,8 +34,8 @@ function programsOf(nodes: readonly ProfiledNode[]): readonly (readonly Profiled
   return Array.from(programs, (name) => nodes.filter(({ program }) => program === name));
 }
 
-function nodeSubject({ name, program, isClient }: ProfiledNode, isRepeat: boolean): Subject {
-  return { label: name, program, nodes: [name], target: name, hasClient: isClient, isRepeat };
+function nodeSubject({ name, program, isClient, isPeer }: ProfiledNode, isRepeat: boolean): Subject {
+  return { label: name, program, nodes: [name], target: name, hasClient: isClient && !isPeer, isRepeat };
 }
 
 /** Whichever copy the trigger happens at. Outside traffic, the first copy stands for it. */
@@ -54,7 +55,7 @@ function leaderOf(copies: readonly string[], { profile }: System): Trigger {
 
 /** The first copies of each server program. The leader of a replicated one is a subject too, under the program's name. */
 export function servers(system: System, applies: (node: ProfiledNode) => boolean = () => true): readonly Subject[] {
-  return programsOf(system.servers.filter(applies)).flatMap((copies) => {
+  return programsOf([...system.servers, ...system.peers].filter(applies)).flatMap((copies) => {
     const { program, syncs } = itemAt(copies, 0);
     const hasLeader = syncs && system.isReplicated(program);
     const named = copies.slice(0, maxCopies).map((node, copy) => nodeSubject(node, hasLeader || copy > 0));
@@ -66,9 +67,8 @@ export function disks(system: System): readonly Subject[] {
   return servers(system, ({ usesDisk }) => usesDisk);
 }
 
-function group(label: string, nodes: readonly ProfiledNode[]): readonly Subject[] {
+function group(label: string, nodes: readonly ProfiledNode[], hasClient = false): readonly Subject[] {
   const names = namesOf(nodes);
-  const hasClient = nodes.some(({ isClient }) => isClient);
   return names.length > 1
     ? [{ label, program: undefined, nodes: names, target: names, hasClient, isRepeat: false }]
     : [];
@@ -76,7 +76,7 @@ function group(label: string, nodes: readonly ProfiledNode[]): readonly Subject[
 
 /** Empty for a single server. */
 export function allServers(system: System): readonly Subject[] {
-  return group('all-servers', system.servers);
+  return [...group('all-servers', system.servers), ...group('all-peers', system.peers)];
 }
 
 /** The servers that no client talks to. */
@@ -91,12 +91,13 @@ export function backEnds(system: System): readonly Subject[] {
 }
 
 export function allClients(system: System): readonly Subject[] {
-  return group('all-clients', system.clients);
+  return group('all-clients', system.clients, true);
 }
 
 /** The copies of each client program, without its first sender if there is a choice. */
 function victimsOf(system: System, applies: (node: ProfiledNode) => boolean): readonly (readonly ProfiledNode[])[] {
-  const isFirstSender = ({ name }: ProfiledNode) => system.oneSender.some(({ client }) => client === name);
+  const isFirstSender = ({ name, program }: ProfiledNode) =>
+    system.oneSender.find(({ client }) => system.node(client)?.program === program)?.client === name;
   return programsOf(system.clients.filter(applies)).map((copies) => {
     const others = copies.filter((node) => !isFirstSender(node));
     return (others.length > 0 ? others : copies).slice(0, maxCopies);
@@ -136,7 +137,7 @@ export function workers(system: System): readonly Subject[] {
 
 /** In the order of their programs. */
 function linkEndsOf(system: System): readonly ProfiledNode[] {
-  return programsOf([...system.servers, ...system.clients]).flat();
+  return programsOf([...new Set([...system.servers, ...system.peers, ...system.clients])]).flat();
 }
 
 /**
@@ -153,7 +154,8 @@ export function directedLinks(system: System): readonly Subject[] {
   );
   return pairs.flatMap((pair) => {
     const { from, to } = pair;
-    const hasClient = from.isClient || to.isClient;
+    const isAmongPeers = from.isPeer && to.isPeer;
+    const hasClient = (from.isClient || to.isClient) && !isAmongPeers;
     const place = pairs.filter(({ programs }) => programs === pair.programs).indexOf(pair);
     if (place >= (hasClient ? 1 : maxCopies)) return [];
     const endOf = (node: ProfiledNode) => {

@@ -36,6 +36,9 @@ interface SystemOptions {
 /** More senders make a situation dearer, and find no more. */
 const maxSendersPerProgram = 2;
 
+/** A fault may stop any peer, and the link between two peers may carry only their own messages. So several always send. */
+const maxSendingPeers = 3;
+
 export class System {
   readonly scenario: Scenario;
   readonly profile: Profile;
@@ -43,7 +46,7 @@ export class System {
   readonly declared: Declared;
   /** A few senders in the first room that has any. */
   readonly senders: readonly Sender[];
-  /** The first of `senders` from each program. */
+  /** The first of `senders` from each program, and all that are peers. */
   readonly oneSender: readonly Sender[];
   /** One sender in a second room. Empty if there is none. */
   readonly secondRoom: readonly Sender[];
@@ -127,8 +130,17 @@ export class System {
     return this.profile.nodes.filter(({ isClient, isReliable }) => !isClient && !isReliable);
   }
 
-  /** The clients that faults may hit, and that are in a room with a sender. */
+  /** The peers that faults may hit. */
+  get peers(): readonly ProfiledNode[] {
+    return this.profile.nodes.filter(({ isPeer, isReliable }) => isPeer && !isReliable);
+  }
+
+  /**
+   * The clients that faults may hit, and that are in a room with a sender. A protocol without servers has none, because
+   * its peers have no connection to lose.
+   */
   get clients(): readonly ProfiledNode[] {
+    if (!this.hasPrograms && this.profile.nodes.every(({ isPeer }) => isPeer)) return [];
     const rooms = this.rooms.filter((room) => this.sendersIn(room).length > 0);
     const members = new Set(rooms.flatMap((room) => this.membersOf(room)));
     return this.profile.nodes.filter(({ name, isClient, isReliable }) => isClient && !isReliable && members.has(name));
@@ -146,7 +158,7 @@ export class System {
     return one !== other && this.profile.links.some((link) => link.includes(one) && link.includes(other));
   }
 
-  /** Whether the copies of a server program talk to each other. */
+  /** Whether the copies of a program talk to each other. */
   isReplicated(program: string): boolean {
     const copies = this.copiesOf(program);
     return copies.some((one) => copies.some((other) => this.areLinked(one, other)));
@@ -166,6 +178,7 @@ export class System {
     const programOf = ({ client }: Sender) => this.node(client)?.program;
     const placeOf = (sender: Sender) =>
       senders.filter((other) => programOf(other) === programOf(sender)).indexOf(sender);
-    return senders.filter((sender) => placeOf(sender) < count);
+    const countOf = ({ client }: Sender) => (this.node(client)?.isPeer ? maxSendingPeers : count);
+    return senders.filter((sender) => placeOf(sender) < countOf(sender));
   }
 }
