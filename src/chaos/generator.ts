@@ -10,14 +10,15 @@ import {
 } from '../scenario/index.ts';
 import { declaredOf } from './declared.ts';
 import { type ChaosInput, isStated, withDrawn } from './input.ts';
+import { AllowedFailures, machinesOf } from './model.ts';
 import { pageCostsUs } from './pages.ts';
 import { type Parameters, usualParameters } from './parameters.ts';
 import { type Profile, smallBytes } from './profile.ts';
 import { duration, type ScenarioFragment } from './random-stream.ts';
-import { type Fault, isAboutMessage, Script, type TimedOperation } from './script.ts';
+import { crashVerbs, type Fault, isAboutMessage, Script, type TimedOperation } from './script.ts';
 import { faultData, operationData } from './script-data.ts';
 import type { Situation } from './situations/combine.ts';
-import { type Kind, kindsOf } from './situations/order.ts';
+import { type Kind, keepSituations, kindsOf } from './situations/order.ts';
 import { System } from './situations/system.ts';
 import { singleMessages } from './situations/traffic.ts';
 
@@ -43,7 +44,7 @@ const crowdEvents = { login: 10, delivery: 3 };
 const deadlineRestarts = 40;
 const minDeadlineUs = 20_000_000;
 
-const restartVerbs: readonly Fault['verb'][] = ['crash', 'deploy', 'upgrade', 'power-loss', 'posix-power-loss'];
+const restartVerbs: readonly Fault['verb'][] = [...crashVerbs, 'deploy', 'upgrade'];
 
 export function classesOf({ chaos = 'everything', programs }: Scenario): readonly FaultClass[] {
   return allowedClasses(chaos).filter((name) => programs !== undefined || appliesToProtocols(name));
@@ -128,9 +129,11 @@ export class Generator {
       clients: input.scenario.topology.clients,
     };
     const hasNoFaults = Array.isArray(data.faults) && data.faults.length === 0;
+    const isProfiled = ({ name }: { readonly name: string }) => profile.nodes.some((node) => node.name === name);
     const options = {
       profile,
       stated,
+      failures: new AllowedFailures(scenario.model, machinesOf({ ...input, scenario }).filter(isProfiled)),
       declared: declaredOf(input),
       classes: hasNoFaults ? [] : classesOf(input.scenario),
     };
@@ -156,22 +159,26 @@ export class Generator {
 
   /** Also with the situations that exceed `limits`. */
   get allKinds(): readonly Kind[] {
-    this.#allKinds ??= kindsOf(this.system);
+    this.#allKinds ??= keepSituations(kindsOf(this.system), (situation) => this.isWithinModel(situation));
     return this.#allKinds;
   }
 
   /** All that the scenario allows. */
   get kinds(): readonly Kind[] {
-    this.#kinds ??= this.allKinds
-      .map((kind) => ({ ...kind, situations: kind.situations.filter((situation) => this.isWithinLimits(situation)) }))
-      .filter(({ situations }) => situations.length > 0);
+    this.#kinds ??= keepSituations(this.allKinds, (situation) => this.isWithinLimits(situation));
     return this.#kinds;
   }
 
   get #auditsCrash(): boolean {
-    const { scenario, profile } = this.system;
+    const { scenario, profile, servers, failures } = this.system;
+    const mayRestartAll =
+      scenario.model.failures === 'crash-recovery' && failures.allows(servers.map(({ name }) => name));
     const claimsPersistence = scenario.programs !== undefined && scenario.guarantees.persisted;
-    return claimsPersistence && this.system.allows('crashes') && profile.survivesCrash;
+    return claimsPersistence && mayRestartAll && this.system.allows('crashes') && profile.survivesCrash;
+  }
+
+  isWithinModel(situation: Situation): boolean {
+    return this.system.failures.allowsScript(this.scriptOf(situation));
   }
 
   isWithinLimits(situation: Situation): boolean {
@@ -184,7 +191,7 @@ export class Generator {
   newScript(parameters = this.usual): Script {
     const { scenario, stated, pages } = this.system;
     const sizeBytes = stated.size ? scenario.workload.sizeBytes : { min: 0, max: Number.POSITIVE_INFINITY };
-    return new Script({ ...parameters, pages, limits: { ...scenario.limits, sizeBytes } });
+    return new Script({ ...parameters, pages, model: scenario.model, limits: { ...scenario.limits, sizeBytes } });
   }
 
   /** With the usual parameters. */

@@ -7,7 +7,7 @@ import type { RandomStream } from './random-stream.ts';
 import type { ScriptOptions } from './script.ts';
 
 export interface Parameters
-  extends Omit<ScriptOptions, 'limits' | 'pages'>,
+  extends Omit<ScriptOptions, 'limits' | 'model' | 'pages'>,
     Pick<Profile, 'reconnectUs' | 'catchUpUs' | 'restartUs'> {
   /** An ordinary outage. */
   readonly outageUs: number;

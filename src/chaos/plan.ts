@@ -235,9 +235,12 @@ function profilingGroupsOf(generator: Generator): readonly Group[] {
     ...trafficSituations(largeMessages, system),
   ];
   const groups = [first, trafficSituations(similarRooms, system)];
-  return groups
-    .map((group) => group.filter((situation) => generator.isWithinLimits(situation)))
-    .filter(({ length }) => length > 0);
+  // A crash for good would end the run, and has no restart to measure.
+  const isUsable = (situation: Situation) =>
+    generator.isWithinModel(situation) &&
+    generator.isWithinLimits(situation) &&
+    generator.scriptOf(situation).placeInRun === 'any';
+  return groups.map((group) => group.filter(isUsable)).filter(({ length }) => length > 0);
 }
 
 function laterGroupsOf(generator: Generator, profiling: Group, selection: readonly string[] | undefined) {

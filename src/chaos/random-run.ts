@@ -11,7 +11,7 @@ import { metro } from './protocols/outages.ts';
 import { RandomStream, type ScenarioFragment } from './random-stream.ts';
 import type { Script } from './script.ts';
 import type { Situation } from './situations/combine.ts';
-import type { Kind } from './situations/order.ts';
+import { keepSituations } from './situations/order.ts';
 
 /** The processor time of a run's situations: a small share of a search. */
 const maxCostUs = 3_000_000;
@@ -45,6 +45,7 @@ export function drawProgramRun(generator: Generator, seed: string): GeneratedSce
   const left = { cost: maxRandomRunCost(generator), virtualUs: generator.limits.virtualUs };
   for (let draws = 0; swarm.length > 0 && draws < 3 * maxSituations && scripts.length < maxSituations; draws++) {
     const { name, script } = drawScript(random, generator, swarm, extraUs);
+    if (!generator.system.failures.allowsScript(script)) continue;
     const cost = generator.costOf(script);
     if (cost > left.cost || script.endUs > left.virtualUs) continue;
     left.cost -= cost;
@@ -68,10 +69,7 @@ function drawSwarm(
     const isPlain = script.faults.length === 0 && script.operations.every(({ kind }) => kind === 'broadcast');
     return !hasOwnWorld && !script.triesSizes && generator.costOf(script) <= maxCost && (isPlain || !isFaultless);
   };
-  const ordinary = generator.kinds
-    .map((kind): Kind => ({ ...kind, situations: kind.situations.filter(isOrdinary) }))
-    .filter(({ situations }) => situations.length > 0)
-    .sort((one, other) => one.rank - other.rank);
+  const ordinary = keepSituations(generator.kinds, isOrdinary).toSorted((one, other) => one.rank - other.rank);
   const pools = [true, false].map((isBasic) => ordinary.filter((kind) => kind.isBasic === isBasic));
   const drawKind = () => {
     const pool = random.oneOf(pools.filter(({ length }) => length > 0));

@@ -1,7 +1,8 @@
 /**
  * The operations and faults of one situation, and the world that they need. A script keeps each value within the limits
- * that the scenario states.
+ * and the model that the scenario states.
  */
+import type { Model } from '../contract/index.ts';
 import type { Alphabet, Range } from '../scenario/index.ts';
 
 /** Names, or `it` for the node of the event that a fault waits for. */
@@ -41,6 +42,8 @@ export type Fault =
   | OfNodes<'clock-step', { readonly byUs: number }>
   | OfNodes<'rot' | 'reload'>
   | { readonly verb: 'reset'; readonly target: Cut };
+
+export const crashVerbs: readonly Fault['verb'][] = ['crash', 'power-loss', 'posix-power-loss'];
 
 /** A fault waits for the `nth` such event, and then for `waitUs`. */
 export interface Trigger {
@@ -108,6 +111,7 @@ export interface ScriptOptions {
   readonly sizeBytes: number;
   /** The clients that are pages. */
   readonly pages: readonly string[];
+  readonly model: Pick<Model, 'links' | 'failures'>;
   readonly limits: { readonly sizeBytes: Range; readonly absenceUs: number; readonly clockStepUs: number };
 }
 
@@ -240,7 +244,8 @@ export class Script {
   /** Begins a fault. */
   fault(fault: Fault): void {
     const timing = { atUs: this.nowUs, trigger: this.#trigger, isOptional: this.#isOptional };
-    this.faults.push({ fault: this.#withinLimits(fault), ...timing });
+    this.faults.push({ fault: this.#withinLimits(this.#withinModel(fault)), ...timing });
+    if (this.#isCrashStop(fault)) this.endRun();
   }
 
   /** The faults of `write` wait for the trigger, at most for `windowUs`. */
@@ -279,6 +284,17 @@ export class Script {
     this.nowUs = nowUs;
   }
 
+  #isCrashStop({ verb }: Fault): boolean {
+    return this.#options.model.failures === 'crash-stop' && crashVerbs.includes(verb);
+  }
+
+  #withinModel(fault: Fault): Fault {
+    if ('forUs' in fault && this.#isCrashStop(fault)) return { ...fault, forUs: Number.POSITIVE_INFINITY };
+    if (this.#options.model.links === 'fair-loss') return fault;
+    if (fault.verb === 'partition') return { ...fault, verb: 'clog' };
+    return fault.verb === 'grey' ? { ...fault, lossPpm: 0 } : fault;
+  }
+
   #withinLimits(fault: Fault): Fault {
     const { absenceUs, clockStepUs } = this.#options.limits;
     if (fault.verb === 'clock-step')
@@ -297,7 +313,7 @@ function endOfOperation(operation: TimedOperation): number {
   return operation.atUs + (operation.kind === 'broadcast' ? (operation.count - 1) * operation.everyUs : 0);
 }
 
-function endOfFault({ atUs, trigger, fault }: TimedFault): number {
+export function endOfFault({ atUs, trigger, fault }: TimedFault): number {
   const lengthUs = 'forUs' in fault && Number.isFinite(fault.forUs) ? fault.forUs : 0;
   return atUs + (trigger?.windowUs ?? 0) + lengthUs;
 }

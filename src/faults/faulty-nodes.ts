@@ -5,11 +5,14 @@
 import type { Model } from '../contract/index.ts';
 import type { FaultTarget } from './control.ts';
 
+/** A node of a run, or one of a layout, which has not failed yet. */
+export type FailingNode = Pick<FaultTarget, 'spec'> & Partial<FaultTarget>;
+
 /** Whether the model allows these nodes to fail now, beside those of `all` that are faulty already. */
-export function mayFail(nodes: readonly FaultTarget[], all: readonly FaultTarget[], limit: Model['faulty']): boolean {
+export function mayFail(nodes: readonly FailingNode[], all: readonly FailingNode[], limit: Model['faulty']): boolean {
   if (limit === 'all' || !nodes.some(isCounted)) return true;
   const counted = all.filter(isCounted);
-  const faultyCountOf = (group: readonly FaultTarget[]) =>
+  const faultyCountOf = (group: readonly FailingNode[]) =>
     group.filter((node) => nodes.includes(node) || isFaulty(node)).length;
   if (limit !== 'minority') return faultyCountOf(counted) <= limit;
   return nodes.filter(isCounted).every((node) => {
@@ -19,16 +22,16 @@ export function mayFail(nodes: readonly FaultTarget[], all: readonly FaultTarget
 }
 
 /** Any number of plain clients may fail. A one-off job that has completed is no longer part of the system. */
-function isCounted({ spec: { role, isPeer, program } }: FaultTarget): boolean {
+function isCounted({ spec: { role, isPeer, program } }: FailingNode): boolean {
   return role === 'client' ? isPeer === true : program?.hasCompleted !== true;
 }
 
-function groupOf({ spec: { role, shard = 1 } }: FaultTarget): string {
+function groupOf({ spec: { role, shard = 1 } }: FailingNode): string {
   return role === 'replica' ? `shard ${shard}` : role;
 }
 
 /** A node that has yet to boot for the first time has not failed. */
-function isFaulty({ state, incarnation, retired, isRecovering }: FaultTarget): boolean {
+function isFaulty({ state, incarnation = 0, retired, isRecovering }: FailingNode): boolean {
   const isDown = state === 'down' && incarnation > 0;
   return isDown || retired || isRecovering === true;
 }

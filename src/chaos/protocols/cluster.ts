@@ -30,7 +30,7 @@ export function drawTopology(
       replicas: random.chance(singlePercent) ? 1 : random.chance(isArgument('replicas') ? 60 : 90) ? 3 : 5,
     }),
     ...(uses('gateways') && { gateways: random.oneOf(role === 'replica' ? [1, 1, 1, 2] : [1, 1, 2, 2, 3]) }),
-    clients: random.logUniform(2, role === 'replica' ? 4 : 6),
+    clients: swarm.hasOnlyPeers ? random.integer(3, 5) : random.logUniform(2, role === 'replica' ? 4 : 6),
     rooms: random.oneOf([1, 1, 1, 1, 2, 3]),
     ...(canTruncate &&
       random.chance(features.has('small-limits') ? 50 : 15) && { retention: random.logUniform(1, 30) }),

@@ -29,7 +29,7 @@ export function drawNetwork(
   { features, allows }: SwarmConfig,
   stated: ScenarioFragment,
 ): ScenarioFragment {
-  if (!allows('drop')) return {};
+  if (!allows('queued')) return {};
   const { protocol, failoverUs } = profile;
   // Bits can flip only in encoded packets.
   const isEncoded = random.chance(10) && protocol.codec !== undefined && stated.wire !== 'plain';
@@ -44,11 +44,12 @@ export function drawNetwork(
   const straggle = fractionOf('late-packets', 90, 400_000);
   const delay = `${duration(failoverUs / 20)}..${duration(random.logUniform(failoverUs / 2, failoverUs * 10))}`;
   return {
-    ...(loss && { loss }),
-    ...(duplicate && { duplicate }),
-    ...(reorder && { reorder }),
-    ...(straggle && { straggle, 'straggle-delay': delay }),
-    ...(isEncoded && { wire: 'encoded', corrupt: random.percentFromPpm(1_000, 30_000) }),
+    ...(loss && allows('drop') && { loss }),
+    ...(duplicate && allows('duplicate') && { duplicate }),
+    ...(reorder && allows('reorder') && { reorder }),
+    ...(straggle && allows('straggler') && { straggle, 'straggle-delay': delay }),
+    ...(isEncoded && { wire: 'encoded' }),
+    ...(isEncoded && allows('corrupt') && { corrupt: random.percentFromPpm(1_000, 30_000) }),
     ...(random.chance(5) && { bandwidth: { rate: `${random.logUniform(64, 1_000)}KiB/s`, buffer: '8KiB' } }),
   };
 }

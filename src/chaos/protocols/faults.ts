@@ -3,6 +3,7 @@
  * seed, and a few of any kind. Most bugs need a second fault before the protocol has recovered from the first.
  */
 import type { RandomStream, ScenarioFragment } from '../random-stream.ts';
+import { fitToModel } from './model.ts';
 import { type RuleContext, RuleGenerator, verbOf } from './rules.ts';
 import type { Feature } from './swarm.ts';
 import type { FrequentCommand } from './workload.ts';
@@ -30,6 +31,7 @@ export function drawFaults(random: RandomStream, context: RuleContext, commands:
   // Add few other rules: under constant faults a cluster accepts no message, and so it can lose none.
   const count = Math.max(0, random.integer(1, 3) - featureRules.length - Math.min(1, interruptions.length));
   const others = Array.from({ length: count }, (_, nth) => generatorOf(`rule ${nth}`).any());
+  const rules = [...featureRules, ...interruptions, ...others].filter(verbOf);
   // `at-least: 0` allows that a generated fault never happens: it may find no target, or never be triggered.
-  return [...featureRules, ...interruptions, ...others].filter(verbOf).map((rule) => ({ ...rule, 'at-least': 0 }));
+  return fitToModel(random.fork('model'), rules, context).map((rule) => ({ ...rule, 'at-least': 0 }));
 }

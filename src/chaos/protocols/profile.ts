@@ -15,15 +15,15 @@ export interface Profile {
   /** The cluster, without generated faults. */
   readonly scenario: Scenario;
   /** A fixed leader is never replaced. */
-  readonly nodes: readonly Pick<SimNodeSpec, 'name' | 'role' | 'shard' | 'isFixedLeader'>[];
-  /** From a broadcast to its first delivery. */
+  readonly nodes: readonly Pick<SimNodeSpec, 'name' | 'role' | 'shard' | 'isFixedLeader' | 'isPeer'>[];
+  /** From a broadcast to its first delivery. A peer's delivery to itself does not count. */
   readonly broadcastUs: number;
   /**
    * From the crash of a server, or from its restart if no other took over, to the first delivery of a later message.
-   * At least three times `broadcastUs`.
+   * If no server may crash, the protocol's longest timer. At least three times `broadcastUs`.
    */
   readonly failoverUs: number;
-  /** False if no message was delivered after the crash. Then `failoverUs` is a guess. */
+  /** False if no message was delivered, or none after the crash. Then `failoverUs` is a guess. */
   readonly hasRecovered: boolean;
   /** Mean time between two events. */
   readonly eventGapUs: number;
@@ -52,6 +52,9 @@ const crashAtUs = 5 * broadcastGapUs - 1_000;
 /** Faults of links last a millisecond or more, so shorter scales make no sense. */
 const minFailoverUs = 20_000;
 
+/** Longer timers clean up, and detect no failure. */
+const maxTimerUs = 5_000_000;
+
 /** @throws SetupError if the protocol rejects the cluster. */
 export function measureProfile(options: Omit<RunOptions, 'schedule'>): Profile {
   const { system: protocol, scenario } = options;
@@ -60,7 +63,7 @@ export function measureProfile(options: Omit<RunOptions, 'schedule'>): Profile {
   const profiling = new ProfilingRun();
   let running: Simulator | undefined;
   const record = (entry: TraceEntry) => {
-    profiling.record(entry);
+    profiling.record(entry, running?.nodes[entry.node]?.spec.isPeer === true);
     if (profiling.failoverUs !== undefined) running?.stop();
   };
   // The seed is fixed, and its name has no meaning.
@@ -68,7 +71,8 @@ export function measureProfile(options: Omit<RunOptions, 'schedule'>): Profile {
     { ...options, scenario: profilingScenarioOf(scenario, downUs), schedule: scheduleOfSeed('calm'), keepGoing: true },
     { tracer: { record }, onStart: (execution) => (running = execution.simulator) },
   );
-  const { broadcastUs = broadcastGapUs, failoverUs = broadcastGapUs, usesDisks } = profiling;
+  const guessUs = profiling.hasCrashed ? broadcastGapUs : Math.min(simulator.longestTimerUs, maxTimerUs);
+  const { broadcastUs = broadcastGapUs, failoverUs = guessUs, usesDisks } = profiling;
   return {
     protocol,
     scenario,
@@ -77,7 +81,7 @@ export function measureProfile(options: Omit<RunOptions, 'schedule'>): Profile {
     nodes: simulator.participants.map(({ spec }) => spec),
     failoverUs: Math.max(failoverUs > downUs ? failoverUs - downUs : failoverUs, 3 * broadcastUs, minFailoverUs),
     events: eventsOf(profiling, simulator),
-    hasRecovered: profiling.failoverUs !== undefined,
+    hasRecovered: (profiling.hasCrashed ? profiling.failoverUs : profiling.broadcastUs) !== undefined,
     eventGapUs: Math.ceil(simulator.nowUs / Math.max(1, simulator.events)),
   };
 }
@@ -94,11 +98,11 @@ function eventsOf({ links, steadyKinds }: ProfilingRun, { nodes }: Simulator): r
 }
 
 function profilingScenarioOf(scenario: Scenario, downUs: number): Scenario {
-  const { workload, limits, topology } = scenario;
+  const { workload, limits, topology, model } = scenario;
   const crash = (shard: number): FaultRule => ({
     verb: 'crash',
     target: { kind: 'leader', shard },
-    restart: { min: downUs, max: downUs },
+    restart: model.failures === 'crash-stop' ? 'never' : { min: downUs, max: downUs },
     timing: { kind: 'at', atUs: crashAtUs },
     atLeast: undefined,
   });
@@ -114,7 +118,7 @@ function profilingScenarioOf(scenario: Scenario, downUs: number): Scenario {
       everyUs: { min: broadcastGapUs, max: broadcastGapUs },
     },
     operations: [],
-    faults: shards.map(crash),
+    faults: model.failures === 'none' ? [] : shards.map(crash),
     limits: { ...limits, events: 20_000 + 100 * topology.clients },
   };
 }
@@ -128,9 +132,13 @@ class ProfilingRun {
   /** The kinds of packets between the first delivery and the crash. */
   readonly steadyKinds = new Set<string>();
   #crashedUs = Number.POSITIVE_INFINITY;
-  readonly #sentAtUs = new Map<MessageId, number>();
+  readonly #broadcasts = new Map<MessageId, Pick<TraceEntry, 'atUs' | 'node'>>();
 
-  record({ what, name, detail, atUs, node, other }: TraceEntry): void {
+  get hasCrashed(): boolean {
+    return Number.isFinite(this.#crashedUs);
+  }
+
+  record({ what, name, detail, atUs, node, other }: TraceEntry, isOfPeer: boolean): void {
     // A process that exits by itself is also traced as a `crash`.
     if (what === 'crash' && name !== 'exit') this.#crashedUs = Math.min(this.#crashedUs, atUs);
     if (what === 'disk') this.usesDisks = true;
@@ -140,10 +148,10 @@ class ProfilingRun {
       if (this.broadcastUs !== undefined && atUs < this.#crashedUs) this.steadyKinds.add(kind);
     }
     if (what !== 'observe') return;
-    if (name === 'broadcast') this.#sentAtUs.set(detail[1], atUs);
-    const sentAtUs = name === 'delivered' ? this.#sentAtUs.get(detail[2].id) : undefined;
-    if (sentAtUs === undefined) return;
-    this.broadcastUs = Math.min(this.broadcastUs ?? Number.POSITIVE_INFINITY, atUs - sentAtUs);
-    if (sentAtUs > this.#crashedUs) this.failoverUs ??= atUs - this.#crashedUs;
+    if (name === 'broadcast') this.#broadcasts.set(detail[1], { atUs, node });
+    const sent = name === 'delivered' ? this.#broadcasts.get(detail[2].id) : undefined;
+    if (sent === undefined || (isOfPeer && sent.node === node)) return;
+    this.broadcastUs = Math.min(this.broadcastUs ?? Number.POSITIVE_INFINITY, atUs - sent.atUs);
+    if (sent.atUs > this.#crashedUs) this.failoverUs ??= atUs - this.#crashedUs;
   }
 }

@@ -13,6 +13,9 @@ import type { FrequentCommand } from './workload.ts';
 /** The shortest time that a link keeps its state, with room for rounding. */
 const minLinkUs = 1_100;
 
+/** These peers have all the links of a cluster of five. */
+const maxGreyPeers = 4;
+
 /** By role, the observations of a recovery. */
 const recoveryObservations = {
   replica: ['becameLeader', 'restored'],
@@ -47,14 +50,21 @@ export class RuleGenerator {
   readonly #powerLossPercent: number;
   /** Whether `leader` and `minority` mean anything. */
   readonly #isReplicated: boolean;
+  /** Whether the rules aim at clients that talk to each other. Those get the faults of servers. */
+  readonly #aimsAtPeers: boolean;
+  readonly #hasOnlyPeers: boolean;
   readonly #allows: SwarmConfig['allows'];
 
-  constructor(random: RandomStream, { profile, swarm: { role, features, allows }, durationUs }: RuleContext) {
+  constructor(random: RandomStream, { profile, swarm, durationUs }: RuleContext) {
+    const { role, features, allows, hasOnlyPeers } = swarm;
+    const hasPeers = profile.events.some((event) => event.role === 'client' && event.peer === 'client');
     this.#random = random;
     this.#profile = profile;
     this.#role = profile.nodes.some((node) => node.role === role) ? role : 'replica';
     this.#durationUs = durationUs;
     this.#allows = allows;
+    this.#hasOnlyPeers = hasOnlyPeers;
+    this.#aimsAtPeers = hasOnlyPeers || (hasPeers && role === 'client');
     // With disk errors, prefer crashes: they keep the page cache, which may still show data that a failed sync lost.
     this.#powerLossPercent = features.has('disk-errors') ? 35 : 65;
     this.#isReplicated = profile.nodes.filter((node) => node.role === 'replica').length > 1;
@@ -96,7 +106,7 @@ export class RuleGenerator {
   outages(feature: Feature, maxGaps: number): readonly ScenarioFragment[] {
     const gapUs = this.#gapUs(0.4, 3);
     const length = around(Math.max(2 * minLinkUs, this.#random.logUniform((maxGaps * gapUs) / 4, maxGaps * gapUs)));
-    const spared = this.#role === 'replica' ? 'client' : 'disk';
+    const spared = this.#role === 'replica' || this.#aimsAtPeers ? 'client' : 'disk';
     const faults = this.#faultsOnTarget(this.#target(), ({ hits }) => hits !== spared && length);
     const own = faults.filter(([, fault]) => featureSpecs[feature].faults?.some((verb) => verb in fault));
     return [{ every: around(gapUs), ...this.#oneFault(own) }];
@@ -107,10 +117,13 @@ export class RuleGenerator {
    * need not allow for it.
    */
   slowLinks(): readonly ScenarioFragment[] {
-    const { failoverUs, scenario } = this.#profile;
+    const { failoverUs, scenario, nodes } = this.#profile;
     const delay = `0s..${duration(this.#random.logUniform(failoverUs / 10, failoverUs / 2))}`;
     const length = duration(Math.max(1, Math.min(this.#durationUs, scenario.limits.virtualUs / 4)));
-    return [{ at: '0s', grey: this.#allOfRole(), loss: '0%', delay, for: length }];
+    // The links within a grey group stay fast, so each peer needs a rule of its own.
+    const peers = nodes.filter(({ role }) => role === 'client').slice(0, maxGreyPeers);
+    const targets = this.#aimsAtPeers ? peers.map(({ name }) => name) : [this.#allOfRole()];
+    return targets.map((grey) => ({ at: '0s', grey, loss: '0%', delay, for: length }));
   }
 
   /** Hits a node at a step of ordinary traffic, or of the recovery from another fault, such as an election. */
@@ -191,6 +204,7 @@ export class RuleGenerator {
 
   /** Forces one failover after another, with just enough time between them for some messages. */
   failovers(): readonly ScenarioFragment[] {
+    if (this.#hasOnlyPeers) return this.outages('cuts', 1);
     const random = this.#random;
     const { failoverUs, usesDisks } = this.#profile;
     const gapUs = random.logUniform(0.7 * failoverUs, 2.5 * failoverUs);
@@ -278,7 +292,8 @@ export class RuleGenerator {
   #anyFault(isAimed: boolean, scaleUs: number): ScenarioFragment {
     const short = this.#random.durations(scaleUs / 300, scaleUs);
     const long = this.#random.durations(Math.max(minLinkUs, scaleUs / 4), scaleUs);
-    const target = isAimed ? 'it' : this.#target(this.#random.oneOf([this.#role, 'replica']));
+    const roles: readonly TargetRole[] = this.#hasOnlyPeers ? ['client'] : [this.#role, 'replica'];
+    const target = isAimed ? 'it' : this.#target(this.#random.oneOf(roles));
     return this.#oneFault(this.#faultsOnTarget(target, ({ restarts }) => (restarts ? short : long)));
   }
 
@@ -292,13 +307,28 @@ export class RuleGenerator {
       .flatMap((name) => outageKinds[name])
       .flatMap((kind) => {
         const length = lengthOf(kind);
+        if (kind.hits === 'client' && this.#hasOnlyPeers) return [];
         if (!length || (!usesDisks && (kind.hits === 'disk' || kind.losesUnsyncedData))) return [];
         const target = kind.hits === 'client' ? 'client' : server;
         return [[kind.weight, kind.rule({ ...outage, target, cut: this.#cut(target), length })] as const];
       });
   }
 
+  /** A single late link lets a reply overtake the message that has caused it. */
+  #cutAmongPeers(target: string): ScenarioFragment {
+    const peer = target === 'it' ? target : 'client';
+    return this.#random.weighted<ScenarioFragment>([
+      [4, { from: peer, to: 'client' }],
+      [2, { between: [peer, 'client'] }],
+      [2, { from: peer, to: 'clients' }],
+      [2, { isolate: peer }],
+      [2, { split: 'clients' }],
+      [1, { ring: 'clients' }],
+    ]);
+  }
+
   #cut(target: string): ScenarioFragment {
+    if (this.#aimsAtPeers) return this.#cutAmongPeers(target);
     const replicated = this.#isReplicated ? 1 : 0;
     // These partitions keep a replica connected to its clients.
     const replica = ['it', 'replica', 'minority'].includes(target) ? target : 'leader';

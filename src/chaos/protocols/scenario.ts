@@ -2,9 +2,11 @@
  * Generates a random scenario for a protocol. First it draws the swarm configuration and a cluster. A profiling run
  * with one crash measures that cluster, and workload and faults are scaled to fit.
  */
+import { getOrCreate } from '../../base/maps.ts';
 import { buildNodeLayout, SetupError, topologyOf } from '../../run/index.ts';
 import { checkNodeNames, nodesByRegionOf } from '../../run/setup/layout.ts';
 import { type ChaosInput, withDrawn } from '../input.ts';
+import { machinesOf } from '../model.ts';
 import { duration, type RandomStream, type ScenarioFragment } from '../random-stream.ts';
 import type { SeedClasses } from './classes.ts';
 import { drawSettings, drawTopology } from './cluster.ts';
@@ -16,7 +18,7 @@ import { drawOperations, drawWorkload } from './workload.ts';
 
 /** @throws SetupError if the stated scenario does not fit the protocol. */
 export function drawProtocolRun(random: RandomStream, input: ChaosInput, classes: SeedClasses): ScenarioFragment {
-  const swarm = drawSwarmConfig(random.fork('swarm'), input, classes);
+  const swarm = drawSwarmConfig(random.fork('swarm'), input, classes, hasOnlyPeers(input));
   const { data, profile } = drawCluster(random, input, swarm);
   const { scenario, failoverUs } = profile;
   const { workload, durationUs } = drawWorkload(random.fork('workload'), profile, swarm, data);
@@ -43,6 +45,13 @@ export function drawProtocolRun(random: RandomStream, input: ChaosInput, classes
     limits: longestUs > scenario.limits.virtualUs ? { virtual: duration(longestUs) } : {},
     'at-least': healsOnlyQuorum ? { retire: 0 } : {},
   });
+}
+
+/** By the data of a scenario, because a large layout is dear. */
+const knownPeerSystems = new WeakMap<ScenarioFragment, boolean>();
+
+function hasOnlyPeers(input: ChaosInput): boolean {
+  return getOrCreate(knownPeerSystems, input.data, () => machinesOf(input).every(({ isPeer }) => isPeer));
 }
 
 function survivesLostReplicas({ scenario }: Profile): boolean {

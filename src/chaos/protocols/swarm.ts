@@ -6,6 +6,7 @@ import type { SystemUnderTest } from '../../simulator/index.ts';
 import type { ChaosInput } from '../input.ts';
 import type { RandomStream } from '../random-stream.ts';
 import type { SeedClasses } from './classes.ts';
+import { isInModel } from './model.ts';
 
 export type TargetRole = (typeof roles)[number];
 
@@ -33,7 +34,7 @@ const specs = {
   'crash-points': { extraPercent: 20, faults: ['crash', 'power-loss'] },
   'slow-links': { extraPercent: 8, faults: ['grey'] },
   /** Packets are duplicated, reordered, or repeated much later. */
-  'late-packets': { extraPercent: 10, faults: ['straggler'] },
+  'late-packets': { extraPercent: 10, faults: ['straggler', 'reorder'] },
   loss: { extraPercent: 8, faults: ['drop'] },
   'disk-errors': { extraPercent: 0, faults: ['failed-sync'] },
   rot: { extraPercent: 8, faults: ['rot'] },
@@ -55,7 +56,7 @@ const extraPercent = Object.fromEntries(
 ) as Record<Feature, number>;
 
 /** A set is skipped if its first feature is impossible. */
-const sets: Readonly<Record<TargetRole, readonly (readonly [Feature, ...Feature[]])[]>> = {
+const sets: Readonly<Record<TargetRole | 'peer', readonly (readonly [Feature, ...Feature[]])[]>> = {
   replica: [
     ['short-terms'],
     ['disk-errors', 'restarts'],
@@ -87,14 +88,28 @@ const sets: Readonly<Record<TargetRole, readonly (readonly [Feature, ...Feature[
     ['cuts', 'membership', 'late-packets'],
     ['restarts', 'late-packets', 'small-limits'],
   ],
+  peer: [
+    ['cuts'],
+    ['restarts', 'slow-links'],
+    ['slow-links', 'late-packets'],
+    ['restarts', 'cuts'],
+    ['loss', 'late-packets'],
+    ['restarts', 'second-fault'],
+    ['stalls', 'small-limits'],
+    ['disk-errors', 'restarts'],
+    ['clocks', 'cuts'],
+    ['commands'],
+  ],
 };
 
 export interface SwarmConfig {
+  /** The protocol has no servers. Its peers have the role `client`. */
+  readonly hasOnlyPeers: boolean;
   readonly role: TargetRole;
   readonly features: ReadonlySet<Feature>;
   /** The commands that are given often. */
   readonly commands: readonly CommandSpec[];
-  /** Whether the seed has the class of this fault, which has its name from the catalogue. */
+  /** Whether the model and the classes of the seed have this fault, which has its name from the catalogue. */
   allows(fault: string): boolean;
 }
 
@@ -102,25 +117,29 @@ export function drawSwarmConfig(
   random: RandomStream,
   { system: protocol, scenario }: ChaosInput,
   { classes, seedsBefore }: SeedClasses,
+  hasOnlyPeers: boolean,
 ): SwarmConfig {
-  const allows = (fault: string) => classes.some((name) => name === classOfFault(fault));
-  const role = random.weighted<TargetRole>([
+  const allows = (fault: string) =>
+    isInModel(fault, scenario.model) && classes.some((name) => name === classOfFault(fault));
+  const drawnRole = random.weighted<TargetRole>([
     [13, 'replica'],
     [protocol.topologyOptions?.includes('gateways') === false ? 0 : 3, 'gateway'],
     [4, 'client'],
   ]);
+  const role = hasOnlyPeers ? 'client' : drawnRole;
   const isPossible = (feature: Feature) => {
     const { faults, observes } = featureSpecs[feature];
     // The protocol must claim to survive a damaged disk.
     if (feature === 'rot' && scenario.model.damaged === 0) return false;
+    if (feature === 'lost-nodes' && hasOnlyPeers) return false;
     if (feature === 'commands') return roles.some((owner) => commandsOf(protocol, owner).length > 0);
     return (faults?.some(allows) ?? true) && (observes === undefined || protocol.observes?.includes(observes) === true);
   };
-  const possibleSets = sets[role].filter(([first]) => isPossible(first));
+  const possibleSets = sets[hasOnlyPeers ? 'peer' : role].filter(([first]) => isPossible(first));
   const drawn = drawFeatures(random, possibleSets, seedsBefore);
   const features = new Set([...drawn].filter(isPossible));
   const commands = features.has('commands') ? drawCommands(random.fork('frequent commands'), protocol, role) : [];
-  return { role, features, commands, allows };
+  return { hasOnlyPeers, role, features, commands, allows };
 }
 
 /**

@@ -18,7 +18,7 @@ const maxProfiledEvents = 4_000;
 export function drawWorkload(
   random: RandomStream,
   { protocol, scenario, failoverUs, eventGapUs }: Profile,
-  { features }: SwarmConfig,
+  { features, hasOnlyPeers }: SwarmConfig,
   data: ScenarioFragment,
 ): { readonly workload: ScenarioFragment; readonly durationUs: number } {
   const reports = (name: ObservationName) => protocol.observes?.includes(name) === true;
@@ -27,7 +27,8 @@ export function drawWorkload(
     Math.max(3 * failoverUs, maxProfiledEvents * eventGapUs),
     scenario.limits.virtualUs / 4,
   );
-  const drawnBroadcasts = random.logUniform(30, 150);
+  // Among peers, one broadcast may take a packet on each link.
+  const drawnBroadcasts = hasOnlyPeers ? random.logUniform(10, 50) : random.logUniform(30, 150);
   const broadcasts = isStated(data, 'workload', 'broadcasts') ? scenario.workload.broadcasts : drawnBroadcasts;
   const { min, max } = scenario.workload.everyUs;
   const gapUs = isStated(data, 'workload', 'every') ? (min + max) / 2 : wantedUs / Math.max(1, broadcasts);

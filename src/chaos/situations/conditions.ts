@@ -38,7 +38,11 @@ function canBeSplitOff({ name, isPeer }: ProfiledNode, { profile }: System): boo
  * A server's clients still reach it, and a peer is alone. Reliable servers stay on the other side, although no fault may
  * name them.
  */
-export function splitOff({ script, system }: Context, { target, nodes }: Pick<Subject, 'target' | 'nodes'>, forUs: number): void {
+export function splitOff(
+  { script, system }: Context,
+  { target, nodes }: Pick<Subject, 'target' | 'nodes'>,
+  forUs: number,
+): void {
   if (system.peers.some(({ name }) => nodes.includes(name))) {
     script.fault({ verb: 'partition', target: { isolate: target }, forUs });
     return;

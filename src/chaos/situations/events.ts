@@ -17,6 +17,7 @@ import {
   directedLinks,
   disks,
   endsOf,
+  mostServers,
   pages,
   type Subject,
   servers,
@@ -29,7 +30,7 @@ import type { System } from './system.ts';
 const outage = ({ outageUs }: Parameters) => outageUs;
 const noOutage = () => 0;
 
-const eachAndAll = (system: System) => [...servers(system), ...allServers(system)];
+const eachAndAll = (system: System) => [...servers(system), ...allServers(system), ...mostServers(system)];
 
 const mayStepClocks = ({ scenario }: System) => scenario.limits.clockStepUs > 0;
 
@@ -285,7 +286,7 @@ export const events: readonly Cause[] = [
     classes: ['crashes'],
     cutsFanOuts: true,
     stopsNodes: true,
-    subjects: (system) => clients(system),
+    subjects: (system) => (system.scenario.model.failures === 'crash-recovery' ? clients(system) : []),
     lengthUs: outage,
     begin: ({ script }, { target }, forUs) => script.fault({ verb: 'crash', target, forUs }),
   }),

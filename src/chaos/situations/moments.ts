@@ -347,7 +347,8 @@ export const moments: readonly Moment[] = [
     classes: [],
     variants(strike, system) {
       const { nodes, hasClient } = strike.subject;
-      const isOfAll = !hasClient && [system.servers, system.peers].some((all) => all.map(({ name }) => name).join() === nodes.join());
+      const isOfAll =
+        !hasClient && [system.servers, system.peers].some((all) => all.map(({ name }) => name).join() === nodes.join());
       const applies = isRepeatableEvent(strike) && isOfAll && strike.subject.peer === undefined;
       return applies ? system.declared.sometimes.map((name) => ({ label: name.replace(/\W+/g, '-'), name })) : [];
     },

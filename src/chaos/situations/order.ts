@@ -198,6 +198,13 @@ export function kindsOf(system: System): readonly Kind[] {
   return [...plain, ...steps, ...pairs, ...changing].filter(({ situations }) => situations.length > 0);
 }
 
+/** Leaves out the kinds that have no situation left. */
+export function keepSituations(kinds: readonly Kind[], isKept: (situation: Situation) => boolean): readonly Kind[] {
+  return kinds
+    .map((kind) => ({ ...kind, situations: kind.situations.filter(isKept) }))
+    .filter(({ situations }) => situations.length > 0);
+}
+
 /** The records of pages come first, if they apply. They are listed last, so that the others keep their places. */
 function placeOf(cause: Cause): number {
   const list = cause.role === 'event' ? events : conditions;

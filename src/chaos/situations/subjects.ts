@@ -79,6 +79,15 @@ export function allServers(system: System): readonly Subject[] {
   return [...group('all-servers', system.servers), ...group('all-peers', system.peers)];
 }
 
+/** As many servers, or peers, as the model lets fail at once. Empty if it allows all, or only one. */
+export function mostServers({ servers, peers, failures }: System): readonly Subject[] {
+  return [servers, peers].flatMap((all) => {
+    const names = failures.mostOf(namesOf(all));
+    const nodes = all.filter(({ name }) => names.includes(name));
+    return nodes.length < all.length ? group(names.join(), nodes) : [];
+  });
+}
+
 /** The servers that no client talks to. */
 export function backEnds(system: System): readonly Subject[] {
   const clients = system.profile.nodes.filter(({ isClient }) => isClient);

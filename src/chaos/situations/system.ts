@@ -2,6 +2,7 @@
 import { clientName, clientNumber, type FaultClass, type Scenario } from '../../scenario/index.ts';
 import type { ProgramPlan } from '../../scenario/types.ts';
 import type { SystemUnderTest } from '../../simulator/index.ts';
+import type { AllowedFailures } from '../model.ts';
 import { isPage } from '../pages.ts';
 import type { Profile, ProfiledNode } from '../profile.ts';
 import type { Sender, World } from '../script.ts';
@@ -29,6 +30,7 @@ interface SystemOptions {
   readonly profile: Profile;
   readonly stated: Stated;
   readonly declared: Declared;
+  readonly failures: AllowedFailures;
   /** The classes of faults that situations may use. */
   readonly classes: readonly FaultClass[];
 }
@@ -44,6 +46,7 @@ export class System {
   readonly profile: Profile;
   readonly stated: Stated;
   readonly declared: Declared;
+  readonly failures: AllowedFailures;
   /** A few senders in the first room that has any. */
   readonly senders: readonly Sender[];
   /** The first of `senders` from each program, and all that are peers. */
@@ -52,12 +55,13 @@ export class System {
   readonly secondRoom: readonly Sender[];
   readonly #classes: readonly FaultClass[];
 
-  constructor({ scenario, profile, stated, declared, classes }: SystemOptions) {
+  constructor({ scenario, profile, stated, declared, failures, classes }: SystemOptions) {
     this.#classes = classes;
     this.scenario = scenario;
     this.profile = profile;
     this.stated = stated;
     this.declared = declared;
+    this.failures = failures;
     const inRooms = this.rooms.map((room) => this.sendersIn(room)).filter(({ length }) => length > 0);
     this.senders = inRooms[0] ?? [];
     this.oneSender = this.#firstOfEachProgram(this.senders, 1);

@@ -1,0 +1,88 @@
+/**
+ * Keeps generated faults within the scenario's `model`. A run enforces the model too, but only by skipping a fault, and
+ * a search must not spend its runs on faults that never happen.
+ */
+import { type FailingNode, mayFail } from '../faults/faulty-nodes.ts';
+import { buildNodeLayout, topologyOf } from '../run/index.ts';
+import type { ModelPlan } from '../scenario/model.ts';
+import type { SimNodeSpec } from '../simulator/index.ts';
+import type { ChaosInput } from './input.ts';
+import { crashVerbs, type EventData, endOfFault, type Nodes, type Script, type TimedFault } from './script.ts';
+
+const deployVerbs: readonly string[] = ['deploy', 'upgrade'];
+
+/** A process may answer these errors by exiting, and is then restarted. */
+const diskErrorVerbs: readonly string[] = ['failing-syncs', 'failing-writes', 'disk-full'];
+
+/** The nodes that faults can hit: all but the final readers, and the users in the process of another client. */
+export function machinesOf({ scenario, system }: Pick<ChaosInput, 'scenario' | 'system'>): readonly SimNodeSpec[] {
+  const { nodes, finalReaders } = buildNodeLayout(system, topologyOf(scenario, system));
+  return nodes.filter(({ runsOn }, index) => runsOn === undefined && !finalReaders.includes(index + 1));
+}
+
+type NamedSpec = FailingNode['spec'] & { readonly name: string };
+
+/** The failures that a model allows in one cluster. */
+export class AllowedFailures {
+  readonly #model: ModelPlan;
+  readonly #nodes: readonly { readonly spec: NamedSpec }[];
+
+  constructor(model: ModelPlan, specs: readonly NamedSpec[]) {
+    this.#model = model;
+    this.#nodes = specs.map((spec) => ({ spec }));
+  }
+
+  /** Whether these nodes may be down at once. Under crash-stop one peer must remain, or nothing is left to check. */
+  allows(names: readonly string[]): boolean {
+    const { failures, faulty } = this.#model;
+    if (failures === 'none') return names.length === 0;
+    const down = this.#nodes.filter(({ spec }) => names.includes(spec.name));
+    const peers = this.#nodes.filter(({ spec }) => spec.isPeer);
+    const stopsAllPeers = peers.length > 0 && peers.every((peer) => down.includes(peer));
+    if (failures === 'crash-stop' && stopsAllPeers) return false;
+    return mayFail(down, this.#nodes, faulty);
+  }
+
+  /** As many of these nodes as may be down at once. Earlier ones are preferred. */
+  mostOf(names: readonly string[]): readonly string[] {
+    const chosen: string[] = [];
+    for (const name of names) if (this.allows([...chosen, name])) chosen.push(name);
+    return chosen;
+  }
+
+  /** Whether each fault of the script can happen. */
+  allowsScript({ faults }: Script): boolean {
+    const { failures, faulty } = this.#model;
+    const mayRestart = failures === 'crash-recovery';
+    if (mayRestart && faulty === 'all') return true;
+    const outages: { readonly nodes: readonly string[]; readonly endUs: number }[] = [];
+    for (const timed of faults.toSorted((one, other) => one.atUs - other.atUs)) {
+      const { fault, atUs } = timed;
+      const needsRestart = deployVerbs.includes(fault.verb) || diskErrorVerbs.includes(fault.verb);
+      if (!needsRestart && !crashVerbs.includes(fault.verb)) continue;
+      const down = outages.filter(({ endUs }) => endUs > atUs).flatMap(({ nodes }) => nodes);
+      const nodes = victimsOf(timed, down);
+      const crashesAgain = nodes.some((name) => down.includes(name));
+      if (!mayRestart && (needsRestart || crashesAgain)) return false;
+      if (!this.allows([...down, ...nodes])) return false;
+      const isForGood = 'forUs' in fault && !Number.isFinite(fault.forUs);
+      outages.push({ nodes, endUs: isForGood ? Number.POSITIVE_INFINITY : endOfFault(timed) });
+    }
+    return true;
+  }
+}
+
+/** `it` is one of several nodes, and a deploy stops one at a time. In the worst case, that node is not `down` yet. */
+function victimsOf({ fault: { verb, target }, trigger }: TimedFault, down: readonly string[]): readonly string[] {
+  const isOfEvent = target === 'it' && trigger !== undefined;
+  const names = [isOfEvent ? placeOf(trigger.event) : target].flat().filter((name) => typeof name === 'string');
+  const hitsOne = isOfEvent || deployVerbs.includes(verb);
+  const running = names.find((name) => !down.includes(name));
+  return hitsOne && running !== undefined ? [running] : names;
+}
+
+function placeOf(event: EventData): Nodes {
+  if ('sent' in event) return event.from;
+  if ('received' in event) return event.to;
+  return 'of' in event ? event.of : Object.values(event).flat();
+}
