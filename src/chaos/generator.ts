@@ -10,7 +10,7 @@ import {
 } from '../scenario/index.ts';
 import { declaredOf } from './declared.ts';
 import { type ChaosInput, isStated, withDrawn } from './input.ts';
-import { AllowedFailures, machinesOf } from './model.ts';
+import { AllowedFailures, machinesOf, minPeersOf } from './model.ts';
 import { pageCostsUs } from './pages.ts';
 import { type Parameters, usualParameters } from './parameters.ts';
 import { type Profile, smallBytes } from './profile.ts';
@@ -54,7 +54,7 @@ export function classesOf({ chaos = 'everything', programs }: Scenario): readonl
 type Rooms = readonly string[] | Readonly<Record<string, { readonly members: 'all' | readonly string[] }>>;
 
 /**
- * The data with the topology of the plan's runs. Unless the scenario states them, a protocol has three clients, and
+ * The data with the topology of the plan's runs. Unless the scenario states them, a protocol has a few clients, and
  * there is one room, or `rooms`. Of `users`, only a few take part.
  */
 export function withSmallTopology(data: ScenarioFragment, scenario: Scenario, rooms?: Rooms): ScenarioFragment {
@@ -64,7 +64,7 @@ export function withSmallTopology(data: ScenarioFragment, scenario: Scenario, ro
   const topology = {
     ...(!namesRooms && { rooms: 1 }),
     ...(rooms && { rooms }),
-    ...(scenario.programs === undefined && !namesClients && { clients: 3 }),
+    ...(scenario.programs === undefined && !namesClients && { clients: minPeersOf(scenario.model) }),
   };
   const small = withDrawn(data, { topology });
   if (scenario.programs === undefined) return small;

@@ -20,26 +20,34 @@ export function machinesOf({ scenario, system }: Pick<ChaosInput, 'scenario' | '
   return nodes.filter(({ runsOn }, index) => runsOn === undefined && !finalReaders.includes(index + 1));
 }
 
+/** The fewest peers of a cluster whose size the scenario leaves open. A number of faulty ones is a minority of them. */
+export function minPeersOf({ faulty }: ModelPlan): number {
+  return typeof faulty === 'number' ? Math.max(3, 2 * faulty + 1) : 3;
+}
+
 type NamedSpec = FailingNode['spec'] & { readonly name: string };
 
 /** The failures that a model allows in one cluster. */
 export class AllowedFailures {
   readonly #model: ModelPlan;
   readonly #nodes: readonly { readonly spec: NamedSpec }[];
+  readonly #minCorrectPeers: number;
 
-  constructor(model: ModelPlan, specs: readonly NamedSpec[]) {
+  /** Under crash-stop, `minCorrectPeers` never crash. It takes two to test agreement. */
+  constructor(model: ModelPlan, specs: readonly NamedSpec[], minCorrectPeers = 2) {
+    this.#minCorrectPeers = minCorrectPeers;
     this.#model = model;
     this.#nodes = specs.map((spec) => ({ spec }));
   }
 
-  /** Whether these nodes may be down at once. Under crash-stop one peer must remain, or nothing is left to check. */
+  /** Whether these nodes may be down at once. */
   allows(names: readonly string[]): boolean {
     const { failures, faulty } = this.#model;
     if (failures === 'none') return names.length === 0;
     const down = this.#nodes.filter(({ spec }) => names.includes(spec.name));
-    const peers = this.#nodes.filter(({ spec }) => spec.isPeer);
-    const stopsAllPeers = peers.length > 0 && peers.every((peer) => down.includes(peer));
-    if (failures === 'crash-stop' && stopsAllPeers) return false;
+    const correctPeers = this.#nodes.filter((node) => node.spec.isPeer && !down.includes(node));
+    const leavesTooFew = down.some(({ spec }) => spec.isPeer) && correctPeers.length < this.#minCorrectPeers;
+    if (failures === 'crash-stop' && leavesTooFew) return false;
     return mayFail(down, this.#nodes, faulty);
   }
 

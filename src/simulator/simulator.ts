@@ -33,7 +33,7 @@ import { ObservationValidator } from './nodes/observations.ts';
 import type { PageControl } from './nodes/page.ts';
 import { usersReachedBy } from './nodes/shared-network.ts';
 import { Timers } from './nodes/timers.ts';
-import type { Decisions } from './random/index.ts';
+import type { Decision, Decisions } from './random/index.ts';
 import { watchBuiltins } from './sandbox/builtins.ts';
 import { installNondeterminismGuard } from './sandbox/guard.ts';
 import { runWithTimeLimit, Starved } from './sandbox/time-limit.ts';
@@ -199,6 +199,11 @@ export class Simulator {
   /** Calls `onSend` for each packet that is sent from now on. */
   watchPackets(onSend: PacketWatcher): void {
     this.#transport.watchers.push(onSend);
+  }
+
+  /** Reports each packet of a crashed sender just before it arrives, with the decision that can lose it. */
+  watchPacketsAtRisk(onDue: (loss: Decision) => void): void {
+    this.#transport.crashedSenders.watchers.push(onDue);
   }
 
   sampleEvents(sampler: EventSampler): void {

@@ -4,6 +4,8 @@
  */
 import type { CommandArgument, Setting } from '../../contract/index.ts';
 import type { SystemUnderTest } from '../../simulator/index.ts';
+import type { ChaosInput } from '../input.ts';
+import { minPeersOf } from '../model.ts';
 import type { RandomStream, ScenarioFragment } from '../random-stream.ts';
 import type { Feature, SwarmConfig } from './swarm.ts';
 
@@ -13,7 +15,7 @@ const replicatedFeatures: readonly Feature[] = ['failovers', 'short-terms', 'rot
 /** A cluster that exercises the seed's swarm configuration. The cluster has only the parts that the protocol uses. */
 export function drawTopology(
   random: RandomStream,
-  { topologyOptions, observes = [] }: SystemUnderTest,
+  { system: { topologyOptions, observes = [] }, scenario: { model } }: ChaosInput,
   swarm: SwarmConfig,
 ): ScenarioFragment {
   const { role, features, commands } = swarm;
@@ -24,13 +26,19 @@ export function drawTopology(
   // A single replica makes runs cheap, and no other copy hides an error of its disk.
   const singlePercent = features.has('disk-errors') ? 60 : needsReplicas ? 0 : role === 'replica' ? 10 : 70;
   const canTruncate = uses('retention') && observes.includes('truncated');
+  // A number of faulty servers is a claim about the scenario's cluster, and may be too much for a smaller one.
+  const drawsServers = typeof model.faulty !== 'number';
   return {
     ...(uses('shards') && { shards: isArgument('shard') || random.chance(5) ? 2 : 1 }),
-    ...(uses('replicas') && {
-      replicas: random.chance(singlePercent) ? 1 : random.chance(isArgument('replicas') ? 60 : 90) ? 3 : 5,
-    }),
-    ...(uses('gateways') && { gateways: random.oneOf(role === 'replica' ? [1, 1, 1, 2] : [1, 1, 2, 2, 3]) }),
-    clients: swarm.hasOnlyPeers ? random.integer(3, 5) : random.logUniform(2, role === 'replica' ? 4 : 6),
+    ...(uses('replicas') &&
+      drawsServers && {
+        replicas: random.chance(singlePercent) ? 1 : random.chance(isArgument('replicas') ? 60 : 90) ? 3 : 5,
+      }),
+    ...(uses('gateways') &&
+      drawsServers && { gateways: random.oneOf(role === 'replica' ? [1, 1, 1, 2] : [1, 1, 2, 2, 3]) }),
+    clients: swarm.hasOnlyPeers
+      ? minPeersOf(model) + random.integer(0, 2)
+      : random.logUniform(2, role === 'replica' ? 4 : 6),
     rooms: random.oneOf([1, 1, 1, 1, 2, 3]),
     ...(canTruncate &&
       random.chance(features.has('small-limits') ? 50 : 15) && { retention: random.logUniform(1, 30) }),

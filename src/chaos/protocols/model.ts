@@ -69,10 +69,10 @@ function withOneVictim(rule: ScenarioFragment): ScenarioFragment {
   return verb === undefined ? rule : { ...rule, [verb]: memberOfGroup.get(rule[verb]) ?? rule[verb] };
 }
 
-/** At least 1, because a plain client may crash even if no server may. */
+/** At least 1, because a plain client may crash even if no server may. A last peer must still deliver its own messages. */
 function maxCrashesOf({ scenario, nodes }: Profile): number {
   const counted = nodes.filter(({ role, isPeer }) => role !== 'client' || isPeer).map(({ name }) => name);
-  return Math.max(1, new AllowedFailures(scenario.model, nodes).mostOf(counted).length);
+  return Math.max(1, new AllowedFailures(scenario.model, nodes, 1).mostOf(counted).length);
 }
 
 /** A rule that repeats would use up all crashes at the start of the run, so it gets random times up to `lastUs`. */

@@ -76,7 +76,7 @@ function drawCluster(random: RandomStream, input: ChaosInput, swarm: SwarmConfig
   const { system: protocol } = input;
   for (let attempt = 0; attempt < 2 * attempts; attempt++) {
     const data = withDrawn(stated, {
-      topology: attempt < attempts ? drawTopology(random.fork(`topology ${attempt}`), protocol, swarm) : {},
+      topology: attempt < attempts ? drawTopology(random.fork(`topology ${attempt}`), input, swarm) : {},
       settings: drawSettings(random.fork(`settings ${attempt}`), protocol, swarm),
     });
     const cluster = tryCluster(withDrawn(data, drawLatencies(random.fork('latencies'))), input);

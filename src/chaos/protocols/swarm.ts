@@ -90,9 +90,10 @@ const sets: Readonly<Record<TargetRole | 'peer', readonly (readonly [Feature, ..
   ],
   peer: [
     ['cuts'],
+    ['crash-points'],
     ['restarts', 'slow-links'],
     ['slow-links', 'late-packets'],
-    ['restarts', 'cuts'],
+    ['crash-points', 'cuts'],
     ['loss', 'late-packets'],
     ['restarts', 'second-fault'],
     ['stalls', 'small-limits'],

@@ -49,7 +49,8 @@ function fewerClientsAndRooms({ prepared, schedule: { operations = [] }, violati
     violation.room,
     ...operations.map(({ operation }) => 'room' in operation && operation.room),
   ]);
-  const fewest = Math.max(1, ...active);
+  const hasPeers = execution.simulator.participants.some(({ spec }) => spec.isPeer);
+  const fewest = hasPeers && needsWholeCluster(prepared) ? clients : Math.max(1, ...active);
   const counts = Array.from({ length: Math.min(clients - fewest, maxClientCounts) }, (_, more) => fewest + more);
   return [
     ...rooms
@@ -66,6 +67,11 @@ function fewerClientsAndRooms({ prepared, schedule: { operations = [] }, violati
   ];
 }
 
+/** A system that survives two faulty nodes of five need not survive two of three. A minority shrinks with the cluster. */
+function needsWholeCluster({ scenario: { model } }: PreparedScenario): boolean {
+  return typeof model.faulty === 'number' && model.faulty > 0;
+}
+
 const serverCounts = [
   ['replicas', 1],
   ['replicas', 3],
@@ -75,7 +81,9 @@ const serverCounts = [
   ['shards', 1],
 ] as const;
 
-function fewerServers({ prepared: { scenario, system } }: FailingRun): readonly Edit[] {
+function fewerServers({ prepared }: FailingRun): readonly Edit[] {
+  const { scenario, system } = prepared;
+  if (needsWholeCluster(prepared)) return [];
   return serverCounts
     .filter(([key, count]) => count < scenario.topology[key] && system.topologyOptions?.includes(key) !== false)
     .map(([key, count]) =>
@@ -153,6 +161,7 @@ const broadcastsPerClient = 4;
  * and the protocol's windows and logs are smaller in proportion.
  */
 export function* smallClusters(huge: PreparedScenario): Generator<Candidate> {
+  if (needsWholeCluster(huge)) return;
   const { topology, workload, settings } = huge.scenario;
   for (let clients = 1; clients <= topology.clients / 2; clients += Math.ceil(clients / 2)) {
     const fraction = Math.min(1, (clients * broadcastsPerClient) / workload.broadcasts);

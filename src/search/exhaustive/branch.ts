@@ -154,7 +154,7 @@ function possibleDeviationsOf(
   let possible: PossibleDeviations | undefined;
   const inspector: RunInspector = {
     onStart(simulator) {
-      possible = new PossibleDeviations(simulator, workloadStartUs, healAtUs);
+      possible = new PossibleDeviations(simulator, prepared.scenario.model, workloadStartUs, healAtUs);
       simulator.schedule(workloadStartUs + healAtUs, () => simulator.stop());
     },
     onEntry: (entry, nth) => possible?.onEntry(entry, nth),

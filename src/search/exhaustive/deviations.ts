@@ -8,10 +8,13 @@
 
 import { getOrCreate } from '../../base/maps.ts';
 import type { AnyPacket, NodeId } from '../../contract/index.ts';
+import { mayFail } from '../../faults/faulty-nodes.ts';
 import { type PreparedScenario, prepareWith } from '../../harness/prepare.ts';
 import { EventNames } from '../../run/nemesis/triggers.ts';
+import type { ModelPlan } from '../../scenario/model.ts';
 import type { CrashPoint, EntryOf, PowerLossDecisions, Simulator, TraceEntry } from '../../simulator/index.ts';
 import {
+  type Decision,
   diskDecision,
   type Override,
   type PacketId,
@@ -28,7 +31,7 @@ export interface Deviation {
   readonly outage: NodeOutage | undefined;
 }
 
-/** A node goes down and restarts. */
+/** A node goes down. */
 export interface NodeOutage {
   readonly verb: 'crash' | 'power-loss';
   readonly node: string;
@@ -36,7 +39,8 @@ export interface NodeOutage {
   readonly atUs: number;
   /** The name of the crash point, for an outage that begins inside a handler. */
   readonly crashPoint?: string | undefined;
-  readonly durationUs: number;
+  /** Undefined under crash-stop. */
+  readonly durationUs: number | undefined;
 }
 
 /**
@@ -68,6 +72,7 @@ export function scheduleOf(deviations: readonly Deviation[], healAtUs: number): 
     counts.set(rule, nth);
     const fault = { verb, target: node, nth };
     faults.push({ fault, when: crashPoint === undefined ? { atUs } : { after: crashPoint, delayUs: 0 } });
+    if (durationUs === undefined) continue;
     overrides.push({ decision: { about: 'fault', fault, what: `lasts ${node}` }, value: durationUs });
   }
   return { base: 'defaults', overrides, faults, healAtUs };
@@ -83,7 +88,7 @@ export function ignoredSections({ data }: PreparedScenario): readonly string[] {
   return Object.keys(data).filter((section) => ignoredSectionNames.has(section));
 }
 
-/** Replaces the scenario's faults by rules that allow these outages. */
+/** Replaces the scenario's faults by rules that allow these outages, if its model has any. */
 export function withOutageFaults(
   prepared: PreparedScenario,
   outages: readonly Pick<NodeOutage, 'verb' | 'node'>[],
@@ -91,7 +96,8 @@ export function withOutageFaults(
   const data = Object.fromEntries(
     Object.entries(prepared.data).filter(([section]) => !ignoredSectionNames.has(section)),
   );
-  const rules = new Map(outages.map(({ verb, node }) => [`${verb} ${node}`, { at: '0us', [verb]: node }]));
+  const allowed = prepared.scenario.model.failures === 'none' ? [] : outages;
+  const rules = new Map(allowed.map(({ verb, node }) => [`${verb} ${node}`, { at: '0us', [verb]: node }]));
   const changed = prepareWith(prepared, { ...data, faults: [...rules.values()] });
   if (changed === undefined) throw new Error(`${prepared.file} is no scenario with other faults`);
   return changed;
@@ -128,29 +134,37 @@ const restartIntervalUs = 5_000;
  * crash. Without that, the two crashes would be the same.
  * A node can lose power just before a sync is done, or just after it and before its process is notified.
  * Everything unsynced is lost then.
+ *
+ * The model limits the outages. Reliable links lose only the packets of a sender that has crashed, and on a FIFO link a
+ * late packet holds up those behind it.
  */
 export class PossibleDeviations {
   readonly #simulator: Simulator;
+  readonly #model: ModelPlan;
   readonly #workloadStartUs: number;
   readonly #healAtUs: number;
   readonly #outages: Deviation[] = [];
+  readonly #lossesWithSender: Deviation[] = [];
   readonly #packets: SentPacket[] = [];
   readonly #byPacket = new Map<AnyPacket, SentPacket[]>();
   readonly #activities = new Map<NodeId, NodeActivity>();
   readonly #names = new EventNames((id) => this.#simulator.node(id).name);
   #entryCount = 0;
 
-  constructor(simulator: Simulator, workloadStartUs: number, healAtUs: number) {
+  constructor(simulator: Simulator, model: ModelPlan, workloadStartUs: number, healAtUs: number) {
     this.#simulator = simulator;
+    this.#model = model;
     this.#workloadStartUs = workloadStartUs;
     this.#healAtUs = healAtUs;
     simulator.crashPoints.watch((point) => this.#onCrashPoint(point));
+    if (model.links !== 'fair-loss') simulator.watchPacketsAtRisk((decision) => this.#addLossWithSender(decision));
   }
 
   /** In order of position. */
   get all(): readonly Deviation[] {
-    const packets = this.#packets.flatMap((sent) => [lossOf(sent), ...this.#delayOf(sent)]);
-    return [...this.#outages, ...packets]
+    const losses = this.#model.links === 'fair-loss' ? this.#packets.map(lossOf) : this.#lossesWithSender;
+    const delays = this.#packets.flatMap((sent) => this.#delayOf(sent));
+    return [...this.#outages, ...losses, ...delays]
       .filter(({ position: [atUs] }) => atUs >= this.#workloadStartUs)
       .sort((one, other) => comparePositions(one.position, other.position));
   }
@@ -176,6 +190,12 @@ export class PossibleDeviations {
   afterEvent(id: NodeId): void {
     this.#activityOf(id).atRisk = this.#simulator.node(id).disk.powerLossDecisions();
     this.#addCrashIfNew(id, this.#simulator.nowUs + 1);
+  }
+
+  /** The loss takes the place of the next trace entry, which is the arrival. */
+  #addLossWithSender(decision: Decision): void {
+    const position: RunPosition = [this.#simulator.nowUs, 1, this.#entryCount + 1];
+    this.#lossesWithSender.push({ position, overrides: [{ decision, value: 1 }], outage: undefined });
   }
 
   #onCrashPoint(point: CrashPoint): void {
@@ -213,11 +233,13 @@ export class PossibleDeviations {
     crashPoint?: string,
   ): void {
     const atUs = timeUs - this.#workloadStartUs;
-    const durationUs = Math.min(this.#healAtUs, restartUs(atUs)) - atUs;
-    if (durationUs <= 0) return;
-    const { name: node } = this.#simulator.node(id);
+    const { failures, faulty } = this.#model;
+    const victim = this.#simulator.node(id);
+    const isInModel = failures !== 'none' && mayFail([victim], this.#simulator.participants, faulty);
+    if (!isInModel || atUs >= this.#healAtUs) return;
+    const durationUs = failures === 'crash-stop' ? undefined : Math.min(this.#healAtUs, restartUs(atUs)) - atUs;
     const position: RunPosition = crashPoint === undefined ? [timeUs, 0, id] : [timeUs, 1, this.#entryCount + 0.5];
-    this.#outages.push({ position, overrides, outage: { verb, node, atUs, crashPoint, durationUs } });
+    this.#outages.push({ position, overrides, outage: { verb, node: victim.name, atUs, crashPoint, durationUs } });
   }
 
   #sent({ atUs, other, detail: packet }: EntryOf<'send' | 'lost'>, nth: number): void {

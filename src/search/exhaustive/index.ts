@@ -224,6 +224,7 @@ function failureOfDeviations(
 
 function describeOutageEnd({ verb, durationUs }: NodeOutage): string {
   const lost = verb === 'crash' ? '' : ', and what it has not synced with it';
+  if (durationUs === undefined) return `${lost}; it never returns`;
   return `${lost}; it is back after ${formatDuration(durationUs)}`;
 }
 

@@ -9,7 +9,7 @@
 import { getOrCreate } from '../../base/maps.ts';
 import type { Model, NodeId } from '../../contract/index.ts';
 import type { SimNode } from '../nodes/node.ts';
-import type { Decisions } from '../random/index.ts';
+import type { Decision, Decisions } from '../random/index.ts';
 
 interface Crash {
   readonly node: string;
@@ -28,6 +28,8 @@ interface Crash {
 export class CrashedSenders {
   /** Saves the lookup for each packet of a run without such a crash. */
   hasAny = false;
+  /** Called with the decision about each packet that may be lost. */
+  readonly watchers: ((decision: Decision) => void)[] = [];
   readonly #links: Model['links'];
   readonly #decisions: Decisions;
   /** The oldest first. */
@@ -67,6 +69,7 @@ export class CrashedSenders {
     const nth = (crash.counts.get(name) ?? 0) + 1;
     crash.counts.set(name, nth);
     const decision = { about: 'in-flight', node: crash.node, incarnation: crash.incarnation, name, nth } as const;
+    for (const watch of this.watchers) watch(decision);
     const isLost = this.#decisions.decide(decision, 0, (word) => word & 1) !== 0;
     if (isLost) crash.gaps.add(to.id);
     return isLost;
