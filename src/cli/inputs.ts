@@ -1,5 +1,5 @@
 import { realpathSync } from 'node:fs';
-import { basename, dirname, join, relative, resolve, sep } from 'node:path';
+import { basename, dirname, join, resolve, sep } from 'node:path';
 import { InputError, withInputErrors } from '../api/inputs.ts';
 import { asFound, type Failure, runToFailure } from '../failures/failure.ts';
 import {
@@ -30,6 +30,7 @@ import { scheduleOfSeed } from '../simulator/random/index.ts';
 import { fileProblem, usageError } from './errors.ts';
 import { defaultFolder, type OptionValues, type scenarioOptions } from './options.ts';
 import { OutputFolder, saveFailure } from './output-folder.ts';
+import { scenariosByName, shortPath } from './scenario-names.ts';
 import { toolVersion as nameAndVersion } from './terminal.ts';
 
 /** Scenario files and regressions. Paths are relative if those on the command line are. */
@@ -41,7 +42,10 @@ export interface ScenarioFiles {
   readonly errors: readonly ScenarioError[];
 }
 
-/** A folder expands to every `*.yaml` and `regressions/*.json` in it and in its subfolders. */
+/**
+ * A folder expands to every `*.yaml` and `regressions/*.json` in it and in its subfolders. A word that is no file
+ * or folder is the name of a scenario.
+ */
 export function findScenarioFiles(given: readonly string[]): ScenarioFiles {
   const files: string[] = [];
   const regressions: string[] = [];
@@ -49,7 +53,11 @@ export function findScenarioFiles(given: readonly string[]): ScenarioFiles {
   const inFolders = new Set<string>();
   const find = (path: string) => {
     const kind = kindOf(path);
-    if (kind === 'missing') errors.push(usageError(path, 'there is no such file or folder', suggestPath(path)));
+    if (isScenarioName(path)) {
+      const found = findByName(path);
+      if (typeof found === 'string') files.push(found);
+      else errors.push(found);
+    } else if (kind === 'missing') errors.push(usageError(path, 'there is no such file or folder', suggestPath(path)));
     else if (kind !== 'folder') files.push(path);
     else {
       const within = filesIn(path);
@@ -72,16 +80,36 @@ export function findScenarioFiles(given: readonly string[]): ScenarioFiles {
   return { files, inFolders, regressions, errors };
 }
 
+function isScenarioName(word: string): boolean {
+  return /^[\w-]+$/.test(word) && kindOf(word) === 'missing';
+}
+
+/** The file of the scenario. @throws FileError */
+function findByName(name: string): string | ScenarioError {
+  const byName = scenariosByName(findScenarioFiles(ownScenarioPaths()).files);
+  const [file, ...others] = byName.get(name) ?? [];
+  if (others.length > 0)
+    return usageError(name, 'several scenarios have this name', `give one file: ${[file, ...others].join(', ')}`);
+  if (file !== undefined) return file;
+  const similar = nearest(name, [...byName.keys()]);
+  const remedy = similar === undefined ? '`tutti list scenarios` prints the names' : `did you mean ${similar}?`;
+  return usageError(name, 'there is no such file, folder or scenario', suggestPath(name) ?? remedy);
+}
+
 /** The given paths, or the default ones if the command line has none. */
 export function orDefaultScenarios(given: readonly string[]): readonly string[] {
   if (given.length > 0) return given;
+  const own = ownScenarioPaths();
+  return own.length > 0 ? own : [shippedFolder];
+}
+
+function ownScenarioPaths(): readonly string[] {
   const hasFile = kindOf('tutti.yaml') === 'file';
   // Beside tutti.yaml, a folder of this name may serve another purpose.
   const hasFolder =
     kindOf('scenarios') === 'folder' &&
     (!hasFile || filesIn('scenarios').some((path) => isScenario(path) || isRegression(path)));
-  const found = [...(hasFile ? ['tutti.yaml'] : []), ...(hasFolder ? ['scenarios'] : [])];
-  return found.length > 0 ? found : [shippedFolder];
+  return [...(hasFile ? ['tutti.yaml'] : []), ...(hasFolder ? ['scenarios'] : [])];
 }
 
 /**
@@ -104,8 +132,7 @@ function suggestPath(path: string): string | undefined {
   const packagePath =
     name === basename(shippedFolder) ? shippedFolder : shippedScenarios().get(name.replace(/\.yaml$/, ''));
   if (packagePath !== undefined && (packagePath === shippedFolder || isScenario(name))) {
-    const near = relative('.', packagePath);
-    return `tutti comes with one: ${near.startsWith('..') ? packagePath : near}`;
+    return `tutti comes with one: ${shortPath(packagePath)}`;
   }
   const folder = dirname(path);
   if (kindOf(folder) !== 'folder') return undefined;
@@ -153,7 +180,8 @@ export function withOwnRegressions(given: readonly string[]): readonly string[] 
 export function planScenarios(given: readonly string[], request: ScenarioRequest): Plan {
   const found = findScenarioFiles(given);
   if (found.errors.length > 0) throw new InputError(found.errors);
-  const files = given.some(isLinuxExample) ? found.files : found.files.filter((file) => !isLinuxExample(file));
+  const requested = [...given, ...found.files.filter((file) => !found.inFolders.has(file))];
+  const files = requested.some(isLinuxExample) ? found.files : found.files.filter((file) => !isLinuxExample(file));
   const chosenProtocol = request.protocol === undefined ? undefined : chooseProtocol(request.protocol);
   const scenarios: PlannedScenario[] = [];
   const regressions: Regression[] = [];
@@ -219,14 +247,16 @@ export interface PreparedFailure extends FailureFile {
 }
 
 /** The syntax of a run on the command line, for `--help`. */
-export const scenarioRunSyntax = 'SCENARIO.yaml[+MUTANT][:SEED]';
+export const scenarioRunSyntax = 'SCENARIO[+MUTANT][:SEED]';
 
-/** The parts of a run's name. Undefined if it names no scenario. */
+/** The parts of a run's name. `file` may be the name of a scenario. Undefined if it names no scenario. */
 export function parseScenarioAndSeed(
   given: string,
 ): { readonly file: string; readonly mutant: string | undefined; readonly seed: string | undefined } | undefined {
-  const [, file, mutant, seed] = /^(.+\.(?:ya?ml|m?[jt]s))(?:\+([^:]*))?(?::(.*))?$/s.exec(given) ?? [];
-  return file === undefined ? undefined : { file, mutant, seed };
+  const [, file, mutant, seed] = /^(.+\.(?:ya?ml|m?[jt]s)|[\w-]+)(?:\+([^:]*))?(?::(.*))?$/s.exec(given) ?? [];
+  if (file === undefined) return undefined;
+  const isScenarioRun = file.includes('.') || (isScenarioName(file) && kindOf(given) === 'missing');
+  return isScenarioRun ? { file, mutant, seed } : undefined;
 }
 
 /** A command needs a failure, and the named run has none. */

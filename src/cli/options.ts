@@ -171,7 +171,7 @@ export const defaultScenariosHelp = './tutti.yaml and ./scenarios, or else the s
 /** The argument of both `run` and `explore`. */
 export const scenariosArgument = {
   syntax: '[file...]',
-  help: `scenario files, folders with *.yaml and regressions/*.json, or a protocol file (default: ${defaultScenariosHelp})`,
+  help: `scenario files or names, folders with *.yaml and regressions/*.json, or a protocol file (default: ${defaultScenariosHelp})`,
 } as const;
 
 export const runAndExploreOptions = {

@@ -11,7 +11,7 @@ import { questionLines, verdictText } from './verdict.ts';
 
 /** Lists each violation with the lines of the history files that prove it. There is no final newline. */
 export function checkText(checked: CheckResult, files: readonly string[], colors: Colors): string {
-  const { verdict, nodes, messages, deliveries, violations, guarantees, counts, skippedChecks } = checked;
+  const { nodes, messages, deliveries, violations, guarantees, counts, skippedChecks } = checked;
   const name = files.length === 1 ? defined(files[0], 'the only file') : pluralize(files.length, 'file');
   const figures = [
     pluralize(nodes, 'node'),
@@ -19,7 +19,7 @@ export function checkText(checked: CheckResult, files: readonly string[], colors
     pluralize(deliveries, 'delivery', 'deliveries'),
   ];
   return [
-    `${verdictText(verdict, colors)}  ${colors.strong(name)}  ${colors.faint(figures.join(', '))}`,
+    `${verdictText(checked, colors)}  ${colors.strong(name)}  ${colors.faint(figures.join(', '))}`,
     ...questionLines(checked, colors),
     ...violations.flatMap((violation) => violationLines(violation, guarantees, colors)),
     '',

@@ -15,7 +15,7 @@ import type { ErrorJson } from './json-schema.ts';
 import { protocolLabel } from './run-text.ts';
 import { checkedText } from './sections.ts';
 import { extentText, type ResultTable, resultTable } from './table.ts';
-import { findingLabel, questionText, verdictStyles } from './verdict.ts';
+import { findingLabel, questionText, verdictInWords, verdictStyles } from './verdict.ts';
 import { checkedSection, counterexampleSection, failureTitle, violationLines } from './violation.ts';
 
 /** One GitHub Actions workflow command for each problem. `out` is the folder of failure files. */
@@ -50,7 +50,7 @@ export function jobSummary(exploration: ExplorationSummary, errors: readonly Err
       mark,
       testCase.name,
       protocolLabel(testCase),
-      batch.verdict,
+      verdictInWords(batch),
       table ? extentText(table) : pluralize(batch.runs.length, 'seed'),
       checkedText(batch.runs),
     ];

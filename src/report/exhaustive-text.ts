@@ -36,7 +36,7 @@ export function exhaustiveText(search: ExhaustiveReport, colors: Colors, command
   const ofEach = runs.map((count, deviations) => `${formatCount(count)} with ${describeDeviations(deviations)}`);
   const by = workers === 0 ? 'in one thread' : `by ${pluralize(workers, 'worker')}`;
   const speed = `${formatCount(runsPerS)} runs and ${formatCount(eventsPerS)} events per second`;
-  const headline = [verdictText(search.verdict, colors), colors.strong(scenario), protocolLabel].join('  ');
+  const headline = [verdictText(search, colors), colors.strong(scenario), protocolLabel].join('  ');
   return [
     ...found.flatMap(({ replay, file }) => [counterexampleText(replay, { colors, file }), '']),
     headline,

@@ -16,6 +16,7 @@ import { batchesSummary, batchText, batchWidths } from './run-text.ts';
 import { faultsSection, formatCounts, section, slowestLines, sumCounts, wrapItems } from './sections.ts';
 import { slownessLines } from './slowness.ts';
 import { extentText, resultTable, tableText } from './table.ts';
+import { verdictInWords, violatedAsExpected } from './verdict.ts';
 import { findingLines } from './violation.ts';
 
 /** Longer lists of names are shortened. */
@@ -26,7 +27,13 @@ export function explorationText(exploration: ExplorationSummary, options: EntryO
   const { failures, known, tables, results } = exploration;
   const { colors, out } = options;
   const batches = exploration.batches.map(({ batch }) => batch);
-  const widths = batchWidths(batches.map((batch) => ({ ...batch, seeds: batch.runs.map(({ seed }) => seed) })));
+  const widths = batchWidths(
+    batches.map((batch) => ({
+      ...batch,
+      seeds: batch.runs.map(({ seed }) => seed),
+      expectsViolation: verdictInWords(batch) === violatedAsExpected,
+    })),
+  );
   const scenarios = exploration.batches.map(({ batch, testCase }) => {
     const own = tables.find((each) => each.testCase === testCase);
     const rerun = (run: RunResult) => rerunOf(testCase, run);

@@ -17,7 +17,14 @@ import {
   remarkSections,
   section,
 } from './sections.ts';
-import { findingLabel, findingTexts, questionLines, verdictStyles } from './verdict.ts';
+import {
+  findingLabel,
+  findingTexts,
+  questionLines,
+  verdictInWords,
+  verdictStyles,
+  violatedAsExpected,
+} from './verdict.ts';
 import { checkedSection, counterexampleSection, countsSection, violationLines } from './violation.ts';
 
 export interface BatchTextOptions {
@@ -47,6 +54,7 @@ export interface BatchOutline {
   readonly seeds: readonly string[];
   /** `seed`: each run has another seed. `run`: some are of a plan. */
   readonly unit?: BatchDimension;
+  readonly expectsViolation?: boolean;
 }
 
 /** A batch prints one run for each kind of violation, up to this many. */
@@ -59,7 +67,7 @@ export function batchWidths(planned: readonly BatchOutline[]): number[] {
   const protocols = widest(planned.map(protocolLabel));
   return [
     1,
-    'violated'.length,
+    widest(planned.map(({ expectsViolation }) => (expectsViolation ? violatedAsExpected : 'violated'))),
     names,
     protocols,
     widest(planned.map(({ seeds, unit }) => describeSeeds(seeds, unit))),
@@ -143,9 +151,12 @@ export function batchesSummary(batches: readonly Batch[], wallMs: number, colors
 
 /** `5 scenarios: 4 held, 1 violated` */
 export function verdictCounts(batches: readonly Batch[], colors: Colors = noColors): string {
-  const counts = (['held', 'violated', 'unknown'] as const).flatMap((verdict) => {
-    const { length } = batches.filter((batch) => batch.verdict === verdict);
-    return length === 0 ? [] : colors[verdictStyles[verdict].color](`${formatCount(length)} ${verdict}`);
+  const counts = ['held', violatedAsExpected, 'violated', 'unknown'].flatMap((words) => {
+    const alike = batches.filter((batch) => verdictInWords(batch) === words);
+    const [first] = alike;
+    // Commas separate the counts.
+    const text = `${formatCount(alike.length)} ${words.replace(',', '')}`;
+    return first === undefined ? [] : colors[verdictStyles[first.verdict].color](text);
   });
   return [pluralize(batches.length, 'scenario'), counts.join(', ')].filter(Boolean).join(': ');
 }
@@ -164,7 +175,7 @@ function batchHeadline(batch: Batch, { colors, widths, extent, wallMs }: BatchTe
   const seeds = runs.map(labelOfRun);
   const row = [
     mark,
-    verdict,
+    verdictInWords(batch),
     batch.scenario,
     protocolLabel(batch),
     extent ?? describeSeeds(seeds, batch.unit),
@@ -261,7 +272,7 @@ export function passText(runs: readonly RunResult[]): string {
   const scenarios = [...new Set(runs.map(({ scenario }) => scenario))];
   const deliveries = runs.reduce((total, run) => total + run.deliveries, 0);
   const judgement = withoutCoverageGaps(merge(...runs));
-  const { verdict } = judgement;
+  const verdict = verdictInWords(judgement);
   const title = scenarios.length > 3 ? pluralize(scenarios.length, 'scenario') : scenarios.join(', ');
   return [
     [verdict, title, pluralize(runs.length, 'run'), pluralize(deliveries, 'delivery', 'deliveries')].join('  '),
@@ -300,5 +311,5 @@ export function counterexampleText(
 const noColors = colorsAt(0);
 
 function runHeadline(run: RunResult, colors: Colors): string {
-  return `${colors[verdictStyles[run.verdict].color](run.verdict)}  ${runTitle(run, colors)}`;
+  return `${colors[verdictStyles[run.verdict].color](verdictInWords(run))}  ${runTitle(run, colors)}`;
 }

@@ -20,7 +20,7 @@ export function seedReplayText(result: RunResult, { colors, listing, command }: 
   const shown = listing === undefined ? result : { ...result, timeline: [] };
   const hasFinding = result.violations.length > 0;
   return [
-    `${verdictText(result.verdict, colors)}  ${runTitle(result, colors)}`,
+    `${verdictText(result, colors)}  ${runTitle(result, colors)}`,
     ...questionLines(result, colors),
     '',
     ...(hasFinding ? findingLines(shown, colors) : timelineLines(shown, colors).map(escapeLineBreaks)),

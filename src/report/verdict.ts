@@ -9,10 +9,18 @@ export const verdictStyles = {
   unknown: { mark: '?', color: 'warn' },
 } as const satisfies Record<Verdict, { mark: string; color: keyof Colors }>;
 
+export const violatedAsExpected = 'violated, as expected';
+
+/** A run with the findings that its scenario expects passes, but its guarantees have not held. */
+export function verdictInWords({ verdict, findings }: Pick<Judgement, 'verdict' | 'findings'>): string {
+  const isExpected = verdict === 'held' && findings.some(({ waiver }) => waiver?.by === 'expect');
+  return isExpected ? violatedAsExpected : verdict;
+}
+
 /** `✓  held`, in its colour. */
-export function verdictText(verdict: Verdict, colors: Colors): string {
-  const { mark, color } = verdictStyles[verdict];
-  return `${colors[color](mark)}  ${colors[color](verdict)}`;
+export function verdictText(judgement: Pick<Judgement, 'verdict' | 'findings'>, colors: Colors): string {
+  const { mark, color } = verdictStyles[judgement.verdict];
+  return `${colors[color](mark)}  ${colors[color](verdictInWords(judgement))}`;
 }
 
 /** Each reason with its remedy. Empty unless the verdict is `unknown`: a finding comes first. */

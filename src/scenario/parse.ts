@@ -217,6 +217,13 @@ function removeEmptySections(source: SourceDocument): void {
   }
 }
 
+/** The name of a scenario, even if it has errors. */
+export function nameOfScenario(text: string, absolutePath: string): string {
+  const source = readSource(text, absolutePath);
+  const stated: unknown = source instanceof SourceDocument ? source.nodeAt(['name'])?.toJSON() : undefined;
+  return typeof stated === 'string' ? stated : nameFromFile(absolutePath);
+}
+
 /** `scenarios/Leader crash.yaml` → `leader-crash`, and `chat/tutti.yaml` → `chat`. */
 function nameFromFile(file: string): string {
   const [stem = '', folder = stem] = file

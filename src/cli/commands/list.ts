@@ -2,7 +2,7 @@
  * `tutti list` prints scenario files, built-in protocols, properties, kinds of faults, or the keys of a scenario file.
  */
 
-import { dirname } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { InputError } from '../../api/inputs.ts';
 import { builtInProperties } from '../../checker/index.ts';
 import { commandName, completeGuarantees, type Protocol } from '../../contract/index.ts';
@@ -132,6 +132,7 @@ function scenarioItems(folders: readonly string[]): readonly Item[] {
   return files.map((file) => {
     const parsed = parseScenario(readText(file), file, namesAllowedInScenario, {
       allowUnknownProtocol: true,
+      absolutePath: resolve(file),
       readCompose: (request) => readCompose(request, dirname(file)),
     });
     if ('errors' in parsed) throw new InputError(parsed.errors);

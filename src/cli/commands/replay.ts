@@ -12,6 +12,7 @@ import type { EventFilter } from '../../run/trace/event-list.ts';
 import { seedOf } from '../../simulator/random/index.ts';
 import { duration, readQuantity } from '../../values/units.ts';
 import {
+  findScenarioFiles,
   NoFailureError,
   openFailure,
   type PreparedFailure,
@@ -129,7 +130,8 @@ export async function replayFailure(given: string, options: ReplayRequest, termi
   }
   const { file, failure, prepared } = openedFailure;
   const outputs = [...traceFiles(options), ...pictureFiles(options)];
-  requireDistinctFiles(outputs, [file, parseScenarioAndSeed(given)?.file, ...inputFilesOf(prepared)]);
+  const givenFiles = findScenarioFiles([parseScenarioAndSeed(given)?.file ?? given]).files;
+  requireDistinctFiles(outputs, [file, ...givenFiles, ...inputFilesOf(prepared)]);
   for (const [, output] of outputs) markOutputFile(output, prepared.system.projects ?? []);
   await inspectIfAsked(openedFailure, options, terminal);
   terminal.progress(`${file}  replaying`);

@@ -325,12 +325,13 @@ function batchPrinter(planned: readonly ScenarioRuns[], options: RunRequest, out
   const { colors } = terminal;
   const { verbose } = options;
   const widths = batchWidths(
-    planned.map(({ name, prepared: { system, mutant = null }, runs, regression }) => {
+    planned.map(({ name, prepared: { system, scenario, mutant = null }, runs, regression }) => {
       return {
         scenario: name,
         protocol: system.name,
         mutant,
         seeds: runs.map(labelOfRun),
+        expectsViolation: scenario.expect.kind !== 'held',
         unit: runs[0]?.planned || regression ? 'run' : 'seed',
       };
     }),

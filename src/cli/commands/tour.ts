@@ -102,9 +102,9 @@ async function showLargeRoom(terminal: Terminal): Promise<void> {
   const { colors } = terminal;
   await showTitle("3. A chat on Raft, written against tutti's API, has 10,000 members. Its leader crashes.", terminal);
   const startedMs = performance.now();
-  const { verdict, deliveries } = simulate(largeRoom);
+  const run = simulate(largeRoom);
   const duration = shortDuration((performance.now() - startedMs) * 1_000);
-  terminal.print(`  ${verdictText(verdict, colors)}  ${formatCount(deliveries)} deliveries checked in ${duration}\n`);
+  terminal.print(`  ${verdictText(run, colors)}  ${formatCount(run.deliveries)} deliveries checked in ${duration}\n`);
 }
 
 /** Runs are synchronous, so the title must reach a pipe first. */

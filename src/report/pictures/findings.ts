@@ -51,7 +51,7 @@ function headlineOf({ result, entry }: PageRun): Markup {
   const [finding] = result.violations;
   if (finding === undefined) return verdictOf(result);
   if (entry === undefined && result.verdict !== 'violated')
-    return markup`${verdictOf(result)}, with a known or expected finding: ${finding.signature}`;
+    return markup`${verdictOf({ verdict: result.verdict })}, with a known or expected finding: ${finding.signature}`;
   return markup`${entry && markup`<span class="bad">${entryLabel(entry.number)}</span> `}${finding.signature}`;
 }
 

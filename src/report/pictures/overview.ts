@@ -7,7 +7,7 @@ import { pluralize } from '../format.ts';
 import { protocolLabel, verdictCounts } from '../run-text.ts';
 import { exercisedSections, section } from '../sections.ts';
 import type { ResultTable } from '../table.ts';
-import { questionText, verdictStyles } from '../verdict.ts';
+import { questionText, verdictInWords, verdictStyles } from '../verdict.ts';
 import { type Markup, markup } from './markup.ts';
 import { colors, terminalText } from './terminal-text.ts';
 
@@ -56,9 +56,12 @@ export function coverageOf({ batches, tables, known }: Overview, linkTo: LinkTo)
   return markup`${terminalText(knownLines)}${parts.length > 0 && markup`<h2>Coverage</h2>`}${parts}`;
 }
 
-export function verdictOf({ verdict }: Pick<Batch, 'verdict'>): Markup {
+export function verdictOf({
+  verdict,
+  findings = [],
+}: Pick<Batch, 'verdict'> & Partial<Pick<Batch, 'findings'>>): Markup {
   const { mark, color } = verdictStyles[verdict];
-  return markup`<span class="${color}">${mark}&nbsp;${verdict}</span>`;
+  return markup`<span class="${color}">${mark}&nbsp;${verdictInWords({ verdict, findings })}</span>`;
 }
 
 function tableOf({ title, columns, rows }: ResultTable, linkTo: LinkTo): Markup {

@@ -1,7 +1,52 @@
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { findScenarioFiles, orDefaultScenarios, planScenarios } from '../../../src/cli/inputs.ts';
+import { findScenarioFiles, orDefaultScenarios, planScenarios, prepareSeed } from '../../../src/cli/inputs.ts';
+import { shippedScenarios } from '../../../src/installation/shipped-scenarios.ts';
+import { nameOfScenario } from '../../../src/scenario/parse.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
+
+function enterFolder(files: Readonly<Record<string, string>>): void {
+  const before = process.cwd();
+  onTestFinished(() => process.chdir(before));
+  process.chdir(temporaryFolder(files));
+}
+
+describe('the name of a scenario', () => {
+  it('is the name of its file, for each one that comes with tutti', () => {
+    const { files } = findScenarioFiles(['scenarios']);
+    const names = files.map((file) => nameOfScenario(readFileSync(file, 'utf8'), file));
+    expect(names.toSorted()).toEqual([...shippedScenarios().keys()].toSorted());
+  });
+
+  it('runs a large scenario from any folder', () => {
+    enterFolder({ 'tutti.yaml': '{ broken' });
+    expect(planScenarios(['room-100k'], {}).scenarios[0]?.prepared.scenario.name).toBe('room-100k');
+  });
+
+  it.each([
+    [{ steady: '', 'scenarios/steady.yaml': '' }, 'steady'],
+    [{ 'steady/a.yaml': '' }, 'steady/a.yaml'],
+    [{ 'scenarios/deep/steady.yaml': '' }, 'scenarios/deep/steady.yaml'],
+    [{ 'tutti.yaml': 'name: steady' }, 'tutti.yaml'],
+  ])('means a local file first: %j', (files, expected) => {
+    enterFolder(files);
+    expect(findScenarioFiles(['steady']).files).toEqual([expected]);
+  });
+
+  it('takes a mutant and a seed', () => {
+    const { prepared, seed } = prepareSeed('chat-server+ack-before-sync:7', {});
+    expect([prepared.scenario.name, prepared.mutant, seed]).toEqual(['chat-server', 'ack-before-sync', '7']);
+  });
+
+  it.each([
+    ['newsfed', 'did you mean newsfeed?'],
+    ['twice', 'give one file: tutti.yaml, scenarios/twice.yaml'],
+  ])('%s is an error: %s', (name, remedy) => {
+    enterFolder({ 'tutti.yaml': 'name: twice', 'scenarios/twice.yaml': '' });
+    expect(findScenarioFiles([name]).errors).toMatchObject([{ remedy }]);
+  });
+});
 
 describe('scenario files', () => {
   it('of a folder come before those of its subfolders; single files keep their order', () => {
@@ -101,9 +146,7 @@ describe('the default scenarios', () => {
     [{ 'tutti.yaml': '', 'scenarios/notes.md': '' }, ['tutti.yaml']],
     [{ 'scenarios/a.yaml': '' }, ['scenarios']],
   ])('of %j are %j', (files, expected) => {
-    const before = process.cwd();
-    onTestFinished(() => process.chdir(before));
-    process.chdir(temporaryFolder(files));
+    enterFolder(files);
     expect(orDefaultScenarios([])).toEqual(expected);
   });
 });

@@ -226,7 +226,7 @@ describe('a violation that was expected', () => {
   it('is one line with the violated properties', () => {
     expect(text(batch)).toBe(
       lines(
-        '✓  held      leader-crash  rooms+new-id-on-resend  seed 7     81,234 events    4,800 deliveries   140ms',
+        '✓  violated, as expected  leader-crash  rooms+new-id-on-resend  seed 7     81,234 events    4,800 deliveries   140ms',
         '   checked for atomic broadcast',
         '   expected: twice at client  c7 delivered general#41 twice',
         '   expected: gap  c7 jumped from 41 to 43',

@@ -1,0 +1,22 @@
+/** Finds a scenario by its name, as `tutti list scenarios` prints it. */
+import { relative, resolve } from 'node:path';
+import { readText } from '../files/read.ts';
+import { shippedScenarios } from '../installation/shipped-scenarios.ts';
+import { nameOfScenario } from '../scenario/parse.ts';
+
+/** The files of each name. The user's own files hide a scenario of the same name that comes with tutti. @throws FileError */
+export function scenariosByName(ownFiles: readonly string[]): ReadonlyMap<string, readonly string[]> {
+  const byName = new Map<string, readonly string[]>();
+  for (const file of ownFiles) {
+    const name = nameOfScenario(readText(file), resolve(file));
+    byName.set(name, [...(byName.get(name) ?? []), file]);
+  }
+  for (const [name, file] of shippedScenarios()) if (!byName.has(name)) byName.set(name, [shortPath(file)]);
+  return byName;
+}
+
+/** Relative if the path is inside the current folder. */
+export function shortPath(absolutePath: string): string {
+  const near = relative('.', absolutePath);
+  return near.startsWith('..') ? absolutePath : near;
+}
