@@ -85,5 +85,6 @@ export {
   type ScenarioData,
   type ScenarioSource,
 } from './inputs.ts';
+export type * from './scenario-types.ts';
 export { type Run, type SimulateOptions, simulate } from './simulate.ts';
 export { counterexampleText, runText } from './texts.ts';

@@ -19,11 +19,18 @@ import { InputError } from '../scenario/errors.ts';
 import { type Scenario, type ScenarioError, seedError } from '../scenario/index.ts';
 import { displayPath } from '../simulator/sandbox/stack-trace.ts';
 import { didYouMean, quoteValue } from '../values/wording.ts';
+import type { ScenarioKeys } from './scenario-types.ts';
 
 export { InputError };
 
-/** The content of a scenario file as data. */
-export type ScenarioData = Readonly<Record<string, unknown>>;
+/**
+ * The content of a scenario file as an object. The compiler checks keys, types and units. Names, ranges and the keys
+ * that exclude each other are checked when the scenario is loaded.
+ */
+export interface ScenarioData extends Omit<ScenarioKeys, 'protocol'> {
+  /** The protocol to run: a name, a file, or the protocol itself. The option `protocol` replaces it. */
+  readonly protocol?: ProtocolSource;
+}
 
 /** A scenario: a path relative to the current folder, a text with several lines, data, or a loaded scenario. */
 export type ScenarioSource = string | URL | ScenarioData | LoadedScenario;
@@ -35,7 +42,7 @@ export type ScenarioSource = string | URL | ScenarioData | LoadedScenario;
 export type ProtocolSource = string | URL | Protocol | ChosenProtocol;
 
 export interface LoadOptions {
-  /** Used instead of the protocol that the scenario names. */
+  /** Used instead of the protocol that the scenario names. The scenario then need not name one. */
   readonly protocol?: ProtocolSource | undefined;
   /** Changes the scenario like `--set`: `network.loss=5%`. */
   readonly set?: readonly string[] | undefined;
@@ -47,7 +54,8 @@ export class LoadedScenario {
   readonly scenario: Scenario;
   /** @internal */
   readonly input: ScenarioInput;
-  readonly protocol: ProtocolSource | undefined;
+  /** Private, or the compiler would take any object with a `protocol` for a loaded scenario. */
+  readonly #protocol: ProtocolSource | undefined;
 
   /** @internal */
   constructor(
@@ -57,7 +65,11 @@ export class LoadedScenario {
   ) {
     this.scenario = scenario;
     this.input = input;
-    this.protocol = protocol;
+    this.#protocol = protocol;
+  }
+
+  get protocol(): ProtocolSource | undefined {
+    return this.#protocol;
   }
 }
 
@@ -154,14 +166,26 @@ function combineInputs(scenario: ScenarioSource, { protocol, set = [], mutant }:
   if (!Array.isArray(set)) {
     throw InputError.of('set', `expected a list, found ${quoteValue(set)}`, "write it as set: ['network.loss=5%']");
   }
-  if (!(scenario instanceof LoadedScenario)) return { input: { ...readScenario(scenario), set, mutant }, protocol };
+  if (!(scenario instanceof LoadedScenario)) {
+    const { protocol: own, ...read } = readScenario(scenario);
+    return { input: { ...read, set, mutant }, protocol: protocol === undefined ? own : protocol };
+  }
   const { input } = scenario;
   return { input: { ...input, set: [...(input.set ?? []), ...set], mutant }, protocol: protocol ?? scenario.protocol };
 }
 
-function readScenario(scenario: Exclude<ScenarioSource, LoadedScenario>): Pick<ScenarioInput, 'file' | 'text'> {
+/** `protocol` is set if the scenario has a protocol that a text cannot hold. */
+type ScenarioText = Pick<ScenarioInput, 'file' | 'text'> & Pick<LoadOptions, 'protocol'>;
+
+function readScenarioData(data: ScenarioData): ScenarioText {
+  const { protocol, ...others } = data;
+  if (typeof protocol !== 'object') return { file: 'scenario', text: JSON.stringify(data, undefined, 2) };
+  return { file: 'scenario', text: JSON.stringify(others, undefined, 2), protocol };
+}
+
+function readScenario(scenario: string | URL | ScenarioData): ScenarioText {
   if (scenario instanceof URL) return readScenarioFile(scenario);
-  if (typeof scenario === 'object') return { file: 'scenario', text: JSON.stringify(scenario, undefined, 2) };
+  if (typeof scenario === 'object' && scenario !== null) return readScenarioData(scenario);
   if (typeof scenario !== 'string') {
     throw InputError.of('scenario', `expected the path of a file, its text or its data, found ${quoteValue(scenario)}`);
   }

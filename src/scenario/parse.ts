@@ -56,6 +56,7 @@ export function parseScenario(
   if (overrideErrors.length > 0) return { errors: overrideErrors };
   keepTexts(source);
   removeEmptySections(source);
+  completeProtocol(source, options.protocol);
   const composed = applyCompose(source, options.readCompose);
   if ('errors' in composed) return { errors: sortErrors(composed.errors) };
   completePrograms(source);
@@ -139,6 +140,13 @@ export function readSections(
   return checked.success
     ? { data: plain.data as ParsedScenario['data'] }
     : { errors: describeIssues(checked.error, source) };
+}
+
+/** A scenario that names no system gets the protocol of `--protocol`. */
+function completeProtocol(source: SourceDocument, protocol: string | undefined): void {
+  const hasSystem = ['protocol', 'programs', 'compose'].some((key) => source.has([key]));
+  if (protocol === undefined || hasSystem || !isMap(source.nodeAt([]))) return;
+  applyOverrides(source, [`protocol=${JSON.stringify(protocol)}`]);
 }
 
 /** Adds the services of `compose:` to the programs. `stated` has the programs without them. */

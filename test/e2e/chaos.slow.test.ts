@@ -48,7 +48,7 @@ it('finds the message that a plain Socket.IO chat loses', () => {
   const programs = {
     server: { run: 'test/fixtures/chats/socketio/plain.js' },
     client: { run: 'test/fixtures/chats/socketio/client.js', role: 'client', count: 3 },
-  };
+  } as const;
   expect(firstViolation({ programs, chaos: 'everything' }, 'all-or-nothing').violations[0]?.description).toContain(
     'never got',
   );

@@ -8,7 +8,7 @@ export const cluster = {
     client: { ...chatProgram('client', 'plain'), role: 'client', count: 3 },
   },
   chaos: 'everything',
-};
+} as const;
 
 const servers = ['db1', 'db2', 'db3'];
 const clients = ['c1', 'c2', 'c3'];

@@ -5,7 +5,11 @@ import type { RunResult } from '../../src/run/result.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 
 export function chatProgram(name: string, traits: string) {
-  return { run: resolve(`test/fixtures/programs/chat/${name}.cjs`), env: { TRAITS: traits }, restart: '200ms' };
+  return {
+    run: resolve(`test/fixtures/programs/chat/${name}.cjs`),
+    env: { TRAITS: traits },
+    restart: '200ms',
+  } as const;
 }
 
 /** A folder with `chat.yaml`: the chat of the fixtures with these traits, under `chaos: everything`. */

@@ -23,7 +23,7 @@ const chats = {
   ],
 } as const;
 
-const protocolScenario = { protocol: 'mirrored-log', chaos: 'everything' };
+const protocolScenario = { protocol: 'mirrored-log', chaos: 'everything' } as const;
 
 export const shapes = ['plain', 'crowd', 'pairs', 'protocol', 'editable', 'page'] as const;
 

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { replay } from '../../api/failures.ts';
-import { prepareScenario } from '../../api/inputs.ts';
+import { prepareScenario, type ScenarioData } from '../../api/inputs.ts';
 import { simulate } from '../../api/simulate.ts';
 import { defined } from '../../base/assert.ts';
 import type { Failure } from '../../failures/failure.ts';
@@ -33,7 +33,7 @@ chaos: [disconnects, crashes, power-loss]
 /** The plan's first run adds four more. */
 const situations = ['loses-power/server', 'loses-power-when-idle/server'];
 
-const largeRoom = {
+const largeRoom: ScenarioData = {
   name: 'large-room',
   protocol: 'rooms',
   topology: { gateways: 10, clients: 10_000, rooms: 1 },

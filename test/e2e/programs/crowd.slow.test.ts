@@ -17,10 +17,10 @@ function crowd(BUG: string, client: object, keys: object = {}) {
     topology: { rooms: ['general'] },
     heal: { within: '10s' },
     ...keys,
-  };
+  } as const;
 }
 
-const workload = { broadcasts: 4, every: '500ms', senders: ['c1'] };
+const workload = { broadcasts: 4, every: '500ms', senders: ['c1'] } as const;
 
 describe('users', () => {
   it('are clients in the ledger, share the copies, and repeat their digest', () => {
@@ -63,7 +63,7 @@ describe('users', () => {
   });
 
   it('need defineClient', () => {
-    const client = { ...chatProgram('client', ''), role: 'client', users: 10, after: ['server'] };
+    const client = { ...chatProgram('client', ''), role: 'client', users: 10, after: ['server'] } as const;
     const scenario = { programs: { server: chatProgram('server', ''), client }, workload };
     expect(() => simulate(scenario)).toThrow(/cannot run several users.*replace `users` by `count`/s);
   });

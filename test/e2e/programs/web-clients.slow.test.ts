@@ -9,18 +9,19 @@ const seeds = Number(process.env.TUTTI_SEEDS ?? 0);
 const faults = [
   { at: '300ms', disconnect: 'c2', for: '400ms' },
   { at: '1500ms', 'power-loss': 'server', restart: '100ms' },
-];
-const outages = { workload: { broadcasts: 20, every: '100ms' }, faults };
+] as const;
+const outages = { workload: { broadcasts: 20, every: '100ms' }, faults } as const;
 
 describe.each(['sse', 'polling', 'websocket', 'socketio'])('the client %s', (PROTOCOL) => {
-  const chat = (STORE: string) => ({
-    summary: 'Two people chat in two rooms.',
-    programs: {
-      server: { run: 'test/fixtures/clients/web-server.mjs', restart: '1s', env: { PROTOCOL, STORE } },
-      client: { run: `scenarios/clients/${PROTOCOL}.mjs`, role: 'client', count: 2, after: ['server'] },
-    },
-    topology: { rooms: 2 },
-  });
+  const chat = (STORE: string) =>
+    ({
+      summary: 'Two people chat in two rooms.',
+      programs: {
+        server: { run: 'test/fixtures/clients/web-server.mjs', restart: '1s', env: { PROTOCOL, STORE } },
+        client: { run: `scenarios/clients/${PROTOCOL}.mjs`, role: 'client', count: 2, after: ['server'] },
+      },
+      topology: { rooms: 2 },
+    }) as const;
 
   it('resumes after a disconnect and a power loss', () => {
     const result = simulate({ ...chat('synced'), ...outages });
@@ -32,13 +33,13 @@ describe.each(['sse', 'polling', 'websocket', 'socketio'])('the client %s', (PRO
   });
 
   it.runIf(PROTOCOL === 'polling')('finds the gap of a server that answers with its newest page', () => {
-    const scenario = { ...chat('synced'), workload: { broadcasts: 20, every: '20ms' } };
+    const scenario = { ...chat('synced'), workload: { broadcasts: 20, every: '20ms' } } as const;
     expect(outcomeOf(simulate(scenario))).toBe('held');
     expect(outcomeOf(simulate(scenario, { set: ['programs.server.env.PAGE=newest'] }))).toBe('lost');
   });
 
   it.skipIf(PROTOCOL === 'polling')('holds the guarantees that it states for a relay', () => {
-    const guarantees = { to: 'connected', order: 'per-sender', persisted: false };
+    const guarantees = { to: 'connected', order: 'per-sender', persisted: false } as const;
     expect(outcomeOf(simulate({ ...chat('none'), ...outages, guarantees }))).toBe('held');
   });
 

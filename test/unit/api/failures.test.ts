@@ -21,7 +21,7 @@ const lossy = {
   topology: { clients: 2, rooms: 1 },
   network: { loss: '10%' },
   workload: { broadcasts: 20 },
-};
+} as const;
 
 describe('replay()', () => {
   it('repeats a failure, from its value and from its file', () => {

@@ -74,6 +74,15 @@ describe('simulate()', () => {
     );
   });
 
+  it('takes a protocol as a value in the scenario, or only as an option', () => {
+    const { protocol: _, ...keys } = talk;
+    const { digest } = simulate(talk, { protocol: relay });
+    expect(simulate({ ...keys, protocol: relay }).digest).toBe(digest);
+    expect(simulate(loadScenario({ ...keys, protocol: relay })).digest).toBe(digest);
+    expect(simulate(keys, { protocol: relay }).digest).toBe(digest);
+    expect(simulate({ ...keys, protocol: relay }, { protocol: 'rooms' }).protocol).toBe('rooms');
+  });
+
   it("loads the protocol file that the scenario names, from the scenario's folder", () => {
     const folder = temporaryFolder({
       'protocols/echo-room.ts': protocolTemplate,

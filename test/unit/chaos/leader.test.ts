@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { explore } from '../../../src/api/index.ts';
 
-const scenario = { protocol: 'rooms', chaos: ['power-loss', 'disconnects'] };
+const scenario = { protocol: 'rooms', chaos: ['power-loss', 'disconnects'] } as const;
 
 async function verdictsOf(...situations: string[]) {
   const { plans } = await explore(scenario, { mutant: 'failover-forgets', situations });

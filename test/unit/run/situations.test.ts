@@ -9,13 +9,13 @@ const scenario = {
     { in: 'outage', at: '100ms', client: 'c1', broadcast: 'general' },
     { in: 'calm', at: '5s', client: 'c1', broadcast: 'general' },
   ],
-};
+} as const;
 
 it('a situation begins when the one before has recovered, and its times count from there', () => {
   const faults = [
     { in: 'outage', at: '0s', disconnect: 'c2', for: '3s' },
     { in: 'calm', at: '1s', pause: 'c2', for: '1s' },
-  ];
+  ] as const;
   const { verdict, situations, virtualUs } = simulate({ ...scenario, faults });
   const [outage, calm] = situations;
   expect(verdict).toBe('held');
@@ -32,13 +32,13 @@ it('a situation begins when the one before has recovered, and its times count fr
 });
 
 it('a fault before the first confirmation has met no traffic', () => {
-  const faults = ['0s', '1s'].map((at) => ({ in: 'outage', at, crash: 'server', restart: '10ms' }));
+  const faults = (['0s', '1s'] as const).map((at) => ({ in: 'outage', at, crash: 'server', restart: '10ms' }) as const);
   const run = simulate({ ...scenario, faults });
   expect([run.faults.get('crash'), run.faultsBeforeTraffic.get('crash')]).toEqual([2, 1]);
 });
 
 it('no situation begins after one that does not recover', () => {
-  const faults = [{ in: 'outage', at: '0s', crash: 'server', restart: 'never' }];
+  const faults = [{ in: 'outage', at: '0s', crash: 'server', restart: 'never' }] as const;
   expect(simulate({ ...scenario, faults }).situations).toMatchObject([{ name: 'outage', hasRecovered: false }]);
 });
 
@@ -47,7 +47,7 @@ it.each([
   [{ situations: ['outage', 'clam'] }, 'there is no situation "calm"; did you mean "clam"?'],
   [{ faults: [{ in: 'storm', at: '0s', crash: 'c1' }] }, 'there is no situation "storm"'],
   [{ chaos: 'everything' }, '`chaos` chooses its own situations'],
-])('%j is an error', (keys, message) => {
+] as const)('%j is an error', (keys, message) => {
   expect(() => simulate({ ...scenario, ...keys })).toThrow(message);
 });
 

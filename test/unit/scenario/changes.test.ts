@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { prepareScenario } from '../../../src/api/inputs.ts';
 import { cluster } from '../../support/cluster.ts';
 
-const hello = { at: '1s', client: 'c1', broadcast: 'general', name: 'hello' };
+const hello = { at: '1s', client: 'c1', broadcast: 'general', name: 'hello' } as const;
 
 it.each([
   [{ at: '2s', client: 'c1', edit: 'helo' }, 'no broadcast has the name "helo"; did you mean "hello"?'],
@@ -12,11 +12,11 @@ it.each([
   [{ ...hello, name: 'many', count: 2 }, '"name" beside "count"'],
   [{ at: '2s', client: 'c1', kick: 'c1', room: 'general' }, 'c1 cannot kick itself'],
   [{ at: '2s', client: 'c1', kick: 'c9', room: 'general' }, 'there is no client c9'],
-])('rejects the operation %j', (operation, message) => {
+] as const)('rejects the operation %j', (operation, message) => {
   expect(() => prepareScenario({ ...cluster, operations: [hello, operation] }, {})).toThrow(message);
 });
 
 it('rejects a change in a protocol', () => {
-  const scenario = { protocol: 'chat-server', operations: [hello, { at: '2s', client: 'c1', edit: 'hello' }] };
+  const scenario = { protocol: 'chat-server', operations: [hello, { at: '2s', client: 'c1', edit: 'hello' }] } as const;
   expect(() => prepareScenario(scenario, {})).toThrow('`edit` has no effect on protocols');
 });

@@ -63,7 +63,7 @@ it('explore() of the library gives a run of programs the timeout of the command'
     timeouts.push(task.kind === 'run' && task.timeoutMs);
     return { kind: 'timed-out', wallMs: 300_000, virtualUs: 0, events: 0, usage: undefined, output: [] };
   };
-  const client = { ...chatProgram('client', 'plain'), role: 'client' };
+  const client = { ...chatProgram('client', 'plain'), role: 'client' as const };
   const explored = await explore(
     { programs: { server: chatProgram('server', 'plain'), client } },
     { seeds: 1, workers: 1 },

@@ -122,7 +122,7 @@ describe('tutti replay', () => {
       protocol: soundRelay.name,
       topology: { clients: 2, rooms: 1 },
       network: { loss: '10%' },
-    };
+    } as const;
     const ofValue = simulate({ ...talk, workload: { broadcasts: 20 } }, { protocol: soundRelay }).failure() as Failure;
     expect(await refused(ofValue)).toMatch(
       /^F:\d+:15: sound-relay was passed as a value when this failure was found, so its file is unknown\n {2}name the file: --protocol FILE$/,

@@ -43,7 +43,7 @@ describe('a diagram', () => {
       topology: { clients: 1, rooms: 1 },
       workload: { broadcasts: 1 },
       operations: [{ at: '50ms', client: 'c1', broadcast: 'general' }],
-    };
+    } as const;
     const mixedOptions = runOptionsOf(prepareScenario(mixed, {}), scheduleOfSeed('1'));
     const all = recordDiagram(mixedOptions, limits).diagram.rows;
     const found = new Set(all.flatMap(({ kind, messageIds }) => (kind === 'sent' ? messageIds : [])));

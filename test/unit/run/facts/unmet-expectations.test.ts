@@ -67,7 +67,7 @@ describe('unmet expectations', () => {
 
   it('do not include faults with `at-least: 0`', () => {
     const held = scenarioWith({ kind: 'held' });
-    const crash = (atLeast: number) => ({ at: '1s', crash: 'server', 'at-least': atLeast });
+    const crash = (atLeast: number) => ({ at: '1s', crash: 'server', 'at-least': atLeast }) as const;
     const { faults } = loadScenario({ summary: 'x', protocol: 'chat-server', faults: [crash(0), crash(1)] }).scenario;
     const scenario = { ...held, faults, disk: { ...held.disk, failSyncPpm: 1, failReadPpm: 1 } };
     const atLeast = { 'failed-sync': { count: 0, ofPpm: 1_000_000 } };
@@ -110,7 +110,7 @@ describe('unmet expectations', () => {
       { at: '1s', crash: 'server' },
       { every: '1s', pause: 'server' },
       { every: '1s', crash: 'server' },
-    ];
+    ] as const;
     const { faults } = loadScenario({ summary: 'x', protocol: 'chat-server', faults: rules }).scenario;
     const nemesis = { ...shown.nemesis, faultCounts: [0, 0, 1], labels: ['first', 'second', 'third'] };
     const scenario = { ...scenarioWith({ kind: 'held' }), faults };

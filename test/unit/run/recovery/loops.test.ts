@@ -56,7 +56,7 @@ function run(traffic: Traffic, keys: object = {}) {
     deadlines: { response: '5m', delivery: '5m' },
     limits: { events: 600_000, virtual: '1h' },
     ...keys,
-  };
+  } as const;
   return simulate(scenario, { protocol: protocol as Protocol });
 }
 

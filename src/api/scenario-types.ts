@@ -1,0 +1,994 @@
+/** The types of scenario objects. Generated from the schema by test/support/scenario-types.ts. Do not edit. */
+
+export interface ScenarioKeys {
+  /** Name of the scenario, [a-z0-9-]+. Default: the file's name; for tutti.yaml, its folder's. */
+  readonly name?: string;
+  /** Seed of all random decisions. Read as text. Default: 1. */
+  readonly seed?: string | number;
+  /** One sentence: what happens, and what must hold. */
+  readonly summary?: string;
+  /** A task that is still open. A scenario with one does not run. */
+  readonly todo?: string;
+  /** true: a long scenario, which runs only if its file is named, not with its folder. */
+  readonly large?: boolean;
+  /** A compose file or a list of them, relative to the folder of this scenario. Each service is a program, and programs adds keys to it. */
+  readonly compose?: string | readonly string[];
+  /** Services that run as they are. Their names are host names. */
+  readonly programs?: {
+    readonly [name: string]: {
+      /** The file to run, relative to the folder of this scenario: JavaScript or TypeScript. */
+      readonly run?: string;
+      /** In place of run: the command of any Linux program. $HOSTNAME is the name of its node. */
+      readonly exec?: string | readonly string[];
+      /** In place of run: a container image, as a name, oci:FOLDER:TAG, docker-archive:FILE or { build: FOLDER }. exec replaces its entrypoint and command, and args its command. */
+      readonly image?:
+        | string
+        | {
+            /** The context of the build, relative to the folder of this scenario. */
+            readonly build: string;
+            /** Relative to the context. Default: Dockerfile. */
+            readonly dockerfile?: string;
+            /** The stage to build. Default: the last. */
+            readonly target?: string;
+            /** Build arguments. */
+            readonly args?: { readonly [name: string]: string };
+          };
+      /** With exec or image: a command that prepares the disk, without network. Its result is cached. */
+      readonly setup?: string | readonly string[];
+      /** With exec or image: the user, as USER or USER:GROUP, by name or number. Default: app (1000), or the image's. */
+      readonly user?: string | number;
+      /** Number of processors that the program sees. Default: 2. */
+      readonly cpus?: number;
+      /** Memory of each copy. More ends the run. Default: 512MB of heap with run, and otherwise 2GB. */
+      readonly memory?: Memory;
+      /** Events per second that each copy handles: new connections, arrivals of data, and closes. The others wait. Default: no limit. */
+      readonly capacity?: number;
+      /** Number of copies, each on a node of its own. 0 leaves the program out. Default: 1, and 3 with users. */
+      readonly count?: number;
+      /** For a client of defineClient: number of users, spread over its copies. Default: one per copy. */
+      readonly users?: number;
+      /** With users: number of clients of each user. They log in with the name of the first. Default: 1. */
+      readonly devices?: number;
+      /** With count. sticky: a client keeps its copy while that listens. round-robin: each connection gets the next. dns: the name resolves to all copies. Default: sticky. */
+      readonly balance?: 'sticky' | 'round-robin' | 'dns';
+      /** client: it sends or receives messages, and reports through tutti/user. Its copies are always numbered: worker1, worker2. The name client is shortened: c1, c2. Default: server. */
+      readonly role?: 'server' | 'client';
+      /** Working directory, relative to the folder of this scenario. Default: this folder with exec, the root of the file's package with run. With image, a path in the image. */
+      readonly cwd?: string;
+      /** The program starts once these programs are ready. A client can also wait for the logins of another one. As a mapping, each has its condition: started, ready or completed. */
+      readonly after?: readonly string[] | { readonly [name: string]: 'started' | 'ready' | 'completed' };
+      /** A port, an http URL, or with exec a command, that shows when it is ready. Default: any port. Exit code 0 always counts. */
+      readonly ready?: number | string | string | readonly string[] | false;
+      /** Commands of operators, by name, for operations and chaos. Each is a line to execute on the program's machine, or the word request. */
+      readonly commands?: { readonly [name: string]: string | readonly string[] | 'request' };
+      /** The name that the program sees for its machine, and one more alias. Default: the name of its node. */
+      readonly hostname?: string;
+      /** More names for the program in DNS. */
+      readonly aliases?: readonly string[];
+      /** The signal with which a deploy stops it. Default: SIGTERM. */
+      readonly 'stop-signal'?:
+        | 'SIGTERM'
+        | 'SIGINT'
+        | 'SIGQUIT'
+        | 'SIGHUP'
+        | 'SIGUSR1'
+        | 'SIGUSR2'
+        | 'SIGWINCH'
+        | 'SIGKILL';
+      /** Time from that signal to SIGKILL. Default: 10s. */
+      readonly 'stop-grace'?: Duration;
+      /** Arguments of the command line. */
+      readonly args?: readonly string[];
+      /** Environment variables. The program sees no others. */
+      readonly env?: { readonly [name: string]: string };
+      /** Files on its disk at the start, by path from cwd. A path that ends with / is an empty folder. */
+      readonly files?: { readonly [name: string]: string };
+      /** With exec or image: files and folders of the project, as { /path/in/machine: ./path }. Writes go to the simulated disk. */
+      readonly mounts?: { readonly [name: string]: string };
+      /** With image: folders that exist at the start, and keep the image's files also inside one of the mounts. */
+      readonly volumes?: readonly string[];
+      /** Volumes that programs and their copies share, as { /path/in/machine: NAME }. Each begins with the files of the first program that has any at its path. */
+      readonly shared?: {
+        readonly [name: string]:
+          | string
+          | {
+              /** The name of the volume. */
+              readonly volume: string;
+              /** The folder of the volume to mount. Default: all of it. */
+              readonly subpath?: string;
+              /** true: the volume does not begin with this program's files. */
+              readonly nocopy?: boolean;
+            };
+      };
+      /** Shares the volumes and mounts of these programs, at the same paths. PROGRAM:ro makes them read-only. */
+      readonly 'volumes-from'?: readonly string[];
+      /** With exec or image: folders in memory. They have no disk faults, and are empty after each restart. */
+      readonly tmpfs?: readonly string[];
+      /** With exec or image: paths in which each write fails with EROFS. Other mounts below them stay writable. */
+      readonly 'read-only'?: readonly string[];
+      /** Delay before a supervisor restarts the program after it has exited by itself. Default: never. */
+      readonly restart?: Duration;
+      /** With restart. failure: exit code 0 ends the program. Default: exit. */
+      readonly 'restart-on'?: 'exit' | 'failure';
+      /** The next version of the program, which the fault upgrade deploys. */
+      readonly upgrade?: {
+        /** Replaces the program's run. The working directory stays. */
+        readonly run?: string;
+        /** Replaces the program's exec. */
+        readonly exec?: string | readonly string[];
+        /** Replaces the program's image. */
+        readonly image?:
+          | string
+          | {
+              /** The context of the build, relative to the folder of this scenario. */
+              readonly build: string;
+              /** Relative to the context. Default: Dockerfile. */
+              readonly dockerfile?: string;
+              /** The stage to build. Default: the last. */
+              readonly target?: string;
+              /** Build arguments. */
+              readonly args?: { readonly [name: string]: string };
+            };
+        /** Replaces the program's args. */
+        readonly args?: readonly string[];
+        /** Merged over the program's env. */
+        readonly env?: { readonly [name: string]: string };
+      };
+      /** true: chaos draws no faults for this program, and its disk has no errors. Default: false. */
+      readonly reliable?: boolean;
+      /** Packages with native code that may be loaded, because it only computes. */
+      readonly addons?: readonly string[];
+    };
+  };
+  /** The protocol to run: a name, or a file such as ./my-protocol.ts, relative to the folder of this scenario. */
+  readonly protocol?: string;
+  /** Known-bad variant of the protocol to run. */
+  readonly mutant?: string;
+  /** What the system claims. Default: the protocol's own claims, or atomic broadcast. */
+  readonly guarantees?: {
+    /** at-least-once tolerates duplicates. at-most-once tolerates losses that a fault can explain. */
+    readonly delivery?: 'exactly-once' | 'at-least-once' | 'at-most-once';
+    /** Order of first deliveries: total, per-sender or none. With `to: one` the default is none. */
+    readonly order?: 'total' | 'per-sender' | 'none';
+    /** Receivers of a message: members (all of them), subscribed (durable subscriptions), connected (pub/sub) or one (a work queue). */
+    readonly to?: 'members' | 'subscribed' | 'connected' | 'one';
+    /** Messages survive restarts of servers. With at-most-once or `to: connected` the default is false. */
+    readonly persisted?: boolean;
+    /** Messages that a new reader gets: all, the newest (100), the recent (1d) or none. The default is none unless a room of members is persisted. For a protocol, set topology.retention. */
+    readonly history?: 'all' | 'none' | number | (string & {});
+  };
+  /** The faults that the system claims to survive. Default: the protocol's own. */
+  readonly model?: {
+    /** fair-loss: packets are lost, duplicated and reordered. reliable: between correct nodes each arrives once, so a partition only delays it. fifo: also in order. */
+    readonly links?: 'fair-loss' | 'reliable' | 'fifo';
+    /** crash-recovery: a crashed node restarts. crash-stop: it never returns. none: no node crashes. */
+    readonly failures?: 'crash-recovery' | 'crash-stop' | 'none';
+    /** How many servers and peers may be down or recovering at once: all, minority or a number. */
+    readonly faulty?: 'all' | 'minority' | number;
+    /** How many servers may be lost for good, with their disks. For a protocol: a number or minority, of each shard. For programs: { count: 1, of: [primary, standby] }, or a list of these. */
+    readonly lost?:
+      | 'minority'
+      | number
+      | {
+          /** How many of them may be lost. Default: 1. */
+          readonly count?: number;
+          /** Server programs, or their copies. */
+          readonly of: readonly string[];
+        }
+      | readonly {
+          /** How many of them may be lost. Default: 1. */
+          readonly count?: number;
+          /** Server programs, or their copies. */
+          readonly of: readonly string[];
+        }[];
+    /** On how many of a shard's voters stored data may be corrupted. */
+    readonly damaged?: number;
+  };
+  /** Nodes, rooms and members. */
+  readonly topology?: {
+    /** Number of shards. Each room belongs to one. Default: 1. */
+    readonly shards?: number;
+    /** Replicas per shard. Default: 3. */
+    readonly replicas?: 1 | 3 | 5 | 7;
+    /** Number of gateways: nodes between clients and replicas. Default: 2. */
+    readonly gateways?: number;
+    /** Number of clients. Those of a protocol are c1, c2, … Default with programs: all copies or users of the clients. Default: 12. */
+    readonly clients?: number;
+    /** Rooms: a number (they are named general, random, room-3, …), a list of names, or names with { members }. Default: 3. */
+    readonly rooms?:
+      | number
+      | readonly string[]
+      | {
+          readonly [name: string]: {
+            /** Initial members of this room. Default: topology.members. */
+            readonly members?: 'all' | 'none' | 'skewed' | number | readonly string[];
+          } | null;
+        };
+    /** Initial members of each room: all, none, skewed (1/n of all clients in the nth room), a number (the first clients), or a list of clients. Default: all. */
+    readonly members?: 'all' | 'none' | 'skewed' | number | readonly string[];
+    /** Messages that the protocol must keep per room; or all. Default: all. */
+    readonly retention?: 'all' | number;
+  };
+  /** Settings of the protocol, by name. */
+  readonly settings?: { readonly [name: string]: number };
+  /** Latency and random faults of the network. */
+  readonly network?: {
+    /** Packet latency: lan, zone, wan, mobile or quantiles { p50, p90, p99, max }; for all links or by pair of roles. Default: zone. */
+    readonly latency?:
+      | 'lan'
+      | 'zone'
+      | 'wan'
+      | 'mobile'
+      | {
+          /** Minimum. Default: half of p50. */
+          readonly min?: Duration;
+          /** Median. */
+          readonly p50: Duration;
+          /** 90th percentile. */
+          readonly p90: Duration;
+          /** 99th percentile. */
+          readonly p99: Duration;
+          /** Maximum. */
+          readonly max: Duration;
+        }
+      | {
+          /** Links with a client at one end. */
+          readonly 'client-server'?:
+            | 'lan'
+            | 'zone'
+            | 'wan'
+            | 'mobile'
+            | {
+                /** Minimum. Default: half of p50. */
+                readonly min?: Duration;
+                /** Median. */
+                readonly p50: Duration;
+                /** 90th percentile. */
+                readonly p90: Duration;
+                /** 99th percentile. */
+                readonly p99: Duration;
+                /** Maximum. */
+                readonly max: Duration;
+              };
+          /** Links between a gateway and a replica. */
+          readonly 'gateway-replica'?:
+            | 'lan'
+            | 'zone'
+            | 'wan'
+            | 'mobile'
+            | {
+                /** Minimum. Default: half of p50. */
+                readonly min?: Duration;
+                /** Median. */
+                readonly p50: Duration;
+                /** 90th percentile. */
+                readonly p90: Duration;
+                /** 99th percentile. */
+                readonly p99: Duration;
+                /** Maximum. */
+                readonly max: Duration;
+              };
+          /** All other links: between replicas, or between server programs. */
+          readonly 'server-server'?:
+            | 'lan'
+            | 'zone'
+            | 'wan'
+            | 'mobile'
+            | {
+                /** Minimum. Default: half of p50. */
+                readonly min?: Duration;
+                /** Median. */
+                readonly p50: Duration;
+                /** 90th percentile. */
+                readonly p90: Duration;
+                /** 99th percentile. */
+                readonly p99: Duration;
+                /** Maximum. */
+                readonly max: Duration;
+              };
+        };
+    /** Fraction of packets lost, for all links or by pair of roles. Default: 0%. */
+    readonly loss?:
+      | Fraction
+      | {
+          /** Links with a client at one end. */
+          readonly 'client-server'?: Fraction;
+          /** Links between a gateway and a replica. */
+          readonly 'gateway-replica'?: Fraction;
+          /** All other links: between replicas, or between server programs. */
+          readonly 'server-server'?: Fraction;
+        };
+    /** Fraction of packets that arrive twice, for all links or by pair of roles. Default: 0%. */
+    readonly duplicate?:
+      | Fraction
+      | {
+          /** Links with a client at one end. */
+          readonly 'client-server'?: Fraction;
+          /** Links between a gateway and a replica. */
+          readonly 'gateway-replica'?: Fraction;
+          /** All other links: between replicas, or between server programs. */
+          readonly 'server-server'?: Fraction;
+        };
+    /** Fraction of packets that later packets overtake, for all links or by pair of roles. Default: 0%. */
+    readonly reorder?:
+      | Fraction
+      | {
+          /** Links with a client at one end. */
+          readonly 'client-server'?: Fraction;
+          /** Links between a gateway and a replica. */
+          readonly 'gateway-replica'?: Fraction;
+          /** All other links: between replicas, or between server programs. */
+          readonly 'server-server'?: Fraction;
+        };
+    /** Fraction of packets of which another copy arrives much later, for all links or by pair of roles. Default: 0%. */
+    readonly straggle?:
+      | Fraction
+      | {
+          /** Links with a client at one end. */
+          readonly 'client-server'?: Fraction;
+          /** Links between a gateway and a replica. */
+          readonly 'gateway-replica'?: Fraction;
+          /** All other links: between replicas, or between server programs. */
+          readonly 'server-server'?: Fraction;
+        };
+    /** How much later such a copy arrives. Default: 10s..10m. */
+    readonly 'straggle-delay'?: DurationRange;
+    /** encoded: every packet is encoded to bytes and decoded. plain: packets stay objects. Default: plain. */
+    readonly wire?: 'plain' | 'encoded';
+    /** Fraction of packets in which one to three bits flip; needs wire: encoded, for all links or by pair of roles. Default: 0%. */
+    readonly corrupt?:
+      | Fraction
+      | {
+          /** Links with a client at one end. */
+          readonly 'client-server'?: Fraction;
+          /** Links between a gateway and a replica. */
+          readonly 'gateway-replica'?: Fraction;
+          /** All other links: between replicas, or between server programs. */
+          readonly 'server-server'?: Fraction;
+        };
+    /** Bandwidth of each link and direction: { rate, buffer }, for all links or by pair of roles. */
+    readonly bandwidth?:
+      | {
+          /** Bytes per second: 800B/s, 100KiB/s, 1MiB/s. */
+          readonly rate: Rate;
+          /** Size of the queue. Packets that do not fit are dropped. Default: 64KiB. */
+          readonly buffer?: Size;
+        }
+      | {
+          /** Links with a client at one end. */
+          readonly 'client-server'?: {
+            /** Bytes per second: 800B/s, 100KiB/s, 1MiB/s. */
+            readonly rate: Rate;
+            /** Size of the queue. Packets that do not fit are dropped. Default: 64KiB. */
+            readonly buffer?: Size;
+          };
+          /** Links between a gateway and a replica. */
+          readonly 'gateway-replica'?: {
+            /** Bytes per second: 800B/s, 100KiB/s, 1MiB/s. */
+            readonly rate: Rate;
+            /** Size of the queue. Packets that do not fit are dropped. Default: 64KiB. */
+            readonly buffer?: Size;
+          };
+          /** All other links: between replicas, or between server programs. */
+          readonly 'server-server'?: {
+            /** Bytes per second: 800B/s, 100KiB/s, 1MiB/s. */
+            readonly rate: Rate;
+            /** Size of the queue. Packets that do not fit are dropped. Default: 64KiB. */
+            readonly buffer?: Size;
+          };
+        };
+    /** Regions by name: { nodes, to }. */
+    readonly regions?: {
+      readonly [name: string]: {
+        /** Nodes in this region: r1, c1..c20, clients. */
+        readonly nodes: readonly string[];
+        /** Latency to other regions. Default: wan. */
+        readonly to?: {
+          readonly [name: string]:
+            | 'lan'
+            | 'zone'
+            | 'wan'
+            | 'mobile'
+            | {
+                /** Minimum. Default: half of p50. */
+                readonly min?: Duration;
+                /** Median. */
+                readonly p50: Duration;
+                /** 90th percentile. */
+                readonly p90: Duration;
+                /** 99th percentile. */
+                readonly p99: Duration;
+                /** Maximum. */
+                readonly max: Duration;
+              };
+        };
+      };
+    };
+  };
+  /** Latency and random faults of the disks. */
+  readonly disk?: {
+    /** Latency of a write: ssd, hdd or quantiles. A sync takes ten times as long, a read half as long. Default: ssd. */
+    readonly latency?:
+      | 'ssd'
+      | 'hdd'
+      | {
+          /** Minimum. Default: half of p50. */
+          readonly min?: Duration;
+          /** Median. */
+          readonly p50: Duration;
+          /** 90th percentile. */
+          readonly p90: Duration;
+          /** 99th percentile. */
+          readonly p99: Duration;
+          /** Maximum. */
+          readonly max: Duration;
+        };
+    /** Sector size. A power loss keeps or loses whole sectors. Default: 512B. */
+    readonly sector?: Size;
+    /** Fraction of reads that fail. Default: 0%. */
+    readonly 'fail-read'?: Fraction;
+    /** Fraction of writes, truncations, renames and removals that fail. A failed one may have been done. Default: 0%. */
+    readonly 'fail-write'?: Fraction;
+    /** Fraction of syncs that fail. The cache marks the data as clean, and may evict it. Default: 0%. */
+    readonly 'fail-sync'?: Fraction;
+    /** Fraction of syncs that report success but write nothing. Default: 0%. */
+    readonly lie?: Fraction;
+    /** Fraction of unsynced sectors that a power loss leaves half written. Default: 0%. */
+    readonly tear?: Fraction;
+  };
+  /** Errors of the clocks. */
+  readonly clocks?: {
+    /** Largest error of a wall clock, in either direction. Default: 0s. */
+    readonly skew?: Duration;
+    /** Largest drift of a clock, fast or slow. Default: 0ppm. */
+    readonly drift?: Fraction;
+  };
+  /** Generated operations: broadcasts, reads, joins and leaves. */
+  readonly workload?: {
+    /** Number of generated messages. With a broadcast in operations and no `every`, the default is 0. Default: 100. */
+    readonly broadcasts?: number;
+    /** Time between one broadcast and the next: 5ms or 2ms..9ms. Default: 10ms. */
+    readonly every?: DurationRange;
+    /** Who broadcasts: even, skewed (a few clients send most messages), or a list of clients or programs. Default: even. */
+    readonly senders?: 'even' | 'skewed' | readonly string[];
+    /** Size of a message's body. Default: 16B..200B. */
+    readonly size?: SizeRange;
+    /** A larger message need not get an answer. `chaos` sets this when it tries sizes that you have not stated. */
+    readonly 'owed-size'?: Size;
+    /** Of generated bodies. Each adds to the one before: ascii, unicode (up to four bytes in UTF-8), punctuation (quotes, backslashes, equal bodies), multiline. Default: ascii. */
+    readonly alphabet?: 'ascii' | 'unicode' | 'punctuation' | 'multiline';
+    /** Number of history reads, spread over the same time. Default: 0. */
+    readonly reads?: number;
+    /** Largest fraction of broadcasts that the system may refuse. Beyond it the run is unknown. Default: 10%. */
+    readonly refused?: Fraction;
+    /** Number of joins and leaves, spread over the same time. Default: 0. */
+    readonly membership?: number;
+  };
+  /** Parts of the run, one after another. Operations and faults name theirs with `in`. Each begins when the system has recovered from the one before. */
+  readonly situations?: readonly string[];
+  /** Scripted operations. Scripted broadcasts replace the default of workload.broadcasts. */
+  readonly operations?: readonly ScenarioOperation[];
+  /** Planned faults. See tutti list faults. */
+  readonly faults?: readonly ScenarioFault[];
+  /** The faults that the plan and random runs may use: everything, or a list of network, disconnects, tabs, deploys, crashes, power-loss, posix-power-loss, disk-errors, clocks. */
+  readonly chaos?:
+    | 'everything'
+    | readonly (
+        | 'network'
+        | 'disconnects'
+        | 'tabs'
+        | 'deploys'
+        | 'crashes'
+        | 'power-loss'
+        | 'posix-power-loss'
+        | 'disk-errors'
+        | 'clocks'
+      )[];
+  /** Accepted findings: { finding, faults, reason }. They fail no run. tutti accept writes them. */
+  readonly known?: readonly {
+    /** The signature of the finding, as the report prints it. */
+    readonly finding: string;
+    /** The classes of faults under which the finding is accepted, or any. */
+    readonly faults:
+      | 'any'
+      | readonly (
+          | 'network'
+          | 'disconnects'
+          | 'tabs'
+          | 'deploys'
+          | 'crashes'
+          | 'power-loss'
+          | 'posix-power-loss'
+          | 'disk-errors'
+          | 'clocks'
+        )[];
+    /** Why the finding is acceptable, or its ticket. */
+    readonly reason: string;
+  }[];
+  /** Order of events in the same microsecond: fifo or random. Default: fifo. */
+  readonly 'event-order'?: 'fifo' | 'random';
+  /** Time limits of liveness and bounded-latency. */
+  readonly deadlines?: {
+    /** Longest time without a response to a broadcast or an earlier request, while no fault interferes. Default: 5s. */
+    readonly response?: Duration;
+    /** Longest time until a connected client has its next message, and until a client is connected. For programs, only a stated limit is checked. Default: 5s. */
+    readonly delivery?: Duration;
+  };
+  /** What is healed after the chaos, and how long recovery may take. */
+  readonly heal?: {
+    /** Longest wait without progress for a missing delivery or response, after the chaos. Default: 10s. */
+    readonly within?: Duration;
+    /** all: everything is healed, except nodes that never return. quorum: only clients, gateways and a quorum of each shard are healed; all other replicas stay broken or crash, and must not be needed. Default: all. */
+    readonly mode?: 'all' | 'quorum';
+  };
+  /** The checks at the end of a run. */
+  readonly audit?: {
+    /** true: at the end of a run, all servers crash, and a new client reads the history again. chaos sets it if persistence is claimed and crashes are allowed. Default: false. */
+    readonly crash?: boolean;
+  };
+  /** Limits that end a run, and limits for chaos. */
+  readonly limits?: {
+    /** Largest number of events. Default: 20000000. */
+    readonly events?: number;
+    /** Longest virtual time. Unless it is stated, chaos raises it. Default: 30m. */
+    readonly virtual?: Duration;
+    /** For the plan and for variations: longest fault, such as the absence of a client, and longest silence. Default: 14d. */
+    readonly absence?: Duration;
+    /** For chaos: largest step of a wall clock. Default: 14d. */
+    readonly 'clock-step'?: Duration;
+    /** Longest processor time for one event, such as a packet or a timer. Default: 10s. */
+    readonly handler?: Duration;
+  };
+  /** Rare events of the tested code that must happen, by name. Else the run is unknown. */
+  readonly sometimes?: readonly string[];
+  /** Minimum counts of faults, by name. Below them the run is unknown. 0: the fault need not happen. */
+  readonly 'at-least'?: { readonly [name: string]: ScenarioAtLeast };
+  /** Expected result: held, stuck, a kind of finding such as lost, or { violated: [duplicated, persisted] }. Default: held. */
+  readonly expect?:
+    | 'held'
+    | 'lost'
+    | 'not-delivered'
+    | 'duplicated'
+    | 'out-of-order'
+    | 'altered'
+    | 'unexpected'
+    | 'not-durable'
+    | 'late'
+    | 'stuck'
+    | 'lost-update'
+    | 'diverged'
+    | 'reverted'
+    | {
+        /** Kinds of findings, or properties. At least one must be found, and no other. */
+        readonly violated: readonly string[];
+      };
+}
+
+export type ScenarioTarget =
+  | 'it'
+  | 'leader'
+  | 'minority'
+  | 'majority'
+  | 'replica'
+  | 'gateway'
+  | 'client'
+  | 'server'
+  | 'node'
+  | 'replicas'
+  | 'gateways'
+  | 'clients'
+  | 'servers'
+  | 'nodes'
+  | (string & {})
+  | readonly string[]
+  | {
+      /** The node that leads a shard. */
+      readonly leader: {
+        /** Number of the shard, from 1. */
+        readonly shard: number;
+      };
+    }
+  | {
+      /** The gateway of this client; any gateway if it is not connected. */
+      readonly 'gateway-of': 'client' | 'it' | (string & {});
+    };
+
+export type ScenarioEvent =
+  | {
+      /** An observation that a process reports. */
+      readonly observed:
+        | 'broadcast'
+        | 'outcome'
+        | 'delivered'
+        | 'listed'
+        | 'resumed'
+        | 'truncated'
+        | 'connected'
+        | 'disconnected'
+        | 'subscribed'
+        | 'unsubscribed'
+        | 'readStarted'
+        | 'readReturned'
+        | 'applied'
+        | 'restored'
+        | 'memberJoined'
+        | 'memberLeft'
+        | 'becameLeader'
+        | 'recoveryEnded'
+        | 'custom';
+      /** The nodes that report it. Default: any. */
+      readonly of?: ScenarioTarget;
+    }
+  | {
+      /** A rare event that the protocol reports. */
+      readonly sometimes: string;
+      /** The nodes where it happens. Default: any. */
+      readonly of?: ScenarioTarget;
+    }
+  | {
+      /** A packet of this kind is sent and not lost. */
+      readonly sent: string;
+      /** Its senders. Default: any. */
+      readonly from?: ScenarioTarget;
+      /** Its receivers. Default: any. */
+      readonly to?: ScenarioTarget;
+    }
+  | {
+      /** A packet of this kind arrives. The fault comes before the process handles it. */
+      readonly received: string;
+      /** Its senders. Default: any. */
+      readonly from?: ScenarioTarget;
+      /** Its receivers. Default: any. */
+      readonly to?: ScenarioTarget;
+    }
+  | {
+      /** A write of one of these nodes has succeeded. The fault comes before the process gets the result, and so before a sync. */
+      readonly wrote: ScenarioTarget;
+    }
+  | {
+      /** A sync of one of these nodes has succeeded. The fault comes before the process gets the result. */
+      readonly synced: ScenarioTarget;
+    }
+  | {
+      /** One of these nodes has renamed a file. The fault comes before the process gets the result. */
+      readonly renamed: ScenarioTarget;
+    };
+
+export type ScenarioAtLeast =
+  | number
+  | {
+      /** Minimum count. Default: 1. */
+      readonly count?: number;
+      /** Fraction of seeds that must reach the count. */
+      readonly of: Fraction;
+    };
+
+export type ScenarioCut =
+  | {
+      /** These nodes on one side, all others on the other. */
+      readonly isolate: ScenarioTarget;
+    }
+  | {
+      /** No packet passes between these two groups. */
+      readonly between: readonly [ScenarioTarget, ScenarioTarget];
+    }
+  | {
+      /** Packets from these nodes do not reach the others. */
+      readonly from: ScenarioTarget;
+      /** The receivers. The other direction works. */
+      readonly to: ScenarioTarget;
+    }
+  | {
+      /** All other nodes form two halves. Only these nodes reach both. */
+      readonly bridge: ScenarioTarget;
+    }
+  | {
+      /** Each of these nodes reaches a different majority of them. */
+      readonly ring: ScenarioTarget;
+    }
+  | {
+      /** Each of these nodes is on a random side. */
+      readonly split: ScenarioTarget;
+    }
+  | {
+      /** A region of network.regions on one side, all others on the other; or any, for a random region. */
+      readonly zone: string;
+    };
+
+export type ScenarioFault = {
+  /** One of the situations, or startup with after. Times and events then count from its start. */
+  readonly in?: string;
+  /** Once, at this virtual time. */
+  readonly at?: Duration;
+  /** Repeatedly: the time between one fault and the next, such as 400ms..900ms. */
+  readonly every?: DurationRange;
+  /** With every or after: not before this time. Default: 0s. */
+  readonly from?: Duration;
+  /** With every or after: not after this time. Default: the end of the chaos. */
+  readonly until?: Duration;
+  /** With every: only after the first event, until the second. */
+  readonly between?: readonly [ScenarioEvent, ScenarioEvent];
+  /** After an event of the run: a report, a packet or a sync. */
+  readonly after?: ScenarioEvent;
+  /** With after: which of these events. Default: the first. */
+  readonly nth?: number;
+  /** With after: after how many of these events. Default: 1. */
+  readonly times?: number;
+  /** With after: the delay. Default: none. */
+  readonly wait?: DurationRange;
+  /** Minimum number of these faults in a run; below it the run is unknown. Default: 1. */
+  readonly 'at-least'?: ScenarioAtLeast;
+} & (
+  | {
+      /** The process is gone. Its written data is kept, synced or not. */
+      readonly crash: ScenarioTarget;
+      /** Time until a new process boots. never: it stays down, also after the chaos. Default: 50ms..500ms. */
+      readonly restart?: DurationRange | 'never';
+    }
+  | {
+      /** Nodes lose power at the same time. Their processes are gone, and any part of their unsynced data. */
+      readonly 'power-loss': ScenarioTarget;
+      /** Time until power returns. never: it stays down, also after the chaos. Default: 50ms..500ms. */
+      readonly restart?: DurationRange | 'never';
+      /** posix keeps only what fsync guarantees. Default: ext4. */
+      readonly 'file-system'?: 'ext4' | 'posix';
+    }
+  | {
+      /** The process is paused: packets queue, timers fire late. */
+      readonly pause: ScenarioTarget;
+      /** Time until it continues. Default: 100ms..1s. */
+      readonly for?: DurationRange;
+    }
+  | {
+      /** A node loses its disk and never comes back. No guarantee applies to it any more. */
+      readonly wipe: ScenarioTarget;
+    }
+  | {
+      /** A program gets a signal. If that ends the process, a new one starts. */
+      readonly signal: ScenarioTarget;
+      /** The signal. For SIGKILL use crash, for SIGSTOP use pause. Default: SIGTERM. */
+      readonly name?: 'SIGTERM' | 'SIGINT' | 'SIGQUIT' | 'SIGHUP' | 'SIGUSR1' | 'SIGUSR2';
+      /** If the signal ends the process: time until a new one starts. Default: 50ms..500ms. */
+      readonly restart?: DurationRange;
+    }
+  | {
+      /** Each copy of a program in turn is stopped and restarts. The next follows once it is ready. */
+      readonly deploy: ScenarioTarget;
+      /** Time from the stop signal to SIGKILL. Default: the program's stop-grace. */
+      readonly grace?: DurationRange;
+      /** Time from the end of a process to the start of the new one. Default: 50ms..500ms. */
+      readonly restart?: DurationRange;
+    }
+  | {
+      /** A deploy after which each copy runs the version in the program's key upgrade. Its disk stays. */
+      readonly upgrade: ScenarioTarget;
+      /** Time from the stop signal to SIGKILL. Default: the program's stop-grace. */
+      readonly grace?: DurationRange;
+      /** Time from the end of a process to the start of the new one. Default: 50ms..500ms. */
+      readonly restart?: DurationRange;
+    }
+  | {
+      /** One TCP connection is reset at both ends, or with from and to only at the second. The first learns when it sends. Where: { isolate: a }, { between: [a, b] }, { from: a, to: b }, { bridge: a }, { ring: several }, { split: several } or { zone: eu }. */
+      readonly reset: ScenarioCut;
+    }
+  | {
+      /** A client disconnects, and connects again later. */
+      readonly disconnect: ScenarioTarget;
+      /** Time until it connects again. Default: 100ms..1s. */
+      readonly for?: DurationRange;
+      /** Packets vanish and no connection is reset, as on a phone without signal. Default: false. */
+      readonly silent?: boolean;
+    }
+  | {
+      /** Many clients disconnect at the same moment, and connect again within a small window. */
+      readonly storm: ScenarioTarget;
+      /** Probability for each client. Default: 100%. */
+      readonly fraction?: Fraction;
+      /** Time until the first client connects again. Default: 100ms..1s. */
+      readonly for?: DurationRange;
+      /** Additional delay of each client. Default: 0ms..50ms. */
+      readonly jitter?: DurationRange;
+    }
+  | {
+      /** Each handler of a process takes time, and events queue behind it. */
+      readonly slow: ScenarioTarget;
+      /** Time per handler. Default: 1ms..5ms. */
+      readonly cost?: DurationRange;
+      /** Time until normal speed. Default: 200ms..2s. */
+      readonly for?: DurationRange;
+    }
+  | {
+      /** A client receives no packets; its timers and requests continue. */
+      readonly 'stop-reading': ScenarioTarget;
+      /** Time until it receives all queued packets at once. Default: 300ms..2s. */
+      readonly for?: DurationRange;
+    }
+  | {
+      /** A client of defineClient holds each message before it reports and acknowledges it; all else continues. */
+      readonly 'slow-handler': ScenarioTarget;
+      /** Time until it reports the held messages, in order. Default: 1s..15s. */
+      readonly for?: DurationRange;
+    }
+  | {
+      /** The user of definePage reloads the page. */
+      readonly reload: ScenarioTarget;
+    }
+  | {
+      /** The user of definePage opens a second tab, and works in it. The first is hidden. */
+      readonly 'second-tab': ScenarioTarget;
+      /** Time until the user closes it, and returns to the first. Default: 1s..5s. */
+      readonly for?: DurationRange;
+    }
+  | {
+      /** The user of definePage leaves the tab in the background, and types nothing. */
+      readonly 'hide-tab': ScenarioTarget;
+      /** Time until the user returns. Default: 1s..15s. */
+      readonly for?: DurationRange;
+    }
+  | {
+      /** The user of definePage quits the browser. Its profile stays on the disk. */
+      readonly 'restart-browser': ScenarioTarget;
+      /** Time until the user starts it again. Default: 1s..5s. */
+      readonly for?: DurationRange;
+    }
+  | {
+      /** A node's wall clock jumps forward or back, permanently. The monotonic clock is not affected. */
+      readonly 'clock-step': ScenarioTarget;
+      /** Size of the jump. Default: 1s..1m. */
+      readonly by?: DurationRange;
+      /** Direction. Default: either. */
+      readonly direction?: 'forward' | 'back' | 'either';
+    }
+  | {
+      /** One clock of a node stops for a while. */
+      readonly 'clock-freeze': ScenarioTarget;
+      /** Which clock. While the monotonic clock is stopped, no timer fires. Default: wall. */
+      readonly clock?: 'wall' | 'monotonic';
+      /** Time until it continues from where it stopped. Default: 200ms..2s. */
+      readonly for?: DurationRange;
+    }
+  | {
+      /** Nodes are cut off from others. Packets in flight still arrive. Where: { isolate: a }, { between: [a, b] }, { from: a, to: b }, { bridge: a }, { ring: several }, { split: several } or { zone: eu }. */
+      readonly partition: ScenarioCut;
+      /** Time until the partition heals. Default: 200ms..2s. */
+      readonly for?: DurationRange;
+    }
+  | {
+      /** Packets on a link are held, and all arrive when the clog is released. Where: { isolate: a }, { between: [a, b] }, { from: a, to: b }, { bridge: a }, { ring: several }, { split: several } or { zone: eu }. */
+      readonly clog: ScenarioCut;
+      /** Time until all held packets are released at once. Default: 200ms..2s. */
+      readonly for?: DurationRange;
+    }
+  | {
+      /** The links of nodes are slow and lossy, not dead. */
+      readonly grey: ScenarioTarget;
+      /** Additional fraction of packets lost. Default: 20%. */
+      readonly loss?: Fraction;
+      /** Additional latency of each packet. Default: 10ms..100ms. */
+      readonly delay?: DurationRange;
+      /** Time until the links are normal. Default: 500ms..2s. */
+      readonly for?: DurationRange;
+    }
+  | {
+      /** No disk operation completes until the stall ends. */
+      readonly 'disk-stall': ScenarioTarget;
+      /** Time until the disk continues. Default: 100ms..1s. */
+      readonly for?: DurationRange;
+    }
+  | {
+      /** No file on a disk can grow or be created, until there is space again. */
+      readonly 'disk-full': ScenarioTarget;
+      /** Time until there is space again. Default: 100ms..1s. */
+      readonly for?: DurationRange;
+    }
+  | {
+      /** The next sync, write or read of a disk fails, once. */
+      readonly 'disk-fail': ScenarioTarget;
+      /** The kind of operation. It fails as with disk.fail-sync, disk.fail-write or disk.fail-read. Default: sync. */
+      readonly operation?: 'sync' | 'write' | 'read';
+      /** If no such operation completes within this time, none fails. Default: 100ms..1s. */
+      readonly for?: DurationRange;
+    }
+  | {
+      /** Bits of one stored byte flip, in any file. */
+      readonly rot: ScenarioTarget;
+      /** Data that does not rot: what the fault budget protects, the last synced batch, or nothing. Default: budget. */
+      readonly exempt?: 'budget' | 'last-batch' | 'nothing';
+    }
+);
+
+export type ScenarioOperation = {
+  /** One of the situations. Times then count from its start. */
+  readonly in?: string;
+  /** Virtual time of the operation. */
+  readonly at: Duration;
+} & (
+  | {
+      /** The client that does it. */
+      readonly client: string;
+      /** The room to broadcast in. */
+      readonly broadcast: string;
+      /** The message's body. */
+      readonly text?: string;
+      /** In place of text: the size of a generated body. */
+      readonly size?: Size;
+      /** With size. Default: workload.alphabet. */
+      readonly alphabet?: 'ascii' | 'unicode' | 'punctuation' | 'multiline';
+      /** Number of messages. Default: 1. */
+      readonly count?: number;
+      /** With count: the time between two messages. Default: 0s. */
+      readonly every?: Duration;
+      /** Lets a later edit or delete refer to this message. */
+      readonly name?: string;
+    }
+  | {
+      /** The client that does it. */
+      readonly client: string;
+      /** The room to join. */
+      readonly join: string;
+    }
+  | {
+      /** The client that does it. */
+      readonly client: string;
+      /** The room to leave. */
+      readonly leave: string;
+    }
+  | {
+      /** The client that does it. */
+      readonly client: string;
+      /** The name of the client's own message. */
+      readonly edit: string;
+      /** The new body. Default: edited. */
+      readonly text?: string;
+    }
+  | {
+      /** The client that does it. */
+      readonly client: string;
+      /** The name of the client's own message. */
+      readonly delete: string;
+    }
+  | {
+      /** The client that does it. */
+      readonly client: string;
+      /** The member that the client removes, with all its devices. */
+      readonly kick: string;
+      /** The room from which it is removed. */
+      readonly room: string;
+    }
+  | {
+      /** The client that connects. */
+      readonly connect: string;
+    }
+  | {
+      /** The client that disconnects. */
+      readonly disconnect: string;
+    }
+  | {
+      /** The client that does it. */
+      readonly client: string;
+      /** The room whose first ten messages are read. */
+      readonly read: string;
+    }
+  | {
+      /** The node that gets the command. */
+      readonly node: string;
+      /** Name of the command. */
+      readonly command: string;
+      /** Arguments of the command, by name. */
+      readonly arguments?: { readonly [name: string]: string | number | boolean };
+    }
+);
+
+export type Duration = 0 | `${number}${'us' | 'ms' | 's' | 'm' | 'min' | 'h' | 'd'}`;
+
+export type Fraction = 0 | `${number}${'ppm' | '%'}`;
+
+export type Size = 0 | `${number}${'B' | 'bytes' | 'kB' | 'KiB' | 'MB' | 'MiB'}`;
+
+export type Memory = 0 | `${number}${'MB' | 'GB'}`;
+
+export type Rate = 0 | `${number}${'B/s' | 'KiB/s' | 'MiB/s'}`;
+
+export type DurationRange = Duration | `${Duration}..${Duration}`;
+
+export type SizeRange = Size | `${Size}..${Size}`;
