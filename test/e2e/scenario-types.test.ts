@@ -33,7 +33,10 @@ const mistakes = [
   ["simulate({ protocol: 'rooms', topolgy: { clients: 3 } })", "'topolgy' does not exist"],
   ["simulate({ protocol: 'rooms', topology: { clients: 'many' } })", "not assignable to type 'number'"],
   ["simulate({ protocol: 'rooms', faults: [{ at: true, crash: 'leader' }] })", "type 'Duration"],
-  ["simulate({ protocol: 'rooms', faults: [{ at: '1s', crsh: 'leader' }] })", "'crsh' does not exist in type 'ScenarioFault'"],
+  [
+    "simulate({ protocol: 'rooms', faults: [{ at: '1s', crsh: 'leader' }] })",
+    "'crsh' does not exist in type 'ScenarioFault'",
+  ],
   ["explore([{ protocol: 'rooms', network: { loss: '1 percent' } }])", '1 percent'],
   ["scenarios({ protocol: 'rooms', chaos: ['crashs'] })", 'crashes'],
 ] as const;
