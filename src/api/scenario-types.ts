@@ -148,8 +148,16 @@ export interface ScenarioKeys {
   readonly guarantees?: {
     /** at-least-once tolerates duplicates. at-most-once tolerates losses that a fault can explain. */
     readonly delivery?: 'exactly-once' | 'at-least-once' | 'at-most-once';
-    /** Order of first deliveries: total, per-sender or none. With `to: one` the default is none. */
-    readonly order?: 'total' | 'per-sender' | 'none';
+    /** Order of first deliveries: none, or one or a list of total (receivers agree), per-sender, causal and real-time. The default is all four, and none with `to: one`. */
+    readonly order?:
+      | 'none'
+      | 'total'
+      | 'per-sender'
+      | 'causal'
+      | 'real-time'
+      | readonly ('total' | 'per-sender' | 'causal' | 'real-time')[];
+    /** false exempts the deliveries of clients that crash and never return, from all-or-nothing and order. */
+    readonly uniform?: boolean;
     /** Receivers of a message: members (all of them), subscribed (durable subscriptions), connected (pub/sub) or one (a work queue). */
     readonly to?: 'members' | 'subscribed' | 'connected' | 'one';
     /** Messages survive restarts of servers. With at-most-once or `to: connected` the default is false. */
@@ -626,7 +634,7 @@ export type ScenarioEvent =
       readonly of?: ScenarioTarget;
     }
   | {
-      /** A packet of this kind is sent and not lost. */
+      /** A packet of this kind is sent and not lost. For a program, data is a write to a connection. */
       readonly sent: string;
       /** Its senders. Default: any. */
       readonly from?: ScenarioTarget;
@@ -652,6 +660,10 @@ export type ScenarioEvent =
   | {
       /** One of these nodes has renamed a file. The fault comes before the process gets the result. */
       readonly renamed: ScenarioTarget;
+    }
+  | {
+      /** One of these nodes is about to send, or to call its disk. A crash comes before that call. */
+      readonly 'crash-point': ScenarioTarget;
     };
 
 export type ScenarioAtLeast =
@@ -714,7 +726,7 @@ export type ScenarioFault = {
   readonly nth?: number;
   /** With after: after how many of these events. Default: 1. */
   readonly times?: number;
-  /** With after: the delay. Default: none. */
+  /** With after: the delay. Default: none, so a crash comes before the next send or disk call. */
   readonly wait?: DurationRange;
   /** Minimum number of these faults in a run; below it the run is unknown. Default: 1. */
   readonly 'at-least'?: ScenarioAtLeast;
@@ -892,7 +904,7 @@ export type ScenarioFault = {
   | {
       /** Bits of one stored byte flip, in any file. */
       readonly rot: ScenarioTarget;
-      /** Data that does not rot: what the fault budget protects, the last synced batch, or nothing. Default: budget. */
+      /** Data that does not rot: what model.damaged protects, the last synced batch, or nothing. Default: budget. */
       readonly exempt?: 'budget' | 'last-batch' | 'nothing';
     }
 );

@@ -7,35 +7,38 @@ import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 
 const protocol = 'viewstamped-replication';
 
-it.each([3, 5])('with %i replicas, a request takes 2n packets and four message delays (figure 3)', (replicas) => {
-  const { scenario, system } = prepareScenario(
-    {
-      protocol,
-      topology: { replicas, clients: 2, rooms: ['general'] },
-      network: { latency: { min: '1ms', p50: '1ms', p90: '1ms', p99: '1ms', max: '1ms' } },
-      operations: [
-        { at: '150ms', client: 'c1', broadcast: 'general' },
-        { at: '1s', client: 'c1', broadcast: 'general' },
-      ],
-    },
-    {},
-  );
-  const arrivals: string[] = [];
-  const record = ({ what, detail, atUs }: TraceEntry) => {
-    if (what !== 'receive' || atUs >= 1_000_000 || system.quiescence?.heartbeats?.includes(detail.kind)) return;
-    arrivals.push(`${atUs / 1_000}ms ${detail.kind}`);
-  };
-  execute({ scenario, system, schedule: scheduleOfSeed('1') }, { tracer: { record } });
-  expect(arrivals.sort()).toEqual([
-    '151ms Request',
-    ...Array(replicas - 1).fill('152ms Prepare'),
-    ...Array(replicas - 1).fill('153ms PrepareOk'),
-    // The service adds one packet for each member.
-    '154ms Deliver',
-    '154ms Deliver',
-    '154ms Reply',
-  ]);
-});
+it.each([3, 5] as const)(
+  'with %i replicas, a request takes 2n packets and four message delays (figure 3)',
+  (replicas) => {
+    const { scenario, system } = prepareScenario(
+      {
+        protocol,
+        topology: { replicas, clients: 2, rooms: ['general'] },
+        network: { latency: { min: '1ms', p50: '1ms', p90: '1ms', p99: '1ms', max: '1ms' } },
+        operations: [
+          { at: '150ms', client: 'c1', broadcast: 'general' },
+          { at: '1s', client: 'c1', broadcast: 'general' },
+        ],
+      },
+      {},
+    );
+    const arrivals: string[] = [];
+    const record = ({ what, detail, atUs }: TraceEntry) => {
+      if (what !== 'receive' || atUs >= 1_000_000 || system.quiescence?.heartbeats?.includes(detail.kind)) return;
+      arrivals.push(`${atUs / 1_000}ms ${detail.kind}`);
+    };
+    execute({ scenario, system, schedule: scheduleOfSeed('1') }, { tracer: { record } });
+    expect(arrivals.sort()).toEqual([
+      '151ms Request',
+      ...Array(replicas - 1).fill('152ms Prepare'),
+      ...Array(replicas - 1).fill('153ms PrepareOk'),
+      // The service adds one packet for each member.
+      '154ms Deliver',
+      '154ms Deliver',
+      '154ms Reply',
+    ]);
+  },
+);
 
 it('keeps the messages of several rooms while primaries and clients restart', () => {
   const { verdict } = simulate({

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import type { ScenarioFault } from '../../../../src/api/index.ts';
 import { prepareScenario } from '../../../../src/api/inputs.ts';
 import type { AnyPacket, Host, Protocol } from '../../../../src/contract/index.ts';
 import { runOptionsOf } from '../../../../src/harness/prepare.ts';
@@ -28,7 +29,7 @@ function onTimers(handler: Handler): Handler {
 }
 
 /** Runs three nodes, of which c1 boots with `boot`. `lines` has the sends, the reports and the faults. */
-function runWith(boot: Handler, fault: object, schedule: Schedule = scheduleOfSeed('1')) {
+function runWith(boot: Handler, fault: ScenarioFault, schedule: Schedule = scheduleOfSeed('1')) {
   const protocol: Protocol = {
     name: 'fan-out',
     summary: 'A test.',
@@ -47,8 +48,8 @@ function runWith(boot: Handler, fault: object, schedule: Schedule = scheduleOfSe
     protocol: 'fan-out',
     topology: { clients: 3, rooms: ['room1'] },
     operations: [{ at: '1s', client: 'c2', broadcast: 'room1' }],
-    faults: [{ ...fault, restart: 'never' }],
-  };
+    faults: [{ ...fault, restart: 'never' } as ScenarioFault],
+  } as const;
   const prepared = prepareScenario(scenario, { protocol });
   const execution = execute(runOptionsOf(prepared, schedule), { keepsTrace: true, recordDecisions: true });
   const lines = traceOf(execution).entries.flatMap((entry) => {
@@ -59,8 +60,8 @@ function runWith(boot: Handler, fault: object, schedule: Schedule = scheduleOfSe
   return { lines, execution, hasWritten: execution.simulator.node(1).disk.sizeBytes > 0 };
 }
 
-const afterFirstSend = { after: { sent: 'news' }, crash: 'it' };
-const atPoint = (nth: number) => ({ after: { 'crash-point': 'c1' }, nth, crash: 'it' });
+const afterFirstSend = { after: { sent: 'news' }, crash: 'it' } as const;
+const atPoint = (nth: number) => ({ after: { 'crash-point': 'c1' }, nth, crash: 'it' }) as const;
 const untilDiskCall = ['begun', 'to c2', 'between', 'c1 crashes after 1 of its sends, just before a disk call'];
 const wholeHandler = ['begun', 'to c2', 'between', 'to c3', 'done'];
 
@@ -73,7 +74,7 @@ describe('a crash inside a handler', () => {
     [atPoint(3), ['begun', 'to c2', 'between', 'c1 crashes after 1 of its sends']],
     [atPoint(4), [...wholeHandler, 'begun', 'c1 crashes just before a send']],
     [{ ...afterFirstSend, nth: 2 }, [...wholeHandler, 'c1 crashes']],
-  ])('comes before the next effect, also in a replay: %j', (fault, expected) => {
+  ] as const)('comes before the next effect, also in a replay: %j', (fault, expected) => {
     const { lines, execution } = runWith(onTimers(fanOut), fault);
     expect(lines).toEqual(expected);
     expect(runWith(onTimers(fanOut), fault, materializeExecution(execution)).lines).toEqual(expected);
