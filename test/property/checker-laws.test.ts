@@ -71,11 +71,11 @@ it('a history holds under the weaker guarantees that the advice names', () => {
     const violations = findings.map((finding) => ({ ...finding, ...identityOf(finding.kind), event: 0, atUs: 0 }));
     const weaker = weakerGuarantees([{ ...verdict, guarantees, violations }]);
     if (weaker === undefined) return;
-    for (const value of Object.values(weaker)) advised.add(String(value));
+    for (const key of Object.keys(weaker)) advised.add(key);
     expect(verdictOf(events, { ...guarantees, ...weaker }).findings).toEqual([]);
   });
   fc.assert(law, { numRuns: runs(8_000, 1_500), seed: 1 });
-  expect(advised).toEqual(new Set(['at-least-once', 'per-sender', 'none']));
+  expect(advised).toEqual(new Set(['delivery', 'order']));
 });
 
 interface Weakening {

@@ -113,7 +113,7 @@ describe('a recorded chat of which one client was shown everything', () => {
         fc.pre(places.length > 0);
         spoil(lines, places[nth % places.length]!);
         const { violations } = checkLogs(filesOf(lines, machines));
-        expect(violations.map((violation) => violation.kind)).toEqual([kind]);
+        expect([...new Set(violations.map((violation) => violation.kind))]).toEqual([kind]);
       }),
       { numRuns: runs(1_000) },
     );

@@ -87,6 +87,7 @@ export class LossCheck {
     if (guarantees.to === 'one' || room.receivers.length === 0) this.#checkQueue(room, accounts);
     else if (stage === 'pending') this.#findPending(room, accounts);
     else this.#checkReceivers(room, accounts);
+    if (stage !== 'pending') this.#checkFormerPeers(room, anomalies);
     const isFinished = stage !== 'unfinished';
     if (this.#mayHideGap(room) && !anomalies.hasViolation) {
       const hidden = findHiddenGap(room, isFinished, this.#facts);
@@ -236,11 +237,19 @@ export class LossCheck {
     return guarantees.uniform || !clients.isStopped(node);
   }
 
-  #checkGapsOfPeers({ message, receivers }: Miss, anomalies: Anomalies): void {
-    const { guarantees, clients } = this.#facts;
-    if (allowsMissedMessages(guarantees) || guarantees.order.length === 0) return;
-    for (const receiver of receivers.filter(({ node, state }) => clients.isPeer(node) && state !== 'member')) {
-      if (guarantees.uniform || !clients.isStopped(receiver.node)) this.#order.checkGap(receiver, message, anomalies);
+  /** A peer that has stopped or left is owed nothing more, so only the order can forbid its gaps. */
+  #checkFormerPeers({ receivers, messages }: Room, anomalies: Anomalies): void {
+    const { guarantees, clients, happensBefore } = this.#facts;
+    if (guarantees.to !== 'members' || allowsMissedMessages(guarantees)) return;
+    for (const receiver of receivers.filter(({ state }) => state === 'leaving' || state === 'left')) {
+      const { node, joinedSeq, deliveries, showsList } = receiver;
+      const isExempt = !guarantees.uniform && clients.isStopped(node);
+      if (!clients.isPeer(node) || isExempt || showsList) continue;
+      const missing = messages
+        .filter(({ sentSeq }) => sentSeq >= 0 && (happensBefore?.(joinedSeq, sentSeq) ?? joinedSeq < sentSeq))
+        .filter((message) => !isVoid(message) && !this.isExempt(message, node))
+        .filter((message) => !deliveries.has(message));
+      this.#order.checkPrefix(receiver, missing, anomalies);
     }
   }
 
@@ -288,7 +297,6 @@ export class LossCheck {
     if (excuse === undefined) this.#report(miss, anomalies);
     else if (stage === 'pending') return false;
     else if (!this.#reportLongWait(miss, excuse, accounts)) {
-      if (excuse.reason === 'left') this.#checkGapsOfPeers(miss, anomalies);
       this.#excuse(miss, isProbeOfStuckReceiver(miss) ? { reason: 'stuck' } : excuse, accounts);
       return false;
     }

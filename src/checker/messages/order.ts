@@ -5,7 +5,7 @@
 import { defined } from '../../base/assert.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId, OrderClaim } from '../../contract/index.ts';
-import type { Anomalies } from './anomalies.ts';
+import type { Anomalies, Anomaly } from './anomalies.ts';
 import { findEffect, mayHaveEffectBy } from './causality.ts';
 import type { Facts } from './excuses.ts';
 import { addEdge, assignRank, removeEdges } from './order-graph.ts';
@@ -111,31 +111,47 @@ export class OrderCheck {
   }
 
   /**
-   * A peer that has stopped or left is owed nothing, but its deliveries must be a prefix of a valid order:
+   * The deliveries of a peer that has stopped or left must be a prefix of a valid order:
    *
    * 1. c1 gets m2, and crashes for good.
    * 2. c2 gets m1, and then m2. Had c1 lived, it would have had to get m1 out of order.
    */
-  checkGap(receiver: Receiver, message: MessageRecord, anomalies: Anomalies): void {
-    const { guarantees, clients, nameOfNode } = this.#facts;
-    const { node, deliveries, leavingSeq } = receiver;
-    const [witness] = clients.correctReceiversOf(message);
-    if (witness === undefined || receiver.showsList) return;
-    const placement = this.#placementAfter(receiver, message, leavingSeq, undefined);
-    const inversions = this.#inversionsAtReceiver(placement);
-    const later = deliveries.messages().find((each) => !witness.showsList && hasInOrder(witness, message, each));
-    if (later !== undefined) inversions.push({ claim: 'total', earlier: later });
-    for (const inversion of inversions.filter(({ claim }) => guarantees.order.includes(claim))) {
-      const { claim, earlier } = inversion;
-      const describe = () => {
-        const { conflict, other } = this.#conflictOf(placement, inversion, undefined);
-        const got = `${nameOfNode(node)} got ${nameOfMessage(earlier.id)} without ${nameOfMessage(message.id)}`;
-        const end = clients.isStopped(node) ? 'crashed' : 'left';
-        return { description: `${got} before it ${end}, but ${conflict}`, nodes: [node, other] };
-      };
-      const seq = Math.max(leavingSeq, defined(witness.deliveries.get(message), 'a delivery'));
-      anomalies.add({ check: checkOfClaim[claim], message, related: earlier, room: message.room.name, seq, describe });
+  checkPrefix(receiver: Receiver, missing: readonly MessageRecord[], anomalies: Anomalies): void {
+    const { guarantees, clients } = this.#facts;
+    const lastShared = new Map<Receiver, readonly MessageRecord[]>();
+    const lastSharedWith = (other: Receiver) =>
+      getOrCreate(lastShared, other, () =>
+        other.deliveries
+          .messages()
+          .filter((each) => receiver.deliveries.has(each))
+          .slice(-1),
+      );
+    for (const message of missing) {
+      const others = [...clients.correctReceiversOf(message)].filter(({ showsList }) => !showsList);
+      if (others.length === 0) continue;
+      const placement = this.#placementAfter(receiver, message, receiver.leavingSeq, undefined);
+      const inversions = this.#inversionsAtReceiver(placement);
+      const [later] = others.flatMap((other) =>
+        lastSharedWith(other).filter((last) => hasInOrder(other, message, last)),
+      );
+      if (later !== undefined) inversions.push({ claim: 'total', earlier: later });
+      for (const each of inversions)
+        if (guarantees.order.includes(each.claim)) anomalies.add(this.#gapOf(placement, each));
     }
+  }
+
+  #gapOf(placement: Placement, inversion: Inversion): Anomaly {
+    const { clients, nameOfNode } = this.#facts;
+    const { node, message } = placement;
+    const { claim, earlier } = inversion;
+    const describe = () => {
+      const { conflict, other } = this.#conflictOf(placement, inversion, undefined);
+      const got = `${nameOfNode(node)} got ${nameOfMessage(earlier.id)} without ${nameOfMessage(message.id)}`;
+      const end = clients.isStopped(node) ? 'crashed' : 'left';
+      return { description: `${got} before it ${end}, but ${conflict}`, nodes: [node, other] };
+    };
+    // No single event shows the gap.
+    return { check: checkOfClaim[claim], message, related: earlier, room: message.room.name, seq: undefined, describe };
   }
 
   #placementAfter(

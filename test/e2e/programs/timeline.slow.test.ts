@@ -58,7 +58,7 @@ describe('a client that writes its messages in the wrong order', () => {
   it('is named in the signature and the headline', () => {
     expect(failure(files, keys).result.violations).toMatchObject([
       {
-        signature: 'client sends its messages in the wrong order',
+        signature: 'client sends its messages in the wrong order (sender-order)',
         description: expect.stringMatching(/c1 was asked for c1-s1 first, and wrote it after c1-s2$/),
       },
     ]);

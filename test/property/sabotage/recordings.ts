@@ -52,6 +52,7 @@ export const examples: readonly Example[] = [
   protocol('rooms', 'leader', {}),
   protocol('chat-server', 'server', { delivery: 'at-least-once', order: 'none' }),
   protocol('chat-server', 'server', { order: 'per-sender', persisted: false }),
+  protocol('chat-server', 'server', { order: 'total', uniform: false }),
   protocol('chat-server', 'server', { to: 'connected' }),
   programs('', {}),
   programs('read no-dedupe', { delivery: 'at-least-once' }),

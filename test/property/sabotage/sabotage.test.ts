@@ -9,7 +9,7 @@ import { type Damage, damagesOf } from './damages.ts';
 import { damagesOfLists, kindsOfListDamage, withWholeLists } from './list-damages.ts';
 import { examples, exampleWithLists, judge, type Recording, record } from './recordings.ts';
 
-/** For each of the 220 combinations of a recording, a kind of damage, and far or near. */
+/** For each combination of a recording, a kind of damage, and far or near. */
 const numRuns = runs(50, 8);
 
 const ofDeliveries = ['drop', 'repeat', 'swap', 'alter', 'silence'];

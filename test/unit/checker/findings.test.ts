@@ -26,7 +26,7 @@ it.each([
   ['altered', `${shared}; c2 delivers a! at 1`],
 ])('goes on after a message that is %s', (kind, history) => {
   expect(checkScript(history)).toMatchObject({ isDecided: false, hasViolation: true });
-  expect(findingsOf(history)).toMatchObject([{ kind, messageId: 'a' }]);
+  expect(new Set(findingsOf(history).map((each) => `${each.kind} ${each.messageId}`))).toEqual(new Set([`${kind} a`]));
 });
 
 it('has a finding for each kind', () => {

@@ -34,7 +34,11 @@ describe('a recorded history', () => {
     ['a missing message', ['1', '3'], ['not-delivered: b never got 2, which a got']],
     ['a missing last message', ['1', '2'], ['not-delivered: b never got 3, which a got']],
     ['a doubled message', ['1', '2', '1', '3'], ['duplicated: b got 1 twice']],
-    ['a reordered message', ['1', '3', '2'], ['out-of-order: b got 2 after 3, but a sent 2 first']],
+    [
+      'a reordered message',
+      ['1', '3', '2'],
+      ['out-of-order: b got 2 after 3, but a sent 2 first', 'out-of-order: b got 2 after 3, but a got 2 first'],
+    ],
     [
       'an altered message',
       ['1', '2=too', '3'],
@@ -133,7 +137,7 @@ describe('a recorded history', () => {
       shown('b', 1, 2, 3),
       's broadcast 1\ns broadcast 2\ns broadcast 3',
     ];
-    expect(checkLogs(logs).violations.map(({ nodes }) => nodes)).toEqual([['x']]);
+    expect(checkLogs(logs).violations.map(({ nodes }) => nodes)).toEqual([['x'], ['a', 'x']]);
   });
 
   it('names the lines that show a violation: of the node, and of another one', () => {
@@ -155,7 +159,7 @@ describe('a recorded history', () => {
       'whether confirmed messages are kept: no line has the event `accepted`',
       'whether messages are altered: no line has a `body`',
       'whether all get the same order: no room has two nodes with deliveries',
-      'whether messages of different senders keep the order in which they were sent: several files have no common order',
+      'whether messages keep real-time order: several files have no common order',
       'whether b missed anything after joining: several files have no common order',
       'whether the first and last messages reach everyone: the recording is unfinished',
     ]);

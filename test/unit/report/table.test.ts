@@ -255,9 +255,10 @@ describe('the advice', () => {
   const unfinished = { ...resultWith().counts, excused: [{ kind: 'lost', reason: 'unfinished', count: 1 }] } as const;
 
   it.each<[string, Partial<RunResult>[], string | undefined]>([
-    ['two senders', [withChecks('out-of-order', 'total-order')], 'order: per-sender'],
-    ['one sender', [withChecks('out-of-order', 'sender-order')], 'order: none'],
-    ['a hidden check', [withChecks('out-of-order', 'real-time', 'sender-order')], 'order: none'],
+    ['two senders', [withChecks('out-of-order', 'total-order')], 'order: [causal, real-time]'],
+    ['one sender', [withChecks('out-of-order', 'sender-order')], 'order: [total, real-time]'],
+    ['a hidden check', [withChecks('out-of-order', 'real-time', 'sender-order')], 'order: total'],
+    ['only crashed clients', [withChecks('not-delivered', 'uniformity')], 'uniform: false'],
     ['duplicates', [duplicated], 'delivery: at-least-once'],
     ['a loss in another run', [duplicated, withChecks('lost', 'accepted-lost')], undefined],
     ['an undecided loss', [{ ...duplicated, counts: unfinished }], undefined],

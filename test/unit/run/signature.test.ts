@@ -433,7 +433,7 @@ describe('a wrong order names the first program whose output has it', () => {
       related: 'c1-2',
       nodes: [c2],
     } as const;
-    expect(explain(all, finding)).toEqual({ signature, facts });
+    expect(explain(all, finding)).toEqual({ signature: `${signature} (sender-order)`, facts });
   });
 
   it.each([swapped, inOrder])('unless the client shows a list, whose pages may come in any order: %s', (page) => {
@@ -445,8 +445,14 @@ describe('a wrong order names the first program whose output has it', () => {
   it('is not a sender that has read its confirmations in the right order', () => {
     const answers = [sender.answers(inOrder), sender.answers(text('c1-2')), delivers(c1, 'c1-2')];
     const steps = [uploaded('c1-1'), uploaded('c1-2'), ...answers, sender.answers(text('c1-1')), delivers(c1, 'c1-1')];
-    const finding = { kind: 'out-of-order', messageId: 'c1-1', related: 'c1-2', nodes: [c1] } as const;
-    expect(explain(steps, finding).signature).toBe('server passes messages on in the wrong order');
+    const finding = {
+      kind: 'out-of-order',
+      messageId: 'c1-1',
+      related: 'c1-2',
+      check: 'total-order',
+      nodes: [c1],
+    } as const;
+    expect(explain(steps, finding).signature).toBe('server passes messages on in the wrong order (total-order)');
   });
 });
 

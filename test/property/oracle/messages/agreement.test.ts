@@ -41,8 +41,8 @@ function withDisplaced(expected: Findings, { 'out-of-order': displaced }: Findin
   return { ...others, 'out-of-order': displaced, ...(onlyLate.length > 0 && { late: onlyLate }) };
 }
 
-it('knows 44 valid combinations', () => {
-  expect(combinations).toHaveLength(44);
+it('knows 57 valid combinations', () => {
+  expect(combinations).toHaveLength(57);
 });
 
 describe.each(combinations)('$delivery, order $order, to $to, persisted $persisted', (guarantees) => {

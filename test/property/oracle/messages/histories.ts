@@ -11,7 +11,7 @@ import { anomalies, type Delivery, plant } from './anomalies.ts';
 import { latencyLimitUs, recoveryLimitUs } from './system.ts';
 
 /** `../claims` has the other combinations of claims about the order. */
-const orders = [guaranteeValues.order, ['per-sender'], []] as const;
+const orders = [guaranteeValues.order, ['per-sender'], [], ['total']] as const;
 
 /** Every valid combination. A system that owes each message to each client keeps its whole history. */
 export const combinations: readonly Guarantees[] = guaranteeValues.delivery

@@ -107,7 +107,7 @@ export class System {
   /** Removes any message that may overtake those before it. */
   #take(queue: Message[]): Message | undefined {
     const picked = this.#choices.pick(queue);
-    const keepsOrder = this.#guarantees.order.includes('per-sender');
+    const keepsOrder = this.#guarantees.order.includes('per-sender') || calmMessages.some((id) => id === picked?.id);
     const index = queue.findIndex(
       (each) => each === picked || (keepsOrder && each.sender === picked?.sender && !each.isAbandoned),
     );

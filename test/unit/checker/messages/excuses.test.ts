@@ -358,3 +358,59 @@ it('a silent member in a file of its own leaves confirmed messages undecided', (
     { message: 'm', room: 'general', receiver: 'c', reason: 'no-common-clock', fault: null },
   ]);
 });
+
+describe('under crash-stop, a server without persistence', () => {
+  const crashStop = [{ event: 'options', crashStop: true, time: 0 }];
+  const stops = fault(101, 102).slice(0, 1);
+
+  it('may take a message with it, but not a later one', () => {
+    expect(outcome(inMemory, crashStop, confirmed(100), stops)).toBe('held not-persisted');
+    expect(outcome(inMemory, crashStop, stops, confirmed(200))).toBe('lost');
+  });
+
+  it('excuses no disagreement among correct clients', () => {
+    const history = [...confirmed(100), ...at(100.5, 'b delivered m'), ...stops];
+    expect(outcome(inMemory, history)).toBe('held not-persisted');
+    expect(outcome(inMemory, crashStop, history)).toBe('not-delivered');
+  });
+
+  it('violates only uniformity if the client with the message stops too', () => {
+    const history = [...crashStop, ...confirmed(100), ...at(100.5, 'b delivered m; b stopped'), ...stops];
+    expect(check(inMemory, history).violations).toMatchObject([{ check: 'uniformity' }]);
+    expect(outcome({ guarantees: { persisted: false, uniform: false } }, history)).toBe('held not-persisted');
+  });
+});
+
+describe('among peers', () => {
+  const peers = at(0, 'a peer; b peer; c peer');
+  const outageOf = (node: string, untilSeconds = 102) => fault(101, untilSeconds, { scope: 'client', node });
+
+  it('no fault excuses the loss of the message of a correct sender', () => {
+    const { violations } = check({}, peers, at(100, 'a broadcast m'), outageOf('b'));
+    expect(violations).toMatchObject([
+      { check: 'validity', description: 'm was sent by a, which has not crashed since, and no client ever got it' },
+    ]);
+  });
+
+  it('a fault of a third peer excuses a delay, but its end for good does not', () => {
+    const slow = [...peers, ...confirmed(100), ...arrives(300)];
+    expect(outcome({}, slow, outageOf('c', 290))).toBe('held');
+    expect(outcome({}, slow, outageOf('c').slice(0, 1), at(101, 'c stopped'))).toBe('stuck');
+  });
+
+  it('only persistence is violated if each peer with the message has restarted', () => {
+    const history = (node: string) => [
+      ...peers,
+      ...at(100, 'a broadcast m; a delivered m; m accepted'),
+      ...outageOf(node),
+      ...at(101, `${node} restarted`),
+    ];
+    expect(check({}, history('a')).violations).toMatchObject([{ check: 'accepted-lost' }]);
+    expect(outcome(inMemory, history('a'))).toBe('held not-persisted');
+    expect(outcome(inMemory, history('b'))).toBe('not-delivered');
+  });
+});
+
+it('owes a message that a server has confirmed, even if its sender stops and nothing is uniform', () => {
+  expect(outcome({ guarantees: { uniform: false } }, confirmed(100), at(101, 'a delivered m; a stopped'))).toBe('lost');
+});

@@ -5,6 +5,12 @@ const two = 'c1 broadcasts a b; s1 s2 apply a b at 1; c1 c2 c3 deliver a b at 1'
 
 describeHistories('losses', checksOfKinds('lost', 'not-delivered', 'stuck'), [
   rejects(
+    'uniformity',
+    'a message that only clients got that crash for good',
+    'c1 broadcasts a; c2 delivers a at 1; c1 c2 crash; c1 c2 retire; healed; overdue',
+    { observes: [] },
+  ),
+  rejects(
     'undelivered',
     'one member lacks what the others delivered',
     'c1 broadcasts a b; s1 applies a b at 1; c1 c2 deliver a b at 1; c3 delivers a at 1; overdue',

@@ -4,12 +4,12 @@ import { accepts, checksOfKinds, describeHistories, rejects } from '../../../sup
 
 describeHistories('order', checksOfKinds('out-of-order'), [
   rejects(
-    'sender-order',
+    ['sender-order', 'total-order'],
     'a client that delivers late what it had skipped',
     'c1 broadcasts a b; s1 applies a b at 1; c2 delivers b at 2; c2 delivers a at 1',
   ),
   rejects(
-    'sender-order',
+    ['sender-order', 'total-order'],
     'a durable client that skips, and delivers that after its restart: late, not twice',
     `c1 broadcasts a b c; s1 applies a b c at 1; c2 delivers a at 1; c2 delivers c at 3; c2 crashes; c2 boots
        c2 resumes 3; c2 delivers b at 2`,
@@ -43,12 +43,28 @@ describeHistories('order', checksOfKinds('out-of-order'), [
        c2 broadcasts e; s1 applies a b e d at 1; c3 delivers a b e d at 1`,
   ),
   rejects(
-    'sender-order',
+    ['sender-order', 'total-order'],
     'a read in the wrong order',
     `c1 broadcasts a b; s1 s2 apply a b at 1; c1 c2 c3 deliver a b at 1; c2 reads 1 from 1
        c2 returns 1 from 1 items b a head 2 oldest 1`,
   ),
+  rejects(
+    ['causal-order', 'real-time'],
+    'a reply before its question',
+    'c1 broadcasts a; c2 delivers a at 0; c2 broadcasts b; c3 delivers b at 0; c3 delivers a at 0',
+    { observes: [] },
+  ),
 
+  accepts(
+    'a total order that is not the order of the sender, if only `total` is claimed',
+    'c1 broadcasts a b; s1 applies b a at 1; c1 c2 c3 deliver b a at 1',
+    { guarantees: { order: 'total' } },
+  ),
+  accepts(
+    'a client that disagrees on the positions and crashes for good, without uniformity',
+    'c1 broadcasts a; c2 broadcasts b; c3 delivers b a at 1; c1 c2 deliver a b at 1; c3 crashes; c3 retires',
+    { observes: [], guarantees: { uniform: false } },
+  ),
   accepts(
     'messages of two incarnations of a sender stand in any order',
     'c1 broadcasts a; c1 crashes; c1 boots; c1 broadcasts b; s1 applies b a at 1; c1 c2 c3 deliver b a at 1',
@@ -59,10 +75,10 @@ describeHistories('order', checksOfKinds('out-of-order'), [
   ),
 ]);
 
-it('names a failed check that the finding hides', () => {
+it('gives each violated claim its own finding', () => {
   const history =
     'c1 broadcasts a b; c2 broadcasts x; c1 delivers a x b at 1; c2 delivers x a b at 1; c3 delivers b a at 1';
-  const { violations, failedChecks } = checkScript(history, { observes: [] }).findings(false);
-  expect(violations[0]?.check).toBe('total-order');
-  expect(failedChecks).toContain('sender-order');
+  const { violations } = checkScript(history, { observes: [] }).findings(false);
+  const ofOrder = violations.filter(({ kind }) => kind === 'out-of-order');
+  expect(ofOrder.map(({ check }) => check)).toEqual(['total-order', 'sender-order']);
 });
