@@ -1,6 +1,6 @@
 /** Tracks whether a history has tested persistence: whether it shows that servers or peers kept a message through a crash. */
 import { defined } from '../../base/assert.ts';
-import type { Guarantees, RoomId } from '../../contract/index.ts';
+import type { Guarantees, NodeId, RoomId } from '../../contract/index.ts';
 import type { Clients } from './clients.ts';
 import type { Fault, FaultLog } from './fault-log.ts';
 import type { Persistence } from './findings.ts';
@@ -60,7 +60,11 @@ export class PersistenceEvidence {
   #hasOutlivedAllPeers(message: MessageRecord): boolean {
     const clients = this.#clients;
     if (!clients.dependsOnDisks(message)) return false;
-    return [...clients.peers].every((peer) => clients.hasCrashedSince(peer, message.committedSeq));
+    return [...clients.peers].every((peer) => clients.hasCrashedSince(peer, message.committedSeq) || this.#wasDownAt(peer, message.committedSeq));
+  }
+
+  #wasDownAt(peer: NodeId, seq: number): boolean {
+    return this.#faults.ofClient(peer).some(({ name, startSeq, endSeq }) => name === 'crash' && startSeq < seq && seq < endSeq);
   }
 
   get #lastCrashSeq(): number {
