@@ -60,11 +60,15 @@ export class PersistenceEvidence {
   #hasOutlivedAllPeers(message: MessageRecord): boolean {
     const clients = this.#clients;
     if (!clients.dependsOnDisks(message)) return false;
-    return [...clients.peers].every((peer) => clients.hasCrashedSince(peer, message.committedSeq) || this.#wasDownAt(peer, message.committedSeq));
+    return [...clients.peers].every(
+      (peer) => clients.hasCrashedSince(peer, message.committedSeq) || this.#wasDownAt(peer, message.committedSeq),
+    );
   }
 
   #wasDownAt(peer: NodeId, seq: number): boolean {
-    return this.#faults.ofClient(peer).some(({ name, startSeq, endSeq }) => name === 'crash' && startSeq < seq && seq < endSeq);
+    return this.#faults
+      .ofClient(peer)
+      .some(({ name, startSeq, endSeq }) => name === 'crash' && startSeq < seq && seq < endSeq);
   }
 
   get #lastCrashSeq(): number {

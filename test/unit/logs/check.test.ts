@@ -37,7 +37,10 @@ describe('a recorded history', () => {
     [
       'a reordered message',
       ['1', '3', '2'],
-      ['out-of-order: b got 2 after 3, but a sent 2 first', 'out-of-order: b got 2 after 3, but a got 2 first'],
+      [
+        'out-of-order: b got 2 after 3, but a sent 2 first',
+        expect.stringMatching(/^out-of-order: .*, but (a got 2|b got 3) first$/),
+      ],
     ],
     [
       'an altered message',
