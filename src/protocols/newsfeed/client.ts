@@ -53,7 +53,7 @@ export function client(gateway: NodeId, initialRooms: readonly RoomId[]): Boot<P
         shown.set(room, feed);
         if (feed.has(message.id)) return;
         feed.add(message.id);
-        host.observe.delivered(room, feed.size, message);
+        host.observe.delivered(room, 0, message);
       },
     };
   };

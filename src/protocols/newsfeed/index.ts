@@ -12,6 +12,8 @@ export const newsfeed: Protocol<Packet> = {
   name: 'newsfeed',
   summary: 'Gossip, as in a social feed: messages have no order, and some get lost.',
   topologyOptions: ['gateways'],
+  // A post has no position: each reader has its own order.
+  positions: 'sparse',
   codec,
   commands: {},
 

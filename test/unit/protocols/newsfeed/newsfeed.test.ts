@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { runText, simulate } from '../../../../src/api/index.ts';
 import { type Boot, InvalidTopologyError, makeMessage, type Topology } from '../../../../src/contract/index.ts';
 import { newsfeed } from '../../../../src/protocols/newsfeed/index.ts';
 import type { Packet } from '../../../../src/protocols/newsfeed/packets.ts';
@@ -83,13 +84,13 @@ describe('a client', () => {
     expect([...host.timers]).toEqual([]);
   });
 
-  it('shows each post once, in the order in which they come, under its own count', () => {
+  it('shows each post once, in the order in which they come, without a position', () => {
     const { host, process } = boot(3);
     for (const messageId of ['c2-2', 'c2-1', 'c2-2', 'c3-1']) process.receive(1, show(messageId));
     expect(host.news()).toEqual([
-      'observe delivered general 1 c2-2',
-      'observe delivered general 2 c2-1',
-      'observe delivered general 3 c3-1',
+      'observe delivered general 0 c2-2',
+      'observe delivered general 0 c2-1',
+      'observe delivered general 0 c3-1',
     ]);
   });
 
@@ -101,7 +102,7 @@ describe('a client', () => {
     expect(host.news()).toEqual(['observe broadcast general c1-1', 'observe outcome general c1-1 refused offline']);
     process.perform?.({ kind: 'connect' });
     process.receive(1, show('c2-1'));
-    expect(host.news()).toEqual(['observe delivered general 1 c2-1']);
+    expect(host.news()).toEqual(['observe delivered general 0 c2-1']);
   });
 
   it('shows only what it follows', () => {
@@ -110,7 +111,7 @@ describe('a client', () => {
     process.receive(1, show('c2-1'));
     process.perform?.({ kind: 'join', room: 'general', request: 'c1-join-2' });
     process.receive(1, show('c2-2'));
-    expect(host.news()).toEqual(['send 1 follow', 'send 1 follow', 'observe delivered general 1 c2-2']);
+    expect(host.news()).toEqual(['send 1 follow', 'send 1 follow', 'observe delivered general 0 c2-2']);
   });
 });
 
@@ -137,4 +138,12 @@ operations: [{ at: 10s, connect: c1 }]
     expect(verdicts(results)).toEqual(['violated']);
     expect(signatures(results)).toEqual(['all-or-nothing/undelivered', 'all-or-nothing/validity']);
   });
+});
+
+it('the shipped scenario shows two readers with different orders, and a missed message', () => {
+  const text = runText(simulate('scenarios/protocols/contrasts/newsfeed.yaml'));
+  expect(text).toMatch(/^violated, as expected/);
+  expect(text).toMatch(/(c\d) delivers (\S+) .*\1 delivers (\S+) .*(c\d) delivers \3 .*\4 delivers \2 /s);
+  expect(text).toMatch(/c\d never got \S+, which c\d got/);
+  expect(text).toMatch(/ duplicated, [1-9]\d* out of order/);
 });
