@@ -8,7 +8,7 @@ import { temporaryFolder } from '../support/temporary-folder.ts';
 
 const files = { 'tutti.yaml': 'protocol: chat-server\nchaos: [power-loss]\n' };
 /** It loses the messages that a client misses. */
-const lossy = { 'tutti.yaml': 'protocol: newsfeed\nchaos: [disconnects]\n' };
+const lossy = { 'tutti.yaml': 'protocol: newsfeed\nguarantees: { order: none }\nchaos: [disconnects]\n' };
 const situation = 'loses-power/chat1';
 
 async function reportOf(folder: string, ...words: readonly string[]): Promise<Report> {

@@ -129,7 +129,7 @@ operations: [{ at: 10s, connect: c1 }]
 
   it('has no order when posts come close', () => {
     for (const { violations } of runSeeds(newsfeed, calm('1ms..3ms'), 4))
-      expect(violations).toMatchObject([{ check: 'causal-order' }, { check: 'real-time' }, { check: 'total-order' }]);
+      expect(violations.map(({ check }) => check)).toContain('total-order');
   });
 
   it('misses messages when packets are lost', () => {

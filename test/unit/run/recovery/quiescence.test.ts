@@ -9,9 +9,9 @@ import { reasonOf } from '../../../support/results.ts';
 type Work = (host: Host<AnyPacket>) => (() => void) | undefined;
 
 /** The violations of a chat server beside which one more node does some work. */
-function violationsWith(work: Work, declared: Partial<Protocol> = {}): string {
+function violationsWith(work: Work, declared: Partial<Protocol> = {}, keys = ''): string {
   const { scenario, protocol } = inlineScenario(
-    'protocol: chat-server, topology: { clients: 2 }, workload: { broadcasts: 5, every: 10ms }, heal: { within: 2s }',
+    `protocol: chat-server, topology: { clients: 2 }, workload: { broadcasts: 5, every: 10ms }, heal: { within: 2s }, ${keys}`,
   );
   const worker: NodeSpec = { name: 'worker', role: 'gateway', boot: (host) => ({ receive: work(host) ?? (() => {}) }) };
   const { codec: _, heartbeats, heartbeatsNeedTimers, ...plain } = protocol;
@@ -76,7 +76,10 @@ describe('a token that circulates without a timer', () => {
       ping(host);
       return () => host.disk.list(() => host.send(host.id, { kind: ++hops % period === 0 ? 'pong' : 'ping' }));
     };
-    expect(violationsWith(pingPong, { heartbeats })).toMatch(/^not-quiescent: worker still sends worker pong/);
+    const slowHops = 'disk: { latency: { min: 5ms, p50: 5ms, p90: 5ms, p99: 5ms, max: 5ms } }';
+    expect(violationsWith(pingPong, { heartbeats }, slowHops)).toMatch(
+      /^not-quiescent: worker still sends worker pong/,
+    );
   });
 });
 
