@@ -1,6 +1,6 @@
 /** A crash inside a step of a program, in both guests. One system call is one effect. */
 import { describe, expect, it } from 'vitest';
-import { run } from '../../../src/run/run.ts';
+import { runWithDetails, traceOf } from '../../../src/run/index.ts';
 import { describeLinux } from '../../linux/compare.ts';
 import { materialize } from '../../support/schedules.ts';
 import { runAlone } from '../../support/single-program.ts';
@@ -48,7 +48,10 @@ function testGuest(main: object, seeds: readonly number[]): void {
   it('comes before a disk call, also in a replay', () => {
     const { lines, result, runOptions } = runWith({ after: { 'crash-point': 'main' }, nth: 4, 'power-loss': 'it' });
     expect(lines).toEqual(['between', 'got ab', 'got c', 'got d']);
-    expect(run({ ...runOptions, schedule: materialize(runOptions) }).digest).toBe(result.digest);
+    const replayed = runWithDetails({ ...runOptions, schedule: materialize(runOptions) }, { keepsTrace: true });
+    const powerLoss = traceOf(replayed.execution).entries.find(({ what }) => what === 'power-loss');
+    expect(powerLoss).toMatchObject({ interruption: { before: 'disk call' } });
+    expect(replayed.result.digest).toBe(result.digest);
   });
 }
 

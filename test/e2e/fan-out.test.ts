@@ -1,0 +1,78 @@
+/** Scenarios and searches cut a fan-out among peers. */
+import { expect, it } from 'vitest';
+import { explore, replay, shrink, simulate } from '../../src/api/index.ts';
+import { prepareScenario } from '../../src/api/inputs.ts';
+import { Deadline } from '../../src/harness/deadline.ts';
+import { searchExhaustively } from '../../src/search/exhaustive/index.ts';
+
+const bestEffort = {
+  protocol: 'best-effort',
+  topology: { clients: 3, rooms: 1 },
+  model: { failures: 'crash-stop' },
+} as const;
+
+/** The first packet goes to the sender itself. */
+const afterSecondSend = {
+  workload: { broadcasts: 5, senders: ['c1'] },
+  faults: [{ after: { sent: 'data' }, nth: 2, crash: 'it' }],
+} as const;
+
+it.each([1, 2, 3, 4])(
+  'a crash between two sends breaks best-effort broadcast, and no reliable one: seed %i',
+  (seed) => {
+    const scenario = { ...bestEffort, ...afterSecondSend };
+    expect(simulate(scenario, { seed }).violations[0]?.property).toBe('all-or-nothing');
+    expect(simulate({ ...scenario, protocol: 'uniform-reliable' }, { seed }).violations).toEqual([]);
+  },
+);
+
+it('the crash shrinks and replays', () => {
+  const failure = shrink(simulate({ ...bestEffort, ...afterSecondSend }));
+  const descriptions = failure.counterexample?.elements.map(({ description }) => description);
+  expect(descriptions).toEqual([expect.stringContaining('c1 crashes after 2 of its sends'), expect.any(String)]);
+  expect(replay(failure).isReproduced).toBe(true);
+});
+
+it('a crash that the model refuses cuts nothing', () => {
+  const faults = [{ after: { sent: 'data' }, nth: 2, crash: 'clients', 'at-least': 0 }] as const;
+  const run = simulate({ ...bestEffort, ...afterSecondSend, faults, model: { failures: 'crash-stop', faulty: 1 } });
+  expect(run.verdict).toBe('held');
+});
+
+it('the core cuts a fan-out', async () => {
+  const { plans } = await explore({ ...bestEffort, chaos: ['crashes'] }, { situations: ['core'] });
+  expect(plans[0]?.situations).toContainEqual(
+    expect.objectContaining({ name: 'crashes-in-a-fan-out/c1/1', verdict: 'violated' }),
+  );
+});
+
+/** A fair-loss link keeps the packets of a crashed sender. So a peer must crash between its delivery and its first send. */
+const eagerAsUniform = {
+  protocol: 'eager-reliable',
+  topology: { clients: 3, rooms: 1 },
+  model: { links: 'fair-loss', faulty: 1 },
+  guarantees: { uniform: true },
+} as const;
+
+it('random runs crash a node at a crash point', () => {
+  const isFoundAtCrashPoint = (seed: number) => {
+    const failure = simulate({ ...eagerAsUniform, chaos: ['crashes'] }, { seed }).failure();
+    if (failure === undefined) return false;
+    const { faults = [] } = shrink(failure).schedule;
+    return faults.some(({ when }) => 'after' in when && when.after.includes('begins send'));
+  };
+  expect(Array.from({ length: 200 }, (_, index) => index + 1).some(isFoundAtCrashPoint)).toBe(true);
+});
+
+it('the exhaustive search crashes a node between a report and a send', async () => {
+  const { found } = await searchExhaustively(prepareScenario({ ...eagerAsUniform, workload: { broadcasts: 1 } }, {}), {
+    deviations: 1,
+    workers: 0,
+    toolVersion: 't',
+    heartbeatTimeoutMs: 60_000,
+    deadline: new Deadline(),
+    onOutput: () => undefined,
+    onProgress: () => undefined,
+  });
+  expect(found[0]?.failure.counterexample?.elements[0]?.description).toContain('crashes just before a send');
+});
