@@ -49,6 +49,12 @@ const commands: readonly CommandEntry[] = [
     load: async () => (await import('./commands/explore.ts')).exploreCommand,
   },
   {
+    name: 'compare',
+    group: 'Simulate:',
+    summary: 'show which guarantees several protocols keep, and at what cost',
+    load: async () => (await import('./commands/compare.ts')).compareCommand,
+  },
+  {
     name: 'plan',
     group: 'Simulate:',
     summary: 'list the situations that explore tries, or print one as a scenario',

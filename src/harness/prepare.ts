@@ -100,14 +100,15 @@ export interface PreparedScenario extends ParsedScenario {
 }
 
 /**
- * Finds a protocol by name or loads it from a file. A word without dots and slashes is a name.
+ * Finds a protocol by name or loads it from a file. A word without dots and slashes is a name. `origin` is the place
+ * of an unknown name, for its error.
  *
  * @throws InputError if it does not exist or cannot be loaded.
  */
-export function chooseProtocol(protocolSpecifier: string): ChosenProtocol {
+export function chooseProtocol(protocolSpecifier: string, origin = '--protocol'): ChosenProtocol {
   const known = registry.get(protocolSpecifier);
   if (known !== undefined) return { protocolSpecifier, protocol: known, contractViolations: [] };
-  if (!isProtocolFile(protocolSpecifier)) throw new InputError([unknownProtocolError(protocolSpecifier)]);
+  if (!isProtocolFile(protocolSpecifier)) throw new InputError([unknownProtocolError(protocolSpecifier, origin)]);
   const { protocol, reloadProtocol, fingerprint, contractViolations } = loadProtocol(protocolSpecifier);
   trustFile(protocolSpecifier);
   return protocol === undefined
@@ -285,14 +286,14 @@ export function runOptionsOf(given: PreparedScenario, schedule: Schedule): RunOp
   };
 }
 
-function unknownProtocolError(protocolSpecifier: string): ScenarioError {
+function unknownProtocolError(protocolSpecifier: string, origin: string): ScenarioError {
   const names = [...registry.keys()];
   const file = ['ts', 'mts', 'js', 'mjs']
     .map((extension) => `${protocolSpecifier}.${extension}`)
     .find((each) => existsSync(each));
   const nearest = file === undefined ? didYouMean(protocolSpecifier, names) : `; did you mean the file "./${file}"?`;
   return errorAt(
-    { file: '--protocol', line: 0, column: 0 },
+    { file: origin, line: 0, column: 0 },
     `there is no protocol "${protocolSpecifier}"${nearest}`,
     `protocols are ${names.join(', ')}, or a file: ./my-protocol.ts`,
   );

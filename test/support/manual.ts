@@ -3,7 +3,7 @@ import { filesIn } from './transcripts.ts';
 
 const pages = (...names: readonly string[]) => names.map((name) => `scenarios/manual/${name}.md`);
 
-export const slowPages = pages('node-service', 'client', 'failures', 'protocol');
+export const slowPages = pages('node-service', 'client', 'failures', 'protocol', 'paper', 'compare');
 export const linuxPages = pages('broker', 'python-and-go', 'work-queue');
 export const browserPages = pages('browser');
 export const composePages = pages('tutorial', 'compose');

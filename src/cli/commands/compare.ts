@@ -1,0 +1,102 @@
+/** `tutti compare`: one table of the guarantees that several protocols keep under three models, and of their costs. */
+import { availableParallelism } from 'node:os';
+import { join } from 'node:path';
+import { failureText } from '../../failures/file.ts';
+import { registry } from '../../harness/built-in-protocols.ts';
+import { chooseProtocol } from '../../harness/prepare.ts';
+import { ExitCode } from '../../judge/exit-codes.ts';
+import { comparisonJson, comparisonText } from '../../report/comparison.ts';
+import { pluralize } from '../../report/index.ts';
+import { formatError } from '../../scenario/index.ts';
+import { type ComparisonRow, compare } from '../../search/compare/index.ts';
+import type { Candidate } from '../../search/compare/scenarios.ts';
+import { defaultOptions } from '../../search/explore.ts';
+import { setV8Flags } from '../../search/workers/engine-options.ts';
+import {
+  defaultFolder,
+  defineCommand,
+  folderOption,
+  jsonOption,
+  maxSeeds,
+  maxWorkers,
+  type OptionValues,
+  parseCount,
+  setOption,
+  workersOption,
+} from '../options.ts';
+import { OutputFolder } from '../output-folder.ts';
+import { stopSignals, type Terminal, toolVersion, watchInterrupts } from '../terminal.ts';
+
+const defaultSeeds = 40;
+
+const compareOptions = {
+  seeds: { short: 'n', value: 'count', help: `random runs for each protocol and model (default: ${defaultSeeds})` },
+  seed: { short: 's', value: 'seed', help: 'the first seed (default: 1)' },
+  set: { ...setOption, help: 'change the scenarios, for example --set topology.clients=9 (repeatable)' },
+  out: folderOption,
+  json: jsonOption,
+  workers: workersOption,
+} as const;
+
+export const compareCommand = defineCommand({
+  arguments: [{ syntax: '[protocol...]', help: 'names or files, each as PROTOCOL[+MUTANT] (default: all of tutti)' }],
+  options: compareOptions,
+  example: 'tutti compare ./my-protocol.ts skeen rooms',
+  details: `Each protocol is tested for all guarantees under the same three models, whatever it claims and assumes.
+A violated guarantee is a result, so the exit code is 0. It is 3 if a cell is unknown.`,
+  action: compareProtocols,
+});
+
+async function compareProtocols(
+  given: readonly string[],
+  request: OptionValues<typeof compareOptions>,
+  terminal: Terminal,
+): Promise<ExitCode> {
+  const { set = [], out = defaultFolder } = request;
+  const candidates = candidatesOf(given.length > 0 ? given : [...registry.keys()]);
+  const firstSeed = parseCount('--seed', request.seed ?? '1', 1, 1e12);
+  const seedCount = parseCount('--seeds', request.seeds ?? String(defaultSeeds), 1, maxSeeds);
+  const seeds = Array.from({ length: seedCount }, (_, index) => String(firstSeed + index));
+  const workers =
+    request.workers === undefined ? availableParallelism() : parseCount('--workers', request.workers, 0, maxWorkers);
+  const output = new OutputFolder(join(out, 'compare'), (problem) => terminal.log(formatError(problem)));
+  if (request.out !== undefined) output.requireWritable();
+  setV8Flags();
+
+  const { deadline, stop } = watchInterrupts(stopSignals);
+  let runCount = 0;
+  const listener = { onRun: () => terminal.progress(`comparing: ${pluralize(++runCount, 'run')}`) };
+  const onOutput = (text: string) => terminal.log(text.trimEnd());
+  try {
+    const rows = await compare(candidates, { ...defaultOptions, seeds, set, workers, deadline, listener, onOutput });
+    const protocols = comparisonJson(rows, (name, failure) => {
+      output.write(name, failureText(failure));
+      return output.pathOf(name);
+    });
+    const exitCode = deadline.isInterrupted ? ExitCode.interrupted : exitCodeOfTable(rows, output);
+    if (request.json) terminal.print(JSON.stringify({ toolVersion, exitCode, protocols }, undefined, 2));
+    else terminal.print(comparisonText(protocols, seedCount, terminal.colors));
+    return exitCode;
+  } finally {
+    stop();
+  }
+}
+
+/** A protocol and its flawed twin often share a name, so the second gets a number. @throws InputError */
+function candidatesOf(given: readonly string[]): readonly Candidate[] {
+  const counts = new Map<string, number>();
+  return [...new Set(given)].map((word) => {
+    const [, specifier = word, mutant] = /^(.+)\+([a-z0-9-]+)$/.exec(word) ?? [];
+    const chosen = chooseProtocol(specifier, 'tutti compare');
+    const name = mutant === undefined ? chosen.protocol.name : `${chosen.protocol.name}+${mutant}`;
+    const count = (counts.get(name) ?? 0) + 1;
+    counts.set(name, count);
+    return { name: count === 1 ? name : `${name}_${count}`, chosen, mutant };
+  });
+}
+
+function exitCodeOfTable(rows: readonly ComparisonRow[], output: OutputFolder): ExitCode {
+  if (output.problems.length > 0) return ExitCode.usage;
+  const cells = rows.flatMap(({ models }) => models.flatMap((result) => [...result.cells.values()]));
+  return cells.some(({ verdict }) => verdict === 'unknown') ? ExitCode.unknown : ExitCode.ok;
+}

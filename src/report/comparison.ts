@@ -1,0 +1,171 @@
+/** The result of `tutti compare`: as the JSON of `--json`, and as a table that is made from that JSON. */
+import { getOrCreate } from '../base/maps.ts';
+import type { Failure } from '../failures/failure.ts';
+import { type Claim, claimsByGuarantee } from '../judge/claims.ts';
+import type { RunResult } from '../run/index.ts';
+import type { ModelPlan } from '../scenario/model.ts';
+import type { Cell, ComparisonRow, ModelResult } from '../search/compare/index.ts';
+import { messageDelay } from '../search/compare/scenarios.ts';
+import { commandLine } from './command.ts';
+import { type Colors, formatAverage, pluralize, shortDuration } from './format.ts';
+import { modelText } from './model-text.ts';
+import { section } from './sections.ts';
+
+interface FailureJson {
+  /** The finding. */
+  readonly reason: string;
+  readonly file: string;
+}
+
+interface CellJson extends Partial<FailureJson> {
+  readonly verdict: Cell['verdict'];
+}
+
+interface ModelJson {
+  readonly name: string;
+  readonly model: ModelPlan;
+  readonly runs: number;
+  readonly claims: Readonly<Partial<Record<Claim, CellJson>>>;
+  readonly otherFindings: readonly FailureJson[];
+}
+
+interface CostsJson {
+  readonly clients: number;
+  readonly packetsPerBroadcast: number;
+  readonly heartbeatsPerBroadcast: number;
+  readonly latencyUs: RunResult['latencyUs'];
+}
+
+export interface ProtocolJson {
+  readonly protocol: string;
+  /** Null if the run without faults has not held. */
+  readonly costs: CostsJson | null;
+  readonly models: readonly ModelJson[];
+}
+
+/** Writes a failure file, and returns its path. */
+type SaveFailure = (name: string, failure: Failure) => string;
+
+export function comparisonJson(rows: readonly ComparisonRow[], save: SaveFailure): readonly ProtocolJson[] {
+  return rows.map(({ name: protocol, models, costs }) => ({
+    protocol,
+    costs: costs === undefined ? null : costsJson(costs),
+    models: models.map((result) => modelJson(protocol, result, save)),
+  }));
+}
+
+function costsJson({ bounds, packets, latencyUs }: RunResult): CostsJson {
+  return {
+    clients: bounds.clients,
+    packetsPerBroadcast: packets.sent / packets.broadcasts,
+    heartbeatsPerBroadcast: packets.heartbeats / packets.broadcasts,
+    latencyUs,
+  };
+}
+
+function modelJson(protocol: string, { cells, otherFailures, ...result }: ModelResult, save: SaveFailure): ModelJson {
+  const failureJson = (column: string, failure: Failure) => ({
+    reason: failure.violation.description,
+    file: save(`${protocol}.${result.name}.${column}.json`, failure),
+  });
+  const cellJson = (claim: Claim, cell: Cell) =>
+    cell.verdict === 'violated' ? { verdict: cell.verdict, ...failureJson(claim, cell.failure) } : cell;
+  return {
+    ...result,
+    claims: Object.fromEntries([...cells].map(([claim, cell]) => [claim, cellJson(claim, cell)])),
+    otherFindings: otherFailures.map((failure, index) => failureJson(`other-${index + 1}`, failure)),
+  };
+}
+
+const marks = {
+  held: { mark: '✓', color: 'good' },
+  violated: { mark: '✗', color: 'bad' },
+  untested: { mark: '-', color: 'faint' },
+  unknown: { mark: '?', color: 'warn' },
+} as const;
+
+/** Without a final line end. `seeds` is the number of random runs for each protocol and model. */
+export function comparisonText(rows: readonly ProtocolJson[], seeds: number, colors: Colors): string {
+  const models = (rows[0]?.models ?? []).map(
+    ({ name, model }, index) => `${index + 1}. ${name}: ${modelText({ model, protocol: '' })}`,
+  );
+  const meanings = `✓ held in ${pluralize(seeds, 'random run')}   ✗ violated   - not tested   ? unknown`;
+  return [
+    ...tableLines(rows, colors),
+    '',
+    ...section('marks', [meanings, 'each cell has one mark for each model:', ...models], colors.strong),
+    ...section('claims', ['reliable: among the nodes that keep running. uniform: also crashed ones'], colors.strong),
+    ...section('costs', costsLines(rows), colors.strong),
+    ...section('not tested', reasonLines(rows, 'untested'), colors.strong),
+    ...section('unknown', reasonLines(rows, 'unknown'), colors.warn),
+    ...section('also found', otherFindingLines(rows), colors.bad),
+    ...section('repeat', repeatLines(rows), colors.strong),
+  ].join('\n');
+}
+
+/** Three marks, with a space between them. */
+const cellWidth = 5;
+
+function tableLines(rows: readonly ProtocolJson[], colors: Colors): readonly string[] {
+  const nameWidth = Math.max(...rows.map(({ protocol }) => protocol.length));
+  const groups = Object.entries<readonly Claim[]>(claimsByGuarantee);
+  const lineOf = (name: string, cells: readonly string[], costs: readonly string[]) =>
+    [name.padEnd(nameWidth), ...cells, ...costs.map((text) => text.padStart(9))].join('  ').trimEnd();
+  const titles = groups.map(([guarantee, claims]) => guarantee.padEnd(claims.join('  ').length));
+  const subtitles = groups.map(([guarantee, claims]) =>
+    claims.length > 1 ? claims.join('  ') : ' '.repeat(guarantee.length),
+  );
+  const body = rows.map(({ protocol, models, costs }) => {
+    const cellText = (claim: Claim) => {
+      const styles = models.map(({ claims }) => marks[claims[claim]?.verdict ?? 'unknown']);
+      return styles.map(({ mark, color }) => colors[color](mark)).join(' ') + ' '.repeat(claim.length - cellWidth);
+    };
+    const cells = groups.flatMap(([, claims]) => claims.map(cellText));
+    return lineOf(protocol, cells, costsTexts(costs));
+  });
+  return [colors.strong(lineOf('', titles, ['packets', 'latency'])), colors.faint(lineOf('', subtitles, [])), ...body];
+}
+
+function costsTexts(costs: CostsJson | null): readonly string[] {
+  if (costs === null) return ['?', '?'];
+  const { packetsPerBroadcast, heartbeatsPerBroadcast, latencyUs } = costs;
+  const heartbeats = heartbeatsPerBroadcast > 0 ? `+${Math.ceil(heartbeatsPerBroadcast)}` : '';
+  // A quantile is only exact to a few percent.
+  const wholeMs = Math.floor(latencyUs.p50 / 1_000);
+  return [formatAverage(packetsPerBroadcast) + heartbeats, shortDuration(wholeMs * 1_000)];
+}
+
+function costsLines(rows: readonly ProtocolJson[]): readonly string[] {
+  const clients = rows.find(({ costs }) => costs !== null)?.costs?.clients;
+  if (clients === undefined) return [];
+  return [
+    'packets (+heartbeats) for each broadcast, and the median time until a delivery',
+    `from a run without faults, with ${pluralize(clients, 'client')}, in which each packet takes ${messageDelay}`,
+  ];
+}
+
+/** One line for each reason. It names a few places; the table shows all. */
+function reasonLines(rows: readonly ProtocolJson[], verdict: Cell['verdict']): readonly string[] {
+  const placesByReason = new Map<string, Set<string>>();
+  for (const { protocol, models } of rows) {
+    for (const { name, claims } of models) {
+      for (const { reason = '' } of Object.values(claims).filter((cell) => cell.verdict === verdict))
+        getOrCreate(placesByReason, reason, () => new Set()).add(`${protocol} under ${name}`);
+    }
+  }
+  return [...placesByReason].map(([reason, places]) =>
+    places.size > 3 ? reason : `${[...places].join(', ')}: ${reason}`,
+  );
+}
+
+function otherFindingLines(rows: readonly ProtocolJson[]): readonly string[] {
+  const findings = rows.flatMap(({ models }) => models.flatMap(({ otherFindings }) => otherFindings));
+  return findings.flatMap(({ reason, file }) => [reason, `  ${commandLine({ command: 'replay', file })}`]);
+}
+
+function repeatLines(rows: readonly ProtocolJson[]): readonly string[] {
+  const cells = rows.flatMap(({ models }) => models.flatMap(({ claims }) => Object.values(claims)));
+  const [file] = cells.flatMap((cell) => cell.file ?? []);
+  if (file === undefined) return [];
+  return ['each ✗ has a failure file, PROTOCOL.MODEL.CLAIM.json:', commandLine({ command: 'replay', file })];
+}

@@ -1,0 +1,195 @@
+/**
+ * Runs protocols side by side, and measures which claims each one keeps under each model.
+ *
+ * The first round claims everything. A violated claim may hide others, because it ends a run or explains later findings.
+ * So if a round leaves a claim undecided, the next one repeats the same seeds without the violated claims.
+ */
+import { itemAt } from '../../base/lists.ts';
+import { AllowedFailures, machinesOf } from '../../chaos/model.ts';
+import { type Failure, failureOfRun } from '../../failures/failure.ts';
+import { executePrepared, type PreparedScenario, withLeadingSignature } from '../../harness/prepare.ts';
+import { toolVersion } from '../../installation/version.ts';
+import {
+  type Claim,
+  claims,
+  claimsRefutedBy,
+  findingAgainst,
+  isClaimed,
+  judgeUnrefuted,
+  type UnrefutedClaim,
+} from '../../judge/claims.ts';
+import type { RunResult } from '../../run/index.ts';
+import { InputError } from '../../scenario/errors.ts';
+import type { ModelPlan } from '../../scenario/model.ts';
+import { scheduleOfSeed } from '../../simulator/random/index.ts';
+import { type ExplorationOptions, type ExploredScenario, explore } from '../explore.ts';
+import type { RecordedFailure } from '../results.ts';
+import { type Candidate, type ComparedModel, comparedModels, scenarioForCosts, scenarioUnder } from './scenarios.ts';
+
+export type Cell = UnrefutedClaim | { readonly verdict: 'violated'; readonly failure: Failure };
+
+/** One protocol under one model. */
+export interface ModelResult {
+  readonly name: string;
+  readonly model: ModelPlan;
+  readonly runs: number;
+  readonly cells: ReadonlyMap<Claim, Cell>;
+  /** Findings that refute no claim of the table, such as a handler that throws. */
+  readonly otherFailures: readonly Failure[];
+}
+
+export interface ComparisonRow {
+  readonly name: string;
+  readonly models: readonly ModelResult[];
+  /** The run without faults. Undefined if it has not held. */
+  readonly costs: RunResult | undefined;
+}
+
+export interface ComparisonOptions extends Omit<ExplorationOptions, 'seeds'> {
+  readonly seeds: readonly string[];
+  /** Values of `--set`. */
+  readonly set: readonly string[];
+}
+
+/** What one search has shown about one scenario. */
+interface Round {
+  readonly runs: readonly RunResult[];
+  readonly recorded: readonly RecordedFailure[];
+  /** Why these runs cannot support a tick. */
+  readonly flaw: string | undefined;
+}
+
+/** After an interrupt, the claims without a finding are unknown. @throws InputError for a scenario that cannot run. */
+export async function compare(
+  candidates: readonly Candidate[],
+  options: ComparisonOptions,
+): Promise<readonly ComparisonRow[]> {
+  const trials = candidates.map((candidate) => comparedModels.map((model) => new Trial(candidate, model, options.set)));
+  const withoutFaults = candidates.map((candidate) => scenarioForCosts(candidate, options.set));
+  const costs = await runRound(withoutFaults, { ...options, seeds: options.seeds.slice(0, 1), selfCheckPpm: 0 });
+  let open = trials.flat();
+  while (open.length > 0) {
+    const scenarios = open.map(({ scenario }) => scenario);
+    const rounds = await runRound(scenarios, options);
+    for (const [index, trial] of open.entries()) trial.add(itemAt(rounds, index));
+    open = options.deadline.isInterrupted ? [] : open.filter((trial) => trial.mayHideViolation);
+    for (const trial of open) trial.dropViolatedClaims();
+  }
+  return candidates.map(({ name }, index) => ({
+    name,
+    models: itemAt(trials, index).map((trial) => trial.result),
+    costs: itemAt(costs, index).runs.find(({ verdict }) => verdict === 'held'),
+  }));
+}
+
+async function runRound(scenarios: readonly ExploredScenario[], options: ComparisonOptions): Promise<readonly Round[]> {
+  const seeds = options.seeds.map((seed) => ({ seed }));
+  const results = await explore({ regressions: [], scenarios }, { ...options, seeds, shrinkRuns: 0 });
+  if (results.bug !== undefined) throw Object.assign(new Error(), results.bug);
+  if (results.errors.length > 0) throw new InputError(results.errors);
+  return scenarios.map((_, index) => {
+    const isOwn = ({ testCase }: { readonly testCase: number }) => testCase === index;
+    const records = results.runs.filter(isOwn);
+    const hasDiverged = records.some(({ selfCheck }) => selfCheck?.divergence !== undefined);
+    const whyMissing = results.runsWithoutResult.find(isOwn)?.why ?? 'the comparison was interrupted';
+    const missing = records.length < seeds.length ? `runs are missing: ${whyMissing}` : undefined;
+    return {
+      runs: records.map(({ result }) => result),
+      recorded: results.recorded.filter(isOwn),
+      flaw: hasDiverged ? 'two executions of one run differ; tutti explore shows where' : missing,
+    };
+  });
+}
+
+/** The rounds of one protocol under one model. */
+class Trial {
+  /** Of the next round. */
+  scenario: ExploredScenario;
+  readonly #candidate: Candidate;
+  readonly #model: ComparedModel;
+  readonly #cells = new Map<Claim, Cell>();
+  readonly #otherFailures = new Map<string, Failure>();
+  #runCount = 0;
+
+  constructor(candidate: Candidate, model: ComparedModel, set: readonly string[]) {
+    this.#candidate = candidate;
+    this.#model = model;
+    this.scenario = scenarioUnder(model, candidate, set);
+  }
+
+  get result(): ModelResult {
+    const { model } = this.scenario.prepared.scenario;
+    const otherFailures = [...this.#otherFailures.values()];
+    return { name: this.#model.name, model, runs: this.#runCount, cells: this.#cells, otherFailures };
+  }
+
+  add(round: Round): void {
+    this.#runCount += round.runs.length;
+    for (const claim of claims) if (!this.#isViolated(claim)) this.#cells.set(claim, this.#cellOf(claim, round));
+    for (const { failure, report } of round.recorded) {
+      const isOther = claimsRefutedBy(itemAt(report.violations, 0)).length === 0;
+      if (isOther) this.#otherFailures.set(failure.violation.signature, failure);
+    }
+  }
+
+  #cellOf(claim: Claim, round: Round): Cell {
+    const failure = this.#failureAgainst(claim, round);
+    if (failure !== undefined) return { verdict: 'violated', failure };
+    if (round.flaw !== undefined) return { verdict: 'unknown', reason: round.flaw };
+    const judged = judgeUnrefuted(claim, round.runs);
+    const gap = judged.verdict === 'held' ? gapOfModel(this.scenario.prepared, round.runs) : undefined;
+    return gap === undefined ? judged : { verdict: 'untested', reason: gap };
+  }
+
+  /** The search records only the first failure of each signature, so a run may have to be repeated. */
+  #failureAgainst(claim: Claim, { runs, recorded }: Round): Failure | undefined {
+    for (const run of runs) {
+      const finding = findingAgainst(claim, run);
+      if (finding === undefined) continue;
+      const saved = recorded.find(
+        ({ seed, failure }) => seed === run.seed && failure.violation.signature === finding.signature,
+      );
+      if (saved !== undefined) return saved.failure;
+      const schedule = scheduleOfSeed(run.seed);
+      const ran = executePrepared(withLeadingSignature(this.scenario.prepared, finding), schedule);
+      return failureOfRun(ran.prepared, schedule, toolVersion, ran);
+    }
+    return undefined;
+  }
+
+  /** Whether a further round, with fewer claims, may decide an open one. No scenario can drop `reliable`. */
+  get mayHideViolation(): boolean {
+    const { guarantees } = this.scenario.prepared.scenario;
+    const canDrop = (claim: Claim) => claim !== 'reliable' && this.#isViolated(claim) && isClaimed(claim, guarantees);
+    return claims.some(canDrop) && [...this.#cells.values()].some(({ verdict }) => verdict === 'unknown');
+  }
+
+  dropViolatedClaims(): void {
+    const { sets, scenario } = this.scenario.prepared;
+    const { delivery, uniform, persisted, to } = scenario.guarantees;
+    const order = scenario.guarantees.order.filter((claim) => !this.#isViolated(claim));
+    const remaining = {
+      delivery: this.#isViolated('exactly-once') ? 'at-least-once' : delivery,
+      order: order.length > 0 ? order : 'none',
+      uniform: uniform && !this.#isViolated('uniform'),
+      persisted: persisted && !this.#isViolated('persisted'),
+      to,
+    };
+    this.scenario = scenarioUnder(this.#model, this.#candidate, [...sets, `guarantees=${JSON.stringify(remaining)}`]);
+  }
+
+  #isViolated(claim: Claim): boolean {
+    return this.#cells.get(claim)?.verdict === 'violated';
+  }
+}
+
+/** Why these runs have not tested the failures of their model. A minority of a single server is no server. */
+function gapOfModel(prepared: PreparedScenario, runs: readonly RunResult[]): string | undefined {
+  const { model } = prepared.scenario;
+  if (model.failures === 'none') return undefined;
+  const nodes = machinesOf(prepared);
+  const allowed = new AllowedFailures(model, nodes);
+  const serving = nodes.filter(({ role, isPeer }) => role !== 'client' || isPeer);
+  if (!serving.some(({ name }) => allowed.allows([name]))) return 'it has too few servers or peers for one to crash';
+  return runs.some(({ faults }) => faults.has('crash') || faults.has('power-loss')) ? undefined : 'no run had a crash';
+}

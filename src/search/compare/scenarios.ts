@@ -1,0 +1,73 @@
+/** The scenarios of a comparison. All protocols get the same nodes, workload, models and claims, whatever they declare. */
+import { completeGuarantees, type Model } from '../../contract/index.ts';
+import { type ChosenProtocol, prepare } from '../../harness/prepare.ts';
+import { InputError } from '../../scenario/errors.ts';
+import type { ExploredScenario } from '../explore.ts';
+
+/** One row of the table. */
+export interface Candidate {
+  /** Unique among the candidates, and fit for a file name. */
+  readonly name: string;
+  readonly chosen: ChosenProtocol;
+  readonly mutant: string | undefined;
+}
+
+/** From mild to harsh. */
+export const comparedModels = [
+  { name: 'no-failures', links: 'reliable', failures: 'none' },
+  { name: 'crash-stop', links: 'reliable', failures: 'crash-stop', faulty: 'minority' },
+  { name: 'crash-recovery', links: 'fair-loss', failures: 'crash-recovery', faulty: 'all' },
+] as const satisfies readonly (Partial<Model> & { readonly name: string })[];
+
+export type ComparedModel = (typeof comparedModels)[number];
+
+const topology = { shards: 1, replicas: 3, gateways: 3, clients: 5, rooms: 1, members: 'all', retention: 'all' };
+const { history: _, ...atomicBroadcast } = completeGuarantees({});
+
+/** Random runs within the model. `set` are values of `--set`. @throws InputError if one of them is wrong. */
+export function scenarioUnder({ name, ...model }: ComparedModel, candidate: Candidate, set: readonly string[]) {
+  const data = {
+    name,
+    topology,
+    guarantees: atomicBroadcast,
+    model: { ...model, lost: 0, damaged: 0 },
+    workload: { broadcasts: 30, every: '100us..40ms', senders: 'even', size: '16B', reads: 0, membership: 0 },
+    operations: [],
+    chaos: model.failures === 'none' ? ['network'] : ['network', 'crashes', 'power-loss'],
+  };
+  return prepared(data, candidate, model.failures === 'none' ? withoutLimitsOfFailures(set) : set);
+}
+
+/** Each packet takes this long in the run that measures the costs, so that a latency shows its message delays. */
+export const messageDelay = '10ms';
+
+/** No faults, and messages so far apart that none waits for another. The run claims little, so that it ends normally. */
+export function scenarioForCosts(candidate: Candidate, set: readonly string[]): ExploredScenario {
+  const latency = { min: messageDelay, p50: messageDelay, p90: messageDelay, p99: messageDelay, max: messageDelay };
+  const data = {
+    name: 'costs',
+    topology,
+    guarantees: { delivery: 'at-least-once', order: 'none', persisted: false },
+    model: { links: 'reliable', failures: 'none' },
+    network: { latency },
+    workload: { broadcasts: 200, every: '100ms', size: '16B' },
+  };
+  const sizes = set.filter((each) => /^(topology|settings|workload|limits)[.=]/.test(each));
+  return prepared(data, candidate, sizes);
+}
+
+function withoutLimitsOfFailures(set: readonly string[]): readonly string[] {
+  return set.filter((each) => !/^model\.(faulty|lost)[.=]/.test(each));
+}
+
+function prepared(data: object, { chosen, mutant }: Candidate, set: readonly string[]): ExploredScenario {
+  const input = {
+    file: 'tutti compare',
+    text: JSON.stringify({ ...data, protocol: chosen.protocol.name }),
+    set,
+    mutant,
+  };
+  const result = prepare(input, chosen);
+  if ('errors' in result) throw new InputError(result.errors);
+  return { input, prepared: result };
+}
