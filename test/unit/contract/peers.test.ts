@@ -1,0 +1,51 @@
+import { expect, it } from 'vitest';
+import { simulate } from '../../../src/api/index.ts';
+import { messageOf } from '../../../src/contract/bytes/index.ts';
+import { defineProtocol } from '../../../src/contract/index.ts';
+
+/** Each message goes through a timer and a file, whose names are the same in every room. */
+const spooler = defineProtocol<{ kind: 'data'; bytes: Uint8Array }>({
+  name: 'spooler',
+  model: { links: 'reliable', failures: 'none' },
+  guarantees: { order: 'none', persisted: false },
+  peer({ peers, disk, send, setTimer, deliver }) {
+    const queue: Uint8Array[] = [];
+    let fileCount = 0;
+    function spool(bytes: Uint8Array): void {
+      const file = `spool-${++fileCount}`;
+      const sendToAll = (_error: unknown, stored: Uint8Array) => {
+        for (const peer of peers) send(peer, { kind: 'data', bytes: stored });
+      };
+      const readIfListed = (_error: unknown, files: readonly string[]) => {
+        if (files.includes(file) && files.length <= fileCount) disk.read(file, 0, bytes.length, sendToAll);
+      };
+      disk.write(file, 0, bytes, () => disk.list(readIfListed));
+    }
+    return {
+      broadcast({ bytes }) {
+        queue.push(bytes);
+        setTimer('flush', 20_000, () => queue.splice(0).forEach(spool));
+      },
+      receive: (_from, { bytes }) => deliver(messageOf(bytes)),
+    };
+  },
+});
+
+it('gives each room its own peers, packets, timers and files', () => {
+  const topology = { clients: 3, rooms: { all: {}, pair: { members: ['c2', 'c3'] } } };
+  const run = simulate({ protocol: 'spooler', topology, workload: { every: '1ms' } }, { protocol: spooler });
+  expect([run.verdict, run.outcomes.accepted]).toEqual(['held', 100]);
+});
+
+it('types the packets', () => {
+  defineProtocol<{ kind: 'ping' }>({
+    name: 'typed',
+    // @ts-expect-error: there is no such packet.
+    peer: (host) => ({ broadcast: () => host.send(1, { kind: 'pong' }), receive() {} }),
+  });
+});
+
+it('rejects a protocol with both peers and a layout', () => {
+  const peer = () => ({ broadcast() {}, receive() {} });
+  expect(() => defineProtocol({ name: 'both', peer, layout: () => [] })).toThrow('either `peer` or `layout`');
+});

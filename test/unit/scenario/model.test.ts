@@ -1,0 +1,56 @@
+import { describe, expect, it } from 'vitest';
+import { registry } from '../../../src/harness/built-in-protocols.ts';
+import { validateProtocol } from '../../../src/harness/validate-protocol.ts';
+import { knownNamesOf } from '../../../src/run/index.ts';
+import { formatError, parseScenario } from '../../../src/scenario/index.ts';
+
+function parse(protocol: string, text: string) {
+  const parsed = parseScenario(`protocol: ${protocol}\n${text}`, 'x.yaml', knownNamesOf(registry.values()));
+  return 'errors' in parsed ? parsed.errors.map(formatError).join('\n') : parsed.scenario;
+}
+
+describe('the model of a scenario', () => {
+  it("overrides the protocol's model and claims key by key", () => {
+    expect(parse('uniform-reliable', 'model: { links: fifo }\nguarantees: { order: per-sender }')).toMatchObject({
+      model: { links: 'fifo', failures: 'crash-stop', faulty: 'minority' },
+      guarantees: { order: ['per-sender'], persisted: false },
+    });
+    expect(parse('rooms', 'model: { failures: none }')).toMatchObject({ model: { lost: 0, damaged: 1 } });
+  });
+
+  it('sets the defaults of faults', () => {
+    expect(parse('causal', 'faults: [{ at: 1s, crash: c1 }, { at: 1s, grey: c2 }]')).toMatchObject({
+      faults: [{ restart: 'never' }, { loss: 0 }],
+    });
+  });
+
+  it.each([
+    ['skeen', 'network: { loss: 1% }', "2:18: `network.loss` is outside the protocol's model", 'links: fair-loss'],
+    ['skeen', 'network: { duplicate: { client-server: 1% } }', '2:23: `network.duplicate`', 'links: fair-loss'],
+    ['fixed-sequencer', 'network: { reorder: 1% }', '2:21: `network.reorder`', 'links: reliable'],
+    ['skeen', 'faults: [{ at: 1s, grey: c1, loss: 5% }]', '2:36: packet loss', 'links: fair-loss'],
+    ['skeen', 'faults: [{ at: 1s, power-loss: c1 }]', '2:32: `power-loss`', 'failures: crash-stop'],
+    ['causal', 'faults: [{ at: 1s, crash: c1, restart: 1s }]', '2:40: `restart`', 'failures: crash-recovery'],
+    ['rooms', 'heal: { mode: quorum }\nmodel: { failures: none }', '2:15: healing only', 'failures: crash-stop'],
+    ['skeen', 'model: { faulty: 1 }', '2:18: `faulty` contradicts `failures: none`', 'remove `faulty`'],
+    ['rooms', 'model: { faulty: 1, lost: 2 }', '2:18: `lost: 2` contradicts `faulty: 1`', 'raise `faulty`'],
+    ['skeen', 'guarantees: { to: one }', 'contradicts `to: one`', 'the protocol states `order`'],
+  ])('rejects %s with %s', (protocol, text, error, remedy) => {
+    expect(parse(protocol, text)).toContain(error);
+    expect(parse(protocol, text)).toContain(remedy);
+  });
+});
+
+describe('the model and the claims of a protocol', () => {
+  it.each([
+    [{ model: { links: 'relaible' } }, /p\.ts:3:6: .*did you mean "reliable"/],
+    [{ model: { failure: 'none' } }, /p\.ts:3:6: unknown key "failure" in `model`; did you mean "failures"/],
+    [{ model: { failures: 'none', faulty: 1 } }, /p\.ts:4:6: `faulty` contradicts/],
+    [{ guarantees: { order: 'casual' } }, /p\.ts:3:6: .*did you mean "causal"/],
+    [{ guarantees: { to: 'connected', persisted: true } }, /p\.ts:4:6: `persisted: true` contradicts/],
+    [{ modle: {} }, /p\.ts:2:4: unknown member "modle"; did you mean "model"/],
+  ])('rejects %j with its line', (members, error) => {
+    const source = JSON.stringify(members, undefined, 2);
+    expect(() => validateProtocol({ name: 'p', layout: () => [], ...members }, 'p.ts', source)).toThrow(error);
+  });
+});
