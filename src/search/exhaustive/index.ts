@@ -224,7 +224,7 @@ function failureOfDeviations(
 
 function describeOutageEnd({ verb, durationUs }: NodeOutage): string {
   const lost = verb === 'crash' ? '' : ', and what it has not synced with it';
-  if (durationUs === undefined) return `${lost}; it never returns`;
+  if (durationUs === undefined) return lost;
   return `${lost}; it is back after ${formatDuration(durationUs)}`;
 }
 
