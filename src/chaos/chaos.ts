@@ -8,6 +8,7 @@ import type { Scenario } from '../scenario/index.ts';
 import { classesOf, type GeneratedScenario, Generator, withSmallTopology } from './generator.ts';
 import { type ChaosInput, withDrawn } from './input.ts';
 import { isDeclaredPeer, profiledNodesOf, programOf } from './measure-profile.ts';
+import { withCommandsOfModel } from './model.ts';
 import { Plan } from './plan.ts';
 import { guessProfile, type Profile } from './profile.ts';
 import { classesOfSeed } from './protocols/classes.ts';
@@ -25,7 +26,7 @@ export class Chaos {
   readonly #generators = new WeakMap<Profile, Generator>();
 
   constructor(input: ChaosInput) {
-    this.#input = input;
+    this.#input = withCommandsOfModel(input);
     this.#scenario = input.parse(withSmallTopology(input.data, input.scenario)) ?? input.scenario;
   }
 

@@ -299,9 +299,9 @@ function recoveryOf(situation: Trace): Trace {
   return boot < 0 ? [] : afterCrash.slice(boot, answer + 1);
 }
 
-/** Of programs, only segments with data count. */
+/** Of programs, only datagrams and segments with data count. */
 function hasPayload({ kind }: { readonly kind: string }, node: SimNode): boolean {
-  return node.spec.program === undefined || kind === 'data';
+  return node.spec.program === undefined || kind === 'data' || kind === 'udp';
 }
 
 function linksOf(trace: Trace, nodes: readonly SimNode[]): Profile['links'] {
@@ -406,9 +406,9 @@ function eventOf(
     if (name === 'rename') return { renamed: copiesOf(id) };
   }
   if (copiesOf(other).length === 0) return undefined;
-  // The sends of a program are its writes, and not the segments of its kernel.
+  // The sends of a program are its writes and datagrams, and not the segments of its kernel.
   if (what === 'socket' && name === 'write') return { sent: 'data', from: copiesOf(id), to: copiesOf(other) };
-  if (what === 'send' && node.spec.program !== undefined) return undefined;
+  if (what === 'send' && node.spec.program !== undefined && detail.kind !== 'udp') return undefined;
   const isPacket = what === 'send' || (what === 'receive' && isClient(node));
   if (!isPacket || !hasPayload(detail, node)) return undefined;
   return what === 'send'

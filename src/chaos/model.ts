@@ -2,6 +2,7 @@
  * Keeps generated faults within the scenario's `model`. A run enforces the model too, but only by skipping a fault, and
  * a search must not spend its runs on faults that never happen.
  */
+import { type CommandSpec, roles } from '../contract/index.ts';
 import { type FailingNode, mayFail } from '../faults/faulty-nodes.ts';
 import { buildNodeLayout, topologyOf } from '../run/index.ts';
 import type { ModelPlan } from '../scenario/model.ts';
@@ -23,6 +24,48 @@ export function machinesOf({ scenario, system }: Pick<ChaosInput, 'scenario' | '
 /** The fewest peers of a cluster whose size the scenario leaves open. A number of faulty ones is a minority of them. */
 export function minPeersOf({ faulty }: ModelPlan): number {
   return typeof faulty === 'number' ? Math.max(3, 2 * faulty + 1) : 3;
+}
+
+/**
+ * A command that names replicas may make a crashed minority the only voters. Under crash-stop they never return, so
+ * `chaos` does not give such commands.
+ */
+export function withCommandsOfModel(input: ChaosInput): ChaosInput {
+  const { scenario, system } = input;
+  if (scenario.model.failures !== 'crash-stop' || scenario.programs !== undefined) return input;
+  const isSafe = (spec: string | CommandSpec) =>
+    typeof spec === 'string' || !Object.values(spec.arguments ?? {}).includes('replicas');
+  const commands = Object.fromEntries(roles.map((role) => [role, system.commands?.[role]?.filter(isSafe) ?? []]));
+  return { ...input, system: { ...system, commands } };
+}
+
+/** Whether a random run of a protocol may draw this fault, which has its name from the catalogue. */
+export function isInModel(fault: string, { links, failures, faulty }: ModelPlan): boolean {
+  switch (fault) {
+    case 'drop':
+    case 'duplicate':
+    case 'straggler':
+    case 'corrupt':
+      return links === 'fair-loss';
+    case 'reorder':
+      return links !== 'fifo';
+    case 'crash':
+    case 'power-loss':
+    case 'wipe':
+      return failures !== 'none';
+    // `heal.mode: quorum` stops a minority, also while other replicas recover.
+    case 'retire':
+      return failures !== 'none' && faulty === 'all';
+    // A damaged replica beside one that never returns may leave no intact majority.
+    case 'rot':
+      return failures !== 'crash-stop';
+    // Any number of processes may exit at such an error, and are then restarted.
+    case 'failed-sync':
+    case 'disk-full':
+      return failures === 'crash-recovery' && faulty === 'all';
+    default:
+      return true;
+  }
 }
 
 type NamedSpec = FailingNode['spec'] & { readonly name: string };

@@ -31,6 +31,7 @@ export class FaultContext {
   /** How often `admitsFailure` has said no. */
   refusalCount = 0;
   readonly #faulty: Model['faulty'];
+  readonly #votersOf: ClusterView['votersOf'];
   readonly #affected = new Map<string, Map<NodeId, number>>();
   #pendingCount = 0;
   #isFrozen = false;
@@ -38,6 +39,7 @@ export class FaultContext {
   constructor(options: FaultContextOptions) {
     this.simulator = options.simulator;
     this.#faulty = options.faulty ?? 'all';
+    this.#votersOf = options.votersOf;
     this.targets = new TargetResolver(options.simulator, options);
     const { participants, participantsAndUsers: all } = options.simulator;
     this.userTargets =
@@ -56,7 +58,7 @@ export class FaultContext {
 
   /** Whether the model lets all these nodes go down now. If not, the fault must not happen. */
   admitsFailure(nodes: readonly FaultTarget[]): boolean {
-    const isAdmitted = mayFail(nodes, this.simulator.participants, this.#faulty);
+    const isAdmitted = mayFail(nodes, this.simulator.participants, this.#faulty, this.#votersOf);
     if (!isAdmitted) this.refusalCount++;
     return isAdmitted;
   }

@@ -4,12 +4,18 @@
  */
 import type { Model } from '../contract/index.ts';
 import type { FaultTarget } from './control.ts';
+import type { ClusterView } from './target-resolver.ts';
 
 /** A node of a run, or one of a layout, which has not failed yet. */
 export type FailingNode = Pick<FaultTarget, 'spec'> & Partial<FaultTarget>;
 
 /** Whether the model allows these nodes to fail now, beside those of `all` that are faulty already. */
-export function mayFail(nodes: readonly FailingNode[], all: readonly FailingNode[], limit: Model['faulty']): boolean {
+export function mayFail(
+  nodes: readonly FailingNode[],
+  all: readonly FailingNode[],
+  limit: Model['faulty'],
+  votersOf?: ClusterView['votersOf'],
+): boolean {
   if (limit === 'all' || !nodes.some(isCounted)) return true;
   const counted = all.filter(isCounted);
   const faultyCountOf = (group: readonly FailingNode[]) =>
@@ -17,7 +23,11 @@ export function mayFail(nodes: readonly FailingNode[], all: readonly FailingNode
   if (limit !== 'minority') return faultyCountOf(counted) <= limit;
   return nodes.filter(isCounted).every((node) => {
     const group = counted.filter((other) => groupOf(other) === groupOf(node));
-    return faultyCountOf(group) < group.length / 2;
+    // With spare replicas, a minority of the shard can be a majority of its voters.
+    const voterSets = node.spec.role === 'replica' ? (votersOf?.(node.spec.shard ?? 1) ?? []) : [];
+    const voterGroups = voterSets.map((voters) => group.filter(({ id = 0 }) => voters.includes(id)));
+    const ownGroups = [group, ...voterGroups].filter((members) => members.includes(node));
+    return ownGroups.every((members) => faultyCountOf(members) < members.length / 2);
   });
 }
 

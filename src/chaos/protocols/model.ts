@@ -1,47 +1,20 @@
-/** Fits the random runs of a protocol to its model: which faults may be drawn, and how the drawn rules change. */
-import type { ModelPlan } from '../../scenario/model.ts';
+/** Fits the drawn fault rules of a protocol's random run to its model. */
 import { AllowedFailures } from '../model.ts';
 import { duration, type RandomStream, type ScenarioFragment } from '../random-stream.ts';
 import type { Profile } from './profile.ts';
+import type { RuleContext } from './rules.ts';
 
-/** `fault` is a name from the catalogue. */
-export function isInModel(fault: string, { links, failures, faulty }: ModelPlan): boolean {
-  switch (fault) {
-    case 'drop':
-    case 'duplicate':
-    case 'straggler':
-    case 'corrupt':
-      return links === 'fair-loss';
-    case 'reorder':
-      return links !== 'fifo';
-    case 'crash':
-    case 'power-loss':
-    case 'wipe':
-      return failures !== 'none';
-    // `heal.mode: quorum` stops a minority, also while other replicas recover.
-    case 'retire':
-      return failures !== 'none' && faulty === 'all';
-    // Any number of processes may exit at such an error, and are then restarted.
-    case 'failed-sync':
-    case 'disk-full':
-      return failures === 'crash-recovery' && faulty === 'all';
-    default:
-      return true;
-  }
-}
-
-/** `durationUs` is that of the workload. */
 export function fitToModel(
   random: RandomStream,
   drawn: readonly ScenarioFragment[],
-  { profile, durationUs }: { readonly profile: Profile; readonly durationUs: number },
+  { profile, swarm, durationUs }: RuleContext,
 ): readonly ScenarioFragment[] {
   const { model, limits } = profile.scenario;
   const { links, failures, faulty } = model;
   const rules = drawn.map((rule) => ('grey' in rule && links !== 'fair-loss' ? { ...rule, loss: '0%' } : rule));
   if (failures === 'crash-recovery') return faulty === 'all' ? rules : rules.map(withOneVictim);
   const crashes = rules.filter(crashVerbOf).map(withOneVictim);
-  const total = random.integer(1, maxCrashesOf(profile));
+  const total = random.integer(1, maxCrashesOf(profile, swarm.role === 'client'));
   const permanent = crashes.flatMap((rule, index) => {
     const count = Math.ceil((total - index) / crashes.length);
     return count > 0 ? permanentCrashes(random, rule, count, Math.min(durationUs, limits.virtualUs / 2)) : [];
@@ -69,10 +42,11 @@ function withOneVictim(rule: ScenarioFragment): ScenarioFragment {
   return verb === undefined ? rule : { ...rule, [verb]: memberOfGroup.get(rule[verb]) ?? rule[verb] };
 }
 
-/** At least 1, because a plain client may crash even if no server may. A last peer must still deliver its own messages. */
-function maxCrashesOf({ scenario, nodes }: Profile): number {
+/** A plain client may crash even if no server may. One client must remain, so that something is delivered. */
+function maxCrashesOf({ scenario, nodes }: Profile, hitsClients: boolean): number {
   const counted = nodes.filter(({ role, isPeer }) => role !== 'client' || isPeer).map(({ name }) => name);
-  return Math.max(1, new AllowedFailures(scenario.model, nodes, 1).mostOf(counted).length);
+  const allowed = new AllowedFailures(scenario.model, nodes, 1).mostOf(counted);
+  return Math.max(1, hitsClients ? Math.min(allowed.length, scenario.topology.clients - 1) : allowed.length);
 }
 
 /** A rule that repeats would use up all crashes at the start of the run, so it gets random times up to `lastUs`. */

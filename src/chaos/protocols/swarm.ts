@@ -4,9 +4,9 @@ import { type CommandSpec, type ObservationName, roles } from '../../contract/in
 import { classOfFault } from '../../scenario/fault-catalogue.ts';
 import type { SystemUnderTest } from '../../simulator/index.ts';
 import type { ChaosInput } from '../input.ts';
+import { isInModel } from '../model.ts';
 import type { RandomStream } from '../random-stream.ts';
 import type { SeedClasses } from './classes.ts';
-import { isInModel } from './model.ts';
 
 export type TargetRole = (typeof roles)[number];
 

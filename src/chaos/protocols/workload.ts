@@ -13,11 +13,11 @@ const maxProfiledEvents = 4_000;
 
 /**
  * The workload takes 6 to 30 times `failoverUs`, unless the scenario states its rate. Limits on events and virtual time
- * may shorten it. `data` is the scenario file that the user wrote.
+ * may shorten it, and peers sometimes send in one burst. `data` is the scenario file that the user wrote.
  */
 export function drawWorkload(
   random: RandomStream,
-  { protocol, scenario, failoverUs, eventGapUs }: Profile,
+  { protocol, scenario, failoverUs, broadcastUs, eventGapUs }: Profile,
   { features, hasOnlyPeers }: SwarmConfig,
   data: ScenarioFragment,
 ): { readonly workload: ScenarioFragment; readonly durationUs: number } {
@@ -31,7 +31,11 @@ export function drawWorkload(
   const drawnBroadcasts = hasOnlyPeers ? random.logUniform(10, 50) : random.logUniform(30, 150);
   const broadcasts = isStated(data, 'workload', 'broadcasts') ? scenario.workload.broadcasts : drawnBroadcasts;
   const { min, max } = scenario.workload.everyUs;
-  const gapUs = isStated(data, 'workload', 'every') ? (min + max) / 2 : wantedUs / Math.max(1, broadcasts);
+  // Only concurrent broadcasts can arrive in different orders.
+  const overlaps = hasOnlyPeers && random.chance(35);
+  const evenGapUs = wantedUs / Math.max(1, broadcasts);
+  const drawnGapUs = overlaps ? Math.min(evenGapUs, random.logUniform(broadcastUs / 4, 2 * broadcastUs)) : evenGapUs;
+  const gapUs = isStated(data, 'workload', 'every') ? (min + max) / 2 : drawnGapUs;
   const hasNoMembers = scenario.topology.rooms.every(({ members }) => members.length === 0);
   const canRead = reports('readReturned');
   const countOf = (feature: 'reads' | 'membership') =>

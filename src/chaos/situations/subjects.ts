@@ -201,7 +201,8 @@ export function undirectedLinks(system: System): readonly Subject[] {
  */
 export function withBytesUnderWay(link: Subject, system: System): Subject {
   const aimed = system.profile.messageSteps.flatMap((step) => {
-    const subject = atStep(link, step, system);
+    const isOnConnection = 'sent' in step.event && step.event.sent === 'data';
+    const subject = isOnConnection ? atStep(link, step, system) : undefined;
     return subject === undefined ? [] : { trigger: step, subject };
   });
   // The last step carries the message to its receivers, and no sender retries it.

@@ -154,7 +154,12 @@ function possibleDeviationsOf(
   let possible: PossibleDeviations | undefined;
   const inspector: RunInspector = {
     onStart(simulator) {
-      possible = new PossibleDeviations(simulator, prepared.scenario.model, workloadStartUs, healAtUs);
+      possible = new PossibleDeviations(simulator, {
+        model: prepared.scenario.model,
+        earlier: deviations,
+        workloadStartUs,
+        healAtUs,
+      });
       simulator.schedule(workloadStartUs + healAtUs, () => simulator.stop());
     },
     onEntry: (entry, nth) => possible?.onEntry(entry, nth),

@@ -123,6 +123,14 @@ interface NodeActivity {
   readonly eventsUs: number[];
 }
 
+interface InspectedRun {
+  readonly model: ModelPlan;
+  /** The deviations that the run has already. */
+  readonly earlier: readonly Deviation[];
+  readonly workloadStartUs: number;
+  readonly healAtUs: number;
+}
+
 const syncOperations: ReadonlySet<string | undefined> = new Set(['sync', 'syncDirectory']);
 
 /** Nodes restart at multiples of this time, so that runs with different outages can reach the same state. */
@@ -141,6 +149,7 @@ const restartIntervalUs = 5_000;
 export class PossibleDeviations {
   readonly #simulator: Simulator;
   readonly #model: ModelPlan;
+  readonly #earlier: readonly Deviation[];
   readonly #workloadStartUs: number;
   readonly #healAtUs: number;
   readonly #outages: Deviation[] = [];
@@ -151,9 +160,10 @@ export class PossibleDeviations {
   readonly #names = new EventNames((id) => this.#simulator.node(id).name);
   #entryCount = 0;
 
-  constructor(simulator: Simulator, model: ModelPlan, workloadStartUs: number, healAtUs: number) {
+  constructor(simulator: Simulator, { model, earlier, workloadStartUs, healAtUs }: InspectedRun) {
     this.#simulator = simulator;
     this.#model = model;
+    this.#earlier = earlier;
     this.#workloadStartUs = workloadStartUs;
     this.#healAtUs = healAtUs;
     simulator.crashPoints.watch((point) => this.#onCrashPoint(point));
@@ -235,7 +245,11 @@ export class PossibleDeviations {
     const atUs = timeUs - this.#workloadStartUs;
     const { failures, faulty } = this.#model;
     const victim = this.#simulator.node(id);
-    const isInModel = failures !== 'none' && mayFail([victim], this.#simulator.participants, faulty);
+    const { participants } = this.#simulator;
+    // An earlier outage of the same microsecond may not have begun yet.
+    const simultaneous = this.#earlier.flatMap(({ outage }) => (outage?.atUs === atUs ? outage.node : []));
+    const failing = participants.filter((node) => node === victim || simultaneous.includes(node.name));
+    const isInModel = failures !== 'none' && mayFail(failing, participants, faulty);
     if (!isInModel || atUs >= this.#healAtUs) return;
     const durationUs = failures === 'crash-stop' ? undefined : Math.min(this.#healAtUs, restartUs(atUs)) - atUs;
     const position: RunPosition = crashPoint === undefined ? [timeUs, 0, id] : [timeUs, 1, this.#entryCount + 0.5];

@@ -1,0 +1,155 @@
+import { describe, expect, it } from 'vitest';
+import { prepareScenario } from '../../../src/api/inputs.ts';
+import type { Model } from '../../../src/contract/index.ts';
+import { failureOf } from '../../../src/failures/failure.ts';
+import { shrink } from '../../../src/failures/shrink/index.ts';
+import { chaosOf, planOf, withGenerated } from '../../../src/harness/generated.ts';
+import { type PreparedScenario, runOptionsOf, scenarioForSchedule } from '../../../src/harness/prepare.ts';
+import { execute } from '../../../src/run/execution.ts';
+import { traceOf } from '../../../src/run/index.ts';
+import { type Branch, expandBranch } from '../../../src/search/exhaustive/branch.ts';
+import { endOfRun, scheduleOf, withOutageFaults } from '../../../src/search/exhaustive/deviations.ts';
+import { defaultOrder } from '../../../src/search/exhaustive/index.ts';
+import type { TraceEntry } from '../../../src/simulator/index.ts';
+import { type Schedule, scheduleOfSeed } from '../../../src/simulator/random/index.ts';
+import { cluster, clusterProfile } from '../../support/cluster.ts';
+
+type Run = readonly [PreparedScenario, Schedule];
+
+/** The faults that some runs have had, read from their traces alone. */
+class SeenFaults {
+  readonly kinds = new Set<string>();
+  mostDown = 0;
+
+  add(entries: readonly TraceEntry[]): void {
+    const down = new Set<number>();
+    const lastCrashes = new Map<number, number>();
+    const lastSends = new Map<string, number>();
+    for (const { what, node, other, event, cause } of entries) {
+      if (what === 'crash' || what === 'power-loss' || what === 'wipe') {
+        down.add(node);
+        lastCrashes.set(node, event);
+      }
+      this.mostDown = Math.max(this.mostDown, down.size);
+      if (what === 'boot' && down.delete(node)) this.kinds.add('restart');
+      if (what === 'duplicate' || what === 'straggler') this.kinds.add('unreliable link');
+      if (what === 'lost' && !down.has(other)) {
+        const hasSenderCrashed = cause > 0 && cause <= (lastCrashes.get(node) ?? 0);
+        this.kinds.add(hasSenderCrashed ? 'loss with the sender' : 'unreliable link');
+      }
+      if (what !== 'receive') continue;
+      const link = `${other} ${node}`;
+      if (cause < (lastSends.get(link) ?? 0)) this.kinds.add('reordering');
+      lastSends.set(link, cause);
+    }
+  }
+}
+
+function peers(model: Partial<Model>, keys: object = { chaos: 'everything' }): PreparedScenario {
+  const topology = { clients: 5, rooms: 1 };
+  return prepareScenario({ protocol: 'best-effort', model, topology, ...keys }, {});
+}
+
+function coreRuns(model: Partial<Model>): readonly Run[] {
+  const prepared = peers(model);
+  const plan = planOf(prepared);
+  const core = plan.entries.filter(({ stage }) => stage === 'core').map(({ name }) => name);
+  const groups = plan.groups.filter((names) => names.every((name) => core.includes(name)));
+  return groups.map((names) => [withGenerated(prepared, plan.scenarioOf(names)), scheduleOfSeed('1')]);
+}
+
+function randomRunsOf(prepared: PreparedScenario, count: number): readonly Run[] {
+  const schedules = Array.from({ length: count }, (_, index) => scheduleOfSeed(String(8 + index)));
+  return schedules.map((schedule) => [scenarioForSchedule(prepared, schedule), schedule]);
+}
+
+/** Each run with one deviation, and a sample of those with two and three. */
+function exhaustiveRuns(model: Partial<Model>): readonly Run[] {
+  const tiny = peers(model, {
+    operations: [{ at: '1ms', client: 'c1', broadcast: 'general', count: 2, every: '10us' }],
+  });
+  const { nodes, workloadStartUs, lastEffectUs: healAtUs } = defaultOrder(tiny);
+  const prepared = withOutageFaults(
+    tiny,
+    nodes.map((node) => ({ verb: 'crash', node })),
+  );
+  const options = { workloadStartUs, healAtUs, knownStates: undefined, keepsGoing: true };
+  const expand = (branch: Branch) => expandBranch(prepared, branch, options).branches;
+  // These crashes come after both broadcasts, with packets in flight.
+  const hasOnlyCrashes = ({ deviations }: Branch) =>
+    deviations.every(({ outage }) => outage && outage.atUs > 1_010 && !outage.crashPoint);
+  const first = expand({ deviations: [], until: endOfRun });
+  const second = first.filter(hasOnlyCrashes).slice(0, 1).flatMap(expand);
+  const third = second.filter(hasOnlyCrashes).slice(0, 1).flatMap(expand);
+  return [...first, ...second, ...third].map(({ deviations }) => [prepared, scheduleOf(deviations, healAtUs)]);
+}
+
+const searches = [
+  { search: 'the plan', runsOf: coreRuns, maySkipFaults: false },
+  { search: 'random runs', runsOf: (model: Partial<Model>) => randomRunsOf(peers(model), 25), maySkipFaults: true },
+  { search: 'the exhaustive search', runsOf: exhaustiveRuns, maySkipFaults: false },
+];
+
+describe.each(searches)('$search of five peers', ({ runsOf, maySkipFaults }) => {
+  it.each<[Partial<Model>, number, string[]]>([
+    [{ links: 'fair-loss', failures: 'none' }, 0, ['reordering', 'unreliable link']],
+    [{ links: 'reliable', failures: 'crash-stop', faulty: 'minority' }, 2, ['loss with the sender', 'reordering']],
+    [{ links: 'fifo', failures: 'crash-recovery', faulty: 1 }, 1, ['loss with the sender', 'restart']],
+  ])('has all the faults of %j, and no others', (model, mostDown, kinds) => {
+    const seen = new SeenFaults();
+    for (const [prepared, schedule] of runsOf(model)) {
+      const execution = execute({ ...runOptionsOf(prepared, schedule), keepGoing: true }, { keepsTrace: true });
+      seen.add(traceOf(execution).entries);
+      if (!maySkipFaults) expect(execution.nemesis.rulesOutsideModel).toEqual(new Set());
+    }
+    expect([seen.mostDown, [...seen.kinds].sort()]).toEqual([mostDown, kinds]);
+  });
+});
+
+describe('the plan', () => {
+  it('gives peers the situations of servers, and none of clients', () => {
+    const { entries } = planOf(peers({ links: 'fair-loss', failures: 'crash-recovery' }));
+    const core = entries.filter(({ stage }) => stage === 'core').map(({ name }) => name);
+    const ofServers = ['is-split-off/c1', 'link-is-cut/c1/c2', 'link-stalls/c1/c2', 'is-down/c1', 'loses-power/c1'];
+    expect(core).toEqual(expect.arrayContaining(ofServers));
+    expect(entries.filter(({ name }) => /reconnect|is-away|joins|leaves/.test(name))).toEqual([]);
+  });
+
+  it('never crashes all programs if only a minority may fail, not even in the audit', () => {
+    const prepared = prepareScenario({ ...cluster, chaos: ['crashes'], model: { faulty: 'minority' } }, {});
+    const plan = chaosOf(prepared).plan(clusterProfile);
+    expect(plan.entries.filter(({ name }) => name.includes('all-servers'))).toEqual([]);
+    expect(withGenerated(prepared, plan.scenarioOf(['crashes/db2'])).scenario.audit.crash).toBe(false);
+  });
+});
+
+it('changes no voters under crash-stop, and draws no disk fault that could stop a further replica', () => {
+  const model = { failures: 'crash-stop', faulty: 'minority' } as const;
+  const prepared = prepareScenario({ protocol: 'rooms', chaos: 'everything', model }, {});
+  const drawn = JSON.stringify(randomRunsOf(prepared, 20).map(([{ data }]) => data));
+  expect(drawn).toContain('"command"');
+  expect(drawn).not.toMatch(/voters|fail-sync|fail-write|disk-full|quorum|"rot"/);
+});
+
+it('counts a minority among the voters, and not among spare replicas', () => {
+  const faults = ['s1r1', 's1r2', 's1r5'].map((crash, index) => ({ at: `${index + 1}s` as const, crash }));
+  const model = { failures: 'crash-stop', faulty: 'minority' } as const;
+  const cluster = {
+    topology: { replicas: 3, clients: 2 },
+    settings: { spares: 2 },
+    workload: { broadcasts: 1 },
+  } as const;
+  const prepared = prepareScenario({ protocol: 'rooms', ...cluster, model, faults }, {});
+  expect(execute(runOptionsOf(prepared, scheduleOfSeed('1')), {}).nemesis.faultCounts).toEqual([1, 0, 1]);
+});
+
+it.each<[Model['faulty'], number]>([
+  ['minority', 3],
+  [1, 5],
+])('shrinks a failure of five peers with `faulty: %s` to %i peers', (faulty, clients) => {
+  const operations = [{ at: '1ms', client: 'c1', broadcast: 'general', count: 2, every: '10ms' }];
+  const faults = [{ after: { sent: 'data', to: 'c2' }, crash: 'c1' }];
+  const prepared = peers({ failures: 'crash-stop', faulty }, { operations, faults });
+  const failure = failureOf(prepared, scheduleOfSeed('1'), 'test');
+  expect(shrink(prepared, failure!)?.scenario).toMatchObject({ topology: { clients } });
+});
