@@ -212,7 +212,7 @@ export class NodeControl {
     for (const id of ids) {
       const node = this.#node(id);
       if (node.retired) continue;
-      this.#services.transport.crashedSenders.add(node, 'power-loss', this.#log.event);
+      this.#services.transport.onFailure(node, 'power-loss');
       this.#log.recordEvent(
         { what: 'power-loss', name: model, interruption: node.interruption },
         id,
@@ -307,7 +307,7 @@ export class NodeControl {
   wipe(id: NodeId): void {
     const node = this.#node(id);
     if (node.retired) return;
-    this.#services.transport.crashedSenders.add(node, 'power-loss', this.#log.event);
+    this.#services.transport.onFailure(node, 'power-loss');
     this.#log.recordEvent({ what: 'wipe', interruption: node.interruption }, id, node.incarnation, 0);
     this.#log.counters.count('wipe');
     node.retired = true;
@@ -380,7 +380,7 @@ export class NodeControl {
   }
 
   #crash(node: SimNode, how?: ProgramEnding): void {
-    this.#services.transport.crashedSenders.add(node, 'crash', this.#log.event);
+    this.#services.transport.onFailure(node, 'crash');
     this.#log.recordEvent({ what: 'crash', name: how, interruption: node.interruption }, node.id, node.incarnation, 0);
     this.#runner.endProcess(node, how === 'exit' && !this.#downByFault.has(node.id));
     // A program's kernel cancels the disk operations of its process itself.

@@ -2,7 +2,7 @@
  * Decides which packets in flight are lost with their sender. A reliable link retransmits from the sender's memory, so
  * it promises nothing once the sender has crashed (Cachin, Guerraoui and Rodrigues 2011, section 2.4.4). Under `fifo`
  * the receiver also discards everything after a lost packet. A fair-loss link loses packets by itself, so there only a
- * power loss takes some: those of the sender's last event, which have not left the machine.
+ * power loss takes some: those that the sender has sent in this instant, and that have not left the machine.
  *
  * A crash inside a handler has already chosen which of that handler's packets leave, so it loses only earlier ones.
  */
@@ -40,10 +40,17 @@ export class CrashedSenders {
     this.#decisions = decisions;
   }
 
-  /** The node is about to fail, after the event `lastEvent`. The kernel of a program has its own send buffers. */
-  add({ id, name, incarnation, spec, interruption }: SimNode, fault: 'crash' | 'power-loss', lastEvent: number): void {
+  /** The node is about to fail, after the event `lastEvent`. `hasJustSent`: no time has passed since the last send. */
+  add(
+    { id, name, incarnation, spec, interruption }: SimNode,
+    fault: 'crash' | 'power-loss',
+    lastEvent: number,
+    hasJustSent: boolean,
+  ): void {
+    const hasUnsent = fault === 'power-loss' && hasJustSent;
     const isFairLoss = this.#links === 'fair-loss';
-    if (spec.program !== undefined || (isFairLoss && fault === 'crash')) return;
+    // The kernel of a program has its own send buffers.
+    if (spec.program !== undefined || (isFairLoss && !hasUnsent)) return;
     const firstEvent = isFairLoss ? lastEvent : 0;
     const keepsLastEvent = fault === 'crash' && interruption !== undefined;
     const crash: Crash = {

@@ -128,6 +128,7 @@ export class Transport {
   /** Defined for FIFO links: when the last packet of each directed link arrives. */
   readonly #lastArrivalsUs: Map<number, number> | undefined;
   #sent = 0;
+  #lastSendUs = -1;
   /** By kind: how many of its first packets were checked strictly. */
   readonly #strictCounts = new Map<string, number>();
   /** The most recent kind that needs no more strict checks; saves a lookup. */
@@ -197,6 +198,11 @@ export class Transport {
     clog.held.length = 0;
   }
 
+  /** Puts the node's packets in flight at risk. Call it before the fault is recorded as an event. */
+  onFailure(node: SimNode, fault: 'crash' | 'power-loss'): void {
+    this.crashedSenders.add(node, fault, this.#log.event, this.#lastSendUs === this.#queue.nowUs);
+  }
+
   /** Whether the packet's bytes were mutated after it was sent. Checks only one event in 64. */
   isTampered(event: number, packet: AnyPacket, contentHash: number): boolean {
     return (event & sampleMask) === 0 && this.sealer.rehash(packet) !== contentHash;
@@ -260,7 +266,8 @@ export class Transport {
     deferrals = 0,
     clog?: Clog,
   ): void {
-    const arrivalUs = this.#queue.nowUs + inUs;
+    this.#lastSendUs = this.#queue.nowUs;
+    const arrivalUs = this.#lastSendUs + inUs;
     const slot = this.inFlight.add(packet, from, contentHash, this.#log.event);
     if (clog === undefined) this.#enqueue(arrivalUs, to, slot, deferrals);
     else clog.held.push({ from, to, slot, arrivalUs, deferrals });

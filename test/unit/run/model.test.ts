@@ -62,7 +62,7 @@ describe('links', () => {
     const countAfter = (fault: string) => arrivals('fair-loss', [`faults=[{ ${fault} }]`]).length;
     expect(countAfter('after: { sent: number }, nth: 30, power-loss: it')).toBeLessThan(sent.length);
     expect(countAfter('after: { sent: number }, nth: 30, crash: it')).toBe(sent.length);
-    expect(countAfter('after: { received: number }, power-loss: c1')).toBe(sent.length);
+    expect(countAfter('after: { sent: number }, nth: 30, wait: 1us, power-loss: it')).toBe(sent.length);
   });
 });
 
