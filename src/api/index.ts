@@ -53,6 +53,8 @@ export type {
 export type { DescribedEvent, FirstDifference, NonDeterminism, SelfCheck } from '../run/self-check.ts';
 export type { ScenarioError, SourceLocation } from '../scenario/errors.ts';
 export type { AcceptedFaults } from '../scenario/known.ts';
+export type { LossLimit } from '../scenario/lost-servers.ts';
+export type { ModelPlan } from '../scenario/model.ts';
 export type { NodeOutput, ProgramUsage, RealUsage, RootCause } from '../simulator/diagnosis.ts';
 export type {
   Count,

@@ -26,11 +26,12 @@ export interface Peer<Packet extends AnyPacket> {
   receive(from: NodeId, packet: Packet): void;
 }
 
-/** The members of `Protocol` that make sense only with a `layout`. */
-type LayoutKey = 'layout' | 'topologyOptions' | 'positions' | 'codec' | 'admits' | 'diskReader' | 'commands';
-
 /** A protocol whose nodes all run the same code. `topology.clients` is their number, and their names are c1, c2, … */
-export interface PeerProtocol<Packet extends AnyPacket> extends Omit<Protocol<Packet>, LayoutKey> {
+export interface PeerProtocol<Packet extends AnyPacket>
+  extends Omit<
+    Protocol<Packet>,
+    'layout' | 'topologyOptions' | 'positions' | 'codec' | 'admits' | 'diskReader' | 'commands'
+  > {
   /** Starts a peer: at the beginning, and after every crash. */
   peer(host: PeerHost<Packet>): Peer<Packet>;
 }

@@ -2,7 +2,9 @@
 import { messageChecks } from '../checker/messages/checks.ts';
 import type { Guarantees, Violation } from '../contract/index.ts';
 import type { BatchRun } from './batch.ts';
+import { unmet } from './expectations.ts';
 import { doubtsOf, isHalted } from './run.ts';
+import { type Judgement, merge, type OpenQuestion } from './verdict.ts';
 
 /** The four guarantees, each with the claims that make it up. */
 export const claimsByGuarantee = {
@@ -54,11 +56,6 @@ export function isClaimed(claim: Claim, { delivery, order, uniform, persisted }:
   }
 }
 
-/** `untested`: no run could have refuted the claim. `unknown`: a run may hide a violation. */
-export type UnrefutedClaim =
-  | { readonly verdict: 'held' }
-  | { readonly verdict: 'untested' | 'unknown'; readonly reason: string };
-
 export interface ClaimRun extends Omit<BatchRun, 'label'> {
   readonly guarantees: Guarantees;
   readonly broadcasts: number;
@@ -83,37 +80,43 @@ export function findingAgainst(claim: Claim, run: ClaimRun): ClaimRun['violation
   return own ?? (isAmongLosses ? run.violations.find(({ kind }) => kind === 'lost') : undefined);
 }
 
-/** The verdict about a claim that no finding of these runs refutes. */
-export function judgeUnrefuted(claim: Claim, runs: readonly ClaimRun[]): UnrefutedClaim {
+/** `questions` are about the runs as a whole. A claim that no run could have refuted has a gap in coverage. */
+export function judgeClaim(claim: Claim, runs: readonly ClaimRun[], questions: readonly OpenQuestion[]): Judgement {
+  const findings = runs.flatMap((run) => {
+    const refuting = findingAgainst(claim, run);
+    return run.findings.filter(({ signature }) => signature === refuting?.signature);
+  });
   const claiming = runs.filter(({ guarantees }) => isClaimed(claim, guarantees));
-  if (claiming.length === 0) return { verdict: 'untested', reason: 'it is not claimed' };
-  const [doubt] = claiming.flatMap((run) => doubtAbout(claim, run) ?? []);
-  if (doubt !== undefined) return { verdict: 'unknown', reason: doubt };
-  const gaps = claiming.map((run) => gapOf(claim, run));
-  const [gap] = gaps;
-  if (gap !== undefined && !gaps.includes(undefined)) return { verdict: 'untested', reason: gap };
-  if (claim === 'persisted' && claiming.some(isHalted))
-    return { verdict: 'untested', reason: 'the system got stuck, so nothing shows which messages it has kept' };
-  return { verdict: 'held' };
+  const doubts = claiming.flatMap((run) => doubtsAbout(claim, run));
+  return merge({ findings, questions }, { questions: doubts }, { questions: gapsOf(claim, claiming) });
 }
 
-function doubtAbout(claim: Claim, run: ClaimRun): string | undefined {
-  const cause = `"${run.violations[0]?.signature}"`;
-  if (run.limit !== null) return run.limit.description;
-  if (run.endedEarly) return `a run has ended early, at ${cause}`;
+function doubtsAbout(claim: Claim, run: ClaimRun): readonly OpenQuestion[] {
+  const doubt = (reason: string): OpenQuestion => ({
+    kind: 'undecided',
+    reason: `${reason} "${run.violations[0]?.signature}"`,
+    remedy: 'fix that finding first',
+  });
+  if (run.limit !== null) return doubtsOf(run);
+  if (run.endedEarly) return [doubt('a run has ended early, at')];
   const consequences = run.violations.flatMap((violation) => violation.consequences ?? []);
   const isConsequence = consequences.some((property) => claimsOfProperties[property]?.includes(claim));
-  if (isConsequence || failedChecksOf(claim, run).length > 0)
-    return `its check has failed only as a consequence of ${cause}`;
+  if (isConsequence || failedChecksOf(claim, run).length > 0) return [doubt('its check has failed, but only after')];
   // The other doubts are about messages that have not arrived.
   const needsArrival = claim === 'reliable' || claim === 'uniform' || claim === 'persisted';
-  return needsArrival ? doubtsOf(run)[0]?.reason : undefined;
+  return needsArrival ? doubtsOf(run) : [];
 }
 
-function gapOf(claim: Claim, { unmet, persistence, broadcasts, deliveries }: ClaimRun): string | undefined {
-  if (deliveries <= broadcasts) return 'too few messages reached a second client';
-  if (unmet.some(({ kind }) => kind === 'agreement')) return 'no room had two correct receivers';
-  if (claim === 'persisted' && persistence !== 'tested')
-    return 'persistence needs a disk reader, or a crash that could lose a message';
-  return undefined;
+function gapsOf(claim: Claim, runs: readonly ClaimRun[]): readonly OpenQuestion[] {
+  if (runs.length === 0) return [unmet('it is not claimed', 'claim it in `guarantees`')];
+  if (runs.every(({ deliveries, broadcasts }) => deliveries <= broadcasts))
+    return [unmet('too few messages reached a second client', 'check that all clients report their deliveries')];
+  if (runs.every((run) => run.unmet.some(({ kind }) => kind === 'agreement')))
+    return [unmet('no room had two correct receivers', 'raise `topology.clients`')];
+  if (claim !== 'persisted') return [];
+  if (runs.every(({ persistence }) => persistence !== 'tested'))
+    return [unmet('persistence needs a disk reader, or a crash that could lose a message', 'add a `diskReader`')];
+  if (runs.some(isHalted))
+    return [unmet('the system got stuck, so nothing shows which messages it has kept', 'lower `model.faulty`')];
+  return [];
 }

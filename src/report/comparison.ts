@@ -2,6 +2,7 @@
 import { getOrCreate } from '../base/maps.ts';
 import type { Failure } from '../failures/failure.ts';
 import { type Claim, claimsByGuarantee } from '../judge/claims.ts';
+import { isCoverageGap } from '../judge/verdict.ts';
 import type { RunResult } from '../run/index.ts';
 import type { ModelPlan } from '../scenario/model.ts';
 import type { Cell, ComparisonRow, ModelResult } from '../search/compare/index.ts';
@@ -18,7 +19,8 @@ interface FailureJson {
 }
 
 interface CellJson extends Partial<FailureJson> {
-  readonly verdict: Cell['verdict'];
+  readonly verdict: Cell['verdict'] | 'untested';
+  readonly remedy?: string;
 }
 
 interface ModelJson {
@@ -68,8 +70,16 @@ function modelJson(protocol: string, { cells, otherFailures, ...result }: ModelR
     reason: failure.violation.description,
     file: save(`${protocol}.${result.name}.${column}.json`, failure),
   });
-  const cellJson = (claim: Claim, cell: Cell) =>
-    cell.verdict === 'violated' ? { verdict: cell.verdict, ...failureJson(claim, cell.failure) } : cell;
+  const cellJson = (claim: Claim, { verdict, questions, failure }: Cell): CellJson => {
+    if (failure !== undefined) return { verdict, ...failureJson(claim, failure) };
+    const question = questions.find((each) => !isCoverageGap(each)) ?? questions[0];
+    if (question === undefined) return { verdict };
+    return {
+      verdict: isCoverageGap(question) ? 'untested' : verdict,
+      reason: question.reason,
+      remedy: question.remedy,
+    };
+  };
   return {
     ...result,
     claims: Object.fromEntries([...cells].map(([claim, cell]) => [claim, cellJson(claim, cell)])),
@@ -145,7 +155,7 @@ function costsLines(rows: readonly ProtocolJson[]): readonly string[] {
 }
 
 /** One line for each reason. It names a few places; the table shows all. */
-function reasonLines(rows: readonly ProtocolJson[], verdict: Cell['verdict']): readonly string[] {
+function reasonLines(rows: readonly ProtocolJson[], verdict: CellJson['verdict']): readonly string[] {
   const placesByReason = new Map<string, Set<string>>();
   for (const { protocol, models } of rows) {
     for (const { name, claims } of models) {

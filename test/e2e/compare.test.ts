@@ -29,18 +29,18 @@ const appliesTwice = `
     return { receive(_from, { message }) {
       if (position === 0) host.observe.applied('general', ++position, message);
       host.observe.applied('general', ++position, message);
-      for (let id = position === 20 ? 3 : 2; id <= clients + 1; id++) host.send(id, { kind: 'data', message });
+      for (let id = position === 20 ? 3 : 2; id <= clients + 1; id++) host.send(id, { kind: 'data', position, message });
     } };
   };
   const client = (host) => ({
-    receive: (_from, { message }) => host.observe.delivered('general', 0, message),
+    receive: (_from, { position, message }) => host.observe.delivered('general', position, message),
     perform({ room, message }) {
       host.observe.broadcast(room, message.id);
       host.send(1, { kind: 'data', message });
       host.observe.outcome(room, message.id, 'accepted');
     },
   });
-  export default { name: 'twice', observes: ['applied'], positions: 'sparse', layout: ({ clients }) => [
+  export default { name: 'twice', observes: ['applied'], layout: ({ clients }) => [
     { name: 's1', role: 'replica', boot: server(clients) },
     ...Array.from({ length: clients }, (_, index) => ({ name: 'c' + (index + 1), role: 'client', boot: client })),
   ] };`;

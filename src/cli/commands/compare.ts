@@ -8,7 +8,7 @@ import { ExitCode } from '../../judge/exit-codes.ts';
 import { comparisonJson, comparisonText } from '../../report/comparison.ts';
 import { pluralize } from '../../report/index.ts';
 import { formatError } from '../../scenario/index.ts';
-import { type ComparisonRow, compare } from '../../search/compare/index.ts';
+import { type ComparisonRow, compare, isInDoubt } from '../../search/compare/index.ts';
 import type { Candidate } from '../../search/compare/scenarios.ts';
 import { defaultOptions } from '../../search/explore.ts';
 import { setV8Flags } from '../../search/workers/engine-options.ts';
@@ -98,5 +98,5 @@ function candidatesOf(given: readonly string[]): readonly Candidate[] {
 function exitCodeOfTable(rows: readonly ComparisonRow[], output: OutputFolder): ExitCode {
   if (output.problems.length > 0) return ExitCode.usage;
   const cells = rows.flatMap(({ models }) => models.flatMap((result) => [...result.cells.values()]));
-  return cells.some(({ verdict }) => verdict === 'unknown') ? ExitCode.unknown : ExitCode.ok;
+  return cells.some(isInDoubt) ? ExitCode.unknown : ExitCode.ok;
 }

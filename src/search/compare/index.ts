@@ -9,24 +9,27 @@ import { AllowedFailures, machinesOf } from '../../chaos/model.ts';
 import { type Failure, failureOfRun } from '../../failures/failure.ts';
 import { executePrepared, type PreparedScenario, withLeadingSignature } from '../../harness/prepare.ts';
 import { toolVersion } from '../../installation/version.ts';
-import {
-  type Claim,
-  claims,
-  claimsRefutedBy,
-  findingAgainst,
-  isClaimed,
-  judgeUnrefuted,
-  type UnrefutedClaim,
-} from '../../judge/claims.ts';
+import { type Claim, claims, claimsRefutedBy, findingAgainst, isClaimed, judgeClaim } from '../../judge/claims.ts';
+import { unmet } from '../../judge/expectations.ts';
+import { incomplete, type Judgement, type OpenQuestion, withoutCoverageGaps } from '../../judge/index.ts';
 import type { RunResult } from '../../run/index.ts';
 import { InputError } from '../../scenario/errors.ts';
 import type { ModelPlan } from '../../scenario/model.ts';
 import { scheduleOfSeed } from '../../simulator/random/index.ts';
 import { type ExplorationOptions, type ExploredScenario, explore } from '../explore.ts';
 import type { RecordedFailure } from '../results.ts';
+import { questionOfUnfinished } from '../summary.ts';
 import { type Candidate, type ComparedModel, comparedModels, scenarioForCosts, scenarioUnder } from './scenarios.ts';
 
-export type Cell = UnrefutedClaim | { readonly verdict: 'violated'; readonly failure: Failure };
+export interface Cell extends Judgement {
+  /** Set if the claim is violated. */
+  readonly failure: Failure | undefined;
+}
+
+/** Whether a violation may be hidden. Any other cell that is `unknown` is merely untested. */
+export function isInDoubt(cell: Cell): boolean {
+  return withoutCoverageGaps(cell).verdict === 'unknown';
+}
 
 /** One protocol under one model. */
 export interface ModelResult {
@@ -55,9 +58,14 @@ export interface ComparisonOptions extends Omit<ExplorationOptions, 'seeds'> {
 interface Round {
   readonly runs: readonly RunResult[];
   readonly recorded: readonly RecordedFailure[];
-  /** Why these runs cannot support a tick. */
-  readonly flaw: string | undefined;
+  readonly questions: readonly OpenQuestion[];
 }
+
+const diverged: OpenQuestion = {
+  kind: 'diverged',
+  reason: 'two executions of one run differ',
+  remedy: 'tutti explore shows where',
+};
 
 /** After an interrupt, the claims without a finding are unknown. @throws InputError for a scenario that cannot run. */
 export async function compare(
@@ -90,13 +98,15 @@ async function runRound(scenarios: readonly ExploredScenario[], options: Compari
   return scenarios.map((_, index) => {
     const isOwn = ({ testCase }: { readonly testCase: number }) => testCase === index;
     const records = results.runs.filter(isOwn);
-    const hasDiverged = records.some(({ selfCheck }) => selfCheck?.divergence !== undefined);
-    const whyMissing = results.runsWithoutResult.find(isOwn)?.why ?? 'the comparison was interrupted';
-    const missing = records.length < seeds.length ? `runs are missing: ${whyMissing}` : undefined;
+    const questions = [
+      ...(records.some(({ selfCheck }) => selfCheck?.divergence !== undefined) ? [diverged] : []),
+      ...results.runsWithoutResult.filter(isOwn).map(questionOfUnfinished),
+      ...(records.length < seeds.length ? [incomplete] : []),
+    ];
     return {
       runs: records.map(({ result }) => result),
       recorded: results.recorded.filter(isOwn),
-      flaw: hasDiverged ? 'two executions of one run differ; tutti explore shows where' : missing,
+      questions,
     };
   });
 }
@@ -125,20 +135,15 @@ class Trial {
 
   add(round: Round): void {
     this.#runCount += round.runs.length;
-    for (const claim of claims) if (!this.#isViolated(claim)) this.#cells.set(claim, this.#cellOf(claim, round));
+    const questions = [...round.questions, ...gapsOfModel(this.scenario.prepared, round.runs)];
+    for (const claim of claims.filter((each) => !this.#isViolated(each))) {
+      const failure = this.#failureAgainst(claim, round);
+      this.#cells.set(claim, { ...judgeClaim(claim, round.runs, questions), failure });
+    }
     for (const { failure, report } of round.recorded) {
       const isOther = claimsRefutedBy(itemAt(report.violations, 0)).length === 0;
       if (isOther) this.#otherFailures.set(failure.violation.signature, failure);
     }
-  }
-
-  #cellOf(claim: Claim, round: Round): Cell {
-    const failure = this.#failureAgainst(claim, round);
-    if (failure !== undefined) return { verdict: 'violated', failure };
-    if (round.flaw !== undefined) return { verdict: 'unknown', reason: round.flaw };
-    const judged = judgeUnrefuted(claim, round.runs);
-    const gap = judged.verdict === 'held' ? gapOfModel(this.scenario.prepared, round.runs) : undefined;
-    return gap === undefined ? judged : { verdict: 'untested', reason: gap };
   }
 
   /** The search records only the first failure of each signature, so a run may have to be repeated. */
@@ -161,7 +166,7 @@ class Trial {
   get mayHideViolation(): boolean {
     const { guarantees } = this.scenario.prepared.scenario;
     const canDrop = (claim: Claim) => claim !== 'reliable' && this.#isViolated(claim) && isClaimed(claim, guarantees);
-    return claims.some(canDrop) && [...this.#cells.values()].some(({ verdict }) => verdict === 'unknown');
+    return claims.some(canDrop) && [...this.#cells.values()].some(isInDoubt);
   }
 
   dropViolatedClaims(): void {
@@ -184,12 +189,14 @@ class Trial {
 }
 
 /** Why these runs have not tested the failures of their model. A minority of a single server is no server. */
-function gapOfModel(prepared: PreparedScenario, runs: readonly RunResult[]): string | undefined {
+function gapsOfModel(prepared: PreparedScenario, runs: readonly RunResult[]): readonly OpenQuestion[] {
   const { model } = prepared.scenario;
-  if (model.failures === 'none') return undefined;
+  if (model.failures === 'none') return [];
   const nodes = machinesOf(prepared);
   const allowed = new AllowedFailures(model, nodes);
   const serving = nodes.filter(({ role, isPeer }) => role !== 'client' || isPeer);
-  if (!serving.some(({ name }) => allowed.allows([name]))) return 'it has too few servers or peers for one to crash';
-  return runs.some(({ faults }) => faults.has('crash') || faults.has('power-loss')) ? undefined : 'no run had a crash';
+  if (!serving.some(({ name }) => allowed.allows([name])))
+    return [unmet('it has too few servers or peers for one to crash', 'raise `model.faulty`')];
+  const hasCrash = runs.some(({ faults }) => faults.has('crash') || faults.has('power-loss'));
+  return hasCrash ? [] : [unmet('no run had a crash', 'raise --seeds')];
 }
