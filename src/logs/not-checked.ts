@@ -62,6 +62,11 @@ export function findNotChecked(
       'each list has the last edit',
       'some entries have no `body`',
     ],
+    [
+      hasSeveralFiles && order.length > 0 && recording.countOf('peer') > 0,
+      'the crash of a peer leaves a gap in the order',
+      noOrder,
+    ],
     [checksLatency && hasSeveralFiles, 'messages are late', noOrder],
     [
       recording.hasTimes && recording.firstUntimedSeq !== undefined && recording.countOf('fault') > 0,

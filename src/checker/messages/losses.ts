@@ -87,7 +87,7 @@ export class LossCheck {
     if (guarantees.to === 'one' || room.receivers.length === 0) this.#checkQueue(room, accounts);
     else if (stage === 'pending') this.#findPending(room, accounts);
     else this.#checkReceivers(room, accounts);
-    if (stage !== 'pending') this.#checkFormerPeers(room, anomalies);
+    if (stage === 'finished') this.#checkGapsOfPeers(room, anomalies);
     const isFinished = stage !== 'unfinished';
     if (this.#mayHideGap(room) && !anomalies.hasViolation) {
       const hidden = findHiddenGap(room, isFinished, this.#facts);
@@ -237,19 +237,19 @@ export class LossCheck {
     return guarantees.uniform || !clients.isStopped(node);
   }
 
-  /** A peer that has stopped or left is owed nothing more, so only the order can forbid its gaps. */
-  #checkFormerPeers({ receivers, messages }: Room, anomalies: Anomalies): void {
+  /** Only the order can forbid the gaps that a peer is not owed. Only a common clock shows what follows its join. */
+  #checkGapsOfPeers({ receivers, messages }: Room, anomalies: Anomalies): void {
     const { guarantees, clients, happensBefore } = this.#facts;
     if (guarantees.to !== 'members' || allowsMissedMessages(guarantees)) return;
-    for (const receiver of receivers.filter(({ state }) => state === 'leaving' || state === 'left')) {
-      const { node, joinedSeq, deliveries, showsList } = receiver;
-      const isExempt = !guarantees.uniform && clients.isStopped(node);
-      if (!clients.isPeer(node) || isExempt || showsList) continue;
+    if (happensBefore !== undefined) return;
+    for (const receiver of receivers.filter(({ node, showsList }) => clients.isPeer(node) && !showsList)) {
+      const { node, joinedSeq, deliveries, state } = receiver;
+      if (!guarantees.uniform && clients.isStopped(node)) continue;
       const missing = messages
-        .filter(({ sentSeq }) => sentSeq >= 0 && (happensBefore?.(joinedSeq, sentSeq) ?? joinedSeq < sentSeq))
-        .filter((message) => !isVoid(message) && !this.isExempt(message, node))
-        .filter((message) => !deliveries.has(message));
-      this.#order.checkPrefix(receiver, missing, anomalies);
+        .filter((message) => joinedSeq < message.sentSeq && !deliveries.has(message))
+        .filter((message) => !isVoid(message) && !this.isExempt(message, node));
+      this.#order.checkMissingCauses(receiver, missing, anomalies);
+      if (state === 'leaving' || state === 'left') this.#order.checkPrefix(receiver, missing, anomalies);
     }
   }
 

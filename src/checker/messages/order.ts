@@ -9,7 +9,15 @@ import type { Anomalies, Anomaly } from './anomalies.ts';
 import { findEffect, mayHaveEffectBy } from './causality.ts';
 import type { Facts } from './excuses.ts';
 import { addEdge, assignRank, removeEdges } from './order-graph.ts';
-import { type MessageRecord, nameOfMessage, type Receiver, type Room, type Sequence, unranked } from './records.ts';
+import {
+  type MessageRecord,
+  nameOfMessage,
+  never,
+  type Receiver,
+  type Room,
+  type Sequence,
+  unranked,
+} from './records.ts';
 
 /** Each cycle costs a search. After this many messages out of total order, only ranks are compared. */
 const maxOutOfOrder = 1_000;
@@ -129,7 +137,7 @@ export class OrderCheck {
     for (const message of missing) {
       const others = [...clients.correctReceiversOf(message)].filter(({ showsList }) => !showsList);
       if (others.length === 0) continue;
-      const placement = this.#placementAfter(receiver, message, receiver.leavingSeq, undefined);
+      const placement = this.#placementAfter(receiver, message, never, undefined);
       const inversions = this.#inversionsAtReceiver(placement);
       const [later] = others.flatMap((other) =>
         lastSharedWith(other).filter((last) => hasInOrder(other, message, last)),
@@ -140,6 +148,25 @@ export class OrderCheck {
     }
   }
 
+  /**
+   * A crashed peer's message may be lost, but only with all that it precedes (Hadzilacos and Toueg 1994, section 3):
+   *
+   * 1. c1 sends m1 and m2, and crashes.
+   * 2. No correct peer gets m1, so they agree.
+   * 3. c2 gets m2. That violates the order of the sender.
+   */
+  checkMissingCauses(receiver: Receiver, missing: readonly MessageRecord[], anomalies: Anomalies): void {
+    const { guarantees, clients } = this.#facts;
+    const isViolation = ({ claim }: Inversion) => claim !== 'real-time' && guarantees.order.includes(claim);
+    for (const message of missing.filter((each) => clients.isOfCrashedPeer(each))) {
+      const [other] = clients.correctReceiversOf(message);
+      if (other !== undefined) continue;
+      const placement = this.#placementAfter(receiver, message, never, undefined);
+      for (const each of this.#inversionsAtReceiver(placement).filter(isViolation))
+        anomalies.add(this.#gapOf(placement, each));
+    }
+  }
+
   #gapOf(placement: Placement, inversion: Inversion): Anomaly {
     const { clients, nameOfNode } = this.#facts;
     const { node, message } = placement;
@@ -147,8 +174,8 @@ export class OrderCheck {
     const describe = () => {
       const { conflict, other } = this.#conflictOf(placement, inversion, undefined);
       const got = `${nameOfNode(node)} got ${nameOfMessage(earlier.id)} without ${nameOfMessage(message.id)}`;
-      const end = clients.isStopped(node) ? 'crashed' : 'left';
-      return { description: `${got} before it ${end}, but ${conflict}`, nodes: [node, other] };
+      const end = clients.isStopped(node) ? ' before it crashed' : '';
+      return { description: `${got}${end}, but ${conflict}`, nodes: [node, other] };
     };
     // No single event shows the gap.
     return { check: checkOfClaim[claim], message, related: earlier, room: message.room.name, seq: undefined, describe };

@@ -14,7 +14,7 @@ const combinations = ([[], ['per-sender'], ['causal']] as const)
   .flatMap((order) => [true, false].map((uniform) => completeGuarantees({ order, uniform })));
 
 /** Peers that send to all, over links that sometimes lose and reorder. */
-function historyOf(choices: Choices, hasCrashes: boolean): readonly Step[] {
+function historyOf(choices: Choices): readonly Step[] {
   const steps: Step[] = [];
   const inboxes = new Map(peers.map((node) => [node, [] as string[]]));
   const disorder = 1 + choices.below(8);
@@ -24,7 +24,7 @@ function historyOf(choices: Choices, hasCrashes: boolean): readonly Step[] {
   };
   for (let count = 5 + choices.below(30); count > 0; count--) {
     const [node, inbox] = choices.pick([...inboxes])!;
-    if (hasCrashes && inboxes.size > 2 && choices.once(10)) {
+    if (inboxes.size > 2 && choices.once(10)) {
       inboxes.delete(node);
       steps.push({ event: 'stopped', node, message: '' });
     } else if (inbox.length > 0 && !choices.once(5)) deliver(node, inbox);
@@ -39,10 +39,10 @@ function historyOf(choices: Choices, hasCrashes: boolean): readonly Step[] {
   return steps;
 }
 
-function* histories(guarantees: Guarantees, count: number, hasCrashes = true) {
+function* histories(guarantees: Guarantees, count: number) {
   for (let seed = 0; seed < count; seed++) {
     const hash = createHash('shake128', { outputLength: 1_024 }).update(JSON.stringify([guarantees, seed]));
-    yield historyOf(new Choices(hash.digest()), hasCrashes);
+    yield historyOf(new Choices(hash.digest()));
   }
 }
 
@@ -92,23 +92,22 @@ describe.each(combinations)('order $order, uniform $uniform', (guarantees) => {
     expect(seen.size).toBe(2 + guarantees.order.length + Number(guarantees.uniform));
   });
 
-  // A list may still fill a gap, and several files do not show which messages a member was owed.
-  const withoutGapsOfCrashed = () => histories(guarantees, runs(200, 30), !guarantees.uniform);
-
-  it('in lists', () => {
-    for (const steps of withoutGapsOfCrashed())
+  it('in lists, which may still fill any gap', () => {
+    for (const steps of histories(guarantees, runs(200, 30)))
       expect(checksOf([[...start, ...asLists(steps)]], guarantees), textOf(steps)).toEqual(
-        violatedChecks(steps, guarantees),
+        violatedChecks(steps, guarantees, false),
       );
   });
 
   it('in one log for each peer, for the orders that need no common clock', () => {
     const needsNoClock = (check: string) => check.endsWith('-order');
-    for (const steps of withoutGapsOfCrashed()) {
+    for (const steps of histories(guarantees, runs(200, 30))) {
       const files = peers.map((peer) => [...start, ...withConfirmations(steps)].filter(({ node }) => node === peer));
       const found = checksOf(files, guarantees);
       expect(found).not.toContain('real-time');
-      expect(found.filter(needsNoClock), textOf(steps)).toEqual(violatedChecks(steps, guarantees).filter(needsNoClock));
+      expect(found.filter(needsNoClock), textOf(steps)).toEqual(
+        violatedChecks(steps, guarantees, false).filter(needsNoClock),
+      );
     }
   });
 });

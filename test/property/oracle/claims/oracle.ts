@@ -17,8 +17,12 @@ type Relation = (a: string, b: string) => boolean;
 
 const never = Number.POSITIVE_INFINITY;
 
-/** The names of the violated checks, sorted. */
-export function violatedChecks(steps: readonly Step[], { order, uniform }: Guarantees): readonly string[] {
+/** The names of the violated checks, sorted. Without `showsGaps`, only two deliveries can violate the order. */
+export function violatedChecks(
+  steps: readonly Step[],
+  { order, uniform }: Guarantees,
+  showsGaps = true,
+): readonly string[] {
   const times = new Map(steps.map(({ event, node, message }, time) => [`${event} ${node} ${message}`, time]));
   const senders = new Map(
     steps.filter(({ event }) => event === 'broadcast').map(({ message, node }) => [message, node]),
@@ -36,9 +40,16 @@ export function violatedChecks(steps: readonly Step[], { order, uniform }: Guara
   const hasPair = (relation: Relation) => messages.some((a) => messages.some((b) => relation(a, b)));
 
   const isSkippedByCrashed: Relation = (a, b) =>
-    isAtAny(correct, a) && counted.some((node) => !correct.includes(node) && gotAt(node, b) < gotAt(node, a));
+    showsGaps &&
+    isAtAny(correct, a) &&
+    counted.some((node) => !correct.includes(node) && gotAt(node, b) < gotAt(node, a));
   const isBroken = (precedes: Relation) =>
     hasPair((a, b) => precedes(a, b) && (seenBy(counted)(b, a) || isSkippedByCrashed(a, b)));
+  // No finding about agreement covers the message of a crashed sender that no correct peer has.
+  const isOwed = (message: string) => correct.includes(senders.get(message)!) || isAtAny(correct, message);
+  const lacksCause = (precedes: Relation) =>
+    showsGaps &&
+    hasPair((a, b) => precedes(a, b) && !isOwed(a) && counted.some((node) => gotAt(node, b) < gotAt(node, a)));
   const isSentFirst: Relation = (a, b) => senders.get(a) === senders.get(b) && sentAt(a) < sentAt(b);
   const isGotFirst: Relation = (a, b) => gotAt(senders.get(b)!, a) < sentAt(b);
   const causes = closure(messages, (a, b) => isSentFirst(a, b) || isGotFirst(a, b));
@@ -50,11 +61,10 @@ export function violatedChecks(steps: readonly Step[], { order, uniform }: Guara
   const hasCycle = messages.some((message) => agreed(message, message));
 
   const missed = messages.filter((message) => correct.some((node) => gotAt(node, message) === never));
-  const isOwed = (message: string) => correct.includes(senders.get(message)!) || isAtAny(correct, message);
   const checks = {
-    'causal-order': order.includes('causal') && isBroken(causesThroughOthers),
+    'causal-order': order.includes('causal') && (isBroken(causesThroughOthers) || lacksCause(causesThroughOthers)),
     'real-time': order.includes('real-time') && isBroken(isDeliveredFirst),
-    'sender-order': order.includes('per-sender') && isBroken(isSentFirst),
+    'sender-order': order.includes('per-sender') && (isBroken(isSentFirst) || lacksCause(isSentFirst)),
     'total-order': order.includes('total') && (hasCycle || isBroken(seenBy(correct))),
     undelivered: missed.some((message) => isOwed(message) && isAtAny(counted, message)),
     uniformity: missed.some((message) => !isOwed(message) && isAtAny(counted, message)),
