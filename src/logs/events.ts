@@ -127,12 +127,8 @@ function eventAt(recording: Recording, seq: number): HistoryEvent {
     case 'restarted': // `durable`: the client still knows which messages it has delivered.
       return { type, node, isDurable: recording.detailsOf<typeof type>(seq).durable, seq, atUs };
     case 'fault': // `scope` is the part that the fault hits, such as a client or the network.
-    case 'recovered': {
-      const { scope, name, onlyDelays, stepMs, peers: names } = recording.detailsOf<typeof type>(seq);
-      const peers = names?.map((peer) => recording.nodes.numberOf(peer));
-      const stepUs = stepMs === undefined ? undefined : Math.round(stepMs * 1_000);
-      return { type, scope, node: node < 0 ? undefined : node, peers, name, onlyDelays, stepUs, seq, atUs };
-    }
+    case 'recovered':
+      return { type, node: node < 0 ? undefined : node, ...faultOf(recording, seq), seq, atUs };
     case 'contact': {
       const { scope, peer } = recording.detailsOf<typeof type>(seq);
       return { type, scope, node, peer: recording.nodes.numberOf(peer), seq, atUs };
@@ -164,6 +160,13 @@ function eventAt(recording: Recording, seq: number): HistoryEvent {
     default:
       return { type, node, room: room(), seq, atUs };
   }
+}
+
+function faultOf(recording: Recording, seq: number) {
+  const { scope, name, onlyDelays, stepMs, peers: names } = recording.detailsOf<'fault' | 'recovered'>(seq);
+  const peers = names?.map((peer) => recording.nodes.numberOf(peer));
+  const stepUs = stepMs === undefined ? undefined : Math.round(stepMs * 1_000);
+  return { scope, peers, name, onlyDelays, stepUs };
 }
 
 function listChangeOf(recording: Recording, seq: number) {

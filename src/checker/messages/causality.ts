@@ -24,7 +24,8 @@ export function setCauses(message: MessageRecord, got: readonly MessageRecord[])
   const causes = got.filter(({ sender, room }) => sender !== message.sender && room === message.room);
   const previousTime = message.previousOfSender?.logicalTime ?? 0;
   const time = 1 + causes.reduce((latest, { logicalTime }) => Math.max(latest, logicalTime), previousTime);
-  message.causes = causes;
+  // Messages without causes share one empty array.
+  if (causes.length > 0) message.causes = causes;
   message.logicalTime = time;
   for (const cause of causes) {
     let each: MessageRecord | undefined = cause;
