@@ -338,16 +338,19 @@ class Replica implements Process<Packet> {
   // State transfer (5.2)
 
   /**
-   * The replica has missed the start of this view. It keeps its log until the new one arrives. The paper truncates the
-   * log at once, and Vanlightly shows that this loses requests ("VR Revisited: An analysis with TLA+", 2022, part 3):
+   * The replica has missed the start of this view. It keeps its log and its last normal view until the new log arrives.
+   * The paper changes both at once, and Vanlightly shows the result ("VR Revisited: An analysis with TLA+", 2022, part 3):
    *
    * 1. r1 commits a request with r2, and r2 does not learn of the commit.
-   * 2. r1 starts a later view. Its StartView is lost.
-   * 3. r2 hears of that view, and truncates the request.
-   * 4. r2 and r3 start the next view without the request.
+   * 2. r3 starts a later view with r1's log. Its StartView reaches nobody.
+   * 3. r2 gets a Prepare of that view, and truncates the request.
+   * 4. r1 and r2 start the next view. They take r2's log, because its last normal view is the later one.
    */
   #startStateTransfer(view: number): void {
-    if (this.#config.flaw === 'truncates-before-state-transfer') this.#log.splice(this.#commit);
+    if (this.#config.flaw === 'truncates-before-state-transfer') {
+      this.#log.splice(this.#commit);
+      this.#lastNormalView = view;
+    }
     this.#status = { name: 'state-transfer' };
     this.#view = view;
     this.#host.clearTimer('retransmit');
