@@ -85,3 +85,8 @@ const maxDurationUs = 100 * 86_400_000_000;
 export function duration(us: number): string {
   return formatDuration(Math.min(roundToTwoDigits(us), maxDurationUs));
 }
+
+/** A range from half to one and a half times the duration. */
+export function around(us: number): string {
+  return `${duration(us / 2)}..${duration((3 * us) / 2)}`;
+}

@@ -160,6 +160,8 @@ function networkConflicts(network: NetworkPlan, { links }: ModelPlan): readonly 
 }
 
 function faultConflict(rule: FaultRule, path: Path, model: ModelPlan, source: SourceDocument): Conflict | undefined {
+  if ('packets' in rule && rule.packets !== undefined && model.links === 'fifo')
+    return { path: [...path, 'packets'], what: 'blocking one kind of packet', key: 'links', needs: 'reliable' };
   if (rule.verb === 'grey') {
     const losesPackets = rule.loss > 0 && source.has([...path, 'loss']);
     if (!losesPackets || model.links === 'fair-loss') return undefined;

@@ -10,7 +10,7 @@ import type { RandomStream, ScenarioFragment } from '../random-stream.ts';
 import type { Feature, SwarmConfig } from './swarm.ts';
 
 /** These features need elections, or a second copy of the data. */
-const replicatedFeatures: readonly Feature[] = ['failovers', 'short-terms', 'rot', 'lost-nodes'];
+const replicatedFeatures: readonly Feature[] = ['epochs', 'short-terms', 'rot', 'lost-nodes'];
 
 /** A cluster that exercises the seed's swarm configuration. The cluster has only the parts that the protocol uses. */
 export function drawTopology(

@@ -1,13 +1,13 @@
 /**
- * Measures the timing of a protocol in a short profiling run: a few broadcasts, and one crash of a server. The
- * generator of faults and workloads scales all times by the result, so it needs no knowledge of the protocol.
+ * Measures the timing of a protocol in a short profiling run: a few broadcasts, one that a replica misses, and one crash
+ * of a server. The generator scales all times by the result, so it needs no knowledge of the protocol.
  */
-import type { MessageId, Role } from '../../contract/index.ts';
+import { defined } from '../../base/assert.ts';
+import type { MessageId, NodeId, Role } from '../../contract/index.ts';
 import { execute, type RunOptions } from '../../run/execution.ts';
 import type { FaultRule, Scenario } from '../../scenario/index.ts';
 import type { SimNodeSpec, Simulator, SystemUnderTest, TraceEntry } from '../../simulator/index.ts';
 import { scheduleOfSeed } from '../../simulator/random/index.ts';
-import type { ScenarioFragment } from '../random-stream.ts';
 
 /** Everything that the generator knows about a protocol in one cluster. */
 export interface Profile {
@@ -28,23 +28,35 @@ export interface Profile {
   /** Mean time between two events. */
   readonly eventGapUs: number;
   readonly usesDisks: boolean;
-  /** The sending and the receipt of each kind of packet. */
-  readonly events: readonly ProfiledEvent[];
+  /** Without the packets that a node sends to itself. */
+  readonly routes: readonly PacketRoute[];
 }
 
 /** `recovery` has the packets that only startup and recovery use. */
 export type Phase = 'traffic' | 'recovery';
 
-interface ProfiledEvent {
+/** A kind of packet, with the roles of its sender and its receiver. */
+export interface PacketRoute {
+  readonly kind: string;
   readonly phase: Phase;
-  /** The value of `after:` in a fault rule of a scenario file, such as `{ sent: 'ack' }`. */
-  readonly event: ScenarioFragment;
-  /** The roles of the node at which the event happens, and of the other end. */
-  readonly role: Role | undefined;
-  readonly peer: Role | undefined;
+  readonly from: Role;
+  readonly to: Role;
 }
 
 const broadcastGapUs = 250_000;
+
+/** Just before the fourth broadcast. */
+const cutAtUs = 4 * broadcastGapUs - 1_000;
+
+/** The replica must catch up, which may take packets of further kinds. */
+const missedBroadcast: FaultRule = {
+  verb: 'partition',
+  cut: { kind: 'one-way', from: { kind: 'leader', shard: 1 }, to: { kind: 'one', role: 'replica' } },
+  packets: undefined,
+  for: { min: 100_000, max: 100_000 },
+  timing: { kind: 'at', atUs: cutAtUs },
+  atLeast: undefined,
+};
 
 /** Just before the fifth broadcast. */
 const crashAtUs = 5 * broadcastGapUs - 1_000;
@@ -80,20 +92,17 @@ export function measureProfile(options: Omit<RunOptions, 'schedule'>): Profile {
     usesDisks,
     nodes: simulator.participants.map(({ spec }) => spec),
     failoverUs: Math.max(failoverUs > downUs ? failoverUs - downUs : failoverUs, 3 * broadcastUs, minFailoverUs),
-    events: eventsOf(profiling, simulator),
+    routes: routesOf(profiling, simulator),
     hasRecovered: (profiling.hasCrashed ? profiling.failoverUs : profiling.broadcastUs) !== undefined,
     eventGapUs: Math.ceil(simulator.nowUs / Math.max(1, simulator.events)),
   };
 }
 
-function eventsOf({ links, steadyKinds }: ProfilingRun, { nodes }: Simulator): readonly ProfiledEvent[] {
-  return [...links].flatMap(([kind, ends]) => {
-    const [from, to] = ends.map((id) => nodes[id]?.spec.role);
+function routesOf({ links, steadyKinds }: ProfilingRun, { nodes }: Simulator): readonly PacketRoute[] {
+  const roleOf = (id: NodeId) => defined(nodes[id], 'the end of a link').spec.role;
+  return [...links].map(([kind, [from, to]]) => {
     const phase = steadyKinds.has(kind) ? 'traffic' : 'recovery';
-    return [
-      { phase, event: { sent: kind }, role: from, peer: to },
-      { phase, event: { received: kind }, role: to, peer: from },
-    ];
+    return { kind, phase, from: roleOf(from), to: roleOf(to) };
   });
 }
 
@@ -118,7 +127,7 @@ function profilingScenarioOf(scenario: Scenario, downUs: number): Scenario {
       everyUs: { min: broadcastGapUs, max: broadcastGapUs },
     },
     operations: [],
-    faults: model.failures === 'none' ? [] : shards.map(crash),
+    faults: [missedBroadcast, ...(model.failures === 'none' ? [] : shards.map(crash))],
     limits: { ...limits, events: 20_000 + 100 * topology.clients },
   };
 }
@@ -128,8 +137,8 @@ class ProfilingRun {
   failoverUs: number | undefined;
   usesDisks = false;
   /** By kind of packet, the first sender and receiver. */
-  readonly links = new Map<string, readonly number[]>();
-  /** The kinds of packets between the first delivery and the crash. */
+  readonly links = new Map<string, readonly [NodeId, NodeId]>();
+  /** The kinds of packets between the first delivery and the cut. */
   readonly steadyKinds = new Set<string>();
   #crashedUs = Number.POSITIVE_INFINITY;
   readonly #broadcasts = new Map<MessageId, Pick<TraceEntry, 'atUs' | 'node'>>();
@@ -142,10 +151,10 @@ class ProfilingRun {
     // A process that exits by itself is also traced as a `crash`.
     if (what === 'crash' && name !== 'exit') this.#crashedUs = Math.min(this.#crashedUs, atUs);
     if (what === 'disk') this.usesDisks = true;
-    if (what === 'receive') {
+    if (what === 'receive' && node !== other) {
       const { kind } = detail;
       if (!this.links.has(kind)) this.links.set(kind, [other, node]);
-      if (this.broadcastUs !== undefined && atUs < this.#crashedUs) this.steadyKinds.add(kind);
+      if (this.broadcastUs !== undefined && atUs < cutAtUs) this.steadyKinds.add(kind);
     }
     if (what !== 'observe') return;
     if (name === 'broadcast') this.#broadcasts.set(detail[1], { atUs, node });

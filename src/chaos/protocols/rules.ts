@@ -4,7 +4,8 @@
  */
 import { classOfFault } from '../../scenario/fault-catalogue.ts';
 import { faultClasses } from '../../scenario/index.ts';
-import { duration, type RandomStream, type ScenarioFragment } from '../random-stream.ts';
+import { around, duration, type RandomStream, type ScenarioFragment } from '../random-stream.ts';
+import { drawEpochs } from './epochs.ts';
 import { type OutageKind, outageKinds } from './outages.ts';
 import type { Phase, Profile } from './profile.ts';
 import { type Feature, featureSpecs, type SwarmConfig, type TargetRole } from './swarm.ts';
@@ -22,11 +23,6 @@ const recoveryObservations = {
   gateway: ['connected'],
   client: ['connected', 'resumed'],
 } as const;
-
-/** A range from half to one and a half times the duration. */
-function around(us: number): string {
-  return `${duration(us / 2)}..${duration((3 * us) / 2)}`;
-}
 
 /** Undefined if the rule has no fault. */
 export function verbOf(rule: ScenarioFragment): string | undefined {
@@ -57,7 +53,7 @@ export class RuleGenerator {
 
   constructor(random: RandomStream, { profile, swarm, durationUs }: RuleContext) {
     const { role, features, allows, hasOnlyPeers } = swarm;
-    const hasPeers = profile.events.some((event) => event.role === 'client' && event.peer === 'client');
+    const hasPeers = profile.routes.some(({ from, to }) => from === 'client' && to === 'client');
     this.#random = random;
     this.#profile = profile;
     this.#role = profile.nodes.some((node) => node.role === role) ? role : 'replica';
@@ -129,8 +125,14 @@ export class RuleGenerator {
   /** Hits a node at a step of ordinary traffic, or of the recovery from another fault, such as an election. */
   afterEvent(phase: Phase): ScenarioFragment {
     const random = this.#random;
-    const { protocol, nodes, events, usesDisks, failoverUs, broadcastUs } = this.#profile;
-    const own = events.filter((event) => event.role === this.#role && event.phase === phase);
+    const { protocol, nodes, routes, usesDisks, failoverUs, broadcastUs } = this.#profile;
+    const own = routes
+      .filter((route) => route.phase === phase)
+      .flatMap(({ kind, from, to }) => [
+        { event: { sent: kind }, role: from, peer: to },
+        { event: { received: kind }, role: to, peer: from },
+      ])
+      .filter(({ role }) => role === this.#role);
     const amongPeers = own.filter(({ peer }) => peer === this.#role);
     const isRecovery = phase === 'recovery';
     const observed = isRecovery
@@ -202,27 +204,8 @@ export class RuleGenerator {
     ];
   }
 
-  /** Forces one failover after another, with just enough time between them for some messages. */
-  failovers(): readonly ScenarioFragment[] {
-    if (this.#hasOnlyPeers) return this.outages('cuts', 1);
-    const random = this.#random;
-    const { failoverUs, usesDisks } = this.#profile;
-    const gapUs = random.logUniform(0.7 * failoverUs, 2.5 * failoverUs);
-    const length = around(random.logUniform(0.7 * failoverUs, gapUs));
-    const replicated = this.#isReplicated ? 1 : 0;
-    const stop = {
-      [usesDisks && this.#allows('power-loss') ? 'power-loss' : 'crash']: this.#isReplicated ? 'leader' : 'server',
-    };
-    const fault = this.#oneFault([
-      [2, { ...stop, restart: random.durations(failoverUs / 100, gapUs / 3) }],
-      [3 * replicated, { partition: { between: ['leader', 'replicas'] }, for: length }],
-      [replicated, { partition: { from: 'leader', to: 'replicas' }, for: length }],
-      [3 * replicated, { partition: { split: random.oneOf(['replicas', 'replicas', 'nodes']) }, for: length }],
-    ]);
-    if (!usesDisks || !this.#allows('disk-stall') || random.chance(50)) return [{ every: around(gapUs), ...fault }];
-    // The old leader still has a write in progress when it learns of its successor.
-    const stall = { 'disk-stall': 'leader', for: around(2 * gapUs) };
-    return [stall, fault].map((each) => ({ every: duration(3 * gapUs), ...each }));
+  epochs(): readonly ScenarioFragment[] {
+    return drawEpochs(this.#random, this.#profile, this.#role, this.#durationUs);
   }
 
   /**
@@ -230,7 +213,7 @@ export class RuleGenerator {
    * progress.
    */
   shortTerms(): readonly ScenarioFragment[] {
-    if (!this.#isReplicated) return this.failovers();
+    if (!this.#isReplicated) return this.epochs();
     const random = this.#random;
     const { failoverUs, usesDisks } = this.#profile;
     const wait = `0s..${duration(random.logUniform(failoverUs / 12, failoverUs / 2))}`;

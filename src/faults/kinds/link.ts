@@ -1,7 +1,8 @@
 /** Faults of links between nodes. They may overlap, and each ends on its own. */
 
 import type { LinkFault } from '../../simulator/index.ts';
-import { quantity, quantityRange } from '../../values/fields.ts';
+import { quantity, quantityRange, text } from '../../values/fields.ts';
+import { onlyFor } from '../../values/system-kind.ts';
 import { duration, formatDuration, fraction, type Range } from '../../values/units.ts';
 import { cutDecisions, linksOf } from '../cuts.ts';
 import { defineFault, durationKey, type Injection } from '../define.ts';
@@ -17,11 +18,11 @@ export const linkFaults = [
     category: 'network',
     chaosClass: 'network',
     scenario: 'partition',
-    keys: { for: linkDurationKey('200ms..2s', 'Time until the partition heals.') },
+    keys: { for: linkDurationKey('200ms..2s', 'Time until the partition heals.'), packets: packetKindKey() },
     decisions: [...cutDecisions, 'lasts'],
     inject(action, injection) {
       const { links } = injection.context.simulator;
-      const cuts = linksOf(action.cut, injection).map((ends) => links.cut(...ends));
+      const cuts = linksOf(action.cut, injection).map((ends) => links.cut(...ends, action.packets));
       return countAndEndLater(cuts, action, injection);
     },
   }),
@@ -33,11 +34,14 @@ export const linkFaults = [
     category: 'network',
     chaosClass: 'network',
     scenario: 'clogs',
-    keys: { for: linkDurationKey('200ms..2s', 'Time until all held packets are released at once.') },
+    keys: {
+      for: linkDurationKey('200ms..2s', 'Time until all held packets are released at once.'),
+      packets: packetKindKey(),
+    },
     decisions: [...cutDecisions, 'lasts'],
     inject(action, injection) {
       const { links } = injection.context.simulator;
-      const clogs = linksOf(action.cut, injection).map((ends) => links.clog(...ends));
+      const clogs = linksOf(action.cut, injection).map((ends) => links.clog(...ends, action.packets));
       return countAndEndLater(clogs, action, injection);
     },
   }),
@@ -64,6 +68,11 @@ export const linkFaults = [
     },
   }),
 ];
+
+function packetKindKey() {
+  const key = text().optional().describe('Only packets of this kind. Default: all.');
+  return onlyFor('protocols', 'remove it; only the packets of a protocol have kinds', key);
+}
 
 function linkDurationKey(defaultText: string, description: string) {
   return quantityRange(duration)

@@ -272,8 +272,9 @@ function describeReport({ name, detail }: EntryOf<'observe'>, nameOf: NameOf): s
   return text.length === 0 ? '' : ` ${truncateText(text.join(' '), 90)}`;
 }
 
-function describeLinks({ from, to }: Links, nameOf: NameOf): string {
-  return `${describeNodes(from, nameOf)} to ${describeNodes(to, nameOf)}`;
+function describeLinks({ from, to, packets }: Links, nameOf: NameOf): string {
+  const links = `${describeNodes(from, nameOf)} to ${describeNodes(to, nameOf)}`;
+  return packets === undefined ? links : `only for ${packets} from ${links}`;
 }
 
 /** The most node names that one text lists. */

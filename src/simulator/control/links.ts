@@ -1,6 +1,7 @@
 import type { LinkOutage, NodeId } from '../../contract/index.ts';
 import type { EventLog } from '../engine/event-log.ts';
-import type { Clog, Cut, GreyLink, GreyStrength, LinkFault } from '../network/link-faults.ts';
+import type { Links } from '../engine/trace.ts';
+import type { AffectedTraffic, Clog, Cut, GreyLink, GreyStrength, LinkFault } from '../network/link-faults.ts';
 import type { Network } from '../network/packet-fate.ts';
 import type { Transport } from '../network/transport.ts';
 
@@ -21,15 +22,15 @@ export class LinkControl {
     this.#transport = transport;
   }
 
-  /** Packets sent from now on are lost. Reliable links hold them instead. */
-  cut(...ends: LinkEnds): Cut | Clog {
-    if (this.#network.links !== 'fair-loss') return this.clog(...ends);
-    return this.#startFault({ kind: 'cut', ...linksBetween(ends) });
+  /** Packets sent from now on are lost: all, or those of the kind `packets`. Reliable links hold them instead. */
+  cut(from: readonly NodeId[], to: readonly NodeId[], packets?: string): Cut | Clog {
+    if (this.#network.links !== 'fair-loss') return this.clog(from, to, packets);
+    return this.#startFault({ kind: 'cut', packets, ...linksBetween([from, to]) });
   }
 
   /** Packets sent from now on are held until the clog ends. */
-  clog(...ends: LinkEnds): Clog {
-    return this.#startFault({ kind: 'clog', held: [], ...linksBetween(ends) });
+  clog(from: readonly NodeId[], to: readonly NodeId[], packets?: string): Clog {
+    return this.#startFault({ kind: 'clog', held: [], packets, ...linksBetween([from, to]) });
   }
 
   grey(from: readonly NodeId[], to: readonly NodeId[], strength: GreyStrength): GreyLink {
@@ -37,8 +38,7 @@ export class LinkControl {
   }
 
   end(fault: LinkFault): void {
-    const { from, to } = fault;
-    this.#log.recordEvent({ what: 'link-restored', detail: { from: [...from], to: [...to] } }, 0, 0, hashOfEnds(fault));
+    this.#log.recordEvent({ what: 'link-restored', detail: detailOf(fault) }, 0, 0, hashOfEnds(fault));
     this.#endFault(fault);
   }
 
@@ -61,9 +61,8 @@ export class LinkControl {
   }
 
   #startFault<Fault extends LinkFault>(fault: Fault): Fault {
-    const from = [...fault.from];
-    const to = [...fault.to];
-    this.#log.recordEvent({ what: fault.kind, detail: { from, to } }, from[0] ?? 0, to[0] ?? 0, hashOfEnds(fault));
+    const detail = detailOf(fault);
+    this.#log.recordEvent({ what: fault.kind, detail }, detail.from[0] ?? 0, detail.to[0] ?? 0, hashOfEnds(fault));
     this.#network.linkFaults.add(fault);
     this.#log.observer.outageStarted(fault);
     return fault;
@@ -74,6 +73,10 @@ export class LinkControl {
     this.#log.observer.outageEnded(fault);
     if (fault.kind === 'clog') this.#transport.release(fault);
   }
+}
+
+function detailOf({ from, to, packets }: AffectedTraffic): Links {
+  return { from: [...from], to: [...to], ...(packets !== undefined && { packets }) };
 }
 
 function linksBetween([from, to]: LinkEnds): LinkOutage {

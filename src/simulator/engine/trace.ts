@@ -148,6 +148,8 @@ export type Slowdown = 'slow' | 'stop-reading' | 'slow-handler';
 export interface Links {
   readonly from: readonly NodeId[];
   readonly to: readonly NodeId[];
+  /** The only kind of packet that the fault affects. */
+  readonly packets?: string;
 }
 
 /** The `detail` of `rot` is the file. */

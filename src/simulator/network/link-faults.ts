@@ -2,11 +2,16 @@
 
 import type { LinkOutage, NodeId } from '../../contract/index.ts';
 
-export interface Cut extends LinkOutage {
+export interface AffectedTraffic extends LinkOutage {
+  /** Only packets of this kind are affected. The checker still counts the whole link as down. */
+  readonly packets?: string | undefined;
+}
+
+export interface Cut extends AffectedTraffic {
   readonly kind: 'cut';
 }
 
-export interface Clog extends LinkOutage {
+export interface Clog extends AffectedTraffic {
   readonly kind: 'clog';
   /** In order of sending. */
   readonly held: HeldPacket[];
@@ -59,13 +64,13 @@ export class LinkFaults {
     return true;
   }
 
-  isCut(from: NodeId, to: NodeId): boolean {
-    for (const fault of this.#all) if (fault.kind === 'cut' && covers(fault, from, to)) return true;
+  isCut(from: NodeId, to: NodeId, packetKind: string): boolean {
+    for (const fault of this.#all) if (fault.kind === 'cut' && blocks(fault, from, to, packetKind)) return true;
     return false;
   }
 
-  clogOn(from: NodeId, to: NodeId): Clog | undefined {
-    for (const fault of this.#all) if (fault.kind === 'clog' && covers(fault, from, to)) return fault;
+  clogOn(from: NodeId, to: NodeId, packetKind: string): Clog | undefined {
+    for (const fault of this.#all) if (fault.kind === 'clog' && blocks(fault, from, to, packetKind)) return fault;
     return undefined;
   }
 
@@ -73,6 +78,10 @@ export class LinkFaults {
     for (const fault of this.#all) if (fault.kind === 'grey' && covers(fault, from, to)) return fault;
     return undefined;
   }
+}
+
+function blocks(fault: AffectedTraffic, sender: NodeId, receiver: NodeId, packetKind: string): boolean {
+  return (fault.packets === undefined || fault.packets === packetKind) && covers(fault, sender, receiver);
 }
 
 function covers({ from, to }: LinkOutage, sender: NodeId, receiver: NodeId): boolean {

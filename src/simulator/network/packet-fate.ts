@@ -176,7 +176,7 @@ export class Network {
     const decisions = this.#decisions;
     decisions.begin(from, to, kind, key);
     const hasLinkFaults = this.linkFaults.hasAny;
-    if (hasLinkFaults && this.linkFaults.isCut(from, to)) return this.#lose('cut');
+    if (hasLinkFaults && this.linkFaults.isCut(from, to, kind)) return this.#lose('cut');
     const link = this.#table.modelOf(from, to);
     let waitsUs = 0;
     if (this.hasBandwidthLimit && link.bandwidth !== undefined) {
@@ -184,7 +184,7 @@ export class Network {
       if (waitsUs < 0) return this.#lose('tail-drop');
     }
     if (hasLinkFaults) {
-      const delayUs = this.#linkFaultDelayUs(from, to);
+      const delayUs = this.#linkFaultDelayUs(from, to, kind);
       if (delayUs < 0) return this.#lose('grey-drop');
       waitsUs += delayUs;
     }
@@ -227,10 +227,10 @@ export class Network {
   }
 
   /** The delay by a grey link; -1 if that link loses the packet. Also notes in `#fate` if the packet is held. */
-  #linkFaultDelayUs(from: NodeId, to: NodeId): number {
+  #linkFaultDelayUs(from: NodeId, to: NodeId, kind: string): number {
     const grey = this.linkFaults.greyOn(from, to);
     const delayUs = grey === undefined ? 0 : this.#greyDelayUs(grey);
-    const clog = this.linkFaults.clogOn(from, to);
+    const clog = this.linkFaults.clogOn(from, to, kind);
     if (clog !== undefined && delayUs >= 0) {
       this.#counters.count('held');
       this.#fate.arrivesNormally = false;

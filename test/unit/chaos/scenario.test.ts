@@ -5,6 +5,7 @@ import { InvalidTopologyError, type Protocol } from '../../../src/contract/index
 import { scenarioForSchedule } from '../../../src/harness/prepare.ts';
 import { chatServer } from '../../../src/protocols/chat-server/index.ts';
 import { rooms } from '../../../src/protocols/rooms/index.ts';
+import { viewstampedReplication } from '../../../src/protocols/textbook/viewstamped-replication.ts';
 import { classOfFault } from '../../../src/scenario/fault-catalogue.ts';
 import type { Scenario } from '../../../src/scenario/index.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
@@ -48,6 +49,15 @@ describe('drawn scenarios', () => {
     ).toBeGreaterThan(3);
     expect(rules.some(({ verb, timing }) => verb === 'grey' && timing.kind === 'at')).toBe(true);
     expect(scenarios.some(({ heal }) => heal.mode === 'quorum')).toBe(true);
+  });
+
+  it('block single kinds of packets, also those of a catch-up, unless links are FIFO', () => {
+    const blockedKinds = (links: string) =>
+      drawn(20, { model: { links } }, viewstampedReplication)
+        .flatMap(({ faults }) => faults)
+        .flatMap((rule) => ('packets' in rule && rule.packets) || []);
+    expect(blockedKinds('fair-loss')).toEqual(expect.arrayContaining(['Prepare', 'StartView', 'NewState']));
+    expect(blockedKinds('fifo')).toEqual([]);
   });
 
   it('give every declared command', () => {

@@ -122,8 +122,8 @@ export class FakeSimulator implements SimulatorControl {
   };
 
   readonly links: SimulatorControl['links'] = {
-    cut: (...ends) => ({ kind: 'cut', ...this.#trouble('cut', ...ends) }),
-    clog: (...ends) => ({ kind: 'clog', held: [], ...this.#trouble('clog', ...ends) }),
+    cut: (from, to) => ({ kind: 'cut', ...this.#trouble('cut', from, to) }),
+    clog: (from, to) => ({ kind: 'clog', held: [], ...this.#trouble('clog', from, to) }),
     grey: (from, to, strength) => ({ kind: 'grey', ...strength, ...this.#trouble('grey', from, to) }),
     end: ({ from, to }) => {
       this.log.push(`${this.nowUs} restore ${this.#names([...from])} > ${this.#names([...to])}`);

@@ -45,7 +45,7 @@ function deafness(log: readonly string[]): ReadonlySet<string> {
 }
 
 function partition(cut: CutShape): FaultAction {
-  return { verb: 'partition', cut, for: exactly(50) };
+  return { verb: 'partition', packets: undefined, cut, for: exactly(50) };
 }
 
 describe('a bridge', () => {
@@ -141,7 +141,7 @@ describe('a zone', () => {
 describe('a clog', () => {
   it('covers the links that a partition would cut, and is released', () => {
     const cut: CutShape = { kind: 'one-way', from: named('s1'), to: all('client') };
-    expect(acted('s1 s2 c1', { verb: 'clog', cut, for: exactly(70) }).log).toEqual([
+    expect(acted('s1 s2 c1', { verb: 'clog', packets: undefined, cut, for: exactly(70) }).log).toEqual([
       '0 clog s1 > c1',
       '70 restore s1 > c1',
     ]);

@@ -231,7 +231,9 @@ describe('undoing a fault', () => {
 describe('partitions', () => {
   const cutBy = (names: string, cut: CutShape, leads?: NodeId) => {
     const world = new FakeSimulator(names);
-    const made = nemesis(world, [once(0, { verb: 'partition', cut, for: exactly(50) })], { leaderOf: () => leads });
+    const made = nemesis(world, [once(0, { verb: 'partition', packets: undefined, cut, for: exactly(50) })], {
+      leaderOf: () => leads,
+    });
     const log = world.runUntil(100);
     expect(made.faultCounts[0]).toBe(world.counters.of('partition'));
     return log;
@@ -261,7 +263,9 @@ describe('partitions', () => {
     for (const target of [one('replica'), named('s1')]) {
       const world = new FakeSimulator('s1 s2 c1');
       world.nodeControl.crash(1);
-      nemesis(world, [once(0, { verb: 'partition', cut: { kind: 'isolate', target }, for: exactly(50) })]);
+      nemesis(world, [
+        once(0, { verb: 'partition', packets: undefined, cut: { kind: 'isolate', target }, for: exactly(50) }),
+      ]);
       const hit = target.kind === 'named' ? 's1 > s2 c1' : 's2 > s1 c1';
       expect(world.runUntil(0)[1]).toBe(`0 cut ${hit}`);
     }

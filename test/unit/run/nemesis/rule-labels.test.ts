@@ -15,14 +15,21 @@ describe('rule labels', () => {
       rule({ verb: 'crash', target: { kind: 'leader', shard: 2 }, restart: some }),
       rule({ verb: 'power-loss', 'file-system': 'ext4', target: { kind: 'all', role: 'replica' }, restart: some }),
       rule({ verb: 'pause', target: { kind: 'named', names: ['s1', 'g2'] }, for: some }),
-      rule({ verb: 'partition', cut: { kind: 'isolate', target: { kind: 'minority' } }, for: some }),
       rule({
         verb: 'partition',
+        packets: undefined,
+        cut: { kind: 'isolate', target: { kind: 'minority' } },
+        for: some,
+      }),
+      rule({
+        verb: 'partition',
+        packets: undefined,
         cut: { kind: 'between', a: { kind: 'one', role: 'replica' }, b: { kind: 'all', role: 'gateway' } },
         for: some,
       }),
       rule({
         verb: 'partition',
+        packets: undefined,
         cut: { kind: 'one-way', from: { kind: 'one', role: 'replica' }, to: { kind: 'all', role: 'gateway' } },
         for: some,
       }),
