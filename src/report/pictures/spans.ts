@@ -13,8 +13,6 @@ export function spansOf(entries: readonly TraceEntry[], isShown: (entry: TraceEn
       if (!endsSpan(entry, start)) continue;
       span.to = index;
       open.delete(span);
-      // The same links may have several faults at once, and each has its own end.
-      if (entry.what === 'link-restored') break;
     }
     const kind = spanKindOf(entry);
     if (kind === undefined) continue;

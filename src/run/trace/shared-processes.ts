@@ -26,7 +26,10 @@ export function attributeToUsers(entries: readonly TraceEntry[], machineOf: Shar
       return user !== undefined && another === undefined && machineOf(user) === node ? user : processOf(node);
     };
     if (hasLinks(entry))
-      return { ...entry, detail: { from: entry.detail.from.map(actorOf), to: entry.detail.to.map(actorOf) } };
+      return {
+        ...entry,
+        detail: { ...entry.detail, from: entry.detail.from.map(actorOf), to: entry.detail.to.map(actorOf) },
+      };
     const node = actorOf(entry.node);
     const other = actorOf(entry.other);
     return node === entry.node && other === entry.other ? entry : { ...entry, node, other };

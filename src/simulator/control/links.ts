@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../base/maps.ts';
 import type { LinkOutage, NodeId } from '../../contract/index.ts';
 import type { EventLog } from '../engine/event-log.ts';
 import type { Links } from '../engine/trace.ts';
@@ -15,6 +16,8 @@ export class LinkControl {
   readonly #log: EventLog;
   readonly #network: Network;
   readonly #transport: Transport;
+  readonly #ids = new WeakMap<AffectedTraffic, number>();
+  #lastId = 0;
 
   constructor(log: EventLog, network: Network, transport: Transport) {
     this.#log = log;
@@ -38,7 +41,7 @@ export class LinkControl {
   }
 
   end(fault: LinkFault): void {
-    this.#log.recordEvent({ what: 'link-restored', detail: detailOf(fault) }, 0, 0, hashOfEnds(fault));
+    this.#log.recordEvent({ what: 'link-restored', detail: this.#detailOf(fault) }, 0, 0, hashOfEnds(fault));
     this.#endFault(fault);
   }
 
@@ -61,11 +64,17 @@ export class LinkControl {
   }
 
   #startFault<Fault extends LinkFault>(fault: Fault): Fault {
-    const detail = detailOf(fault);
+    const detail = this.#detailOf(fault);
     this.#log.recordEvent({ what: fault.kind, detail }, detail.from[0] ?? 0, detail.to[0] ?? 0, hashOfEnds(fault));
     this.#network.linkFaults.add(fault);
     this.#log.observer.outageStarted(fault);
     return fault;
+  }
+
+  #detailOf(fault: AffectedTraffic): Links {
+    const { from, to, packets } = fault;
+    const id = getOrCreate(this.#ids, fault, () => ++this.#lastId);
+    return { id, from: [...from], to: [...to], ...(packets !== undefined && { packets }) };
   }
 
   #endFault(fault: LinkFault): void {
@@ -73,10 +82,6 @@ export class LinkControl {
     this.#log.observer.outageEnded(fault);
     if (fault.kind === 'clog') this.#transport.release(fault);
   }
-}
-
-function detailOf({ from, to, packets }: AffectedTraffic): Links {
-  return { from: [...from], to: [...to], ...(packets !== undefined && { packets }) };
 }
 
 function linksBetween([from, to]: LinkEnds): LinkOutage {

@@ -146,6 +146,8 @@ export type ProgramEnding = 'exit' | 'SIGKILL';
 export type Slowdown = 'slow' | 'stop-reading' | 'slow-handler';
 
 export interface Links {
+  /** Pairs the start of a fault with its end, because the same links may have several faults at once. */
+  readonly id: number;
   readonly from: readonly NodeId[];
   readonly to: readonly NodeId[];
   /** The only kind of packet that the fault affects. */

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { prepareScenario } from '../../../src/api/inputs.ts';
+import { spansOf } from '../../../src/report/pictures/spans.ts';
 import { execute } from '../../../src/run/execution.ts';
 import { describeEvent } from '../../../src/run/index.ts';
 import type { TraceEntry } from '../../../src/simulator/index.ts';
@@ -54,4 +55,10 @@ it('FIFO links cannot block one kind', () => {
   expect(() => traceOf({ faults: [clog], model: { links: 'fifo' } })).toThrow(
     'blocking one kind of packet is outside the model',
   );
+});
+
+it('each of two overlapping faults of one link has its own end', () => {
+  const trace = traceOf({ faults: [partition, { ...partition, at: '10ms', for: '20ms' }] });
+  const spans = spansOf(trace, () => true).filter(({ kind }) => kind === 'link');
+  expect(spans.map(({ to = 0 }) => trace[to]?.atUs)).toEqual([200_000, 30_000]);
 });
