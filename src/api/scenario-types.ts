@@ -864,12 +864,16 @@ export type ScenarioFault = {
       readonly partition: ScenarioCut;
       /** Time until the partition heals. Default: 200ms..2s. */
       readonly for?: DurationRange;
+      /** Only packets of this kind. Default: all. */
+      readonly packets?: string;
     }
   | {
       /** Packets on a link are held, and all arrive when the clog is released. Where: { isolate: a }, { between: [a, b] }, { from: a, to: b }, { bridge: a }, { ring: several }, { split: several } or { zone: eu }. */
       readonly clog: ScenarioCut;
       /** Time until all held packets are released at once. Default: 200ms..2s. */
       readonly for?: DurationRange;
+      /** Only packets of this kind. Default: all. */
+      readonly packets?: string;
     }
   | {
       /** The links of nodes are slow and lossy, not dead. */
