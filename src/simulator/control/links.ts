@@ -93,6 +93,8 @@ function linksBetween([from, to]: LinkEnds): LinkOutage {
  * the original clog ends.
  */
 function restrictedTo(fault: LinkFault, nodes: ReadonlySet<NodeId>): readonly LinkFault[] {
+  // The checker would take the node for cut off, although it may still lead through its other packets.
+  if (fault.kind !== 'grey' && fault.packets !== undefined) return [];
   const { from, to } = fault;
   const fromThem = linksBetween([[...from].filter((id) => nodes.has(id)), [...to]]);
   const toThem = linksBetween([[...from].filter((id) => !nodes.has(id)), [...to].filter((id) => nodes.has(id))]);

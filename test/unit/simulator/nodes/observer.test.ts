@@ -28,6 +28,19 @@ describe('the run observer', () => {
     expect(told).toEqual(['outageStarted 1 to 2', 'outageStarted 2 to 1', 'outageEnded 1 to 2', 'outageEnded 2 to 1']);
   });
 
+  it('sees a retired node stay cut off after heal, but not for one kind of packet', () => {
+    const told: string[] = [];
+    const { simulator } = testSimulator([silent, silent], { observer: cutsOf(ObserverLog.create().observer, told) });
+    simulator.schedule(1, () => {
+      simulator.links.cut([1], [2]);
+      simulator.links.cut([2], [1], 'vote');
+      simulator.nodeControl.retire(1);
+      simulator.heal();
+    });
+    simulator.run();
+    expect(told.slice(2)).toEqual(['outageStarted 1 to 2', 'outageEnded 1 to 2', 'outageEnded 2 to 1']);
+  });
+
   it('receives pauses and their ends, but not the end of a pause by a crash', () => {
     const { simulator, notes } = testSimulator([silent]);
     simulator.schedule(1, () => {
