@@ -28,7 +28,7 @@ import type { RunFacts } from './run-facts.ts';
 import { RunFaults } from './run-faults.ts';
 import { RunHistory, type RunHistoryOptions } from './run-history.ts';
 
-export interface CheckerOptions extends Omit<RunHistoryOptions, 'cluster' | 'isBeyondBudget' | 'lastTrafficUs'> {
+export interface CheckerOptions extends Omit<RunHistoryOptions, 'cluster' | 'isOutsideModel' | 'lastTrafficUs'> {
   /** The protocol's own. */
   readonly properties: readonly PropertyFactory[];
   /** Whether the run goes on after an uncaught error. The other programs still work, and may show another bug. */
@@ -40,8 +40,8 @@ type Events = Observations & EnvironmentEvents;
 export class Checker implements Events {
   /** Whether a violation was found that ends the run. */
   isDecided = false;
-  /** Whether damage beyond the fault budget explains that something is late or missing. Such a finding is dropped. */
-  isBeyondBudget: (finding: Pick<Finding, 'nodes' | 'room'>) => boolean = () => false;
+  /** Whether damage outside the model explains that something is late or missing. Such a finding is dropped. */
+  isOutsideModel: (finding: Pick<Finding, 'nodes' | 'room'>) => boolean = () => false;
   /** Checks that are not possible because the protocol reports too little: "persisted: …". */
   readonly skippedChecks: string[] = [];
   /** Undefined if no node is a replica, and so no invariant applies. */
@@ -65,12 +65,12 @@ export class Checker implements Events {
     const { facts, properties } = options;
     const hasCluster = properties.length > 0 || facts.nodes.some((node) => node?.role === 'replica');
     const cluster = hasCluster ? new Cluster(facts) : undefined;
-    const isBeyondBudget = (node: NodeId, room: RoomId) => this.isBeyondBudget({ nodes: [node], room });
+    const isOutsideModel = (node: NodeId, room: RoomId) => this.isOutsideModel({ nodes: [node], room });
     this.#facts = facts;
     this.#outlastsCrashes = options.outlastsCrashes ?? false;
     this.cluster = cluster;
     const lastTrafficUs = (node: NodeId) => this.faults.lastTrafficUsOf(node);
-    this.history = new RunHistory({ ...options, cluster, isBeyondBudget, lastTrafficUs });
+    this.history = new RunHistory({ ...options, cluster, isOutsideModel, lastTrafficUs });
     this.faults = new RunFaults(facts, (fact) => this.history.add(fact));
     this.messages = this.history.checker;
     if (cluster === undefined) {
@@ -258,7 +258,7 @@ export class Checker implements Events {
     const report = (check: string, finding: Finding) => {
       const { property, kind, isSymptom } = defined(checks[check], 'a check');
       const isLiveness = kind === 'stuck' || kind === 'late';
-      if (isLiveness && this.isBeyondBudget(finding)) return;
+      if (isLiveness && this.isOutsideModel(finding)) return;
       const description = finding.description + (kind === 'stuck' ? this.#expiredDeadline : '');
       const violation = { property, check, ...(kind && { kind }), ...finding, description };
       if (isSymptom) this.#violations.add({ ...violation, ...this.#now() }, 'symptom');
@@ -277,7 +277,7 @@ export class Checker implements Events {
         throw new Error(`property ${property} reports the check "${check}", which it does not declare`);
       }
       const isLiveness = livenessChecks.includes(check);
-      if (isLiveness && this.isBeyondBudget(finding)) return;
+      if (isLiveness && this.isOutsideModel(finding)) return;
       const description = finding.description + (isLiveness ? this.#expiredDeadline : '');
       this.#report({ property, check, ...finding, description }, 'own');
     };

@@ -28,7 +28,7 @@ import { SentBytes } from './sent-bytes.ts';
 export interface RunHistoryOptions
   extends Pick<
     MessageCheckerOptions,
-    'recoveryLimitUs' | 'isBeyondBudget' | 'lastTrafficUs' | 'dependenciesOf' | 'onLatency' | 'isCompressed'
+    'recoveryLimitUs' | 'isOutsideModel' | 'lastTrafficUs' | 'dependenciesOf' | 'onLatency' | 'isCompressed'
   > {
   readonly facts: RunFacts;
   readonly cluster: Cluster | undefined;

@@ -15,7 +15,7 @@ export function historyLines(options: RunOptions): Iterable<string> {
   };
   const { result, execution } = runWithDetails(options, { onHistoryEvent });
   // Damage outside the model may keep messages in flight forever.
-  const isBlockedByDamage = result.counts.excused.some(({ reason }) => reason === 'beyond-budget');
+  const isBlockedByDamage = result.counts.excused.some(({ reason }) => reason === 'outside-model');
   return exportHistory({
     events,
     scenario: execution.scenario,

@@ -6,7 +6,7 @@ import type { FaultTarget, SimulatorControl } from './control.ts';
 import { mayFail } from './faulty-nodes.ts';
 import { type ClusterView, TargetResolver } from './target-resolver.ts';
 
-export interface BadCopyBudget {
+export interface BadCopyLimit {
   /** Whether the protocol tolerates one more corrupted copy of its replicated data, in this file of this node. */
   allowsBadCopy(node: NodeId, file: string): boolean;
 }
@@ -16,7 +16,7 @@ export interface FaultContextOptions extends ClusterView {
   /** Default: `all`. */
   readonly faulty?: Model['faulty'];
   /** Default: no bad copy is tolerated. */
-  readonly badCopies?: BadCopyBudget | undefined;
+  readonly badCopies?: BadCopyLimit | undefined;
   readonly nodesByRegion?: ReadonlyMap<string, readonly NodeId[]>;
 }
 
@@ -26,7 +26,7 @@ export class FaultContext {
   readonly targets: TargetResolver;
   /** Also resolves to the users that share a machine. */
   readonly userTargets: TargetResolver;
-  readonly badCopies: BadCopyBudget;
+  readonly badCopies: BadCopyLimit;
   readonly nodesByRegion: ReadonlyMap<string, readonly NodeId[]>;
   /** How often `admitsFailure` has said no. */
   refusalCount = 0;

@@ -32,8 +32,8 @@ export interface FaultDescription {
   /** The class under which `chaos` may draw the fault, and `known` accepts its findings. */
   readonly chaosClass?: FaultClass;
   /**
-   * The part of a protocol's `FaultBudget` that the fault uses: corrupted data on one replica, a lost node, or more
-   * than any budget allows. Undefined if every protocol must tolerate it.
+   * The part of the model that the fault uses: corrupted data on one replica, a lost node, or more
+   * than any model allows. Undefined if every protocol must tolerate it.
    */
   readonly budget?: 'bad-copy' | 'lost-node' | 'beyond';
   /** A shipped scenario in which it happens with the scenario's own seed. */

@@ -378,7 +378,7 @@ const runSchema = z.strictObject({
     .describe('the largest message, the longest silence, fault and absence of a client, and the largest clock step'),
   sometimes: countsSchema,
   unreachedCoveragePoints: z.array(z.string()),
-  beyondBudget: z.array(z.string()).describe('faults that exceed what the protocol claims to survive'),
+  outsideModel: z.array(z.string()).describe('faults that exceed what the protocol claims to survive'),
   // Checks that were not possible, and why.
   skippedChecks: z.array(z.string()),
   failedCommands: countSchema.describe("how many of an operator's commands failed"),

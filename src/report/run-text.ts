@@ -84,7 +84,7 @@ export function batchText(batch: Batch, options: BatchTextOptions): string {
   const only = runs.length === 1 ? runs[0] : undefined;
   const showsFailure = detail === 'line' && verdict !== 'held';
   const full = detail === 'full' || detail === 'everything' || (showsFailure && only !== undefined);
-  const lines = [batchHeadline(batch, options), ...beyondBudgetLines(batch, colors)];
+  const lines = [batchHeadline(batch, options), ...outsideModelLines(batch, colors)];
   if (!full && detail !== 'title') {
     lines.push(colors.faint(`   checked for ${checkedText(runs)}`));
     for (const crash of crashLines(runs)) lines.push(colors.warn(`   crashed: ${crash}`));
@@ -201,10 +201,10 @@ function runsToShow({ runs, verdict }: Batch): readonly RunResult[] {
 }
 
 /** Warns about faults that exceed the model. */
-function beyondBudgetLines({ protocol, runs }: Batch, colors: Colors): string[] {
-  const names = new Set(runs.flatMap((run) => run.beyondBudget));
+function outsideModelLines({ protocol, runs }: Batch, colors: Colors): string[] {
+  const names = new Set(runs.flatMap((run) => run.outsideModel));
   if (names.size === 0) return [];
-  const count = runs.filter((run) => run.beyondBudget.length > 0).length;
+  const count = runs.filter((run) => run.outsideModel.length > 0).length;
   const inRuns = runs.length === 1 ? '' : ` in ${formatCount(count)} of ${pluralize(runs.length, 'run')}`;
   return [colors.warn(`   more faults than ${protocol} claims to survive${inRuns}: ${[...names].sort().join(', ')}`)];
 }

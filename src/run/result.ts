@@ -255,7 +255,7 @@ export interface RunResult extends Judgement {
    */
   readonly endedEarly: boolean;
   /** Faults outside the model. They excuse late and missing messages. */
-  readonly beyondBudget: readonly string[];
+  readonly outsideModel: readonly string[];
   /** Virtual time from the request for a message to its first delivery at each client; zeros without deliveries. */
   readonly latencyUs: Percentiles;
   /** How often clients were disconnected and missed something, and how long it took them to catch up. */

@@ -104,7 +104,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     faultsBeforeTraffic: phases.situations.faultsBeforeTraffic,
     sometimes: sometimesCounts,
     unreachedCoveragePoints: coveragePoints.filter((name) => !sometimesCounts.has(name)),
-    beyondBudget: replicas?.budget.exceededBy ?? [],
+    outsideModel: replicas?.damage.exceededBy ?? [],
     latencyUs: quantilesOf(latenciesUs),
     reconnects: { count: reconnectTimes.count, ...quantilesOf(reconnectTimes.durationsUs) },
     skippedChecks: checker.skippedChecks,

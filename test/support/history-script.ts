@@ -65,7 +65,7 @@ export interface HistoryOptions {
   /** Clients whose stores a reader can see. */
   readonly stores?: readonly string[];
   /** Faults are beyond what the protocol claims to survive. */
-  readonly beyondBudget?: boolean;
+  readonly outsideModel?: boolean;
   /** Leads for good. */
   readonly leader?: string;
   /** Every report brings bytes of its own, as over a wire, instead of sharing them. */
@@ -152,7 +152,7 @@ class ScriptRunner {
       hasLatencyLimit: false,
       properties: options.properties ?? [commandsApplied],
     });
-    this.checker.isBeyondBudget = () => options.beyondBudget ?? false;
+    this.checker.isOutsideModel = () => options.outsideModel ?? false;
     for (const name of names) this.#boot(name);
   }
 

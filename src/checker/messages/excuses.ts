@@ -87,7 +87,7 @@ const rows = {
   // 1. c1 sends m1. 2. c2 leaves, or ends its durable subscription, before m1 is late or overdue.
   left: {
     state: 'not owed',
-    text: 'the client left or unsubscribed first',
+    text: 'the client left, unsubscribed or crashed for good first',
     applies: (miss, facts) => leaveOf(miss, facts) !== undefined,
   },
   // 1. The peer c1 sends m1. 2. c1 crashes. 3. Nobody gets m1, or under `uniform: false` only clients that stop.
@@ -185,14 +185,14 @@ const rows = {
     applies: (miss) => miss.stage === 'unfinished' && mayBeInFlight(miss),
   },
   // 1. m1 is confirmed to c1. 2. Two of three replicas lose their disks, and the protocol claims to survive one.
-  'beyond-budget': {
+  'outside-model': {
     state: 'tolerated',
-    text: 'damage beyond the fault budget',
-    // A pending message is still awaited, because a reconfiguration may bring the damage within the budget again.
-    applies: ({ message, receivers, skippedSeq, stage }, { isBeyondBudget }) =>
+    text: 'damage outside the model',
+    // A pending message is still awaited, because a reconfiguration may bring the damage within the model again.
+    applies: ({ message, receivers, skippedSeq, stage }, { isOutsideModel }) =>
       stage === 'finished' &&
       skippedSeq === never &&
-      receivers.some(({ node }) => isBeyondBudget?.(node, message.room.name)),
+      receivers.some(({ node }) => isOutsideModel?.(node, message.room.name)),
   },
 
   // The next two replace a row above if its fault is in doubt.
@@ -246,8 +246,8 @@ export function excuseOf(miss: Miss, facts: Facts): Excuse | undefined {
     const evidence = applies?.(miss, facts);
     if (typeof evidence === 'object') return excuseByFault(reason, evidence, miss.message);
     if (evidence !== true) continue;
-    // The fault budget adds up many faults. The result of the run names them.
-    assert(state !== 'tolerated' || reason === 'beyond-budget', 'a tolerated loss has a fault');
+    // Many faults together exceed the model. The result of the run names them.
+    assert(state !== 'tolerated' || reason === 'outside-model', 'a tolerated loss has a fault');
     return { reason };
   }
   return undefined;

@@ -34,7 +34,7 @@ export class LatencyCheck {
   }
 
   check(wait: Wait, anomalies: Anomalies): boolean {
-    const { checksLatency, reachableSinceUs, isBeyondBudget, nameOfNode } = this.#facts;
+    const { checksLatency, reachableSinceUs, isOutsideModel, nameOfNode } = this.#facts;
     const { message, receiver, seq, atUs } = wait;
     const { room, sentUs = never } = message;
     if (atUs - sentUs <= this.shortestLimitUs) return false;
@@ -43,8 +43,8 @@ export class LatencyCheck {
     else if (message.sentSeq < receiver.joinedSeq) return false;
     else excess = checksLatency ? this.#excessSinceSent(wait) : this.#excessSinceRecovery(wait);
     if (excess === undefined) return false;
-    if (typeof excess === 'string' || isBeyondBudget?.(receiver.node, room.name)) {
-      anomalies.excuse('late', message, typeof excess === 'string' ? excess : 'beyond-budget');
+    if (typeof excess === 'string' || isOutsideModel?.(receiver.node, room.name)) {
+      anomalies.excuse('late', message, typeof excess === 'string' ? excess : 'outside-model');
       return false;
     }
     const { us, although } = excess;

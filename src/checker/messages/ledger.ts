@@ -30,7 +30,7 @@ export interface LedgerEntry {
   /** Null for any consumer of a queue, and in a room without members. */
   readonly receiver: string | null;
   readonly reason: ExcuseReason;
-  /** Null if undecided, and for damage beyond the fault budget, which `beyondBudget` of the run lists. */
+  /** Null if undecided, and for damage outside the model, which `outsideModel` of the run lists. */
   readonly fault: {
     readonly name: string;
     /** The node, and for a fault of its links the other ends. */

@@ -398,7 +398,7 @@ export class LossCheck {
 
   /** A sender must learn an outcome. A delivery is enough after a fault on the path, or if the sender never reports one. */
   #checkOutcomes(room: Room, stage: Stage, anomalies: Anomalies): void {
-    const { guarantees, nameOfNode, isBeyondBudget, faults } = this.#facts;
+    const { guarantees, nameOfNode, isOutsideModel, faults } = this.#facts;
     if (allowsMissedMessages(guarantees)) return;
     for (const [sender, last] of room.lastSent) {
       if (room.receiverOf(sender)?.state !== 'member') continue;
@@ -421,8 +421,8 @@ export class LossCheck {
           return { description, nodes: [sender] };
         };
         const seq = writtenOffSeq === never ? undefined : writtenOffSeq;
-        if (stage === 'finished' && isBeyondBudget?.(sender, room.name))
-          anomalies.excuse('stuck', message, 'beyond-budget');
+        if (stage === 'finished' && isOutsideModel?.(sender, room.name))
+          anomalies.excuse('stuck', message, 'outside-model');
         else anomalies.add({ check: 'unresolved', message, room: room.name, seq, describe });
       }
     }

@@ -32,8 +32,8 @@ export interface MessageCheckerOptions {
    * decides which delays are excused. Otherwise any fault on a message's path does.
    */
   readonly reachableSinceUs?: ((node: NodeId, room: RoomId) => number) | undefined;
-  /** Whether the client or the room depends on nodes with damage beyond the fault budget. */
-  readonly isBeyondBudget?: ((node: NodeId, room: RoomId) => boolean) | undefined;
+  /** Whether the client or the room depends on nodes with damage outside the model. */
+  readonly isOutsideModel?: ((node: NodeId, room: RoomId) => boolean) | undefined;
   /** Whether the history lists every fault. If not, a loss is undecided if an unlisted fault could excuse it. */
   readonly listsAllFaults: boolean;
   /** For histories without a common clock: whether the first event surely happened before the second. */

@@ -7,7 +7,7 @@ import type { Execution } from '../../run/index.ts';
 /** The damages that the faults and commands of a run leave, and that no system has to recover from. */
 export function lastingDamageOf(execution: Execution): readonly string[] {
   return [
-    ...(execution.replicas?.budget.isExceeded ? ['outside the model'] : []),
+    ...(execution.replicas?.damage.isExceeded ? ['outside the model'] : []),
     ...(hasUnfollowedCommand(execution) ? ['command without its follow-up'] : []),
   ];
 }

@@ -67,12 +67,12 @@ export class FinalRead implements Property {
     const { simulator, requests, checker } = this.#context;
     const pending = new Set(this.#awaited());
     this.#pending.clear();
-    // A client may run its reads in sequence. If damage beyond the budget can block one, it can block all later ones.
+    // A client may run its reads in sequence. If damage outside the model can block one, it can block all later ones.
     const blockedReaders = new Set<NodeId>();
     for (const { node, operation } of requests.all) {
       if (operation.kind !== 'read') continue;
       const { room, read } = operation;
-      if (checker.isBeyondBudget({ nodes: [node], room })) blockedReaders.add(node);
+      if (checker.isOutsideModel({ nodes: [node], room })) blockedReaders.add(node);
       if (!pending.has(read) || blockedReaders.has(node)) continue;
       const stall = describeStall(this.#context, room);
       const { name } = simulator.node(node);

@@ -3,7 +3,7 @@ import type { ClusterStatus } from '../../checker/index.ts';
 import type { NodeId } from '../../contract/index.ts';
 import type { Simulator } from '../../simulator/index.ts';
 import { uniformBelow } from '../../simulator/random/index.ts';
-import type { FaultBudgetTracker } from '../nemesis/fault-budget.ts';
+import type { DamageTracker } from '../nemesis/damage-tracker.ts';
 import type { Replicas } from '../setup/create-checker.ts';
 
 /** Healthy replicas outside the quorum crash, so that no node can depend on them. The others stay broken. */
@@ -28,7 +28,7 @@ export function crashPartlyCutOff({ nodes, nodeControl }: Simulator, { status }:
 export interface HealQuorumOptions {
   readonly simulator: Pick<Simulator, 'nodes' | 'decisions' | 'disks'>;
   readonly status: Pick<ClusterStatus, 'isHealthy' | 'isQuorum'>;
-  readonly budget: Pick<FaultBudgetTracker, 'hasDamagedDisk'>;
+  readonly damage: Pick<DamageTracker, 'hasDamagedDisk'>;
 }
 
 /**
@@ -54,12 +54,12 @@ function isHealthy(id: NodeId, { simulator, status }: Pick<HealQuorumOptions, 's
 }
 
 function excludedFromShard(shard: number, options: HealQuorumOptions): readonly NodeId[] {
-  const { simulator, status, budget } = options;
+  const { simulator, status, damage } = options;
   const replicas = simulator.nodes.flatMap((node) =>
     node?.spec.role === 'replica' && (node.spec.shard ?? 1) === shard ? [node] : [],
   );
   const remaining = replicas.filter(({ retired }) => !retired).map(({ id }) => id);
-  let quorum = remaining.filter((id) => !budget.hasDamagedDisk(id));
+  let quorum = remaining.filter((id) => !damage.hasDamagedDisk(id));
   if (!status.isQuorum(quorum, shard)) return [];
   const unhealthy = remaining.filter((id) => !isHealthy(id, options));
   const healthy = remaining.filter((id) => !unhealthy.includes(id)).reverse();

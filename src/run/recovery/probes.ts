@@ -170,9 +170,9 @@ export class Probes {
   #waitingIn(probed: ProbedRoom): Waiting | undefined {
     const { checker } = this.#context;
     const { room, members, probes } = probed;
-    const isBeyondBudget = this.#context.replicas?.budget.isExceeded === true;
+    const isOutsideModel = this.#context.replicas?.damage.isExceeded === true;
     const mustWork = ({ node, state }: Receiver) =>
-      state === 'member' && !(isBeyondBudget && checker.isBeyondBudget({ nodes: [node], room: room.name }));
+      state === 'member' && !(isOutsideModel && checker.isOutsideModel({ nodes: [node], room: room.name }));
     // The only member of a room is its only receiver, so there a late echo counts as a delivery.
     const isAccepted = (probe: MessageRecord) =>
       probe.committedSeq !== never || (members.length === 1 && probe.hasLateEcho);

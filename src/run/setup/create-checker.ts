@@ -14,7 +14,7 @@ import type {
 } from '../../contract/index.ts';
 import type { SystemUnderTest } from '../../simulator/index.ts';
 import { callSite, describeThrown } from '../../simulator/index.ts';
-import { FaultBudgetTracker } from '../nemesis/fault-budget.ts';
+import { DamageTracker } from '../nemesis/damage-tracker.ts';
 import { SafeDiskReader } from './disk-readers.ts';
 import { callUserCodeOrThrow, type Layout, SetupError, UserCodeError } from './layout.ts';
 import type { RunSetup } from './run-setup.ts';
@@ -29,7 +29,7 @@ export function observationsOf({ observes = [] }: SystemUnderTest): ReadonlySet<
 /** What a run knows about a protocol's replicas. Programs have none. */
 export interface Replicas {
   readonly status: ClusterStatus;
-  readonly budget: FaultBudgetTracker;
+  readonly damage: DamageTracker;
 }
 
 /** The checker of a run, and the objects that it reads. */
@@ -108,14 +108,10 @@ export function createChecker(
   const diskReaders = [undefined, ...nodes.map(({ disk }) => disk)];
   if (checker.cluster === undefined) return { checker, replicas: undefined, diskReaders };
   const status = new ClusterStatus(checker.cluster);
-  const budget = new FaultBudgetTracker(
-    { ...scenario.model, redundantFiles: system.redundantFiles },
-    layout.nodes,
-    status,
-  );
-  checker.isBeyondBudget = (finding) => budget.excuses(finding);
-  checker.addObserver(budget);
-  return { checker, replicas: { status, budget }, diskReaders };
+  const damage = new DamageTracker({ ...scenario.model, redundantFiles: system.redundantFiles }, layout.nodes, status);
+  checker.isOutsideModel = (finding) => damage.excuses(finding);
+  checker.addObserver(damage);
+  return { checker, replicas: { status, damage }, diskReaders };
 }
 
 function otherUsersOf({ nodes }: Layout): ReadonlyMap<NodeId, readonly NodeId[]> {

@@ -96,7 +96,7 @@ describe('a plan', () => {
     expect([wanted.length > 300, missing]).toEqual([true, []]);
   });
 
-  it('has a protocol meet its commands, its settings, its rare branches and its fault budget', () => {
+  it('has a protocol meet its commands, its settings, its rare branches and its model', () => {
     const plan = planOf(prepareScenario({ protocol: 'rooms', chaos: 'everything' }, {}));
     const used = plan.parts.flatMap((part) => part.records.map(({ name }) => name));
     const wanted = ['runs-commands', 'has-small-settings', 'at-a-rare-branch', 'disk-rots', 'never-returns'];

@@ -96,7 +96,7 @@ describe('drawn scenarios', () => {
     expect(gapsUs(3_000_000)).toBeGreaterThan(3 * gapsUs(300_000));
   });
 
-  it('have only clusters that the protocol accepts, and no damage without a fault budget', () => {
+  it('have only clusters that the protocol accepts, and no damage outside the model', () => {
     const layout: Protocol['layout'] = (topology) => {
       if (topology.clients % 2 === 1) throw new InvalidTopologyError('clients come in pairs');
       return chatServer.layout(topology);

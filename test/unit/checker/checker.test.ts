@@ -52,7 +52,7 @@ describe('Checker', () => {
 
   it('reports nothing that is missing outside the model, but all else', () => {
     const history = 'c1 broadcasts a b; s1 applies a at 1; c1 delivers a at 1; c1 delivers a at 1; healed; overdue';
-    const checks = (beyondBudget: boolean) => findingsOf(history, { beyondBudget }).map(({ check }) => check);
+    const checks = (outsideModel: boolean) => findingsOf(history, { outsideModel }).map(({ check }) => check);
     expect(checks(true)).toEqual(['delivered-twice']);
     expect(checks(false)).toEqual(expect.arrayContaining(['delivered-twice', 'undelivered']));
   });

@@ -71,11 +71,11 @@ describe('a batch that held', () => {
     expect(text(batchOf(held, [resultWith({ crashes })]))).toMatch(/crashed: api.*no table/);
   });
 
-  it('is labelled if faults were beyond the budget', () => {
+  it('is labelled if faults were outside the model', () => {
     const runs = [
       resultWith(),
-      resultWith({ beyondBudget: ['rot', 'lying-sync'], faults: new Map([['rot', 2]]) }),
-      resultWith({ beyondBudget: ['lying-sync'], faults: new Map([['lying-sync', 1_003]]) }),
+      resultWith({ outsideModel: ['rot', 'lying-sync'], faults: new Map([['rot', 2]]) }),
+      resultWith({ outsideModel: ['lying-sync'], faults: new Map([['lying-sync', 1_003]]) }),
     ];
     expect(text(batchOf(held, runs)).split('\n')[1]).toBe(
       '   more faults than rooms claims to survive in 2 of 3 runs: lying-sync, rot',

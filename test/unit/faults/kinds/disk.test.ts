@@ -76,7 +76,7 @@ describe('disk faults', () => {
     expect(strike(rot('last-batch'), [['s2 file', 2 ** 31]]).log).toEqual(['500 rot log 0 1 of s2']);
   });
 
-  it('spare copies that the fault budget protects', () => {
+  it('spare copies that the model protects', () => {
     expect(strike(rot('budget')).acts).toBe(0);
     expect(strike(rot('budget'), [], [2]).log).toEqual(['500 rot log 0 1 of s2']);
     expect(strike(rot('budget', replicas), [], [1]).log).toEqual(['500 rot log 0 1 of s1']);

@@ -60,13 +60,13 @@ it('a fault that waits for the leader hits the only replica, although the protoc
 });
 
 describe('a retired node', () => {
-  it('exceeds the fault budget of a protocol with a single server, which is reported, and nothing is due', () => {
-    const { verdict, beyondBudget } = under({ verb: 'wipe', target: replica });
-    expect({ verdict, beyondBudget }).toEqual({ verdict: 'held', beyondBudget: ['wipe'] });
+  it('exceeds the model of a protocol with a single server, which is reported, and nothing is due', () => {
+    const { verdict, outsideModel } = under({ verb: 'wipe', target: replica });
+    expect({ verdict, outsideModel }).toEqual({ verdict: 'held', outsideModel: ['wipe'] });
   });
 
-  it('is within the fault budget if the protocol has spare nodes', () => {
-    const wiped = (nodes: string) => outcome(`protocol: rooms, faults: [{ at: 100ms, wipe: ${nodes} }]`).beyondBudget;
+  it('is within the model if the protocol has spare nodes', () => {
+    const wiped = (nodes: string) => outcome(`protocol: rooms, faults: [{ at: 100ms, wipe: ${nodes} }]`).outsideModel;
     expect(wiped('s1r3')).toEqual([]);
     expect(wiped('[s1r2, s1r3]')).toEqual(['wipe']);
   });

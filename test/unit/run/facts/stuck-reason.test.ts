@@ -29,7 +29,7 @@ describe('a run whose quorum never returns', () => {
       verdict: 'held',
       findings: [{ kind: 'stuck', waiver: { by: 'expect' } }],
       violations: [{ property: 'liveness', check: 'probe-unaccepted' }],
-      beyondBudget: [],
+      outsideModel: [],
     });
     expect(reasonOf(result)).toMatch(
       / got no message confirmed or delivered in general within 2s after heal; s1r2 and s1r3 are down since 200ms; /,

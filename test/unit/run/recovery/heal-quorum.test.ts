@@ -38,7 +38,7 @@ function leftBehind({ shards, ill = [], full = [], retired = [], bad = [], leads
         return isLed && ids.filter((id) => shardOf[id - 1] === shard).length * 2 > (shards[shard - 1] ?? 0);
       },
     },
-    budget: { hasDamagedDisk: (id: NodeId) => bad.includes(id) },
+    damage: { hasDamagedDisk: (id: NodeId) => bad.includes(id) },
   };
   const outside = excludedFromQuorum(options as unknown as HealQuorumOptions);
   return { outside, asked: decisions.recorded?.map(({ decisionId }) => decisionId) };

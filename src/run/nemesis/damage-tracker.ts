@@ -1,5 +1,5 @@
 /**
- * Tracks the fault budget. Decides which shards exceed it, and which liveness violations are therefore excused. The
+ * Tracks `lost` and `damaged` of the model. Decides which shards exceed them, and which liveness violations are therefore excused. The
  * answer depends on the current voters, so a reconfiguration can change it.
  *
  * A shard may have bad copies on as many voters as the protocol declares. Two replicas with different bad entries count
@@ -7,8 +7,8 @@
  * `minority`, the remaining voters must be a majority, and every majority must include an undamaged voter: then each
  * committed entry has a good copy.
  *
- * Two faults exceed every budget: a sync that falsely reports success, and bit rot in the latest sync. They lose the
- * data synced last, and look like a torn write. The loss of a fixed leader also exceeds every budget.
+ * Two faults exceed every model: a sync that falsely reports success, and bit rot in the latest sync. They lose the
+ * data synced last, and look like a torn write. The loss of a fixed leader also exceeds every model.
  */
 
 import { assert } from '../../base/assert.ts';
@@ -19,26 +19,26 @@ import type { DiskDamage, SimNodeSpec } from '../../simulator/index.ts';
 
 type DamageLimits = Pick<ModelPlan, 'lost' | 'damaged'> & { readonly redundantFiles?: Protocol['redundantFiles'] };
 
-type BudgetNode = Pick<SimNodeSpec, 'role' | 'shard' | 'isFixedLeader'>;
+type TrackedNode = Pick<SimNodeSpec, 'role' | 'shard' | 'isFixedLeader'>;
 
 const alwaysExceeding: ReadonlySet<DiskDamage> = new Set(['lying-sync', 'rot-of-last-batch']);
 
 /** `requiredVoterSets` are the sets whose majority a shard may still need: several during a reconfiguration. */
-type BudgetStatus = Pick<ClusterStatus, 'requiredVoterSets' | 'shardsOf'>;
+type VoterStatus = Pick<ClusterStatus, 'requiredVoterSets' | 'shardsOf'>;
 
 /** Implements `Property` only to receive the events of the run. It reports no violations. */
-export class FaultBudgetTracker implements Property {
+export class DamageTracker implements Property {
   readonly #badCopies: number;
   readonly #lostNodes: number | 'minority';
   /** Files of one node that are copies of each other. One of them must stay undamaged. */
   readonly #redundantFiles: readonly string[];
-  readonly #nodes: readonly BudgetNode[];
-  readonly #status: BudgetStatus;
+  readonly #nodes: readonly TrackedNode[];
+  readonly #status: VoterStatus;
   readonly #badReplicas = new Set<NodeId>();
   readonly #lostReplicas = new Set<NodeId>();
   /** By node. A file stays in here even if it is written again. */
   readonly #badRedundantFiles = new Map<NodeId, Set<string>>();
-  /** Nodes with damage that exceeds the budget for any set of voters. */
+  /** Nodes with damage that exceeds the model for any set of voters. */
   readonly #exceedingNodes = new Set<NodeId>();
   readonly #exceededBy = new Set<string>();
   /** By shard, the latest fault that counts against its voters. */
@@ -46,8 +46,8 @@ export class FaultBudgetTracker implements Property {
 
   constructor(
     { lost, damaged, redundantFiles = [] }: DamageLimits,
-    nodes: readonly BudgetNode[],
-    status: BudgetStatus,
+    nodes: readonly TrackedNode[],
+    status: VoterStatus,
   ) {
     assert(typeof lost !== 'object', 'only programs name their lost servers');
     this.#status = status;
@@ -57,19 +57,19 @@ export class FaultBudgetTracker implements Property {
     this.#nodes = nodes;
   }
 
-  /** The faults that exceeded the budget when they happened, in order; then those that do with the present voters. */
+  /** The faults that exceeded the model when they happened, in order; then those that do with the present voters. */
   get exceededBy(): readonly string[] {
     const now = [...this.#latestFaults].flatMap(([shard, fault]) => (this.#votersSurvive(shard) ? [] : [fault]));
     return [...new Set([...this.#exceededBy, ...now])];
   }
 
-  /** Whether any shard or node exceeds the budget now. */
+  /** Whether any shard or node exceeds the model now. */
   get isExceeded(): boolean {
     return this.#exceedingNodes.size > 0 || [...this.#latestFaults.keys()].some((shard) => !this.#votersSurvive(shard));
   }
 
   /**
-   * Whether damage beyond the budget explains that something is late or missing: damage of one of these nodes, of a
+   * Whether damage outside the model explains that something is late or missing: damage of one of these nodes, of a
    * gateway, or of a shard that they or the room depend on.
    */
   excuses({ nodes, room }: Pick<Finding, 'nodes' | 'room'>): boolean {
@@ -112,7 +112,7 @@ export class FaultBudgetTracker implements Property {
   }
 
   /**
-   * Whether one more bad copy, in this file of this node, is within the budget. Non-voters count: they may vote later.
+   * Whether one more bad copy, in this file of this node, is within the model. Non-voters count: they may vote later.
    */
   allowsBadCopy(node: NodeId, file = ''): boolean {
     const shard = this.#shardOf(node);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { protocolSystem, run } from '../../../../src/run/index.ts';
-import { FaultBudgetTracker } from '../../../../src/run/nemesis/fault-budget.ts';
+import { DamageTracker } from '../../../../src/run/nemesis/damage-tracker.ts';
 import { scheduleOfSeed } from '../../../../src/simulator/random/index.ts';
 import { outcomeOf } from '../../../support/fixture-chat.ts';
 import { inlineScenario } from '../../../support/inline-scenario.ts';
@@ -15,9 +15,9 @@ const voting = (voters: (shard: number) => number[]) => ({
   shardsOf: (room?: string) => (room === undefined ? [1, 2] : [Number(room)]),
 });
 const twoShards = voting((shard) => (shard === 1 ? [1, 2, 3] : [4, 5, 6]));
-const budget = (damaged: number) => new FaultBudgetTracker({ damaged, lost: 0 }, nodes, twoShards);
+const budget = (damaged: number) => new DamageTracker({ damaged, lost: 0 }, nodes, twoShards);
 
-describe('the fault budget', () => {
+describe('the model', () => {
   it('allows bad copies on as many replicas per shard as the protocol declares', () => {
     const one = budget(1);
     for (const node of [2, 2, 5]) one.recordDamage(node, 'rot');
@@ -28,7 +28,7 @@ describe('the fault budget', () => {
   });
 
   it('allows all but one of the redundant files of a node to go bad', () => {
-    const made = new FaultBudgetTracker(
+    const made = new DamageTracker(
       { damaged: 1, lost: 0, redundantFiles: ['hard-state-1', 'hard-state-2'] },
       nodes,
       twoShards,
@@ -44,7 +44,7 @@ describe('the fault budget', () => {
   });
 
   it('allows no bad copy without a declaration', () => {
-    for (const made of [budget(0), new FaultBudgetTracker({ damaged: 0, lost: 0 }, nodes, twoShards)]) {
+    for (const made of [budget(0), new DamageTracker({ damaged: 0, lost: 0 }, nodes, twoShards)]) {
       expect(made.allowsBadCopy(1)).toBe(false);
       made.recordDamage(1, 'rot');
       expect(made.exceededBy).toEqual(['rot']);
@@ -56,7 +56,7 @@ describe('the fault budget', () => {
   });
 
   it('allows as many lost replicas per shard as declared, besides bad copies', () => {
-    const one = new FaultBudgetTracker({ damaged: 1, lost: 1 }, nodes, twoShards);
+    const one = new DamageTracker({ damaged: 1, lost: 1 }, nodes, twoShards);
     for (const node of [2, 5, 7, 8]) one.recordDamage(node, 'wipe');
     expect(one.exceededBy).toEqual([]);
     expect(one.allowsBadCopy(1)).toBe(true);
@@ -67,7 +67,7 @@ describe('the fault budget', () => {
   it('allows any minority of the current voters to be lost, if declared', () => {
     let voters = [1, 2, 3];
     const five = [1, 1, 1, 1, 1].map((shard) => ({ role: 'replica', shard }) as const);
-    const made = new FaultBudgetTracker(
+    const made = new DamageTracker(
       { damaged: 0, lost: 'minority' },
       five,
       voting(() => voters),
@@ -82,11 +82,11 @@ describe('the fault budget', () => {
 
   it('counts bad copies towards that minority', () => {
     const three = [1, 1, 1].map((shard) => ({ role: 'replica', shard }) as const);
-    const made = new FaultBudgetTracker({ damaged: 1, lost: 'minority' }, three, twoShards);
+    const made = new DamageTracker({ damaged: 1, lost: 'minority' }, three, twoShards);
     expect(made.allowsBadCopy(1)).toBe(true);
     made.recordDamage(2, 'wipe');
     expect(made.allowsBadCopy(1)).toBe(false);
-    const other = new FaultBudgetTracker({ damaged: 1, lost: 'minority' }, three, twoShards);
+    const other = new DamageTracker({ damaged: 1, lost: 'minority' }, three, twoShards);
     other.recordDamage(1, 'rot');
     other.recordDamage(2, 'wipe');
     expect(other.exceededBy).toEqual(['wipe']);
@@ -94,7 +94,7 @@ describe('the fault budget', () => {
 
   it('goes by the voters now, whenever the damage happened', () => {
     let voters = [1, 2, 3];
-    const made = new FaultBudgetTracker(
+    const made = new DamageTracker(
       { damaged: 1, lost: 'minority' },
       nodes,
       voting(() => voters),
@@ -120,7 +120,7 @@ describe('the fault budget', () => {
   });
 
   it('is always exceeded by the loss of a fixed leader', () => {
-    const generous = new FaultBudgetTracker(
+    const generous = new DamageTracker(
       { damaged: 0, lost: 3 },
       [{ role: 'replica', isFixedLeader: true }, { role: 'replica' }],
       twoShards,
@@ -146,12 +146,12 @@ describe('a lone replica that falls silent because its disk rots', () => {
   const judged = (damaged: number) => {
     const other = { ...scenario, model: { ...scenario.model, damaged, lost: 0 } };
     const result = run({ scenario: other, system: protocolSystem(protocol), schedule: scheduleOfSeed('2') });
-    return { outcome: outcomeOf(result), beyondBudget: result.beyondBudget };
+    return { outcome: outcomeOf(result), outsideModel: result.outsideModel };
   };
 
   it('holds if that exceeds its budget, and is stuck otherwise', () => {
-    expect(judged(0)).toEqual({ outcome: 'held', beyondBudget: ['rot'] });
-    expect(judged(1)).toEqual({ outcome: 'stuck', beyondBudget: [] });
+    expect(judged(0)).toEqual({ outcome: 'held', outsideModel: ['rot'] });
+    expect(judged(1)).toEqual({ outcome: 'stuck', outsideModel: [] });
   });
 });
 
@@ -165,7 +165,7 @@ describe('a run of rooms', () => {
       system: protocolSystem(protocol),
       schedule: scheduleOfSeed('1'),
     });
-    return [outcomeOf(result), ...result.beyondBudget];
+    return [outcomeOf(result), ...result.outsideModel];
   };
   const voters = (at: string, replicas: string) =>
     `topology: { clients: 2 }, disk: { sector: 64B }, operations: [{ at: ${at}, node: s1r1, command: voters, arguments: { replicas: ${replicas} } }]`;
@@ -186,7 +186,7 @@ describe('a run of rooms', () => {
     expect(judged(keys)).toEqual(['held', 'wipe']);
   });
 
-  it('is stuck if one shard stands still while another is beyond the budget', () => {
+  it('is stuck if one shard stands still while another is outside the model', () => {
     const wiped = 'topology: { shards: 2, clients: 2, rooms: 3 }, faults: [{ at: 600ms, wipe: [s1r1, s1r2] }';
     expect(judged(`${wiped}]`)).toEqual(['held', 'wipe']);
     expect(judged(`${wiped}, { at: 600ms, crash: [s2r1, s2r2], restart: never }]`)).toEqual(['stuck', 'wipe']);
