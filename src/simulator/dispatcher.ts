@@ -94,7 +94,8 @@ export class EventDispatcher {
 
   #deliverPacket(node: SimNode, slot: number): void {
     const log = this.#log;
-    const { inFlight, crashedSenders } = this.#transport;
+    const { inFlight, crashedSenders, fifoLinks } = this.#transport;
+    fifoLinks?.take(slot, node.id);
     const packet = inFlight.packet(slot);
     const from = inFlight.from(slot);
     const contentHash = inFlight.contentHash(slot);

@@ -19,6 +19,8 @@ interface Crash {
   readonly lastEvent: number;
   /** Whether the packets of `lastEvent` arrive unless they follow a gap. */
   readonly keepsLastEvent: boolean;
+  /** Whether all packets at risk are lost. Undefined until the first one is due. */
+  losesAll?: boolean;
   /** The packets that have been decided, by kind and receiver. */
   readonly counts: Map<string, number>;
   /** The receivers that have missed a packet. */
@@ -72,6 +74,8 @@ export class CrashedSenders {
     if (crash === undefined || sendEvent < crash.firstEvent) return false;
     if (this.#links === 'fifo' && crash.gaps.has(to.id)) return true;
     if (crash.keepsLastEvent && sendEvent === crash.lastEvent) return false;
+    crash.losesAll ??= this.#losesAll(crash);
+    if (crash.losesAll) return true;
     const name = `${kind} to ${to.name}`;
     const nth = (crash.counts.get(name) ?? 0) + 1;
     crash.counts.set(name, nth);
@@ -80,5 +84,12 @@ export class CrashedSenders {
     const isLost = this.#decisions.decide(decision, 0, (word) => word & 1) !== 0;
     if (isLost) crash.gaps.add(to.id);
     return isLost;
+  }
+
+  /** Independent losses would hardly ever take a whole fan-out, which is the case that breaks uniformity. */
+  #losesAll({ node, incarnation }: Crash): boolean {
+    if (this.#links === 'fair-loss') return false;
+    const decision = { about: 'in-flight', node, incarnation, name: 'each packet in flight', nth: 1 } as const;
+    return this.#decisions.decide(decision, 0, (word) => Number(word % 3 === 0)) !== 0;
   }
 }

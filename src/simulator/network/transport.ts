@@ -21,6 +21,7 @@ import type { HandlerRunner } from '../nodes/handler-runner.ts';
 import type { SimNode } from '../nodes/node.ts';
 import { type Decisions, mix32, uniformBelow } from '../random/index.ts';
 import { CrashedSenders } from './crashed-senders.ts';
+import { FifoLinks } from './fifo-links.ts';
 import type { Clog } from './link-faults.ts';
 import type { Fate, Network } from './packet-fate.ts';
 
@@ -75,6 +76,13 @@ export class InFlightPackets {
     return this.#records[slot * 4 + 2] as number;
   }
 
+  /** Exchanges the packets of two slots that are in use. */
+  swap(one: number, other: number): void {
+    const record = this.#records.slice(one * 4, one * 4 + 4);
+    this.#records.copyWithin(one * 4, other * 4, other * 4 + 4);
+    this.#records.set(record, other * 4);
+  }
+
   /** Frees the slot. */
   remove(slot: number): void {
     const offset = slot * 4;
@@ -116,6 +124,7 @@ export class Transport {
   readonly watchers: PacketWatcher[] = [];
   readonly inFlight = new InFlightPackets();
   readonly crashedSenders: CrashedSenders;
+  readonly fifoLinks: FifoLinks | undefined;
   readonly sealer = new Sealer();
   /** Encodes every packet; undefined if packets travel as objects. */
   readonly wire: Wire | undefined;
@@ -125,8 +134,6 @@ export class Transport {
   readonly #network: Network;
   readonly #codec: Codec<AnyPacket> | undefined;
   readonly #nodeCount: number;
-  /** Defined for FIFO links: when the last packet of each directed link arrives. */
-  readonly #lastArrivalsUs: Map<number, number> | undefined;
   #sent = 0;
   #lastSendUs = -1;
   /** By kind: how many of its first packets were checked strictly. */
@@ -155,7 +162,7 @@ export class Transport {
     this.#network = options.network;
     this.#nodeCount = options.nodeCount;
     this.crashedSenders = new CrashedSenders(options.network.links, options.decisions);
-    this.#lastArrivalsUs = options.network.links === 'fifo' ? new Map() : undefined;
+    this.fifoLinks = options.network.links === 'fifo' ? new FifoLinks(this.inFlight) : undefined;
     this.#codec = codec;
     if (encodesPackets && codec === undefined) throw new Error('an encoded wire needs a codec');
     this.wire = encodesPackets && codec !== undefined ? new Wire(codec, runner, this.sealer) : undefined;
@@ -274,13 +281,7 @@ export class Transport {
   }
 
   #enqueue(earliestUs: number, to: NodeId, slot: number, deferrals: number): void {
-    let arrivalUs = earliestUs;
-    if (this.#lastArrivalsUs !== undefined) {
-      const link = this.inFlight.from(slot) * this.#nodeCount + to;
-      // Strictly later, because the events of one microsecond may be shuffled.
-      arrivalUs = Math.max(earliestUs, (this.#lastArrivalsUs.get(link) ?? 0) + 1);
-      this.#lastArrivalsUs.set(link, arrivalUs);
-    }
+    const arrivalUs = this.fifoLinks === undefined ? earliestUs : this.fifoLinks.add(slot, to, earliestUs);
     if (arrivalUs > this.lastArrivalUs) this.lastArrivalUs = arrivalUs;
     this.#queue.enqueue(arrivalUs, encodeEvent(QueuedEvent.packet, to), slot, deferrals);
   }
