@@ -22,7 +22,8 @@ export interface Model {
   readonly failures: (typeof modelValues.failures)[number];
   /**
    * How many servers and peers may be down at once. `minority` is less than half of each shard's replicas, of the other
-   * servers, and of the peers. If the protocol reports `recoveryEnded`, a restarted node counts until that report.
+   * servers, and of the peers, also within each room.
+   * If the protocol reports `recoveryEnded`, a restarted node counts until that report.
    */
   readonly faulty: 'all' | 'minority' | number;
   /**

@@ -30,7 +30,7 @@ export interface Peer<Packet extends AnyPacket> {
 export interface PeerProtocol<Packet extends AnyPacket>
   extends Omit<
     Protocol<Packet>,
-    'layout' | 'topologyOptions' | 'positions' | 'codec' | 'admits' | 'diskReader' | 'commands'
+    'layout' | 'topologyOptions' | 'hasFixedMembers' | 'positions' | 'codec' | 'admits' | 'diskReader' | 'commands'
   > {
   /** Starts a peer: at the beginning, and after every crash. */
   peer(host: PeerHost<Packet>): Peer<Packet>;
@@ -69,7 +69,7 @@ export function defineProtocol<Packet extends AnyPacket>(
         boot: (host) => bootNode(host, topology, peer),
       }),
     );
-  return { ...declarations, topologyOptions: [], positions: 'sparse', commands: {}, layout };
+  return { ...declarations, topologyOptions: [], hasFixedMembers: true, positions: 'sparse', commands: {}, layout };
 }
 
 type StartPeer<Packet extends AnyPacket> = PeerProtocol<Packet>['peer'];

@@ -39,6 +39,8 @@ export interface Protocol<Packet extends AnyPacket = AnyPacket> {
   layout(topology: Topology): readonly NodeSpec<Packet>[];
   /** The parts of the topology that `layout` uses; default: all. */
   readonly topologyOptions?: readonly ('shards' | 'replicas' | 'gateways' | 'retention')[];
+  /** It has no joins and leaves, so a scenario with one is an error. */
+  readonly hasFixedMembers?: boolean;
   readonly settings?: Readonly<Record<string, Setting>>;
   readonly codec?: Codec<Packet>;
   /** Whether a client may send this packet. `tutti cluster serve` checks it on untrusted clients. Default: true. */

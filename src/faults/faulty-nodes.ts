@@ -26,9 +26,17 @@ export function mayFail(
     // With spare replicas, a minority of the shard can be a majority of its voters.
     const voterSets = node.spec.role === 'replica' ? (votersOf?.(node.spec.shard ?? 1) ?? []) : [];
     const voterGroups = voterSets.map((voters) => group.filter(({ id = 0 }) => voters.includes(id)));
-    const ownGroups = [group, ...voterGroups].filter((members) => members.includes(node));
+    const roomGroups = (node.spec.rooms ?? []).map((room) => group.filter(({ spec }) => spec.rooms?.includes(room)));
+    const ownGroups = [group, ...voterGroups, ...roomGroups].filter((members) => members.includes(node));
     return ownGroups.every((members) => faultyCountOf(members) < members.length / 2);
   });
+}
+
+/** False if the cluster is too small for the limit: a minority of two nodes is no node. */
+export function mayAnyFail(specs: readonly FailingNode['spec'][], limit: Model['faulty']): boolean {
+  if (limit !== 'minority') return limit !== 0;
+  const counted = specs.map((spec) => ({ spec })).filter(isCounted);
+  return counted.some((node) => mayFail([node], counted, limit));
 }
 
 /** Any number of plain clients may fail. A one-off job that has completed is no longer part of the system. */

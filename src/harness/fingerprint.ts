@@ -25,12 +25,13 @@ export function fingerprintOf(sources: readonly (readonly [name: string, text: s
   return hash.digest('hex').slice(0, 16);
 }
 
-/** For a protocol that comes with tutti: a hash of its folder, or of the folder that the textbook protocols share. */
+/** For a protocol that comes with tutti: a hash of its folder, or of its file in the textbook. */
 export function builtInProtocolFingerprint(name: string): string {
   const ownFolder = new URL(`../protocols/${name}/`, import.meta.url);
-  const folder = existsSync(ownFolder) ? ownFolder : new URL('../textbook/', ownFolder);
-  const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((file) =>
-    /(?<!\.d)\.[jt]s$/.test(file),
+  const hasFolder = existsSync(ownFolder);
+  const folder = hasFolder ? ownFolder : new URL('../textbook/', ownFolder);
+  const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter(
+    (file) => /(?<!\.d)\.[jt]s$/.test(file) && (hasFolder || file.startsWith(`${name}.`)),
   );
   return fingerprintOf(files.map((file) => [file.slice(0, -3), readFileSync(new URL(file, folder), 'utf8')]));
 }

@@ -63,6 +63,7 @@ const protocolSchema = z.object({
   positions: optional(z.enum(['consecutive', 'sparse']), 'consecutive or sparse'),
   heartbeats: optional(lines, 'a list of kinds of packets'),
   heartbeatsNeedTimers: optional(z.boolean(), 'true or false'),
+  hasFixedMembers: optional(z.boolean(), 'true or false'),
   neverQuiescent: optional(z.boolean(), 'true or false'),
   sometimes: optional(lines, 'a list of names'),
   properties: optional(

@@ -2,7 +2,7 @@
 import { messageChecks } from '../checker/messages/checks.ts';
 import type { Guarantees, Violation } from '../contract/index.ts';
 import type { BatchRun } from './batch.ts';
-import { unmet } from './expectations.ts';
+import { unmet, untestedAgreement } from './expectations.ts';
 import { doubtsOf, isHalted } from './run.ts';
 import { type Judgement, merge, type OpenQuestion } from './verdict.ts';
 
@@ -109,10 +109,11 @@ function doubtsAbout(claim: Claim, run: ClaimRun): readonly OpenQuestion[] {
 
 function gapsOf(claim: Claim, runs: readonly ClaimRun[]): readonly OpenQuestion[] {
   if (runs.length === 0) return [unmet('it is not claimed', 'claim it in `guarantees`')];
+  if (runs.every(({ broadcasts }) => broadcasts < 2))
+    return [unmet('no run had two messages', 'raise `workload.broadcasts`')];
   if (runs.every(({ deliveries, broadcasts }) => deliveries <= broadcasts))
     return [unmet('too few messages reached a second client', 'check that all clients report their deliveries')];
-  if (runs.every((run) => run.unmet.some(({ kind }) => kind === 'agreement')))
-    return [unmet('no room had two correct receivers', 'raise `topology.clients`')];
+  if (runs.every((run) => run.unmet.some(({ kind }) => kind === 'agreement'))) return [untestedAgreement];
   if (claim !== 'persisted') return [];
   if (runs.every(({ persistence }) => persistence !== 'tested'))
     return [unmet('persistence needs a disk reader, or a crash that could lose a message', 'add a `diskReader`')];

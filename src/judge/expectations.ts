@@ -50,10 +50,7 @@ export function questionOfUnmet({ kind, name, found, wanted }: UnmetExpectation)
     case 'echoes':
       return onlyEchoes;
     case 'agreement':
-      return unmet(
-        'agreement was not tested: no room has two correct receivers',
-        'raise `topology.clients`, or let fewer of them crash for good',
-      );
+      return untestedAgreement;
     case 'persistence':
       return {
         kind: 'persistence',
@@ -89,6 +86,11 @@ export const nothingDelivered: OpenQuestion = {
   reason: 'nothing was delivered',
   remedy: 'check that clients send messages, and report those that they get',
 };
+
+export const untestedAgreement = unmet(
+  'agreement was not tested: no room has two correct receivers',
+  'raise `topology.clients`, or let fewer of them crash for good',
+);
 
 export const onlyEchoes: OpenQuestion = {
   kind: 'no-delivery',

@@ -1,7 +1,7 @@
 /** Judges a search: the runs of each scenario with its situations, and then all scenarios together. */
 
 import type { Expectation } from '../scenario/index.ts';
-import { missingFinding, nothingDelivered } from './expectations.ts';
+import { missingFinding, nothingDelivered, untestedAgreement } from './expectations.ts';
 import { limitQuestion } from './run.ts';
 import { type Judgement, merge, type OpenQuestion } from './verdict.ts';
 
@@ -85,6 +85,7 @@ export interface ExhaustiveFacts {
   readonly failures: readonly Judgement[];
   readonly expect: Expectation;
   readonly deliversNothing: boolean;
+  readonly isAgreementUntested: boolean;
   readonly runsAtLimit: number;
   readonly workerDeaths: readonly string[];
   readonly isInterrupted: boolean;
@@ -98,6 +99,7 @@ export function judgeExhaustiveSearch(search: ExhaustiveFacts): Judgement {
     questions.push(limitQuestion({ key: 'events', description: `${runsAtLimit} runs have reached a limit` }));
   }
   if (failures.length === 0 && search.deliversNothing) questions.push(nothingDelivered);
+  if (failures.length === 0 && search.isAgreementUntested) questions.push(untestedAgreement);
   if (failures.length === 0 && expect.kind === 'violated') questions.push(missingFinding(expect.names));
   // These runs have only their deviations, and none of the faults that the scenario expects.
   return merge({ findings: failures.flatMap(({ findings }) => findings), questions });

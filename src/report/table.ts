@@ -257,7 +257,7 @@ function adviceOf({ testCase, runs, situations, totals, randomRuns, weakerGuaran
       },
     isGreen &&
       situations.some(({ hasCrowd }) => hasCrowd) &&
-      runs.every(({ backlogs }) => backlogs.length === 0) && {
+      runs.every(({ backlogs, protocol }) => protocol === 'programs' && backlogs.length === 0) && {
         text: 'Not tested: overload. Servers are infinitely fast, so each storm ends. Give one a `capacity`.',
       },
   ];

@@ -13,7 +13,7 @@ import { auditOf } from './facts/audit.ts';
 import { boundsOf } from './facts/bounds.ts';
 import { findingsOf, identify, judgeExits } from './facts/findings.ts';
 import { findOversized, hasUnprobedRoom } from './facts/size-limit.ts';
-import { type RunCounts, skippedFaultWarnings, unmetExpectations } from './facts/unmet.ts';
+import { type RunCounts, skippedFaultWarnings, smallClusterWarnings, unmetExpectations } from './facts/unmet.ts';
 import { type Histogram, type Percentiles, type RunResult, type RunViolation, withSignatureFirst } from './result.ts';
 import { SetupError } from './setup/layout.ts';
 
@@ -120,7 +120,7 @@ function unmetOf(execution: Execution, gaps: Pick<RunCounts, 'isSilent' | 'isPer
   const { scenario, simulator, checker, phases, nemesis, statistics, operations } = execution;
   return unmetExpectations(scenario, {
     ...gaps,
-    isAgreementUntested: needsTwoReceivers(execution) && !checker.messages.hasTwoCorrectReceivers,
+    isAgreementUntested: lacksSecondReceiver(execution),
     deliveries: checker.messages.deliveryCount,
     broadcasts: statistics.broadcasts,
     refused: statistics.outcomes.refused,
@@ -140,9 +140,13 @@ function needsTwoReceivers({ scenario: { guarantees, model }, simulator }: Execu
   return hasLostClients || clients.some(({ spec }) => spec.isPeer);
 }
 
-function diagnosisOf({ diagnosis, scenario, nemesis }: Execution, isFlawless: boolean) {
+function diagnosisOf({ diagnosis, scenario, nemesis, simulator }: Execution, isFlawless: boolean) {
   const { warnings: ofPrograms, crashes } = diagnosis.remarks();
-  const warnings = [...ofPrograms, ...skippedFaultWarnings(scenario, nemesis)];
+  const warnings = [
+    ...ofPrograms,
+    ...skippedFaultWarnings(scenario, nemesis),
+    ...smallClusterWarnings(scenario, simulator.participants),
+  ];
   const brokenClient = isFlawless ? undefined : diagnosis.findBrokenClient();
   return {
     warnings: brokenClient === undefined ? warnings : [brokenClient.message, ...warnings],
@@ -229,4 +233,8 @@ function limitReached({ end, simulator, scenario: { limits } }: Execution): Reac
     return { key: 'virtual', description: `${reached} after ${events} events` };
   }
   return null;
+}
+
+export function lacksSecondReceiver(execution: Execution): boolean {
+  return needsTwoReceivers(execution) && !execution.checker.messages.hasTwoCorrectReceivers;
 }

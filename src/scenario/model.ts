@@ -112,8 +112,8 @@ interface Sections {
 interface Conflict {
   readonly path: Path;
   readonly what: string;
-  readonly key: 'links' | 'failures';
-  readonly needs: Model['links' | 'failures'];
+  readonly key: 'links' | 'failures' | 'faulty';
+  readonly needs: Model[Conflict['key']];
 }
 
 /** `own` is the protocol's model. */
@@ -133,7 +133,7 @@ export function checkModel(
   const conflicts = [
     ...(network === undefined ? [] : networkConflicts(network, model)),
     ...faults.flatMap((rule, index) => (rule && faultConflict(rule, ['faults', index], model, source)) ?? []),
-    ...endOfRunConflicts(model, source),
+    ...endOfRunConflicts(model, programs ?? [], source),
   ];
   const errors = conflicts.map(({ path, what, key, needs }) => {
     const owner = stated[key] === undefined ? "the protocol's model" : 'the model';
@@ -177,11 +177,20 @@ function faultConflict(rule: FaultRule, path: Path, model: ModelPlan, source: So
   return { path: [...path, key], what: `\`${key}\``, key: 'failures', needs };
 }
 
-function endOfRunConflicts({ failures }: ModelPlan, source: SourceDocument): readonly Conflict[] {
+function endOfRunConflicts(
+  { failures, faulty }: ModelPlan,
+  programs: readonly ProgramPlan[],
+  source: SourceDocument,
+): readonly Conflict[] {
   const valueAt = (path: Path): unknown => source.nodeAt(path)?.toJSON();
   const conflicts: Conflict[] = [];
-  if (valueAt(['audit', 'crash']) === true && failures !== 'crash-recovery')
-    conflicts.push({ path: ['audit', 'crash'], what: "the audit's crash", key: 'failures', needs: 'crash-recovery' });
+  const audit = { path: ['audit', 'crash'], what: "the audit's crash" };
+  if (valueAt(audit.path) === true) {
+    const servers = programs.flatMap(({ role, isReliable, nodes }) => (role === 'server' && !isReliable ? nodes : []));
+    const mayAllFail = typeof faulty === 'number' ? faulty >= servers.length : faulty === 'all';
+    if (failures !== 'crash-recovery') conflicts.push({ ...audit, key: 'failures', needs: 'crash-recovery' });
+    else if (!mayAllFail) conflicts.push({ ...audit, key: 'faulty', needs: 'all' });
+  }
   if (valueAt(['heal', 'mode']) === 'quorum' && failures === 'none')
     conflicts.push({ path: ['heal', 'mode'], what: 'healing only a quorum', key: 'failures', needs: 'crash-stop' });
   return conflicts;

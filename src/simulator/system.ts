@@ -11,6 +11,7 @@ import type {
   NodeSpec,
   OperationKind,
   Protocol,
+  RoomId,
   Topology,
 } from '../contract/index.ts';
 import type { Diagnosis } from './diagnosis.ts';
@@ -31,6 +32,7 @@ export type Declarations = Pick<
   | 'heartbeats'
   | 'observes'
   | 'positions'
+  | 'hasFixedMembers'
   | 'model'
   | 'guarantees'
   | 'redundantFiles'
@@ -162,7 +164,10 @@ export interface Confinement {
 }
 
 /** A node runs a process directly, or a kernel that runs the process. */
-export type SimNodeSpec = (NodeSpec & Partial<Record<keyof MachineParts, undefined>>) | ProgramNodeSpec;
+export type SimNodeSpec = ((NodeSpec & Partial<Record<keyof MachineParts, undefined>>) | ProgramNodeSpec) & {
+  /** For a peer, the rooms of which it is a member at the start. */
+  readonly rooms?: readonly RoomId[];
+};
 
 export type ProgramNodeSpec<Packet extends AnyPacket = AnyPacket> = Omit<NodeSpec, 'boot' | 'role'> &
   MachineParts<Packet> & { readonly role: 'server' | 'client' };

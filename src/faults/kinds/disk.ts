@@ -123,10 +123,10 @@ export const diskFaults = [
  */
 export type RotExemption = 'budget' | 'last-batch' | 'nothing';
 
-/** Skips retired nodes, and nodes without files whose role does not store messages. */
+/** Skips retired nodes, and gateways and plain clients without files. */
 function drawDisks(target: Target, isEligible: (id: NodeId) => boolean, { context, draw }: Injection) {
   const hasDisk = ({ id, spec }: FaultTarget) =>
-    storesMessages(spec.role) || context.simulator.disks.files(id).length > 0;
+    storesMessages(spec.role) || spec.isPeer === true || context.simulator.disks.files(id).length > 0;
   return draw.nodes(target, (node) => !node.retired && hasDisk(node) && isEligible(node.id));
 }
 

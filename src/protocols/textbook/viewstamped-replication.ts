@@ -555,6 +555,7 @@ export const viewstampedReplication = defineProtocol<Packet>({
   summary: 'Viewstamped Replication: a primary orders messages, and a majority keeps them in memory.',
   model: { links: 'fair-loss', failures: 'crash-recovery', faulty: 'minority' },
   topologyOptions: ['replicas'],
+  hasFixedMembers: true,
   commands: {},
   observes: ['applied', 'becameLeader', 'recoveryEnded'],
   heartbeats: ['Commit', 'Poll'],

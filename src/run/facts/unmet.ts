@@ -3,6 +3,7 @@
  * generated fault has `at-least: 0`, so it may miss.
  */
 import type { ChangeKind } from '../../contract/index.ts';
+import { type FailingNode, mayAnyFail } from '../../faults/faulty-nodes.ts';
 import { allRunsPpm, anyRunPpm, type UnmetExpectation } from '../../judge/index.ts';
 import { catalogue, classOfFault, randomFaultRates } from '../../scenario/fault-catalogue.ts';
 import type { Scenario } from '../../scenario/index.ts';
@@ -120,4 +121,15 @@ export function skippedFaultWarnings({ faults, model }: Scenario, nemesis: RunCo
   return [...nemesis.rulesOutsideModel]
     .filter((rule) => faults[rule]?.atLeast?.count !== 0 && nemesis.faultCounts[rule] !== 0)
     .map((rule) => `fault "${nemesis.labels[rule]}" was skipped whenever it would exceed \`faulty: ${model.faulty}\``);
+}
+
+/** A random run may draw such a cluster on purpose, so it gets no warning. */
+export function smallClusterWarnings(
+  { model, isDrawn, situations }: Scenario,
+  nodes: readonly FailingNode[],
+): readonly string[] {
+  const isRandomRun = isDrawn === true && situations.length === 0;
+  if (model.faulty !== 'minority' || isRandomRun) return [];
+  const specs = nodes.map(({ spec }) => spec);
+  return mayAnyFail(specs, model.faulty) ? [] : ['no server or peer may crash: a minority needs three of them'];
 }

@@ -103,9 +103,27 @@ export function buildNodeLayout(
   if (clients.length !== topology.clients) {
     throw new SetupError(`${system.name} lays out ${clients.length} clients instead of ${topology.clients}`);
   }
-  const hasServers = layout.nodes.some(({ role }) => role !== 'client');
-  const nodes = hasServers ? layout.nodes : layout.nodes.map((node) => ({ ...node, isPeer: node.isPeer ?? true }));
-  return { ...layout, nodes, clients, nodeId: (name) => ids.get(name) };
+  return { ...layout, nodes: withPeers(layout.nodes, clients, topology), clients, nodeId: (name) => ids.get(name) };
+}
+
+/** Marks the peers, and gives each its rooms. */
+function withPeers(nodes: Layout['nodes'], clients: readonly NodeId[], { rooms }: Topology): Layout['nodes'] {
+  const hasServers = nodes.some(({ role }) => role !== 'client');
+  return nodes.map((node, index) => {
+    const isPeer = node.isPeer ?? !hasServers;
+    if (!isPeer) return node;
+    const number = clients.indexOf(index + 1) + 1;
+    return { ...node, isPeer, rooms: rooms.filter(({ members }) => members.includes(number)).map(({ name }) => name) };
+  });
+}
+
+/** @throws SetupError if the scenario has joins or leaves, and the protocol has none. */
+export function checkMembership({ workload, operations }: Scenario, { name, hasFixedMembers }: SystemUnderTest): void {
+  if (!hasFixedMembers) return;
+  const message = `${name} has fixed members, so nobody can join or leave. Remove this, and use topology.members`;
+  if (workload.membership > 0) throw new SetupError(message, ['workload', 'membership']);
+  const index = operations.findIndex(({ operation }) => operation.kind === 'join' || operation.kind === 'leave');
+  if (index >= 0) throw new SetupError(message, ['operations', index]);
 }
 
 /**

@@ -10,6 +10,7 @@ import type { WorkloadOperation } from '../workload/operations.ts';
 import {
   buildNodeLayout,
   checkCommands,
+  checkMembership,
   checkNodeNames,
   checkScheduledFaults,
   type Layout,
@@ -77,6 +78,7 @@ export function setUpRun(
   const translate = translateAt && ((id: string, series: string) => translateAt(id, series, nowUs()));
   const decisions = new Decisions(schedule, { nameOf, idOf: layout.nodeId, record, nowUs, translate });
   checkNodeNames(scenario, layout);
+  checkMembership(scenario, system);
   checkCommands(scenario, layout, system);
   const nodesByRegion = nodesByRegionOf(scenario, layout);
   if (scenario.network.wire === 'encoded' && system.codec === undefined) {

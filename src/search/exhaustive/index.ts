@@ -18,6 +18,7 @@ import type { Deadline } from '../../harness/deadline.ts';
 import { executePrepared, type PreparedScenario, runOptionsOf } from '../../harness/prepare.ts';
 import { execute } from '../../run/execution.ts';
 import { signatureOf } from '../../run/index.ts';
+import { lacksSecondReceiver } from '../../run/run.ts';
 import { formatDuration } from '../../scenario/index.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
 import { openPool, type Pool, type PoolOptions } from '../workers/pool.ts';
@@ -72,6 +73,7 @@ export interface SearchResult {
   readonly isInterrupted: boolean;
   /** Whether the default order delivers no message. */
   readonly deliversNothing: boolean;
+  readonly isAgreementUntested: boolean;
   /** For each signature, a failure with the fewest deviations, and its scenario. */
   readonly found: readonly { readonly failure: Failure; readonly prepared: PreparedScenario }[];
   /** For each branch whose worker died, the reason. */
@@ -86,6 +88,7 @@ export async function searchExhaustively(prepared: PreparedScenario, options: Se
     workloadStartUs,
     lastEffectUs: healAtUs,
     deliversNothing,
+    isAgreementUntested,
   } = defaultOrder(withOutageFaults(prepared, []));
   const allOutages = nodes.flatMap((node) => (['crash', 'power-loss'] as const).map((verb) => ({ verb, node })));
   const searched = withOutageFaults(prepared, allOutages);
@@ -141,6 +144,7 @@ export async function searchExhaustively(prepared: PreparedScenario, options: Se
     isComplete,
     isInterrupted,
     deliversNothing,
+    isAgreementUntested,
     found,
     workerDeaths,
   };
@@ -277,6 +281,7 @@ export interface DefaultOrder {
    */
   readonly lastEffectUs: number;
   readonly deliversNothing: boolean;
+  readonly isAgreementUntested: boolean;
 }
 
 /** Effects are expected within this time after the workload's last request. */
@@ -305,11 +310,13 @@ export function defaultOrder(prepared: PreparedScenario): DefaultOrder {
     else if (!isHealed && effects.has(name)) lastEffectUs = Math.max(lastEffectUs, atUs - workloadStartUs);
   };
   const schedule = { base: 'defaults', overrides: [], healAtUs: lastUs + afterLastOperationUs } as const;
-  const { simulator, checker } = execute({ ...options, schedule, keepGoing: false }, { tracer: { record } });
+  const execution = execute({ ...options, schedule, keepGoing: false }, { tracer: { record } });
+  const { simulator, checker } = execution;
   return {
     nodes: simulator.participants.map(({ name }) => name),
     workloadStartUs,
     lastEffectUs: lastEffectUs + 1,
     deliversNothing: checker.messages.deliveryCount === 0,
+    isAgreementUntested: lacksSecondReceiver(execution),
   };
 }

@@ -113,7 +113,9 @@ export class ObservationValidator {
       return `reports ${name}, which is for ${role}s, and is a ${this.roleOf(node)}${remedy}`;
     }
     if (!this.isAllowed(node, name)) return `reports ${name}, which its protocol does not declare in \`observes\``;
-    const index = this.#findInvalid(node, name, values);
+    const isSparse = name === 'delivered' && this.#declared.positions === 'sparse' && Number.isSafeInteger(values[1]);
+    // Any integer is a valid sparse position, so another argument is wrong.
+    const index = this.#findInvalid(node, name, isSparse ? values.with(1, 1) : values);
     const [argument, kind] = observations[name].arguments[index] as readonly [string, ArgumentKind];
     return `reports ${name} with ${argument} ${showValue(values[index])}, expected ${checks[kind].description}`;
   }

@@ -69,7 +69,7 @@ function checksOf(recording: Recording, events: readonly HistoryEvent[]): readon
 
 describe.each([
   ['atomic broadcast', {}],
-  ['at least once', { delivery: 'at-least-once', order: 'per-sender' }],
+  ['at least once', { delivery: 'at-least-once', order: ['per-sender'] }],
   ['to connected clients', { to: 'connected', persisted: false }],
 ] as const)('a damaged history of changes, under %s', (name, weaker) => {
   /** Without persistence, the crash may take any earlier change. */

@@ -49,3 +49,12 @@ it('rejects a protocol with both peers and a layout', () => {
   const peer = () => ({ broadcast() {}, receive() {} });
   expect(() => defineProtocol({ name: 'both', peer, layout: () => [] })).toThrow('either `peer` or `layout`');
 });
+
+it.each(['workload.membership=3', 'operations=[{ at: 1s, client: c1, leave: general }]'])('rejects %s', (set) => {
+  expect(() => simulate({ protocol: spooler }, { set: [set] })).toThrow('spooler has fixed members');
+});
+
+it('lets faults hit the disks of peers', () => {
+  const run = simulate({ protocol: spooler, faults: [{ after: { wrote: 'client' }, times: 1, 'disk-stall': 'it' }] });
+  expect(run.faults.get('disk-stall')).toBe(1);
+});

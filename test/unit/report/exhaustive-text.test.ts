@@ -9,7 +9,7 @@ import { colorsAt } from '../../../src/report/format.ts';
 import { searchExhaustively } from '../../../src/search/exhaustive/index.ts';
 
 it('does not say that everything holds with fewer deviations if a worker died', async () => {
-  const text = `{ summary: One word., protocol: chat-server, model: defaultModel, mutant: ack-before-sync,
+  const text = `{ summary: One word., protocol: chat-server, mutant: ack-before-sync,
     topology: { clients: 1, rooms: 1 }, workload: { broadcasts: 1 } }`;
   const prepared = prepare({ file: 'a.yaml', text });
   if ('errors' in prepared) throw new Error(prepared.errors[0]?.message);

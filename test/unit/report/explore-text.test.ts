@@ -67,10 +67,10 @@ describe('an exploration as text', () => {
   repeat      npx tutti replay failures/leader-crash-rooms-exactly-once-baf676.json
 
 ✗  violated  leader-crash  rooms  2 seeds    162,468 events    9,600 deliveries   280ms
-   checked for atomic broadcast; ledger of 1,600 possible deliveries: 1,592 delivered, 8 not owed
+   checked for atomic broadcast; model: fair-loss links, crash-recovery of any number of nodes; ledger of 1,600 possible deliveries: 1,592 delivered, 8 not owed
   ✗ twice  with 1 of 2 seeds (2)
 ?  unknown   steady        rooms  seed 1      81,234 events    4,800 deliveries   140ms
-   checked for atomic broadcast; ledger of 800 possible deliveries: 796 delivered, 4 not owed; persistence was not exercised: no server restarted while it had to keep a message
+   checked for atomic broadcast; model: fair-loss links, crash-recovery of any number of nodes; ledger of 800 possible deliveries: 796 delivered, 4 not owed; persistence was not exercised: no server restarted while it had to keep a message
 
   faults      crash 9, drop 636
   waits       slowest delivery 412ms (leader-crash, seed 1)

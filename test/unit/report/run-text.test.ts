@@ -62,7 +62,7 @@ describe('a batch that held', () => {
   it('has its verdict and its guarantees among many', () => {
     expect(text(batchOf(held, [resultWith()]))).toBe(
       '✓  held      leader-crash  rooms  seed 1     81,234 events    4,800 deliveries   140ms\n' +
-        '   checked for atomic broadcast; ledger of 800 possible deliveries: 796 delivered, 4 not owed; persistence was not exercised: no server restarted while it had to keep a message',
+        '   checked for atomic broadcast; model: fair-loss links, crash-recovery of any number of nodes; ledger of 800 possible deliveries: 796 delivered, 4 not owed; persistence was not exercised: no server restarted while it had to keep a message',
     );
   });
 
@@ -88,6 +88,7 @@ describe('a batch that held', () => {
         '✓  held      leader-crash  rooms  seed 1     81,234 events    4,800 deliveries   140ms',
         '',
         '  checked     atomic broadcast: exactly-once, all four orders, to all members, persisted',
+        '              model: fair-loss links, crash-recovery of any number of nodes',
         '              ledger of 800 possible deliveries: 796 delivered, 4 not owed',
         '              persistence was not exercised: no server restarted while it had to keep a message',
         '  exercised   400 broadcasts: 398 confirmed, 0 refused, 2 unknown',
@@ -227,7 +228,7 @@ describe('a violation that was expected', () => {
     expect(text(batch)).toBe(
       lines(
         '✓  violated, as expected  leader-crash  rooms+new-id-on-resend  seed 7     81,234 events    4,800 deliveries   140ms',
-        '   checked for atomic broadcast',
+        '   checked for atomic broadcast; model: fair-loss links, crash-recovery of any number of nodes',
         '   expected: twice at client  c7 delivered general#41 twice',
         '   expected: gap  c7 jumped from 41 to 43',
       ),

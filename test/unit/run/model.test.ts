@@ -49,11 +49,18 @@ describe('links', () => {
     expect(arrivals('fifo', [fault])).toEqual(sent);
   });
 
+  it('keep FIFO order when a packet arrives in the microsecond in which a pause ends', () => {
+    const latency = 'network.latency={ min: 1ms, p50: 1ms, p90: 1ms, p99: 1ms, max: 1ms }';
+    for (const seed of seeds)
+      expect(arrivals('fifo', [latency, 'faults=[{ at: 1ms, pause: c2, for: 10010us }]'], seed)).toEqual(sent);
+  });
+
   it("lose any of a crashed sender's packets in flight, and under FIFO only the last ones", () => {
     const afterCrash = (links: Model['links']) =>
       seeds.map((seed) => sorted(arrivals(links, ['faults=[{ at: 11ms, crash: c1 }]'], seed)));
     const isPrefix = (numbers: readonly number[]) => numbers.every((value, index) => value === index);
     expect(afterCrash('reliable').every(isPrefix)).toBe(false);
+    expect(afterCrash('reliable')).toContainEqual([]);
     expect(afterCrash('fifo').every(isPrefix)).toBe(true);
     expect(new Set(afterCrash('fifo').map(({ length }) => length)).size).toBeGreaterThan(1);
   });
@@ -90,6 +97,18 @@ describe('faulty', () => {
     const topology = { shards: 2, clients: 2 };
     const run = simulate({ protocol: 'rooms', model: { faulty: 'minority' }, topology }, { set });
     expect(run.faults.get('crash')).toBe(4);
+  });
+
+  it('counts the peers of each room by themselves', () => {
+    const set = ['topology.members=3', 'faults=[{ at: 100ms, crash: c1 }, { at: 200ms, crash: c2 }]'];
+    expect(simulate(scenario, { set }).faults.get('crash')).toBe(1);
+  });
+
+  it('warns if it lets no node crash', () => {
+    expect(simulate(scenario, { set: ['topology.clients=2'] }).warnings.join()).toContain(
+      'no server or peer may crash',
+    );
+    expect(simulate(scenario).warnings).toEqual([]);
   });
 
   it('counts a restarted node until it reports its recovery', () => {

@@ -152,6 +152,12 @@ describe('after', () => {
   });
 });
 
+it.each(['failures: crash-stop', 'faulty: minority', 'faulty: 2'])("the audit's crash contradicts %s", (model) => {
+  expect(errorsOf(`${head}model: { ${model} }\naudit: { crash: true }\n`)).toEqual([
+    `x.yaml:7:17: the audit's crash is outside the model, which has \`${model}\``,
+  ]);
+});
+
 describe('model.lost', () => {
   const lostOf = (value: string) => scenarioOf(`${head}model:\n    lost: ${value}\n`).scenario.model.lost;
 
