@@ -40,6 +40,7 @@ interface CostsJson {
 
 export interface ProtocolJson {
   readonly protocol: string;
+  readonly ownModel: ModelPlan;
   /** Null if the run without faults has not held. */
   readonly costs: CostsJson | null;
   readonly models: readonly ModelJson[];
@@ -49,8 +50,9 @@ export interface ProtocolJson {
 type SaveFailure = (name: string, failure: Failure) => string;
 
 export function comparisonJson(rows: readonly ComparisonRow[], save: SaveFailure): readonly ProtocolJson[] {
-  return rows.map(({ name: protocol, models, costs }) => ({
+  return rows.map(({ name: protocol, ownModel, models, costs }) => ({
     protocol,
+    ownModel,
     costs: costs === undefined ? null : costsJson(costs),
     models: models.map((result) => modelJson(protocol, result, save)),
   }));
@@ -103,9 +105,19 @@ export function comparisonText(rows: readonly ProtocolJson[], seeds: number, col
   return [
     ...tableLines(rows, colors),
     '',
-    ...section('marks', [meanings, 'each cell has one mark for each model:', ...models], colors.strong),
+    ...section(
+      'marks',
+      [
+        meanings,
+        'a ✓ is a sample; tutti explore searches further, also with its plan',
+        'each cell has one mark for each model:',
+        ...models,
+      ],
+      colors.strong,
+    ),
     ...section('claims', ['reliable: among the nodes that keep running. uniform: also crashed ones'], colors.strong),
     ...section('costs', costsLines(rows), colors.strong),
+    ...section('assumes', assumptionLines(rows), colors.strong),
     ...section('not tested', reasonLines(rows, 'untested'), colors.strong),
     ...section('unknown', reasonLines(rows, 'unknown'), colors.warn),
     ...section('also found', otherFindingLines(rows), colors.bad),
@@ -152,6 +164,13 @@ function costsLines(rows: readonly ProtocolJson[]): readonly string[] {
     'packets (+heartbeats) for each broadcast, and the median time until a delivery',
     `from a run without faults, with ${pluralize(clients, 'client')}, in which each packet takes ${messageDelay}`,
   ];
+}
+
+/** The models have each kind of failures and links, except FIFO links. */
+function assumptionLines(rows: readonly ProtocolJson[]): readonly string[] {
+  return rows
+    .filter(({ ownModel, models }) => models.every(({ model }) => model.links !== 'fifo') && ownModel.links === 'fifo')
+    .map(({ protocol }) => `${protocol} assumes FIFO links; to give it those, add --set model.links=fifo`);
 }
 
 /** One line for each reason. It names a few places; the table shows all. */

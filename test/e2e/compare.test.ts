@@ -58,6 +58,7 @@ describe('tutti compare', () => {
     expect(protocols.map(({ costs }) => costs?.packetsPerBroadcast)).toEqual([4, 20]);
     const replayed = await tutti(folder, ['replay', protocols[0]?.models[1]?.claims.reliable?.file ?? '']);
     expect(replayed.out).toMatch(/violated +reproduced/);
+    expect(replayed.out).toContain('at-least-once, any order');
   });
 
   it('repeats the runs without a claim whose violation has ended them', async () => {
@@ -76,6 +77,11 @@ describe('tutti compare', () => {
     expect(protocols.map(({ protocol }) => protocol)).toEqual(['mine', 'mine_2']);
     expect(JSON.stringify(protocols)).not.toContain('"held"');
     expect(protocols[0]?.models[0]?.otherFindings[0]?.reason).toContain('oops');
+  });
+
+  it('refuses a --set that would replace the three models', async () => {
+    const { code, err } = await tutti(temporaryFolder(), ['compare', 'skeen', '--set', 'model={ links: fifo }']);
+    expect([code, err]).toEqual([2, expect.stringContaining('chooses this key itself')]);
   });
 
   it('applies --set to each model, and gives no tick to a model whose failures did not happen', async () => {

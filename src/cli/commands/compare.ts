@@ -30,7 +30,11 @@ import { stopSignals, type Terminal, toolVersion, watchInterrupts } from '../ter
 const defaultSeeds = 40;
 
 const compareOptions = {
-  seeds: { short: 'n', value: 'count', help: `random runs for each protocol and model (default: ${defaultSeeds})` },
+  seeds: {
+    short: 'n',
+    value: 'count',
+    help: `random runs for each protocol and model (default: ${defaultSeeds})`,
+  },
   seed: { short: 's', value: 'seed', help: 'the first seed (default: 1)' },
   set: { ...setOption, help: 'change the scenarios, for example --set topology.clients=9 (repeatable)' },
   out: folderOption,
@@ -55,8 +59,7 @@ async function compareProtocols(
   const { set = [], out = defaultFolder } = request;
   const candidates = candidatesOf(given.length > 0 ? given : [...registry.keys()]);
   const firstSeed = parseCount('--seed', request.seed ?? '1', 1, 1e12);
-  const seedCount = parseCount('--seeds', request.seeds ?? String(defaultSeeds), 1, maxSeeds);
-  const seeds = Array.from({ length: seedCount }, (_, index) => String(firstSeed + index));
+  const seeds = parseCount('--seeds', request.seeds ?? String(defaultSeeds), 1, maxSeeds);
   const workers =
     request.workers === undefined ? availableParallelism() : parseCount('--workers', request.workers, 0, maxWorkers);
   const output = new OutputFolder(join(out, 'compare'), (problem) => terminal.log(formatError(problem)));
@@ -68,14 +71,23 @@ async function compareProtocols(
   const listener = { onRun: () => terminal.progress(`comparing: ${pluralize(++runCount, 'run')}`) };
   const onOutput = (text: string) => terminal.log(text.trimEnd());
   try {
-    const rows = await compare(candidates, { ...defaultOptions, seeds, set, workers, deadline, listener, onOutput });
+    const rows = await compare(candidates, {
+      ...defaultOptions,
+      seeds,
+      firstSeed,
+      set,
+      workers,
+      deadline,
+      listener,
+      onOutput,
+    });
     const protocols = comparisonJson(rows, (name, failure) => {
       output.write(name, failureText(failure));
       return output.pathOf(name);
     });
     const exitCode = deadline.isInterrupted ? ExitCode.interrupted : exitCodeOfTable(rows, output);
     if (request.json) terminal.print(JSON.stringify({ toolVersion, exitCode, protocols }, undefined, 2));
-    else terminal.print(comparisonText(protocols, seedCount, terminal.colors));
+    else terminal.print(comparisonText(protocols, seeds, terminal.colors));
     return exitCode;
   } finally {
     stop();

@@ -4,22 +4,34 @@
  * The first round claims everything. A violated claim may hide others, because it ends a run or explains later findings.
  * So if a round leaves a claim undecided, the next one repeats the same seeds without the violated claims.
  */
+
+import { defined } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
-import { AllowedFailures, machinesOf } from '../../chaos/model.ts';
+import { machinesOf } from '../../chaos/model.ts';
 import { type Failure, failureOfRun } from '../../failures/failure.ts';
-import { executePrepared, type PreparedScenario, withLeadingSignature } from '../../harness/prepare.ts';
+import { mayAnyFail } from '../../faults/faulty-nodes.ts';
+import { executePrepared, type PreparedScenario, prepareWith } from '../../harness/prepare.ts';
 import { toolVersion } from '../../installation/version.ts';
 import { type Claim, claims, claimsRefutedBy, findingAgainst, isClaimed, judgeClaim } from '../../judge/claims.ts';
 import { unmet } from '../../judge/expectations.ts';
 import { incomplete, type Judgement, type OpenQuestion, withoutCoverageGaps } from '../../judge/index.ts';
 import type { RunResult } from '../../run/index.ts';
+import { withSignatureFirst } from '../../run/result.ts';
 import { InputError } from '../../scenario/errors.ts';
-import type { ModelPlan } from '../../scenario/model.ts';
+import { completeModel, type ModelPlan } from '../../scenario/model.ts';
 import { scheduleOfSeed } from '../../simulator/random/index.ts';
 import { type ExplorationOptions, type ExploredScenario, explore } from '../explore.ts';
 import type { RecordedFailure } from '../results.ts';
 import { questionOfUnfinished } from '../summary.ts';
-import { type Candidate, type ComparedModel, comparedModels, scenarioForCosts, scenarioUnder } from './scenarios.ts';
+import {
+  type Candidate,
+  type ComparedModel,
+  comparedModels,
+  guaranteesOf,
+  rejectFixedKeys,
+  scenarioForCosts,
+  scenarioUnder,
+} from './scenarios.ts';
 
 export interface Cell extends Judgement {
   /** Set if the claim is violated. */
@@ -43,13 +55,16 @@ export interface ModelResult {
 
 export interface ComparisonRow {
   readonly name: string;
+  /** The model that the protocol declares. */
+  readonly ownModel: ModelPlan;
   readonly models: readonly ModelResult[];
   /** The run without faults. Undefined if it has not held. */
   readonly costs: RunResult | undefined;
 }
 
 export interface ComparisonOptions extends Omit<ExplorationOptions, 'seeds'> {
-  readonly seeds: readonly string[];
+  /** The number of random runs for each protocol and model. The plan is left out, because it adapts the workload. */
+  readonly seeds: number;
   /** Values of `--set`. */
   readonly set: readonly string[];
 }
@@ -72,9 +87,10 @@ export async function compare(
   candidates: readonly Candidate[],
   options: ComparisonOptions,
 ): Promise<readonly ComparisonRow[]> {
+  rejectFixedKeys(options.set);
   const trials = candidates.map((candidate) => comparedModels.map((model) => new Trial(candidate, model, options.set)));
   const withoutFaults = candidates.map((candidate) => scenarioForCosts(candidate, options.set));
-  const costs = await runRound(withoutFaults, { ...options, seeds: options.seeds.slice(0, 1), selfCheckPpm: 0 });
+  const costs = await runRound(withoutFaults, { ...options, seeds: 1, selfCheckPpm: 0 });
   let open = trials.flat();
   while (open.length > 0) {
     const scenarios = open.map(({ scenario }) => scenario);
@@ -83,15 +99,18 @@ export async function compare(
     open = options.deadline.isInterrupted ? [] : open.filter((trial) => trial.mayHideViolation);
     for (const trial of open) trial.dropViolatedClaims();
   }
-  return candidates.map(({ name }, index) => ({
+  for (const ofCandidate of trials) for (const trial of ofCandidate) trial.adoptViolations(itemAt(ofCandidate, 0));
+  return candidates.map(({ name, chosen }, index) => ({
     name,
+    ownModel: completeModel({}, chosen.protocol.model),
     models: itemAt(trials, index).map((trial) => trial.result),
     costs: itemAt(costs, index).runs.find(({ verdict }) => verdict === 'held'),
   }));
 }
 
 async function runRound(scenarios: readonly ExploredScenario[], options: ComparisonOptions): Promise<readonly Round[]> {
-  const seeds = options.seeds.map((seed) => ({ seed }));
+  const { firstSeed = 1 } = options;
+  const seeds = Array.from({ length: options.seeds }, (_, index) => ({ seed: String(firstSeed + index) }));
   const results = await explore({ regressions: [], scenarios }, { ...options, seeds, shrinkRuns: 0 });
   if (results.bug !== undefined) throw Object.assign(new Error(), results.bug);
   if (results.errors.length > 0) throw new InputError(results.errors);
@@ -101,7 +120,7 @@ async function runRound(scenarios: readonly ExploredScenario[], options: Compari
     const questions = [
       ...(records.some(({ selfCheck }) => selfCheck?.divergence !== undefined) ? [diverged] : []),
       ...results.runsWithoutResult.filter(isOwn).map(questionOfUnfinished),
-      ...(records.length < seeds.length ? [incomplete] : []),
+      ...(results.ended === 'done' ? [] : [incomplete]),
     ];
     return {
       runs: records.map(({ result }) => result),
@@ -124,7 +143,7 @@ class Trial {
   constructor(candidate: Candidate, model: ComparedModel, set: readonly string[]) {
     this.#candidate = candidate;
     this.#model = model;
-    this.scenario = scenarioUnder(model, candidate, set);
+    this.scenario = scenarioUnder(model, candidate, set, claims);
   }
 
   get result(): ModelResult {
@@ -146,20 +165,28 @@ class Trial {
     }
   }
 
-  /** The search records only the first failure of each signature, so a run may have to be repeated. */
-  #failureAgainst(claim: Claim, { runs, recorded }: Round): Failure | undefined {
-    for (const run of runs) {
-      const finding = findingAgainst(claim, run);
+  /** A failure file claims only what it refutes, so that it can test a fix. Some findings need the other claims too. */
+  #failureAgainst(claim: Claim, { runs }: Round): Failure | undefined {
+    const namesClaim = ({ violations }: RunResult) => violations.flatMap(claimsRefutedBy).includes(claim);
+    const run = runs.find(namesClaim) ?? runs.find((each) => findingAgainst(claim, each));
+    if (run === undefined) return undefined;
+    const data = defined(run.generatedScenario ?? undefined, 'the scenario of a generated run');
+    const schedule = scheduleOfSeed(run.seed);
+    for (const guarantees of [guaranteesOf([claim]), data.guarantees]) {
+      const prepared = defined(prepareWith(this.scenario.prepared, { ...data, guarantees }), 'a valid scenario');
+      const ran = executePrepared(prepared, schedule);
+      const finding = findingAgainst(claim, ran.result);
       if (finding === undefined) continue;
-      const saved = recorded.find(
-        ({ seed, failure }) => seed === run.seed && failure.violation.signature === finding.signature,
-      );
-      if (saved !== undefined) return saved.failure;
-      const schedule = scheduleOfSeed(run.seed);
-      const ran = executePrepared(withLeadingSignature(this.scenario.prepared, finding), schedule);
-      return failureOfRun(ran.prepared, schedule, toolVersion, ran);
+      const violations = withSignatureFirst(ran.result.violations, finding.signature);
+      return failureOfRun(prepared, schedule, toolVersion, { ...ran, result: { ...ran.result, violations } });
     }
     return undefined;
+  }
+
+  /** Each run without failures lies within the harsher models too, so its violations count there. */
+  adoptViolations(withoutFailures: Trial): void {
+    for (const [claim, cell] of withoutFailures.#cells)
+      if (withoutFailures.#isViolated(claim) && !this.#isViolated(claim)) this.#cells.set(claim, cell);
   }
 
   /** Whether a further round, with fewer claims, may decide an open one. No scenario can drop `reliable`. */
@@ -170,17 +197,8 @@ class Trial {
   }
 
   dropViolatedClaims(): void {
-    const { sets, scenario } = this.scenario.prepared;
-    const { delivery, uniform, persisted, to } = scenario.guarantees;
-    const order = scenario.guarantees.order.filter((claim) => !this.#isViolated(claim));
-    const remaining = {
-      delivery: this.#isViolated('exactly-once') ? 'at-least-once' : delivery,
-      order: order.length > 0 ? order : 'none',
-      uniform: uniform && !this.#isViolated('uniform'),
-      persisted: persisted && !this.#isViolated('persisted'),
-      to,
-    };
-    this.scenario = scenarioUnder(this.#model, this.#candidate, [...sets, `guarantees=${JSON.stringify(remaining)}`]);
+    const remaining = claims.filter((claim) => !this.#isViolated(claim));
+    this.scenario = scenarioUnder(this.#model, this.#candidate, this.scenario.prepared.sets, remaining);
   }
 
   #isViolated(claim: Claim): boolean {
@@ -192,10 +210,7 @@ class Trial {
 function gapsOfModel(prepared: PreparedScenario, runs: readonly RunResult[]): readonly OpenQuestion[] {
   const { model } = prepared.scenario;
   if (model.failures === 'none') return [];
-  const nodes = machinesOf(prepared);
-  const allowed = new AllowedFailures(model, nodes);
-  const serving = nodes.filter(({ role, isPeer }) => role !== 'client' || isPeer);
-  if (!serving.some(({ name }) => allowed.allows([name])))
+  if (!mayAnyFail(machinesOf(prepared), model.faulty))
     return [unmet('it has too few servers or peers for one to crash', 'raise `model.faulty`')];
   const hasCrash = runs.some(({ faults }) => faults.has('crash') || faults.has('power-loss'));
   return hasCrash ? [] : [unmet('no run had a crash', 'raise --seeds')];

@@ -1,6 +1,7 @@
 /** The scenarios of a comparison. All protocols get the same nodes, workload, models and claims, whatever they declare. */
-import { completeGuarantees, type Model } from '../../contract/index.ts';
+import { guaranteeValues, type Model, type StatedGuarantees } from '../../contract/index.ts';
 import { type ChosenProtocol, prepare } from '../../harness/prepare.ts';
+import type { Claim } from '../../judge/claims.ts';
 import { InputError } from '../../scenario/errors.ts';
 import type { ExploredScenario } from '../explore.ts';
 
@@ -22,14 +23,40 @@ export const comparedModels = [
 export type ComparedModel = (typeof comparedModels)[number];
 
 const topology = { shards: 1, replicas: 3, gateways: 3, clients: 5, rooms: 1, members: 'all', retention: 'all' };
-const { history: _, ...atomicBroadcast } = completeGuarantees({});
+
+/** The weakest guarantees with these claims. They always include `reliable`. */
+export function guaranteesOf(claims: readonly Claim[]): StatedGuarantees {
+  const order = guaranteeValues.order.filter((claim) => claims.includes(claim));
+  return {
+    delivery: claims.includes('exactly-once') ? 'exactly-once' : 'at-least-once',
+    order: order.length > 0 ? order : 'none',
+    uniform: claims.includes('uniform'),
+    persisted: claims.includes('persisted'),
+    to: 'members',
+  };
+}
+
+/** @throws InputError for a value of `--set` that would change the meaning of the table's rows, columns or marks. */
+export function rejectFixedKeys(set: readonly string[]): void {
+  const fixed = set.find((each) =>
+    /^(model=|(model\.failures|guarantees|protocol|mutant|expect|known)[.=])/.test(each),
+  );
+  if (fixed === undefined) return;
+  const remedy = 'set another key, such as model.links, or use tutti explore';
+  throw InputError.of(`--set ${fixed}`, 'tutti compare chooses this key itself', remedy);
+}
 
 /** Random runs within the model. `set` are values of `--set`. @throws InputError if one of them is wrong. */
-export function scenarioUnder({ name, ...model }: ComparedModel, candidate: Candidate, set: readonly string[]) {
+export function scenarioUnder(
+  { name, ...model }: ComparedModel,
+  candidate: Candidate,
+  set: readonly string[],
+  claims: readonly Claim[],
+): ExploredScenario {
   const data = {
     name,
     topology,
-    guarantees: atomicBroadcast,
+    guarantees: guaranteesOf(claims),
     model: { ...model, lost: 0, damaged: 0 },
     workload: { broadcasts: 30, every: '100us..40ms', senders: 'even', size: '16B', reads: 0, membership: 0 },
     operations: [],
@@ -47,7 +74,7 @@ export function scenarioForCosts(candidate: Candidate, set: readonly string[]): 
   const data = {
     name: 'costs',
     topology,
-    guarantees: { delivery: 'at-least-once', order: 'none', persisted: false },
+    guarantees: guaranteesOf([]),
     model: { links: 'reliable', failures: 'none' },
     network: { latency },
     workload: { broadcasts: 200, every: '100ms', size: '16B' },
