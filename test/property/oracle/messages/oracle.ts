@@ -227,7 +227,8 @@ function isDeliveredLate(view: View, message: Message, session: Session): boolea
 /** An excuse does not cover the time before it. */
 function isExcusedLate(view: View, miss: Miss): boolean {
   const [first] = releasesOf(view, miss).toSorted((a, b) => a.seq - b.seq);
-  return first !== undefined && miss.message.commit !== end && isLateAt(view, miss, first);
+  const hasTakenEffect = miss.message.commit !== end || view.read?.includes(miss.message.id) === true;
+  return first !== undefined && hasTakenEffect && isLateAt(view, miss, first);
 }
 
 /** A fault excuses a delay if it began within the latency limit. In a queue, it may have hit any consumer. */
