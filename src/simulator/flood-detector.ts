@@ -48,7 +48,7 @@ export class FloodDetector {
     );
     const mostEnds = Math.max(this.#window.connectionEnds, connectionEnds);
     this.#window.connectionEnds = mostEnds;
-    if (elapsedUs > windowUs)
+    if (elapsedUs > windowUs || log.isDrainingBacklog)
       this.#window = { event: log.event, reports: log.reports, startUs: queue.nowUs, connectionEnds };
     const connectEvents = eventsPerPair * nodes.length ** 2 + eventsPerConnectionEnd * mostEnds;
     if (events <= baseEvents + connectEvents + (eventsPerReport + mostEnds) * reports) return undefined;

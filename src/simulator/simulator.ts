@@ -160,6 +160,10 @@ export class Simulator {
     return this.#log.event;
   }
 
+  get isDrainingBacklog(): boolean {
+    return this.#log.isDrainingBacklog;
+  }
+
   get counters(): Counters {
     return this.#log.counters;
   }

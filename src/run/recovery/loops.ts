@@ -91,7 +91,7 @@ export class LoopWatch implements EventSampler {
     const { faults, progress } = this.#context.checker.messages;
     const previous = this.#lastSample;
     this.#lastSample = this.#now;
-    const hadFault = faults.faultFreeSinceUs > previous.atUs;
+    const hadFault = faults.faultFreeSinceUs > previous.atUs || this.#context.simulator.isDrainingBacklog;
     const hasDelivered = progress.workload > this.#deliveryCount;
     this.#deliveryCount = progress.workload;
     if (hadFault) this.onProgress();

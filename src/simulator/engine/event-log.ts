@@ -10,6 +10,8 @@ import type { EventQueue } from './event-queue.ts';
 import { type EventKind, eventKinds } from './events.ts';
 import type { Happening, PacketStep, Tracer } from './trace.ts';
 
+const eventsPerBacklogEntry = 10;
+
 /** Receives observations and environment events. In a run, this is the checker. */
 export interface RunObserver extends Observations, EnvironmentEvents {
   /** Whether a violation was found that ends the run. */
@@ -28,6 +30,8 @@ export class EventLog {
   node: NodeId = 0;
   /** How many observations processes have reported, not counting coverage points. */
   reports = 0;
+  /** Until this event, a burst may be the backlog of a fault that has ended. */
+  #backlogEndEvent = 0;
   readonly observer: RunObserver;
   readonly digest: RunDigest;
   tracer: Tracer | undefined;
@@ -42,6 +46,16 @@ export class EventLog {
     this.observer = to.observer;
     this.digest = to.digest;
     this.tracer = to.tracer;
+  }
+
+  /** A clog or a pause has ended, and releases this many events at once. Each may cause a few more. */
+  addBacklog(count: number): void {
+    this.#backlogEndEvent = Math.max(this.#backlogEndEvent, this.event) + eventsPerBacklogEntry * count;
+  }
+
+  /** If so, many events without progress are neither a flood nor a loop. */
+  get isDrainingBacklog(): boolean {
+    return this.event < this.#backlogEndEvent;
   }
 
   /**

@@ -197,6 +197,7 @@ export class Transport {
    */
   release(clog: Clog): void {
     const { nowUs } = this.#queue;
+    this.#log.addBacklog(clog.held.length);
     for (const held of clog.held) {
       const next = this.#network.linkFaults.clogOn(held.from, held.to, this.inFlight.packet(held.slot).kind);
       if (next === undefined) this.#enqueue(Math.max(nowUs, held.arrivalUs), held.to, held.slot, held.deferrals);

@@ -23,6 +23,10 @@ export class ServiceQueue {
     return this.#next === this.#waiting.length;
   }
 
+  get length(): number {
+    return (this.#waiting.length - this.#next) / 2;
+  }
+
   isReady(nowUs: number): boolean {
     return !this.isStopped && this.readyUs <= nowUs;
   }

@@ -59,6 +59,7 @@ export class ServiceQueues {
   #advance(node: SimNode): void {
     for (const queue of [node.inbox, node.work]) {
       if (queue === undefined || queue.isStopped) continue;
+      this.#log.addBacklog(queue.length);
       if (queue.costUs === 0) queue.requeueAll(this.#queue);
       else if (!queue.isEmpty) this.#scheduleNext(node, queue);
     }

@@ -4,6 +4,7 @@ import { simulate } from '../../../src/api/index.ts';
 import { defineProtocol, type Model } from '../../../src/contract/index.ts';
 import uniformReliable from '../../../src/protocols/textbook/uniform-reliable.ts';
 import { runText } from '../../../src/report/index.ts';
+import loggedBroadcast from '../../fixtures/logged-broadcast.ts';
 
 const sent = Array.from({ length: 30 }, (_, index) => index);
 const sorted = (numbers: readonly number[]) => numbers.toSorted((one, other) => one - other);
@@ -54,6 +55,16 @@ describe('links', () => {
     for (const seed of seeds)
       expect(arrivals('fifo', [latency, 'faults=[{ at: 1ms, pause: c2, for: 10010us }]'], seed)).toEqual(sent);
   });
+
+  it.each(['partition: { isolate: c1 }', 'pause: c1'])(
+    'may release a large backlog after %s, which is no flood',
+    (fault) => {
+      const topology = { clients: 3, rooms: 1 };
+      const set = [`faults=[{ at: 0s, ${fault}, for: 300s }]`, 'workload.senders=[c2]'];
+      const run = simulate({ protocol: loggedBroadcast, model: { links: 'reliable' }, topology }, { set });
+      expect(run.findings).toEqual([]);
+    },
+  );
 
   it("lose any of a crashed sender's packets in flight, and under FIFO only the last ones", () => {
     const afterCrash = (links: Model['links']) =>

@@ -303,7 +303,7 @@ describe('a fault', () => {
     ],
     [
       '{ after: { observed: becomeLeader }, crash: it }',
-      '4:26: expected broadcast, outcome, delivered, listed, resumed, truncated, connected, disconnected, subscribed, unsubscribed, readStarted, readReturned, applied, restored, memberJoined, memberLeft, becameLeader or custom, found "becomeLeader"; did you mean "becameLeader"?',
+      '4:26: expected broadcast, outcome, delivered, listed, resumed, truncated, connected, disconnected, subscribed, unsubscribed, readStarted, readReturned, applied, restored, memberJoined, memberLeft, becameLeader, recoveryEnded or custom, found "becomeLeader"; did you mean "becameLeader"?',
     ],
     ['{ after: becameLeader, crash: it }', '4:14: expected an event, found "becameLeader"'],
     [
