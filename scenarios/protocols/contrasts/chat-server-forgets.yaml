@@ -10,6 +10,7 @@ workload: { broadcasts: 200, every: 5ms..15ms }
 faults:
   # The power fails right after every 10th acknowledgement, before the sync is done.
   - after: { sent: ack }
+    wait: 1us # Without it, the acknowledgement may be lost too.
     nth: 10
     times: 12
     power-loss: it

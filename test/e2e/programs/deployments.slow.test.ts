@@ -198,7 +198,7 @@ it('an exhaustive search begins its deviations with the workload', async () => {
   });
   const folder = temporaryFolder({ ...sources, 'tutti.yaml': scenario });
   const { out } = await tutti(folder, ['explore', 'tutti.yaml', '--exhaustive', '--deviations', '1', '--workers', '0']);
-  expect(out).toMatch(/a crashes \(1\.0.*without this: held/);
+  expect(out).toMatch(/a crashes just before a send \(1\.0.*without this: held/);
 });
 
 it.each([
