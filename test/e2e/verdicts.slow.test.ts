@@ -51,7 +51,7 @@ describe('a log', () => {
   ] as const)('with the guarantees %j keeps those that the options %j leave alone', (logged, guarantees, expected) => {
     const recording = new Recording();
     recording.read('log.jsonl', [JSON.stringify({ event: 'options', ...logged })]);
-    expect(checkHistory(recording, { guarantees }).guarantees).toMatchObject({ ...expected, ...guarantees });
+    expect(checkHistory(recording, { guarantees }).guarantees).toMatchObject({ ...guarantees, ...expected });
   });
 });
 
