@@ -236,6 +236,7 @@ function adviceOf({ testCase, runs, situations, totals, randomRuns, weakerGuaran
   const slowness = slownessLines(runs);
   const isGreen = runs.every(({ verdict }) => verdict !== 'violated');
   const hasCore = situations.filter(({ hasRun, stage }) => hasRun && stage === 'core').length === totals?.core.count;
+  const hasPrograms = runs.some(({ protocol }) => protocol === 'programs');
   const failsWithRooms = withVerdict(situations, 'violated').some(({ row }) => row === roomsRow);
   const advice = [
     claims.length > 0 && { text: `If these findings are by design, claim ${claims.join(' and ')} in \`guarantees\`.` },
@@ -251,13 +252,14 @@ function adviceOf({ testCase, runs, situations, totals, randomRuns, weakerGuaran
     isPowerLossHarmless(runs) && { text: 'Not tested: recovery from lost writes (no power loss hit unsynced data).' },
     isGreen &&
       hasCore &&
-      runs.some(({ protocol }) => protocol === 'programs') &&
+      hasPrograms &&
       situations.every(({ hasCrowd }) => !hasCrowd) && {
         text: 'Not tested: a crowd. Add `users: 1000` to a client of `defineClient`.',
       },
     isGreen &&
       situations.some(({ hasCrowd }) => hasCrowd) &&
-      runs.every(({ backlogs, protocol }) => protocol === 'programs' && backlogs.length === 0) && {
+      hasPrograms &&
+      runs.every(({ backlogs }) => backlogs.length === 0) && {
         text: 'Not tested: overload. Servers are infinitely fast, so each storm ends. Give one a `capacity`.',
       },
   ];

@@ -272,9 +272,11 @@ describe('the advice', () => {
     expect(['programs', 'rooms'].map((protocol) => textFor(protocol).includes('users: 1000'))).toEqual([true, false]);
   });
 
-  it('says so if a crowd has held without any capacity', () => {
-    const textFor = (backlogs: RunResult['backlogs']) => textOf({ 'a-crowd-is-present': 'held' }, [{ backlogs }]);
+  it('says so if a crowd has held without any capacity, which only programs can have', () => {
+    const textFor = (backlogs: RunResult['backlogs'], protocol = 'programs') =>
+      textOf({ 'a-crowd-is-present': 'held' }, [{ backlogs, protocol }]);
     expect(textFor([])).toContain('Not tested: overload');
+    expect(textFor([], 'rooms')).not.toContain('Not tested: overload');
     expect(textFor([{ node: 'db', capacity: 10, busyUs: 0, samples: [] }])).not.toContain('Not tested: overload');
   });
 
