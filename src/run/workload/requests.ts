@@ -6,6 +6,8 @@ import type { TimedOperation } from '../../simulator/random/index.ts';
 /** The clients of the user who has this client. The first has the user's name. Empty if the run has no such client. */
 type DevicesOf = (client: string) => readonly NodeId[];
 
+const pausePollUs = 10_000;
+
 export class Requests {
   /** Includes operations whose node was not running. */
   readonly all: TimedOperation[] = [];
@@ -15,6 +17,8 @@ export class Requests {
   readonly #devicesOf: DevicesOf;
   /** The messages that were sent, unless their deletion was requested. A crash or shrinking may take a message away. */
   readonly #changeable = new Set<MessageId>();
+  /** By node, the commands that wait for the end of its pause. */
+  readonly #waitingCommands = new Map<NodeId, Operation[]>();
 
   constructor(simulator: Simulator, devicesOf: DevicesOf) {
     this.#simulator = simulator;
@@ -25,12 +29,37 @@ export class Requests {
     const timed = { atUs: this.#simulator.nowUs, node, operation };
     this.all.push(timed);
     if ('messageId' in operation && !this.#changeable.has(operation.messageId)) return;
-    const isPerformed =
-      operation.kind === 'kick' ? this.#kick(node, operation) : this.#simulator.perform(node, operation);
-    if (!isPerformed) return;
+    if (!this.#pass(node, operation)) return;
     this.performed.push(timed);
     if (operation.kind === 'broadcast') this.#changeable.add(operation.message.id);
     if (operation.kind === 'delete') this.#changeable.delete(operation.messageId);
+  }
+
+  /** A command waits for a paused node. If it were dropped, a drained server would stay out of service for good. */
+  #pass(node: NodeId, operation: Operation): boolean {
+    if (operation.kind === 'kick') return this.#kick(node, operation);
+    const waiting = this.#waitingCommands.get(node);
+    const mustWait = operation.kind === 'command' && (waiting !== undefined || this.#willResume(node));
+    if (!mustWait) return this.#simulator.perform(node, operation);
+    this.#waitingCommands.set(node, [...(waiting ?? []), operation]);
+    if (waiting === undefined) this.#passWaitingCommands(node);
+    return true;
+  }
+
+  #passWaitingCommands(node: NodeId): void {
+    const simulator = this.#simulator;
+    if (this.#willResume(node)) {
+      simulator.schedule(simulator.nowUs + pausePollUs, () => this.#passWaitingCommands(node));
+      return;
+    }
+    const commands = this.#waitingCommands.get(node) ?? [];
+    this.#waitingCommands.delete(node);
+    for (const command of commands) this.#pass(node, command);
+  }
+
+  #willResume(node: NodeId): boolean {
+    const { state, retired } = this.#simulator.node(node).runsOn;
+    return state === 'paused' && !retired;
   }
 
   /** Each device of the member must learn of the kick. Its next login would otherwise join the room again. */
