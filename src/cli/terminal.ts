@@ -60,7 +60,7 @@ export function processTerminal(): Terminal {
       if (!isInteractive) {
         if (performance.now() - progressMs < progressEveryMs) return;
         progressMs = performance.now();
-        terminal.log(line);
+        terminal.log(`progress: ${line}`);
         return;
       }
       write('stderr', safeOutput(line).slice(0, (process.stderr.columns || 80) - 1));

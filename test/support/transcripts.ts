@@ -130,6 +130,7 @@ async function outcomeOf(command: string, work: string, env: NodeJS.ProcessEnv):
 /** Real time is the one thing that differs from one execution to the next. */
 function withoutWallTime(text: string): string {
   return text
+    .replace(/^progress: .*\n/gm, '')
     .replace(/(deliver(?:y|ies)) +[\d.,]+m?s$/gm, '$1 TIME')
     .replace(/^(\d+ scenarios?\b.*), [\d.,]+m?s$/gm, '$1, TIME')
     .replace(/^.* took \S+ of real time: .*\n/gm, '')

@@ -18,7 +18,7 @@ describe('progress without a terminal', () => {
       now.mockReturnValue(seconds * 1_000);
       terminal.progress(`after ${seconds}s`);
     }
-    expect(write.mock.calls).toEqual([['after 61s\n'], ['after 121s\n']]);
+    expect(write.mock.calls).toEqual([['progress: after 61s\n'], ['progress: after 121s\n']]);
   });
 });
 
