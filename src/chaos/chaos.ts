@@ -7,7 +7,7 @@ import { randomFaultRates } from '../scenario/fault-catalogue.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { classesOf, type GeneratedScenario, Generator, withSmallTopology } from './generator.ts';
 import { type ChaosInput, withDrawn } from './input.ts';
-import { isDeclaredPeer, profiledNodesOf, programOf } from './measure-profile.ts';
+import { isDeclaredPeer, profiledNodesOf } from './measure-profile.ts';
 import { withCommandsOfModel } from './model.ts';
 import { Plan } from './plan.ts';
 import { guessProfile, type Profile } from './profile.ts';
@@ -18,6 +18,7 @@ import { RandomStream } from './random-stream.ts';
 import type { Sender } from './script.ts';
 import { clients } from './situations/subjects.ts';
 import type { System } from './situations/system.ts';
+import { programOf } from './steps.ts';
 
 export class Chaos {
   readonly #input: ChaosInput;

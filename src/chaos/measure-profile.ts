@@ -1,19 +1,17 @@
 /** Reads the profile from the trace of the plan's first run. Each value comes from one situation of that run. */
 
-import { defined } from '../base/assert.ts';
-import { itemAt, lastOf } from '../base/lists.ts';
-import { getOrCreate } from '../base/maps.ts';
-import type { MessageId, NodeId } from '../contract/index.ts';
+import { itemAt } from '../base/lists.ts';
+import type { MessageId } from '../contract/index.ts';
 import type { Execution, RunResult, SituationResult } from '../run/index.ts';
 import { clientName, type Scenario } from '../scenario/index.ts';
 import type { SimNode, SimNodeSpec, TraceEntry } from '../simulator/index.ts';
 import { pageCostsUs, pageLimits } from './pages.ts';
-import { guessProfile, type Profile, type ProfiledNode, type Step, smallBytes } from './profile.ts';
-import type { EventData } from './script.ts';
+import { guessProfile, type Profile, type ProfiledNode, smallBytes } from './profile.ts';
 import { kindAt } from './situations/combine.ts';
 import { crashes, reconnects } from './situations/events.ts';
 import { whenIdle } from './situations/moments.ts';
 import { idleGapUs, singleMessages } from './situations/traffic.ts';
+import { bootStepsOf, hasPayload, messageStepsOf, programOf, reconnectStepsOf } from './steps.ts';
 
 type Trace = readonly TraceEntry[];
 
@@ -28,9 +26,6 @@ const costsUs = { protocolEvent: 20, programEvent: 400, systemCall: 60 };
 
 const allCrash = kindAt(crashes, whenIdle);
 
-/** Of the events of one kind, the first and the last ones count. Those between are mostly a fan-out. */
-const stepsAtEachEnd = 2;
-const maxBootSteps = 6;
 const maxTimers = 40;
 const maxUsersOfList = 3;
 
@@ -50,11 +45,9 @@ export function measureProfile(first: TracedRun, further: readonly TracedRun[]):
   const tracesIn = (kind: string) => runs.flatMap((run) => tracesOf(kind, run));
   const isProfiled = profiledNodesOf(scenario);
   const nodes = simulator.participantsAndUsers.filter((node) => isProfiled(node.spec) && !isFinishedJob(node));
-  const stepsIn = (entries: Trace) => [...stepsOf(entries, nodes).values()];
   const [messages = []] = tracesIn(singleMessages.name);
   const [restart = []] = tracesIn(allCrash);
   const path = pathOf(messages, -1);
-  const earlierSteps = stepsIn(pathOf(messages, -2));
   const answers = path.filter(isAnswer);
   const catchUps = tracesIn(kindAt(reconnects, whenIdle)).map(catchUpOf);
   const longest = (timeOf: (catchUp: CatchUp) => number) => Math.max(0, ...catchUps.map(timeOf));
@@ -80,10 +73,9 @@ export function measureProfile(first: TracedRun, further: readonly TracedRun[]):
       )
       .map((node) => ({ ...profileOfNode(node, trace, messages), isPeer: isPeer(node) })),
     links,
-    messageSteps: outerSteps(commonSteps(stepsIn(path), earlierSteps)),
-    fanOutSteps: commonSteps(fanOutStepsOf(path, nodes), earlierSteps),
-    reconnectSteps: catchUps.flatMap(({ entries }) => outerSteps(stepsIn(entries).filter(isStepOfNode))),
-    bootSteps: sampleOfEachProgram(stepsIn(startup)),
+    ...messageStepsOf(path, pathOf(messages, -2), nodes),
+    reconnectSteps: catchUps.flatMap(({ entries }) => reconnectStepsOf(entries, nodes)),
+    bootSteps: bootStepsOf(startup, nodes),
     messageUs: spanOf(path.slice(0, path.findIndex(isAnswer) + 1)) || defaults.messageUs,
     confirmationLagUs: spanOf(answers.slice(0, answers.findIndex(({ name }) => name === 'outcome') + 1)),
     deliveryUs: spanOf(path) || defaults.deliveryUs,
@@ -128,11 +120,6 @@ export function profiledNodesOf({ workload, topology, programs }: Scenario): (sp
     lists.flatMap((list) => list.slice(0, maxUsersOfList).map((each) => clientName(each, programs))),
   );
   return ({ name, runsOn }) => runsOn === undefined || names.has(name);
-}
-
-/** For a protocol, the role stands for the program. */
-export function programOf({ program, role }: SimNodeSpec): string {
-  return program?.name ?? role;
 }
 
 /** A further user has no machine for a fault to hit. */
@@ -299,11 +286,6 @@ function recoveryOf(situation: Trace): Trace {
   return boot < 0 ? [] : afterCrash.slice(boot, answer + 1);
 }
 
-/** Of programs, only datagrams and segments with data count. */
-function hasPayload({ kind }: { readonly kind: string }, node: SimNode): boolean {
-  return node.spec.program === undefined || kind === 'data' || kind === 'udp';
-}
-
 function linksOf(trace: Trace, nodes: readonly SimNode[]): Profile['links'] {
   const byId = new Map(nodes.map((node) => [node.id, node]));
   const links = new Map<string, readonly [string, string]>();
@@ -314,106 +296,6 @@ function linksOf(trace: Trace, nodes: readonly SimNode[]): Profile['links'] {
     if (hasPayload(detail, from)) links.set(`${from.name} ${to.name}`, [from.name, to.name]);
   }
   return [...links.values()];
-}
-
-/**
- * A step names all copies of a program, because the leader may be another one in a later run.
- */
-function stepsOf(entries: Trace, nodes: readonly SimNode[]): ReadonlyMap<TraceEntry, Step> {
-  const counts = new Map<string, { nth: number }>();
-  const counted = entries.flatMap((entry) => {
-    const event = eventOf(entry, nodes);
-    if (event === undefined) return [];
-    const nth = ++getOrCreate(counts, JSON.stringify(event), () => ({ nth: 0 })).nth;
-    // A packet to the node itself is no step, but the fault that waits for a step counts it.
-    return entry.other === entry.node ? [] : { entry, event, nth };
-  });
-  const steps = counted.map(({ entry, event, nth }, index) => {
-    const isInsideHandler = 'sent' in event && counted[index + 1]?.entry.event === entry.event;
-    const node = nodes.find(({ id }) => id === entry.node);
-    const program = programOf(defined(node, 'the node of a step').spec);
-    return [entry, { program, event, nth, isInsideHandler }] as const;
-  });
-  return new Map(steps);
-}
-
-/**
- * A fan-out is a series of sends of one node to several others, during which the node receives nothing. The widest ones
- * come first. Each is cut before its last receiver, and before its second.
- */
-function fanOutStepsOf(path: Trace, nodes: readonly SimNode[]): readonly Step[] {
-  const steps = stepsOf(path, nodes);
-  const fanOuts = nodes.flatMap((node) => {
-    const series: TraceEntry[][] = [[]];
-    for (const entry of path.filter((each) => each.node === node.id)) {
-      const step = steps.get(entry);
-      if (step !== undefined && 'sent' in step.event) lastOf(series).push(entry);
-      else if (entry.what === 'receive' && hasPayload(entry.detail, node)) series.push([]);
-    }
-    return series.map(sendsBeforeNewReceivers).filter((cuts) => cuts.length > 0);
-  });
-  fanOuts.sort((one, other) => other.length - one.length);
-  const cuts = new Set(fanOuts.flatMap((sends) => [lastOf(sends), itemAt(sends, 0)]));
-  return Array.from(cuts, (send) => defined(steps.get(send), 'the step of a send'));
-}
-
-function sendsBeforeNewReceivers(sends: Trace): Trace {
-  const reached = new Set<NodeId>();
-  return sends.slice(0, -1).filter(({ other }, index) => {
-    reached.add(other);
-    return !reached.has(itemAt(sends, index + 1).other);
-  });
-}
-
-function isStepOfNode({ isInsideHandler }: Step): boolean {
-  return !isInsideHandler;
-}
-
-function outerSteps(steps: readonly Step[]): readonly Step[] {
-  const lastNths = new Map(steps.map(({ event, nth }) => [JSON.stringify(event), nth]));
-  const isLast = ({ event, nth }: Step) => nth > (lastNths.get(JSON.stringify(event)) ?? 0) - stepsAtEachEnd;
-  return steps.filter((step) => step.nth <= stepsAtEachEnd || isLast(step));
-}
-
-/** Evenly spaced, and with the last step. */
-function sampleOfEachProgram(steps: readonly Step[]): readonly Step[] {
-  return [...new Set(steps.map(({ program }) => program))].flatMap((name) => {
-    const own = steps.filter(({ program }) => program === name);
-    const shareOf = (count: number) => Math.floor((count * maxBootSteps) / own.length);
-    return own.filter((_, index) => shareOf(index + 1) > shareOf(index));
-  });
-}
-
-/** A step that an earlier message lacks is background traffic. */
-function commonSteps(steps: readonly Step[], earlier: readonly Step[]): readonly Step[] {
-  const known = new Set(earlier.map((step) => JSON.stringify(step)));
-  return steps.filter((step) => known.size === 0 || known.has(JSON.stringify(step)));
-}
-
-function eventOf(
-  { what, name, node: id, other, detail }: TraceEntry,
-  nodes: readonly SimNode[],
-): EventData | undefined {
-  const copiesOf = (copy: NodeId) => {
-    const spec = nodes.find((node) => node.id === copy)?.spec;
-    return nodes.filter((node) => spec && programOf(node.spec) === programOf(spec)).map((node) => node.name);
-  };
-  const node = nodes.find((each) => each.id === id);
-  if (node === undefined) return undefined;
-  if (what === 'disk' && detail === undefined) {
-    if (name === 'write') return { wrote: copiesOf(id) };
-    if (name === 'sync') return { synced: copiesOf(id) };
-    if (name === 'rename') return { renamed: copiesOf(id) };
-  }
-  if (copiesOf(other).length === 0) return undefined;
-  // The sends of a program are its writes and datagrams, and not the segments of its kernel.
-  if (what === 'socket' && name === 'write') return { sent: 'data', from: copiesOf(id), to: copiesOf(other) };
-  if (what === 'send' && node.spec.program !== undefined && detail.kind !== 'udp') return undefined;
-  const isPacket = what === 'send' || (what === 'receive' && isClient(node));
-  if (!isPacket || !hasPayload(detail, node)) return undefined;
-  return what === 'send'
-    ? { sent: detail.kind, from: copiesOf(id), to: copiesOf(other) }
-    : { received: detail.kind, from: copiesOf(other), to: copiesOf(id) };
 }
 
 /** People write multiples of 50 ms. Other durations come from jitter, or are the rest of a longer timer. */
