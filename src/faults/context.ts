@@ -30,6 +30,8 @@ export class FaultContext {
   readonly nodesByRegion: ReadonlyMap<string, readonly NodeId[]>;
   /** How often `admitsFailure` has said no. */
   refusalCount = 0;
+  /** The latest time at which a fault ends, or takes its next step. */
+  activeUntilUs = 0;
   readonly #faulty: Model['faulty'];
   readonly #votersOf: ClusterView['votersOf'];
   readonly #affected = new Map<string, Map<NodeId, number>>();
@@ -82,7 +84,9 @@ export class FaultContext {
   /** Runs `callback` after this time, at least one microsecond. */
   runAfter(delayUs: number, callback: () => void): void {
     this.#pendingCount++;
-    this.simulator.schedule(this.simulator.nowUs + Math.max(1, delayUs), () => {
+    const atUs = this.simulator.nowUs + Math.max(1, delayUs);
+    this.activeUntilUs = Math.max(this.activeUntilUs, atUs);
+    this.simulator.schedule(atUs, () => {
       this.#pendingCount--;
       if (!this.#isFrozen) callback();
     });

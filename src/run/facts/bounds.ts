@@ -35,9 +35,11 @@ export function boundsOf(execution: Execution): Bounds {
   }
   const rules = new Map(ruleIdsOf(scenario.faults).map((id, nth) => [ruleName(id), itemAt(scenario.faults, nth)]));
   const healUs = Math.min(simulator.nowUs, workloadStartUs + chaosEndUs);
-  for (const { fault, atUs } of nemesis.injectedFaults) {
+  for (const { fault, when, atUs } of nemesis.injectedFaults) {
     const { us = 0 } = lengthOfFault(defined(rules.get(ruleName(fault)), 'the rule of a fault')) ?? {};
-    bounds.faultUs = Math.max(bounds.faultUs, Math.min(us, healUs - atUs));
+    // The heal waits for a triggered fault.
+    const endUs = 'after' in when ? simulator.nowUs : healUs;
+    bounds.faultUs = Math.max(bounds.faultUs, Math.min(us, endUs - atUs));
   }
   const { clients } = scenario.topology;
   return { ...bounds, clients, offlineUs: statistics.offlineUs, clockStepUs: simulator.clocks.largestStepUs };

@@ -10,7 +10,7 @@ import { FaultContext, type FaultContextOptions } from '../../faults/context.ts'
 import type { SimulatorControl } from '../../faults/control.ts';
 import { FaultDecisions } from '../../faults/decisions.ts';
 import type { Injection } from '../../faults/define.ts';
-import { kindOf } from '../../faults/index.ts';
+import { kindOf, longestFaultUs } from '../../faults/index.ts';
 import type { TriggerEvent } from '../../faults/match-event.ts';
 import { startupSituation } from '../../scenario/index.ts';
 import type { CutShape, FaultRule, Target } from '../../scenario/types.ts';
@@ -86,7 +86,10 @@ export class Nemesis {
   /** By rule, the time from which its times count, and the last time for a fault of an `every` rule. */
   readonly #periods = new Map<number, Period>();
   readonly #watchesStartup: boolean;
-  #isFrozen = false;
+  /** `ending`: no fault begins any more, but active ones still end by themselves. */
+  #state: 'injecting' | 'ending' | 'frozen' = 'injecting';
+  /** By this time, each fault that an event has triggered has had its full length. */
+  #triggeredEndUs = 0;
   #workloadStartUs = 0;
 
   constructor(options: NemesisOptions) {
@@ -168,7 +171,7 @@ export class Nemesis {
    * and those from a client's setup to the workload nothing.
    */
   onEvent(entry: TriggerEvent, stage: 'boot' | 'setup' | 'workload' = 'workload'): void {
-    if (this.#isFrozen) return;
+    if (this.#state !== 'injecting') return;
     this.#eventNames?.onEvent(entry);
     if (stage === 'setup' || (stage === 'boot' && !this.#watchesStartup)) return;
     // Save this event's name first: injecting a fault causes newer events.
@@ -183,12 +186,23 @@ export class Nemesis {
   }
 
   get isFrozen(): boolean {
-    return this.#isFrozen;
+    return this.#state === 'frozen';
+  }
+
+  /**
+   * From now on no fault begins. Calls `onEnd` once the triggered faults have ended. The planned end of the chaos cannot
+   * include them, because their times are unknown before the run.
+   */
+  endChaos(onEnd: () => void): void {
+    this.#state = 'ending';
+    const endUs = Math.min(this.#triggeredEndUs, this.#context.activeUntilUs);
+    if (endUs <= this.#simulator.nowUs) onEnd();
+    else this.#simulator.schedule(endUs, () => this.endChaos(onEnd));
   }
 
   /** From now on no fault is injected or undone. `Simulator.heal` ends the active ones. */
   freeze(): void {
-    this.#isFrozen = true;
+    this.#state = 'frozen';
     this.#context.freeze();
   }
 
@@ -201,7 +215,7 @@ export class Nemesis {
     if (atUs > Math.min(endUs, startUs + (timing.untilUs ?? Number.POSITIVE_INFINITY))) return;
     this.#simulator.schedule(atUs, () => {
       this.#runLastInMicrosecond(() => {
-        if (this.#isFrozen) return;
+        if (this.#state !== 'injecting') return;
         if (this.#triggers.mayInjectNow(rule)) this.#injectIfDecided(rule, nth);
         this.#scheduleNext(rule, nth + 1, atUs);
       });
@@ -257,7 +271,7 @@ export class Nemesis {
   }
 
   #endsProcessOf(node: NodeId, rule: number, injection: Injection): boolean {
-    if (this.#isFrozen) return false;
+    if (this.#state !== 'injecting') return false;
     const faultRule = itemAt(this.#rules, rule);
     const victims = kindOf(faultRule).victims?.(faultRule, injection) ?? [];
     return victims.some(({ id }) => id === node) && this.#context.admitsFailure(victims);
@@ -280,13 +294,17 @@ export class Nemesis {
     when: FaultTime,
     injection = this.#injectionOf(this.#decisionsOf(rule, nth)),
   ): void {
-    if (this.#isFrozen) return;
+    if (this.#state !== 'injecting') return;
     const eventCountBefore = this.#simulator.events;
     const faultRule = this.#rules[rule] as FaultRule;
     const refusalCountBefore = this.#context.refusalCount;
     const isInjected = kindOf(faultRule).inject(faultRule, injection);
     if (this.#context.refusalCount > refusalCountBefore) this.rulesOutsideModel.add(rule);
     if (!isInjected) return;
+    if ('after' in when) {
+      const nodes = this.#simulator.participants.map(({ name, spec }) => ({ ...spec, name }));
+      this.#triggeredEndUs = Math.max(this.#triggeredEndUs, this.#simulator.nowUs + longestFaultUs(faultRule, nodes));
+    }
     this.#faultCounts[rule] = itemAt(this.#faultCounts, rule) + 1;
     this.#injectedFaults.push({
       fault: { ...itemAt(this.#ruleIds, rule), nth },

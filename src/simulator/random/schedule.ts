@@ -40,7 +40,7 @@ export interface Schedule {
   readonly operations?: readonly ScheduledOperation[];
   /** Replaces the times at which the scenario's fault rules inject their faults. */
   readonly faults?: readonly ScheduledFault[];
-  /** Ends the chaos phase at this time, and cancels later faults. */
+  /** Ends the chaos phase at this time, and cancels later faults. The heal still waits for triggered faults to end. */
   readonly healAtUs?: number;
 }
 

@@ -1,0 +1,44 @@
+/** The heal waits for a fault that an event has triggered. */
+import { expect, it } from 'vitest';
+import { prepareScenario } from '../../src/api/inputs.ts';
+import { runOptionsOf } from '../../src/harness/prepare.ts';
+import { type RunOptions, runWithDetails, traceOf } from '../../src/run/index.ts';
+import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
+import { materialize } from '../support/schedules.ts';
+
+const pause = { after: { received: 'data', to: 'c2' }, pause: 'it', for: '30s' } as const;
+
+function optionsWith(changes: object): RunOptions {
+  const scenario = {
+    protocol: 'uniform-reliable',
+    topology: { clients: 3, rooms: 1 },
+    workload: { broadcasts: 3, every: '100ms' },
+    faults: [pause],
+    ...changes,
+  };
+  return runOptionsOf(prepareScenario(scenario, {}), scheduleOfSeed('1'));
+}
+
+function run(options: RunOptions) {
+  const { result, execution } = runWithDetails(options, { keepsTrace: true });
+  const timeOf = (kind: string) => traceOf(execution).entries.find(({ what }) => what === kind)?.atUs ?? 0;
+  return { ...result, pausedUs: timeOf('heal') - timeOf('pause') };
+}
+
+it('lasts beyond the last operation, also in a materialized schedule', () => {
+  const options = optionsWith({});
+  const seeded = run(options);
+  expect(seeded).toMatchObject({ verdict: 'held', pausedUs: 30_000_000, bounds: { faultUs: 30_000_000 } });
+  expect(run({ ...options, schedule: materialize(options) }).digest).toBe(seeded.digest);
+});
+
+it('begins no further fault while the heal waits', () => {
+  const { faults, pausedUs } = run(optionsWith({ faults: [pause, { ...pause, pause: 'c3', wait: '10s' }] }));
+  expect(faults.get('pause')).toBe(1);
+  expect(pausedUs).toBe(30_000_000);
+});
+
+it('leaves the run unknown if a limit cuts it short', () => {
+  const options = optionsWith({ limits: { virtual: '25s' } });
+  expect(run(options)).toMatchObject({ verdict: 'unknown', limit: { key: 'virtual' } });
+});
