@@ -18,7 +18,7 @@ import { conditions } from './situations/conditions.ts';
 import type { PlanRecord } from './situations/define.ts';
 import { crashes, events, reconnects } from './situations/events.ts';
 import { moments, whenIdle } from './situations/moments.ts';
-import { coreOf, restOf, strongest } from './situations/order.ts';
+import { coreOf, restOf } from './situations/order.ts';
 import { largeMessages, similarRooms, singleMessages, traffic } from './situations/traffic.ts';
 
 export const stages = ['core', 'steps', 'pairs'] as const;
@@ -248,9 +248,7 @@ function laterGroupsOf(generator: Generator, profiling: Group, selection: readon
   const kinds = needsNoKinds ? [] : generator.kinds;
   const taken = new Set(namesOf(profiling));
   const core = coreOf(kinds, generator.system).filter(({ name }) => !taken.has(name));
-  // Each repeat needs a run of its own, whose browsers would cost more than its situations.
-  const repeats = generator.system.pages.length > 0 ? [] : repeatsOf(kinds);
-  for (const { name } of [...core, ...repeats.flat()]) taken.add(name);
+  for (const { name } of core) taken.add(name);
   const restartsOf = (situation: Situation) =>
     generator.costOf(generator.scriptOf(situation)) / generator.system.profile.events.restart;
   const rest = restOf(kinds, generator.system, ({ name }) => taken.has(name), restartsOf);
@@ -262,22 +260,7 @@ function laterGroupsOf(generator: Generator, profiling: Group, selection: readon
   const hasOnlyNames = selection?.every((given) => stages.every((stage) => stage !== given)) ?? false;
   const costsInRuns = hasOnlyNames ? groupCostsInRuns.slice(-1) : groupCostsInRuns;
   const wantedGroupsOf = (all: Group) => groupsOf(all.filter(isWanted), generator, costsInRuns);
-  return {
-    core: [...wantedGroupsOf(core), ...repeats.flatMap(wantedGroupsOf)],
-    rest: wantedGroupsOf(rest),
-    stageOf,
-  };
-}
-
-/** The strongest kinds, once for each of them, which then comes first. Each hits as many servers as it can. */
-function repeatsOf(kinds: Generator['kinds']): readonly Group[] {
-  const own = strongest.flatMap((name) => {
-    const { situations = [] } = kinds.find((kind) => kind.name === name) ?? {};
-    return situations.find(({ program }) => program === undefined) ?? situations[0] ?? [];
-  });
-  return own.map((_, round) =>
-    [...own.slice(round), ...own.slice(0, round)].map((each) => ({ ...each, name: `${each.name}#${round + 2}` })),
-  );
+  return { core: wantedGroupsOf(core), rest: wantedGroupsOf(rest), stageOf };
 }
 
 /** Of each four places, `gaps` are left for random runs. */

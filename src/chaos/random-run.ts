@@ -11,7 +11,7 @@ import { metro } from './protocols/outages.ts';
 import { RandomStream, type ScenarioFragment } from './random-stream.ts';
 import type { Script } from './script.ts';
 import type { Situation } from './situations/combine.ts';
-import { keepSituations } from './situations/order.ts';
+import { isBasic, keepSituations } from './situations/order.ts';
 
 /** The processor time of a run's situations: a small share of a search. */
 const maxCostUs = 3_000_000;
@@ -70,7 +70,7 @@ function drawSwarm(
     return !hasOwnWorld && !script.triesSizes && generator.costOf(script) <= maxCost && (isPlain || !isFaultless);
   };
   const ordinary = keepSituations(generator.kinds, isOrdinary).toSorted((one, other) => one.rank - other.rank);
-  const pools = [true, false].map((isBasic) => ordinary.filter((kind) => kind.isBasic === isBasic));
+  const pools = [ordinary.filter(isBasic), ordinary.filter((kind) => !isBasic(kind))];
   const drawKind = () => {
     const pool = random.oneOf(pools.filter(({ length }) => length > 0));
     return random.oneOf(pool.slice(0, random.integer(1, pool.length))).situations;

@@ -24,7 +24,7 @@ function withPeers(subjects: readonly Subject[], { senders }: System): readonly 
   return subjects.filter(({ nodes }) => senders.some(({ client }) => !nodes.includes(client)));
 }
 
-function defineCondition(condition: Omit<Cause, 'role'>): Cause {
+function defineCondition<Name extends string>(condition: Omit<Cause<Name>, 'role'>): Cause<Name> {
   return { ...condition, role: 'condition' };
 }
 
@@ -56,7 +56,7 @@ export function splitOff(
   script.fault({ verb: 'partition', target: cut, forUs });
 }
 
-export const conditions: readonly Cause[] = [
+export const conditions = [
   defineCondition({
     name: 'is-down',
     witness: 'a server gives up its back end after a few failed attempts',
@@ -161,8 +161,6 @@ export const conditions: readonly Cause[] = [
     witness: "the end of a client's old connection ends its new session",
     classes: ['disconnects'],
     stopsNodes: true,
-    // A client that sends notices the outage.
-    needsIdleness: true,
     subjects: (system) => (system.hasPrograms ? clients(system) : []),
     lengthUs: long,
     begin: ({ script }, { target }, forUs) => script.fault({ verb: 'silent-disconnect', target, forUs }),
@@ -238,4 +236,4 @@ export const conditions: readonly Cause[] = [
     lengthUs: ({ longUs }) => 2 * longUs,
     begin: ({ script }, { target }, forUs) => script.fault({ verb: 'hide-tab', target, forUs }),
   }),
-];
+] as const;

@@ -8,8 +8,8 @@ import type { Script } from '../script.ts';
 import type { Subject } from './subjects.ts';
 import type { System } from './system.ts';
 
-export interface PlanRecord {
-  readonly name: string;
+export interface PlanRecord<Name extends string = string> {
+  readonly name: Name;
   /** A mistake that the record exposes. The systems of `test/witnesses` have it under the record's name. */
   readonly witness: string;
   /** The scenario's `chaos` must allow each of these. */
@@ -28,21 +28,19 @@ export interface Variant {
   readonly label: string;
 }
 
-export interface Traffic extends PlanRecord {
-  /** It is too dear for the core. */
-  readonly isExtreme?: true;
+export interface Traffic<Name extends string = string> extends PlanRecord<Name> {
   /** Empty if the record does not apply. */
   variants(system: System): readonly (Variant & { write(context: Context): void })[];
 }
 
-export function defineTraffic<Own extends Variant>({
+export function defineTraffic<Name extends string, Own extends Variant>({
   variants,
   write,
   ...record
-}: Pick<Traffic, 'name' | 'witness' | 'isExtreme'> & {
+}: Pick<Traffic<Name>, 'name' | 'witness'> & {
   variants(system: System): readonly Own[];
   write(context: Context, variant: NoInfer<Own>): void;
-}): Traffic {
+}): Traffic<Name> {
   return {
     ...record,
     classes: [],
@@ -52,15 +50,13 @@ export function defineTraffic<Own extends Variant>({
 }
 
 /** A condition or an event. */
-export interface Cause extends PlanRecord {
+export interface Cause<Name extends string = string> extends PlanRecord<Name> {
   /** A condition is wrong for a while. An event happens, and may be followed by a short outage. */
   readonly role: 'condition' | 'event';
   /** Its nodes handle nothing while it lasts. */
   readonly stopsNodes?: true;
   /** It can end a process between two sends of one handler. */
   readonly cutsFanOuts?: true;
-  /** Traffic hides its effect, so the core has it when the system is idle. */
-  readonly needsIdleness?: true;
   /** It consists of requests, which cannot wait for a step. */
   readonly isRequest?: true;
   /** It changes the system for good, so it happens once, and last. */
@@ -86,19 +82,19 @@ export interface Strike {
 }
 
 /** When a strike comes, and the traffic around it. */
-export interface Moment extends PlanRecord {
+export interface Moment<Name extends string = string> extends PlanRecord<Name> {
   /** Empty if the moment does not exist for this strike. */
   variants(strike: Strike, system: System): readonly (Variant & { write(context: Context): void })[];
 }
 
-export function defineMoment<Own extends Variant>({
+export function defineMoment<Name extends string, Own extends Variant>({
   variants,
   write,
   ...record
-}: PlanRecord & {
+}: PlanRecord<Name> & {
   variants(strike: Strike, system: System): readonly Own[];
   write(context: Context, strike: Strike, variant: NoInfer<Own>): void;
-}): Moment {
+}): Moment<Name> {
   return {
     ...record,
     variants: (strike, system) =>

@@ -37,7 +37,7 @@ const mayStepClocks = ({ scenario }: System) => scenario.limits.clockStepUs > 0;
 const clockStepUs = 30_000_000;
 const maxConnectionsPerLink = 4;
 
-function defineEvent(event: Omit<Cause, 'role'>): Cause {
+function defineEvent<Name extends string>(event: Omit<Cause<Name>, 'role'>): Cause<Name> {
   return { ...event, role: 'event' };
 }
 
@@ -214,7 +214,7 @@ export const crashes = defineEvent({
   begin: ({ script }, { target }, forUs) => script.fault({ verb: 'crash', target, forUs }),
 });
 
-export const events: readonly Cause[] = [
+export const events = [
   reconnects,
 
   defineEvent({
@@ -312,8 +312,6 @@ export const events: readonly Cause[] = [
     name: 'one-end-is-reset',
     witness: 'a server that only listens on a connection never notices that its peer has lost it',
     classes: ['network'],
-    // An end that sends learns of the reset at once.
-    needsIdleness: true,
     subjects: (system) => connections(directedLinks(system), system),
     lengthUs: noOutage,
     begin({ script }, link) {
@@ -473,4 +471,4 @@ export const events: readonly Cause[] = [
     stopsNodes: true,
     begin: ({ script }, { target }, forUs) => script.fault({ verb: 'restart-browser', target, forUs }),
   }),
-];
+] as const;

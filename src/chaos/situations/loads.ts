@@ -7,11 +7,11 @@ import type { Subject } from './subjects.ts';
 import type { System } from './system.ts';
 
 /** During a condition, or before an event, one sender sends this load. */
-function defineLoad(
-  record: Pick<Moment, 'name' | 'witness'>,
+function defineLoad<Name extends string>(
+  record: Pick<Moment<Name>, 'name' | 'witness'>,
   applies: (strike: Strike, system: System) => boolean,
   loadOf: (context: Context) => { readonly count: number; readonly sizeBytes?: number; readonly endsRun: boolean },
-): Moment {
+): Moment<Name> {
   return defineMoment({
     ...record,
     classes: [],

@@ -5,7 +5,7 @@ import { affordableTimers, ladderOf } from '../parameters.ts';
 import type { Step } from '../profile.ts';
 import type { Sender } from '../script.ts';
 import { commandsOf, giveCommand } from './commands.ts';
-import { type Context, defineMoment, type Moment, once, onceIf, type Strike } from './define.ts';
+import { type Context, defineMoment, once, onceIf, type Strike } from './define.ts';
 import { forceFailovers } from './events.ts';
 import {
   inACrowd,
@@ -99,7 +99,7 @@ function writeAtStep(context: Context, strike: Strike, step: Step): void {
 /** Further fan-outs of a program are mostly those of its other copies. */
 const maxFanOutSteps = 4;
 
-export const inAFanOut = defineMoment({
+const inAFanOut = defineMoment({
   name: 'in-a-fan-out',
   witness: 'a new server process assumes that all members have the messages that one of them has',
   classes: [],
@@ -110,7 +110,7 @@ export const inAFanOut = defineMoment({
   write: (context, _, { step, aimed }) => writeAtStep(context, aimed, step),
 });
 
-export const moments: readonly Moment[] = [
+export const moments = [
   inTraffic,
   whenIdle,
 
@@ -394,4 +394,4 @@ export const moments: readonly Moment[] = [
   inACrowd,
 
   inAFanOut,
-];
+] as const;

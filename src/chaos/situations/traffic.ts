@@ -3,7 +3,7 @@ import { usualBodyBytes } from '../../run/index.ts';
 import { formatDuration } from '../../scenario/index.ts';
 import { affordableTimers, longestAffordableTimerUs } from '../parameters.ts';
 import { smallBytes } from '../profile.ts';
-import { type Context, defineTraffic, once, onceIf, type Traffic } from './define.ts';
+import { type Context, defineTraffic, once, onceIf } from './define.ts';
 import type { System } from './system.ts';
 
 /**
@@ -70,7 +70,7 @@ export const similarRooms = defineTraffic({
   },
 });
 
-export const traffic: readonly Traffic[] = [
+export const traffic = [
   singleMessages,
   largeMessages,
   similarRooms,
@@ -166,7 +166,6 @@ export const traffic: readonly Traffic[] = [
   defineTraffic({
     name: 'outlives-each-timer',
     witness: 'the refresh of a token drops the subscriptions of its connection',
-    isExtreme: true,
     variants: once,
     write(context) {
       const { system, parameters } = context;
@@ -177,7 +176,6 @@ export const traffic: readonly Traffic[] = [
   defineTraffic({
     name: 'huge-messages',
     witness: 'the server drops a message above 100 KiB',
-    isExtreme: true,
     variants(system) {
       const largest = Math.max(...largeSizes);
       return onceIf(system.hasPrograms && system.profile.maxBytes >= largest && maxBytesOf(system) > largest);
@@ -188,7 +186,7 @@ export const traffic: readonly Traffic[] = [
       sendSizes(context, system.stated.size ? [...hugeSizes, maxBytesOf(system)] : hugeSizes);
     },
   }),
-];
+] as const;
 
 function keepSilent({ script, system }: Context, silenceUs: number): void {
   script.send(system.senders);

@@ -1,8 +1,9 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, expectTypeOf, it } from 'vitest';
 import { prepareScenario } from '../../../src/api/inputs.ts';
 import { isMeant, records } from '../../../src/chaos/index.ts';
 import { conditions } from '../../../src/chaos/situations/conditions.ts';
 import { events } from '../../../src/chaos/situations/events.ts';
+import { type Priority, priorities } from '../../../src/chaos/situations/priorities.ts';
 import { chaosOf, planOf, withGenerated } from '../../../src/harness/generated.ts';
 import { merge, withEffect } from '../../../src/judge/index.ts';
 import { classOfFault } from '../../../src/scenario/fault-catalogue.ts';
@@ -85,7 +86,8 @@ describe('a plan', () => {
       usual.plan.entries.filter((entry) => entry.stage === stage).map(({ name }) => name);
     const alone = new Set(namesOf('core').map((name) => name.split('/')[0]));
     const pairs = new Set([...namesOf('core'), ...namesOf('pairs')].map((name) => name.replace(/\/[^+]*/g, '')));
-    const applying = (causes: typeof events) => causes.map(({ name }) => name).filter((name) => alone.has(name));
+    const applying = (causes: typeof events | typeof conditions) =>
+      causes.map(({ name }) => name).filter((name) => alone.has(name));
     const wanted = applying(conditions).flatMap((one) =>
       applying(events).flatMap((other) => [`${one}+${other}`, `${other}+${one}`]),
     );
@@ -103,18 +105,37 @@ describe('a plan', () => {
     expect(used).toEqual(expect.arrayContaining(wanted));
   });
 
-  it('begins with the core, whose strongest situations run again with other seeds, each once after a fresh boot', () => {
+  it('begins with the core, in which races get further seeds in shared runs', () => {
     const { entries } = usual.plan;
     const coreSize = entries.filter(({ stage }) => stage === 'core').length;
     expect(entries.slice(0, coreSize).every(({ stage }) => stage === 'core')).toBe(true);
-    const jobs = [...new Set(entries.filter(({ name }) => name.includes('#')).map(({ job }) => job))];
-    const runs = jobs.map((job) => usual.plan.jobAt(job)).flatMap((job) => ('names' in job ? job : []));
-    expect(runs.map(({ names }) => names[0]?.split('/')[0])).toEqual([
-      'crashes-when-idle',
-      'loses-power',
-      'connection-is-reset',
-    ]);
-    expect(new Set(runs.map(({ seedOffset }) => seedOffset)).size).toBe(3);
+    const repeats = entries.filter(({ name }) => /^connection-is-reset.*#/.test(name));
+    expect(repeats.map(({ stage }) => stage)).toEqual(['core', 'core', 'core']);
+    expect(usual.plan.groups.filter((names) => names.every((name) => name.includes('#')))).toEqual([]);
+  });
+
+  it('has each condition and each event in its core', () => {
+    const basic = priorities.filter(({ core }) => core === 'each-program');
+    const names = basic.map(({ kind }) => kind.replace('-when-idle', ''));
+    expect([...conditions, ...events].filter(({ name }) => !names.includes(name))).toEqual([]);
+  });
+
+  it('takes no misspelt kind', () => {
+    expectTypeOf<'crashes-when-idle+changes'>().toExtend<Priority['kind']>();
+    type Misspelt = 'crashs' | 'crashes-when-idel' | 'is-dwon+crashes';
+    expectTypeOf<Extract<Misspelt, Priority['kind']>>().toBeNever();
+  });
+
+  it('begins each run with its faultless situations, since an earlier fault would excuse an exit', () => {
+    const { entries, groups, profilingGroups } = usual.plan;
+    const faulty = new Set(entries.filter(({ hasFaults }) => hasFaults).map(({ name }) => name));
+    // The last situation may be one that has to end the run.
+    const runs = groups
+      .slice(profilingGroups.length)
+      .map((names) => names.slice(0, -1).map((name) => faulty.has(name)));
+    const mixed = runs.filter((run) => run.includes(true) && run.includes(false));
+    expect(mixed).not.toEqual([]);
+    for (const run of mixed) expect(run.lastIndexOf(false)).toBeLessThan(run.indexOf(true));
   });
 
   it('ends by default after the core and about five minutes, and a dear system gets less', () => {
