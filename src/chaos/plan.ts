@@ -65,14 +65,23 @@ export const records: Readonly<Record<string, readonly PlanRecord[]>> = {
   moments,
 };
 
-/** More situations in a run save little, and cost more runs after a finding. */
-const maxGroupSize = { pages: 12, others: 8 };
-
 /** The boot and the audit cost as much as so many restarts of all servers. */
 const restartsPerRun = 4;
 
-/** The situations of a group may cost so many boots and audits. Early groups are short, so that findings come early. */
-const groupCostsInRuns = [2, 3, 3, 4, 4, 5, 6];
+/** Longer runs save boots and audits. But they report later, replay more slowly, and occupy fewer workers. */
+interface Grouping {
+  /** The most situations of a run, apart from one that has to end it. */
+  readonly maxSize: number;
+  /** The situations of each group may cost so many boots and audits. The last number holds for all further groups. */
+  readonly costsInRuns: readonly number[];
+}
+
+/** The core always runs to its end, so its runs are long. Later runs take turns with random runs, and the budget ends them. */
+const groupings = {
+  core: { maxSize: 20, costsInRuns: [2, 6, 12, 18] },
+  rest: { maxSize: 8, costsInRuns: [2, 3, 3, 4, 4, 5, 6] },
+  pages: { maxSize: 12, costsInRuns: [2, 3, 3, 4, 4, 5, 6] },
+} satisfies Record<string, Grouping>;
 
 /** The processor time of a search without a stated budget. */
 const defaultBudgetUs = 300_000_000;
@@ -258,9 +267,12 @@ function laterGroupsOf(generator: Generator, profiling: Group, selection: readon
     selection?.some((given) => isMeant({ name: situation.name, stage: stageOf(situation) }, given)) ?? true;
   // The situations of any run of the plan must fit one run again, so that their names repeat it.
   const hasOnlyNames = selection?.every((given) => stages.every((stage) => stage !== given)) ?? false;
-  const costsInRuns = hasOnlyNames ? groupCostsInRuns.slice(-1) : groupCostsInRuns;
-  const wantedGroupsOf = (all: Group) => groupsOf(all.filter(isWanted), generator, costsInRuns);
-  return { core: wantedGroupsOf(core), rest: wantedGroupsOf(rest), stageOf };
+  const wantedGroupsOf = (all: Group, part: 'core' | 'rest') => {
+    const { maxSize, costsInRuns } = groupings[generator.system.pages.length > 0 ? 'pages' : part];
+    const grouping = { maxSize, costsInRuns: hasOnlyNames ? costsInRuns.slice(-1) : costsInRuns };
+    return groupsOf(all.filter(isWanted), generator, grouping);
+  };
+  return { core: wantedGroupsOf(core, 'core'), rest: wantedGroupsOf(rest, 'rest'), stageOf };
 }
 
 /** Of each four places, `gaps` are left for random runs. */
@@ -280,25 +292,29 @@ interface OpenGroup {
   hasEnd: boolean;
 }
 
-/** An earlier group that has room takes a situation, unless the situation would overtake this many groups. */
-const maxOvertakenGroups = 2;
+/**
+ * An earlier group that has room takes a situation, unless the situation would overtake this many groups. Each run has
+ * only one end, so a situation that needs it looks further back, and does not start a run that would stay nearly empty.
+ */
+const maxOvertakenGroups = { any: 2, last: 8, alone: 0 };
 
-function groupsOf(situations: Group, generator: Generator, costsInRuns: readonly number[]): readonly Group[] {
+function groupsOf(situations: Group, generator: Generator, { maxSize, costsInRuns }: Grouping): readonly Group[] {
   const { limits, system } = generator;
   const maxCostAt = (place: number) => (costsInRuns[place] ?? lastOf(costsInRuns)) * runCostOf(system.profile);
-  const maxSize = maxGroupSize[system.pages.length > 0 ? 'pages' : 'others'];
   const fits = (group: OpenGroup, script: Script) => {
-    const hasRoom = group.situations.length < maxSize && group.cost < group.maxCost;
+    const hasRoom = group.situations.length - Number(group.hasEnd) < maxSize && group.cost < group.maxCost;
     const isWithinLimits =
       group.cost + generator.costOf(script) <= limits.events && group.virtualUs + script.endUs <= limits.virtualUs;
-    const hasPlace = script.placeInRun === 'any' || (script.placeInRun === 'last' && !group.hasEnd);
-    return hasRoom && isWithinLimits && hasPlace && group.world === JSON.stringify(script.world);
+    const hasPlace = script.placeInRun === 'last' ? !group.hasEnd : hasRoom;
+    return isWithinLimits && hasPlace && group.world === JSON.stringify(script.world);
   };
   const groups: OpenGroup[] = [];
   const shared: OpenGroup[] = [];
   for (const situation of situations) {
     const script = generator.scriptOf(situation);
-    let group = shared.slice(-maxOvertakenGroups).find((each) => fits(each, script));
+    const recent = shared.slice(Math.max(0, shared.length - maxOvertakenGroups[script.placeInRun]));
+    const fitting = recent.filter((each) => fits(each, script));
+    let group = script.placeInRun === 'last' ? fitting.at(-1) : fitting[0];
     if (group === undefined) {
       const maxCost = maxCostAt(groups.length);
       group = { situations: [], world: JSON.stringify(script.world), maxCost, cost: 0, virtualUs: 0, hasEnd: false };
