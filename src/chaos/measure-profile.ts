@@ -175,9 +175,9 @@ function profileOfNode(node: SimNode, trace: Trace, messages: Trace): Omit<Profi
 /** The part of the trace for each situation of this kind. */
 function tracesOf(kind: string, { trace, execution }: TracedRun): readonly Trace[] {
   const situations = execution.phases.situations.results();
-  const healUs = trace.find(({ what }) => what === 'heal')?.atUs ?? Number.POSITIVE_INFINITY;
+  const { recoveryEndUs = Number.POSITIVE_INFINITY } = execution.phases;
   return situations.flatMap(({ name, startUs }, index) => {
-    const endUs = situations[index + 1]?.startUs ?? healUs;
+    const endUs = situations[index + 1]?.startUs ?? recoveryEndUs;
     return kindOf(name) === kind ? [trace.filter(({ atUs }) => atUs >= startUs && atUs < endUs)] : [];
   });
 }

@@ -14,13 +14,13 @@ import { formatDuration } from '../../scenario/index.ts';
 import type { Diagnosis, FinalReader, ReadBack, SimNode } from '../../simulator/index.ts';
 import type { Symptom } from '../facts/stuck.ts';
 import type { Audit } from '../result.ts';
-import type { RecoveryContext } from './context.ts';
+import type { Steps } from '../steps.ts';
+import { pollIntervalUs, type RecoveryContext } from './context.ts';
 import { CopyReaders } from './copy-readers.ts';
 import type { FinalRead } from './final-read.ts';
 import { NewReader, type Patience, type ReaderContext } from './new-reader.ts';
 import { compareStates } from './states.ts';
 
-const pollIntervalUs = 50_000;
 const downtimeUs = 100_000;
 
 export interface AuditOptions extends RecoveryContext {
@@ -29,9 +29,6 @@ export interface AuditOptions extends RecoveryContext {
   /** The scenario's `audit.crash`. */
   readonly auditsCrash: boolean;
 }
-
-/** Each `yield` lets the run go on until the next poll. */
-type Steps<Result = void> = Generator<void, Result>;
 
 export class HistoryAudit {
   hasBegun = false;
@@ -56,25 +53,14 @@ export class HistoryAudit {
   }
 
   /**
-   * `awaitsMessages` is false if the run has given up on the messages that are still missing. `done` gets a symptom if
-   * the system does not return from the crash. It is called at once if there is nothing to read.
+   * `awaitsMessages` is false if the run has given up on the messages that are still missing. Returns a symptom if
+   * the system does not return from the crash.
    */
-  start(awaitsMessages: boolean, done: (symptom: Symptom | undefined) => void): void {
-    const { simulator, readBack } = this.#context;
+  *run(awaitsMessages: boolean): Steps<Symptom | undefined> {
+    const { checker, guarantees, auditsCrash, finalRead, readBack } = this.#context;
     this.#unusedReaders = [...readBack.finalReaders()];
     this.#awaitsMessages = awaitsMessages;
     this.hasBegun = this.#unusedReaders.length > 0;
-    const steps = this.#steps();
-    const resume = () => {
-      const step = steps.next();
-      if (step.done) done(step.value);
-      else simulator.schedule(simulator.nowUs + pollIntervalUs, resume);
-    };
-    resume();
-  }
-
-  *#steps(): Steps<Symptom | undefined> {
-    const { checker, guarantees, auditsCrash, finalRead } = this.#context;
     if (!this.hasBegun) return undefined;
     this.states = yield* compareStates(this.#context);
     if (guarantees.history === 'none') return undefined;
@@ -96,7 +82,7 @@ export class HistoryAudit {
     });
     for (const copy of sets.flat()) this.copies.set(copy, false);
     while (!groups.every(({ isDone }) => isDone)) {
-      yield;
+      yield pollIntervalUs;
       for (const group of groups) group.poll();
     }
     for (const read of groups.flatMap((group) => rooms.flatMap((room) => group.readsOf(room)))) {
@@ -116,7 +102,7 @@ export class HistoryAudit {
   *#read(finalReader: FinalReader, rooms: readonly RoomId[], patience: Patience): Steps<NewReader> {
     const reader = new NewReader(this.#context, finalReader, rooms);
     while (!reader.isDone) {
-      yield;
+      yield pollIntervalUs;
       reader.poll(patience);
     }
     return reader;
@@ -128,7 +114,7 @@ export class HistoryAudit {
     if (servers.length === 0) return undefined;
     // A probe may have been confirmed during the reads, and members get nothing after the crash.
     const deadlineUs = simulator.nowUs + (this.#awaitsMessages ? heal.withinUs : 0);
-    while (simulator.nowUs < deadlineUs && checker.pending() !== undefined) yield;
+    while (simulator.nowUs < deadlineUs && checker.pending() !== undefined) yield pollIntervalUs;
     this.crash = 'unread';
     this.#freezeClients();
     const notReady = yield* this.#restart(servers);
@@ -151,10 +137,10 @@ export class HistoryAudit {
     checker.history.auditCrashBegins();
     diagnosis.onProgress();
     for (const { id } of servers) simulator.nodeControl.crash(id);
-    while (simulator.nowUs < crashUs + downtimeUs) yield;
+    while (simulator.nowUs < crashUs + downtimeUs) yield pollIntervalUs;
     for (const { id } of servers) simulator.nodeControl.restart(id);
     for (;;) {
-      yield;
+      yield pollIntervalUs;
       const unready = serving.filter(({ spec }) => !spec.program?.isReady);
       const awaited = unready.find(({ state }) => state === 'up') ?? unready[0];
       if (awaited === undefined) return undefined;

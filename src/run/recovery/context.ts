@@ -7,6 +7,9 @@ import type { Replicas } from '../setup/create-checker.ts';
 import { describeVoters } from '../trace/describe.ts';
 import type { Requests } from '../workload/requests.ts';
 
+/** How often a recovery and the audit check what they wait for. */
+export const pollIntervalUs = 50_000;
+
 export interface RecoveryContext {
   readonly simulator: Simulator;
   readonly checker: Checker;

@@ -1,5 +1,5 @@
 /**
- * Tracks the time of the last progress after the heal: a new delivery, an answer, or a replica that catches up. A slow
+ * Tracks the time of the last progress in a recovery: a new delivery, an answer, or a replica that catches up. A slow
  * system is not stuck while it makes progress. Repetitions do not count, so a livelock is stuck.
  */
 import type { LogSlot, Message, MessageId, NodeId, Property, RoomId } from '../../contract/index.ts';
@@ -26,6 +26,13 @@ export class ProgressWatch implements Property {
 
   constructor(context: Pick<RecoveryContext, 'simulator' | 'checker' | 'replicas'>) {
     this.#context = context;
+  }
+
+  reset(): void {
+    this.#seen.clear();
+    this.#sizesBytes.clear();
+    this.#hasNewReport = true;
+    this.#fewestWaiting = Number.POSITIVE_INFINITY;
   }
 
   /** The time of the latest progress, rounded up to a call of this method. */

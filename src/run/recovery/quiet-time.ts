@@ -3,6 +3,7 @@
  * acknowledgement times out. Idle programs cost processor time too, so events bound the wait.
  */
 import type { Simulator } from '../../simulator/index.ts';
+import type { Steps } from '../steps.ts';
 
 const minQuietUs = 2_000_000;
 const maxQuietUs = 120_000_000;
@@ -12,8 +13,8 @@ const minPollIntervalUs = 100_000;
 const eventsDivisor = 10;
 const minEvents = 2_000;
 
-/** Waits for twice the longest timer of any program, and calls `done` with the time that has passed. */
-export function awaitQuietTime(simulator: Simulator, maxVirtualUs: number, done: (quietUs: number) => void): void {
+/** Waits for twice the longest timer of any program, and returns the time that has passed. */
+export function* awaitQuietTime(simulator: Simulator, maxVirtualUs: number): Steps<number> {
   const startUs = simulator.nowUs;
   const timersUs = simulator.participants.flatMap(({ spec }) => [...(spec.program?.timersUs ?? [])]);
   const longestTimerUs = timersUs.reduce((a, b) => Math.max(a, b), simulator.longestTimerUs);
@@ -21,11 +22,10 @@ export function awaitQuietTime(simulator: Simulator, maxVirtualUs: number, done:
   const spareUs = (maxVirtualUs - startUs) / 4;
   const wantedUs = Math.floor(Math.min(Math.max(minQuietUs, 2 * longestTimerUs), maxQuietUs, spareUs));
   const lastEvent = simulator.events + Math.max(minEvents, simulator.events / eventsDivisor);
-  const poll = () => {
+  for (;;) {
     const quietUs = simulator.nowUs - startUs;
     const intervalUs = Math.max(minPollIntervalUs, Math.floor(quietUs / 4));
-    if (quietUs >= wantedUs || simulator.events >= lastEvent) done(quietUs);
-    else simulator.schedule(startUs + Math.min(wantedUs, quietUs + intervalUs), poll);
-  };
-  poll();
+    if (quietUs >= wantedUs || simulator.events >= lastEvent) return quietUs;
+    yield Math.min(wantedUs - quietUs, intervalUs);
+  }
 }

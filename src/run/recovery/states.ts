@@ -6,6 +6,8 @@ import { itemAt } from '../../base/lists.ts';
 import type { NodeId, RoomId } from '../../contract/index.ts';
 import type { NewDevice, ReadBack } from '../../simulator/index.ts';
 import type { Audit } from '../result.ts';
+import type { Steps } from '../steps.ts';
+import { pollIntervalUs } from './context.ts';
 import { NewReader, type ReaderContext } from './new-reader.ts';
 
 type Context = ReaderContext & { readonly readBack: ReadBack };
@@ -18,7 +20,7 @@ interface Pair {
 }
 
 /** Each `yield` lets the run go on until the next poll. */
-export function* compareStates(context: Context): Generator<void, Audit['states']> {
+export function* compareStates(context: Context): Steps<Audit['states']> {
   const { checker, simulator, guarantees, heal, readBack } = context;
   const { messages } = checker;
   const users = readBack.newDevices().filter((user) => pairsOf(user, user.node, context).length > 0);
@@ -38,7 +40,7 @@ export function* compareStates(context: Context): Generator<void, Audit['states'
   const isWaiting = () =>
     hasHistory ? readers.some(({ isDone }) => !isDone) : !agree(pairs) && simulator.nowUs < deadlineUs;
   while (isWaiting()) {
-    yield;
+    yield pollIntervalUs;
     for (const reader of readers) reader.poll('once-begun');
   }
   const answered = pairs.filter(({ peer, room }) => messages.stateOf(peer, room) !== undefined);

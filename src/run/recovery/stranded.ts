@@ -7,7 +7,7 @@
  * 3. A control run repeats the run, and holds these probes back for all of `heal.within`.
  * 4. m1 does not arrive in that time, so m1 is stranded.
  */
-import { defined } from '../../base/assert.ts';
+import { assert, defined } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
 import type { AwaitedMessage } from '../../checker/index.ts';
 import type { MessageId } from '../../contract/index.ts';
@@ -43,6 +43,8 @@ export class StrandedWatch {
   readonly #earlier: StuckReason[] = [];
   /** The messages that have not arrived within `heal.within`, before the next probes. */
   #overdue: readonly StrandedMessage[] = [];
+  /** Also of those beyond `maxStrandedMessages`. */
+  #overdueIds: ReadonlySet<MessageId> = new Set();
   #earlyProbes: EarlyProbes | undefined;
 
   constructor(options: StrandedOptions, loops: LoopWatch) {
@@ -81,12 +83,17 @@ export class StrandedWatch {
     return simulator.nowUs >= controlsFromUs;
   }
 
+  isOverdue(messageId: MessageId): boolean {
+    return this.#overdueIds.has(messageId);
+  }
+
   /** Ends the wait if it is time for probes, and returns whether it is. Early probes need `isImpatient`. */
   endWaitFor(awaited: readonly AwaitedMessage[], stalledUs: number, isImpatient: boolean): boolean {
     const { simulator, heal, guarantees, readBack } = this.#options;
-    if (this.hasEndedWait) return true;
+    assert(!this.hasEndedWait, 'a wait ends once');
     if (stalledUs >= heal.withinUs) {
       const run = { ...this.#options, loop: this.#loops.findCause() };
+      this.#overdueIds = new Set(awaited.map(({ messageId }) => messageId));
       this.#overdue = awaited
         .slice(0, maxStrandedMessages)
         .map((message) => explainStranded(run, message.finding(), guarantees, heal.withinUs));
@@ -109,6 +116,7 @@ export class StrandedWatch {
     const { latest } = this;
     if (latest !== undefined) this.#earlier.push(latest);
     this.#overdue = [];
+    this.#overdueIds = new Set();
     this.#earlyProbes = undefined;
   }
 

@@ -6,6 +6,7 @@ import { defined } from '../../base/assert.ts';
 import { formatDuration } from '../../scenario/index.ts';
 import type { ClientSetup, Diagnosis, SimNode, Simulator } from '../../simulator/index.ts';
 import type { Symptom } from '../facts/stuck.ts';
+import type { Steps } from '../steps.ts';
 
 const pollIntervalUs = 10_000;
 
@@ -41,9 +42,8 @@ function clientsLoggingIn({ participants }: Simulator): readonly SimNode[] {
 }
 
 /** The grace period of a deploy is the only fault that lasts beyond the heal. */
-export function awaitShutdowns(simulator: Simulator, done: () => void): void {
-  if (!simulator.participants.some(({ isTerminating }) => isTerminating)) done();
-  else simulator.schedule(simulator.nowUs + pollIntervalUs, () => awaitShutdowns(simulator, done));
+export function* awaitShutdowns(simulator: Simulator): Steps {
+  while (simulator.participants.some(({ isTerminating }) => isTerminating)) yield pollIntervalUs;
 }
 
 /** Also calls `done` if a setup is due. It gets a `symptom` if a client waits in vain for another one. */
@@ -73,31 +73,25 @@ export function awaitLogins(
 }
 
 /**
- * Calls `done` when all waiting nodes have started and all checks have passed, or with the reason (`symptom`) after
- * `limitUs` or a crash loop.
+ * Waits until all waiting nodes have started and all checks have passed. Returns a symptom after `limitUs`, or after a
+ * crash loop.
  */
-export function awaitStartup(
-  simulator: Simulator,
-  diagnosis: Diagnosis,
-  limitUs: number,
-  done: (symptom?: Symptom) => void,
-): void {
+export function* awaitStartup(simulator: Simulator, diagnosis: Diagnosis, limitUs: number): Steps<Symptom | undefined> {
   const startUs = simulator.nowUs;
   const restarting = simulator.participants.filter(({ id }) => simulator.nodeControl.startsBy(id, startUs + limitUs));
   const waiting = [...waitingNodes(simulator), ...restarting].map((node) => ({ node, incarnation: node.incarnation }));
   // Exits before this call do not count towards a crash loop.
   diagnosis.onProgress();
-  const poll = () => {
+  for (;;) {
     const waitedUs = simulator.nowUs - startUs;
     const symptom = waitedUs < limitUs ? diagnosis.findCrashLoop(waitedUs) : findNotReady(simulator, limitUs);
     const haveStarted = waiting.every(
       ({ node, incarnation }) => node.incarnation > incarnation || waitsOnlyForClients(simulator, node),
     );
-    if (haveStarted && uncheckedNodes(simulator).length === 0) done();
-    else if (symptom !== undefined) done(symptom);
-    else simulator.schedule(simulator.nowUs + pollIntervalUs, poll);
-  };
-  poll();
+    if (haveStarted && uncheckedNodes(simulator).length === 0) return undefined;
+    if (symptom !== undefined) return symptom;
+    yield pollIntervalUs;
+  }
 }
 
 /** Names the end of a chain of waiting programs. */

@@ -31,6 +31,12 @@ it('a situation begins when the one before has recovered, and its times count fr
   expect(virtualUs).toBeGreaterThan(calm!.startUs + 5_000_000);
 });
 
+it("the last situation's recovery is that of the run, with one round of probes", () => {
+  const { packets, broadcasts, situations } = simulate(scenario);
+  expect(situations.map(({ hasRecovered }) => hasRecovered)).toEqual([true, true]);
+  expect(packets.broadcasts - broadcasts).toBe(2);
+});
+
 it('a fault before the first confirmation has met no traffic', () => {
   const faults = (['0s', '1s'] as const).map((at) => ({ in: 'outage', at, crash: 'server', restart: '10ms' }) as const);
   const run = simulate({ ...scenario, faults });

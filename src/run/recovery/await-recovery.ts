@@ -1,0 +1,154 @@
+/**
+ * Waits until the system works again: between two situations, and after the heal. The model is the liveness mode of
+ * TigerBeetle's `vopr.zig`. Each step times out after `heal.within` without progress:
+ *
+ * 1. Programs start and become ready.
+ * 2. Each pending message arrives, is skipped, or has had its time. No new message helps it.
+ * 3. Probes get through. Each further round first waits for the earlier probes, as in step 2.
+ * 4. All deliveries and answers that are still owed arrive.
+ */
+import { assert } from '../../base/assert.ts';
+import { awaitsOversized } from '../facts/size-limit.ts';
+import type { Symptom } from '../facts/stuck.ts';
+import type { Nemesis } from '../nemesis/nemesis.ts';
+import { awaitStartup } from '../setup/startup.ts';
+import { type Steps, unless } from '../steps.ts';
+import { pollIntervalUs } from './context.ts';
+import { crashPartlyCutOff } from './heal-quorum.ts';
+import { type Probes, probeGapUs } from './probes.ts';
+import type { Stall } from './stall.ts';
+import type { StrandedOptions, StrandedWatch } from './stranded.ts';
+
+/** A wait that can only name a failure ends after this time. A slow message shows a wrong order, and no loss. */
+export const diagnosisWaitUs = 10_000_000;
+
+export interface RecoveryOptions extends StrandedOptions {
+  readonly nemesis: Nemesis;
+  readonly maxVirtualUs: number;
+  readonly stall: Stall;
+  readonly stranded: StrandedWatch;
+}
+
+/** The last step of a recovery. */
+interface PendingRules {
+  /** Whether a delivery or an answer is still owed. */
+  isPending(): boolean;
+  /** Whether the wait may end before `heal.within`, because its failure is certain. */
+  hasFailed(): boolean;
+}
+
+export interface RecoveryRules extends PendingRules {
+  createProbes(): Probes;
+  /** Whether probes may overtake pending messages now. That may cost a control run. */
+  mayProbeEarly(): boolean;
+  /** Whether the wait for programs or probes ends before `heal.within`. Never after the heal. */
+  givesUp(): boolean;
+}
+
+export type Recovery =
+  | { readonly outcome: 'recovered' }
+  /** The system works, but a delivery or an answer has not come. */
+  | { readonly outcome: 'overdue' }
+  | { readonly outcome: 'probes-failed'; readonly probes: Probes }
+  /** A program does not become ready, or keeps crashing. */
+  | { readonly outcome: 'down'; readonly symptom: Symptom }
+  | { readonly outcome: 'given-up' };
+
+/** The caller ends the recovery with `endProbes`, also if it abandons these steps. */
+export function* awaitRecovery(options: RecoveryOptions, rules: RecoveryRules): Steps<Recovery> {
+  const { simulator, diagnosis, heal, stall } = options;
+  assert(stall.probes === undefined, 'the probes of the previous recovery have ended');
+  stall.restart();
+  const symptom = yield* unless(rules.givesUp, awaitStartup(simulator, diagnosis, heal.withinUs));
+  if (symptom === 'cancelled') return { outcome: 'given-up' };
+  if (symptom !== undefined) return { outcome: 'down', symptom };
+
+  stall.restart();
+  while (!hasDrained(options, rules)) {
+    const crashLoop = checkCrashLoop(options);
+    if (crashLoop !== undefined) return crashLoop;
+    yield* poll(options);
+  }
+
+  const probes = rules.createProbes();
+  stall.probes = probes;
+  probes.send(0, heal.withinUs);
+  stall.restart(simulator.nowUs + probeGapUs);
+  // A connection may end at any time, so step 4 can fall back to step 3.
+  for (;;) {
+    yield* poll(options);
+    const recovery = stall.awaitsProbes ? retryProbes(options, rules, probes) : checkPending(options, rules);
+    if (recovery !== undefined) return recovery;
+  }
+}
+
+export function endProbes({ stall }: RecoveryOptions): void {
+  stall.probes?.cancel();
+  stall.probes = undefined;
+}
+
+/** Only the last step of a recovery. */
+export function* awaitPending(options: RecoveryOptions, rules: PendingRules): Steps<Recovery> {
+  for (;;) {
+    yield* poll(options);
+    const recovery = checkPending(options, rules);
+    if (recovery !== undefined) return recovery;
+  }
+}
+
+/** Whether messages are missing, and each is skipped or has already had all of `heal.within`. */
+export function areLossesCertain({ checker, stranded }: RecoveryOptions): boolean {
+  const { messageIds, awaited } = checker.history.pendingMessages();
+  return messageIds.size > 0 && awaited.every(({ messageId }) => stranded.isOverdue(messageId));
+}
+
+function* poll({ simulator, replicas, heal, nemesis, stall }: RecoveryOptions): Steps {
+  yield pollIntervalUs;
+  if (nemesis.isFrozen && heal.mode === 'quorum' && replicas !== undefined) crashPartlyCutOff(simulator, replicas);
+  stall.poll();
+}
+
+function checkCrashLoop({ diagnosis, stall }: RecoveryOptions): Recovery | undefined {
+  const symptom = diagnosis.findCrashLoop(stall.us);
+  return symptom && { outcome: 'down', symptom };
+}
+
+/** Whether the next probes may go. */
+function hasDrained(options: RecoveryOptions, rules: RecoveryRules): boolean {
+  const { simulator, checker, stall, stranded } = options;
+  if (awaitsOversized(checker, simulator.nowUs)) {
+    stall.restart();
+    return false;
+  }
+  if (stranded.hasEndedWait || skipsDrain(options)) return true;
+  const { awaited } = checker.history.pendingMessages();
+  if (awaited.length === 0) return true;
+  if (!stranded.endWaitFor(awaited, stall.faultFreeUs, rules.mayProbeEarly())) return false;
+  stall.restart();
+  return true;
+}
+
+function skipsDrain({ simulator, checker, nemesis, replicas, maxVirtualUs, stall }: RecoveryOptions): boolean {
+  // The last tenth of the run's time is kept for the probes.
+  if (simulator.nowUs * 10 > maxVirtualUs * 9 || replicas?.damage.isExceeded) return true;
+  // With a deadline for connected clients, the first probes overlap the backlog: a large room takes seconds for each.
+  return nemesis.isFrozen && stall.probes === undefined && checker.history.reportsConnections;
+}
+
+/** Undefined while the wait goes on. */
+function retryProbes(options: RecoveryOptions, rules: RecoveryRules, probes: Probes): Recovery | undefined {
+  const { heal, stall } = options;
+  const crashLoop = checkCrashLoop(options);
+  if (crashLoop !== undefined || !hasDrained(options, rules)) return crashLoop;
+  if (rules.givesUp()) return { outcome: 'given-up' };
+  if (stall.faultFreeUs >= heal.withinUs) return { outcome: 'probes-failed', probes };
+  probes.send(stall.faultFreeUs, heal.withinUs);
+  return undefined;
+}
+
+/** Undefined while the wait goes on. */
+function checkPending(options: RecoveryOptions, rules: PendingRules): Recovery | undefined {
+  if (!rules.isPending()) return { outcome: 'recovered' };
+  const isOverdue = options.stall.faultFreeUs >= options.heal.withinUs || rules.hasFailed();
+  return checkCrashLoop(options) ?? (isOverdue ? { outcome: 'overdue' } : undefined);
+}
