@@ -33,9 +33,12 @@ export interface PageDefinition<Setup = unknown> {
    * still be logged in. After an error, the tab goes to `url` again.
    */
   open?: ((page: Page, visit: Visit<Setup>) => unknown) | undefined;
-  /** Types and submits a message. It is confirmed once this has returned, and the page shows it without `pending`. */
+  /**
+   * Types and submits a message. It is confirmed once this has returned, and the page shows it without `pending`.
+   * Throwing `Refused` of `tutti/user` refuses the message. Any other error leaves its outcome unknown.
+   */
   send?: ((page: Page, message: TypedMessage) => unknown) | undefined;
-  /** Replaces the text of the user's own message. It is confirmed like a message. */
+  /** Replaces the text of the user's own message. It is confirmed and refused like a message. */
   edit?: ((page: Page, edit: TypedMessage & ShownMessage) => unknown) | undefined;
   /**
    * Deletes the user's own message. That is confirmed once this has returned, and the text is gone. If the page removes

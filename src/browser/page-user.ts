@@ -4,7 +4,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Page } from 'playwright-core';
-import { type Subscription, user } from '../user/index.ts';
+import { Refused, type Subscription, user } from '../user/index.ts';
 import { Confirmations, type DeletedMessage, type Expectation, isGone, isSettled } from './confirmations.ts';
 import type { PageDefinition, TypedMessage, Visit } from './definition.ts';
 import { loadMs, RoomList } from './room-list.ts';
@@ -214,6 +214,10 @@ export class PageUser {
       await this.#definition.send?.(page, { id: idOf(text), text });
       timer = setTimeout(() => this.#giveUp(page, text), stepLimitMs);
     } catch (error) {
+      if (error instanceof Refused) {
+        user.refused(text, error.message);
+        return;
+      }
       reportFailure('send', error);
       user.unknown(text);
     }

@@ -204,7 +204,15 @@ export class ProgramDiagnosis implements Diagnosis {
     return {
       warnings: [...unknownHostsOf(programs), ...new Set([...warnings, ...failedCommands])],
       crashes: [...new Map(crashes.map((crash) => [`${crash.program} ${crash.reason}`, crash])).values()],
+      uncheckedEntries: this.#uncheckedEntries(),
     };
+  }
+
+  #uncheckedEntries(): Remarks['uncheckedEntries'] {
+    const lists = this.#nodes.map(({ status }) => status.uncheckedEntries);
+    const longest = lists.reduce((most, list) => (list.length > most.length ? list : most), []);
+    const example = longest.at(-1);
+    return example === undefined ? undefined : { count: longest.length, example };
   }
 
   usage(): RealUsage {

@@ -407,6 +407,10 @@ const runSchema = z.strictObject({
     .array(z.strictObject({ program: z.string(), reason: z.string() }))
     .optional()
     .describe('the errors with which programs crashed by themselves, and were restarted'),
+  uncheckedEntries: z
+    .strictObject({ count: countSchema, example: z.string() })
+    .optional()
+    .describe('the most entries without a message id that a page has shown at once; no check sees them'),
   stuck: z
     .strictObject({
       cause: z.string(),

@@ -194,7 +194,19 @@ export function checkedLines(runs: readonly RunResult[]): string[] {
         ]
       : []),
     ...(isPass ? auditLines(runs) : []),
+    ...uncheckedEntryLines(runs),
   ].filter(Boolean);
+}
+
+const maxExampleLength = 40;
+
+/** Dates and notices have no id. Neither has a message that the page could not render, so the user gets an example. */
+export function uncheckedEntryLines(runs: readonly RunResult[]): string[] {
+  const [most] = runs.flatMap((run) => run.uncheckedEntries ?? []).sort((one, other) => other.count - one.count);
+  if (most === undefined) return [];
+  const entries = pluralize(most.count, 'entry', 'entries');
+  const example = JSON.stringify(most.example.slice(0, maxExampleLength));
+  return [`not checked: up to ${entries} of a page without a message id, such as ${example}`];
 }
 
 /** Under `chaos`, each seed of a protocol may have its own retention. */

@@ -217,6 +217,8 @@ export interface RunResult extends Judgement {
    * The distinct errors with which programs crashed by themselves. `restart` started them again, so the run may hold.
    */
   readonly crashes: readonly { readonly program: string; readonly reason: string }[];
+  /** Set if a page has shown entries without a message id, which no check sees: the most in one list, and one text. */
+  readonly uncheckedEntries?: { readonly count: number; readonly example: string };
   /** The details of the findings. Those of the checker come first, but one of `RunOptions.leadingSignature` leads. */
   readonly violations: readonly RunViolation[];
   /** The checks of messages that the run violates. A finding names only one, and consequences are no findings. */

@@ -141,7 +141,7 @@ function needsTwoReceivers({ scenario: { guarantees, model }, simulator }: Execu
 }
 
 function diagnosisOf({ diagnosis, scenario, nemesis, simulator }: Execution, isFlawless: boolean) {
-  const { warnings: ofPrograms, crashes } = diagnosis.remarks();
+  const { warnings: ofPrograms, crashes, uncheckedEntries } = diagnosis.remarks();
   const warnings = [
     ...ofPrograms,
     ...skippedFaultWarnings(scenario, nemesis),
@@ -151,6 +151,7 @@ function diagnosisOf({ diagnosis, scenario, nemesis, simulator }: Execution, isF
   return {
     warnings: brokenClient === undefined ? warnings : [brokenClient.message, ...warnings],
     crashes,
+    ...(uncheckedEntries && { uncheckedEntries }),
     failedCommands: diagnosis.failedCommandCount(),
     usage: diagnosis.usage(),
   };

@@ -97,6 +97,8 @@ export interface Remarks {
   readonly warnings: readonly string[];
   /** The distinct errors with which programs have crashed by themselves, and were restarted. */
   readonly crashes: readonly { readonly program: string; readonly reason: string }[];
+  /** The most entries without a message id that a page has shown at once, and the text of the newest. */
+  readonly uncheckedEntries?: { readonly count: number; readonly example: string } | undefined;
 }
 
 /** For code that neither prints nor exits. Its errors are contract violations, which name their own cause. */

@@ -37,3 +37,13 @@ describeLinux('a page that only one tab may use', ['chromium'], () => {
     expect(runWith('blank')).toMatchObject({ verdict: 'violated' });
   });
 });
+
+describeLinux('a page that rejects a message', ['chromium'], () => {
+  it('holds with a refusal, and its notice counts as not checked', () => {
+    expect(simulate('test/fixtures/screens/refusal.yaml')).toMatchObject({
+      verdict: 'held',
+      outcomes: { accepted: 2, refused: 1, unknown: 0 },
+      uncheckedEntries: { count: 1, example: 'Slow down' },
+    });
+  });
+});

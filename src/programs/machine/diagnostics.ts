@@ -81,6 +81,8 @@ export class Diagnostics implements ProgramStatus {
   isPage = false;
   /** A mistake in the definition of a page, which its list has shown. */
   listMistake: string | undefined;
+  /** Of a page: the entries without a message id, from the list that had the most. */
+  uncheckedEntries: readonly string[] = [];
   /** Of a page that has never worked: a PNG as base64. */
   screenshot: string | undefined;
   /** Of `send`, `edit`, `delete` and `kick`, the steps that the service has confirmed. A refused change counts too. */
@@ -178,6 +180,10 @@ export class Diagnostics implements ProgramStatus {
     if (streak.count < persistentFailure.count || failure.atUs - streak.sinceUs < persistentFailure.forUs) return;
     if (!this.persistentFailures.has(step))
       this.persistentFailures.set(step, { ...failure, error: quotable(failure.error) });
+  }
+
+  entriesLeftOut(entries: readonly string[]): void {
+    if (entries.length > this.uncheckedEntries.length) this.uncheckedEntries = entries;
   }
 
   hasEverSucceededIn(step: string): boolean {

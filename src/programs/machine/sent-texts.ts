@@ -40,6 +40,11 @@ export class SentTexts {
     return { ...list, texts: entries.map(({ text }) => text), pending };
   }
 
+  /** The entries that `recognize` has left out of this list. */
+  unrecognizedIn({ texts }: ReportedList): readonly string[] {
+    return texts.filter((shown) => !this.#recognized.has(shown));
+  }
+
   /** If the element shows no version, this is its text from the id on: an altered message, or a placeholder. */
   #textBehind(shown: string, onSeveral: (first: MessageId) => void): string | undefined {
     const found = [...this.#versions].map(([id, versions]) => ({ id, versions, index: indexOfId(shown, id) }));

@@ -185,6 +185,7 @@ export class UserAdapter {
     const { room } = report;
     const isPage = this.#isPage;
     const list = isPage ? this.#sentTexts.recognize(report, (first) => this.#onSeveralInEntry(room, first)) : report;
+    if (isPage) this.#diagnostics.entriesLeftOut(this.#sentTexts.unrecognizedIn(report));
     const { change, settled } = listChangeOf(this.#lists.get(room) ?? emptyList, list);
     this.#lists.set(room, list);
     observe.listed(room, change);
