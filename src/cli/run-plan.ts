@@ -2,7 +2,7 @@
 
 import type { Regression } from '../failures/regressions.ts';
 import { variationCount, variationSeed } from '../failures/variations.ts';
-import { planOf, type SituationPlan, situationsMeant } from '../harness/generated.ts';
+import { type ProfilingHooks, planOf, type SituationPlan, situationsMeant } from '../harness/generated.ts';
 import { asScenarioError, type PreparedScenario } from '../harness/prepare.ts';
 import { SetupError } from '../run/index.ts';
 import { InputError } from '../scenario/errors.ts';
@@ -67,10 +67,10 @@ export function requireChaos({ scenario, file }: PreparedScenario, what: string)
 }
 
 /** Makes the plan's first run. @throws InputError if the scenario has no plan, or does not fit its system. */
-export function measurePlan(prepared: PreparedScenario, what: string): SituationPlan {
+export function measurePlan(prepared: PreparedScenario, what: string, hooks?: ProfilingHooks): SituationPlan {
   requireChaos(prepared, what);
   try {
-    return planOf(prepared);
+    return planOf(prepared, hooks);
   } catch (error) {
     throw error instanceof SetupError ? new InputError([asScenarioError(error, prepared)]) : error;
   }

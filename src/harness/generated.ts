@@ -29,6 +29,8 @@ export type { Plan as SituationPlan };
 
 type OnProgress = RunOptions['onProgress'];
 
+export type ProfilingHooks = Pick<RunOptions, 'onProgress' | 'onNotice' | 'onMilestone'>;
+
 /** The parts of a prepared scenario that `chaos` needs. */
 interface Source extends ParsedScenario {
   readonly file: string;
@@ -74,10 +76,7 @@ const profiles = new WeakMap<object, Profile>();
  *
  * @throws SetupError if the scenario does not fit its system.
  */
-export function profileOf(
-  prepared: Source,
-  { onProgress, onNotice }: Pick<RunOptions, 'onProgress' | 'onNotice'> = {},
-): Profile {
+export function profileOf(prepared: Source, { onProgress, onNotice, onMilestone }: ProfilingHooks = {}): Profile {
   const known = profiles.get(prepared.data);
   if (known !== undefined) return known;
   const chaos = chaosOf(prepared);
@@ -93,7 +92,7 @@ export function profileOf(
   };
   const measure = (plan: Plan) => {
     const options = optionsOf(plan, plan.profilingGroups[0]);
-    return completeProfile(tracedRun({ ...options, onNotice }), options);
+    return completeProfile(tracedRun({ ...options, onNotice, onMilestone }), options);
   };
   const guessed = measure(chaos.firstPlan());
   const measured = chaos.hasGuessedWrong(guessed) ? measure(chaos.firstPlan(guessed)) : guessed;
@@ -130,8 +129,8 @@ function tracedRun(options: RunOptions): TracedRun {
 }
 
 /** @throws SetupError if the scenario does not fit its system. */
-export function planOf(prepared: Source): Plan {
-  return chaosOf(prepared).plan(profileOf(prepared));
+export function planOf(prepared: Source, hooks?: ProfilingHooks): Plan {
+  return chaosOf(prepared).plan(profileOf(prepared, hooks));
 }
 
 /** In the order of the plan. @throws InputError if a name means no situation. */

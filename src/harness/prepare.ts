@@ -337,7 +337,8 @@ function locateError(
   return errorAt({ file: sourceFile, line: Number(line), column: Number(column) }, message.replace(` (${where})`, ''));
 }
 
-export interface ExtraRunOptions extends Pick<RunOptions, 'tracer' | 'keepGoing' | 'onProgress' | 'onNotice'> {
+export interface ExtraRunOptions
+  extends Pick<RunOptions, 'tracer' | 'keepGoing' | 'onProgress' | 'onNotice' | 'onMilestone'> {
   /** Keeps the trace even if the system's runs do not. */
   readonly keepsTrace?: boolean | undefined;
 }
@@ -363,14 +364,14 @@ function controlOptionsOf(prepared: PreparedScenario, script: PreparedScenario['
 
 /** Executes a schedule once. The result's notes name settings of the scenario that the protocol ignores. */
 export function executePrepared(given: PreparedScenario, schedule: Schedule, extra: ExtraRunOptions = {}): ExecutedRun {
-  const { keepsTrace, tracer, keepGoing, onProgress, onNotice } = extra;
+  const { keepsTrace, tracer, keepGoing, onProgress, onNotice, onMilestone } = extra;
   // Generating a scenario takes a profiling run, which may be long.
   const prepared = scenarioForSchedule(given, schedule, onProgress, onNotice);
   const { ignored, system } = prepared;
   const options = { ...runOptionsOf(prepared, schedule), keepGoing, onProgress };
   const startedMs = performance.now();
   const { result, execution } = runWithDetails(
-    { ...options, onNotice },
+    { ...options, onNotice, onMilestone },
     { tracer, keepsTrace, checkpoints: { every: 1 } },
   );
   rejectMisuse(result, execution);

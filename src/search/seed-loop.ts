@@ -23,7 +23,10 @@ export interface SeedListener {
   /** Called also if the run has no result. */
   onRunEnd?(request: RunRequest, testCase: TestCase): void;
   onRun?(ran: RunRecord): void;
-  /** A program has failed at its start, or a client keeps failing. Called during the run, once for each text. */
+  /**
+   * A program has failed at its start, a client keeps failing, or the first run has reached a milestone. Called during
+   * the run, once for each text.
+   */
   onNotice?(text: string, testCase: TestCase): void;
   /** A failure needs a file, or was shrunk. */
   onFailure?(recorded: RecordedFailure, testCase: TestCase): void;
@@ -213,9 +216,10 @@ export class SeedLoop {
     const { toolVersion, buildsTimelines: buildsTimeline, listener } = this.#options;
     const recording = { toolVersion, seenSignatures };
     const timeoutMs = this.#timeoutMsOf(request);
+    const reportsMilestones = explored.hasPrograms && this.#isFirstRun(request);
     listener.onRunStart?.(request, explored);
     const reply = await this.#pool.run(
-      { kind: 'run', ...request, buildsTimeline, timeoutMs, recording },
+      { kind: 'run', ...request, buildsTimeline, timeoutMs, recording, reportsMilestones },
       worker,
       (status) => {
         if (status.kind === 'notice') this.#notify(status.text, explored);
@@ -223,6 +227,11 @@ export class SeedLoop {
     );
     listener.onRunEnd?.(request, explored);
     return reply;
+  }
+
+  /** The first runs of later scenarios overlap other runs, so the order of their lines would depend on the workers. */
+  #isFirstRun({ testCase, measuresProfile = false }: RunRequest): boolean {
+    return measuresProfile && testCase === this.testCases.findIndex(({ isRegression }) => !isRegression);
   }
 
   #timeoutMsOf({ testCase }: JobId): number | undefined {

@@ -275,6 +275,14 @@ export class MessageChecker {
     }
   }
 
+  /** A violation that no later event can excuse. The end of the history may still show that another one has caused it. */
+  describeCertainFinding(): string | undefined {
+    // Without uniformity, a client that stops later takes its deliveries out of the history.
+    if (!this.#options.guarantees.uniform) return undefined;
+    const anomaly = this.#anomalies.causes[0] ?? this.#writeOffs.firstCertain;
+    return anomaly?.describe().description;
+  }
+
   /**
    * `isFinished`: all pending messages have had enough time to arrive. Changes nothing, so more events may follow.
    * The messages of `otherFindings`, those of invariants, are not counted as excused too. Without `grouping`, each kind

@@ -50,9 +50,18 @@ export class WriteOffs {
   arrived(message: MessageRecord): boolean {
     const writeOff = message.writtenOffSeq === never ? undefined : this.#standing.get(message);
     if (writeOff === undefined) return false;
-    const wasOnlySlow = writeOff.wasSkipped && writeOff.faultCount === this.#faults.count;
+    const wasOnlySlow = this.#mayBeOnlySlow(writeOff);
     if (wasOnlySlow) this.#standing.delete(message);
     return !wasOnlySlow;
+  }
+
+  /** The first that stays a finding, whenever its message arrives. */
+  get firstCertain(): Anomaly | undefined {
+    return [...this.#standing.values()].find((writeOff) => !this.#mayBeOnlySlow(writeOff))?.anomaly;
+  }
+
+  #mayBeOnlySlow({ wasSkipped, faultCount }: WriteOff): boolean {
+    return wasSkipped && faultCount === this.#faults.count;
   }
 
   /** Adds those that the end of the history no longer shows. */

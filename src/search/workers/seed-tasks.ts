@@ -18,7 +18,7 @@ import {
   scenarioForSchedule,
   withLeadingSignature,
 } from '../../harness/prepare.ts';
-import { withEffect } from '../../judge/index.ts';
+import { isUnwaived, withEffect } from '../../judge/index.ts';
 import { resultsOfAllowedExits } from '../../run/facts/allowed-exits.ts';
 import { factsOfSituation } from '../../run/facts/situation.ts';
 import {
@@ -30,6 +30,7 @@ import {
   type Stuck,
   signatureOf,
 } from '../../run/index.ts';
+import { findingMilestone, firstRunReporter } from '../../run/milestones.ts';
 import type { CheckedResult } from '../../run/self-check.ts';
 import type { ScenarioError } from '../../scenario/index.ts';
 import { scheduleOfSeed } from '../../simulator/random/index.ts';
@@ -54,6 +55,8 @@ interface RunTask extends RunRequest {
   readonly kind: 'run';
   /** Whether the run keeps its trace, and a failed result gets its timeline. */
   readonly buildsTimeline?: boolean;
+  /** Asks for a notice at each milestone of the run. */
+  readonly reportsMilestones?: boolean;
   /** Asks for the failures of the run, except those whose signatures have one already. */
   readonly recording?: { readonly toolVersion: string; readonly seenSignatures: readonly string[] };
 }
@@ -131,12 +134,17 @@ function run(task: RunTask, testCase: LoadedTestCase, hooks: TaskHooks): SeedRep
   const { seed, planned = [], effect, buildsTimeline, measuresProfile, recording } = task;
   if ('failureFile' in testCase) return runRegression(testCase, task.jobIndex, hooks);
   const schedule = scheduleOfSeed(seed);
+  const onMilestone = task.reportsMilestones && hooks.onNotice ? firstRunReporter(hooks.onNotice) : undefined;
   const ran = executePrepared(testCase.prepared, schedule, {
     ...hooks,
+    onMilestone,
     keepsTrace: buildsTimeline || measuresProfile,
   });
   const judged = effect === undefined ? ran.result : withEffect(ran.result, effect, factsOfSituation(ran.result));
   const result = { ...judged, planned, timeline: buildsTimeline ? ran.timelineOf(ran.result) : [] };
+  // The full report of a finding waits for the other runs of the first job.
+  const finding = result.findings.find(isUnwaived);
+  if (finding !== undefined) onMilestone?.(findingMilestone(finding.description));
   const { filesRead } = ran.execution;
   if (recording === undefined) return { kind: 'ran', result, failures: [], filesRead };
   const toRecord = [...resultsToReport(result), ...resultsOfAllowedExits(result, ran.execution)];

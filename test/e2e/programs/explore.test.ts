@@ -10,6 +10,13 @@ it('explore finds that a chat in memory survives no crash, and the failure repla
   const { plans, failures = [] } = reportSchema.parse(JSON.parse(search.out));
   const situations = plans?.[0]?.situations ?? [];
   expect(search.code).toBe(1);
+  expect(search.err.split('\n').slice(0, 5)).toEqual([
+    'chat: first run: the programs have started',
+    'chat: first run: 2 of 2 clients have logged in',
+    'chat: first run: the first message is delivered',
+    expect.stringMatching(/^chat: first run: violated: /),
+    expect.stringMatching(/^#1 /),
+  ]);
   expect(situations.find(({ name }) => name === 'single-messages')?.verdict).toBe('held');
   const file = failures.find((failure) => failure.situations.includes('crashes-when-idle/server'))?.file ?? '';
 
