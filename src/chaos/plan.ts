@@ -7,6 +7,7 @@ import { defined } from '../base/assert.ts';
 import { itemAt, lastOf } from '../base/lists.ts';
 import type { Effect } from '../judge/index.ts';
 import type { GeneratedScenario, Generator } from './generator.ts';
+import { omissionsOf } from './omissions.ts';
 import { browserStartsOf } from './pages.ts';
 import type { Profile } from './profile.ts';
 import { maxRandomRunCost } from './random-run.ts';
@@ -152,6 +153,11 @@ export class Plan {
     return Object.entries(records)
       .map(([title, all]) => ({ title, records: all.map(counted).filter(({ count }) => count > 0) }))
       .filter((part) => part.records.length > 0);
+  }
+
+  /** Each part of the whole plan that is shortened or left out, and why. */
+  get omissions(): readonly string[] {
+    return omissionsOf(this.#generator);
   }
 
   get jobCount(): number {

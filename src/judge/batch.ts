@@ -23,6 +23,8 @@ export type BatchDimension = 'seed' | 'run';
 
 export interface BatchRun extends Judgement, RunFacts {
   readonly persistence: Persistence;
+  /** By the kind of change. */
+  readonly confirmedChanges: Readonly<Record<string, number>>;
   /** Its seed, or its situations. */
   readonly label: string;
 }
@@ -78,12 +80,17 @@ function coverageGapsOf(all: readonly BatchRun[], { unit }: BatchOptions): reado
   const unmet = groupsOf(runs, (run) => run.unmet, keyOf).flatMap(({ first, runs: lacking }) => {
     const metCount = runs.length - lacking.length;
     if (first.kind === 'at-least') return tooFewRuns(first, metCount, runs.length, unit);
+    if (first.kind === 'change') return all.some((run) => confirms(run, first.name)) ? [] : [questionOfUnmet(first)];
     // A run without a restart does not lack this test, but has not made it either.
     const isMet = first.kind === 'persistence' ? runs.some((run) => run.persistence === 'tested') : metCount > 0;
     return isMet ? [] : [questionOfUnmet(first)];
   });
   const withoutEffect = runs.flatMap(({ questions }) => questions.find(({ kind }) => kind === 'no-effect') ?? []);
   return withoutEffect.length === runs.length ? [...withoutEffect.slice(0, 1), ...unmet] : unmet;
+}
+
+function confirms({ confirmedChanges }: BatchRun, kind: string): boolean {
+  return (confirmedChanges[kind] ?? 0) > 0;
 }
 
 const alwaysHalted: OpenQuestion = {

@@ -17,7 +17,7 @@ export const anyRunPpm = 0;
  * - `fault-setting`: a fault of another section never happened, such as `network.loss`.
  * - `sometimes`: a coverage point was never reached.
  * - `refused`: too many messages were refused.
- * - `change`: no written edit, deletion or kick of this kind was confirmed.
+ * - `change`: an edit, deletion or kick was requested, and none of that kind was confirmed.
  * - `at-least`: a fault happened fewer than `wanted` times.
  *
  * In a batch, a fraction `ofPpm` of the runs must meet an `at-least`, and one run is enough for any other kind. A run

@@ -30,6 +30,7 @@ export {
   outOfTime,
   questionsOfCore,
   questionsOfPlan,
+  questionsOfSelection,
 } from './search.ts';
 export { type Effect, judgeSituation, notRun, notStarted, type SituationFacts, withEffect } from './situation.ts';
 export {

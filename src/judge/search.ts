@@ -3,7 +3,7 @@
 import type { Expectation } from '../scenario/index.ts';
 import { missingFinding, nothingDelivered, untestedAgreement } from './expectations.ts';
 import { limitQuestion } from './run.ts';
-import { type Judgement, merge, type OpenQuestion } from './verdict.ts';
+import { isCoverageGap, type Judgement, merge, type OpenQuestion } from './verdict.ts';
 
 /** A run that has reached its timeout, or whose worker has died. */
 export function noResult(reason: string): OpenQuestion {
@@ -28,6 +28,17 @@ export function questionsOfPlan(
     if (silence !== undefined) return [{ ...silence, reason: `${silence.reason} in ${name}` }];
   }
   return [];
+}
+
+/**
+ * A selection has tested nothing if each of its results is `unknown`. `selected` has its situations and random runs,
+ * without the other situations of the first run.
+ */
+export function questionsOfSelection(selected: readonly Judgement[]): readonly OpenQuestion[] {
+  if (selected.some(({ verdict }) => verdict !== 'unknown')) return [];
+  // The batch has the doubts already.
+  const gap = selected.flatMap(({ questions }) => questions).find(isCoverageGap);
+  return gap === undefined ? [] : [{ ...gap, reason: `the selection has tested nothing: ${gap.reason}` }];
 }
 
 export interface CoreFacts {

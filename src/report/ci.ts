@@ -13,7 +13,7 @@ import { entryLabel, struckText } from './entries.ts';
 import { colorsAt, pluralize } from './format.ts';
 import type { ErrorJson } from './json-schema.ts';
 import { protocolLabel } from './run-text.ts';
-import { checkedText } from './sections.ts';
+import { checkedText, uncheckedEntryLines } from './sections.ts';
 import { extentText, type ResultTable, resultTable } from './table.ts';
 import { findingLabel, questionText, verdictInWords, verdictStyles } from './verdict.ts';
 import { checkedSection, counterexampleSection, failureTitle, violationLines } from './violation.ts';
@@ -77,7 +77,9 @@ const cellMarks = { good: '✅', warn: '⚠️', bad: '❌', faint: '' };
 function tableMarkdown({ title, columns, rows, facts, advice, entries }: ResultTable): string[] {
   const line = (cells: readonly string[]) => `| ${cells.join(' | ')} |`;
   const body = rows.map(({ name, cells }) => {
-    const marks = cells.map(({ text, mark }) => `${cellMarks[mark]} ${text.replace('✓', '')}`.trim());
+    const marks = cells.map(({ text, mark }) =>
+      `${cellMarks[mark]} ${mark === 'good' ? text.replace('✓', '') : text}`.trim(),
+    );
     return line([name, ...marks]);
   });
   return [
@@ -166,7 +168,16 @@ export function junitText(exploration: ExplorationSummary, errors: readonly Erro
     const problem = { kind: 'error', title: 'unknown', description: message, details: [] } as const;
     cases.push({ name: file, classname: 'tutti', wallMs: 0, problems: [problem] });
   }
-  return documentOf(cases, results.timing.wallMs);
+  return documentOf(cases, gapLines(exploration), results.timing.wallMs);
+}
+
+/** The gaps in coverage that have no test case. */
+function gapLines({ batches, tables }: ExplorationSummary): readonly string[] {
+  return batches.flatMap(({ testCase, batch }) => {
+    const { omissions = [] } = tables.find((table) => table.testCase === testCase) ?? {};
+    const lines = [...omissions.map((omission) => `left out: ${omission}`), ...uncheckedEntryLines(batch.runs)];
+    return lines.map((line) => `${testCase.name}: ${line}`);
+  });
 }
 
 /** A shard leaves out the situations that it has not run, because they are those of other shards. */
@@ -188,7 +199,7 @@ function situationCases(table: PlanTable, isShard: boolean, out: string): readon
   return situations.filter(({ hasRun }) => hasRun || !isShard).map(caseOf);
 }
 
-function documentOf(cases: readonly JUnitCase[], wallMs: number): string {
+function documentOf(cases: readonly JUnitCase[], output: readonly string[], wallMs: number): string {
   const countOf = (kind: Problem['kind']) => cases.filter(({ problems }) => leadingOf(problems)?.kind === kind).length;
   const errors = countOf('error');
   const failures = countOf('failure');
@@ -199,6 +210,7 @@ function documentOf(cases: readonly JUnitCase[], wallMs: number): string {
     `<testsuites name="tutti" ${counts} time="${seconds(wallMs)}">`,
     `  <testsuite name="tutti" ${counts} skipped="${skipped}" time="${seconds(wallMs)}">`,
     ...cases.flatMap(caseLines),
+    ...(output.length === 0 ? [] : [`    <system-out>${escapeXml(output.join('\n'))}</system-out>`]),
     '  </testsuite>',
     '</testsuites>',
     '',

@@ -101,3 +101,8 @@ export function colorsAt(level: 0 | 1 | 2 | 3): Colors {
 
 /** Red and yellow are for violations and faults. */
 const nodeColors = ['cyan', 'green', 'magenta', 'blue', 'cyanBright', 'greenBright', 'magentaBright'] as const;
+
+/** For an estimate: `40s`, `12 minutes`. */
+export function roughTime(seconds: number): string {
+  return seconds < 90 ? `${seconds}s` : `${formatCount(Math.round(seconds / 60))} minutes`;
+}

@@ -167,6 +167,7 @@ export function explorationReport(exploration: ExplorationSummary, context: Repo
         return { name, row, program, stage, job, hasRun, ...judgementOf(situation), refused, failures };
       }),
       sizes: Object.fromEntries(stages.map((stage) => [stage, table.totals?.[stage].count ?? 0])),
+      omissions: table.omissions,
       randomRuns: table.randomRuns.length,
     })),
     coverage: {

@@ -8,14 +8,14 @@ import { escapeLineBreaks } from '../base/escape.ts';
 import { itemAt } from '../base/lists.ts';
 import { getOrCreate } from '../base/maps.ts';
 import { formatOrder } from '../contract/guarantees.ts';
-import { type Judgement, merge, type Verdict, withoutCoverageGaps } from '../judge/index.ts';
+import { type Judgement, merge, type Verdict } from '../judge/index.ts';
 import type { RunResult } from '../run/index.ts';
 import { entriesOf, type PlanTable, roomsRow, type Stage, stages, type TriedSituation } from '../search/plan-table.ts';
 import { triedLines } from './bounds.ts';
 import { type CommandCall, commandLine, pathInFolder, scenarioOptionsOf } from './command.ts';
 import { entryLabel, entryLines, knownLabel } from './entries.ts';
 import { kindInWords } from './finding.ts';
-import { type Colors, colorsAt, columnWidths, formatCount, pluralize, shortDuration } from './format.ts';
+import { type Colors, colorsAt, columnWidths, formatCount, pluralize, roughTime, shortDuration } from './format.ts';
 import { checkedLines, crashLines, section, slowestLines } from './sections.ts';
 import { slownessLines } from './slowness.ts';
 
@@ -44,9 +44,11 @@ interface TableCell {
   readonly text: string;
   /** The number of runs behind a tick. 0 for any other text. */
   readonly runs: number;
-  /** `warn`: unknown, or only waived findings. `faint`: not all has run. */
+  /** The number of unknown results that `text` counts beside other results. */
+  readonly unknown: number;
+  /** `warn`: some are unknown, or only waived findings. `faint`: not all has run. */
   readonly mark: 'good' | 'warn' | 'bad' | 'faint';
-  /** The path of the failure file of each number in `text`. */
+  /** The path of the failure file of each finding with which `text` begins. */
   readonly files: readonly string[];
 }
 
@@ -80,7 +82,9 @@ export function resultTable(table: PlanTable, out: string): ResultTable {
   });
   const random = {
     name: randomRow,
-    cells: programs.map((program) => (program === null ? randomCellOf(table, out) : cellOf([], table, out))),
+    cells: programs.map((program) =>
+      program === null ? cellOfResults(table.randomRuns, table, out) : cellOf([], table, out),
+    ),
   };
   return {
     title: `What ${testCase.name} survives`,
@@ -94,6 +98,7 @@ export function resultTable(table: PlanTable, out: string): ResultTable {
       { label: 'checked', lines: checkedLines(runs) },
       { label: 'waits', lines: [...slowestLines(runs), ...slowestWithoutFaults(situations)] },
       { label: 'tried', lines: triedLines(runs.filter(({ verdict }) => verdict === 'held')) },
+      { label: 'left out', lines: table.omissions },
     ],
     advice: adviceOf(table).slice(0, maxAdvice),
     entries: entryLines(table.failures, table.known, false, { colors: colorsAt(0), out, unwritten: new Set() }),
@@ -105,40 +110,38 @@ function withVerdict(situations: readonly TriedSituation[], verdict: Verdict): r
 }
 
 function tickOf(runs: number): TableCell {
-  return { text: `✓ ${formatCount(runs)}`, runs, mark: 'good', files: [] };
+  return { text: `✓ ${formatCount(runs)}`, runs, unknown: 0, mark: 'good', files: [] };
 }
 
 function otherCellOf(text: string, mark: TableCell['mark'], files: readonly string[] = []): TableCell {
-  return { text, runs: 0, mark, files };
+  return { text, runs: 0, unknown: 0, mark, files };
 }
 
-/** A tick with the number of situations that have held, the numbers of findings, or `unknown`. */
 function cellOf(situations: readonly TriedSituation[], table: PlanTable, out: string): TableCell {
-  const { length } = situations;
   const ran = situations.filter(({ hasRun }) => hasRun);
-  if (ran.length === 0) return otherCellOf(length === 0 ? '' : 'not run', 'faint');
-  const held = withVerdict(ran, 'held').length;
-  const cell = merge(...ran);
-  const isInDoubt = held === 0 || cell.questions.some(({ kind }) => kind !== 'no-effect');
-  return remarkableCellOf(cell, isInDoubt, table, out) ?? tickOf(held);
+  if (ran.length === 0) return otherCellOf(situations.length === 0 ? '' : 'not run', 'faint');
+  return cellOfResults(ran, table, out);
 }
 
-function randomCellOf(table: PlanTable, out: string): TableCell {
-  const { randomRuns } = table;
-  const held = randomRuns.filter(({ verdict }) => verdict === 'held').length;
-  const cell = merge(...randomRuns.map(withoutCoverageGaps));
-  return remarkableCellOf(cell, cell.verdict === 'unknown' || held === 0, table, out) ?? tickOf(held);
+/** Such as `✓ 3`, `#1 #2`, `k1 (2 unknown)`, or `unknown` if all results are. */
+function cellOfResults(results: readonly Judgement[], table: PlanTable, out: string): TableCell {
+  const decided = results.filter(({ verdict }) => verdict !== 'unknown');
+  if (decided.length === 0) return otherCellOf('unknown', 'warn');
+  const cell = cellOfFindings(merge(...results), table, out) ?? tickOf(decided.length);
+  const unknown = results.length - decided.length;
+  if (unknown === 0) return cell;
+  const text = `${cell.text} (${formatCount(unknown)} unknown)`;
+  return { ...cell, text, unknown, mark: cell.mark === 'bad' ? 'bad' : 'warn' };
 }
 
-/** Undefined for a cell without findings and doubts. New findings hide a doubt, and a doubt hides waived findings. */
-function remarkableCellOf(cell: Judgement, isInDoubt: boolean, table: PlanTable, out: string): TableCell | undefined {
+/** Undefined without findings. New findings hide waived ones. */
+function cellOfFindings(cell: Judgement, table: PlanTable, out: string): TableCell | undefined {
   if (cell.verdict === 'violated') {
     const entries = entriesOf(table, cell);
     const files = entries.map(({ file }) => pathInFolder(out, file.name));
     // The later findings of a mutant have no entries.
     return otherCellOf(entries.map(({ number }) => entryLabel(number)).join(' ') || 'violated', 'bad', files);
   }
-  if (isInDoubt) return otherCellOf('unknown', 'warn');
   const labels = cell.findings.map(({ waiver }) =>
     waiver?.by === 'known' ? knownLabel(waiver.entry + 1) : 'expected',
   );
@@ -150,14 +153,13 @@ function remarkableCellOf(cell: Judgement, isInDoubt: boolean, table: PlanTable,
  * without effect has run too. The line `plan` counts those.
  */
 export function extentText(table: PlanTable): string {
-  const { situations, totals, randomRuns, isSelection } = table;
+  const { situations, totals, randomRuns, selection } = table;
   const ranOf = (stage: Stage) => situations.filter((each) => each.hasRun && each.stage === stage).length;
   const ofPlan = totals ? stages.map((stage) => `${stage} ${ranOf(stage)} of ${totals[stage].count}`) : ['no plan'];
   const parts = [...ofPlan, ...(randomRuns.length === 0 ? [] : [pluralize(randomRuns.length, 'random run')])];
   const seconds = restSecondsOf(table);
-  const time = seconds < 90 ? `${seconds}s` : `${formatCount(Math.round(seconds / 60))} minutes`;
-  const rest = seconds === 0 ? '' : `; the rest would take about ${time}`;
-  return `${isSelection ? 'a selection: ' : ''}${parts.join(', ')}${rest}`;
+  const rest = seconds === 0 ? '' : `; the rest would take about ${roughTime(seconds)}`;
+  return `${selection === undefined ? '' : 'a selection: '}${parts.join(', ')}${rest}`;
 }
 
 /** The processor time of the situations that have not run, at the speed of those that have. 0 after a finding. */
@@ -289,9 +291,11 @@ function folded(rows: readonly TableRow[]): readonly TableRow[] {
   const byCells = new Map<string, TableRow[]>();
   for (const row of rows) {
     const key = row.cells.map(({ text, runs }) => (runs > 0 ? '✓' : text)).join();
-    getOrCreate(byCells, ownLines.includes(row.name) ? row.name : key, () => []).push(row);
+    const hasOwnLine = ownLines.includes(row.name) || row.cells.some(({ unknown }) => unknown > 0);
+    getOrCreate(byCells, hasOwnLine ? row.name : key, () => []).push(row);
   }
   return [...byCells.values()].flatMap((equal) => {
+    if (equal.length === 1) return equal;
     const cells = itemAt(equal, 0).cells.map((cell, column) => {
       const runs = equal.reduce((sum, row) => sum + itemAt(row.cells, column).runs, 0);
       return runs > 0 ? tickOf(runs) : cell;

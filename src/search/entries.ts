@@ -100,7 +100,7 @@ export function knownEntriesOf(results: ExplorationResults, testCase: TestCase):
 function isSearchComplete({ ended, shard, plans, runsWithoutResult }: ExplorationResults, testCase: number): boolean {
   const plan = plans.find((each) => each.testCase === testCase);
   // A whole plan takes hours. A search that has the default budget counts as whole.
-  const hasWholePlan = plan === undefined || (!plan.isSelection && plan.outcomes.length >= plan.defaultSize);
+  const hasWholePlan = plan === undefined || (plan.selection === undefined && plan.outcomes.length >= plan.defaultSize);
   const hasAllResults = runsWithoutResult.every((run) => run.testCase !== testCase);
   return ended === 'done' && shard === undefined && hasWholePlan && hasAllResults;
 }

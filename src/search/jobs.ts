@@ -45,6 +45,7 @@ export class Jobs {
   #plan: Plan | undefined;
   #profile: Profile | undefined;
   #totals: PlanResults['totals'];
+  #omissions: readonly string[] = [];
   /** The system has failed before its first situation, or its first run has no result. */
   #isHopeless = false;
   #onProfiled = () => {};
@@ -83,9 +84,10 @@ export class Jobs {
     const defaultSize = entries.filter(({ job }) => job < defaultJobCount).length;
     const outcomes = entries.flatMap(({ name }) => this.#outcomes.get(name) ?? []);
     const { testCase, count } = this;
-    const isSelection = this.#options.situations !== undefined;
+    const selection = this.#options.situations;
+    const ofWholePlan = { totals: this.#totals, omissions: this.#omissions };
     const jobCount = Number.isFinite(count) ? count : undefined;
-    return { testCase, entries, outcomes, coreBeyondLimits, totals: this.#totals, isSelection, defaultSize, jobCount };
+    return { testCase, entries, outcomes, coreBeyondLimits, ...ofWholePlan, selection, defaultSize, jobCount };
   }
 
   jobAt(jobIndex: number, limits: Pick<RunRequest, 'deadline' | 'finishesIfHealed'>): Job {
@@ -180,6 +182,7 @@ export class Jobs {
     this.#profile = profile;
     this.#plan = situations ? chaos.plan(profile, situations) : whole;
     this.#totals = totalsOf(whole);
+    this.#omissions = this.#isHopeless ? [] : whole.omissions;
     const error = situations && unknownSituationError(situations, whole);
     if (error !== undefined && !this.#isHopeless) runner.reject(error);
     this.#report();

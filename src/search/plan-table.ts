@@ -14,7 +14,7 @@ export interface TriedSituation extends PlanEntry, Omit<SituationOutcome, keyof 
   readonly hasRun: boolean;
 }
 
-export interface PlanTable extends Pick<PlanResults, 'totals' | 'isSelection'> {
+export interface PlanTable extends Pick<PlanResults, 'totals' | 'omissions' | 'selection'> {
   readonly testCase: TestCase;
   /** All runs, of the plan and random. */
   readonly runs: readonly RunResult[];
@@ -31,14 +31,14 @@ export interface PlanTable extends Pick<PlanResults, 'totals' | 'isSelection'> {
 
 export function planTableOf(
   testCase: TestCase,
-  { entries, outcomes, totals, isSelection }: PlanResults,
+  { entries, outcomes, totals, omissions, selection }: PlanResults,
   runs: readonly RunResult[],
   { failures, known }: Pick<PlanTable, 'failures' | 'known'>,
 ): PlanTable {
   const byName = new Map(outcomes.map((outcome) => [outcome.name, outcome]));
   const situations = entries.flatMap((entry): TriedSituation[] => {
     const outcome = byName.get(entry.name);
-    if (outcome === undefined && entry.stage !== 'core' && !isSelection) return [];
+    if (outcome === undefined && entry.stage !== 'core' && selection === undefined) return [];
     return [{ ...entry, ...(outcome ?? withoutFigures(entry.name, notRun)), hasRun: outcome !== undefined }];
   });
   return {
@@ -47,7 +47,8 @@ export function planTableOf(
     rows: rowNames,
     situations,
     totals,
-    isSelection,
+    omissions,
+    selection,
     randomRuns: runs.filter(({ planned }) => planned.length === 0),
     failures: failures.filter((found) => found.testCase === testCase),
     known: known.filter((entry) => entry.testCase === testCase),

@@ -108,8 +108,10 @@ export interface PlanResults {
   readonly coreBeyondLimits: readonly string[];
   /** Of the whole plan, of which `entries` may be a selection. Undefined without a profile. */
   readonly totals: Readonly<Record<Stage, { readonly count: number; readonly costUs: number }>> | undefined;
-  /** The user has chosen situations or stages, so the search is judged on those. */
-  readonly isSelection: boolean;
+  /** Each part of the whole plan that is shortened or left out, and why. */
+  readonly omissions: readonly string[];
+  /** The situations or stages that the user has chosen. The search is judged on those. */
+  readonly selection: readonly string[] | undefined;
   /** The number of situations within the default budget. */
   readonly defaultSize: number;
   /** The number of jobs that the budget asks for. Undefined: no limit. */

@@ -4,6 +4,7 @@
  */
 
 import { assert, defined } from '../base/assert.ts';
+import { isMeant } from '../chaos/index.ts';
 import type { Failure } from '../failures/failure.ts';
 import { failureFileName } from '../failures/file-names.ts';
 import {
@@ -16,6 +17,7 @@ import {
   type OpenQuestion,
   questionsOfCore,
   questionsOfPlan,
+  questionsOfSelection,
   unwaivedSignatures,
   withQuestions,
 } from '../judge/index.ts';
@@ -80,8 +82,9 @@ export function summarize(results: ExplorationResults, save: SaveFailure = (name
     // A shard, and a search that has stopped early, say that they are a part.
     const owesCore = plan !== undefined && (shard?.of ?? 1) === 1 && ended === 'done';
     const ofPlan = [...questionsOfPlan(plan?.outcomes ?? []), ...(owesCore ? questionsOfCore(coreFactsOf(plan)) : [])];
+    const ofSelection = owesCore ? questionsOfSelection(selectedResultsOf(plan, batch)) : [];
     const lacksRuns = batch.verdict === 'held' && (ended === 'interrupted' || ended === 'partial');
-    const questions = [...unfinished, ...ofPlan, ...(lacksRuns ? [incomplete] : [])];
+    const questions = [...unfinished, ...ofPlan, ...ofSelection, ...(lacksRuns ? [incomplete] : [])];
     return { testCase, batch: withQuestions(batch, questions) };
   });
   const saved = failuresOf(results, save);
@@ -105,11 +108,20 @@ export function summarize(results: ExplorationResults, save: SaveFailure = (name
 }
 
 /** A selection owes the situations that it has of the core. It also owes its first run, so that it cannot pass without any. */
-function coreFactsOf({ entries, outcomes, isSelection, coreBeyondLimits }: PlanResults): CoreFacts {
-  const owed = entries.filter(({ stage, job }) => stage === 'core' || (isSelection && job === 1));
+function coreFactsOf({ entries, outcomes, selection, coreBeyondLimits }: PlanResults): CoreFacts {
+  const owed = entries.filter(({ stage, job }) => stage === 'core' || (selection !== undefined && job === 1));
   const names = new Set(owed.map(({ name }) => name));
   const ran = outcomes.filter(({ name }) => names.has(name)).length;
   return { ran, total: names.size, beyondLimits: coreBeyondLimits };
+}
+
+/** Empty without a selection. A selection has random runs only if it names them. */
+function selectedResultsOf({ entries, outcomes, selection }: PlanResults, { runs }: Batch): readonly Judgement[] {
+  if (selection === undefined) return [];
+  const selected = entries.filter((entry) => selection.some((given) => isMeant(entry, given)));
+  const names = new Set(selected.map(({ name }) => name));
+  const randomRuns = runs.filter(({ planned }) => planned.length === 0);
+  return [...outcomes.filter(({ name }) => names.has(name)), ...randomRuns];
 }
 
 /** Each finding of each run has a waiver, or else fails the search and has a failure file of its signature. */

@@ -4,7 +4,9 @@ import { InputError } from '../../api/inputs.ts';
 import { itemAt } from '../../base/lists.ts';
 import { type SituationPlan, situationsMeant } from '../../harness/generated.ts';
 import { ExitCode } from '../../judge/exit-codes.ts';
-import { pluralize } from '../../report/index.ts';
+import { pluralize, roughTime } from '../../report/format.ts';
+import { section } from '../../report/sections.ts';
+import { firstRunReporter } from '../../run/milestones.ts';
 import { formatScenario } from '../../scenario/format.ts';
 import { stages } from '../../search/plan-table.ts';
 import { planScenarios } from '../inputs.ts';
@@ -21,22 +23,37 @@ export const planCommand = defineCommand({
     ...scenarioOptions,
   },
   example: 'tutti plan --print crashes/server > crash.yaml',
-  details: 'The plan depends on its first run. This command makes that run, but reports no finding.',
+  details: 'The plan depends on its first run. This command makes that run, but does not judge it.',
   action(file, options, terminal) {
     const { scenarios } = planScenarios([file], options);
     if (scenarios.length !== 1)
       throw InputError.of(file, `has ${pluralize(scenarios.length, 'scenario')}`, 'give one file');
-    const plan = measurePlan(itemAt(scenarios, 0).prepared, 'tutti plan');
+    const { prepared } = itemAt(scenarios, 0);
+    const onNotice = (text: string) => terminal.log(`${prepared.scenario.name}: ${text}`);
+    const plan = measurePlan(prepared, 'tutti plan', { onNotice, onMilestone: firstRunReporter(onNotice) });
     if (options.print !== undefined) terminal.print(scenarioText(plan, options.print));
-    else if (options.json) terminal.print(JSON.stringify({ toolVersion, situations: plan.entries }, undefined, 2));
+    else if (options.json) terminal.print(jsonText(plan));
     else if (options.list !== undefined) terminal.print(situationsMeant([options.list], plan).join('\n'));
     else terminal.print(overviewText(plan, terminal));
     return ExitCode.ok;
   },
 });
 
+function jsonText({ entries, omissions }: SituationPlan): string {
+  return JSON.stringify(
+    { toolVersion, coreCostUs: coreCostUsOf(entries), omissions, situations: entries },
+    undefined,
+    2,
+  );
+}
+
+/** The estimate follows from counts of the first run, so it is the same on each machine. */
+function coreCostUsOf(entries: SituationPlan['entries']): number {
+  return entries.filter(({ stage }) => stage === 'core').reduce((sum, { costUs }) => sum + costUs, 0);
+}
+
 /** Each record that applies, with the number of its situations and the mistake that it finds. */
-function overviewText({ entries, parts }: SituationPlan, { colors }: Terminal): string {
+function overviewText({ entries, parts, omissions }: SituationPlan, { colors }: Terminal): string {
   const width = Math.max(...parts.flatMap(({ records }) => records.map(({ name }) => name.length)));
   const sections = parts.map(({ title, records }) => [
     colors.strong(`${title.padEnd(width + 2)}  count  finds`),
@@ -44,9 +61,12 @@ function overviewText({ entries, parts }: SituationPlan, { colors }: Terminal): 
     '',
   ]);
   const counts = stages.map((stage) => `${stage} ${entries.filter((entry) => entry.stage === stage).length}`);
+  const coreTime = roughTime(Math.ceil(coreCostUsOf(entries) / 1_000_000));
   return [
     ...sections.flat(),
+    ...(omissions.length === 0 ? [] : [...section('left out', omissions, colors.strong), '']),
     `${pluralize(entries.length, 'situation')}: ${counts.join(', ')}. To see their names: --list core`,
+    `The core takes roughly ${coreTime} of processor time, which the workers share.`,
   ].join('\n');
 }
 

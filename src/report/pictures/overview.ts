@@ -73,10 +73,9 @@ function tableOf({ title, columns, rows }: ResultTable, linkTo: LinkTo): Markup 
   return markup`<div class="table"><table class="results" aria-label="${title}"><tr><td>${titles}${body}</table></div>`;
 }
 
-/** A cell has one file for each of its numbers. */
+/** The first words of a cell are the numbers of its files. */
 function linked(text: string, files: readonly string[], linkTo: LinkTo): Markup[] {
-  const numbers = text.split(' ');
-  return (numbers.length === files.length ? numbers : [text]).map((part, nth) => {
+  return text.split(' ').map((part, nth) => {
     const link = linkTo(files[nth] ?? '');
     return markup`${nth > 0 && ' '}${link === undefined ? part : markup`<a href="${link}">${part}</a>`}`;
   });

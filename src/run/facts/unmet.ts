@@ -50,11 +50,10 @@ export function unmetExpectations(scenario: Scenario, runCounts: RunCounts): rea
     const counts = { found: runCounts.refused, wanted: refusedAtMost };
     unmet.push({ kind: 'refused', name: 'refused', ...counts, ofPpm: allRunsPpm });
   }
-  // The plan reports a generated change without effect itself.
-  for (const kind of scenario.isDrawn ? [] : runCounts.requestedChanges)
-    require('change', kind, runCounts.confirmedChanges[kind]);
   // Each drawn run has only some faults and features.
   const sometimesPpm = scenario.isDrawn ? anyRunPpm : allRunsPpm;
+  for (const kind of runCounts.requestedChanges)
+    require('change', kind, runCounts.confirmedChanges[kind], 1, sometimesPpm);
   if (runCounts.isAgreementUntested && !runCounts.isSilent) require('agreement', 'receivers', 0, 1, sometimesPpm);
   for (const name of scenario.sometimes)
     require('sometimes', name, runCounts.sometimes.get(name) ?? 0, 1, sometimesPpm);

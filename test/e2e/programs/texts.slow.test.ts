@@ -36,7 +36,9 @@ function chat(onLarge: string, keys: object, lineBreak = '\\ndata: ') {
 async function outcomeOf(name: string, file: string) {
   const prepared = prepareScenario(file, {});
   const plan = { regressions: [], scenarios: [{ input: prepared.input, prepared }] };
-  const { batches, tables, failures } = summarize(await runExploration(plan, { seeds: 'default', situations: [name] }));
+  // A selection passes only if one of its situations has had an effect.
+  const situations = ['single-messages', name];
+  const { batches, tables, failures } = summarize(await runExploration(plan, { seeds: 'default', situations }));
   for (const { file } of failures) expect(replay(file.recorded.failure).isReproduced).toBe(true);
   const { verdict, questions } = tables[0]?.situations.find((each) => each.name === name) ?? {};
   return { verdict, questions, passes: batches[0]?.batch.verdict === 'held' };

@@ -47,6 +47,13 @@ describe('a batch', () => {
     expect(judge(held, [{}, {}], { selfChecks: [{ seed: '1', divergence: undefined }] })).toEqual(['held']);
   });
 
+  it('needs a confirmation for each kind of change that any run has tried', () => {
+    const tried = unmet('change', 'delete', 1, 1);
+    const confirmed = (edit: number, deletions: number) => ({ confirmedChanges: { edit, delete: deletions, kick: 0 } });
+    expect(judge(held, [{}, tried, confirmed(1, 0)])).toEqual(['unknown', 'no delete was confirmed']);
+    expect(judge(held, [{}, tried, confirmed(0, 1)])).toEqual(['held']);
+  });
+
   it('lists each kind of finding with its runs', () => {
     const runs = [{}, violating('ordered/gap'), violating('ordered/gap', 'persisted/lost'), stuckFor('no leader')];
     expect(judge(held, runs)).toEqual([

@@ -71,7 +71,8 @@ function planWith(states: States): PlanResults {
     outcomes,
     totals,
     coreBeyondLimits: [],
-    isSelection: false,
+    omissions: [],
+    selection: undefined,
     defaultSize: entries.length,
     jobCount: undefined,
   };
@@ -149,11 +150,33 @@ describe('the table', () => {
 
   it('is no pass until the core has run, unless the search is a shard', () => {
     const states = { ...calm, 'is-paused/db': 'not run' } as const;
-    const selection = { plans: [{ ...planWith(states), isSelection: true }] };
+    const selection = { plans: [{ ...planWith(states), selection: ['is-paused'] }] };
     expect(summaryOf(states).questions).toMatchObject([{ kind: 'no-core' }]);
     expect(textOf(states)).toContain('only 1 of the 2 situations of the core have run');
     expect(summaryOf(states, [], { shard: { index: 1, of: 2 } }).verdict).toBe('held');
     expect(summaryOf(states, [], selection).questions).toMatchObject([{ kind: 'no-core' }]);
+  });
+
+  it('counts the unknown situations beside a tick or a finding, also if it is folded', () => {
+    const others = Object.fromEntries(rowNames.slice(0, 30).map((row) => [row, 'held' as const]));
+    const states = {
+      ...others,
+      'crashes/db1': 'held',
+      'crashes/db2': 'without effect',
+      'crashes/api1': 'lost',
+      'crashes/api2': 'undecided',
+    } as const;
+    expect(textOf(states)).toMatch(/crashes .* ✓ 1 \(1 unknown\) +#1 \(1 unknown\)\n/);
+    expect(jobSummary(summaryOf(states), [], 'f')).toContain('| ⚠️ ✓ 1 (1 unknown) | ❌ #1 (1 unknown) |');
+  });
+
+  it('is no pass if no selected situation has had an effect', () => {
+    const states = { ...calm, 'is-paused/db': 'without effect', 'is-paused/api': 'held' } as const;
+    const verdictOf = (selection: readonly string[], random: readonly object[] = []) =>
+      summaryOf(states, random, { plans: [{ ...planWith(states), selection }] }).verdict;
+    expect(verdictOf(['is-paused/db'])).toBe('unknown');
+    expect(verdictOf(['is-paused'])).toBe('held');
+    expect(verdictOf(['is-paused/db', 'random'], [{}])).toBe('held');
   });
 
   it('is no pass if the limits leave out a part of the core', () => {
@@ -170,7 +193,7 @@ describe('the table', () => {
 
   it('counts no unknown random run as held', () => {
     const text = textOf(calm, [{}, withoutDeliveries]);
-    expect(text).toMatch(/random runs +✓ 1\n/);
+    expect(text).toMatch(/random runs +✓ 1 \(1 unknown\)\n/);
     expect(text).toContain('npx tutti run chat.yaml --seed 2');
   });
 
@@ -321,6 +344,19 @@ describe('other reports of a plan', () => {
     for (const { file } of summary.failures)
       for (const text of [JSON.stringify(report.failures), jobSummary(summary, [], 'f')])
         expect(text).toContain(file.name);
+  });
+
+  it('each format names the omissions of the plan, and the entries of a page that were not checked', () => {
+    const plans = [{ ...planWith(calm), omissions: ['a second room'] }];
+    const summary = summaryOf(calm, [{ uncheckedEntries: { count: 2, example: 'Today' } }], { plans });
+    for (const text of [explorationText(summary, options), jobSummary(summary, [], 'f'), junitText(summary, [], 'f')]) {
+      expect(text).toMatch(/left out.* a second room/);
+      expect(text).toMatch(/not checked: up to 2 entries of a page .*Today/);
+    }
+    expect(reportSchema.parse(explorationReport(summary, { exitCode: 0, errors: [], out: 'f' }))).toMatchObject({
+      plans: [{ omissions: ['a second room'] }],
+      runs: [{}, { uncheckedEntries: { count: 2 } }],
+    });
   });
 
   it('the progress has a bar and the time left', () => {

@@ -10,6 +10,7 @@ const batchNamed = (scenario: string) =>
 const cells = ['drawn.json', 'other.json'].map((file) => ({
   text: 'lost',
   runs: 0,
+  unknown: 0,
   mark: 'bad' as const,
   files: [file],
 }));
@@ -31,9 +32,16 @@ it('a table links the cells that have a page', () => {
 
 it('each finding of a cell links to its own failure', () => {
   const batch = batchNamed('chat');
-  const rows = [{ name: 'crashes', cells: [{ text: '#1 #2', runs: 0, mark: 'bad' as const, files: ['a', 'b'] }] }];
+  const rows = [
+    {
+      name: 'crashes',
+      cells: [{ text: '#1 #2 (1 unknown)', runs: 0, unknown: 1, mark: 'bad' as const, files: ['a', 'b'] }],
+    },
+  ];
   const overview = { batches: [batch], tables: new Map([[batch, { ...table, rows }]]), known: [], notes: [] };
-  expect(coverageOf(overview, (file) => `#${file}`).text).toContain('<a href="#a">#1</a> <a href="#b">#2</a>');
+  expect(coverageOf(overview, (file) => `#${file}`).text).toContain(
+    '<a href="#a">#1</a> <a href="#b">#2</a> (1 unknown)',
+  );
 });
 
 it('several scenarios each keep their table or their bounds, and text of programs stays text', () => {

@@ -26,6 +26,13 @@ describe('unmet expectations', () => {
     expect(told(0, 0)).toEqual([]);
   });
 
+  it('include a generated change without a confirmation, which another run may make up for', () => {
+    const scenario = { ...scenarioWith({ kind: 'held' }), isDrawn: true as const };
+    const all = unmetExpectations(scenario, { ...shown, broadcasts: 1, refused: 0, requestedChanges: ['delete'] });
+    expect(all.map(describeUnmet)).toEqual(['no delete was confirmed']);
+    expect(unmetByOneRun(all)).toEqual([]);
+  });
+
   it('include too many refused messages', () => {
     expect(told(400, 41)).toEqual(['refused messages: 41, at most 40 allowed']);
     expect(told(5, 1)).toEqual(['refused messages: 1, at most 0 allowed']);
