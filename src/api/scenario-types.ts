@@ -474,6 +474,27 @@ export interface ScenarioKeys {
   };
   /** Parts of the run, one after another. Operations and faults name theirs with `in`. Each begins when the system has recovered from the one before. */
   readonly situations?: readonly string[];
+  /** Parts of a situation. Each ends on an event, and only after its faults have met traffic. */
+  readonly phases?: readonly {
+    /** The situation. Its phases count from 1, in the order of this list. */
+    readonly in: string;
+    /** Shortest length of the phase. Default: 0s. */
+    readonly lasts?: Duration;
+    /** Round trips that add to lasts. */
+    readonly trips?: number;
+    /** The event that ends it: first-confirmed, confirmed, delivered, healed, or { reconnected: [NODE] }. */
+    readonly until?:
+      | 'first-confirmed'
+      | 'confirmed'
+      | 'delivered'
+      | 'healed'
+      | {
+          /** Each of these nodes has opened or accepted a connection. */
+          readonly reconnected: readonly string[];
+        };
+    /** After this time without progress, the script goes on without the event. Default: it ends after heal.within, and is unknown. */
+    readonly patience?: Duration;
+  }[];
   /** Scripted operations. Scripted broadcasts replace the default of workload.broadcasts. */
   readonly operations?: readonly ScenarioOperation[];
   /** Planned faults. See tutti list faults. */
@@ -710,6 +731,12 @@ export type ScenarioCut =
 export type ScenarioFault = {
   /** One of the situations, or startup with after. Times and events then count from its start. */
   readonly in?: string;
+  /** One of the situation's phases. Times then count from its start. */
+  readonly phase?: number;
+  /** With phase: a further delay, in round trips. One is the run's fastest confirmation. */
+  readonly trips?: number;
+  /** With phase: the fault lasts at least until the end of this phase. */
+  readonly through?: number;
   /** Once, at this virtual time. */
   readonly at?: Duration;
   /** Repeatedly: the time between one fault and the next, such as 400ms..900ms. */
@@ -916,6 +943,10 @@ export type ScenarioFault = {
 export type ScenarioOperation = {
   /** One of the situations. Times then count from its start. */
   readonly in?: string;
+  /** One of the situation's phases. Times then count from its start. */
+  readonly phase?: number;
+  /** With phase: a further delay, in round trips. One is the run's fastest confirmation. */
+  readonly trips?: number;
   /** Virtual time of the operation. */
   readonly at: Duration;
 } & (
@@ -934,6 +965,8 @@ export type ScenarioOperation = {
       readonly count?: number;
       /** With count: the time between two messages. Default: 0s. */
       readonly every?: Duration;
+      /** With count and phase: round trips that add to every. */
+      readonly 'every-trips'?: number;
       /** Lets a later edit or delete refer to this message. */
       readonly name?: string;
     }

@@ -16,7 +16,7 @@ import { type Parameters, usualParameters } from './parameters.ts';
 import { type Profile, smallBytes } from './profile.ts';
 import { duration, type ScenarioFragment } from './random-stream.ts';
 import { crashVerbs, type Fault, isAboutMessage, Script, type TimedOperation } from './script.ts';
-import { faultData, operationData } from './script-data.ts';
+import { faultData, operationData, phaseData } from './script-data.ts';
 import type { Situation } from './situations/combine.ts';
 import { type Kind, keepSituations, kindsOf } from './situations/order.ts';
 import { System } from './situations/system.ts';
@@ -42,7 +42,11 @@ const crowdEvents = { login: 10, delivery: 3 };
 
 /** A protocol's deadlines allow for many unlucky elections in a row, and for retries that have backed off. */
 const deadlineRestarts = 40;
+const maxRestartUs = 20_000_000;
 const minDeadlineUs = 20_000_000;
+
+/** The virtual time that a run allows for each request, because a rate limit may slow down any script. */
+const slowRequestUs = 30_000_000;
 
 const restartVerbs: readonly Fault['verb'][] = [...crashVerbs, 'deploy', 'upgrade'];
 
@@ -85,6 +89,10 @@ function fewClientsOf({ programs = [], operations, faults, network }: Scenario, 
   // Parsed senders and members would list all users.
   const { workload, topology } = data;
   return Math.max(clientCopiesOf(programs), lastClientIn([operations, faults, workload, topology, network], ''));
+}
+
+function requestCountOf({ operations }: Script): number {
+  return operations.reduce((sum, operation) => sum + (operation.kind === 'broadcast' ? operation.count : 1), 0);
 }
 
 function hasOutsiders({ topology: { rooms, clients } }: Scenario): boolean {
@@ -201,13 +209,14 @@ export class Generator {
 
   /** The script of a situation that begins a run. It must meet clients that are connected. */
   firstScriptOf(situation: Situation): Script {
-    const { senders, profile } = this.system;
+    const { senders } = this.system;
     const { world, placeInRun } = this.scriptOf(situation);
     const needsWarmUp = situation.name !== singleMessages.name && world.rooms === undefined && placeInRun !== 'alone';
     const script = this.newScript();
     if (needsWarmUp) {
       script.talk(senders);
-      script.wait(profile.warmUpUs);
+      // The first messages have waited for logins and elections, so they do not show the length of a round trip.
+      script.talk(senders.slice(0, 1));
     }
     return this.#write(situation, script);
   }
@@ -255,17 +264,14 @@ export class Generator {
   scenarioOf(scripts: readonly NamedScript[], environment: ScenarioFragment = {}): GeneratedScenario {
     const data = this.#data;
     const { scenario, stated, profile } = this.system;
-    // A single script needs no `situations`, unless it begins a run whose senders are not known yet.
-    const isSequence = scripts.length > 1 || profile.links.length === 0;
     const entriesOf = (dataOf: (script: Script) => readonly ScenarioFragment[]) =>
-      scripts.flatMap(({ name, script }) =>
-        dataOf(script).map((entry) => ({ ...(isSequence && { in: name }), ...entry })),
-      );
+      scripts.flatMap(({ name, script }) => dataOf(script).map((entry) => ({ in: name, ...entry })));
     const hasOwnMessages = ['broadcasts', 'every'].some((key) => isStated(data, 'workload', key));
     const { rooms = this.#rooms, clients, settings = {} } = scripts[0]?.script.world ?? {};
-    const within = duration(Math.max(minDeadlineUs, deadlineRestarts * this.usual.restartUs));
+    const within = duration(Math.max(minDeadlineUs, deadlineRestarts * Math.min(profile.restartUs, maxRestartUs)));
     const virtualUs = scripts.reduce(
-      (sum, { script }) => sum + 2 * (script.endUs + scenario.heal.withinUs),
+      (sum, { script }) =>
+        sum + 2 * (script.endUs + 2 * scenario.heal.withinUs + requestCountOf(script) * slowRequestUs),
       scenario.limits.virtualUs,
     );
     const triesSizes = !stated.size && scripts.some(({ script }) => script.triesSizes);
@@ -283,7 +289,8 @@ export class Generator {
       ...(scenario.programs === undefined && { deadlines: { response: within, delivery: within }, heal: { within } }),
       ...(this.#auditsCrash && { audit: { crash: true } }),
       limits: { virtual: duration(virtualUs) },
-      situations: isSequence ? scripts.map(({ name }) => name) : [],
+      situations: scripts.map(({ name }) => name),
+      phases: entriesOf(({ phases }) => phases.map(phaseData)),
       operations: entriesOf(({ operations }) => operations.map(operationData)),
       faults: entriesOf(({ faults }) => faults.map(faultData)),
     };

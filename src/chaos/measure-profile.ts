@@ -48,9 +48,7 @@ export function measureProfile(first: TracedRun, further: readonly TracedRun[]):
   const [messages = []] = tracesIn(singleMessages.name);
   const [restart = []] = tracesIn(allCrash);
   const path = pathOf(messages, -1);
-  const answers = path.filter(isAnswer);
   const catchUps = tracesIn(kindAt(reconnects, whenIdle)).map(catchUpOf);
-  const longest = (timeOf: (catchUp: CatchUp) => number) => Math.max(0, ...catchUps.map(timeOf));
   const recovery = recoveryOf(restart);
   const bootEndUs = phases.setupStartUs ?? phases.workloadStartUs ?? 0;
   const startup = itemAt(runs, 0).trace.filter(({ what, atUs }) => what === 'disk' && atUs < bootEndUs);
@@ -76,12 +74,6 @@ export function measureProfile(first: TracedRun, further: readonly TracedRun[]):
     ...messageStepsOf(path, pathOf(messages, -2), nodes),
     reconnectSteps: catchUps.flatMap(({ entries }) => reconnectStepsOf(entries, nodes)),
     bootSteps: bootStepsOf(startup, nodes),
-    messageUs: spanOf(path.slice(0, path.findIndex(isAnswer) + 1)) || defaults.messageUs,
-    confirmationLagUs: spanOf(answers.slice(0, answers.findIndex(({ name }) => name === 'outcome') + 1)),
-    deliveryUs: spanOf(path) || defaults.deliveryUs,
-    warmUpUs: slowestOf(withoutProbes(messages), messages),
-    reconnectUs: catchUps.length === 0 ? defaults.reconnectUs : longest(({ waitUs }) => waitUs),
-    catchUpUs: longest(({ entries }) => spanOf(entries)) || defaults.catchUpUs,
     restartUs: spanOf(recovery) || bootEndUs + defaults.restartUs,
     timersUs: roundestOf(nodes.filter((node) => !hasBrowser(node)).flatMap(timersOf)),
     maxBytes: pages.length > 0 ? Math.min(deliveredBytes, pageLimits.maxBytes) : deliveredBytes,
@@ -209,11 +201,6 @@ function answeredIdOf({ what, name, detail }: TraceEntry): MessageId | undefined
   return name === 'delivered' ? detail[2].id : undefined;
 }
 
-/** A local echo takes no time, and does not count. */
-function isAnswer(entry: TraceEntry, _index: number, path: Trace): boolean {
-  return answeredIdOf(entry) !== undefined && entry.atUs > (path[0]?.atUs ?? 0);
-}
-
 function deliveredBytesOf({ what, name, detail }: TraceEntry): number {
   return what === 'observe' && name === 'delivered' ? detail[2].bytes.length - detail[2].id.length - 1 : 0;
 }
@@ -238,16 +225,6 @@ function pathOf(situation: Trace, place: number): Trace {
     : path.filter(({ atUs }) => atUs <= lastAnswer.atUs + afterAnswerUs);
 }
 
-/** The longest time from the sending of a message in `sending` to its last answer in `all`. */
-function slowestOf(sending: Trace, all: Trace): number {
-  const latencyOf = (sent: TraceEntry, id: MessageId) =>
-    (all.findLast((entry) => answeredIdOf(entry) === id) ?? sent).atUs - sent.atUs;
-  return sending.reduce((max, entry) => {
-    const id = sentIdOf(entry);
-    return id === undefined ? max : Math.max(max, latencyOf(entry, id));
-  }, 0);
-}
-
 function idleEventsPerSecond(situation: Trace): number {
   const endUs = withoutProbes(situation).findLast((entry) => sentIdOf(entry) !== undefined)?.atUs ?? 0;
   const idle = situation.filter(({ atUs }) => atUs >= endUs - idleGapUs && atUs < endUs);
@@ -257,7 +234,6 @@ function idleEventsPerSecond(situation: Trace): number {
 interface CatchUp {
   /** The client's events, from its first packet until it has caught up. */
   readonly entries: Trace;
-  readonly waitUs: number;
   /** In the last half second offline, scaled to a second. */
   readonly offlineEvents: number;
 }
@@ -272,7 +248,6 @@ function catchUpOf(situation: Trace): CatchUp {
   return {
     // A client that is owed nothing has caught up when it has subscribed.
     entries: entries.length > 0 || firstPacket < 0 ? entries : own.slice(firstPacket),
-    waitUs: (own[firstPacket]?.atUs ?? onlineUs + defaults.reconnectUs) - onlineUs,
     offlineEvents: 2 * eventsIn(offline),
   };
 }

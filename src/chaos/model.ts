@@ -2,6 +2,7 @@
  * Keeps generated faults within the scenario's `model`. A run enforces the model too, but only by skipping a fault, and
  * a search must not spend its runs on faults that never happen.
  */
+import { itemAt } from '../base/lists.ts';
 import { type CommandSpec, roles } from '../contract/index.ts';
 import { type FailingNode, mayFail } from '../faults/faulty-nodes.ts';
 import { buildNodeLayout, topologyOf } from '../run/index.ts';
@@ -102,12 +103,14 @@ export class AllowedFailures {
   }
 
   /** Whether each fault of the script can happen. */
-  allowsScript({ faults }: Script): boolean {
+  allowsScript(script: Script): boolean {
     const { failures, faulty } = this.#model;
     const mayRestart = failures === 'crash-recovery';
     if (mayRestart && faulty === 'all') return true;
     const outages: { readonly nodes: readonly string[]; readonly endUs: number }[] = [];
-    for (const timed of faults.toSorted((one, other) => one.atUs - other.atUs)) {
+    const startsUs = script.phaseStartsUs();
+    const faults = script.faults.map((each) => ({ ...each, atUs: itemAt(startsUs, each.phase - 1) + each.atUs }));
+    for (const timed of faults.sort((one, other) => one.atUs - other.atUs)) {
       const { fault, atUs } = timed;
       const needsRestart = deployVerbs.includes(fault.verb) || diskErrorVerbs.includes(fault.verb);
       if (!needsRestart && !crashVerbs.includes(fault.verb)) continue;

@@ -1,18 +1,21 @@
-/** The times and counts from which situations build their scripts. The plan uses the usual ones, a random run draws its own. */
+/**
+ * The durations and counts from which situations build their scripts. The plan takes them from fixed ladders, and the
+ * profile's costs only choose the rung. So a small change of the tested code changes few scripts. A random run draws its own.
+ */
 import { usualBodyBytes } from '../run/index.ts';
-import type { Scenario } from '../scenario/index.ts';
+import { formatDuration, type Scenario } from '../scenario/index.ts';
 import { countPages, pageLimits } from './pages.ts';
 import { type Profile, smallBytes } from './profile.ts';
 import type { RandomStream } from './random-stream.ts';
 import type { ScriptOptions } from './script.ts';
 
-export interface Parameters
-  extends Omit<ScriptOptions, 'limits' | 'model' | 'pages'>,
-    Pick<Profile, 'reconnectUs' | 'catchUpUs' | 'restartUs'> {
+export interface Parameters extends Omit<ScriptOptions, 'limits' | 'model' | 'pages'> {
   /** An ordinary outage. */
   readonly outageUs: number;
   /** An outage that outlasts a few retries and an election, but not the usual timeouts of requests. */
   readonly shortUs: number;
+  /** An outage of one copy, after which the others have taken over. */
+  readonly failoverUs: number;
   /** An outage that outlasts timeouts, heartbeats and a failover. */
   readonly longUs: number;
   /** The longest absence that a run can afford. */
@@ -30,7 +33,7 @@ export interface Parameters
 const secondUs = 1_000_000;
 
 /** The cost of a long outage, and of an extreme one, in events. */
-const longEvents = 1_500;
+const longEvents = 2_500;
 const extremeEvents = 12_000;
 
 /**
@@ -39,6 +42,10 @@ const extremeEvents = 12_000;
  */
 const minLongUs = { pages: 35 * secondUs, programs: 15 * secondUs, protocol: 2 * secondUs };
 const maxLongUs = 150 * secondUs;
+const longLadderUs = [maxLongUs, 35 * secondUs, 15 * secondUs];
+const extremeLadderUs = [12_000 * secondUs, 4_000 * secondUs, 1_000 * secondUs];
+
+const fullSizes = { count: 3, backlog: 120 };
 
 /** Where an event takes more processor time than this, situations get fewer messages. */
 const cheapEventUs = 800;
@@ -47,33 +54,52 @@ const cheapEventUs = 800;
 const dearMessageUs = 150_000;
 
 export function usualParameters(profile: Profile, { programs, limits }: Scenario): Parameters {
-  const { reconnectUs, catchUpUs, events } = profile;
-  const idleUsFor = (cost: number) => Math.floor(cost / events.idleSecond) * secondUs;
+  const { events } = profile;
+  const rungOf = (ladderUs: readonly number[], cost: number) =>
+    ladderUs.find((us) => (us / secondUs) * events.idleSecond <= cost) ?? 0;
   const hasPages = countPages(profile) > 0;
   const kind = hasPages ? 'pages' : programs ? 'programs' : 'protocol';
-  const longUs = Math.max(minLongUs[kind], Math.min(maxLongUs, idleUsFor(longEvents)));
-  // The user of a page types on only after the confirmation.
-  const messageUs = Math.min(profile.messageUs + (hasPages ? profile.confirmationLagUs : 0), secondUs / 5);
-  const restartUs = Math.min(profile.restartUs, 20 * secondUs);
-  const weight = Math.max(1, profile.eventCostUs / cheapEventUs);
-  const messagesFor = (cost: number) => Math.ceil(cost / events.message / weight);
+  const longUs = Math.max(minLongUs[kind], rungOf(longLadderUs, longEvents));
+  const messageEvents = nearestPowerOfTwo(events.message * Math.max(1, profile.eventCostUs / cheapEventUs));
+  const messagesFor = (cost: number) => Math.ceil(cost / messageEvents);
+  const withinLimit = (us: number) => Math.min(us, limits.absenceUs);
   return {
-    messageUs,
-    settleUs: 2 * Math.min(profile.deliveryUs, 2 * secondUs) + 5 * messageUs,
+    pace: 1,
     sizeBytes: usualBodyBytes,
-    reconnectUs,
-    catchUpUs: Math.min(catchUpUs, secondUs),
-    restartUs,
     // Just after the round periods of retry timers, so that the next attempt takes a whole period.
-    outageUs: Math.min(1_020_000, limits.absenceUs),
-    shortUs: Math.min(Math.max(programs ? 3_300_000 : secondUs, 2 * restartUs), longUs, limits.absenceUs),
-    longUs: Math.min(longUs, limits.absenceUs),
-    extremeUs: Math.min(Math.max(5 * longUs, idleUsFor(extremeEvents)), limits.absenceUs),
-    count: events.message * profile.eventCostUs > dearMessageUs ? 2 : 3,
-    backlog: hasPages ? pageLimits.backlog : Math.min(120, messagesFor(4_000)),
+    outageUs: withinLimit(1_020_000),
+    shortUs: withinLimit(programs ? 3_300_000 : secondUs),
+    failoverUs: withinLimit(programs ? 10 * secondUs : secondUs),
+    longUs: withinLimit(longUs),
+    extremeUs: withinLimit(Math.max(5 * longUs, rungOf(extremeLadderUs, extremeEvents))),
+    count: events.message * profile.eventCostUs > dearMessageUs ? 2 : fullSizes.count,
+    backlog: hasPages ? pageLimits.backlog : Math.min(fullSizes.backlog, messagesFor(4_000)),
     largeBytes: profile.maxBytes,
     messagesFor,
   };
+}
+
+function nearestPowerOfTwo(value: number): number {
+  let power = 1;
+  while (1.5 * power < value) power *= 2;
+  return power;
+}
+
+/** The sizes that the profile's costs have cut, as phrases for the report. The scenario's own limits are not among them. */
+export function shorteningsOf(system: Timed): readonly string[] {
+  const { profile, scenario } = system;
+  const { longUs, count, backlog } = usualParameters(profile, scenario);
+  const fullLongUs = Math.min(maxLongUs, scenario.limits.absenceUs);
+  const timerUs = Math.max(0, ...timersWithin(Number.POSITIVE_INFINITY, system));
+  const outlivesTimers = timerUs <= Math.max(longestAffordableTimerUs(system), 2 * longUs);
+  return [
+    ...(longUs < fullLongUs ? [`long faults last ${formatDuration(longUs)}, not ${formatDuration(fullLongUs)}`] : []),
+    ...(backlog < fullSizes.backlog
+      ? [`a backlog has ${backlog} messages, not ${fullSizes.backlog}, and other loads are smaller too`]
+      : []),
+    ...(count < fullSizes.count ? [`a series has ${count} messages, not ${fullSizes.count}`] : []),
+    ...(outlivesTimers ? [] : [`no silence outlasts the timer of ${formatDuration(timerUs)}`]),
+  ];
 }
 
 interface Timed {
@@ -103,40 +129,31 @@ export function longestAffordableTimerUs(system: Timed): number {
   return Math.max(0, ...timersWithin(maxSilenceCostUs / system.profile.eventCostUs, system));
 }
 
+const retriesUs = [secondUs / 2, 1.5 * secondUs, 3.5 * secondUs, 7.5 * secondUs];
+
 /**
- * The lengths of a condition below the long one. They end just after one, two and three failed retries of a backoff
+ * The lengths of a condition below the long one. They end just after the first failed retries of a backoff
  * that doubles, and just after each timer. Of lengths that are close, the longest stands for all.
  */
 export function ladderOf(system: Timed): readonly number[] {
-  const retryUs = Math.max(system.profile.reconnectUs, secondUs / 2);
-  const waitsUs = [retryUs, 3 * retryUs, 7 * retryUs, ...timersWithin(longEvents, system).slice(0, 2 * maxTimers)];
+  const waitsUs = [...retriesUs, ...timersWithin(1_500, system).slice(0, 2 * maxTimers)];
   const lengthsUs = waitsUs.map((us) => Number((1.1 * us).toPrecision(2))).sort((one, other) => other - one);
   const rungsUs: number[] = [];
   for (const us of lengthsUs) if (us < 0.7 * (rungsUs[0] ?? system.scenario.limits.absenceUs)) rungsUs.unshift(us);
   return rungsUs;
 }
 
-/** `extraUs` is the time that the run's slower network and disks add to a message. */
-export function drawParameters(
-  random: RandomStream,
-  usual: Parameters,
-  { timersUs }: Profile,
-  extraUs: number,
-): Parameters {
+export function drawParameters(random: RandomStream, usual: Parameters, { timersUs }: Profile): Parameters {
   const near = (value: number) => random.logUniform(value / 3, 2 * value);
-  const messageUs = usual.messageUs + extraUs;
   const timerUs = random.oneOf(timersUs.filter((us) => us <= usual.longUs)) ?? secondUs;
-  const nearTimerUs = timerUs + random.integer(-Math.min(messageUs, timerUs / 2), messageUs);
+  const nearTimerUs = timerUs + random.oneOf([-1, 1]) * random.logUniform(100, 25_000);
   return {
     ...usual,
-    messageUs: near(messageUs),
-    settleUs: near(usual.settleUs + 5 * extraUs),
+    pace: near(100) / 100,
     sizeBytes: random.logUniform(10, smallBytes),
-    reconnectUs: near(usual.reconnectUs + extraUs),
-    catchUpUs: usual.catchUpUs + 3 * extraUs,
-    restartUs: near(usual.restartUs + 3 * extraUs),
     outageUs: random.oneOf([random.logUniform(2_000, 5 * secondUs), near(usual.outageUs), nearTimerUs]),
     shortUs: near(usual.shortUs),
+    failoverUs: near(usual.failoverUs / 2),
     longUs: random.oneOf([random.logUniform(usual.longUs / 10, usual.longUs), timerUs + random.integer(0, timerUs)]),
     extremeUs: near(usual.extremeUs),
     count: random.logUniform(2, 8),

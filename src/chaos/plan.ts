@@ -5,14 +5,12 @@
 
 import { defined } from '../base/assert.ts';
 import { itemAt, lastOf } from '../base/lists.ts';
-import type { Effect } from '../judge/index.ts';
 import type { GeneratedScenario, Generator } from './generator.ts';
 import { omissionsOf } from './omissions.ts';
 import { browserStartsOf } from './pages.ts';
 import type { Profile } from './profile.ts';
 import { maxRandomRunCost } from './random-run.ts';
 import type { Script } from './script.ts';
-import { effectOf } from './script-data.ts';
 import { changes } from './situations/changes.ts';
 import { causes, pairsRow, type Situation, situationsAt, strikesOf, trafficSituations } from './situations/combine.ts';
 import { conditions } from './situations/conditions.ts';
@@ -193,8 +191,8 @@ export class Plan {
     return generator.scenarioOf(scripts);
   }
 
-  effectOf(name: string): Effect {
-    return effectOf(this.#generator.scriptOf(this.#situation(name)));
+  isInStartup(name: string): boolean {
+    return this.#generator.scriptOf(this.#situation(name)).faults.some(({ trigger }) => trigger?.isInStartup);
   }
 
   get #runCost(): number {

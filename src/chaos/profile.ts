@@ -45,19 +45,7 @@ export interface Profile {
   readonly reconnectSteps: readonly Step[];
   /** Some of the writes, syncs and renames of each server program before the workload. */
   readonly bootSteps: readonly Step[];
-  /** From a broadcast to its confirmation, or to its first delivery if that is sooner. */
-  readonly messageUs: number;
-  /** The time by which the confirmation follows the first delivery, as when a server publishes before it stores. */
-  readonly confirmationLagUs: number;
-  /** From a broadcast to its last delivery. */
-  readonly deliveryUs: number;
-  /** The same for the slowest of a run's first messages, which wait for connections and elections. */
-  readonly warmUpUs: number;
-  /** From the end of a disconnect to the client's next attempt to connect. */
-  readonly reconnectUs: number;
-  /** From that attempt until the client has caught up. */
-  readonly catchUpUs: number;
-  /** From a restart of all servers to the first new message that is confirmed or delivered. */
+  /** From a restart of all servers to the first new message that is confirmed or delivered. Only deadlines use it. */
   readonly restartUs: number;
   /** The durations of the system's own timers, the roundest first. Those of pages are unknown. */
   readonly timersUs: readonly number[];
@@ -94,12 +82,6 @@ export function guessProfile(
     fanOutSteps: [],
     reconnectSteps: [],
     bootSteps: [],
-    messageUs: 10_000,
-    confirmationLagUs: 0,
-    deliveryUs: 100_000,
-    warmUpUs: 100_000,
-    reconnectUs: 1_000_000,
-    catchUpUs: 10_000,
     restartUs: 1_000_000,
     timersUs: [],
     maxBytes: smallBytes,

@@ -3,13 +3,13 @@
  * three faults, or luck. Each seed uses only a few kinds, because faults mask each other (swarm testing: Groce et al.,
  * ISSTA 2012).
  */
-import { latencyDistribution } from '../simulator/index.ts';
+import { itemAt } from '../base/lists.ts';
 import type { GeneratedScenario, Generator, NamedScript } from './generator.ts';
 import { browserStartsOf } from './pages.ts';
 import { drawParameters } from './parameters.ts';
 import { metro } from './protocols/outages.ts';
 import { RandomStream, type ScenarioFragment } from './random-stream.ts';
-import type { Script } from './script.ts';
+import type { Script, ScriptTime } from './script.ts';
 import type { Situation } from './situations/combine.ts';
 import { isBasic, keepSituations } from './situations/order.ts';
 
@@ -21,7 +21,10 @@ const minCostRestarts = 12;
 
 const maxSituations = 8;
 const maxKinds = 4;
-const maxOverlap = 2;
+const overlapPercent = 50;
+
+/** One fault may keep another from its effect, so a random run claims none, and goes on after this time. */
+const patienceUs = 10_000_000;
 
 const crashPointPercent = 35;
 const maxCrashPoint = 40;
@@ -37,14 +40,12 @@ export function maxRandomRunCost({ system: { profile }, limits }: Generator): nu
 export function drawProgramRun(generator: Generator, seed: string): GeneratedScenario {
   const random = RandomStream.ofSeed(seed);
   const isFirst = seed === '1';
-  const { environment, extraUs } = isFirst
-    ? { environment: {}, extraUs: 0 }
-    : drawEnvironment(random.fork('environment'), generator);
+  const environment = isFirst ? {} : drawEnvironment(random.fork('environment'), generator);
   const swarm = drawSwarm(random.fork('swarm'), generator, isFirst);
   const scripts: NamedScript[] = [];
   const left = { cost: maxRandomRunCost(generator), virtualUs: generator.limits.virtualUs };
   for (let draws = 0; swarm.length > 0 && draws < 3 * maxSituations && scripts.length < maxSituations; draws++) {
-    const { name, script } = drawScript(random, generator, swarm, extraUs);
+    const { name, script } = drawScript(random, generator, swarm);
     if (!generator.system.failures.allowsScript(script)) continue;
     const cost = generator.costOf(script);
     if (cost > left.cost || script.endUs > left.virtualUs) continue;
@@ -79,60 +80,65 @@ function drawSwarm(
 }
 
 /** One situation, or two that overlap. One that ends the run happens only once. */
-function drawScript(
-  random: RandomStream,
-  generator: Generator,
-  swarm: readonly (readonly Situation[])[],
-  extraUs: number,
-): NamedScript {
+function drawScript(random: RandomStream, generator: Generator, swarm: readonly (readonly Situation[])[]): NamedScript {
   const { system, usual } = generator;
-  const parameters = drawParameters(random, usual, system.profile, extraUs);
-  const script = generator.newScript(parameters);
-  const names: string[] = [];
-  for (let left = random.integer(1, maxOverlap); left > 0 && script.placeInRun === 'any'; left--) {
-    const situation = random.oneOf(random.oneOf(swarm));
-    const { endUs } = script;
-    script.nowUs = endUs === 0 ? 0 : random.oneOf([random.logUniform(1, endUs), random.integer(0, endUs)]);
+  const parameters = drawParameters(random, usual, system.profile);
+  const scriptOf = (situation: Situation) => {
+    const script = generator.newScript(parameters);
     situation.write({ script, parameters, system });
-    names.push(situation.name);
-  }
+    return script;
+  };
+  const first = random.oneOf(random.oneOf(swarm));
+  const second = random.oneOf(random.oneOf(swarm));
+  const script = scriptOf(first);
+  const other = scriptOf(second);
+  const overlaps = random.chance(overlapPercent) && other.placeInRun === 'any';
+  if (overlaps) addMainPhase(random, script, other);
   moveIntoSteps(random.fork(`crash points ${script.endUs}`), script);
-  return { name: names.join(' + '), script };
+  script.relax(patienceUs);
+  return { name: overlaps ? `${first.name} + ${second.name}` : first.name, script };
+}
+
+/** Adds the faults and messages of one phase of `other` to a random phase of `script`. Phases with faults come first. */
+function addMainPhase(random: RandomStream, script: Script, other: Script): void {
+  const drawPhase = ({ faults, operations }: Script) =>
+    random.oneOf<ScriptTime | undefined>(faults.length > 0 ? faults : operations)?.phase ?? 1;
+  const source = drawPhase(other);
+  const phase = Math.min(script.phases.length, drawPhase(script) + random.oneOf([0, 0, 1, 2]));
+  const startsUs = script.phaseStartsUs();
+  const lengthUs = itemAt(startsUs, phase) - itemAt(startsUs, phase - 1);
+  const offsetUs = random.oneOf([random.logUniform(1, lengthUs), random.integer(0, lengthUs)]);
+  const timeOf = ({ atUs, trips }: ScriptTime) => ({ phase, atUs: atUs + offsetUs, trips });
+  for (const timed of other.faults.filter((each) => each.phase === source))
+    script.faults.push({ ...timed, ...timeOf(timed), through: undefined });
+  for (const operation of other.operations.filter((each) => each.phase === source)) {
+    if (operation.kind === 'command') script.operations.push({ ...operation, ...timeOf(operation) });
+    if (operation.kind !== 'broadcast') continue;
+    const { client, room } = operation;
+    script.at(timeOf(operation), () => script.send([{ client, room }], operation));
+  }
 }
 
 /** A crash at a fixed time falls between two steps of its program. So some wait for a random send or disk call instead. */
-function moveIntoSteps(random: RandomStream, { faults, endUs }: Script): void {
+function moveIntoSteps(random: RandomStream, { faults, operations }: Script): void {
   for (const [index, timed] of faults.entries()) {
-    const { fault, trigger, atUs } = timed;
+    const { fault, trigger, phase } = timed;
     if (fault.verb !== 'crash' && fault.verb !== 'power-loss' && fault.verb !== 'posix-power-loss') continue;
-    if (trigger !== undefined || atUs === endUs || !random.chance(crashPointPercent)) continue;
+    const hasTraffic = operations.some((operation) => operation.phase === phase);
+    if (trigger !== undefined || !hasTraffic || !random.chance(crashPointPercent)) continue;
     const point = { event: { 'crash-point': fault.target }, nth: random.logUniform(1, maxCrashPoint) };
-    faults[index] = { ...timed, trigger: { ...point, windowUs: endUs - atUs, isInStartup: false } };
+    faults[index] = { ...timed, trigger: point };
   }
 }
 
-/** Slow links and slow disks widen every race. `extraUs` is the time that they add to a message. */
-function drawEnvironment(
-  random: RandomStream,
-  { system }: Generator,
-): { environment: ScenarioFragment; extraUs: number } {
-  const network = random.oneOf([
-    { oneWayUs: 0, keys: {} },
-    { oneWayUs: 5_000, keys: { latency: metro } },
-    { oneWayUs: latencyDistribution('wan').medianUs, keys: { latency: { 'client-server': 'wan' } } },
-  ]);
-  const disk = random.oneOf([
-    { syncUs: 0, keys: {} },
-    { syncUs: 0, keys: {} },
-    { syncUs: 10 * latencyDistribution('hdd').medianUs, keys: { latency: 'hdd' } },
-  ]);
+/** Slow links and slow disks widen every race. */
+function drawEnvironment(random: RandomStream, { system }: Generator): ScenarioFragment {
+  const network = random.oneOf([{}, { latency: metro }, { latency: { 'client-server': 'wan' } }]);
+  const disk = random.oneOf([{}, {}, { latency: 'hdd' }]);
   const packetFaults = [
     { loss: random.percentFromPpm(3_000, 30_000) },
     { duplicate: random.percentFromPpm(3_000, 200_000), reorder: random.percentFromPpm(10_000, 300_000) },
   ];
   const flaky = system.allows('network') ? random.oneOf([{}, {}, {}, {}, ...packetFaults]) : {};
-  return {
-    environment: { network: { ...network.keys, ...flaky }, disk: disk.keys },
-    extraUs: 2 * network.oneWayUs + disk.syncUs,
-  };
+  return { network: { ...network, ...flaky }, disk };
 }

@@ -1,30 +1,32 @@
 /**
- * The entries of a script as a scenario file has them, and as a run counts them. A failure file and `tutti plan --print`
+ * The entries of a script as a scenario file has them. A failure file and `tutti plan --print`
  * hold this form. Nothing reads it back but the scenario's parser.
  */
-import { changeKinds } from '../contract/index.ts';
-import type { Effect } from '../judge/index.ts';
 import { formatDuration, formatFraction } from '../scenario/index.ts';
 import { startupSituation } from '../values/timing.ts';
 import { formatSize } from '../values/units.ts';
 import type { ScenarioFragment } from './random-stream.ts';
-import type { Fault, Script, TimedFault, TimedOperation } from './script.ts';
+import type { Fault, ScriptPhase, ScriptTime, TimedFault, TimedOperation } from './script.ts';
 
 export function operationData(operation: TimedOperation): ScenarioFragment {
-  const at = formatDuration(operation.atUs);
+  const time = timeData(operation);
   if (operation.kind === 'command') {
     const { node, name, arguments: values } = operation;
-    return { at, node, command: name, ...(values && { arguments: values }) };
+    return { ...time, node, command: name, ...(values && { arguments: values }) };
   }
   const { client, kind } = operation;
-  if (!('room' in operation)) return { at, client, [kind]: operation.name };
+  if (!('room' in operation)) return { ...time, client, [kind]: operation.name };
   const { room } = operation;
-  if (operation.kind === 'kick') return { at, client, kick: operation.member, room };
-  if (operation.kind !== 'broadcast') return { at, client, [kind]: room };
-  const { sizeBytes, alphabet, count, everyUs, name } = operation;
-  const series = count > 1 && { count, every: formatDuration(everyUs) };
+  if (operation.kind === 'kick') return { ...time, client, kick: operation.member, room };
+  if (operation.kind !== 'broadcast') return { ...time, client, [kind]: room };
+  const { sizeBytes, alphabet, count, everyUs, everyTrips, name } = operation;
+  const series = count > 1 && {
+    count,
+    ...(everyUs > 0 && { every: formatDuration(everyUs) }),
+    ...tripsData('every-trips', everyTrips),
+  };
   return {
-    at,
+    ...time,
     client,
     broadcast: room,
     size: formatSize(sizeBytes),
@@ -34,17 +36,43 @@ export function operationData(operation: TimedOperation): ScenarioFragment {
   };
 }
 
-export function faultData(timed: TimedFault): ScenarioFragment {
-  // The run is valid even if a generated fault never happens. The plan reports that itself.
-  return { ...timingData(timed), ...actionData(timed.fault), 'at-least': 0 };
+export function phaseData({ atUs, trips, until, patienceUs }: ScriptPhase): ScenarioFragment {
+  return {
+    ...(atUs > 0 && { lasts: formatDuration(atUs) }),
+    ...tripsData('trips', trips),
+    ...(until && { until }),
+    ...(patienceUs && { patience: formatDuration(patienceUs) }),
+  };
 }
 
-function timingData({ atUs, trigger }: TimedFault): ScenarioFragment {
-  if (trigger === undefined) return { at: formatDuration(atUs) };
-  const { event, nth, waitUs, windowUs, isInStartup } = trigger;
+export function faultData(timed: TimedFault): ScenarioFragment {
+  const { fault, through, isOptional } = timed;
+  return {
+    ...timingData(timed),
+    ...actionData(fault),
+    ...(through && { through }),
+    ...(isOptional && { 'at-least': 0 }),
+  };
+}
+
+function timeData({ phase, atUs, trips }: ScriptTime): ScenarioFragment {
+  return { phase, at: formatDuration(atUs), ...tripsData('trips', trips) };
+}
+
+function tripsData(key: string, trips: number): ScenarioFragment {
+  return trips === 0 ? {} : { [key]: Number(trips.toFixed(3)) };
+}
+
+function timingData(timed: TimedFault): ScenarioFragment {
+  const { phase, atUs, trigger } = timed;
+  if (trigger === undefined) return timeData(timed);
+  const { event, nth, waitTrips = 0, windowUs, isInStartup } = trigger;
   if (isInStartup) return { in: startupSituation, after: event, nth };
-  const window = { from: formatDuration(atUs), until: formatDuration(atUs + windowUs) };
-  return { after: event, nth, ...window, ...(waitUs && { wait: formatDuration(Math.ceil(waitUs)) }) };
+  const window = {
+    ...(atUs > 0 && { from: formatDuration(atUs) }),
+    ...(windowUs && { until: formatDuration(Math.ceil(atUs + windowUs)) }),
+  };
+  return { phase, after: event, nth, ...window, ...tripsData('trips', waitTrips) };
 }
 
 function actionData(fault: Fault): ScenarioFragment {
@@ -78,32 +106,4 @@ function actionData(fault: Fault): ScenarioFragment {
     default:
       return { [verb]: target, for: length };
   }
-}
-
-interface Signs {
-  /** The count that shows that the fault has struck. Default: its verb. */
-  readonly struck?: string;
-  /** The count that shows that traffic has met it. Other faults hit a process or a connection itself. */
-  readonly met?: string;
-}
-
-const signs: Partial<Readonly<Record<Fault['verb'], Signs>>> = {
-  partition: { met: 'cut' },
-  clog: { met: 'held' },
-  'silent-disconnect': { struck: 'disconnect' },
-  'slow-handler': { met: 'held-message' },
-  'disk-full': { met: 'refused-write' },
-  'failing-syncs': { struck: 'disk-fail', met: 'failed-sync' },
-  'failing-writes': { struck: 'disk-fail', met: 'failed-write' },
-};
-
-/** Each fault of the script must strike, and traffic must meet it. */
-export function effectOf({ faults, operations, tooManyRefusals }: Script): Effect {
-  const verbs = faults.filter(({ isOptional }) => !isOptional).map(({ fault }) => fault.verb);
-  const struck = verbs.map((verb) => signs[verb]?.struck ?? verb);
-  const met = new Set(verbs.flatMap((verb) => signs[verb]?.met ?? []));
-  const isInStartup = faults.some(({ trigger }) => trigger?.isInStartup);
-  const commands = operations.filter(({ kind }) => kind === 'command').length;
-  const changes = changeKinds.filter((kind) => operations.some((operation) => operation.kind === kind));
-  return { faults: [...struck, ...met], tooManyRefusals, commands, changes, isInStartup };
 }

@@ -1,9 +1,13 @@
 /**
- * The operations and faults of one situation, and the world that they need. A script keeps each value within the limits
- * and the model that the scenario states.
+ * The phases, operations and faults of one situation, and the world that they need. A script has no measured times: it
+ * waits for events, and spaces its traffic in round trips. It keeps each value within the limits and
+ * the model that the scenario states.
  */
+import { assert } from '../base/assert.ts';
+import { itemAt, lastOf } from '../base/lists.ts';
 import type { Model } from '../contract/index.ts';
-import type { Alphabet, Range } from '../scenario/index.ts';
+import { faultKinds } from '../faults/index.ts';
+import type { Alphabet, PhaseEnd, Range } from '../scenario/index.ts';
 
 /** Names, or `it` for the node of the event that a fault waits for. */
 export type Nodes = string | readonly string[];
@@ -45,18 +49,34 @@ export type Fault =
 
 export const crashVerbs: readonly Fault['verb'][] = ['crash', 'power-loss', 'posix-power-loss'];
 
-/** A fault waits for the `nth` such event, and then for `waitUs`. */
+/** A fault waits for the `nth` such event, and then for `waitTrips` round trips. */
 export interface Trigger {
   readonly event: EventData;
   readonly nth: number;
-  readonly waitUs?: number;
+  readonly waitTrips?: number;
 }
 
-export interface TimedFault {
-  readonly fault: Fault;
+/** A time within a phase: `atUs`, and so many round trips, after its start. */
+export interface ScriptTime {
+  /** From 1. */
+  readonly phase: number;
   readonly atUs: number;
-  /** Events count from `atUs`, or from the first boot. */
-  readonly trigger: (Trigger & { readonly windowUs: number; readonly isInStartup: boolean }) | undefined;
+  readonly trips: number;
+}
+
+/** Its time is its shortest length. */
+export interface ScriptPhase extends ScriptTime {
+  readonly until?: PhaseEnd | undefined;
+  /** After this time without progress, the script goes on without the event. */
+  readonly patienceUs?: number | undefined;
+}
+
+export interface TimedFault extends ScriptTime {
+  readonly fault: Fault;
+  /** It lasts at least until the end of this phase. */
+  readonly through?: number | undefined;
+  /** Events count from `atUs`, or from the first boot. Without a window, the phase sends until one comes. */
+  readonly trigger: (Trigger & { readonly windowUs?: number; readonly isInStartup?: true }) | undefined;
   /** The situation has had its effect also without this fault. */
   readonly isOptional: boolean;
 }
@@ -83,14 +103,15 @@ type Request =
   | ({ readonly kind: 'kick'; readonly member: string } & Sender)
   | { readonly kind: 'command'; readonly node: string; readonly name: string; readonly arguments?: CommandArguments };
 
-export type TimedOperation = { readonly atUs: number } & (Broadcasts | Request);
+export type TimedOperation = ScriptTime & (Broadcasts | Request);
 
-/** The messages of each sender. By default they are short, and come as fast as the service confirms them. */
+/** The messages of each sender. By default they are short, and one round trip apart. */
 export interface Series {
   readonly count?: number;
   readonly everyUs?: number;
+  readonly everyTrips?: number;
   readonly sizeBytes?: number;
-  readonly alphabet?: Alphabet;
+  readonly alphabet?: Alphabet | undefined;
   /** The count is the point of the series, so a page types all of it if no plain client sends. */
   readonly isLoad?: true;
 }
@@ -104,10 +125,8 @@ export interface World {
 }
 
 export interface ScriptOptions {
-  /** From a broadcast to its confirmation. */
-  readonly messageUs: number;
-  /** After this time, a message has arrived everywhere. */
-  readonly settleUs: number;
+  /** Multiplies each number of round trips. */
+  readonly pace: number;
   readonly sizeBytes: number;
   /** The clients that are pages. */
   readonly pages: readonly string[];
@@ -121,6 +140,9 @@ const minFaultUs = 1_000;
 /** The messages that a page types in one series: beside a plain client, which sends the bulk, and without one. */
 const maxSeriesOfPage = { besidePlain: 4, alone: 10 };
 
+/** After the last delivery, acknowledgements and writes may still be under way. */
+const settleTrips = 4;
+
 export class Script {
   operations: TimedOperation[] = [];
   readonly faults: TimedFault[] = [];
@@ -129,12 +151,11 @@ export class Script {
   placeInRun: 'any' | 'last' | 'alone' = 'any';
   /** It tries sizes that the service need not take. */
   triesSizes = false;
-  /** The time of the next entry. Only `wait`, `waitForEnd` and `talk` advance it. */
-  nowUs = 0;
+  #phases: ScriptPhase[] = [];
+  /** The time of the next entry. */
+  #now: ScriptTime = { phase: 1, atUs: 0, trips: 0 };
   readonly #options: ScriptOptions;
   readonly #silentClients = new Set<string>();
-  /** How many messages have an alphabet of their own, or are larger than usual. */
-  #specialMessages = 0;
   #trigger: TimedFault['trigger'];
   #isOptional = false;
   #namedCount = 0;
@@ -148,53 +169,107 @@ export class Script {
     return new Script(this.#options);
   }
 
-  /** The time by which the last operation has happened, and the last fault has ended. */
-  get endUs(): number {
-    return Math.max(0, ...this.operations.map(endOfOperation), ...this.faults.map(endOfFault));
+  get now(): ScriptTime {
+    return this.#now;
   }
 
-  /** So many refusals leave its special messages without effect. A service must take each size that is stated. */
-  get tooManyRefusals(): number {
-    const triesStatedSizes = this.triesSizes && Number.isFinite(this.#options.limits.sizeBytes.max);
-    return triesStatedSizes ? 1 : this.#specialMessages || Number.POSITIVE_INFINITY;
+  get phases(): readonly ScriptPhase[] {
+    return this.#hasOpenEntries || this.#now.atUs > 0 ? [...this.#phases, this.#now] : this.#phases;
+  }
+
+  /** An estimate of the time by which the last operation has happened, and the last fault has ended. */
+  get endUs(): number {
+    const startsUs = this.phaseStartsUs();
+    const startOf = ({ phase }: ScriptTime) => itemAt(startsUs, phase - 1);
+    return Math.max(
+      lastOf(startsUs),
+      ...this.operations.map((operation) => startOf(operation) + endOfOperation(operation)),
+      ...this.faults.map((fault) => startOf(fault) + endOfFault(fault)),
+    );
+  }
+
+  /** When each phase would begin, and the last one would end, if the system answered at once. */
+  phaseStartsUs(): readonly number[] {
+    const startsUs = [0];
+    let faultsEndUs = 0;
+    for (const { phase, atUs, until } of this.phases) {
+      const startUs = lastOf(startsUs);
+      const faults = this.faults.filter((each) => each.phase === phase);
+      const entries = [...faults, ...this.operations.filter((each) => each.phase === phase)];
+      faultsEndUs = Math.max(faultsEndUs, ...faults.map((fault) => startUs + endOfFault(fault)));
+      const endUs = startUs + Math.max(atUs, ...entries.map((entry) => entry.atUs));
+      const awaitsFaults = until === 'healed' || typeof until === 'object';
+      startsUs.push(awaitsFaults ? Math.max(endUs, faultsEndUs) : endUs);
+    }
+    return startsUs;
+  }
+
+  /** The time from now until the faults and operations of this phase are over. */
+  get restUs(): number {
+    const isOpen = ({ phase }: ScriptTime) => phase === this.#now.phase;
+    const endsUs = [
+      ...this.operations.filter(isOpen).map(endOfOperation),
+      ...this.faults.filter(isOpen).map(endOfFault),
+    ];
+    return Math.max(this.#now.atUs, ...endsUs) - this.#now.atUs;
+  }
+
+  get #hasOpenEntries(): boolean {
+    const isOpen = ({ phase }: ScriptTime) => phase === this.#now.phase;
+    return this.operations.some(isOpen) || this.faults.some(isOpen);
   }
 
   /** The wait is an absence of traffic, so the scenario may limit it. */
   wait(us: number): void {
-    this.nowUs += Math.ceil(Math.min(us, this.#options.limits.absenceUs));
+    this.#now = { ...this.#now, atUs: this.#now.atUs + Math.ceil(Math.min(us, this.#options.limits.absenceUs)) };
   }
 
-  waitForEnd(): void {
-    this.nowUs = Math.max(this.nowUs, this.endUs);
+  waitTrips(trips: number): void {
+    this.#now = { ...this.#now, trips: this.#now.trips + trips * this.#options.pace };
   }
 
-  /** Begins a series of messages. */
+  /** Ends the phase, once its faults have met traffic and this event has come. */
+  until(until: PhaseEnd | undefined, patienceUs?: number): void {
+    this.#phases.push({ ...this.#now, until, patienceUs });
+    this.#now = { phase: this.#phases.length + 1, atUs: 0, trips: 0 };
+  }
+
+  /** The next entry begins a phase. */
+  nextPhase(): void {
+    if (this.#hasOpenEntries || this.#now.atUs + this.#now.trips > 0) this.until(undefined);
+  }
+
+  /** No fault need happen, and each phase goes on without its event after this time. */
+  relax(patienceUs: number): void {
+    if (this.#hasOpenEntries) this.nextPhase();
+    this.#phases = this.#phases.map((phase) => ({ ...phase, patienceUs: phase.patienceUs ?? patienceUs }));
+    for (const [index, fault] of this.faults.entries()) this.faults[index] = { ...fault, isOptional: true };
+  }
+
+  /** Begins a series of messages. It may go on after its phase. */
   send(all: readonly Sender[], series: Series = {}): void {
     const senders = all.filter(({ client }) => !this.#silentClients.has(client));
-    const { messageUs } = this.#options;
-    const { count: wanted = 1, everyUs = messageUs, alphabet } = series;
+    const { count: wanted = 1, everyUs = 0, everyTrips = series.everyUs === undefined ? 1 : 0, alphabet } = series;
     const sizeBytes = this.#sizeWithinLimits(series.sizeBytes);
     for (const sender of senders) {
       const count = Math.min(wanted, this.#maxCountOf(sender, senders, series));
-      if (this.isSpecial({ sizeBytes, alphabet })) this.#specialMessages += count;
       // A shorter series takes the same time.
-      const timing = {
-        atUs: this.nowUs,
+      const stretch = wanted / count;
+      const spacing = {
         count,
-        everyUs: Math.ceil(count < wanted ? (everyUs * wanted) / count : everyUs),
+        everyUs: Math.ceil(everyUs * stretch),
+        everyTrips: everyTrips * stretch * this.#options.pace,
       };
-      this.operations.push({ ...timing, ...sender, kind: 'broadcast', sizeBytes, alphabet });
+      this.operations.push({ ...this.#now, ...spacing, ...sender, kind: 'broadcast', sizeBytes, alphabet });
     }
   }
 
   /** The user of a page waits for each confirmation, so a faster series only gets fewer messages into its time. */
-  #maxCountOf(sender: Sender, senders: readonly Sender[], { count = 1, everyUs, isLoad }: Series): number {
+  #maxCountOf(sender: Sender, senders: readonly Sender[], { count = 1, everyTrips = 1, isLoad }: Series): number {
     const isPage = ({ client }: Sender) => this.#options.pages.includes(client);
     if (!isPage(sender)) return Number.POSITIVE_INFINITY;
     if (!senders.every(isPage)) return maxSeriesOfPage.besidePlain;
-    if (isLoad) return count;
-    const inTime = everyUs ? Math.ceil((count * everyUs) / this.#options.messageUs) : count;
-    return Math.min(inTime, maxSeriesOfPage.alone);
+    return isLoad ? count : Math.min(Math.ceil(count * everyTrips) || count, maxSeriesOfPage.alone);
   }
 
   /** Sends one message, and returns the name by which a request can change it. */
@@ -203,8 +278,15 @@ export class Script {
     { sizeBytes, alphabet }: Partial<Pick<Broadcasts, 'sizeBytes' | 'alphabet'>> = {},
   ): string {
     const name = `m${++this.#namedCount}`;
-    const message = { count: 1, everyUs: 0, sizeBytes: this.#sizeWithinLimits(sizeBytes), alphabet, name };
-    this.operations.push({ atUs: this.nowUs, kind: 'broadcast', client, room, ...message });
+    const message = {
+      count: 1,
+      everyUs: 0,
+      everyTrips: 0,
+      sizeBytes: this.#sizeWithinLimits(sizeBytes),
+      alphabet,
+      name,
+    };
+    this.operations.push({ ...this.#now, kind: 'broadcast', client, room, ...message });
     return name;
   }
 
@@ -223,12 +305,12 @@ export class Script {
     this.send(senders, { count, everyUs: Math.min(spanUs, this.#options.limits.absenceUs) / count });
   }
 
-  /** Sends a series of messages, and waits until they should have arrived. */
-  talk(senders: readonly Sender[], series: Series = {}): void {
-    const { messageUs, settleUs } = this.#options;
-    const { count = 1, everyUs = messageUs } = series;
+  /** Sends until each message of the series is confirmed, and waits for their deliveries. */
+  talk(senders: readonly Sender[], series: Series = {}, patienceUs?: number): void {
+    if (this.#hasOpenEntries) this.nextPhase();
     this.send(senders, series);
-    this.nowUs += Math.ceil((count - 1) * Math.max(everyUs, messageUs) + settleUs);
+    this.until('delivered', patienceUs);
+    this.waitTrips(settleTrips);
   }
 
   /** The client sends no message in this script. A service need not answer one from outside the room. */
@@ -238,19 +320,33 @@ export class Script {
   }
 
   request(request: Request): void {
-    this.operations.push({ atUs: this.nowUs, ...request });
+    this.operations.push({ ...this.#now, ...request });
   }
 
   /** Begins a fault. */
   fault(fault: Fault): void {
-    const timing = { atUs: this.nowUs, trigger: this.#trigger, isOptional: this.#isOptional };
+    const timing = { ...this.#now, trigger: this.#trigger, isOptional: this.#isOptional };
     this.faults.push({ fault: this.#withinLimits(this.#withinModel(fault)), ...timing });
     if (this.#isCrashStop(fault)) this.endRun();
   }
 
-  /** The faults of `write` wait for the trigger, at most for `windowUs`. */
-  after(trigger: Trigger, windowUs: number, write: () => void): void {
-    this.#trigger = { ...trigger, windowUs: Math.ceil(windowUs), isInStartup: false };
+  /** The faults of `begin` last at least until the end of the phases that `during` ends. */
+  keep(begin: () => void, during: () => void): void {
+    const first = this.faults.length;
+    begin();
+    const end = this.faults.length;
+    during();
+    for (let index = first; index < end; index++) {
+      const timed = itemAt(this.faults, index);
+      assert(timed.phase <= this.#phases.length, 'a fault is kept through its own phase');
+      if (canBeKept(timed.fault)) this.faults[index] = { ...timed, through: this.#phases.length };
+    }
+  }
+
+  /** Begins a phase, in which the faults of `write` wait for the trigger. */
+  after(trigger: Trigger & { readonly windowUs?: number }, write: () => void): void {
+    this.nextPhase();
+    this.#trigger = trigger;
     write();
     this.#trigger = undefined;
   }
@@ -258,7 +354,7 @@ export class Script {
   /** The faults of `write` wait for an event of the first boot. */
   inStartup(trigger: Trigger, write: () => void): void {
     this.placeInRun = 'alone';
-    this.#trigger = { ...trigger, windowUs: 0, isInStartup: true };
+    this.#trigger = { ...trigger, isInStartup: true };
     write();
     this.#trigger = undefined;
   }
@@ -276,12 +372,18 @@ export class Script {
     if (this.placeInRun === 'any') this.placeInRun = 'last';
   }
 
-  /** Entries that `write` begins at another time. The time of the script stays. */
-  at(atUs: number, write: () => void): void {
-    const { nowUs } = this;
-    this.nowUs = Math.ceil(atUs);
+  /** Entries that `write` begins at another time. It may wait, but not end a phase. The time of the script stays. */
+  at({ phase, atUs, trips }: ScriptTime, write: () => void): void {
+    const now = this.#now;
+    const phaseCount = this.#phases.length;
+    this.#now = { phase, atUs: Math.ceil(atUs), trips };
     write();
-    this.nowUs = nowUs;
+    assert(this.#phases.length === phaseCount, 'entries at another time end no phase');
+    this.#now = now;
+  }
+
+  later(us: number, write: () => void): void {
+    this.at({ ...this.#now, atUs: this.#now.atUs + us }, write);
   }
 
   #isCrashStop({ verb }: Fault): boolean {
@@ -309,11 +411,17 @@ export function isAboutMessage(operation: TimedOperation): operation is TimedOpe
   return operation.kind === 'broadcast' || operation.kind === 'edit' || operation.kind === 'delete';
 }
 
+function canBeKept(fault: Fault): boolean {
+  const hasFixedLength = faultKinds.some((kind) => kind.verb === fault.verb && kind.hasFixedLength);
+  return 'forUs' in fault && Number.isFinite(fault.forUs) && !hasFixedLength;
+}
+
 function endOfOperation(operation: TimedOperation): number {
   return operation.atUs + (operation.kind === 'broadcast' ? (operation.count - 1) * operation.everyUs : 0);
 }
 
-export function endOfFault({ atUs, trigger, fault }: TimedFault): number {
+/** From the start of its phase, if its trigger comes at once. */
+export function endOfFault({ atUs, fault }: TimedFault): number {
   const lengthUs = 'forUs' in fault && Number.isFinite(fault.forUs) ? fault.forUs : 0;
-  return atUs + (trigger?.windowUs ?? 0) + lengthUs;
+  return atUs + lengthUs;
 }

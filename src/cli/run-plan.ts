@@ -56,7 +56,6 @@ function runsOf(prepared: PreparedScenario, seed: string, { situation }: RunSele
   return situationsMeant(situation, plan).map((name) => ({
     seed,
     planned: [name],
-    effect: plan.effectOf(name),
     generated: plan.scenarioOf([name]),
   }));
 }

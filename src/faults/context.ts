@@ -3,6 +3,7 @@
 import { getOrCreate } from '../base/maps.ts';
 import type { Model, NodeId } from '../contract/index.ts';
 import type { FaultTarget, SimulatorControl } from './control.ts';
+import { Extensions } from './extensions.ts';
 import { mayFail } from './faulty-nodes.ts';
 import { type ClusterView, TargetResolver } from './target-resolver.ts';
 
@@ -28,6 +29,9 @@ export class FaultContext {
   readonly userTargets: TargetResolver;
   readonly badCopies: BadCopyLimit;
   readonly nodesByRegion: ReadonlyMap<string, readonly NodeId[]>;
+  readonly extensions: Extensions;
+  /** Called when no fault is active any more. */
+  onHealed = () => {};
   /** How often `admitsFailure` has said no. */
   refusalCount = 0;
   /** The latest time at which a fault ends, or takes its next step. */
@@ -40,6 +44,7 @@ export class FaultContext {
 
   constructor(options: FaultContextOptions) {
     this.simulator = options.simulator;
+    this.extensions = new Extensions(options.simulator);
     this.#faulty = options.faulty ?? 'all';
     this.#votersOf = options.votersOf;
     this.targets = new TargetResolver(options.simulator, options);
@@ -89,6 +94,7 @@ export class FaultContext {
     this.simulator.schedule(atUs, () => {
       this.#pendingCount--;
       if (!this.#isFrozen) callback();
+      if (this.#pendingCount === 0) this.onHealed();
     });
   }
 }

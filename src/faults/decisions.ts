@@ -55,6 +55,15 @@ export class FaultDecisions {
     return this.value(name, Math.floor((min + max) / 2), (word) => min + uniformBelow(word, max - min + 1));
   }
 
+  /** Decides the length of the fault, and calls `end` after it. A script may extend it. */
+  endAfter(name: string, lengthUs: Range, end: () => void): void {
+    const context = this.#context;
+    const startUs = context.simulator.nowUs;
+    context.runAfter(this.inRange(name, lengthUs), () =>
+      context.extensions.endOrExtend(this.#decisionOf(name), startUs, end),
+    );
+  }
+
   /** Separate decisions for each node of a group: `… s1 lasts`. */
   ofNode(target: Target, { name }: FaultTarget): FaultDecisions {
     return isSingleNode(target) ? this : new FaultDecisions(this.#context, this.#fault, name);

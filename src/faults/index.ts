@@ -5,7 +5,15 @@ import { defined } from '../base/assert.ts';
 import { keysOf, mapping, verbSchema } from '../values/fields.ts';
 import { onlyFor } from '../values/system-kind.ts';
 import { cutSchema, targetSchema } from '../values/targets.ts';
-import { type AtLeast, type Timing, type TimingInput, timingKeys, timingOf } from '../values/timing.ts';
+import {
+  type AtLeast,
+  placeOf,
+  type ScriptPlace,
+  type Timing,
+  type TimingInput,
+  timingKeys,
+  timingOf,
+} from '../values/timing.ts';
 import type { FaultKind, PlannedNode } from './define.ts';
 import { clientFaults } from './kinds/client.ts';
 import { clockFaults } from './kinds/clock.ts';
@@ -33,13 +41,14 @@ const records = [
 export type FaultAction = Parameters<(typeof records)[number]['inject']>[0];
 
 /** One entry of `faults:`. */
-export type FaultRule = FaultAction & {
-  readonly timing: Timing;
-  /** The situation from whose start `timing` counts. Undefined: from the start of the workload. */
-  readonly situation?: string;
-  /** Minimum number of these faults; below it the run is unknown. */
-  readonly atLeast: AtLeast | undefined;
-};
+export type FaultRule = FaultAction &
+  ScriptPlace & {
+    readonly timing: Timing;
+    /** The fault lasts at least until the end of this phase. */
+    readonly through?: number;
+    /** Minimum number of these faults; below it the run is unknown. */
+    readonly atLeast: AtLeast | undefined;
+  };
 
 export const faultKinds: readonly FaultKind<FaultAction>[] = records;
 
@@ -62,8 +71,8 @@ function ruleSchema(kind: FaultKind<FaultAction>): z.ZodType<FaultRule> {
     const input = parsed as TimingInput & Readonly<Record<string, unknown>>;
     const values = Object.fromEntries(ownKeys.map((key) => [key, input[key]]));
     const timing = timingOf(input, context);
-    const situation = input.in === undefined ? {} : { situation: input.in };
-    return { timing, ...situation, atLeast: input['at-least'], verb, [takes]: input[verb], ...values } as FaultRule;
+    const place = { ...placeOf(input), ...(input.through && { through: input.through }) };
+    return { timing, ...place, atLeast: input['at-least'], verb, [takes]: input[verb], ...values } as FaultRule;
   });
 }
 

@@ -32,7 +32,7 @@ export {
   questionsOfPlan,
   questionsOfSelection,
 } from './search.ts';
-export { type Effect, judgeSituation, notRun, notStarted, type SituationFacts, withEffect } from './situation.ts';
+export { judgeSituation, notRun, notStarted } from './situation.ts';
 export {
   countOfOther,
   countsOfVariations,

@@ -1,4 +1,5 @@
 /** Judges one run, and one recorded log. */
+
 import { excuses, type LedgerEntry, type MessageCounts } from '../checker/index.ts';
 import type { Violation } from '../contract/index.ts';
 import { type AcceptedFaults, type Expectation, faultClasses, type KnownFinding } from '../scenario/index.ts';
@@ -10,6 +11,7 @@ import {
   questionOfUnmet,
   type UnmetExpectation,
 } from './expectations.ts';
+import { questionsOfScript, type SituationFacts } from './situation.ts';
 import {
   type FindingIdentity,
   type JudgedFinding,
@@ -41,6 +43,7 @@ export interface RunFacts {
   readonly oversizedBytes: number | null;
   /** A room has taken no probe since such a message. */
   readonly hasUnprobedRoom: boolean;
+  readonly situations: readonly SituationFacts[];
   readonly unmet: readonly UnmetExpectation[];
   /** Whether a violation or a real limit has ended the run, so that unmet expectations might still have been met. */
   readonly endedEarly: boolean;
@@ -67,7 +70,12 @@ export function judgeRun(run: RunFacts, expect: Expectation, known: readonly Kno
   const lacksExpected = expected.length > 0 && findings.length === 0;
   return merge({
     findings,
-    questions: [...doubtsOf(run), ...coverageGapsOf(run), ...(lacksExpected ? [missingFinding(expected)] : [])],
+    questions: [
+      ...doubtsOf(run),
+      ...gapsOfScripts(run),
+      ...coverageGapsOf(run),
+      ...(lacksExpected ? [missingFinding(expected)] : []),
+    ],
   });
 }
 
@@ -136,6 +144,11 @@ export function isHalted({ stuck, endedEarly }: RunFacts): boolean {
 /** Whether a halted system or a limit has ended the run, perhaps before some of its faults and messages. */
 export function isCutShort(run: RunFacts): boolean {
   return run.limit !== null || isHalted(run);
+}
+
+/** A system that has stopped working explains the timeout of the last script. */
+function gapsOfScripts(run: RunFacts): readonly OpenQuestion[] {
+  return run.situations.filter(({ hasRecovered }) => hasRecovered || !isCutShort(run)).flatMap(questionsOfScript);
 }
 
 function coverageGapsOf(run: RunFacts): readonly OpenQuestion[] {

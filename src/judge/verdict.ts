@@ -53,6 +53,8 @@ export interface OpenQuestion {
   /** Why there is no answer. Without a full stop, like `remedy`. */
   readonly reason: string;
   readonly remedy: string;
+  /** Set if the question concerns only this situation of its run. */
+  readonly situation?: string | undefined;
 }
 
 /** Only `merge` makes one. */

@@ -18,7 +18,14 @@ const verdictSchema = z
   .enum(['held', 'violated', 'unknown'])
   .describe('violated if a finding has no waiver; else unknown if a question is open');
 const questionsSchema = z
-  .array(z.strictObject({ kind: z.enum(questionKinds), reason: z.string(), remedy: z.string() }))
+  .array(
+    z.strictObject({
+      kind: z.enum(questionKinds),
+      reason: z.string(),
+      remedy: z.string(),
+      situation: z.string().optional(),
+    }),
+  )
   .readonly();
 const faultClassesSchema = z.array(z.enum(faultClasses)).readonly();
 const backlogSampleSchema = z.strictObject({
@@ -390,9 +397,8 @@ const runSchema = z.strictObject({
         name: z.string(),
         startUs: countSchema,
         faults: countsSchema,
-        confirmedChanges: changeCountsSchema,
         refused: countSchema,
-        failedCommands: countSchema,
+        waitedFor: z.string().nullable().describe('what its script has waited for in vain'),
         slowestDeliveryUs: countSchema,
         hasRecovered: z.boolean().describe('whether probes got through after it'),
       }),

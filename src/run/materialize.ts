@@ -26,6 +26,7 @@ export function materializeExecution({ simulator, nemesis, operations, chaosEndU
       { decision: pattern ?? decision, value },
     ]),
   );
+  for (const length of nemesis.extensions.lengths) byId.set(idOf(length.decision), length);
   const overrides = [...byId.values()].filter(({ decision }) => !isReplaced(decision));
   const nameOf = (id: number) => simulator.nodes[id]?.name ?? '';
   return {

@@ -175,10 +175,10 @@ export interface SituationResult {
   /** By the name of the fault. */
   readonly faults: ReadonlyMap<string, number>;
   readonly slowestDeliveryUs: number;
-  readonly confirmedChanges: ChangeCounts;
   /** How many of its messages were refused. */
   readonly refused: number;
-  readonly failedCommands: number;
+  /** What its script has waited for in vain. Null if it has had its effect, or the run has ended in it. */
+  readonly waitedFor: string | null;
   /** Whether probes got through after it. */
   readonly hasRecovered: boolean;
 }
@@ -244,8 +244,6 @@ export interface RunResult extends Judgement {
   readonly bounds: Bounds;
   /** The scenario's `situations`, as far as the run has come. */
   readonly situations: readonly SituationResult[];
-  /** Those of `faults` that came before the first confirmation or delivery, when there was nothing to lose. */
-  readonly faultsBeforeTraffic: ReadonlyMap<string, number>;
   /** How often each coverage point was reached. */
   readonly sometimes: ReadonlyMap<string, number>;
   /** The protocol's coverage points (`sometimes`) that were never reached. */

@@ -69,6 +69,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     stuck: phases.stuck?.details ?? null,
     oversizedBytes: oversized?.sizeBytes ?? null,
     hasUnprobedRoom: hasUnprobedRoom(execution.checker),
+    situations: phases.situations.results(),
     unmet,
     endedEarly: isEarlyEnd(end),
   };
@@ -100,8 +101,6 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     confirmedChanges: phases.situations.changes.confirmedBetween(),
     faults,
     bounds: boundsOf(execution),
-    situations: phases.situations.results(),
-    faultsBeforeTraffic: phases.situations.faultsBeforeTraffic,
     sometimes: sometimesCounts,
     unreachedCoveragePoints: coveragePoints.filter((name) => !sometimesCounts.has(name)),
     outsideModel: replicas?.damage.exceededBy ?? [],

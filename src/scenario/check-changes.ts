@@ -15,7 +15,7 @@ export function checkChanges(
   });
   return operations.flatMap((planned, index) => {
     if (planned === undefined) return [];
-    const { operation, node, atUs, situation } = planned;
+    const { operation, node, atUs, situation, phase = 1, trips = 0 } = planned;
     const error = (key: string, message: string, remedy: string) =>
       errorAt(source.locationOf(['operations', index, key]), message, remedy);
     const { kind } = operation;
@@ -33,7 +33,13 @@ export function checkChanges(
       return message.index === index ? [] : error('name', `two messages have the name "${name}"`, 'rename one');
     if (message.node !== node)
       return error('client', `only ${message.node} can change its message "${name}"`, `write client: ${message.node}`);
-    const isSentLater = message.atUs > atUs || (message.atUs === atUs && message.index > index);
+    const leads = [
+      phase - (message.phase ?? 1),
+      atUs - message.atUs,
+      trips - (message.trips ?? 0),
+      index - message.index,
+    ];
+    const isSentLater = (leads.find((lead) => lead !== 0) ?? 0) < 0;
     return isSentLater ? error('at', `the message "${name}" is not sent yet`, 'change it after its broadcast') : [];
   });
 }

@@ -12,6 +12,7 @@ import { checkChanges } from './check-changes.ts';
 import { clientNumber, unknownClient } from './clients.ts';
 import { nodeGroupKeywords, regionRemedy } from './environment.ts';
 import { errorAt, type ScenarioError } from './errors.ts';
+import { checkPhases } from './phases.ts';
 import { nodesOfProgram } from './programs.ts';
 import { targetsOf } from './rule-targets.ts';
 import type { Path, SourceDocument } from './source.ts';
@@ -27,6 +28,7 @@ export interface UncheckedScenario {
   readonly limits: Scenario['limits'] | undefined;
   readonly network: NetworkPlan | undefined;
   readonly situations: readonly string[] | undefined;
+  readonly phases: Scenario['phases'] | undefined;
   readonly chaos: Scenario['chaos'];
   readonly operations: readonly (PlannedOperation | undefined)[];
   readonly faults: readonly (FaultRule | undefined)[];
@@ -47,7 +49,7 @@ export function checkSections(unchecked: UncheckedScenario, source: SourceDocume
   for (const [index, rule] of unchecked.faults.entries()) {
     if (rule !== undefined) check.checkFault(rule, ['faults', index]);
   }
-  return [...check.errors, ...checkChanges(unchecked.operations, source)];
+  return [...check.errors, ...checkPhases(unchecked, source), ...checkChanges(unchecked.operations, source)];
 }
 
 class SectionChecker {
@@ -115,7 +117,8 @@ class SectionChecker {
   }
 
   checkSituations(): void {
-    const { situations = [] } = this.#scenario;
+    const { situations = [], phases = [] } = this.#scenario;
+    for (const [index, { situation }] of phases.entries()) this.#checkSituation(situation, ['phases', index]);
     for (const [index, name] of situations.entries()) {
       if (situations.indexOf(name) < index) this.#addError(['situations', index], `"${name}" is listed twice`);
       if (name === startupSituation)

@@ -192,6 +192,7 @@ function readParts(data: unknown) {
     settings: read('settings', sections.settings) ?? {},
     workload: read('workload', sections.workload),
     situations: read('situations', sections.situations),
+    phases: read('phases', sections.phases),
     chaos: read('chaos', sections.chaos),
     operations: entries('operations', operationSchema),
     faults: entries('faults', faultSchema).map((rule) => rule && resolveTargets(rule, programs ?? [])),

@@ -28,6 +28,7 @@ import { atLeastsSchema, expectSchema, sometimesSchema } from './expect.ts';
 import { guaranteesSchema } from './guarantees.ts';
 import { knownSchema } from './known.ts';
 import { modelSchema } from './model.ts';
+import { phaseSchema } from './phases.ts';
 import { healWithinOfPrograms, programsSchema } from './programs.ts';
 import { topologySchema } from './topology.ts';
 import { operationSchema, workloadSchema } from './workload.ts';
@@ -155,6 +156,9 @@ export const sections = {
     .describe(
       'Parts of the run, one after another. Operations and faults name theirs with `in`. Each begins when the system has recovered from the one before.',
     ),
+  phases: list('phases', phaseSchema)
+    .prefault([])
+    .describe('Parts of a situation. Each ends on an event, and only after its faults have met traffic.'),
   operations: list('operations', operationSchema)
     .prefault([])
     .describe('Scripted operations. Scripted broadcasts replace the default of workload.broadcasts.'),

@@ -16,6 +16,7 @@ export type { Range } from '../values/units.ts';
 export type { LatencyPlan, LinkPlan, NetworkPlan, RolePair } from './environment.ts';
 export type { Expectation } from './expect.ts';
 export type { AcceptedFaults, KnownFinding } from './known.ts';
+export type { PhaseEnd, PhasePlan } from './phases.ts';
 export type { ProgramPlan } from './programs.ts';
 export type { Dependency, ReadyCheck } from './readiness.ts';
 export type { TopologyPlan } from './topology.ts';

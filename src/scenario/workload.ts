@@ -19,7 +19,7 @@ import {
 } from '../values/fields.ts';
 import { onlyFor } from '../values/system-kind.ts';
 import { nodeName } from '../values/targets.ts';
-import { situationKey } from '../values/timing.ts';
+import { type PlaceInput, placeKeys, placeOf, type ScriptPlace, tripsKey } from '../values/timing.ts';
 import { duration, fraction, size } from '../values/units.ts';
 import { quoteValue } from '../values/wording.ts';
 import { clientNumber, clientSchema } from './clients.ts';
@@ -39,10 +39,8 @@ export interface WorkloadPlan extends Omit<StatedWorkload, 'senders'> {
 }
 
 /** A scripted operation. `node` is a node's name. */
-export interface PlannedOperation {
+export interface PlannedOperation extends ScriptPlace {
   readonly atUs: number;
-  /** The situation from whose start `atUs` counts. Undefined: from the start of the workload. */
-  readonly situation?: string;
   readonly node: string;
   readonly operation:
     | PlannedBroadcasts
@@ -69,6 +67,7 @@ export interface PlannedBroadcasts {
   readonly alphabet?: Alphabet;
   readonly count?: number | undefined;
   readonly everyUs?: number | undefined;
+  readonly everyTrips?: number;
   /** By which an edit or a deletion refers to the message. */
   readonly name?: string;
 }
@@ -140,15 +139,14 @@ export function completeWorkload(source: SourceDocument): void {
     setDefault(source.document, ['workload', 'broadcasts'], 0);
 }
 
-const timeKeys = { in: situationKey, at: quantity(duration).describe('Virtual time of the operation.') };
+const timeKeys = { ...placeKeys, at: quantity(duration).describe('Virtual time of the operation.') };
 
-interface StatedTime {
-  readonly in?: string | undefined;
+interface StatedTime extends PlaceInput {
   readonly at: number;
 }
 
-function timeOf({ in: situation, at: atUs }: StatedTime): Pick<PlannedOperation, 'atUs' | 'situation'> {
-  return situation === undefined ? { atUs } : { atUs, situation };
+function timeOf(input: StatedTime): ScriptPlace & Pick<PlannedOperation, 'atUs'> {
+  return { atUs: input.at, ...placeOf(input) };
 }
 
 const client = clientSchema().describe('The client that does it.');
@@ -164,6 +162,7 @@ const broadcast: z.ZodType<PlannedOperation> = mapping({
   alphabet: keyword(alphabets).optional().describe('With size. Default: workload.alphabet.'),
   count: count(1, 100_000).optional().describe('Number of messages. Default: 1.'),
   every: quantity(duration).optional().describe('With count: the time between two messages. Default: 0s.'),
+  'every-trips': tripsKey.describe('With count and phase: round trips that add to every.'),
   name: onlyFor(
     'programs',
     changeRemedy,
@@ -187,6 +186,7 @@ const broadcast: z.ZodType<PlannedOperation> = mapping({
       sizeBytes,
       count,
       everyUs,
+      ...(input['every-trips'] && { everyTrips: input['every-trips'] }),
       ...(alphabet && { alphabet }),
       ...(name && { name }),
     },

@@ -12,7 +12,6 @@
 import { assert } from '../base/assert.ts';
 import { itemAt, lastOf } from '../base/lists.ts';
 import {
-  type Effect,
   isCutShort,
   type JudgedFinding,
   type Judgement,
@@ -22,7 +21,6 @@ import {
   notRun,
   notStarted,
 } from '../judge/index.ts';
-import { factsOfSituation } from '../run/facts/situation.ts';
 import type { RunResult } from '../run/index.ts';
 import type { JobId, SituationOutcome } from './results.ts';
 import type { Attempt } from './seed-loop.ts';
@@ -30,9 +28,8 @@ import type { Attempt } from './seed-loop.ts';
 export type Outcome = Omit<SituationOutcome, keyof JobId>;
 
 export interface GroupContext {
-  effectOf(name: string): Effect;
-  /** Whether a situation without effect is worth another run. */
-  isRetried(name: string): boolean;
+  /** Whether the situation has a fault in the first boot. */
+  isInStartup(name: string): boolean;
   /** Undefined if the search has ended. */
   attempt(names: readonly string[]): Promise<Attempt | undefined>;
   /** A later outcome of a situation replaces an earlier one. */
@@ -74,9 +71,7 @@ function outcomesOf(names: readonly string[], { result, why }: Attempt, context:
     return { outcomes: names.map((name) => withoutFigures(name, judgement)), again: [] };
   }
   const begun = result.situations.map(({ name }) => name);
-  // A run with a single situation may list none.
-  const hasStarted = begun.length > 0 || (names.length === 1 && result.broadcasts > 0);
-  if (!hasStarted && isCutShort(result) && !context.effectOf(itemAt(names, 0)).isInStartup) {
+  if (begun.length === 0 && isCutShort(result) && !context.isInStartup(itemAt(names, 0))) {
     // A system that fails at its start would do so in each further run.
     return { outcomes: [withoutFigures(itemAt(names, 0), merge(result, { questions: [notStarted] }))], again: [] };
   }
@@ -84,14 +79,10 @@ function outcomesOf(names: readonly string[], { result, why }: Attempt, context:
   const decided = decidedBy(result, ran);
   const outcomes = ran.flatMap((name) => {
     const findings = findingsOf(name, result, ran);
-    if (decided.includes(name)) return outcomeOf(name, result, findings, context);
+    if (decided.includes(name)) return outcomeOf(name, result, findings);
     return findings.length === 0 ? [] : withoutFigures(name, merge(notRun, { findings }));
   });
-  // An earlier situation may have moved the leader, and so have taken the effect from a later one.
-  const lacksEffect = ({ name, questions }: Outcome) =>
-    name !== decided[0] && context.isRetried(name) && questions.some(({ kind }) => kind === 'no-effect');
-  const withoutEffect = outcomes.filter(lacksEffect).map(({ name }) => name);
-  return { outcomes, again: names.filter((name) => !decided.includes(name) || withoutEffect.includes(name)) };
+  return { outcomes, again: names.filter((name) => !decided.includes(name)) };
 }
 
 /** The situations of `ran` for which this run is enough. */
@@ -115,19 +106,14 @@ function findingsOf(name: string, result: RunResult, ran: readonly string[]): re
   return result.findings.filter(({ situation }) => owners.includes(situation ?? itemAt(ran, 0)));
 }
 
-function outcomeOf(
-  name: string,
-  result: RunResult,
-  findings: readonly JudgedFinding[],
-  context: GroupContext,
-): Outcome {
+function outcomeOf(name: string, result: RunResult, findings: readonly JudgedFinding[]): Outcome {
   const { situations, questions } = result;
-  const facts = factsOfSituation(result, name);
+  const { refused = 0, slowestDeliveryUs = 0 } = situations.find((each) => each.name === name) ?? {};
   return {
     name,
-    ...judgeSituation({ findings, questions }, context.effectOf(name), facts),
-    refused: facts.refused,
-    slowestDeliveryUs: situations.find((each) => each.name === name)?.slowestDeliveryUs ?? result.latencyUs.max,
+    ...judgeSituation({ findings, questions }, name),
+    refused,
+    slowestDeliveryUs,
     wallMs: result.wallMs / Math.max(1, situations.length),
   };
 }

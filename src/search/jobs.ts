@@ -195,9 +195,7 @@ export class Jobs {
   #contextOf(runner: JobRunner, id: RunRequest): GroupContext {
     const plan = defined(this.#plan, 'the plan');
     return {
-      effectOf: (name) => plan.effectOf(name),
-      // Many pairs cannot have an effect, because their condition stops the traffic that their event needs.
-      isRetried: (name) => plan.entries.some((entry) => entry.name === name && entry.stage !== 'pairs'),
+      isInStartup: (name) => plan.isInStartup(name),
       attempt: (planned) => runner.attempt(this.#requestOf(planned, id)),
       settle: (outcome) => {
         this.#outcomes.set(outcome.name, { ...outcome, testCase: id.testCase, jobIndex: id.jobIndex });

@@ -4,7 +4,7 @@ import type { GeneratedScenario, PlanEntry, Stage } from '../chaos/index.ts';
 import type { ExplainedFailure } from '../failures/failure.ts';
 import { inputHashOf } from '../failures/file-names.ts';
 import type { PreparedScenario } from '../harness/prepare.ts';
-import type { Effect, Judgement } from '../judge/index.ts';
+import type { Judgement } from '../judge/index.ts';
 import type { RunIdentity, RunResult, RunUsage, SelfCheck, Stuck } from '../run/index.ts';
 import type { Expectation, KnownFinding, ScenarioError } from '../scenario/index.ts';
 import type { RunCost } from '../simulator/index.ts';
@@ -62,8 +62,6 @@ export function testCaseOf(prepared: PreparedScenario): TestCase {
 export interface PlannedRun extends RunIdentity {
   /** Under `chaos`. Default: the random run of the seed. */
   readonly generated?: GeneratedScenario | undefined;
-  /** If it is one situation of the plan: what must happen in it. */
-  readonly effect?: Effect | undefined;
 }
 
 /** A seed, or a group of the plan with all its runs. Workers and shards take whole jobs. */

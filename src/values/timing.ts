@@ -1,6 +1,6 @@
 /** The keys that every fault has: when it happens, and how often it must. */
 import { NEVER, z } from 'zod';
-import { addIssue, count, mapping, oneOf, quantity, quantityRange, text } from './fields.ts';
+import { addIssue, count, mapping, oneOf, quantity, quantityRange, scalar, text } from './fields.ts';
 import { type EventPattern, eventSchema } from './targets.ts';
 import { duration, fraction, type Range } from './units.ts';
 import { quoteValue } from './wording.ts';
@@ -57,15 +57,50 @@ export const atLeastSchema = oneOf<AtLeast>([inEverySeed, inSomeSeeds], (value) 
   typeof value === 'object' && value !== null ? inSomeSeeds : inEverySeed,
 ).meta({ id: 'at-least' });
 
-export const situationKey = text().optional().describe('One of the situations. Times then count from its start.');
+const situationKey = text().optional().describe('One of the situations. Times then count from its start.');
+
+const maxTrips = 100_000;
+
+export const tripsKey = scalar<number>(
+  (value) =>
+    typeof value === 'number' && value >= 0 && value <= maxTrips
+      ? { value }
+      : { problem: `expected a number of round trips from 0 to ${maxTrips}, found ${quoteValue(value)}` },
+  { type: 'number', minimum: 0, maximum: maxTrips },
+).optional();
+
+const phaseKey = count(1, 10_000).optional();
+
+/** The keys that place an operation or a fault in a script. */
+export const placeKeys = {
+  in: situationKey,
+  phase: phaseKey.describe("One of the situation's phases. Times then count from its start."),
+  trips: tripsKey.describe("With phase: a further delay, in round trips. One is the run's fastest confirmation."),
+};
+
+export interface ScriptPlace {
+  /** Times count from the start of the phase, or else of the situation, or else of the workload. */
+  readonly situation?: string;
+  /** From 1. */
+  readonly phase?: number;
+  readonly trips?: number;
+}
+
+export type PlaceInput = z.output<z.ZodObject<typeof placeKeys>>;
+
+export function placeOf({ in: situation, phase, trips }: PlaceInput): ScriptPlace {
+  return { ...(situation !== undefined && { situation }), ...(phase && { phase }), ...(trips && { trips }) };
+}
 
 /** The value of `in` for a fault that waits for an event of the first boot. */
 export const startupSituation = 'startup';
 
 export const timingKeys = {
+  ...placeKeys,
   in: situationKey.describe(
     'One of the situations, or startup with after. Times and events then count from its start.',
   ),
+  through: phaseKey.describe('With phase: the fault lasts at least until the end of this phase.'),
   at: quantity(duration).optional().describe('Once, at this virtual time.'),
   every: quantityRange(duration)
     .refine((gap) => gap.min > 0, 'expected a gap of at least 1us')

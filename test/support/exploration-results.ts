@@ -46,8 +46,7 @@ export function situationsOf(planned: readonly string[], failing?: string): RunR
       startUs: place * 1e6,
       faults: new Map(),
       refused: 0,
-      failedCommands: 0,
-      confirmedChanges: { edit: 0, delete: 0, kick: 0 },
+      waitedFor: null,
       slowestDeliveryUs: 0,
       hasRecovered: name !== failing,
     };

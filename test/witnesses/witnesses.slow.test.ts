@@ -87,6 +87,7 @@ const witnesses: Readonly<Record<string, Witness>> = {
   'when-idle': { in: 'crashes-when-idle/store', finds: 'lost' },
   'at-each-step': { in: 'crashes-at-each-step/store', finds: 'duplicated' },
   twice: { in: 'loses-power-on-posix-twice/store', finds: 'lost' },
+  'three-times': { in: 'reconnects-three-times/client/quiet-quiet-busy', finds: 'not-delivered' },
   'again-and-again': { in: 'reconnects-again-and-again/client', finds: 'stuck' },
   'before-a-burst': { in: 'reconnects-before-a-burst/client', finds: 'not-delivered' },
   'with-a-backlog': { in: 'is-away-with-a-backlog/client', finds: 'not-delivered' },

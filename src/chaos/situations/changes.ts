@@ -4,7 +4,7 @@
  * hide a missed one.
  */
 import { itemAt } from '../../base/lists.ts';
-import type { Broadcasts, MessageChange, Script, TimedOperation } from '../script.ts';
+import type { Broadcasts, MessageChange, Script, ScriptTime, TimedOperation } from '../script.ts';
 import type { Situation } from './combine.ts';
 import type { Context, PlanRecord } from './define.ts';
 import type { System } from './system.ts';
@@ -47,7 +47,7 @@ const maxPatterns = 40;
 const maxFirstSenders = 3;
 
 /** One message of a series. */
-type Slot = Broadcasts & { readonly atUs: number; readonly seriesCount: number };
+type Slot = Broadcasts & ScriptTime & { readonly seriesCount: number };
 
 export function hasChanges(system: System): boolean {
   return system.talkers.some(({ client }) => patternsOf(client, patterns, system).length > 0);
@@ -87,22 +87,22 @@ function writeWithChanges(context: Context, situation: Situation): void {
     const name = script.sendNamed({ client: slot.client, room: slot.room });
     for (const kind of earlier) script.request({ kind, client: slot.client, name });
     if (now.length > 0) names.set(slot, name);
-    script.wait((1 + earlier.length) * parameters.messageUs);
+    script.waitTrips(1 + earlier.length);
   }
+  script.until('delivered');
   // Caches and snapshots are written with a delay, and a fault must find the older versions in them.
-  script.wait(parameters.settleUs + parameters.shortUs);
-  const startUs = script.nowUs;
+  script.wait(parameters.shortUs);
+  script.nextPhase();
+  const earlierPhases = script.phases.length;
+  const moved = (slot: Slot) => ({ ...slot, phase: earlierPhases + slot.phase });
   const count = script.operations.length;
   situation.write(context);
   // A long series stays whole, so that the scenario stays short.
   const kept = script.operations.splice(count).filter((each) => each.kind !== 'broadcast' || each.count > maxPatterns);
   const unchanged = slots.filter((slot) => !chosen.has(slot) && slot.seriesCount <= maxPatterns);
-  script.operations.push(
-    ...kept,
-    ...unchanged.map(({ seriesCount, ...slot }) => ({ ...slot, atUs: startUs + slot.atUs })),
-  );
+  script.operations.push(...kept, ...unchanged.map(moved));
   for (const [slot, pattern] of chosen)
-    script.at(startUs + slot.atUs, () => writePattern(script, slot, pattern, names.get(slot)));
+    script.at(moved(slot), () => writePattern(script, slot, pattern, names.get(slot)));
 }
 
 function writePattern(script: Script, slot: Slot, { now }: Pattern, earlierName: string | undefined): void {
@@ -118,9 +118,10 @@ function slotsOf(operations: readonly TimedOperation[]): readonly Slot[] {
       count: 1,
       seriesCount: series.count,
       atUs: series.atUs + nth * series.everyUs,
+      trips: series.trips + nth * series.everyTrips,
     }));
   });
-  return slots.sort((one, other) => one.atUs - other.atUs);
+  return slots.sort((one, other) => one.phase - other.phase || one.atUs - other.atUs || one.trips - other.trips);
 }
 
 /** Evenly spread, and in order of time. The last message is often the one that a fault aims at, so it is always chosen. */

@@ -77,7 +77,7 @@ export function situationsAt(strikes: readonly Strike[], moment: Moment, system:
 function finish(context: Context, { cause, subject }: Strike): void {
   if (cause.isFinal) context.script.endRun();
   if (cause.expose === undefined) return;
-  context.script.waitForEnd();
+  context.script.until('healed');
   cause.expose(context, subject);
 }
 
@@ -137,6 +137,8 @@ function haveCommonPath(one: Subject, other: Subject, system: System): boolean {
   return (isOnPath(one) && isOnPath(other)) || one.nodes.some(touches);
 }
 
+const burstLeadUs = 1_000;
+
 function writePair(context: Context, first: Strike, second: Strike): void {
   const { script, parameters, system } = context;
   const isEventFirst = first.cause.role === 'event';
@@ -144,48 +146,48 @@ function writePair(context: Context, first: Strike, second: Strike): void {
   if (isEventFirst) writeRecoveryInCondition(context, first, second);
   else writeEventInCondition(context, first, second);
   // The end of the condition meets a burst.
-  script.nowUs -= Math.ceil(parameters.messageUs);
-  script.send(system.fewTalkers, { count: parameters.count, everyUs: 0.7 * parameters.messageUs });
+  const burst = { count: parameters.count, everyTrips: 0.7 };
+  script.later(-Math.min(script.now.atUs, burstLeadUs), () => script.send(system.fewTalkers, burst));
   finish(context, isEventFirst ? first : second);
 }
 
 /** The nodes of the event return with a backlog, into the condition. Ends with the condition. */
 function writeRecoveryInCondition(context: Context, event: Strike, condition: Strike): void {
   const { script, parameters, system } = context;
-  const { count, shortUs, settleUs } = parameters;
+  const { count, shortUs } = parameters;
   // Shorter than the round timers that clean up after a node.
   const outageUs = 0.6 * Math.min(event.cause.lengthUs(parameters), parameters.outageUs);
   event.cause.begin(context, event.subject, outageUs);
-  if (outageUs > 0) script.at(script.nowUs + outageUs / 10, () => script.spread(system.fewTalkers, 2, outageUs / 5));
+  if (outageUs > 0) script.later(outageUs / 10, () => script.spread(system.fewTalkers, 2, outageUs / 5));
   script.wait(0.7 * outageUs);
-  const restOfEventUs = Math.max(0, script.endUs - script.nowUs);
+  const restOfEventUs = script.restUs;
   const lengthUs = restOfEventUs + shortUs;
   condition.cause.begin(context, condition.subject, lengthUs);
   // Several nodes return one after another, and messages come between them.
-  if (restOfEventUs > 0) script.spread(system.fewTalkers, count + 1, restOfEventUs + settleUs);
-  script.at(script.nowUs + restOfEventUs + settleUs, () => script.spread(system.fewTalkers, count, shortUs));
+  if (restOfEventUs > 0) script.spread(system.fewTalkers, count + 1, 1.05 * restOfEventUs);
+  script.later(restOfEventUs + shortUs / 100, () => script.spread(system.fewTalkers, count, shortUs));
   script.wait(lengthUs);
 }
 
 /** The event meets the work that the condition has piled up. Ends with the condition. */
 function writeEventInCondition(context: Context, condition: Strike, event: Strike): void {
   const { script, parameters, system } = context;
-  const { count, shortUs, settleUs, messageUs } = parameters;
-  const startUs = script.nowUs;
+  const { count, shortUs } = parameters;
+  const start = script.now;
   const outageUs = Math.min(event.cause.lengthUs(parameters), parameters.outageUs);
-  script.wait(Math.min(settleUs, shortUs / 10));
+  script.wait(shortUs / 100);
   script.send(system.talkers, { count });
   script.spread(system.fewTalkers, count, shortUs);
   script.wait(shortUs);
-  script.send(system.fewTalkers, { count, everyUs: 0.7 * messageUs });
-  script.wait(messageUs);
+  const tripEarlier = { ...script.now, trips: Math.max(0, script.now.trips - 1) };
+  script.at(tripEarlier, () => script.send(system.fewTalkers, { count, everyTrips: 0.7 }));
   event.cause.begin(context, event.subject, outageUs);
   if (outageUs > 0) script.wait(outageUs / 2);
   else {
-    script.waitForEnd();
-    script.talk(system.fewTalkers);
+    script.wait(script.restUs);
+    script.send(system.fewTalkers);
     script.wait(parameters.outageUs);
   }
-  const lengthUs = script.nowUs - startUs;
-  script.at(startUs, () => condition.cause.begin(context, condition.subject, lengthUs));
+  const lengthUs = script.now.atUs - start.atUs;
+  script.at(start, () => condition.cause.begin(context, condition.subject, lengthUs));
 }

@@ -28,7 +28,7 @@ export function giveCommand({ script, parameters, system }: Context, node: strin
   };
   request(spec);
   const next = specsOf(system.node(node)?.program, system).find(({ name }) => name === spec.followedBy);
-  if (next !== undefined) script.at(script.nowUs + parameters.outageUs / 2, () => request(next));
+  if (next !== undefined) script.later(parameters.outageUs / 2, () => request(next));
 }
 
 function argumentOf(kind: CommandArgument, round: number, system: System): CommandArguments[string] {

@@ -57,6 +57,8 @@ export interface Cause<Name extends string = string> extends PlanRecord<Name> {
   readonly stopsNodes?: true;
   /** It can end a process between two sends of one handler. */
   readonly cutsFanOuts?: true;
+  /** It holds up messages, and loses none. */
+  readonly onlyDelays?: true;
   /** It consists of requests, which cannot wait for a step. */
   readonly isRequest?: true;
   /** It changes the system for good, so it happens once, and last. */

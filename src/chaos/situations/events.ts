@@ -3,7 +3,6 @@
 import { defined } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
 import { devicesOf } from '../../scenario/clients.ts';
-import { defaultGraceUs } from '../../scenario/index.ts';
 import type { LossLimit } from '../../scenario/lost-servers.ts';
 import type { Parameters } from '../parameters.ts';
 import type { Sender } from '../script.ts';
@@ -48,15 +47,21 @@ function connections(links: readonly Subject[], system: System): readonly Subjec
 }
 
 /** Each copy in turn is split off, so that each may lead. A restart would cure a hang. */
-export function forceFailovers(context: Context, program: string | undefined, rounds: number): void {
+export function forceFailovers(context: Context, program: string | undefined): void {
   const { script, system, parameters } = context;
   if (program === undefined || !system.isReplicated(program) || !system.allows('network')) return;
-  const copies = system.copiesOf(program);
-  for (const copy of Array.from({ length: rounds }, () => copies).flat()) {
-    script.optional(() => splitOff(context, { target: copy, nodes: [copy] }, parameters.shortUs));
-    script.wait(parameters.shortUs);
+  for (const copy of system.copiesOf(program)) {
+    script.optional(() => splitOff(context, { target: copy, nodes: [copy] }, parameters.failoverUs));
+    script.wait(parameters.failoverUs);
     script.wait(parameters.shortUs / 2);
   }
+}
+
+/** The time that `forceFailovers` takes. */
+export function failoversUs(context: Context, program: string | undefined): number {
+  const script = context.script.draft();
+  forceFailovers({ ...context, script }, program);
+  return script.now.atUs;
 }
 
 /** The nodes of each claim that a server may be lost for good: its first ones, and then the others in turn. */
@@ -118,12 +123,13 @@ function changeMembership(context: Context, subject: Subject, kinds: readonly ('
   const { client, room } = itemAt(all, 0);
   const peers = system.sendersIn(room).filter((sender) => sender.client !== client);
   script.silence(client);
-  script.at(script.nowUs, () => {
+  script.at(script.now, () => {
     for (const kind of kinds) {
       script.send(peers.slice(0, 1), { count: parameters.count });
       script.request({ kind, client, room });
-      script.wait(parameters.outageUs + parameters.reconnectUs);
-      script.talk(peers.slice(0, 1), { count: parameters.count });
+      script.wait(2 * parameters.outageUs);
+      script.send(peers.slice(0, 1), { count: parameters.count });
+      script.wait(parameters.outageUs / 4);
     }
   });
 }
@@ -167,12 +173,14 @@ const kicks = defineEvent({
   expose(context) {
     const { script, system, parameters } = context;
     const { member, room } = defined(removalOf(system), 'the removal');
-    const { outageUs, reconnectUs } = parameters;
+    const { outageUs } = parameters;
     script.wait(outageUs);
     script.talk(system.sendersIn(room));
     if (!system.allows('disconnects')) return;
     script.fault({ verb: 'disconnect', target: member, forUs: outageUs });
-    script.spread(system.sendersIn(room), 2, 4 * (outageUs + reconnectUs));
+    script.send(system.sendersIn(room));
+    script.wait(4 * outageUs);
+    script.talk(system.sendersIn(room));
   },
 });
 
@@ -191,12 +199,12 @@ export const reconnects = defineEvent({
   stopsNodes: true,
   subjects: (system) => [...clients(system), ...allClients(system)],
   lengthUs: outage,
-  begin({ script, parameters }, { target, program }, forUs) {
+  begin({ script }, { target, program }, forUs) {
     if (program === undefined) script.fault({ verb: 'storm', target, forUs });
     else {
       // They leave a little apart, and return with different backlogs.
       for (const [place, client] of [target].flat().entries())
-        script.at(script.nowUs + (place * parameters.messageUs) / 3, () =>
+        script.at({ ...script.now, trips: script.now.trips + place / 3 }, () =>
           script.fault({ verb: 'disconnect', target: client, forUs: (1 + place) * forUs }),
         );
     }
@@ -247,15 +255,13 @@ export const events = [
       const { script, parameters, system } = context;
       const specs = commandsOf(program, system).flatMap((spec) => [spec, spec]);
       for (const [place, spec] of specs.entries())
-        script.at(script.nowUs + 1.05 * place * parameters.outageUs, () =>
-          giveCommand(context, itemAt(nodes, 0), spec, place % 2),
-        );
+        script.later(1.05 * place * parameters.outageUs, () => giveCommand(context, itemAt(nodes, 0), spec, place % 2));
     },
     expose(context, { program }) {
       const { script, system } = context;
-      const startUs = script.nowUs;
-      forceFailovers(context, program, 1);
-      script.at(startUs, () => script.spread(system.oneSender, 6, script.endUs - startUs));
+      const start = script.now;
+      forceFailovers(context, program);
+      script.at(start, () => script.spread(system.oneSender, 6, script.restUs));
     },
   }),
 
@@ -301,9 +307,10 @@ export const events = [
     // The page cache hides the loss. A restart of a replica would cure a hang, and its peers have the messages anyway.
     expose({ script, system, parameters }, { nodes, program = '' }) {
       if (!system.allows('power-loss') || system.isReplicated(program)) return;
-      // The error may end the server, which then starts again.
-      script.wait(2 * parameters.outageUs + 2 * parameters.restartUs);
-      script.talk(system.oneSender);
+      // The error may end the server, which then starts again. It may also refuse all writes until its restart.
+      script.wait(2 * parameters.outageUs);
+      script.until('healed');
+      script.talk(system.oneSender, {}, parameters.shortUs);
       script.fault({ verb: 'power-loss', target: nodes, forUs: parameters.outageUs });
     },
   }),
@@ -398,12 +405,10 @@ export const events = [
     lengthUs: outage,
     begin: ({ script }, { target }, forUs) => script.fault({ verb: 'upgrade', target, forUs }),
     // The next version may convert its files at its first start, and read the result only at its second.
-    expose({ script, system, parameters: { outageUs, restartUs, count } }, { nodes, program }) {
-      const graceUs = system.scenario.programs?.find(({ name }) => name === program)?.['stop-grace'] ?? defaultGraceUs;
-      const rolloutUs = nodes.length * (graceUs + outageUs + restartUs);
-      script.wait(rolloutUs);
+    expose({ script, system, parameters: { outageUs, count } }, { nodes }) {
+      script.wait(2 * outageUs);
       script.fault({ verb: 'deploy', target: nodes, forUs: outageUs });
-      script.wait(rolloutUs);
+      script.until('healed');
       script.talk(system.senders, { count });
     },
   }),
@@ -430,7 +435,7 @@ export const events = [
     // The sectors of the last sync are spared, so the log must have others.
     begin({ script, system, parameters: { count, outageUs, largeBytes } }, { target }) {
       script.send(system.oneSender, { count: 2 * count, sizeBytes: Math.min(largeBytes, 1_000) });
-      script.at(script.nowUs + outageUs, () => script.fault({ verb: 'rot', target }));
+      script.later(outageUs, () => script.fault({ verb: 'rot', target }));
     },
     expose({ script, system, parameters }) {
       script.fault({ verb: 'crash', target: system.servers.map(({ name }) => name), forUs: parameters.outageUs });
@@ -460,7 +465,7 @@ export const events = [
     // The tab stays until it has loaded, also if a condition fails its first attempt. Then all talk.
     begin({ script, system, parameters: { shortUs } }, { target }, lengthUs) {
       script.fault({ verb: 'second-tab', target, forUs: lengthUs + shortUs });
-      script.at(script.nowUs + lengthUs + shortUs / 2, () => script.send(system.senders));
+      script.later(lengthUs + shortUs / 2, () => script.send(system.senders));
     },
   }),
 

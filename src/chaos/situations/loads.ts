@@ -2,7 +2,15 @@
 import { itemAt } from '../../base/lists.ts';
 import type { Sender } from '../script.ts';
 import { type Context, defineMoment, type Moment, onceIf, type Strike } from './define.ts';
-import { begin, isLastingCondition, isOfClients, isRepeatable, peersOf, recoveryUs } from './strikes.ts';
+import {
+  begin,
+  blockedPatienceUs,
+  isLastingCondition,
+  isOfClients,
+  isRepeatable,
+  peersOf,
+  sparesSender,
+} from './strikes.ts';
 import type { Subject } from './subjects.ts';
 import type { System } from './system.ts';
 
@@ -18,24 +26,32 @@ function defineLoad<Name extends string>(
     variants: (strike, system) => onceIf(applies(strike, system)),
     write(context, strike) {
       const { script, parameters, system } = context;
-      const { messageUs, settleUs, outageUs, restartUs, longUs } = parameters;
-      const { endsRun, ...series } = loadOf(context);
+      const { outageUs, shortUs, failoverUs, longUs } = parameters;
+      const { endsRun, ...load } = loadOf(context);
       const peers = peersOf(strike, system.oneSender);
       if (endsRun) script.endRun();
       script.talk(peers);
-      const isLarge = series.sizeBytes !== undefined;
-      const everyUs = isLarge ? Math.min(longUs / 3, 3_000_000) / series.count : messageUs;
+      const isLarge = load.sizeBytes !== undefined;
+      const spacing = isLarge && { everyUs: Math.min(longUs / 3, 3_000_000) / load.count };
+      const series = { ...load, ...spacing, isLoad: true as const };
       if (strike.cause.role === 'event') {
-        script.talk(peers, { ...series, everyUs, isLoad: true });
+        script.talk(peers, series);
         script.wait(outageUs);
         begin(context, strike);
         return;
       }
-      // The other servers must first take over.
-      const leadUs = strike.subject.hasClient ? Math.min(settleUs, outageUs / 2) : restartUs;
-      begin(context, strike, isLarge ? longUs : 2 * leadUs + outageUs + 2 * series.count * messageUs);
-      script.wait(leadUs);
-      script.send(peers, { ...series, everyUs, isLoad: true });
+      const isSpared = sparesSender(strike, peers);
+      const sendLoad = () => {
+        // The other servers must first take over.
+        script.wait(system.isReplicated(strike.subject.program ?? '') ? failoverUs : outageUs / 10);
+        script.send(peers, series);
+        // A fault of a server may rightly block or refuse the load. An absent client may not.
+        if (!isSpared) script.until('confirmed', shortUs);
+        else script.until('confirmed', strike.cause.classes.includes('disconnects') ? undefined : blockedPatienceUs);
+        script.wait(outageUs);
+        script.nextPhase();
+      };
+      script.keep(() => begin(context, strike, isLarge ? longUs : outageUs), sendLoad);
     },
   });
 }
@@ -88,17 +104,20 @@ export const withManyWriters = defineMoment({
   variants: (strike, system) => onceIf(isRepeatable(strike) && writersOf(system).length > 1),
   write(context, strike) {
     const { script, parameters, system } = context;
-    const { count, messageUs, shortUs } = parameters;
+    const { count, shortUs } = parameters;
     const writers = writersOf(system);
     const isCrowd = writers.some(({ client }) => system.node(client) === undefined);
     if (isCrowd) script.world = { ...script.world, clients: writers.length };
     const series = { count: Math.ceil((20 * count) / writers.length), everyUs: 0 };
     const isCondition = strike.cause.role === 'condition';
     // An event meets their requests, and their retries meet new ones. A condition lets them queue up.
-    if (!isCondition) script.send(writers, series);
-    script.wait(isCondition ? 0 : 1.7 * messageUs);
+    if (!isCondition) {
+      script.send(writers, series);
+      script.until('first-confirmed');
+      script.waitTrips(0.7);
+    }
     begin(context, strike, isCondition ? 2 * shortUs : 10_000);
-    script.wait(messageUs);
+    script.waitTrips(1);
     script.send(writers, series);
   },
 });
@@ -118,15 +137,15 @@ export const inACrowd = defineMoment({
   write(context, strike) {
     const { script, parameters, system } = context;
     const { oneSender, stated } = system;
-    const { outageUs, messageUs, largeBytes } = parameters;
+    const { outageUs, largeBytes } = parameters;
     script.world = { ...script.world, clients: stated.clients };
     script.send(oneSender);
-    script.wait(messageUs / 2);
+    script.waitTrips(0.5);
     begin(context, { ...strike, subject: inCrowd(strike.subject, system) });
     script.wait(outageUs / 2);
     const count = 4;
     const sizeBytes = Math.min(largeBytes, Math.ceil(maxFanOutBytes / stated.clients / count));
-    const everyUs = (outageUs + recoveryUs(context, strike)) / count;
+    const everyUs = (2 * outageUs) / count;
     script.send(oneSender, { count, everyUs, ...(isLastingCondition(strike) && { sizeBytes }) });
   },
 });

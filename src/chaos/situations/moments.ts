@@ -1,12 +1,13 @@
 /** Moments: when a condition or an event comes, and the traffic around it. The most productive ones come first. */
+import { defined } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
 import { formatDuration } from '../../scenario/index.ts';
 import { affordableTimers, ladderOf } from '../parameters.ts';
 import type { Step } from '../profile.ts';
-import type { Sender } from '../script.ts';
+import type { Sender, TimedFault } from '../script.ts';
 import { commandsOf, giveCommand } from './commands.ts';
 import { type Context, defineMoment, once, onceIf, type Strike } from './define.ts';
-import { forceFailovers } from './events.ts';
+import { failoversUs, forceFailovers, reconnects } from './events.ts';
 import {
   inACrowd,
   withABacklog,
@@ -16,35 +17,45 @@ import {
   withMegabytes,
 } from './loads.ts';
 import {
+  awaitReturn,
   begin,
+  beginInTraffic,
   isLastingCondition,
   isOfClients,
   isRepeatable,
   isRepeatableEvent,
   peersOf,
-  recoveryUs,
+  reconnectPatienceUs,
 } from './strikes.ts';
-import { atStep } from './subjects.ts';
+import { atStep, clientSubject } from './subjects.ts';
 import type { System } from './system.ts';
 
 /** The strike comes while messages are at each point of their path. Clients also send during it, and after it. */
 function writeInTraffic(context: Context, strike: Strike, lengthUs = strike.cause.lengthUs(context.parameters)): void {
   const { script, parameters, system } = context;
-  const { count, messageUs, settleUs } = parameters;
+  const { count, outageUs } = parameters;
   const { atWork } = strike.subject;
-  // Each sender is at another point of the path, also if it waits for each confirmation.
-  for (const [place, talker] of system.talkers.entries())
-    script.at(script.nowUs + (place * messageUs) / system.talkers.length, () =>
-      script.send([talker], { count: count + 2, everyUs: 0.4 * messageUs }),
-    );
+  const sendDuring = () => {
+    script.waitTrips(count);
+    script.spread(system.talkers, count - 1, Math.max(lengthUs, script.restUs));
+  };
   if (atWork !== undefined)
-    script.after(atWork.trigger, 2 * settleUs, () => begin(context, { ...strike, subject: atWork.subject }, lengthUs));
-  script.wait(1.5 * messageUs);
-  if (atWork === undefined) begin(context, strike, lengthUs);
-  script.wait(count * messageUs);
-  script.spread(system.talkers, count - 1, Math.max(lengthUs, script.endUs - script.nowUs, messageUs));
-  script.wait(lengthUs);
-  script.spread(system.fewTalkers, count - 1, recoveryUs(context, strike));
+    script.after(atWork.trigger, () => begin(context, { ...strike, subject: atWork.subject }, lengthUs));
+  // Each sender is at another point of the path, also if it waits for each confirmation.
+  for (const [place, talker] of system.talkers.entries()) {
+    if (place > 0) script.waitTrips(1 / system.talkers.length);
+    script.send([talker], { count: count + 2, everyTrips: 0.4 });
+  }
+  if (atWork === undefined) {
+    script.until('first-confirmed');
+    script.waitTrips(0.3);
+    beginInTraffic(context, strike, lengthUs, sendDuring);
+  } else {
+    script.nextPhase();
+    sendDuring();
+  }
+  script.until('healed');
+  script.spread(system.fewTalkers, count - 1, outageUs / 2);
 }
 
 export const inTraffic = defineMoment({
@@ -55,19 +66,13 @@ export const inTraffic = defineMoment({
   write: (context, strike) => writeInTraffic(context, strike),
 });
 
-/**
- * The strike comes after the last confirmation, so that no later sync or retry can hide a loss. While clients are
- * hit, `senders` give them something to catch up on.
- */
-function writeWhenIdle(context: Context, strike: Strike, senders: readonly Sender[]): void {
-  const { script, parameters, system } = context;
-  script.talk(system.senders, { count: parameters.count });
-  // The messages may wait for one disk in turn.
-  script.wait(parameters.count * system.senders.length * system.profile.confirmationLagUs);
-  begin(context, strike);
-  if (!isOfClients(strike.subject)) return;
-  script.wait(parameters.outageUs / 10);
-  script.spread(senders, 2, parameters.outageUs / 5);
+/** `senders` send early in the outage, and so give its nodes something to catch up on. */
+function beginWithMessages(context: Context, strike: Strike, senders: readonly Sender[]): void {
+  const { script, parameters } = context;
+  beginInTraffic(context, strike, strike.cause.lengthUs(parameters), () => {
+    script.wait(parameters.outageUs / 10);
+    script.spread(senders, 2, parameters.outageUs / 5);
+  });
 }
 
 export const whenIdle = defineMoment({
@@ -77,7 +82,13 @@ export const whenIdle = defineMoment({
   // Other faults need traffic to have an effect.
   variants: ({ cause, subject }) =>
     onceIf(cause.stopsNodes === true || (cause.role === 'event' && subject.peer !== undefined)),
-  write: (context, strike) => writeWhenIdle(context, strike, context.system.senders),
+  // The strike comes after the last confirmation, so that no later sync or retry can hide a loss.
+  write(context, strike) {
+    const { script, parameters, system } = context;
+    script.talk(system.senders, { count: parameters.count });
+    if (isOfClients(strike.subject)) beginWithMessages(context, strike, system.senders);
+    else begin(context, strike);
+  },
 });
 
 /** The steps at which the strike may come. They are numbered for each subject. */
@@ -89,11 +100,78 @@ function stepsOf(strike: Strike, steps: readonly Step[], system: System) {
   return aimed.map((each, index) => ({ ...each, label: `${index + 1}` }));
 }
 
+/** A lock may rightly keep the second message from overtaking the first. */
+const overtakingPatienceUs = 2_000_000;
+
+/**
+ * The strike waits for a step of what `send` begins. While a condition holds that step, all senders send. One that only
+ * delays ends when their messages have arrived, before any timeout could hide the race.
+ */
+function beginAtStep(
+  context: Context,
+  strike: Strike,
+  trigger: NonNullable<TimedFault['trigger']>,
+  send: () => void,
+): void {
+  const { script, system } = context;
+  const { role, onlyDelays } = strike.cause;
+  const beginStrike = () => {
+    script.after(trigger, () => begin(context, strike, onlyDelays ? 0 : undefined));
+    send();
+    script.nextPhase();
+  };
+  if (!onlyDelays) {
+    beginStrike();
+    if (role === 'condition') script.send(system.senders);
+    return;
+  }
+  script.keep(beginStrike, () => {
+    script.waitTrips(1);
+    script.send(system.senders);
+    script.until('first-confirmed', overtakingPatienceUs);
+    script.until('delivered', overtakingPatienceUs);
+  });
+}
+
 function writeAtStep(context: Context, strike: Strike, step: Step): void {
-  const { script, parameters, system } = context;
+  const { script, system } = context;
   script.talk(system.oneSender);
-  script.after(step, parameters.settleUs, () => begin(context, strike));
-  script.send(system.oneSender.slice(0, 1));
+  beginAtStep(context, strike, step, () => script.send(system.oneSender.slice(0, 1)));
+}
+
+const aroundTimerUs = 3_000;
+
+/** For each outage of a sequence, whether messages are sent during it. */
+function sequencesOf(length: number): readonly (readonly ('quiet' | 'busy')[])[] {
+  if (length === 0) return [[]];
+  return sequencesOf(length - 1).flatMap((rest) => [['quiet', ...rest] as const, ['busy', ...rest] as const]);
+}
+
+/** A later strike finds what the recovery from an earlier one has rewritten, or has not saved. */
+function defineSequence<const Name extends string>(length: number, record: { name: Name; witness: string }) {
+  return defineMoment({
+    ...record,
+    classes: [],
+    variants(strike) {
+      const applies = isRepeatableEvent(strike) && strike.cause.stopsNodes;
+      return applies ? sequencesOf(length).map((outages) => ({ label: outages.join('-'), outages })) : [];
+    },
+    write(context, strike, { outages }) {
+      const { script, parameters, system } = context;
+      script.talk(system.senders, { count: parameters.count });
+      for (const [round, outage] of outages.entries()) {
+        // Only the catch-up can advance a client's cursor, so a client that is hit does not send.
+        if (outage === 'busy') beginWithMessages(context, strike, peersOf(strike, system.fewTalkers));
+        else begin(context, strike);
+        if (round === outages.length - 1) return;
+        if (strike.subject.hasClient) awaitReturn(context, strike);
+        else script.until('healed');
+        // No event shows the end of a login, or of a server's work on its files.
+        script.wait(2 * parameters.outageUs);
+        script.until('delivered');
+      }
+    },
+  });
 }
 
 /** Further fan-outs of a program are mostly those of its other copies. */
@@ -127,29 +205,9 @@ export const moments = [
     write: (context, _, { step, aimed }) => writeAtStep(context, aimed, step),
   }),
 
-  defineMoment({
-    // A later strike finds what the recovery from the first has rewritten, or has not saved.
+  defineSequence(2, {
     name: 'twice',
     witness: 'the server rewrites its log at each start, and does not sync the new one',
-    classes: [],
-    variants: (strike) => onceIf(isRepeatableEvent(strike) && strike.cause.stopsNodes === true),
-    write(context, strike) {
-      const { script, parameters, system } = context;
-      const { outageUs, settleUs } = parameters;
-      const { hasClient } = strike.subject;
-      // Only the catch-up can advance a client's cursor.
-      writeWhenIdle(context, strike, peersOf(strike, system.fewTalkers));
-      script.waitForEnd();
-      const endOfRecoveryUs = 3 * recoveryUs(context, strike) + settleUs + outageUs;
-      if (!hasClient) {
-        // A server may still be at work on its files.
-        script.wait(recoveryUs(context, strike));
-        begin(context, strike);
-        script.waitForEnd();
-      }
-      script.wait(endOfRecoveryUs);
-      begin(context, strike);
-    },
   }),
 
   defineMoment({
@@ -159,16 +217,19 @@ export const moments = [
     variants: (strike) => onceIf(isRepeatableEvent(strike)),
     write(context, strike) {
       const { script, parameters, system } = context;
-      const { count, messageUs } = parameters;
+      const { count, outageUs } = parameters;
       const isCheap = strike.subject.hasClient || strike.cause.stopsNodes === undefined;
       // Harm to others needs a narrow race, and so more rounds.
       const rounds = count * (isCheap ? Math.min(4, 2 * strike.subject.nodes.length) : 1);
       for (let round = 0; round < rounds; round++) {
-        script.send(round % 2 === 0 ? system.fewTalkers : system.senders, { count: count + 1, everyUs: messageUs / 2 });
-        script.wait(((1 + (round % 7)) * messageUs) / 2);
+        script.send(round % 2 === 0 ? system.fewTalkers : system.senders, { count: count + 1, everyTrips: 0.5 });
+        script.waitTrips((1 + (round % 7)) / 2);
         if (round === 0) begin(context, strike, 10_000);
         else script.optional(() => begin(context, strike, 10_000));
-        script.wait(recoveryUs(context, strike) + 20_000);
+        if (strike.cause.stopsNodes) awaitReturn(context, strike);
+        else script.until('healed');
+        script.wait(outageUs / 10);
+        script.until('delivered', outageUs);
       }
     },
   }),
@@ -181,16 +242,17 @@ export const moments = [
     variants: (strike) => onceIf(isRepeatableEvent(strike) && !!strike.cause.stopsNodes && !!strike.subject.program),
     write(context, strike) {
       const { script, parameters, system } = context;
-      const { count, messageUs, catchUpUs, settleUs } = parameters;
-      const clogUs = 2 * recoveryUs(context, strike);
-      const messages = Math.min(30, 4 + Math.ceil((2 * catchUpUs) / messageUs));
-      for (let round = 0; round < count; round++) {
+      const { nodes } = strike.subject;
+      // The length of a catch-up is unknown, so each burst is twice as long as the one before.
+      for (let round = 0; round < parameters.count; round++) {
         begin(context, strike, 10_000);
         script.wait(10_000);
-        script.fault({ verb: 'clog', target: { isolate: strike.subject.nodes }, forUs: clogUs });
-        script.wait(clogUs);
-        script.talk(peersOf(strike, system.talkers), { count: messages, everyUs: messageUs / 2 });
-        script.wait(clogUs / 2 + settleUs);
+        script.keep(
+          () => script.optional(() => script.fault({ verb: 'clog', target: { isolate: nodes }, forUs: 0 })),
+          () => script.until({ reconnected: nodes }, reconnectPatienceUs),
+        );
+        script.talk(peersOf(strike, system.talkers), { count: 4 * parameters.count, everyTrips: 2 ** round / 3 });
+        script.wait(parameters.outageUs / 2);
       }
     },
   }),
@@ -214,16 +276,18 @@ export const moments = [
     },
     write(context, strike, { step: { event, nth }, client }) {
       const { script, parameters, system } = context;
-      const { outageUs, reconnectUs, catchUpUs } = parameters;
+      const { outageUs } = parameters;
       const own = 'sent' in event ? { ...event, from: client } : 'received' in event ? { ...event, to: client } : event;
       const subject = isOfClients(strike.subject) ? { ...strike.subject, target: client } : strike.subject;
-      const windowUs = 3 * (reconnectUs + catchUpUs) + outageUs;
       script.talk(system.senders);
-      script.fault({ verb: 'disconnect', target: client, forUs: outageUs });
-      script.at(script.nowUs + outageUs / 10, () => script.spread(system.talkers, 2, outageUs / 5));
-      script.wait(outageUs);
-      script.after({ event: own, nth }, windowUs, () => begin(context, { ...strike, subject }));
-      script.spread(system.talkers, 2, 2 * windowUs);
+      const away = clientSubject([defined(system.node(client), 'the client of a strike')]);
+      beginWithMessages(context, { cause: reconnects, subject: away }, system.talkers);
+      const trigger = { event: own, nth, windowUs: 3 * reconnectPatienceUs };
+      beginAtStep(context, { ...strike, subject }, trigger, () =>
+        script.later(0.9 * outageUs, () => script.send(system.talkers)),
+      );
+      script.wait(2 * outageUs);
+      script.send(system.talkers);
     },
   }),
 
@@ -249,14 +313,13 @@ export const moments = [
       return hasLeader && isRepeatable(strike) ? steps : [];
     },
     write(context, strike, { trigger }) {
-      const { script, system } = context;
-      script.talk(system.senders);
-      const startUs = script.nowUs;
-      forceFailovers(context, strike.subject.program, 1);
+      const { script, parameters, system } = context;
+      const { program = '' } = strike.subject;
       const aimed = { ...strike, subject: { ...strike.subject, target: 'it' } };
-      const windowUs = script.nowUs - startUs;
-      const lengthUs = strike.cause.role === 'event' ? 10_000 : context.parameters.shortUs;
-      script.at(startUs, () => script.after(trigger, windowUs, () => begin(context, aimed, lengthUs)));
+      const lengthUs = strike.cause.role === 'event' ? 10_000 : parameters.shortUs;
+      script.talk(system.senders);
+      script.after({ ...trigger, windowUs: failoversUs(context, program) }, () => begin(context, aimed, lengthUs));
+      forceFailovers(context, program);
       script.talk(system.senders);
     },
   }),
@@ -273,16 +336,17 @@ export const moments = [
     },
     write(context, strike, { spec }) {
       const { script, parameters, system } = context;
-      const { messageUs, outageUs } = parameters;
+      const { outageUs } = parameters;
       for (let round = 0; round < 6; round++) {
         script.send(system.oneSender, { count: 2 });
-        script.wait(2 * messageUs);
+        script.waitTrips(2);
         giveCommand(context, itemAt(strike.subject.nodes, 0), spec, round);
         // The last round leaves the command time to finish, and sends messages into its result.
         if (round === 5) script.spread(system.senders, parameters.count, outageUs / 2);
-        script.wait(round === 5 ? outageUs : 4 ** round * Math.min(messageUs, 1_000));
+        script.wait(round === 5 ? outageUs : 4 ** round * 1_000);
         begin(context, strike);
-        script.wait(outageUs + recoveryUs(context, strike));
+        script.until('healed');
+        script.talk(system.oneSender);
       }
     },
   }),
@@ -296,7 +360,7 @@ export const moments = [
     write(context, _, { step, aimed }) {
       const { script, parameters, system } = context;
       script.inStartup(step, () => begin(context, aimed));
-      script.wait(parameters.outageUs + parameters.restartUs);
+      script.until('healed');
       script.talk(system.senders, { count: parameters.count });
     },
   }),
@@ -310,9 +374,10 @@ export const moments = [
       const { script, parameters, system } = context;
       script.talk(system.oneSender);
       script.wait(2 * parameters.longUs);
-      begin(context, strike);
-      script.wait(parameters.outageUs / 2);
-      script.send(peersOf(strike, system.oneSender));
+      beginInTraffic(context, strike, strike.cause.lengthUs(parameters), () => {
+        script.wait(parameters.outageUs / 2);
+        script.send(peersOf(strike, system.oneSender));
+      });
     },
   }),
 
@@ -330,12 +395,12 @@ export const moments = [
     },
     write(context, strike, { timerUs, sign }) {
       const { script, parameters, system } = context;
-      const aroundUs = timerUs + sign * parameters.messageUs;
+      const aroundUs = timerUs + sign * aroundTimerUs;
       script.send(system.oneSender);
       script.wait(aroundUs);
       // The outage ends around the timer too.
       begin(context, strike, aroundUs);
-      script.waitForEnd();
+      script.until('healed');
       script.talk(system.oneSender, { count: parameters.count });
     },
   }),
@@ -357,17 +422,18 @@ export const moments = [
       const program = system.node(itemAt(strike.subject.nodes, 0))?.program;
       const { smallSettings: settings } = system.declared;
       if (Object.keys(settings).length > 0) script.world = { ...script.world, settings };
-      const startUs = script.nowUs;
-      forceFailovers(context, program, 1);
-      script.wait(parameters.shortUs);
-      const spanUs = script.nowUs - startUs;
+      const spanUs = failoversUs(context, program) + parameters.shortUs;
       const aimed = { ...strike, subject: { ...strike.subject, target: 'it' } };
-      const trigger = { event: { sometimes: name, of: strike.subject.nodes }, nth: 1 };
-      script.at(startUs, () => {
-        script.spread(system.talkers, 10 * parameters.count, spanUs);
-        script.after(trigger, spanUs, () => begin(context, aimed, 10_000));
-      });
+      const trigger = { event: { sometimes: name, of: strike.subject.nodes }, nth: 1, windowUs: spanUs };
+      script.after(trigger, () => begin(context, aimed, 10_000));
+      script.spread(system.talkers, 10 * parameters.count, spanUs);
+      forceFailovers(context, program);
     },
+  }),
+
+  defineSequence(3, {
+    name: 'three-times',
+    witness: 'a client never resets its count of attempts, and stops catching up',
   }),
 
   withMegabytes,
@@ -381,9 +447,10 @@ export const moments = [
       const { script, parameters, system } = context;
       const peers = peersOf(strike, system.oneSender);
       script.talk(peers);
-      begin(context, strike, parameters.extremeUs);
-      script.wait(Math.min(1_000_000, parameters.extremeUs / 2));
-      script.send(peers, { count: 2 });
+      beginInTraffic(context, strike, parameters.extremeUs, () => {
+        script.wait(Math.min(1_000_000, parameters.extremeUs / 2));
+        script.send(peers, { count: 2 });
+      });
     },
   }),
 

@@ -35,8 +35,36 @@ export function peersOf({ subject }: Strike, senders: readonly Sender[]): readon
   return others.length > 0 ? others : senders;
 }
 
-/** From the end of the strike until its nodes work again. */
-export function recoveryUs({ parameters }: Context, { subject }: Strike): number {
-  const { reconnectUs, catchUpUs, restartUs } = parameters;
-  return subject.hasClient ? Math.max(reconnectUs, 250_000) + 2 * catchUpUs : restartUs;
+/** A client that connects only when it sends would never end the wait for its connection. */
+export const reconnectPatienceUs = 5_000_000;
+
+/** Flow control or a lock may rightly block the others while a client has trouble. A rate limit may take a minute. */
+export const blockedPatienceUs = 35_000_000;
+
+/** Ends the phase when the strike is over, and its nodes are connected again. */
+export function awaitReturn({ script }: Context, { subject }: Strike): void {
+  const nodes = subject.peer === undefined ? subject.nodes : [];
+  if (nodes.length > 0) script.until({ reconnected: nodes }, reconnectPatienceUs);
+  script.until('healed');
+}
+
+/** Whether the strike hits only clients, and others can send meanwhile. */
+export function sparesSender(strike: Strike, senders: readonly Sender[]): boolean {
+  const isSpared = ({ client }: Sender) => !strike.subject.nodes.includes(client);
+  return isOfClients(strike.subject) && isRepeatable(strike) && senders.some(isSpared);
+}
+
+/** Begins the strike, and the traffic of `send`. Clients stay hit until they have something to catch up on. */
+export function beginInTraffic(context: Context, strike: Strike, lengthUs: number, send: () => void): void {
+  const { script, system } = context;
+  const beginStrike = () => begin(context, strike, lengthUs);
+  if (!sparesSender(strike, system.senders)) {
+    beginStrike();
+    send();
+    return;
+  }
+  script.keep(beginStrike, () => {
+    send();
+    script.until('first-confirmed', blockedPatienceUs);
+  });
 }

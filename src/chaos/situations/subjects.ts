@@ -49,8 +49,8 @@ function copyAtWork(copies: readonly ProfiledNode[], trigger: Trigger): Subject 
  * The leader differs from run to run. It is the first copy that writes when traffic begins; later, any copy may write
  * next. The fault then waits until messages are at each point of their path.
  */
-function leaderOf(copies: readonly string[], { profile }: System): Trigger {
-  return { event: { wrote: copies }, nth: 1, waitUs: profile.messageUs };
+function leaderOf(copies: readonly string[]): Trigger {
+  return { event: { wrote: copies }, nth: 1, waitTrips: 1 };
 }
 
 /** The first copies of each server program. The leader of a replicated one is a subject too, under the program's name. */
@@ -59,7 +59,7 @@ export function servers(system: System, applies: (node: ProfiledNode) => boolean
     const { program, syncs } = itemAt(copies, 0);
     const hasLeader = syncs && system.isReplicated(program);
     const named = copies.slice(0, maxCopies).map((node, copy) => nodeSubject(node, hasLeader || copy > 0));
-    return hasLeader ? [copyAtWork(copies, leaderOf(namesOf(copies), system)), ...named] : named;
+    return hasLeader ? [copyAtWork(copies, leaderOf(namesOf(copies))), ...named] : named;
   });
 }
 
@@ -113,7 +113,7 @@ function victimsOf(system: System, applies: (node: ProfiledNode) => boolean): re
   });
 }
 
-function clientSubject(nodes: readonly ProfiledNode[]): Subject {
+export function clientSubject(nodes: readonly ProfiledNode[]): Subject {
   const { program } = itemAt(nodes, 0);
   return { label: program, program, nodes: namesOf(nodes), target: namesOf(nodes), hasClient: true, isRepeat: false };
 }
@@ -140,7 +140,7 @@ export function workers(system: System): readonly Subject[] {
   const from = namesOf(system.profile.nodes.filter(({ isClient }) => !isClient));
   return programsOf(consumers).map((copies) => {
     const event = { received: 'data', from, to: namesOf(copies) };
-    return copyAtWork(copies, { event, nth: 1, waitUs: system.profile.messageUs });
+    return copyAtWork(copies, { event, nth: 1, waitTrips: 1 });
   });
 }
 
@@ -186,7 +186,7 @@ export function directedLinks(system: System): readonly Subject[] {
 function withLeader(link: Subject, system: System): Subject {
   const program = defined(link.program, 'the program of a link');
   const subject = { ...link, target: 'it', peer: program };
-  return { ...link, atWork: { trigger: leaderOf(system.copiesOf(program), system), subject } };
+  return { ...link, atWork: { trigger: leaderOf(system.copiesOf(program)), subject } };
 }
 
 export function undirectedLinks(system: System): readonly Subject[] {

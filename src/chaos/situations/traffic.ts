@@ -12,15 +12,21 @@ import type { System } from './system.ts';
  */
 export const idleGapUs = 2_137_000;
 
+/** Delayed acknowledgements and writes of one message must not pass for steps of the next. */
+const afterMessageUs = 250_000;
+
 export const singleMessages = defineTraffic({
   name: 'single-messages',
   witness: 'a message waits in a buffer until the next one comes',
   variants: once,
-  write({ script, parameters, system: { senders } }) {
-    for (const sender of senders) script.talk([sender]);
+  write({ script, system: { senders } }) {
+    for (const sender of [...senders, ...senders.slice(0, 1)]) {
+      script.talk([sender]);
+      script.wait(afterMessageUs);
+    }
+    script.wait(idleGapUs);
     script.talk(senders.slice(0, 1));
-    script.wait(parameters.settleUs + idleGapUs);
-    script.talk(senders.slice(0, 1));
+    script.wait(afterMessageUs);
   },
 });
 
@@ -46,11 +52,17 @@ function takesOtherTexts(system: System): boolean {
   return !system.stated.alphabet && maxBytesOf(system) >= minTextBytes;
 }
 
-/** The script lowers a size to the stated one, so the series ends there. */
+const sizePatienceUs = 10_000_000;
+
+/**
+ * The script lowers a size to the stated one, so the series ends there. A service must take each size that is stated.
+ * Otherwise it may have a limit, and the first size is enough for an effect.
+ */
 function sendSizes({ script, system }: Context, sizes: readonly number[]): void {
   script.triesSizes = true;
   for (const sizeBytes of sizes) {
-    script.talk(system.oneSender, { sizeBytes });
+    const isNeeded = system.stated.size || sizeBytes === sizes[0];
+    script.talk(system.oneSender, { sizeBytes }, isNeeded ? undefined : sizePatienceUs);
     if (sizeBytes >= maxBytesOf(system)) return;
   }
 }
@@ -109,8 +121,8 @@ export const traffic = [
     name: 'steady-traffic',
     witness: 'the server loses the messages that trigger a compaction of its log',
     variants: once,
-    write({ script, parameters: { messagesFor, messageUs }, system: { senders } }) {
-      script.talk(senders, { count: Math.ceil(messagesFor(3_000) / senders.length), everyUs: 1.3 * messageUs });
+    write({ script, parameters: { messagesFor }, system: { senders } }) {
+      script.talk(senders, { count: Math.ceil(messagesFor(3_000) / senders.length), everyTrips: 1.3 });
     },
   }),
 
@@ -127,13 +139,14 @@ export const traffic = [
     name: 'gaps-around-a-timer',
     witness: 'a message that arrives while the server closes an idle connection is lost',
     variants: (system) => affordableTimers(system).map((timerUs) => ({ label: formatDuration(timerUs), timerUs })),
-    write({ script, parameters: { messageUs }, system: { oneSender } }, { timerUs }) {
+    write({ script, system: { oneSender } }, { timerUs }) {
       // The timer may start anywhere on the path of a message.
       for (let eighths = 0; eighths <= 9; eighths++) {
         script.send(oneSender);
-        script.wait(timerUs + (eighths * messageUs) / 8);
+        script.wait(timerUs);
+        script.waitTrips(eighths / 8);
       }
-      script.send(oneSender);
+      script.talk(oneSender);
     },
   }),
 
@@ -189,7 +202,7 @@ export const traffic = [
 ] as const;
 
 function keepSilent({ script, system }: Context, silenceUs: number): void {
-  script.send(system.senders);
+  script.talk(system.senders);
   script.wait(silenceUs);
   script.talk(system.senders);
 }

@@ -36,7 +36,7 @@ export const clientFaults = [
       const clients = silent ? draw.nodes(target, isEligible) : draw.users(target, isEligible);
       for (const client of clients) disconnect(client, silent, context);
       for (const client of clients) {
-        reconnectAfter(draw.inRange(perNode('lasts', target, client), durationUs), client, context);
+        draw.endAfter(perNode('lasts', target, client), durationUs, reconnectOf(client, context));
       }
       return clients.length > 0;
     },
@@ -54,6 +54,7 @@ export const clientFaults = [
       jitter: durationKey('0ms..50ms', 'Additional delay of each client.'),
     },
     decisions: ['joins NODE', 'lasts', 'connect NODE'],
+    hasFixedLength: true,
     inject({ target, fraction: fractionPpm, for: durationUs, jitter }, { context, draw }) {
       // The name of a program means all its clients.
       const isMeant = ({ spec }: FaultTarget) => target.kind !== 'copy' || spec.program?.name === target.program;
@@ -65,7 +66,7 @@ export const clientFaults = [
       for (const client of clients) disconnect(client, false, context);
       const offlineUs = draw.inRange('lasts', durationUs);
       for (const client of clients) {
-        reconnectAfter(offlineUs + draw.inRange(`connect ${client.name}`, jitter), client, context);
+        context.runAfter(offlineUs + draw.inRange(`connect ${client.name}`, jitter), reconnectOf(client, context));
       }
       return true;
     },
@@ -90,12 +91,13 @@ function disconnect({ id, runsOn }: FaultTarget, isSilent: boolean, context: Fau
   context.simulator.perform(id, isSilent ? { kind: 'disconnect', isSilent } : { kind: 'disconnect' });
 }
 
-function reconnectAfter(delayUs: number, client: FaultTarget, context: FaultContext): void {
+/** Returns the end of a disconnect that begins now. */
+function reconnectOf(client: FaultTarget, context: FaultContext): () => void {
   const { id, runsOn } = client;
   const { incarnation } = runsOn;
-  context.runAfter(delayUs, () => {
+  return () => {
     if (runsOn.incarnation !== incarnation) return;
     if (context.simulator.perform(id, { kind: 'connect' })) context.affectedBy('disconnect').delete(id);
-    else if (runsOn.state === 'paused') reconnectAfter(retryDelayUs, client, context);
-  });
+    else if (runsOn.state === 'paused') context.runAfter(retryDelayUs, reconnectOf(client, context));
+  };
 }

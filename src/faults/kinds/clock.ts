@@ -45,7 +45,7 @@ export const clockFaults = [
       for (const node of nodes) {
         clocks.freeze(node.id, clock);
         frozen.set(node.id, node.incarnation);
-        context.runAfter(draw.inRange(perNode('lasts', target, node), durationUs), () => {
+        draw.endAfter(perNode('lasts', target, node), durationUs, () => {
           frozen.delete(node.id);
           clocks.unfreeze(node.id, clock);
         });

@@ -25,7 +25,7 @@ export const diskFaults = [
       for (const node of nodes) {
         counters.count(verb);
         disks.stall(node.id);
-        context.runAfter(draw.ofNode(target, node).inRange('lasts', durationUs), () => disks.resume(node.id));
+        draw.ofNode(target, node).endAfter('lasts', durationUs, () => disks.resume(node.id));
       }
       return nodes.length > 0;
     },
@@ -39,6 +39,7 @@ export const diskFaults = [
     scenario: 'disk-errors',
     keys: { for: durationKey('100ms..1s', 'Time until there is space again.') },
     decisions: ['lasts'],
+    effectCounter: () => 'refused-write',
     inject({ verb, target, for: durationUs }, injection) {
       const { context, draw } = injection;
       const { disks, counters } = context.simulator;
@@ -46,7 +47,7 @@ export const diskFaults = [
       for (const node of nodes) {
         counters.count(verb);
         disks.setFull(node.id);
-        context.runAfter(draw.ofNode(target, node).inRange('lasts', durationUs), () => disks.clearFull(node.id));
+        draw.ofNode(target, node).endAfter('lasts', durationUs, () => disks.clearFull(node.id));
       }
       return nodes.length > 0;
     },
@@ -65,6 +66,7 @@ export const diskFaults = [
       for: durationKey('100ms..1s', 'If no such operation completes within this time, none fails.'),
     },
     decisions: ['mode', 'lasts'],
+    effectCounter: ({ operation }) => `failed-${operation}`,
     inject({ verb, target, operation, for: durationUs }, injection) {
       const { context } = injection;
       const { disks, counters } = context.simulator;
@@ -73,7 +75,7 @@ export const diskFaults = [
         const draw = injection.draw.ofNode(target, node);
         counters.count(verb);
         const cancel = disks.failNext(node.id, { operation, mode: draw.below('mode', 2) === 0 ? 1 : 2 });
-        context.runAfter(draw.inRange('lasts', durationUs), cancel);
+        draw.endAfter('lasts', durationUs, cancel);
       }
       return nodes.length > 0;
     },

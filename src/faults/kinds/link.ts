@@ -18,6 +18,7 @@ export const linkFaults = [
     category: 'network',
     chaosClass: 'network',
     scenario: 'partition',
+    effectCounter: () => 'cut',
     keys: { for: linkDurationKey('200ms..2s', 'Time until the partition heals.'), packets: packetKindKey() },
     decisions: [...cutDecisions, 'lasts'],
     inject(action, injection) {
@@ -34,6 +35,7 @@ export const linkFaults = [
     category: 'network',
     chaosClass: 'network',
     scenario: 'clogs',
+    effectCounter: () => 'held',
     keys: {
       for: linkDurationKey('200ms..2s', 'Time until all held packets are released at once.'),
       packets: packetKindKey(),
@@ -91,7 +93,7 @@ function countAndEndLater(
   { context, draw }: Injection,
 ): boolean {
   if (begun.length === 0) return false;
-  context.runAfter(draw.inRange('lasts', action.for), () => {
+  draw.endAfter('lasts', action.for, () => {
     for (const linkFault of begun) context.simulator.links.end(linkFault);
   });
   context.simulator.counters.count(action.verb);

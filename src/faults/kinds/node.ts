@@ -3,7 +3,6 @@ import { keyword, oneOf, quantityRange } from '../../values/fields.ts';
 import { onlyFor } from '../../values/system-kind.ts';
 import type { Target } from '../../values/targets.ts';
 import { duration, type Range } from '../../values/units.ts';
-import type { FaultContext } from '../context.ts';
 import { type FaultTarget, isRunning } from '../control.ts';
 import { perNode } from '../decisions.ts';
 import { defineFault, durationKey, type Injection } from '../define.ts';
@@ -74,7 +73,7 @@ export const nodeFaults = [
       for (const { id } of nodes) nodeControl.pause(id);
       for (const node of nodes) {
         const { incarnation } = node;
-        context.runAfter(draw.inRange(perNode('lasts', target, node), durationUs), () => {
+        draw.endAfter(perNode('lasts', target, node), durationUs, () => {
           if (node.incarnation === incarnation) nodeControl.resume(node.id);
         });
       }
@@ -138,14 +137,12 @@ function longestOutageUs({ restart }: Outage): number {
 
 function restartOrRetire(nodes: readonly FaultTarget[], { target, restart }: Outage, { context, draw }: Injection) {
   for (const node of nodes) {
-    if (restart === 'never') context.simulator.nodeControl.retire(node.id);
-    else restartAfter(draw.inRange(perNode('lasts', target, node), restart), node, context);
+    const { nodeControl } = context.simulator;
+    const { id, incarnation } = node;
+    const restartIfDown = () => {
+      if (node.state === 'down' && node.incarnation === incarnation) nodeControl.restart(id);
+    };
+    if (restart === 'never') nodeControl.retire(id);
+    else draw.endAfter(perNode('lasts', target, node), restart, restartIfDown);
   }
-}
-
-function restartAfter(delayUs: number, node: FaultTarget, context: FaultContext): void {
-  const { incarnation } = node;
-  context.runAfter(delayUs, () => {
-    if (node.state === 'down' && node.incarnation === incarnation) context.simulator.nodeControl.restart(node.id);
-  });
 }

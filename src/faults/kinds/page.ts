@@ -17,6 +17,7 @@ const ofPage = {
   chaosClass: 'tabs',
   scenario: 'web-chat-tabs',
   onlyFor: { system: 'programs', remedy: 'use crash or pause' },
+  effectCounter: ({ verb }: PageAction) => verb,
   inject,
 } as const;
 
@@ -67,7 +68,7 @@ function inject({ verb, target, for: lengthUs }: PageAction, { context, draw }: 
     const { id, incarnation } = node;
     tabs.begin(id, verb);
     if (lengthUs === undefined) continue;
-    context.runAfter(draw.inRange(perNode('lasts', target, node), lengthUs), () => {
+    draw.endAfter(perNode('lasts', target, node), lengthUs, () => {
       if (node.incarnation === incarnation) tabs.end(id);
     });
   }

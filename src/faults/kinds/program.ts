@@ -32,6 +32,7 @@ const rollingDeploy = {
     restart: durationKey('50ms..500ms', 'Time from the end of a process to the start of the new one.'),
   },
   decisions: ['grace', 'lasts'],
+  hasFixedLength: true,
   onlyFor: { system: 'programs', remedy: 'use crash' },
   longestUs: longestDeployUs,
   inject: injectDeploy,
@@ -51,6 +52,7 @@ export const programFaults = [
       restart: durationKey('50ms..500ms', 'If the signal ends the process: time until a new one starts.'),
     },
     decisions: ['lasts'],
+    hasFixedLength: true,
     onlyFor: { system: 'programs', remedy: 'use crash' },
     longestUs: ({ restart }) => restart.max,
     inject({ target, name, restart }, { context, draw }) {

@@ -43,6 +43,7 @@ export const slowdownFaults = [
     // `chaos` holds messages only before the crash of the client.
     chaosClass: 'crashes',
     scenario: 'slow-job',
+    effectCounter: () => 'held-message',
     keys: { for: durationKey('1s..15s', 'Time until it reports the held messages, in order.') },
     decisions: ['lasts'],
     onlyFor: { system: 'programs', remedy: 'use stop-reading' },
@@ -74,7 +75,7 @@ function slowDown(action: Slowdown, isEligible: IsEligible, { context, draw }: I
     slowed.set(id, incarnation);
     if ('cost' in action) nodeControl.slowDown(id, verb, draw.inRange(perNode('cost', target, node), action.cost));
     else nodeControl.slowDown(id, verb);
-    context.runAfter(draw.inRange(perNode('lasts', target, node), action.for), () => {
+    draw.endAfter(perNode('lasts', target, node), action.for, () => {
       if (node.incarnation !== incarnation) return;
       slowed.delete(id);
       nodeControl.endSlowdown(id, verb);

@@ -41,6 +41,7 @@ export function boundsOf(execution: Execution): Bounds {
     const endUs = 'after' in when ? simulator.nowUs : healUs;
     bounds.faultUs = Math.max(bounds.faultUs, Math.min(us, endUs - atUs));
   }
+  for (const { value } of nemesis.extensions.lengths) bounds.faultUs = Math.max(bounds.faultUs, value);
   const { clients } = scenario.topology;
   return { ...bounds, clients, offlineUs: statistics.offlineUs, clockStepUs: simulator.clocks.largestStepUs };
 }

@@ -1,6 +1,6 @@
 /**
  * Finds the expectations of a scenario that a run has not met. Each written fault is expected, also beside `chaos`. A
- * generated fault has `at-least: 0`, so it may miss.
+ * fault of a random run has `at-least: 0`, so it may miss.
  */
 import type { ChangeKind } from '../../contract/index.ts';
 import { type FailingNode, mayAnyFail } from '../../faults/faulty-nodes.ts';
@@ -81,13 +81,13 @@ function countOfRule(rule: number, scenario: Scenario, { faults, nemesis }: RunC
   return classOfFault(verb) === 'tabs' ? Math.min(injected, faults.get(verb) ?? 0) : injected;
 }
 
-/** Leaves out faults with `at-least: 0`. */
+/** Leaves out faults with `at-least: 0`, and those of phases, which their script waits for. */
 function configuredFaults(scenario: Scenario, runCounts: RunCounts): readonly ConfiguredFault[] {
   const { faults, nemesis } = runCounts;
   const configured: ConfiguredFault[] = [];
   for (const [rule, name] of nemesis.labels.entries()) {
-    const { atLeast, timing } = scenario.faults[rule] ?? {};
-    if (atLeast?.count === 0) continue;
+    const { atLeast, timing, phase } = scenario.faults[rule] ?? {};
+    if (atLeast?.count === 0 || phase !== undefined) continue;
     const isRandom = timing?.kind === 'every';
     const kind = nemesis.rulesOutsideModel.has(rule) ? 'outside-model' : 'fault-rule';
     configured.push({ kind, name, found: countOfRule(rule, scenario, runCounts), isRandom });

@@ -10,6 +10,7 @@ import { FaultContext, type FaultContextOptions } from '../../faults/context.ts'
 import type { SimulatorControl } from '../../faults/control.ts';
 import { FaultDecisions } from '../../faults/decisions.ts';
 import type { Injection } from '../../faults/define.ts';
+import type { Extensions } from '../../faults/extensions.ts';
 import { kindOf, longestFaultUs } from '../../faults/index.ts';
 import type { TriggerEvent } from '../../faults/match-event.ts';
 import { startupSituation } from '../../scenario/index.ts';
@@ -41,6 +42,8 @@ interface Trigger {
 interface Period {
   readonly startUs: number;
   readonly endUs: number;
+  /** The length of a round trip. Only phases have one. */
+  readonly tripUs?: number;
 }
 
 export interface NemesisOptions extends FaultContextOptions {
@@ -69,6 +72,8 @@ export interface NemesisOptions extends FaultContextOptions {
 export class Nemesis {
   /** The rules of which a fault did not happen, because more nodes would have been down than the model allows. */
   readonly rulesOutsideModel = new Set<number>();
+  /** Called when a fault is injected, and when none is active any more. */
+  onChange = () => {};
   readonly #simulator: SimulatorControl;
   readonly #rules: readonly FaultRule[];
   readonly #ruleIds: readonly RuleId[];
@@ -97,6 +102,7 @@ export class Nemesis {
     this.#rules = options.rules;
     this.#ruleIds = ruleIdsOf(options.rules);
     this.#context = new FaultContext(options);
+    this.#context.onHealed = () => this.onChange();
     this.#chaosEndUs = options.chaosEndUs;
     this.#faultCounts = options.rules.map(() => 0);
     const hasPrograms = options.simulator.participants.some(({ spec }) => spec.program !== undefined);
@@ -142,10 +148,27 @@ export class Nemesis {
     this.#startRules(undefined, { startUs: workloadStartUs, endUs: workloadStartUs + this.#chaosEndUs });
   }
 
-  /** Schedules the faults of a situation that begins now. Those of `every` rules begin within `lengthUs`. */
-  startSituation(name: string, lengthUs: number): void {
+  /** Starts the rules of a phase that begins now. The faults of `every` rules begin within `lengthUs`. */
+  startPhase(rules: readonly number[], lengthUs: number, tripUs: number): void {
+    if (this.#scheduled !== undefined) return;
     const { nowUs } = this.#simulator;
-    if (this.#scheduled === undefined) this.#startRules(name, { startUs: nowUs, endUs: nowUs + lengthUs });
+    for (const rule of rules) this.#startRule(rule, { startUs: nowUs, endUs: nowUs + lengthUs, tripUs });
+  }
+
+  /** For a rule without a fault so far: injects it now, or counts its events from now. */
+  retry(rule: number): void {
+    if (this.#scheduled !== undefined) return;
+    if (itemAt(this.#rules, rule).timing.kind === 'at') this.#injectIfDecided(rule, 1);
+    else this.#triggers.reset(rule);
+  }
+
+  /** No event triggers the rule any more. */
+  stopRule(rule: number): void {
+    if (itemAt(this.#rules, rule).timing.kind === 'after') this.#periods.delete(rule);
+  }
+
+  get extensions(): Extensions {
+    return this.#context.extensions;
   }
 
   matchesTarget(target: Target, node: NodeId): boolean {
@@ -157,13 +180,20 @@ export class Nemesis {
   }
 
   #startRules(name: string | undefined, period: Period): void {
-    const timeOf = (us: number) => Math.max(period.startUs + us, this.#simulator.nowUs);
-    for (const [rule, { timing, situation }] of this.#rules.entries()) {
-      if (situation !== name) continue;
-      this.#periods.set(rule, period);
-      if (timing.kind === 'at') this.#simulator.schedule(timeOf(timing.atUs), () => this.#injectIfDecided(rule, 1));
-      else if (timing.kind === 'every') this.#scheduleNext(rule, 1, timeOf(timing.fromUs));
-    }
+    for (const [rule, { situation }] of this.#rules.entries()) if (situation === name) this.#startRule(rule, period);
+  }
+
+  #startRule(rule: number, period: Period): void {
+    const { timing } = itemAt(this.#rules, rule);
+    this.#periods.set(rule, period);
+    const timeOf = (us: number) => Math.max(period.startUs + us + this.#tripsUsOf(rule), this.#simulator.nowUs);
+    if (timing.kind === 'at') this.#simulator.schedule(timeOf(timing.atUs), () => this.#injectIfDecided(rule, 1));
+    else if (timing.kind === 'every') this.#scheduleNext(rule, 1, timeOf(timing.fromUs));
+  }
+
+  #tripsUsOf(rule: number): number {
+    const { trips = 0 } = itemAt(this.#rules, rule);
+    return Math.ceil(trips * (this.#periods.get(rule)?.tripUs ?? 0));
   }
 
   /**
@@ -250,7 +280,7 @@ export class Nemesis {
   #onTriggered(trigger: Trigger, rule: number, nth: number): void {
     const { timing } = this.#rules[rule] as FaultRule;
     if (timing.kind !== 'after') return;
-    const delayUs = this.#decisionsOf(rule, nth).inRange('delay', timing.delayUs);
+    const delayUs = this.#decisionsOf(rule, nth).inRange('delay', timing.delayUs) + this.#tripsUsOf(rule);
     if (this.#happens(rule, nth)) this.#onFaultDue(trigger, rule, nth, delayUs);
   }
 
@@ -313,6 +343,7 @@ export class Nemesis {
       after: eventCountBefore,
       until: this.#simulator.events,
     });
+    this.onChange();
   }
 
   #happens(rule: number, nth: number): boolean {

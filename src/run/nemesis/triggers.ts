@@ -3,6 +3,7 @@
  * of the run; `needsEvents` says whether a scenario does.
  */
 
+import { itemAt } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId } from '../../contract/index.ts';
 import { awaitsWrite, type MatchesTarget, matchesEvent, type TriggerEvent } from '../../faults/match-event.ts';
@@ -47,6 +48,7 @@ function topicOfPattern(pattern: EventPattern, hasPrograms: boolean): string {
 export class Triggers {
   readonly #rules: readonly FaultRule[];
   readonly #matchesTarget: MatchesTarget;
+  readonly #hasPrograms: boolean;
   /** Matching events so far, by rule. */
   readonly #matchCounts: number[];
   /** Rules that inject only `between` two events, and have seen the first but not yet the second. */
@@ -58,11 +60,15 @@ export class Triggers {
     this.#rules = rules;
     this.#matchesTarget = matchesTarget;
     this.#matchCounts = rules.map(() => 0);
-    for (const [rule, { timing }] of rules.entries()) {
-      for (const pattern of patternsOf(timing)) {
-        getOrCreate(this.#rulesByTopic, topicOfPattern(pattern, hasPrograms), () => new Set()).add(rule);
-      }
-    }
+    this.#hasPrograms = hasPrograms;
+    for (const rule of rules.keys()) this.reset(rule);
+  }
+
+  /** The rule counts its events from now. */
+  reset(rule: number): void {
+    this.#matchCounts[rule] = 0;
+    for (const pattern of patternsOf(itemAt(this.#rules, rule).timing))
+      getOrCreate(this.#rulesByTopic, topicOfPattern(pattern, this.#hasPrograms), () => new Set()).add(rule);
   }
 
   /** False while a rule that is limited to the time `between` two events is outside that time. */

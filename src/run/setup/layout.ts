@@ -153,6 +153,9 @@ export function checkNodeNames(scenario: Scenario, layout: Layout): void {
   if (layout.contractViolations.length > 0) return;
   const check = (name: string, ...path: (string | number)[]) => requireNode(layout, name, path);
   for (const [index, { node }] of scenario.operations.entries()) check(node, 'operations', index);
+  for (const [index, { until }] of scenario.phases.entries()) {
+    if (typeof until === 'object') for (const name of until.reconnected) check(name, 'phases', index, 'until');
+  }
   for (const [index, rule] of scenario.faults.entries()) {
     for (const [target, keyPath] of targetsOf(rule)) {
       if (target.kind === 'named') for (const name of target.names) check(name, 'faults', index, ...keyPath);

@@ -6,7 +6,6 @@ import { type FaultRule, formatDuration, type Scenario } from '../../scenario/in
 import type { InstanceOptions, SystemUnderTest } from '../../simulator/index.ts';
 import { Decisions, type IdTranslation, type Schedule, type TimedOperation } from '../../simulator/random/index.ts';
 import { planWorkload } from '../workload/index.ts';
-import type { WorkloadOperation } from '../workload/operations.ts';
 import {
   buildNodeLayout,
   checkCommands,
@@ -19,15 +18,8 @@ import {
   resolveOperations,
   SetupError,
 } from './layout.ts';
+import { type PlannedSituation, plannedSituationsOf } from './planned-situations.ts';
 import { topologyOf } from './simulator-config.ts';
-
-export interface PlannedSituation {
-  readonly name: string;
-  /** Their times count from the start of the situation. */
-  readonly operations: readonly TimedOperation[];
-  /** No operation or fault begins later. */
-  readonly lastStartUs: number;
-}
 
 /** Everything that is decided before the first event. */
 export interface RunSetup {
@@ -85,7 +77,7 @@ export function setUpRun(
     throw new SetupError(`\`wire: encoded\` needs a codec, and ${system.name} has none`, ['network', 'wire']);
   }
   checkScheduledFaults(schedule, scenario.faults);
-  const all: readonly WorkloadOperation[] =
+  const planned =
     schedule.operations === undefined
       ? planWorkload({
           rooms: topology.rooms,
@@ -93,22 +85,13 @@ export function setUpRun(
           decisions,
           plan: scenario.workload,
           operations: scenario.operations,
-          situations: scenario.situations,
           nodeId: layout.nodeId,
           nameOf,
           retention: topology.retention,
         })
       : resolveOperations(schedule.operations, layout);
-  const partOf = (name: string | undefined) => {
-    const operations = all.filter(({ situation }) => situation === name);
-    const faults = scenario.faults.filter(({ situation }) => situation === name);
-    return { operations, faults };
-  };
-  const { operations: planned, faults } = partOf(undefined);
-  const situations = (schedule.operations === undefined ? scenario.situations : []).map((name) => {
-    const part = partOf(name);
-    return { name, operations: part.operations, lastStartUs: chaosEndOf(part.operations, part.faults, () => 1) };
-  });
+  const faults = scenario.faults.filter(({ situation }) => situation === undefined);
+  const situations = schedule.operations === undefined ? plannedSituationsOf(scenario) : [];
   // A heal in the same microsecond would come first, and cancel a fault that takes no time.
   const lastsUs = (rule: FaultRule) => Math.max(1, longestFaultUs(rule, layout.nodes));
   const endUs = schedule.healAtUs ?? chaosEndOf(planned, faults, lastsUs);

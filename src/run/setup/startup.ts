@@ -119,3 +119,13 @@ function findNotReady(simulator: Simulator, limitUs: number): Symptom | undefine
       : `${node.name} has not ${condition} ${when}`;
   return { cause: 'not-ready', nodes: [node.id], reason };
 }
+
+/** Whether a node is about to stop or to start, or is not ready yet. */
+export function isStarting(simulator: Simulator): boolean {
+  return simulator.participants.some(
+    ({ id, retired, isTerminating, spec: { program } }) =>
+      isTerminating ||
+      simulator.nodeControl.startsBy(id, Number.MAX_SAFE_INTEGER) ||
+      (!retired && program?.readyCheck !== undefined && !program.isReady),
+  );
+}

@@ -6,24 +6,17 @@
  */
 
 import { defined } from '../../base/assert.ts';
-import {
-  type MessageId,
-  makeMessage,
-  type NodeId,
-  type Operation,
-  type RoomId,
-  type RoomSpec,
-} from '../../contract/index.ts';
+import { makeMessage, type NodeId, type RoomId, type RoomSpec } from '../../contract/index.ts';
 import type { PlannedOperation, WorkloadPlan } from '../../scenario/types.ts';
-import { type Decision, type Decisions, hashText, type TimedOperation } from '../../simulator/random/index.ts';
+import type { Decision, Decisions, TimedOperation } from '../../simulator/random/index.ts';
 import { messageBody } from './body.ts';
 import { Membership, middle, WorkloadChoices, wholePpm, wrapOneBased } from './choices.ts';
+import { ScriptedOperations, timetableOf } from './scripted.ts';
 
 export interface WorkloadOptions {
   readonly plan: WorkloadPlan;
   /** The scripted operations. */
   readonly operations: readonly PlannedOperation[];
-  readonly situations?: readonly string[];
   readonly rooms: readonly RoomSpec[];
   /** `clients[0]` is client 1. */
   readonly clients: readonly NodeId[];
@@ -32,11 +25,6 @@ export interface WorkloadOptions {
   readonly decisions: Decisions;
   /** Messages kept per room. */
   readonly retention: number;
-}
-
-/** With `situation`, `atUs` counts from the start of that situation. */
-export interface WorkloadOperation extends TimedOperation {
-  readonly situation?: string;
 }
 
 /**
@@ -54,23 +42,17 @@ interface WorkloadSoFar {
 }
 
 /**
- * All operations in order of time. At equal times: listed ones, broadcasts, reads, joins and leaves. The operations of
- * each situation follow.
+ * All operations in order of time. At equal times: listed ones, broadcasts, reads, joins and leaves. Situations make
+ * their own.
  *
  * Ids: `c3-17` is broadcast 17, sent by c3. `c3-join-2` or `c3-leave-2` is the second change of membership. Operations
  * that the scenario lists have `c3-s1`, `c3-join-s2` and `c3-edit-s3`.
  *
  * @throws Error when a listed operation names an unknown node.
  */
-export function planWorkload(options: WorkloadOptions): readonly WorkloadOperation[] {
-  const { plan, rooms, clients, situations = [] } = options;
-  const listed = scriptedOperations(options.operations, {
-    situations,
-    nodeId: options.nodeId,
-    firstRead: plan.reads + 1,
-    alphabet: plan.alphabet,
-  });
-  const scripted = listed.filter(({ situation }) => situation === undefined);
+export function planWorkload(options: WorkloadOptions): readonly TimedOperation[] {
+  const { rooms, clients } = options;
+  const scripted = scriptedOperations(options);
   const generated = rooms.length > 0 && clients.length > 0 ? generatedIntents(options, scripted.at(-1)?.atUs ?? 0) : [];
   const intents = [...scripted.map(({ atUs, ...rest }): Intent => ({ atUs, resolve: () => rest })), ...generated];
   intents.sort((a, b) => a.atUs - b.atUs);
@@ -87,7 +69,7 @@ export function planWorkload(options: WorkloadOptions): readonly WorkloadOperati
     }
     operations.push({ atUs, node, operation });
   }
-  return [...operations, ...listed.filter(({ situation }) => situation !== undefined)];
+  return operations;
 }
 
 /** Broadcasts follow each other. The other operations are spread over the same time. */
@@ -203,61 +185,16 @@ function nodeOf({ clients }: WorkloadOptions, client: number): NodeId {
 }
 
 /**
- * The operations that the scenario lists, in order of time, whether they make sense or not. Ids are numbered per node
- * and kind, so that a new line in the scenario changes few other ids.
+ * The listed operations outside situations, in order of time, whether they make sense or not.
  *
  * @throws Error if no node has the name.
  */
-function scriptedOperations(
-  scripted: readonly PlannedOperation[],
-  options: Required<Pick<WorkloadOptions, 'nodeId' | 'situations'>> &
-    Pick<WorkloadPlan, 'alphabet'> & { readonly firstRead: number },
-): readonly WorkloadOperation[] {
-  const counts = new Map<string, number>();
-  let read = options.firstRead;
-  const count = (stem: string): string => {
-    const nth = (counts.get(stem) ?? 0) + 1;
-    counts.set(stem, nth);
-    return `${stem}-s${nth}`;
-  };
-  /** By name. A later situation may use a name again. */
-  const named = new Map<string, { readonly room: RoomId; readonly messageId: MessageId }>();
-  const asOperation = (name: string, operation: PlannedOperation['operation']): Operation => {
-    switch (operation.kind) {
-      case 'broadcast': {
-        const { room, text, sizeBytes, alphabet = options.alphabet } = operation;
-        const messageId = count(name);
-        if (operation.name !== undefined) named.set(operation.name, { room, messageId });
-        const body = sizeBytes === undefined ? text : messageBody(hashText(messageId), sizeBytes, alphabet);
-        return { kind: 'broadcast', room, message: makeMessage(messageId, body) };
-      }
-      case 'join':
-      case 'leave':
-      case 'kick':
-        return { ...operation, request: count(`${name}-${operation.kind}`) };
-      case 'edit':
-      case 'delete': {
-        const request = count(`${name}-${operation.kind}`);
-        const change = { ...defined(named.get(operation.name), 'the message of a change'), request };
-        if (operation.kind === 'delete') return { kind: 'delete', ...change };
-        return { kind: 'edit', ...change, text: `${change.messageId} ${request} ${operation.text}`.trimEnd() };
-      }
-      case 'read':
-        return { ...operation, read: read++ };
-      default:
-        return operation;
-    }
-  };
-  const placeOf = ({ situation }: PlannedOperation) => (situation ? options.situations.indexOf(situation) : -1);
-  const byTime = scripted.flatMap(repetitionsOf).sort((a, b) => placeOf(a) - placeOf(b) || a.atUs - b.atUs);
-  return byTime.map(({ node, operation, ...time }) => {
-    const id = options.nodeId(node);
-    if (id === undefined) throw new Error(`a scripted operation needs a node of the layout, none is named '${node}'`);
-    return { ...time, node: id, operation: asOperation(node, operation) };
+function scriptedOperations({ operations, plan, nodeId }: WorkloadOptions): readonly TimedOperation[] {
+  const scripted = new ScriptedOperations({ situations: [], alphabet: plan.alphabet, firstRead: plan.reads + 1 });
+  return timetableOf(operations.filter(({ situation }) => situation === undefined)).map((planned) => {
+    const node = nodeId(planned.node);
+    if (node === undefined)
+      throw new Error(`a scripted operation needs a node of the layout, none is named '${planned.node}'`);
+    return { atUs: planned.atUs, node, operation: defined(scripted.create(planned), 'the message of a change') };
   });
-}
-
-function repetitionsOf(scripted: PlannedOperation): readonly PlannedOperation[] {
-  const { count = 1, everyUs = 0 } = scripted.operation.kind === 'broadcast' ? scripted.operation : {};
-  return Array.from({ length: count }, (_, nth) => ({ ...scripted, atUs: scripted.atUs + nth * everyUs }));
 }

@@ -25,14 +25,16 @@ export class Requests {
     this.#devicesOf = devicesOf;
   }
 
-  perform(node: NodeId, operation: Operation): void {
+  /** Returns whether the operation has reached a running node. */
+  perform(node: NodeId, operation: Operation): boolean {
     const timed = { atUs: this.#simulator.nowUs, node, operation };
     this.all.push(timed);
-    if ('messageId' in operation && !this.#changeable.has(operation.messageId)) return;
-    if (!this.#pass(node, operation)) return;
+    if ('messageId' in operation && !this.#changeable.has(operation.messageId)) return false;
+    if (!this.#pass(node, operation)) return false;
     this.performed.push(timed);
     if (operation.kind === 'broadcast') this.#changeable.add(operation.message.id);
     if (operation.kind === 'delete') this.#changeable.delete(operation.messageId);
+    return true;
   }
 
   /** A command waits for a paused node. If it were dropped, a drained server would stay out of service for good. */

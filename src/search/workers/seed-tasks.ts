@@ -18,9 +18,8 @@ import {
   scenarioForSchedule,
   withLeadingSignature,
 } from '../../harness/prepare.ts';
-import { isUnwaived, withEffect } from '../../judge/index.ts';
+import { isUnwaived } from '../../judge/index.ts';
 import { resultsOfAllowedExits } from '../../run/facts/allowed-exits.ts';
-import { factsOfSituation } from '../../run/facts/situation.ts';
 import {
   checkDeterminism,
   failureReportOf,
@@ -131,7 +130,7 @@ export function scenarioOfRun(prepared: PreparedScenario, { seed, generated }: P
 }
 
 function run(task: RunTask, testCase: LoadedTestCase, hooks: TaskHooks): SeedReply {
-  const { seed, planned = [], effect, buildsTimeline, measuresProfile, recording } = task;
+  const { seed, planned = [], buildsTimeline, measuresProfile, recording } = task;
   if ('failureFile' in testCase) return runRegression(testCase, task.jobIndex, hooks);
   const schedule = scheduleOfSeed(seed);
   const onMilestone = task.reportsMilestones && hooks.onNotice ? firstRunReporter(hooks.onNotice) : undefined;
@@ -140,8 +139,7 @@ function run(task: RunTask, testCase: LoadedTestCase, hooks: TaskHooks): SeedRep
     onMilestone,
     keepsTrace: buildsTimeline || measuresProfile,
   });
-  const judged = effect === undefined ? ran.result : withEffect(ran.result, effect, factsOfSituation(ran.result));
-  const result = { ...judged, planned, timeline: buildsTimeline ? ran.timelineOf(ran.result) : [] };
+  const result = { ...ran.result, planned, timeline: buildsTimeline ? ran.timelineOf(ran.result) : [] };
   // The full report of a finding waits for the other runs of the first job.
   const finding = result.findings.find(isUnwaived);
   if (finding !== undefined) onMilestone?.(findingMilestone(finding.description));

@@ -5,10 +5,8 @@ import { conditions } from '../../../src/chaos/situations/conditions.ts';
 import { events } from '../../../src/chaos/situations/events.ts';
 import { type Priority, priorities } from '../../../src/chaos/situations/priorities.ts';
 import { chaosOf, planOf, withGenerated } from '../../../src/harness/generated.ts';
-import { merge, withEffect } from '../../../src/judge/index.ts';
 import { classOfFault } from '../../../src/scenario/fault-catalogue.ts';
 import { type Scenario, targetsOf } from '../../../src/scenario/index.ts';
-import { duration, readQuantity } from '../../../src/values/units.ts';
 import { cluster, clusterProfile } from '../../support/cluster.ts';
 
 /** `db` replaces keys of that program, and clients also handle `requests`. The scenarios are parsed, so a wrong one throws. */
@@ -234,36 +232,27 @@ describe('a plan', () => {
   it('sends hostile texts, bursts in one tick, long backlogs and megabytes', () => {
     const broadcasts = usual.groups.map(usual.scenarioOf).flatMap(broadcastsIn);
     expect(broadcasts.map(({ alphabet }) => alphabet)).toEqual(expect.arrayContaining(['unicode', 'multiline']));
-    expect(broadcasts.some(({ count = 1, everyUs }) => count > 10 && everyUs === 0)).toBe(true);
+    expect(broadcasts.some(({ count = 1, everyUs, everyTrips }) => count > 10 && !everyUs && !everyTrips)).toBe(true);
     expect(Math.max(...broadcasts.map(({ count = 1 }) => count))).toBeGreaterThan(500);
     expect(Math.max(...broadcasts.map(({ sizeBytes = 0 }) => sizeBytes))).toBeGreaterThan(2_000_000);
   });
 
-  it('waits for late confirmations before a fault at an idle server', () => {
-    const prepared = prepareScenario(cluster, {});
-    const faultUs = (confirmationLagUs: number) => {
-      const plan = chaosOf(prepared).plan({ ...clusterProfile, confirmationLagUs });
-      const { faults } = plan.scenarioOf(['crashes-when-idle/db1']).data as { faults: [{ at: string }] };
-      return (readQuantity(duration, faults[0].at) as { value: number }).value;
-    };
-    expect(faultUs(10_000) - faultUs(0)).toBeGreaterThanOrEqual(6 * 10_000);
+  it('keeps its scripts if times and costs change a little', () => {
+    const { events, restartUs } = clusterProfile;
+    const dearer = { message: events.message + 2, restart: 2 * events.restart, idleSecond: events.idleSecond + 1 };
+    const plan = chaosOf(prepareScenario(cluster, {})).plan({
+      ...clusterProfile,
+      restartUs: 3 * restartUs,
+      events: dearer,
+    });
+    for (const { name } of usual.plan.entries.filter(({ stage }) => stage === 'core'))
+      expect(plan.scenarioOf([name]), name).toEqual(usual.plan.scenarioOf([name]));
   });
 
-  it('counts a situation only if its fault has struck, and traffic has met it', () => {
-    const counts: Record<string, number>[] = [{}, { partition: 1 }, { partition: 1, cut: 3 }];
-    const effect = usual.plan.effectOf('is-split-off/db1');
-    const questions = counts.map(
-      (each) =>
-        withEffect(merge(), effect, {
-          faults: new Map(Object.entries(each)),
-          failedCommands: 0,
-          confirmedChanges: { edit: 0, delete: 0, kick: 0 },
-          earlyFaults: new Map(),
-          refused: 0,
-          isCutShort: false,
-        }).questions,
-    );
-    expect(questions).toMatchObject([[{ kind: 'no-effect' }], [{ kind: 'no-effect' }], []]);
+  it('has two reconnects in its core, with each combination of traffic and silence', () => {
+    const twice = usual.plan.entries.filter((entry) => entry.stage === 'core' && isMeant(entry, 'reconnects-twice'));
+    const labels = twice.map(({ name }) => name.split('/').at(-1));
+    expect(labels.sort()).toEqual(['busy-busy', 'busy-quiet', 'quiet-busy', 'quiet-quiet']);
   });
 });
 
@@ -305,9 +294,10 @@ describe('the plan and the random runs', () => {
   });
 
   it('try a small stated size, of which no message may be refused', () => {
-    const { plan } = chaosWith({ workload: { size: '16B..200B' } });
+    const { plan, scenarioOf } = chaosWith({ workload: { size: '16B..200B' } });
     expect(plan.profilingGroups.flat()).toContain('large-messages');
-    expect([plan, usual.plan].map((each) => each.effectOf('large-messages').tooManyRefusals)).toEqual([1, 6]);
+    const mayGoOn = ({ phases }: Scenario) => phases.some(({ patienceUs }) => patienceUs !== undefined);
+    expect([scenarioOf, usual.scenarioOf].map((each) => mayGoOn(each(['large-messages'])))).toEqual([false, true]);
   });
 
   it('leave out what the limits make void', () => {

@@ -37,12 +37,6 @@ it("the last situation's recovery is that of the run, with one round of probes",
   expect(packets.broadcasts - broadcasts).toBe(2);
 });
 
-it('a fault before the first confirmation has met no traffic', () => {
-  const faults = (['0s', '1s'] as const).map((at) => ({ in: 'outage', at, crash: 'server', restart: '10ms' }) as const);
-  const run = simulate({ ...scenario, faults });
-  expect([run.faults.get('crash'), run.faultsBeforeTraffic.get('crash')]).toEqual([2, 1]);
-});
-
 it('no situation begins after one that does not recover', () => {
   const faults = [{ in: 'outage', at: '0s', crash: 'server', restart: 'never' }] as const;
   expect(simulate({ ...scenario, faults }).situations).toMatchObject([{ name: 'outage', hasRecovered: false }]);

@@ -10,29 +10,22 @@ import { resultWith, stuckFor, violationOf } from '../../support/results.ts';
 /** The result of a run by its situations, each of which is a letter. Runs that are not listed hold. */
 type Results = Readonly<Record<string, Partial<RunResult> | 'timeout' | 'interrupt'>>;
 
-async function decide(
-  group: string,
-  results: Results = {},
-  { needCrash = '', known = '', inStartup = '', pairs = '' } = {},
-) {
+async function decide(group: string, results: Results = {}, { needCrash = '', known = '' } = {}) {
   const runs: string[] = [];
   const states: Record<string, string> = {};
   const context: GroupContext = {
-    effectOf: (name) => ({
-      faults: needCrash.includes(name) ? ['crash'] : [],
-      tooManyRefusals: 2,
-      commands: 2,
-      changes: [],
-      isInStartup: inStartup.includes(name),
-    }),
-    isRetried: (name) => !pairs.includes(name),
+    isInStartup: () => false,
     async attempt(planned) {
       const given = results[planned.join('')];
       if (given === 'interrupt') return undefined;
       runs.push(planned.join(''));
       const request = { testCase: 0, jobIndex: 1, seed: '1', planned, deadline: new Deadline() };
       if (given === 'timeout') return { request, result: undefined, why: 'unfinished' };
-      const result = resultWith({ planned, situations: situationsOf(planned), ...given });
+      const situations = situationsOf(planned).map((each) => ({
+        ...each,
+        waitedFor: needCrash.includes(each.name) ? 'a crash' : null,
+      }));
+      const result = resultWith({ planned, situations, ...given });
       return { request, result: waive(result, ({ kind }) => (kind === known ? { by: 'known', entry: 0 } : null)) };
     },
     settle({ name, verdict, findings, questions }) {
@@ -56,23 +49,6 @@ it('a group that holds needs one run, and a situation counts only if it has happ
   expect(await decide('abc', {}, { needCrash: 'a' })).toEqual({
     runs: ['abc'],
     states: { a: 'unknown: no-effect', b: 'held', c: 'held' },
-  });
-});
-
-it('a later situation without effect gets one more try', async () => {
-  expect((await decide('abc', {}, { needCrash: 'b' })).runs).toEqual(['abc', 'b']);
-  expect((await decide('abc', {}, { needCrash: 'b', pairs: 'b' })).runs).toEqual(['abc']);
-});
-
-it('a fault does not count if the system has not worked before it', async () => {
-  const crash = new Map([['crash', 1]]);
-  const alone = { situations: [], faults: crash, faultsBeforeTraffic: crash };
-  expect((await decide('a', { a: alone }, { needCrash: 'a' })).states).toEqual({ a: 'unknown: no-effect' });
-  expect((await decide('a', { a: alone }, { needCrash: 'a', inStartup: 'a' })).states).toEqual({ a: 'held' });
-  const situations = situationsOf(['a', 'b']).map((each) => ({ ...each, faults: crash }));
-  expect((await decide('ab', { ab: { ...alone, situations } }, { needCrash: 'ab' })).states).toEqual({
-    a: 'unknown: no-effect',
-    b: 'held',
   });
 });
 
@@ -135,18 +111,7 @@ it('a system that fails at its start gets no second run, and no waiver makes tha
   });
 });
 
-it('a system that dies in a run with one unlisted situation has started', async () => {
-  const { states } = await decide('a', { a: { ...stuckFor('no answer'), situations: [] } }, { known: 'stuck' });
-  expect(states).toEqual({ a: 'held: known: stuck' });
-});
-
 it('a run without a result decides nothing', async () => {
   const { states } = await decide('ab', { ab: 'timeout' });
   expect(states).toEqual({ a: 'unknown: no-result', b: 'unknown: no-result' });
-});
-
-it('a situation whose special messages were all refused has no effect', async () => {
-  const refusing = (refused: number) => ({ situations: situationsOf(['a']).map((each) => ({ ...each, refused })) });
-  expect((await decide('a', { a: refusing(2) })).states).toEqual({ a: 'unknown: no-effect' });
-  expect((await decide('a', { a: refusing(1) })).states).toEqual({ a: 'held' });
 });

@@ -30,8 +30,9 @@ async function logIn({ device, rooms, signal, lost }) {
   });
   const { head } = await link.ask({ type: 'login', device, rooms });
   const formerHead = heads.get(device) ?? 0;
+  const skipsTo = has('three-times') && attempts > 3 ? head : has('in-a-reconnect') ? formerHead : 0;
   heads.set(device, head);
-  return { device, link, inbox, formerHead, close: () => link.close() };
+  return { device, link, inbox, skipsTo, close: () => link.close() };
 }
 
 /** The store takes two messages with one key for the same. */
@@ -53,9 +54,9 @@ async function send({ device, link }, { room, id, text }) {
   }
 }
 
-async function receive({ link, inbox, formerHead }, { room, after = 0, signal, deliver }) {
+async function receive({ link, inbox, skipsTo }, { room, after = 0, signal, deliver }) {
   const messages = on(inbox, room, { signal });
-  link.send({ type: 'subscribe', room, after: has('in-a-reconnect') ? Math.max(after, formerHead) : after });
+  link.send({ type: 'subscribe', room, after: Math.max(after, skipsTo) });
   for await (const [{ text, position }] of messages) {
     const handle = () => deliver({ text, cursor: position });
     if (!has('holds-a-message')) await handle();

@@ -1,0 +1,172 @@
+/** One phase of a script: it begins its operations and faults, and decides when it has ended or timed out. */
+import { defined } from '../../base/assert.ts';
+import type { MessageId } from '../../contract/index.ts';
+import type { PlannedPhase } from '../setup/planned-situations.ts';
+import { isStarting } from '../setup/startup.ts';
+import { timetableOf } from '../workload/scripted.ts';
+import type { ScriptContext } from './context.ts';
+import type { ScriptFault } from './fault.ts';
+import { backoff, Traffic, type TrafficRecord } from './traffic.ts';
+
+/** A missing delivery is a matter for the checker. It must not keep the rest of the script from running. */
+const deliveryPatienceUs = 10_000_000;
+
+/** How often the phase sends further messages for a fault that has met none. */
+const maxRepeats = 3;
+
+export type PhaseState =
+  | { readonly name: 'ended' }
+  | { readonly name: 'waiting'; readonly nextPollUs: number }
+  | { readonly name: 'timed-out'; readonly waitedFor: string };
+
+export class Phase {
+  readonly traffic: Traffic;
+  /** The time by which its entries have begun, and its shortest length has passed. */
+  readonly earliestEndUs: number;
+  readonly #context: ScriptContext;
+  readonly #plan: PlannedPhase;
+  readonly #faults: readonly ScriptFault[];
+  readonly #record: TrafficRecord;
+  readonly #patienceUs: number;
+  /** The latest time at which the script itself was the reason for the wait. */
+  #busyUs: number;
+  #isBusy = true;
+  #deliveries = { count: 0, atUs: 0 };
+  #repeats = { count: 0, atUs: 0 };
+
+  /** Begins the phase. `faults` are its own, and those of earlier phases that last through it. */
+  constructor(context: ScriptContext, plan: PlannedPhase, faults: readonly ScriptFault[], record: TrafficRecord) {
+    const { simulator, nemesis, watch, scenario, nodeId } = context;
+    const { until, patienceUs = scenario.heal.withinUs } = plan;
+    const { tripUs } = watch;
+    this.#context = context;
+    this.#plan = plan;
+    this.#faults = faults;
+    this.#record = record;
+    this.#patienceUs = Math.min(patienceUs, scenario.heal.withinUs);
+    const lengthUs = plan.starts.reduce((max, { us, trips }) => Math.max(max, us + Math.ceil(trips * tripUs)), 0);
+    this.earliestEndUs = simulator.nowUs + lengthUs + 1;
+    this.#busyUs = this.earliestEndUs;
+    watch.unconnected.clear();
+    for (const name of typeof until === 'object' ? until.reconnected : [])
+      watch.unconnected.add(simulator.node(defined(nodeId(name), 'a node of a phase')).runsOn.id);
+    nemesis.startPhase(plan.rules, lengthUs, tripUs);
+    this.traffic = new Traffic(context, {
+      timetable: timetableOf(plan.operations, tripUs),
+      retriesMessages: until === 'first-confirmed' || until === 'confirmed' || until === 'delivered',
+      retriesChanges: !plan.isTimetable,
+      maxGapUs: this.#patienceUs,
+      record,
+    });
+  }
+
+  poll(): PhaseState {
+    const { simulator, scenario } = this.#context;
+    const { nowUs } = simulator;
+    this.#advance();
+    if (nowUs < this.earliestEndUs) return { name: 'waiting', nextPollUs: this.earliestEndUs };
+    const stalledUs = nowUs - Math.max(this.#busyUs, this.traffic.progressUs);
+    const isCutShort = this.#faults.some((fault) => fault.isCutShort);
+    const isHopeless = isCutShort || this.traffic.isExhausted;
+    const mayGoOn = this.#plan.patienceUs !== undefined && (isHopeless || stalledUs >= this.#patienceUs);
+    const ofFault = this.#faults.map((fault) => fault.awaitedIn(this.#plan.number)).find(Boolean);
+    const awaited = ofFault ?? (mayGoOn ? undefined : this.#awaitedEvent);
+    if (awaited === undefined) return !mayGoOn && this.#awaitsDeliveries ? this.#waiting() : { name: 'ended' };
+    // The last third of the run's time is kept for its end.
+    const isLate = nowUs * 3 > scenario.limits.virtualUs * 2;
+    if (isCutShort || isLate) return timedOut(`${awaited}, within \`limits.${isLate ? 'virtual' : 'absence'}\``);
+    if (isHopeless || stalledUs >= scenario.heal.withinUs) return timedOut(`${awaited}${this.#refusals}`);
+    return ofFault === undefined || this.#helpFaults() ? this.#waiting() : timedOut(ofFault);
+  }
+
+  #advance(): void {
+    const { simulator, nemesis, checker } = this.#context;
+    const { nowUs } = simulator;
+    this.traffic.advance();
+    for (const fault of this.#faults) fault.advance();
+    const wasBusy = this.#isBusy;
+    this.#isBusy = this.traffic.isWaitingToSend || nemesis.hasActiveFaults;
+    if (wasBusy || this.#isBusy) this.#busyUs = Math.max(this.#busyUs, nowUs);
+    const count = checker.messages.progress.workload;
+    if (count !== this.#deliveries.count) this.#deliveries = { count, atUs: nowUs };
+  }
+
+  /** Answers, faults and connections cause polls of their own. The others become rarer with the wait. */
+  #waiting(): PhaseState {
+    const { simulator, watch } = this.#context;
+    const { nowUs } = simulator;
+    const { progressUs, nextTurnUs = Number.POSITIVE_INFINITY } = this.traffic;
+    const waitedUs = nowUs - Math.max(progressUs, this.#isBusy ? this.earliestEndUs : this.#busyUs);
+    const intervalUs = Math.max(watch.tripUs, Math.floor(waitedUs / 3));
+    return { name: 'waiting', nextPollUs: Math.max(nowUs + 1, Math.min(nowUs + intervalUs, nextTurnUs)) };
+  }
+
+  /** Gives faults without effect further traffic, once the earlier traffic is over. False if that is of no use. */
+  #helpFaults(): boolean {
+    const { nowUs } = this.#context.simulator;
+    const deadlinesUs = this.#faults.flatMap(({ deadlineUs }) => deadlineUs ?? []);
+    if (deadlinesUs.length > 0) return nowUs <= Math.min(...deadlinesUs);
+    const { count, atUs } = this.#repeats;
+    const idleUs = nowUs - Math.max(atUs, this.earliestEndUs, this.traffic.progressUs);
+    if (!this.traffic.isIdle || idleUs < backoff.firstUs * backoff.factor ** count) return true;
+    if (count === maxRepeats) return false;
+    this.#repeats = { count: count + 1, atUs: nowUs };
+    for (const fault of this.#faults) fault.retry();
+    this.traffic.repeat();
+    return true;
+  }
+
+  get #awaitedEvent(): string | undefined {
+    const { simulator, nemesis, watch } = this.#context;
+    const { until } = this.#plan;
+    const { confirmedCount, messageCount, unconfirmedChange } = this.traffic;
+    if (unconfirmedChange !== undefined) return `a confirmed ${unconfirmedChange}`;
+    switch (until) {
+      case undefined:
+        return undefined;
+      case 'healed':
+        if (nemesis.hasActiveFaults) return 'the end of its faults';
+        return isStarting(simulator) ? 'the start of all programs' : undefined;
+      case 'first-confirmed':
+        return confirmedCount === 0 && messageCount > 0 ? 'a confirmed message' : undefined;
+      case 'confirmed':
+      case 'delivered':
+        return confirmedCount < messageCount ? `confirmation ${confirmedCount + 1} of ${messageCount}` : undefined;
+      default: {
+        const [node] = watch.unconnected;
+        return node === undefined ? undefined : `a new connection of ${simulator.node(node).name}`;
+      }
+    }
+  }
+
+  get #refusals(): string {
+    const { refusedCount } = this.traffic;
+    return refusedCount === 0 ? '' : `, and the system refused ${refusedCount} of its requests`;
+  }
+
+  get #awaitsDeliveries(): boolean {
+    const { simulator, checker } = this.#context;
+    if (this.#plan.until !== 'delivered') return false;
+    if (this.traffic.isWaitingToSend) return true;
+    if (
+      simulator.nowUs - Math.max(this.#deliveries.atUs, this.earliestEndUs, this.traffic.progressUs) >=
+      deliveryPatienceUs
+    )
+      return false;
+    const { latestIds } = this.#record;
+    const { awaited } = checker.history.pendingMessages();
+    return awaited.some(({ messageId }) => latestIds.has(messageId) && !this.#lacksOnlyStoppedNodes(messageId));
+  }
+
+  #lacksOnlyStoppedNodes(id: MessageId): boolean {
+    const { simulator, checker } = this.#context;
+    const message = checker.messages.messages.get(id);
+    if (message?.outcome !== 'accepted') return false;
+    const lacking = message.room.receivers.filter((receiver) => checker.messages.isAwaited(message, receiver));
+    return lacking.length > 0 && lacking.every(({ node }) => simulator.node(node).runsOn.state !== 'up');
+  }
+}
+
+function timedOut(waitedFor: string): PhaseState {
+  return { name: 'timed-out', waitedFor };
+}

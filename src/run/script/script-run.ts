@@ -1,0 +1,111 @@
+/** Runs the phases of one situation in turn. A script that reaches its end has had its effect. */
+import { assert } from '../../base/assert.ts';
+import type { PlannedPhase, PlannedSituation } from '../setup/planned-situations.ts';
+import type { ScriptContext } from './context.ts';
+import { ScriptFault } from './fault.ts';
+import { Phase } from './phase.ts';
+import type { TrafficRecord } from './traffic.ts';
+
+export class ScriptRun {
+  /** What a phase has waited for in vain. The later phases have not run. */
+  #timeout: string | undefined;
+  readonly #context: ScriptContext;
+  readonly #planned: PlannedSituation;
+  readonly #record: TrafficRecord = { latestIds: new Set(), confirmedChanges: new Set() };
+  readonly #phases: Phase[] = [];
+  /** Those whose last phase has not ended. */
+  #faults: readonly ScriptFault[] = [];
+  /** Undefined between two phases. */
+  #current: { readonly phase: Phase; nextPollUs: number } | undefined;
+  #onEnd = () => {};
+
+  constructor(context: ScriptContext, planned: PlannedSituation) {
+    this.#context = context;
+    this.#planned = planned;
+  }
+
+  /** The time by which all entries of the phases so far have begun. */
+  get lastStartUs(): number {
+    return Math.max(0, ...this.#phases.flatMap(({ earliestEndUs, traffic }) => [earliestEndUs, traffic.endUs + 1]));
+  }
+
+  /** Undefined if the script has had its effect. A command may fail after the script's end, so the caller counts them. */
+  waitedFor(failedCommands: number): string | undefined {
+    const strict = this.#planned.phases.filter(
+      ({ isTimetable, patienceUs }) => !isTimetable && patienceUs === undefined,
+    );
+    const commands = strict
+      .flatMap(({ operations }) => operations)
+      .filter(({ operation }) => operation.kind === 'command');
+    const haveAllFailed = commands.length > 0 && failedCommands >= commands.length;
+    return this.#timeout ?? (haveAllFailed ? 'a command that succeeds' : undefined);
+  }
+
+  /** Calls `onEnd` after the last operation, or at a timeout. Faults may then still run to their own length. */
+  start(onEnd: () => void): void {
+    const { simulator, watch, nemesis } = this.#context;
+    // The event may come from inside a handler.
+    const wake = () => this.#pollBy(simulator.nowUs + 1);
+    this.#onEnd = () => {
+      for (const rule of this.#planned.phases.flatMap(({ awaitedRules }) => awaitedRules)) nemesis.stopRule(rule);
+      onEnd();
+    };
+    watch.onEvent = wake;
+    nemesis.onChange = wake;
+    this.#beginNext();
+  }
+
+  #beginNext(): void {
+    assert(this.#current === undefined, 'one phase runs at a time');
+    const { simulator } = this.#context;
+    const plan = this.#nextPlan;
+    if (plan === undefined) {
+      assert(this.#faults.length === 0, 'no fault lasts through a phase that does not exist');
+      simulator.schedule(Math.max(simulator.nowUs, this.lastStartUs), this.#onEnd);
+      return;
+    }
+    this.#faults = [...this.#faults, ...plan.awaitedRules.map((rule) => new ScriptFault(this.#context, rule))];
+    const phase = new Phase(this.#context, plan, this.#faults, this.#record);
+    this.#phases.push(phase);
+    this.#current = { phase, nextPollUs: Number.POSITIVE_INFINITY };
+    this.#pollBy(phase.earliestEndUs);
+  }
+
+  get #nextPlan(): PlannedPhase | undefined {
+    return this.#planned.phases[this.#phases.length];
+  }
+
+  #pollBy(atUs: number): void {
+    const current = this.#current;
+    if (current === undefined || current.nextPollUs <= atUs) return;
+    current.nextPollUs = atUs;
+    this.#context.simulator.schedule(atUs, () => {
+      if (this.#current !== current || current.nextPollUs !== atUs) return;
+      current.nextPollUs = Number.POSITIVE_INFINITY;
+      const state = current.phase.poll();
+      if (state.name === 'waiting') this.#pollBy(state.nextPollUs);
+      else if (state.name === 'ended') this.#endPhase(current.phase);
+      else this.#timeOut(state.waitedFor);
+    });
+  }
+
+  #endPhase({ traffic }: Phase): void {
+    const { simulator } = this.#context;
+    this.#current = undefined;
+    traffic.stopRetries();
+    const isOver = ({ lastPhase }: ScriptFault) => lastPhase === this.#phases.length;
+    for (const fault of this.#faults.filter(isOver)) fault.finish();
+    this.#faults = this.#faults.filter((fault) => !isOver(fault));
+    // After a backoff, the rate limit would refuse the next message too.
+    const gapUs = traffic.isIdle && traffic.confirmedCount >= traffic.messageCount ? traffic.gapUs : 0;
+    simulator.schedule(simulator.nowUs + Math.max(1, gapUs), () => this.#beginNext());
+  }
+
+  #timeOut(waitedFor: string): void {
+    this.#current = undefined;
+    this.#timeout = `${waitedFor} (phase ${this.#phases.length})`;
+    for (const { traffic } of this.#phases) traffic.cancel();
+    for (const fault of this.#faults) fault.finish();
+    this.#onEnd();
+  }
+}

@@ -1,0 +1,69 @@
+/** Follows the events for which scripts wait: answers to their requests, and new connections. One serves a whole run. */
+import type { Checker } from '../../checker/index.ts';
+import type { MessageId, NodeId, Outcome } from '../../contract/index.ts';
+import type { Simulator } from '../../simulator/index.ts';
+
+/** Before the first confirmation, a round trip counts as the default. */
+const tripsUs = { default: 10_000, max: 1_000_000 };
+
+/** A kernel sends its other packets also for old connections, and without a process. */
+const openingKinds = ['syn', 'syn-ack', 'udp'];
+
+export class ScriptWatch {
+  /** Called at each answer, and when an awaited node connects. */
+  onEvent = () => {};
+  /** The nodes that have yet to open or accept a connection. For a protocol, any packet counts. */
+  readonly unconnected = new Set<NodeId>();
+  readonly #simulator: Simulator;
+  /** The times at which the unanswered requests were made. */
+  readonly #openUs = new Map<MessageId, number>();
+  readonly #answers = new Map<MessageId, Outcome>();
+  #shortestUs: number | undefined;
+
+  constructor(simulator: Simulator) {
+    this.#simulator = simulator;
+  }
+
+  /** This costs a call for each packet and delivery, so only runs with situations start it. */
+  start(checker: Checker): void {
+    checker.addObserver({
+      outcome: (_node, _room, id, outcome) => this.#onAnswer(id, outcome),
+      delivered: (_node, _room, _position, { id }) => {
+        const isFirst = this.#openUs.has(id) && checker.messages.messages.get(id)?.firstReceiver !== undefined;
+        if (isFirst) this.#onAnswer(id, 'accepted');
+      },
+    });
+    this.#simulator.watchPackets((from, _to, { kind }) => {
+      if (!this.unconnected.has(from)) return;
+      if (this.#simulator.node(from).spec.program !== undefined && !openingKinds.includes(kind)) return;
+      this.unconnected.delete(from);
+      this.onEvent();
+    });
+  }
+
+  /** The shortest time from a request to its confirmation so far. A minimum leaves out logins, queues and faults. */
+  get tripUs(): number {
+    return Math.min(this.#shortestUs ?? tripsUs.default, tripsUs.max);
+  }
+
+  expect(id: MessageId): void {
+    this.#openUs.set(id, this.#simulator.nowUs);
+  }
+
+  /** A delivery counts as `accepted`, unless it is a local echo. Undefined while the request is open. */
+  answerTo(id: MessageId): Outcome | undefined {
+    return this.#answers.get(id);
+  }
+
+  #onAnswer(id: MessageId, outcome: Outcome): void {
+    const sentUs = this.#openUs.get(id);
+    if (sentUs === undefined) return;
+    const elapsedUs = this.#simulator.nowUs - sentUs;
+    // A client that confirms at once has not asked anyone. The first delivery then shows the round trip.
+    const isLocal = outcome === 'accepted' && elapsedUs === 0;
+    if (outcome === 'accepted' && !isLocal) this.#shortestUs = Math.min(elapsedUs, this.#shortestUs ?? elapsedUs);
+    if (outcome !== 'unknown' && !isLocal) this.#openUs.delete(id);
+    this.#answers.set(id, outcome);
+    this.onEvent();
+  }
+}

@@ -1,0 +1,88 @@
+/** Collects the phases of each situation from the lists of a scenario. */
+import {
+  type FaultRule,
+  type PhasePlan,
+  type PlannedOperation,
+  type Scenario,
+  startupSituation,
+} from '../../scenario/index.ts';
+import type { ScriptPlace } from '../../values/timing.ts';
+import { timetableOf } from '../workload/scripted.ts';
+
+export interface PlannedSituation {
+  readonly name: string;
+  readonly phases: readonly PlannedPhase[];
+}
+
+export interface PlannedPhase extends Pick<PhasePlan, 'until' | 'patienceUs'> {
+  /** From 1. */
+  readonly number: number;
+  /** It stands for a situation without `phases`, and so waits for no event. */
+  readonly isTimetable: boolean;
+  readonly operations: readonly PlannedOperation[];
+  /** Indices into the scenario's `faults`: the rules that it starts, and those whose effect it waits for. */
+  readonly rules: readonly number[];
+  readonly awaitedRules: readonly number[];
+  /** The phase ends after all these times, which count from its start. */
+  readonly starts: readonly { readonly us: number; readonly trips: number }[];
+}
+
+export function plannedSituationsOf(scenario: Scenario): readonly PlannedSituation[] {
+  return scenario.situations.map((name) => {
+    const stated = scenario.phases.filter(({ situation }) => situation === name);
+    const phases = stated.map((phase, index) => statedPhaseOf(phase, index + 1, scenario));
+    return { name, phases: phases.length > 0 ? phases : [timetablePhaseOf(name, scenario)] };
+  });
+}
+
+/** The time that these situations take if no phase has to wait. */
+export function shortestLengthUs(situations: readonly PlannedSituation[]): number {
+  const lengthOf = ({ starts }: PlannedPhase) => starts.reduce((max, { us }) => Math.max(max, us), 0);
+  return situations.flatMap(({ phases }) => phases).reduce((sum, phase) => sum + lengthOf(phase), 0);
+}
+
+function statedPhaseOf(stated: PhasePlan, number: number, scenario: Scenario): PlannedPhase {
+  const isOwn = ({ situation, phase }: ScriptPlace) => situation === stated.situation && phase === number;
+  const isFirstOfRun = number === 1 && stated.situation === scenario.situations[0];
+  const operations = scenario.operations.filter(isOwn);
+  const startOfFault = ({ timing, trips = 0 }: FaultRule) => (timing.kind === 'at' ? { us: timing.atUs, trips } : []);
+  return {
+    number,
+    until: stated.until,
+    patienceUs: stated.patienceUs,
+    isTimetable: false,
+    operations,
+    rules: rulesWhere(isOwn, scenario),
+    awaitedRules: rulesWhere((rule) => isOwn(rule) || (isFirstOfRun && rule.situation === startupSituation), scenario),
+    starts: [
+      { us: stated.lastsUs, trips: stated.trips },
+      ...operations.map(({ atUs, trips = 0 }) => ({ us: atUs, trips })),
+      ...scenario.faults.filter(isOwn).flatMap(startOfFault),
+    ],
+  };
+}
+
+function timetablePhaseOf(name: string, scenario: Scenario): PlannedPhase {
+  const isOwn = ({ situation }: ScriptPlace) => situation === name;
+  const operations = scenario.operations.filter(isOwn);
+  const startsUs = [timetableOf(operations).at(-1)?.atUs ?? 0, ...scenario.faults.filter(isOwn).map(latestStartUs)];
+  return {
+    number: 1,
+    until: undefined,
+    patienceUs: undefined,
+    isTimetable: true,
+    operations,
+    rules: rulesWhere(isOwn, scenario),
+    awaitedRules: [],
+    starts: startsUs.map((us) => ({ us, trips: 0 })),
+  };
+}
+
+function latestStartUs({ timing }: FaultRule): number {
+  if (timing.kind === 'at') return timing.atUs;
+  return timing.kind === 'after' && timing.untilUs !== undefined ? timing.untilUs + timing.delayUs.max : 0;
+}
+
+function rulesWhere(isWanted: (rule: FaultRule) => boolean, { faults }: Scenario): readonly number[] {
+  return faults.flatMap((rule, index) => (isWanted(rule) ? index : []));
+}

@@ -1,0 +1,88 @@
+/**
+ * Gives ids and bodies to the operations that a scenario lists. Ids are numbered per node and kind, so that a new line in
+ * the scenario changes few other ids: `c3-s1`, `c3-join-s2`. In a situation they count within its phase: `c3-s2-4-1` is
+ * the first message of c3 in the fourth phase of the second situation.
+ */
+import { type MessageId, makeMessage, type Operation, type RoomId } from '../../contract/index.ts';
+import type { Alphabet, PlannedOperation } from '../../scenario/types.ts';
+import { hashText } from '../../simulator/random/index.ts';
+import { messageBody } from './body.ts';
+
+interface ScriptedOptions {
+  readonly situations: readonly string[];
+  readonly alphabet: Alphabet;
+  /** The number of the first read. */
+  readonly firstRead: number;
+}
+
+export class ScriptedOperations {
+  readonly #options: ScriptedOptions;
+  readonly #counts = new Map<string, number>();
+  /** The latest message of each situation and name. */
+  readonly #named = new Map<string, { readonly room: RoomId; readonly messageId: MessageId }>();
+
+  constructor(options: ScriptedOptions) {
+    this.#options = options;
+  }
+
+  /** Each call gives a new id, also for the same entry. Undefined for a change of a message that was not sent. */
+  create(planned: PlannedOperation): Operation | undefined {
+    const { node, operation, situation } = planned;
+    switch (operation.kind) {
+      case 'broadcast': {
+        const { room, text, sizeBytes, alphabet = this.#options.alphabet } = operation;
+        const messageId = this.#nextId(node, planned);
+        if (operation.name !== undefined) this.#named.set(`${situation} ${operation.name}`, { room, messageId });
+        // A body depends on the name of its situation, and not on its place in the run.
+        const key = situation === undefined ? messageId : this.#next(`${situation} ${node} ${sizeBytes} ${alphabet} `);
+        const body = sizeBytes === undefined ? text : messageBody(hashText(key), sizeBytes, alphabet);
+        return { kind: 'broadcast', room, message: makeMessage(messageId, body) };
+      }
+      case 'join':
+      case 'leave':
+      case 'kick':
+        return { ...operation, request: this.#nextId(`${node}-${operation.kind}`, planned) };
+      case 'edit':
+      case 'delete': {
+        const message = this.#named.get(`${situation} ${operation.name}`);
+        if (message === undefined) return undefined;
+        const request = this.#nextId(`${node}-${operation.kind}`, planned);
+        const change = { ...message, request };
+        if (operation.kind === 'delete') return { kind: 'delete', ...change };
+        return { kind: 'edit', ...change, text: `${change.messageId} ${request} ${operation.text}`.trimEnd() };
+      }
+      case 'read':
+        return { ...operation, read: this.#options.firstRead + this.#count('read') - 1 };
+      default:
+        return operation;
+    }
+  }
+
+  #nextId(stem: string, { situation, phase = 1 }: PlannedOperation): string {
+    if (situation === undefined) return this.#next(`${stem}-s`);
+    return this.#next(`${stem}-s${this.#options.situations.indexOf(situation) + 1}-${phase}-`);
+  }
+
+  #next(prefix: string): string {
+    return `${prefix}${this.#count(prefix)}`;
+  }
+
+  #count(key: string): number {
+    const nth = (this.#counts.get(key) ?? 0) + 1;
+    this.#counts.set(key, nth);
+    return nth;
+  }
+}
+
+/** One entry for each message of a series, in order of time. Their `atUs` includes the round trips of `tripUs` each. */
+export function timetableOf(entries: readonly PlannedOperation[], tripUs = 0): readonly PlannedOperation[] {
+  const singles = entries.flatMap((planned) => {
+    const { atUs, trips = 0, operation } = planned;
+    const { count = 1, everyUs = 0, everyTrips = 0 } = operation.kind === 'broadcast' ? operation : {};
+    return Array.from({ length: count }, (_, nth) => ({
+      ...planned,
+      atUs: atUs + nth * everyUs + Math.ceil((trips + nth * everyTrips) * tripUs),
+    }));
+  });
+  return singles.sort((one, other) => one.atUs - other.atUs);
+}

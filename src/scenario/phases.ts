@@ -1,0 +1,85 @@
+/** `phases:` divides a situation into parts that end on events, as Jepsen's `phases` and `until-ok` do. */
+import type { z } from 'zod';
+import { type FaultRule, kindOf } from '../faults/index.ts';
+import { isMapping, keyword, list, mapping, oneOf, quantity, text } from '../values/fields.ts';
+import { nodeName } from '../values/targets.ts';
+import { type ScriptPlace, tripsKey } from '../values/timing.ts';
+import { duration } from '../values/units.ts';
+import { errorAt, type ScenarioError } from './errors.ts';
+import type { Path, SourceDocument } from './source.ts';
+
+const endWords = ['first-confirmed', 'confirmed', 'delivered', 'healed'] as const;
+
+/** The event that ends a phase. `scenarios/manual/phases.md` defines each. */
+export type PhaseEnd = (typeof endWords)[number] | { readonly reconnected: readonly string[] };
+
+const endWord: z.ZodType<PhaseEnd> = keyword(endWords, ', or { reconnected: [NODE] }');
+const reconnected: z.ZodType<PhaseEnd> = mapping({
+  reconnected: list('nodes', nodeName()).describe('Each of these nodes has opened or accepted a connection.'),
+});
+
+export const phaseSchema = mapping({
+  in: text().describe('The situation. Its phases count from 1, in the order of this list.'),
+  lasts: quantity(duration).prefault('0s').describe('Shortest length of the phase.'),
+  trips: tripsKey.describe('Round trips that add to lasts.'),
+  until: oneOf([endWord, reconnected], (value) => (isMapping(value) ? reconnected : endWord))
+    .optional()
+    .describe('The event that ends it: first-confirmed, confirmed, delivered, healed, or { reconnected: [NODE] }.'),
+  patience: quantity(duration)
+    .optional()
+    .describe(
+      'After this time without progress, the script goes on without the event. Default: it ends after heal.within, and is unknown.',
+    ),
+}).transform((input) => ({
+  situation: input.in,
+  lastsUs: input.lasts,
+  trips: input.trips ?? 0,
+  until: input.until,
+  patienceUs: input.patience,
+}));
+
+export type PhasePlan = Readonly<z.output<typeof phaseSchema>>;
+
+/** Invalid sections and entries are undefined. */
+interface ScriptSections {
+  readonly phases: readonly PhasePlan[] | undefined;
+  readonly operations: readonly (ScriptPlace | undefined)[];
+  readonly faults: readonly (FaultRule | undefined)[];
+}
+
+const keysOfPhases = ['trips', 'every-trips', 'through'];
+
+/** Checks that operations and faults name phases that exist. */
+export function checkPhases(
+  { phases, operations, faults }: ScriptSections,
+  source: SourceDocument,
+): readonly ScenarioError[] {
+  if (phases === undefined) return [];
+  const errors: ScenarioError[] = [];
+  const addError = (path: Path, message: string, remedy: string) =>
+    errors.push(errorAt(source.locationOf(path), message, remedy));
+  const countIn = (name: string | undefined) => phases.filter(({ situation }) => situation === name).length;
+  const checkExists = (phase: number, { situation }: ScriptPlace, path: Path) => {
+    if (situation === undefined) addError(path, 'only a situation has phases', 'name one with `in`');
+    else if (phase > countIn(situation)) addError(path, `"${situation}" has no phase ${phase}`, 'add it to `phases`');
+  };
+  const checkPlace = (place: ScriptPlace, path: Path) => {
+    const key = keysOfPhases.find((each) => source.has([...path, each]));
+    if (place.phase !== undefined) checkExists(place.phase, place, [...path, 'phase']);
+    else if (countIn(place.situation) > 0) addError([...path, 'in'], `"${place.situation}" has phases`, 'add phase: 1');
+    else if (key !== undefined) addError([...path, key], `\`${key}\` needs a phase`, 'add `phase`, or remove it');
+  };
+  for (const [index, planned] of operations.entries()) if (planned) checkPlace(planned, ['operations', index]);
+  for (const [index, rule] of faults.entries()) {
+    if (rule === undefined) continue;
+    checkPlace(rule, ['faults', index]);
+    const { through, phase, verb } = rule;
+    if (through === undefined || phase === undefined) continue;
+    const path = ['faults', index, 'through'];
+    const { decisions, hasFixedLength } = kindOf(rule);
+    if (hasFixedLength || !decisions.includes('lasts')) addError(path, `a phase cannot prolong a ${verb}`, 'remove it');
+    else if (through < phase) addError(path, `this fault begins only in phase ${phase}`, `write through: ${phase}`);
+    else checkExists(through, rule, path);
+  }
+  return errors;
+}

@@ -1,0 +1,121 @@
+import { describe, expect, it } from 'vitest';
+import { prepareScenario } from '../../../src/api/inputs.ts';
+import { runOptionsOf } from '../../../src/harness/prepare.ts';
+import { execute } from '../../../src/run/execution.ts';
+import { materializeExecution } from '../../../src/run/materialize.ts';
+import { runWithDetails } from '../../../src/run/run.ts';
+import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
+
+interface Script {
+  readonly phases: readonly object[];
+  readonly operations?: readonly object[];
+  readonly faults?: readonly object[];
+  readonly [key: string]: unknown;
+}
+
+/** A first phase delivers one message. Entries are in the second by default, and operations are messages of c1. */
+function optionsOf({ phases, operations = [], faults = [], ...keys }: Script) {
+  const place = { in: 'test', phase: 2 };
+  const message = { ...place, at: '0s', client: 'c1', broadcast: 'general' };
+  const data = {
+    protocol: 'chat-server',
+    topology: { clients: 2, rooms: ['general'] },
+    situations: ['test'],
+    phases: [{ until: 'delivered' }, ...phases].map((phase) => ({ in: 'test', ...phase })),
+    operations: [{ phase: 1 }, ...operations].map((operation) => ({ ...message, ...operation })),
+    faults: faults.map((fault) => ({ ...place, ...fault })),
+    ...keys,
+  };
+  return runOptionsOf(prepareScenario(data, {}), scheduleOfSeed('1'));
+}
+
+function run(script: Script) {
+  return runWithDetails(optionsOf(script), {}).result;
+}
+
+const backlog = {
+  phases: [{ until: 'confirmed' }],
+  operations: [{ count: 20, 'every-trips': 1 }],
+  faults: [{ at: '0s', disconnect: 'c2', for: '1ms', through: 2 }],
+};
+
+describe('a fault with `through`', () => {
+  it.each([1, 100])('lasts until the last confirmation, with a latency of %i ms', (ms) => {
+    const time = `${ms}ms`;
+    const { verdict, bounds } = run({
+      ...backlog,
+      network: { latency: { p50: time, p90: time, p99: time, max: time } },
+    });
+    expect(verdict).toBe('held');
+    expect(bounds.offlineUs).toBeGreaterThan(20 * ms * 1_000);
+  });
+
+  it('keeps its length in a schedule without the script', () => {
+    const options = optionsOf(backlog);
+    const scripted = execute(options, { recordDecisions: true });
+    const repeated = execute({ ...options, schedule: materializeExecution(scripted) }, {});
+    expect(repeated.statistics.offlineUs).toBe(scripted.statistics.offlineUs);
+  });
+
+  it('ends at `limits.absence`, and leaves its situation unknown', () => {
+    const { verdict, bounds, situations } = run({ ...backlog, limits: { absence: '5ms' } });
+    expect([verdict, bounds.offlineUs]).toEqual(['unknown', 5_000]);
+    expect(situations[0]?.waitedFor).toContain('limits.absence');
+  });
+});
+
+describe('a phase', () => {
+  it('keeps a fault going until traffic has met it', () => {
+    const faults = [{ at: '0s', 'disk-full': 'server', for: '1ms' }];
+    expect(run({ phases: [{}], operations: [{ at: '2s' }], faults }).faults.has('refused-write')).toBe(true);
+  });
+
+  it('sends again for a trigger that has missed its message', () => {
+    const faults = [{ after: { synced: 'server' }, from: '400ms', crash: 'server' }];
+    const result = run({ phases: [{}], operations: [{}], faults });
+    expect([result.verdict, result.broadcasts, result.faults.get('crash')]).toEqual(['held', 3, 1]);
+  });
+
+  it('names a trigger that never comes, and the later phases do not run', () => {
+    const faults = [{ after: { synced: 'c2' }, crash: 'server' }];
+    const { verdict, questions, broadcasts } = run({ phases: [{}, {}], operations: [{ phase: 3 }], faults });
+    expect([verdict, broadcasts]).toEqual(['unknown', 1]);
+    expect(questions[0]?.reason).toContain('the trigger of crash-server (phase 2)');
+  });
+
+  it('repeats a message whose client was down', () => {
+    const faults = [{ at: '0s', crash: 'c1', restart: '1s' }];
+    const { verdict, outcomes } = run({ phases: [{ until: 'confirmed' }], operations: [{}], faults });
+    expect([verdict, outcomes.accepted]).toEqual(['held', 2]);
+  });
+
+  it('goes on without its event only if it has a patience', () => {
+    const faults = [{ at: '0s', pause: 'server', for: '1ms', through: 2 }];
+    const verdictOf = (keys: object) =>
+      run({ phases: [{ until: 'confirmed', ...keys }], operations: [{}], faults }).verdict;
+    expect([verdictOf({ patience: '1s' }), verdictOf({})]).toEqual(['held', 'unknown']);
+  });
+
+  it.each(['healed', { reconnected: ['c2'] }])('waits until %j', (until) => {
+    const faults = [{ at: '0s', disconnect: 'c2', for: '3s' }];
+    const { bounds } = run({ phases: [{ until }, {}], operations: [{ phase: 3 }], faults });
+    expect(bounds.silenceUs / 1e6).toBeCloseTo(3.2, 0);
+  });
+
+  it('does not wait for the delivery to a paused receiver', () => {
+    const faults = [{ at: '0s', pause: 'c2', for: '1ms', through: 2 }];
+    expect(run({ phases: [{ until: 'delivered' }], operations: [{}], faults }).bounds.faultUs).toBeLessThan(1e6);
+  });
+});
+
+it.each([
+  [{ operations: [{ phase: 3 }] }, '"test" has no phase 3'],
+  [{ operations: [{ phase: undefined }] }, '"test" has phases'],
+  [{ operations: [{ in: undefined, phase: undefined, trips: 1 }] }, '`trips` needs a phase'],
+  [{ faults: [{ at: '0s', pause: 'c1', through: 1 }] }, 'this fault begins only in phase 2'],
+  [{ faults: [{ at: '0s', storm: 'clients', through: 2 }] }, 'a phase cannot prolong a storm'],
+  [{ phases: [{ until: 'confirmd' }] }, 'did you mean "confirmed"?'],
+  [{ phases: [{ until: { reconnected: ['nobody'] } }] }, 'nobody'],
+])('%j is an error', (keys, message) => {
+  expect(() => run({ phases: [{}], ...keys })).toThrow(message);
+});
