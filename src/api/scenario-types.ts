@@ -671,16 +671,32 @@ export type ScenarioEvent =
       readonly to?: ScenarioTarget;
     }
   | {
-      /** A write of one of these nodes has succeeded. The fault comes before the process gets the result, and so before a sync. */
+      /** One of these nodes has created a file or a directory (programs only). The fault comes before the process gets the result. */
+      readonly created: ScenarioTarget;
+    }
+  | {
+      /** One of these nodes has written to a file. The fault comes before the process gets the result. */
       readonly wrote: ScenarioTarget;
     }
   | {
-      /** A sync of one of these nodes has succeeded. The fault comes before the process gets the result. */
+      /** One of these nodes has truncated a file. The fault comes before the process gets the result. */
+      readonly truncated: ScenarioTarget;
+    }
+  | {
+      /** One of these nodes has synced a file. The fault comes before the process gets the result. */
       readonly synced: ScenarioTarget;
     }
   | {
       /** One of these nodes has renamed a file. The fault comes before the process gets the result. */
       readonly renamed: ScenarioTarget;
+    }
+  | {
+      /** One of these nodes has removed a file. The fault comes before the process gets the result. */
+      readonly removed: ScenarioTarget;
+    }
+  | {
+      /** One of these nodes has synced a directory. The fault comes before the process gets the result. */
+      readonly 'synced-directory': ScenarioTarget;
     }
   | {
       /** One of these nodes is about to send, or to call its disk. A crash comes before that call. */

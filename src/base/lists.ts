@@ -1,4 +1,4 @@
-/** Checked access to items that must exist, and excerpts of lists. */
+/** Checked access to items that must exist, and groups and excerpts of lists. */
 
 import { defined } from './assert.ts';
 
@@ -8,6 +8,19 @@ export function itemAt<Item>(items: ArrayLike<Item | undefined>, index: number):
 
 export function lastOf<Item>(items: readonly Item[]): Item {
   return itemAt(items, items.length - 1);
+}
+
+type Group<Item> = [Item, ...Item[]];
+
+export function groupBy<Item>(items: readonly Item[], keyOf: (item: Item) => unknown): readonly Group<Item>[] {
+  const groups = new Map<unknown, Group<Item>>();
+  for (const item of items) {
+    const key = keyOf(item);
+    const group = groups.get(key);
+    if (group === undefined) groups.set(key, [item]);
+    else group.push(item);
+  }
+  return [...groups.values()];
 }
 
 const maxMarks = 3;

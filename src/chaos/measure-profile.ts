@@ -71,7 +71,7 @@ export function measureProfile(first: TracedRun, further: readonly TracedRun[]):
       )
       .map((node) => ({ ...profileOfNode(node, trace, messages), isPeer: isPeer(node) })),
     links,
-    ...messageStepsOf(path, pathOf(messages, -2), nodes),
+    messageSteps: messageStepsOf(path, pathOf(messages, -2), nodes),
     reconnectSteps: catchUps.flatMap(({ entries }) => reconnectStepsOf(entries, nodes)),
     bootSteps: bootStepsOf(startup, nodes),
     restartUs: spanOf(recovery) || bootEndUs + defaults.restartUs,

@@ -25,12 +25,18 @@ export interface ProfiledNode {
 
 /** One event on the path of a message, in a reconnect or in a boot: the `nth` that matches `event`. */
 export interface Step {
+  /** Unique for its program, such as `truncated-1` or `sent-data-to-db-2`. */
+  readonly label: string;
   /** The program at which the event happens. */
   readonly program: string;
   readonly event: EventData;
   readonly nth: number;
   /** It is a send, and its handler sends more. */
   readonly isInsideHandler: boolean;
+  /** It is a send after which the node has reached some of its receivers, but not all. */
+  readonly isInFanOut?: true;
+  /** It is its program's first disk call of a kind, or comes before the last receiver of its widest fan-out. */
+  readonly isBasic?: true;
 }
 
 export interface Profile {
@@ -39,11 +45,9 @@ export interface Profile {
   /** The pairs of nodes that have exchanged data. */
   readonly links: readonly (readonly [string, string])[];
   readonly messageSteps: readonly Step[];
-  /** The sends of a message after which a node has reached some of its receivers, but not all. */
-  readonly fanOutSteps: readonly Step[];
   /** The events at one client of each program, after it is online again. */
   readonly reconnectSteps: readonly Step[];
-  /** Some of the writes, syncs and renames of each server program before the workload. */
+  /** Some of the disk calls of each server program before the workload. */
   readonly bootSteps: readonly Step[];
   /** From a restart of all servers to the first new message that is confirmed or delivered. Only deadlines use it. */
   readonly restartUs: number;
@@ -79,7 +83,6 @@ export function guessProfile(
     })),
     links: [],
     messageSteps: [],
-    fanOutSteps: [],
     reconnectSteps: [],
     bootSteps: [],
     restartUs: 1_000_000,

@@ -8,6 +8,7 @@ import { itemAt, lastOf } from '../base/lists.ts';
 import type { Model } from '../contract/index.ts';
 import { faultKinds } from '../faults/index.ts';
 import type { Alphabet, PhaseEnd, Range } from '../scenario/index.ts';
+import type { DiskEventKind } from '../values/targets.ts';
 
 /** Names, or `it` for the node of the event that a fault waits for. */
 export type Nodes = string | readonly string[];
@@ -16,9 +17,7 @@ export type Nodes = string | readonly string[];
 export type EventData =
   | { readonly sent: string; readonly from: Nodes; readonly to: Nodes }
   | { readonly received: string; readonly from: Nodes; readonly to: Nodes }
-  | { readonly wrote: Nodes }
-  | { readonly synced: Nodes }
-  | { readonly renamed: Nodes }
+  | { readonly [Kind in DiskEventKind]?: Nodes }
   | { readonly 'crash-point': Nodes }
   | { readonly sometimes: string; readonly of: Nodes };
 

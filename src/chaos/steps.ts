@@ -1,32 +1,74 @@
-/** Reads the steps of a message, a reconnect or a boot from a part of a trace. A fault can wait for each step. */
-import { defined } from '../base/assert.ts';
-import { itemAt, lastOf } from '../base/lists.ts';
-import { getOrCreate } from '../base/maps.ts';
+/**
+ * Reads the steps of a message, a reconnect or a boot from a part of a trace. A step is an effect of a process: a send,
+ * or a disk call that changes something. For a client, the arrival of a packet is a step too. Each kind of event has
+ * its own count, so a further query renames no write.
+ */
+import { groupBy, itemAt, lastOf } from '../base/lists.ts';
 import type { NodeId } from '../contract/index.ts';
+import { diskOperationOf } from '../faults/match-event.ts';
 import type { SimNode, SimNodeSpec, TraceEntry } from '../simulator/index.ts';
+import { diskEventKinds } from '../values/targets.ts';
 import type { Step } from './profile.ts';
 import type { EventData } from './script.ts';
 
 type Trace = readonly TraceEntry[];
 
-/** Of the events of one kind, the first and the last ones count. Those between are mostly a fan-out. */
+/** Of the events of one kind, the first and the last ones count. Those between are mostly a loop. */
 const stepsAtEachEnd = 2;
 const maxBootSteps = 6;
 
-export function messageStepsOf(path: Trace, earlierPath: Trace, nodes: readonly SimNode[]) {
-  const earlier = [...stepsOf(earlierPath, nodes).values()];
-  return {
-    messageSteps: outerSteps(commonSteps([...stepsOf(path, nodes).values()], earlier)),
-    fanOutSteps: commonSteps(fanOutStepsOf(path, nodes), earlier),
-  };
+/** Further fan-outs of a program are mostly those of its other copies. */
+const maxFanOuts = 2;
+
+/** An event that a fault can wait for. `kind` is the label of its step, without the count. */
+interface Effect {
+  readonly kind: string;
+  readonly event: EventData;
+}
+
+interface TracedStep {
+  readonly entry: TraceEntry;
+  /** Equal for the steps that share a count. */
+  readonly series: string;
+  readonly step: Step;
+}
+
+/**
+ * `path` has all events from the sending of a message until its arrival. `earlierPath` has those of another message, or
+ * none. A step that the other message lacks is background traffic.
+ */
+export function messageStepsOf(path: Trace, earlierPath: Trace, nodes: readonly SimNode[]): readonly Step[] {
+  const earlierCounts = new Map(stepsOf(earlierPath, nodes).map(({ series, step }) => [series, step.nth]));
+  const isCommon = ({ series, step }: TracedStep) => step.nth <= (earlierCounts.get(series) ?? 0);
+  const steps = stepsOf(path, nodes).filter((each) => earlierCounts.size === 0 || isCommon(each));
+  const fanOutsByProgram = groupBy(fanOutsOf(path, steps, nodes), ({ last }) => last.step.program);
+  const fanOuts = fanOutsByProgram.flatMap((own) => own.slice(0, maxFanOuts));
+  const cuts = fanOuts.flatMap((fanOut) => [itemAt(fanOut.cuts, 0), lastOf(fanOut.cuts)]);
+  const basicCuts = fanOutsByProgram.map((own) => lastOf(itemAt(own, 0).cuts));
+  const kept = new Set([...outerSteps(steps), ...cuts, ...fanOuts.map(({ last }) => last)]);
+  return steps
+    .filter((each) => kept.has(each))
+    .map((each) => {
+      const isFirstDiskCall = each.entry.what === 'disk' && each.step.nth === 1;
+      const isBasic = isFirstDiskCall || basicCuts.includes(each);
+      return { ...each.step, ...(cuts.includes(each) && { isInFanOut: true }), ...(isBasic && { isBasic }) };
+    });
 }
 
 export function reconnectStepsOf(entries: Trace, nodes: readonly SimNode[]): readonly Step[] {
-  return outerSteps([...stepsOf(entries, nodes).values()].filter(isStepOfNode));
+  const steps = stepsOf(entries, nodes).filter(({ step }) => !step.isInsideHandler);
+  return outerSteps(steps).map(({ step }) => step);
 }
 
 export function bootStepsOf(entries: Trace, nodes: readonly SimNode[]): readonly Step[] {
-  return sampleOfEachProgram([...stepsOf(entries, nodes).values()]);
+  const steps = stepsOf(entries, nodes).map(({ step }) => step);
+  return groupBy(steps, ({ program }) => program).flatMap((own) => sampleOf(own, maxBootSteps));
+}
+
+/** Evenly spaced, and with the last step. */
+function sampleOf(steps: readonly Step[], maxCount: number): readonly Step[] {
+  const shareOf = (count: number) => Math.floor((count * maxCount) / steps.length);
+  return steps.filter((_, index) => shareOf(index + 1) > shareOf(index));
 }
 
 /** For a protocol, the role stands for the program. */
@@ -39,102 +81,89 @@ export function hasPayload({ kind }: { readonly kind: string }, node: SimNode): 
   return node.spec.program === undefined || kind === 'data' || kind === 'udp';
 }
 
-/**
- * A step names all copies of a program, because the leader may be another one in a later run.
- */
-function stepsOf(entries: Trace, nodes: readonly SimNode[]): ReadonlyMap<TraceEntry, Step> {
-  const counts = new Map<string, { nth: number }>();
+function stepsOf(entries: Trace, nodes: readonly SimNode[]): readonly TracedStep[] {
+  const counts = new Map<string, number>();
   const counted = entries.flatMap((entry) => {
-    const event = eventOf(entry, nodes);
-    if (event === undefined) return [];
-    const nth = ++getOrCreate(counts, JSON.stringify(event), () => ({ nth: 0 })).nth;
-    // A packet to the node itself is no step, but the fault that waits for a step counts it.
-    return entry.other === entry.node ? [] : { entry, event, nth };
-  });
-  const steps = counted.map(({ entry, event, nth }, index) => {
-    const isInsideHandler = 'sent' in event && counted[index + 1]?.entry.event === entry.event;
     const node = nodes.find(({ id }) => id === entry.node);
-    const program = programOf(defined(node, 'the node of a step').spec);
-    return [entry, { program, event, nth, isInsideHandler }] as const;
+    const effect = node && effectOf(entry, node, nodes);
+    if (node === undefined || effect === undefined) return [];
+    const series = JSON.stringify(effect.event);
+    const nth = (counts.get(series) ?? 0) + 1;
+    counts.set(series, nth);
+    const step = { label: `${effect.kind}-${nth}`, program: programOf(node.spec), event: effect.event, nth };
+    // A packet to the node itself is no step, but the fault that waits for a step counts it.
+    return entry.other === entry.node ? [] : { entry, series, step };
   });
-  return new Map(steps);
-}
-
-/**
- * A fan-out is a series of sends of one node to several others, during which the node receives nothing. The widest ones
- * come first. Each is cut before its last receiver, and before its second.
- */
-function fanOutStepsOf(path: Trace, nodes: readonly SimNode[]): readonly Step[] {
-  const steps = stepsOf(path, nodes);
-  const fanOuts = nodes.flatMap((node) => {
-    const series: TraceEntry[][] = [[]];
-    for (const entry of path.filter((each) => each.node === node.id)) {
-      const step = steps.get(entry);
-      if (step !== undefined && 'sent' in step.event) lastOf(series).push(entry);
-      else if (entry.what === 'receive' && hasPayload(entry.detail, node)) series.push([]);
-    }
-    return series.map(sendsBeforeNewReceivers).filter((cuts) => cuts.length > 0);
-  });
-  fanOuts.sort((one, other) => other.length - one.length);
-  const cuts = new Set(fanOuts.flatMap((sends) => [lastOf(sends), itemAt(sends, 0)]));
-  return Array.from(cuts, (send) => defined(steps.get(send), 'the step of a send'));
-}
-
-function sendsBeforeNewReceivers(sends: Trace): Trace {
-  const reached = new Set<NodeId>();
-  return sends.slice(0, -1).filter(({ other }, index) => {
-    reached.add(other);
-    return !reached.has(itemAt(sends, index + 1).other);
+  return counted.map(({ entry, series, step }, index) => {
+    const isInsideHandler = 'sent' in step.event && counted[index + 1]?.entry.event === entry.event;
+    return { entry, series, step: { ...step, isInsideHandler } };
   });
 }
 
-function isStepOfNode({ isInsideHandler }: Step): boolean {
-  return !isInsideHandler;
-}
-
-function outerSteps(steps: readonly Step[]): readonly Step[] {
-  const lastNths = new Map(steps.map(({ event, nth }) => [JSON.stringify(event), nth]));
-  const isLast = ({ event, nth }: Step) => nth > (lastNths.get(JSON.stringify(event)) ?? 0) - stepsAtEachEnd;
-  return steps.filter((step) => step.nth <= stepsAtEachEnd || isLast(step));
-}
-
-/** Evenly spaced, and with the last step. */
-function sampleOfEachProgram(steps: readonly Step[]): readonly Step[] {
-  return [...new Set(steps.map(({ program }) => program))].flatMap((name) => {
-    const own = steps.filter(({ program }) => program === name);
-    const shareOf = (count: number) => Math.floor((count * maxBootSteps) / own.length);
-    return own.filter((_, index) => shareOf(index + 1) > shareOf(index));
-  });
-}
-
-/** A step that an earlier message lacks is background traffic. */
-function commonSteps(steps: readonly Step[], earlier: readonly Step[]): readonly Step[] {
-  const known = new Set(earlier.map((step) => JSON.stringify(step)));
-  return steps.filter((step) => known.size === 0 || known.has(JSON.stringify(step)));
-}
-
-function eventOf(
-  { what, name, node: id, other, detail }: TraceEntry,
-  nodes: readonly SimNode[],
-): EventData | undefined {
-  const copiesOf = (copy: NodeId) => {
-    const spec = nodes.find((node) => node.id === copy)?.spec;
-    return nodes.filter((node) => spec && programOf(node.spec) === programOf(spec)).map((node) => node.name);
-  };
-  const node = nodes.find((each) => each.id === id);
-  if (node === undefined) return undefined;
-  if (what === 'disk' && detail === undefined) {
-    if (name === 'write') return { wrote: copiesOf(id) };
-    if (name === 'sync') return { synced: copiesOf(id) };
-    if (name === 'rename') return { renamed: copiesOf(id) };
+/** The event names all copies of a program, because the leader may be another one in a later run. */
+function effectOf(entry: TraceEntry, node: SimNode, nodes: readonly SimNode[]): Effect | undefined {
+  const copiesOf = ({ spec }: SimNode) =>
+    nodes.filter((each) => programOf(each.spec) === programOf(spec)).map(({ name }) => name);
+  if (entry.what === 'disk') {
+    const kind = diskEventKinds.find((each) => diskOperationOf[each] === entry.name);
+    const hasFailed = entry.detail !== undefined;
+    return kind === undefined || hasFailed ? undefined : { kind, event: { [kind]: copiesOf(node) } };
   }
-  if (copiesOf(other).length === 0) return undefined;
-  // The sends of a program are its writes and datagrams, and not the segments of its kernel.
-  if (what === 'socket' && name === 'write') return { sent: 'data', from: copiesOf(id), to: copiesOf(other) };
-  if (what === 'send' && node.spec.program !== undefined && detail.kind !== 'udp') return undefined;
-  const isPacket = what === 'send' || (what === 'receive' && node.spec.role === 'client');
-  if (!isPacket || !hasPayload(detail, node)) return undefined;
-  return what === 'send'
-    ? { sent: detail.kind, from: copiesOf(id), to: copiesOf(other) }
-    : { received: detail.kind, from: copiesOf(other), to: copiesOf(id) };
+  const packet = packetKindOf(entry, node);
+  const other = nodes.find(({ id }) => id === entry.other);
+  if (packet === undefined || other === undefined) return undefined;
+  const word = packet.replace(/\W+/g, '-');
+  if (entry.what === 'receive') {
+    const event = { received: packet, from: copiesOf(other), to: copiesOf(node) };
+    return { kind: `received-${word}-from-${programOf(other.spec)}`, event };
+  }
+  const event = { sent: packet, from: copiesOf(node), to: copiesOf(other) };
+  return { kind: `sent-${word}-to-${programOf(other.spec)}`, event };
+}
+
+/** The sends of a program are its writes and datagrams, and not the segments of its kernel. */
+function packetKindOf({ what, name, detail }: TraceEntry, node: SimNode): string | undefined {
+  if (what === 'socket') return name === 'write' ? 'data' : undefined;
+  if (what === 'send') return node.spec.program === undefined || detail.kind === 'udp' ? detail.kind : undefined;
+  if (what === 'receive') return node.spec.role === 'client' && hasPayload(detail, node) ? detail.kind : undefined;
+  return undefined;
+}
+
+function outerSteps(steps: readonly TracedStep[]): readonly TracedStep[] {
+  const counts = new Map(steps.map(({ series, step }) => [series, step.nth]));
+  const isLast = ({ series, step }: TracedStep) => step.nth > (counts.get(series) ?? 0) - stepsAtEachEnd;
+  return steps.filter((each) => each.step.nth <= stepsAtEachEnd || isLast(each));
+}
+
+/** A series of sends of one node to several others, during which the node receives nothing. */
+interface FanOut {
+  /** The sends after which the node turns to a further receiver. Never empty. */
+  readonly cuts: readonly TracedStep[];
+  readonly last: TracedStep;
+}
+
+/** The widest ones come first. */
+function fanOutsOf(path: Trace, steps: readonly TracedStep[], nodes: readonly SimNode[]): readonly FanOut[] {
+  const sends = new Map(steps.filter(({ step }) => 'sent' in step.event).map((each) => [each.entry, each]));
+  const fanOuts = nodes.flatMap((node) => {
+    const bursts: TracedStep[][] = [[]];
+    for (const entry of path.filter((each) => each.node === node.id)) {
+      const send = sends.get(entry);
+      if (send !== undefined) lastOf(bursts).push(send);
+      else if (entry.what === 'receive' && hasPayload(entry.detail, node)) bursts.push([]);
+    }
+    return bursts.flatMap((burst) => {
+      const cuts = sendsBeforeNewReceivers(burst);
+      return cuts.length === 0 ? [] : { cuts, last: lastOf(burst) };
+    });
+  });
+  return fanOuts.sort((one, other) => other.cuts.length - one.cuts.length);
+}
+
+function sendsBeforeNewReceivers(sends: readonly TracedStep[]): readonly TracedStep[] {
+  const reached = new Set<NodeId>();
+  return sends.slice(0, -1).filter(({ entry }, index) => {
+    reached.add(entry.other);
+    return !reached.has(itemAt(sends, index + 1).entry.other);
+  });
 }

@@ -1,12 +1,23 @@
 /** Whether an entry of the trace is the event that a fault waits for. */
 import type { NodeId } from '../contract/index.ts';
-import { type CrashPoint, isCompletedSync, packetOf, type TraceEntry } from '../simulator/index.ts';
-import type { EventPattern, Target } from '../values/targets.ts';
+import { type CrashPoint, type EntryOf, packetOf, type TraceEntry } from '../simulator/index.ts';
+import type { DiskEventKind, EventPattern, Target } from '../values/targets.ts';
 
 /** Whether a target includes a node right now. */
 export type MatchesTarget = (target: Target, node: NodeId) => boolean;
 
 export type TriggerEvent = TraceEntry | CrashPoint;
+
+/** The name that each event of a disk has in the trace. */
+export const diskOperationOf: Readonly<Record<DiskEventKind, EntryOf<'disk'>['name']>> = {
+  created: 'create',
+  wrote: 'write',
+  truncated: 'truncate',
+  synced: 'sync',
+  renamed: 'rename',
+  removed: 'remove',
+  'synced-directory': 'syncDirectory',
+};
 
 /**
  * A program sends `data` when it writes to a connection. The segments would be too late to cut a fan-out, because the
@@ -27,22 +38,21 @@ export function matchesEvent(pattern: EventPattern, entry: TriggerEvent, matches
       if (what !== 'observe' || name !== 'sometimes') return false;
       return detail[0] === pattern.name && isAt(pattern.of, node);
     }
-    // `detail` is the error of a failed operation.
-    case 'wrote':
-      return what === 'disk' && name === 'write' && detail === undefined && isAt(pattern.of, node);
-    case 'renamed':
-      return what === 'disk' && name === 'rename' && detail === undefined && isAt(pattern.of, node);
-    case 'synced':
-      return isCompletedSync(entry) && isAt(pattern.of, node);
     case 'crash-point':
       return false;
-    default: {
+    case 'sent':
+    case 'received': {
       if (what === 'socket')
         return name === 'write' && awaitsWrite(pattern) && isAt(pattern.from, node) && isAt(pattern.to, other);
       if (what !== (pattern.kind === 'sent' ? 'send' : 'receive')) return false;
       if (packetOf(entry)?.kind !== pattern.packet) return false;
       const [from, to] = pattern.kind === 'sent' ? [node, other] : [other, node];
       return isAt(pattern.from, from) && isAt(pattern.to, to);
+    }
+    default: {
+      // `detail` is the error of a failed operation.
+      const hasSucceeded = what === 'disk' && detail === undefined;
+      return hasSucceeded && name === diskOperationOf[pattern.kind] && isAt(pattern.of, node);
     }
   }
 }

@@ -31,7 +31,6 @@ export {
   type EffectKind,
   type EntryOf,
   type Interruption,
-  isCompletedSync,
   isFault,
   isObservation,
   isPacketEntry,

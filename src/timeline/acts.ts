@@ -1,11 +1,12 @@
 /** What nodes do apart from passing messages on: commands, replies, output, and closes. Equal acts share a pattern. */
+import { groupBy } from '../base/lists.ts';
 import type { NodeId } from '../contract/index.ts';
 import { isRoutine, templateOf } from '../programs/routine-output.ts';
 import { describeEvent, printable } from '../run/trace/describe.ts';
 import type { Transfer } from '../run/trace/transfers.ts';
 import { isFault, isObservation } from '../simulator/index.ts';
 import { endings } from './path-lines.ts';
-import { groupBy, type Story } from './story.ts';
+import type { Story } from './story.ts';
 import { commandsOf, shapeOf } from './transfer-text.ts';
 
 export interface Act {

@@ -3,7 +3,7 @@
  * message's text, such as a wrong cursor, an early acknowledgement, or a subscription that is not renewed.
  */
 
-import { itemAt, lastOf } from '../base/lists.ts';
+import { groupBy, itemAt, lastOf } from '../base/lists.ts';
 import type { NodeId } from '../contract/index.ts';
 import { idFinder } from '../run/trace/mentions.ts';
 import type { Exchange } from '../run/trace/traffic/decoder.ts';
@@ -12,7 +12,7 @@ import { deliveredId } from '../simulator/index.ts';
 import { type FaultLine, nearestOutages } from './fault-lines.ts';
 import type { HealthyTraffic } from './healthy-traffic.ts';
 import { connectionEnd, endOfConnection, isWitness, type Path, usualRoute } from './path-lines.ts';
-import { firstAndLast, formatTime, groupBy, indicesOf, type Line, Rank, type Story } from './story.ts';
+import { firstAndLast, formatTime, indicesOf, type Line, Rank, type Story } from './story.ts';
 import { type Command, commandsOf, isHeartbeat, promptUs, shapeOf, textOf, transferLine } from './transfer-text.ts';
 
 type Hop = readonly [from: NodeId, to: NodeId];

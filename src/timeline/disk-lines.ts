@@ -2,22 +2,13 @@
  * Rule 1, on disks: the writes of the finding's message, their syncs, and the operations and power losses that take the
  * message away. A compressed or encrypted copy is not recognized.
  */
-import { itemAt, lastOf } from '../base/lists.ts';
+import { groupBy, itemAt, lastOf } from '../base/lists.ts';
 import type { MessageId, NodeId } from '../contract/index.ts';
 import { indexOfId } from '../run/trace/mentions.ts';
 import { diskArgumentsOf, type EntryOf, eventKinds, type TraceEntry } from '../simulator/index.ts';
 import { faultLine, loses } from './fault-lines.ts';
 import type { Path } from './path-lines.ts';
-import {
-  firstAndLast,
-  groupBy,
-  indicesOf,
-  isAboutStorage,
-  type Line,
-  offsetOfMessage,
-  Rank,
-  type Story,
-} from './story.ts';
+import { firstAndLast, indicesOf, isAboutStorage, type Line, offsetOfMessage, Rank, type Story } from './story.ts';
 
 /** One place in a file that holds the message. */
 interface Copy {

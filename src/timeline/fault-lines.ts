@@ -1,5 +1,5 @@
 /** Rule 2: the faults, and programs that exit by themselves. A fault of the path is shown, or at least named. */
-import { itemAt, lastOf } from '../base/lists.ts';
+import { groupBy, itemAt, lastOf } from '../base/lists.ts';
 import type { MessageId, NodeId } from '../contract/index.ts';
 import { templateOf } from '../programs/routine-output.ts';
 import { describeEvent, describeLostData } from '../run/trace/describe.ts';
@@ -14,7 +14,7 @@ import {
   type TraceEntry,
 } from '../simulator/index.ts';
 import type { HealthyTraffic } from './healthy-traffic.ts';
-import { formatTime, groupBy, indicesOf, type Line, offsetOfMessage, Rank, type Story } from './story.ts';
+import { formatTime, indicesOf, type Line, offsetOfMessage, Rank, type Story } from './story.ts';
 
 /** One line stands for a fault and its end. */
 export interface FaultLine extends Line {

@@ -1,6 +1,6 @@
 /** Rule 3, within a node: what its process prints and reports next to the story. */
 
-import { itemAt } from '../base/lists.ts';
+import { groupBy, itemAt } from '../base/lists.ts';
 import type { NodeId } from '../contract/index.ts';
 import { describeEvent } from '../run/trace/describe.ts';
 import { isEvent } from '../run/trace/event-list.ts';
@@ -15,7 +15,7 @@ import {
 } from '../simulator/index.ts';
 import { outputOf } from './acts.ts';
 import { describeReport } from './path-lines.ts';
-import { firstAndLast, groupBy, indicesOf, type Line, Rank, type Story } from './story.ts';
+import { firstAndLast, indicesOf, type Line, Rank, type Story } from './story.ts';
 import { shorten } from './transfer-text.ts';
 
 /** The first and the last line in which each node prints the id of a followed message. Rule 4 has other output. */

@@ -1,12 +1,12 @@
 /** The timeline of a run without a finding: its faults, and the messages next to them. It shows what a fault has hit. */
 
-import { itemAt } from '../base/lists.ts';
+import { groupBy, itemAt } from '../base/lists.ts';
 import type { MessageId } from '../contract/index.ts';
 import { broadcastOf, isPacketEntry, sidesOf } from '../simulator/index.ts';
 import { diskLines } from './disk-lines.ts';
 import { describeOmitted, faultsOf } from './fault-lines.ts';
 import { pathLines, pathOf } from './path-lines.ts';
-import { groupBy, indicesOf, type Line, Rank, type Story } from './story.ts';
+import { indicesOf, type Line, Rank, type Story } from './story.ts';
 
 const maxFaults = 12;
 const maxMessages = 4;

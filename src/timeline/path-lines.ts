@@ -1,6 +1,6 @@
 /** Rule 1, on the network: the writes and reads that carry the finding's messages, and what clients report about them. */
 
-import { itemAt, lastOf } from '../base/lists.ts';
+import { groupBy, itemAt, lastOf } from '../base/lists.ts';
 import type { Message, MessageId, NodeId, Outcome } from '../contract/index.ts';
 import { firstReadNumber } from '../run/recovery/final-read.ts';
 import { countBytes, describeEvent, describeOperation, printable } from '../run/trace/describe.ts';
@@ -15,7 +15,7 @@ import {
   operationOf,
   type TraceEntry,
 } from '../simulator/index.ts';
-import { firstAndLast, groupBy, indicesOf, isAboutStorage, type Line, Rank, type Story } from './story.ts';
+import { firstAndLast, indicesOf, isAboutStorage, type Line, Rank, type Story } from './story.ts';
 import { promptUs, transferLine } from './transfer-text.ts';
 
 export interface Path {

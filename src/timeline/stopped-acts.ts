@@ -2,14 +2,14 @@
  * Finds the requests and the output that a node has given up. Silence alone proves nothing: acknowledgements end with
  * the workload, logins with the reconnects, errors with the faults, and migrations and banners with the boot.
  */
-import { itemAt, lastOf } from '../base/lists.ts';
+import { groupBy, itemAt, lastOf } from '../base/lists.ts';
 import type { NodeId } from '../contract/index.ts';
 import { isBetween, type Transfer } from '../run/trace/transfers.ts';
 import { eventKinds, isPacketEntry } from '../simulator/index.ts';
 import type { Act } from './acts.ts';
 import type { FaultLine } from './fault-lines.ts';
 import { endOfConnection } from './path-lines.ts';
-import { groupBy, indicesOf, type Story } from './story.ts';
+import { indicesOf, type Story } from './story.ts';
 import { promptUs } from './transfer-text.ts';
 
 /** An act that has come this often needs no fault to explain why it stops. */

@@ -64,19 +64,6 @@ export function firstAndLast<Item>(items: readonly Item[]): readonly Item[] {
   return items.length <= 2 ? items : [itemAt(items, 0), lastOf(items)];
 }
 
-type Group<Item> = [Item, ...Item[]];
-
-export function groupBy<Item>(items: readonly Item[], keyOf: (item: Item) => unknown): readonly Group<Item>[] {
-  const groups = new Map<unknown, Group<Item>>();
-  for (const item of items) {
-    const key = keyOf(item);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [item]);
-    else group.push(item);
-  }
-  return [...groups.values()];
-}
-
 /** In the format of the timeline's first column. */
 export function formatTime(atUs: number): string {
   return `${(Math.floor(atUs / 1_000) / 1_000).toFixed(3)}s`;

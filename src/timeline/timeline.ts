@@ -9,7 +9,7 @@
  * 4. The commands and output that differ from healthy traffic: `unusual-lines.ts`.
  */
 
-import { itemAt } from '../base/lists.ts';
+import { groupBy, itemAt } from '../base/lists.ts';
 import type { ChangeOperation, FindingKind, MessageId } from '../contract/index.ts';
 import type { TimelineStep } from '../run/result.ts';
 import { describeEvent } from '../run/trace/describe.ts';
@@ -25,7 +25,7 @@ import { listLines } from './list-lines.ts';
 import { causeLines, outputLines, stateLines } from './output-lines.ts';
 import { overviewLines } from './overview.ts';
 import { pathLines, pathOf } from './path-lines.ts';
-import { groupBy, type Line, Rank, type Story, type TimelineFinding } from './story.ts';
+import { type Line, Rank, type Story, type TimelineFinding } from './story.ts';
 import { unusualLines } from './unusual-lines.ts';
 
 /** By rank: a line is added while the timeline has fewer lines than this. */

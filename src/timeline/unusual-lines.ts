@@ -2,7 +2,7 @@
  * Rule 4: the commands and the output that differ from healthy traffic, because they are new or have stopped. The
  * deciding event often has no message text: a lock, an unsubscribe, a deleted consumer. No command is known by name.
  */
-import { itemAt, lastOf } from '../base/lists.ts';
+import { groupBy, itemAt, lastOf } from '../base/lists.ts';
 import type { NodeId } from '../contract/index.ts';
 import { isBetween } from '../run/trace/transfers.ts';
 import { isFault } from '../simulator/index.ts';
@@ -10,7 +10,7 @@ import { type Act, commandActsOf, connectionEndsOf, outputOf } from './acts.ts';
 import type { FaultLine } from './fault-lines.ts';
 import type { HealthyTraffic } from './healthy-traffic.ts';
 import { stoppedActs } from './stopped-acts.ts';
-import { formatTime, groupBy, type Line, Rank, type Story } from './story.ts';
+import { formatTime, type Line, Rank, type Story } from './story.ts';
 import { commandsOf, promptUs, shorten } from './transfer-text.ts';
 
 const maxLines = 5;

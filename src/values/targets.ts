@@ -3,6 +3,7 @@
  * of the system under test.
  */
 import { z } from 'zod';
+import { defined } from '../base/assert.ts';
 import { observationNames } from '../contract/index.ts';
 import { count, keyword, list, mapping, oneOf, scalar, text } from './fields.ts';
 import { didYouMean, quoteValue } from './wording.ts';
@@ -51,7 +52,19 @@ export type EventPattern =
       readonly from: Target | undefined;
       readonly to: Target | undefined;
     }
-  | { readonly kind: 'wrote' | 'synced' | 'renamed' | 'crash-point'; readonly of: Target };
+  | { readonly kind: DiskEventKind | 'crash-point'; readonly of: Target };
+
+export const diskEventKinds = [
+  'created',
+  'wrote',
+  'truncated',
+  'synced',
+  'renamed',
+  'removed',
+  'synced-directory',
+] as const;
+
+export type DiskEventKind = (typeof diskEventKinds)[number];
 
 const targetsByWord: ReadonlyMap<string, Target> = new Map<string, Target>([
   ['it', { kind: 'it' }],
@@ -231,23 +244,22 @@ const received: z.ZodType<EventPattern> = mapping({
   to: targetSchema.optional().describe('Its receivers. Default: any.'),
 }).transform((input): EventPattern => ({ kind: 'received', packet: input.received, from: input.from, to: input.to }));
 
-const wrote: z.ZodType<EventPattern> = mapping({
-  wrote: targetSchema.describe(
-    'A write of one of these nodes has succeeded. The fault comes before the process gets the result, and so before a sync.',
-  ),
-}).transform((input): EventPattern => ({ kind: 'wrote', of: input.wrote }));
+const diskEventTexts: Readonly<Record<DiskEventKind, string>> = {
+  created: 'created a file or a directory (programs only)',
+  wrote: 'written to a file',
+  truncated: 'truncated a file',
+  synced: 'synced a file',
+  renamed: 'renamed a file',
+  removed: 'removed a file',
+  'synced-directory': 'synced a directory',
+};
 
-const synced: z.ZodType<EventPattern> = mapping({
-  synced: targetSchema.describe(
-    'A sync of one of these nodes has succeeded. The fault comes before the process gets the result.',
-  ),
-}).transform((input): EventPattern => ({ kind: 'synced', of: input.synced }));
-
-const renamed: z.ZodType<EventPattern> = mapping({
-  renamed: targetSchema.describe(
-    'One of these nodes has renamed a file. The fault comes before the process gets the result.',
-  ),
-}).transform((input): EventPattern => ({ kind: 'renamed', of: input.renamed }));
+function diskEventSchema(kind: DiskEventKind): z.ZodType<EventPattern> {
+  const description = `One of these nodes has ${diskEventTexts[kind]}. The fault comes before the process gets the result.`;
+  return mapping({ [kind]: targetSchema.describe(description) }).transform(
+    (input): EventPattern => ({ kind, of: defined(input[kind], 'the nodes of a disk event') }),
+  );
+}
 
 const crashPoint: z.ZodType<EventPattern> = mapping({
   'crash-point': targetSchema.describe(
@@ -260,16 +272,14 @@ const eventSchemas = new Map<string, z.ZodType<EventPattern>>([
   ['sometimes', sometimes],
   ['sent', sent],
   ['received', received],
-  ['wrote', wrote],
-  ['synced', synced],
-  ['renamed', renamed],
+  ...diskEventKinds.map((kind) => [kind, diskEventSchema(kind)] as const),
   ['crash-point', crashPoint],
 ]);
 
 /** `{ observed: becameLeader }`, `{ sent: append, from: leader }`, `{ synced: leader }`. */
 export const eventSchema = oneOf<EventPattern>([...eventSchemas.values()], (value) => {
-  const remedy =
-    'events are written { observed: becameLeader }, { sometimes: NAME }, { sent: KIND }, { received: KIND }, { wrote: leader }, { synced: leader }, { renamed: leader } or { crash-point: leader }';
+  const examples = '{ observed: becameLeader }, { sent: KIND } or { synced: leader }';
+  const remedy = `events are written ${examples}; their kinds are ${[...eventSchemas.keys()].join(', ')}`;
   if (typeof value !== 'object' || value === null || Array.isArray(value)) {
     return { problem: `expected an event, found ${quoteValue(value)}`, remedy };
   }

@@ -42,7 +42,7 @@ it('a crash that the model refuses cuts nothing', () => {
 it('the core cuts a fan-out', async () => {
   const { plans } = await explore({ ...bestEffort, chaos: ['crashes'] }, { situations: ['core'] });
   expect(plans[0]?.situations).toContainEqual(
-    expect.objectContaining({ name: 'crashes-in-a-fan-out/c1/1', verdict: 'violated' }),
+    expect.objectContaining({ name: 'crashes-at-each-step/c1/sent-data-to-client-2', verdict: 'violated' }),
   );
 });
 

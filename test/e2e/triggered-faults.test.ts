@@ -15,7 +15,7 @@ function optionsWith(changes: object): RunOptions {
     workload: { broadcasts: 3, every: '100ms' },
     faults: [pause],
     ...changes,
-  };
+  } as const;
   return runOptionsOf(prepareScenario(scenario, {}), scheduleOfSeed('1'));
 }
 

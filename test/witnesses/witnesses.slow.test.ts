@@ -104,7 +104,6 @@ const witnesses: Readonly<Record<string, Witness>> = {
   'for-very-long': { in: 'is-away-for-very-long/client', finds: 'not-delivered' },
   'with-a-thousand-messages': { in: 'is-away-with-a-thousand-messages/client', finds: 'not-delivered' },
   'with-many-megabytes': { in: 'stops-reading-with-many-megabytes/client', finds: 'not-delivered' },
-  'in-a-fan-out': { in: 'crashes-in-a-fan-out/front/1', finds: 'not-delivered' },
   'in-a-crowd': { in: 'reconnects-in-a-crowd/all-clients', finds: 'not-delivered', shape: 'crowd' },
 };
 
@@ -143,6 +142,16 @@ function kindsWith(record: string): readonly string[] {
 it('each record has a witness', () => {
   const names = Object.values(records).flatMap((all) => all.map(({ name }) => name));
   expect(Object.keys(witnesses).sort()).toEqual(names.sort());
+});
+
+it('the core cuts the fan-out of a server', () => {
+  const system = systemOf('plain');
+  const core = situationsMeant(['core'], system.plan);
+  const cuts = core.filter((name) => name.startsWith('crashes-at-each-step/front/sent-'));
+  const isExposedBy = (seed: number) =>
+    system.run(cuts, { mistake: 'in-a-fan-out', seed, auditsCrash: false }).violations[0]?.kind === 'not-delivered';
+  expect(cuts).toHaveLength(1);
+  expect(Array.from({ length: maxSeeds }, (_, index) => index + 1).some(isExposedBy)).toBe(true);
 });
 
 for (const shape of shapes) {

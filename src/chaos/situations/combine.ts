@@ -27,6 +27,7 @@ export interface Situation {
   readonly records: readonly PlanRecord[];
   /** It hits a further copy of a program. */
   readonly isRepeat: boolean;
+  readonly isAtBasicStep?: boolean | undefined;
   write(context: Context): void;
 }
 
@@ -66,6 +67,7 @@ export function situationsAt(strikes: readonly Strike[], moment: Moment, system:
       program: subject.program,
       records: [cause, moment],
       isRepeat: subject.isRepeat,
+      isAtBasicStep: variant.isAtBasicStep,
       write(context: Context) {
         variant.write(context);
         finish(context, strike);

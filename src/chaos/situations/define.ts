@@ -26,6 +26,7 @@ export interface Context {
 /** One of the variants of a record. Its label follows the name: `gaps-around-a-timer/30s`. It may be empty. */
 export interface Variant {
   readonly label: string;
+  readonly isAtBasicStep?: boolean;
 }
 
 export interface Traffic<Name extends string = string> extends PlanRecord<Name> {
@@ -101,7 +102,7 @@ export function defineMoment<Name extends string, Own extends Variant>({
     ...record,
     variants: (strike, system) =>
       variants(strike, system).map((variant) => ({
-        label: variant.label,
+        ...variant,
         write: (context) => write(context, strike, variant),
       })),
   };

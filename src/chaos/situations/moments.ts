@@ -91,13 +91,19 @@ export const whenIdle = defineMoment({
   },
 });
 
-/** The steps at which the strike may come. They are numbered for each subject. */
+/** The steps at which the strike may come. */
 function stepsOf(strike: Strike, steps: readonly Step[], system: System) {
-  const aimed = steps.flatMap((step) => {
+  const { program, peer } = strike.subject;
+  const isOfOneProgram = program !== undefined;
+  const cutsFanOuts = strike.cause.cutsFanOuts && isOfOneProgram;
+  // Each send is a step of its link. For a node, the last send of a handler stands for all, except in a fan-out.
+  const isDistinct = (step: Step) => !step.isInsideHandler || (step.isInFanOut && cutsFanOuts);
+  return (peer === undefined ? steps.filter(isDistinct) : steps).flatMap((step) => {
     const subject = isRepeatable(strike) ? atStep(strike.subject, step, system) : undefined;
-    return subject === undefined ? [] : { step, aimed: { ...strike, subject } };
+    if (subject === undefined) return [];
+    const label = isOfOneProgram ? step.label : `${step.program}/${step.label}`;
+    return { label, isAtBasicStep: isOfOneProgram && step.isBasic === true, step, aimed: { ...strike, subject } };
   });
-  return aimed.map((each, index) => ({ ...each, label: `${index + 1}` }));
 }
 
 /** A lock may rightly keep the second message from overtaking the first. */
@@ -174,20 +180,6 @@ function defineSequence<const Name extends string>(length: number, record: { nam
   });
 }
 
-/** Further fan-outs of a program are mostly those of its other copies. */
-const maxFanOutSteps = 4;
-
-const inAFanOut = defineMoment({
-  name: 'in-a-fan-out',
-  witness: 'a new server process assumes that all members have the messages that one of them has',
-  classes: [],
-  variants(strike, system) {
-    const applies = strike.cause.cutsFanOuts && strike.subject.program !== undefined;
-    return applies ? stepsOf(strike, system.profile.fanOutSteps, system).slice(0, maxFanOutSteps) : [];
-  },
-  write: (context, _, { step, aimed }) => writeAtStep(context, aimed, step),
-});
-
 export const moments = [
   inTraffic,
   whenIdle,
@@ -196,12 +188,7 @@ export const moments = [
     name: 'at-each-step',
     witness: 'the server stores a message and its key in two writes',
     classes: [],
-    variants(strike, system) {
-      // Each send is a step of its link. For a node, the last send of a handler stands for all.
-      const isOfLink = strike.subject.peer !== undefined;
-      const steps = system.profile.messageSteps.filter(({ isInsideHandler }) => isOfLink || !isInsideHandler);
-      return stepsOf(strike, steps, system);
-    },
+    variants: (strike, system) => stepsOf(strike, system.profile.messageSteps, system),
     write: (context, _, { step, aimed }) => writeAtStep(context, aimed, step),
   }),
 
@@ -272,7 +259,7 @@ export const moments = [
       );
       const { hasClient, program } = strike.subject;
       const applies = client !== undefined && hasClient && isRepeatable(strike) && program !== undefined;
-      return applies ? steps.map((step, index) => ({ label: `${index + 1}`, step, client })) : [];
+      return applies ? steps.map((step) => ({ label: step.label, step, client })) : [];
     },
     write(context, strike, { step: { event, nth }, client }) {
       const { script, parameters, system } = context;
@@ -459,6 +446,4 @@ export const moments = [
   withManyMegabytes,
 
   inACrowd,
-
-  inAFanOut,
 ] as const;

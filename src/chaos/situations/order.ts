@@ -77,7 +77,11 @@ function kindWithChanges({ name, rank, situations }: Kind): Kind {
 
 /** Whether the core has the kind for each program. */
 export function isBasic({ name }: Kind): boolean {
-  return priorities.some(({ kind, core }) => kind === name && core === 'each-program');
+  return priorities.some((row) => row.kind === name && isForEachProgram(row));
+}
+
+function isForEachProgram({ core }: Priority): boolean {
+  return core === 'each-program' || core === 'basic-steps';
 }
 
 /** With pages, a message costs a hundred times as much. So the general rows add only basic kinds to the core, once. */
@@ -85,7 +89,7 @@ function prioritiesOf({ pages }: System): readonly Priority[] {
   if (pages.length === 0) return priorities.filter(({ needsPages }) => !needsPages);
   return priorities.map((row) => {
     if (row.needsPages) return row;
-    return row.core === 'each-program' ? { ...row, seeds: 1 } : { kind: row.kind };
+    return isForEachProgram(row) ? { ...row, seeds: 1 } : { kind: row.kind };
   });
 }
 
@@ -118,6 +122,7 @@ function firstOf(situations: readonly Situation[], core: Priority['core']): read
   if (typeof core === 'number') return situations.slice(0, core);
   const ofFirstCopies = situations.filter(({ isRepeat }) => !isRepeat);
   if (core === 'all') return ofFirstCopies;
+  if (core === 'basic-steps') return ofFirstCopies.filter(({ isAtBasicStep }) => isAtBasicStep);
   return ofFirstCopies.filter((each) => each === ofFirstCopies.find(({ program }) => program === each.program));
 }
 

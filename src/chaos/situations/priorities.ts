@@ -17,10 +17,10 @@ type PairName = `${ConditionName}+${EventName}` | `${EventName}+${ConditionName}
 export interface Priority {
   readonly kind: SingleName | `${SingleName}+changes` | PairName;
   /**
-   * The core has the first so many situations of the kind, all of them, or the first for each program. A row without
-   * `core` places its kind among the steps and pairs.
+   * The core has the first so many situations of the kind, all of them, the first for each program, or those at the
+   * basic steps of each program (`Step.isBasic`). A row without `core` places its kind among the steps and pairs.
    */
-  readonly core?: number | 'all' | 'each-program';
+  readonly core?: number | 'all' | 'each-program' | 'basic-steps';
   /** The core chooses only among the situations that hit a program of clients. */
   readonly of?: 'clients';
   /** For races: the core runs one situation of the kind so many times, with other random timing. Default: 1. */
@@ -82,7 +82,7 @@ export const priorities: readonly Priority[] = [
   // The first run has the first seed.
   { kind: 'crashes-when-idle', core: 0, seeds: 4 },
   { kind: 'restarts', core: 'each-program' },
-  { kind: 'crashes-in-a-fan-out', core: 'each-program' },
+  { kind: 'crashes-at-each-step', core: 'basic-steps' },
   // Another client overtakes the one that is held.
   { kind: 'is-paused-at-each-step', core: 'all', of: 'clients' },
   { kind: 'steady-traffic', core: 'each-program' },
@@ -158,7 +158,6 @@ export const priorities: readonly Priority[] = [
   { kind: 'huge-messages' },
   { kind: 'stops-reading-with-many-megabytes' },
   { kind: 'crashes-at-each-step' },
-  { kind: 'crashes-in-a-fan-out' },
   { kind: 'connection-is-reset-at-each-step' },
   { kind: 'outlives-each-timer' },
   { kind: 'reconnects-at-each-step' },

@@ -6,7 +6,13 @@
 import { itemAt } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId } from '../../contract/index.ts';
-import { awaitsWrite, type MatchesTarget, matchesEvent, type TriggerEvent } from '../../faults/match-event.ts';
+import {
+  awaitsWrite,
+  diskOperationOf,
+  type MatchesTarget,
+  matchesEvent,
+  type TriggerEvent,
+} from '../../faults/match-event.ts';
 import { type EventPattern, type FaultRule, triggerEventsOf } from '../../scenario/index.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
 
@@ -32,9 +38,7 @@ function topicOfEntry(entry: TriggerEvent): string | undefined {
 
 const topics = {
   sometimes: 'sometimes',
-  wrote: 'write',
-  synced: 'sync',
-  renamed: 'rename',
+  ...diskOperationOf,
   'crash-point': 'crash-point',
   sent: 'send',
   received: 'receive',

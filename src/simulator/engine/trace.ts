@@ -219,11 +219,6 @@ export function isObservation<Name extends ObservationName>(
   return entry.what === 'observe' && entry.name === name;
 }
 
-/** Whether a sync is complete and reported no error. It may still have lied, and made nothing durable. */
-export function isCompletedSync({ what, name, detail }: TraceEntry): boolean {
-  return what === 'disk' && name === 'sync' && detail === undefined;
-}
-
 export function isFault({ what, name, detail }: TraceEntry): boolean {
   // `down`: the packet is lost only because its receiver is down.
   if (what === 'lost') return name !== 'down';

@@ -46,6 +46,10 @@ describe('a fault that waits for an event', () => {
   it.each([
     ['write', 'wrote'],
     ['rename', 'renamed'],
+    ['create', 'created'],
+    ['truncate', 'truncated'],
+    ['remove', 'removed'],
+    ['syncDirectory', 'synced-directory'],
   ] as const)('happens after a successful %s, before its sync', (name, kind) => {
     const { world, happens } = watching(crashing(awaiting({ kind, of: leader })));
     happens('disk', 2, { name });

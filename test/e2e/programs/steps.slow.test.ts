@@ -1,0 +1,72 @@
+/** The core crashes a server after each kind of disk call of a message, in both guests. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { prepareScenario } from '../../../src/api/inputs.ts';
+import { planOf, situationsMeant, withGenerated } from '../../../src/harness/generated.ts';
+import { executePrepared } from '../../../src/harness/prepare.ts';
+import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
+import { describeLinux } from '../../linux/compare.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
+
+const serverWith = (save: string) => `const fs = require('fs');
+  const texts = new Set(JSON.parse(fs.readFileSync('/data/texts', { encoding: 'utf8', flag: 'a+' }) || '[]'));
+  const json = () => JSON.stringify([...texts]);
+  require('http').createServer(async (request, response) => {
+    const text = await require('stream/consumers').text(request).catch(() => '');
+    if (text !== '') {
+      texts.add(text);
+      ${save}
+    }
+    response.end(json());
+  }).listen(3000);`;
+
+const rewrite = `fs.writeFileSync('/data/texts', json());`;
+const writeNew = `fs.writeFileSync('/data/new', json());`;
+const rename = `fs.renameSync('/data/new', '/data/texts');`;
+const prefix = 'crashes-at-each-step/server/';
+
+function coreWith(save: string, guest = 'run: ./server.cjs') {
+  const folder = temporaryFolder({
+    'package.json': '{}',
+    'server.cjs': serverWith(save),
+    'client.mjs': readFileSync('test/fixtures/programs/polling-client.mjs', 'utf8'),
+    'tutti.yaml': `programs:
+  server: { ${guest}, restart: 100ms, files: { /data/: '' } }
+  client: { run: ./client.mjs, role: client, count: 2, after: [server] }
+topology: { rooms: [general] }
+workload: { size: 16B }
+heal: { within: 15s }
+chaos: [crashes]`,
+  });
+  const prepared = prepareScenario(join(folder, 'tutti.yaml'), {});
+  const plan = planOf(prepared);
+  const names = situationsMeant(['core'], plan).filter((name) => name.startsWith(prefix));
+  const scenarioAt = (steps: readonly string[]) => plan.scenarioOf(steps.map((step) => prefix + step));
+  return {
+    steps: names.map((name) => name.slice(prefix.length)).sort(),
+    verdictAt: (...steps: string[]) =>
+      executePrepared(withGenerated(prepared, scenarioAt(steps)), scheduleOfSeed('1')).result.verdict,
+  };
+}
+
+it('finds a rewrite in place, under a name that a log line does not change', () => {
+  const { steps, verdictAt } = coreWith(`fs.appendFileSync('/data/log', 'saving'); ${rewrite}`);
+  expect(steps).toEqual(['truncated-1', 'wrote-1']);
+  expect(verdictAt('truncated-1')).toBe('violated');
+});
+
+it('finds a removal before the rename, and blames no other step', () => {
+  const { steps, verdictAt } = coreWith(`${writeNew} fs.unlinkSync('/data/texts'); ${rename}`);
+  expect(steps).toEqual(['created-1', 'removed-1', 'renamed-1', 'wrote-1']);
+  expect(verdictAt('removed-1')).toBe('violated');
+  expect(verdictAt('created-1', 'wrote-1', 'renamed-1')).toBe('held');
+});
+
+describeLinux('under exec', ['node'], () => {
+  it('finds a rewrite in place', () => {
+    const { steps, verdictAt } = coreWith(rewrite, 'exec: node server.cjs');
+    expect(steps).toEqual(['truncated-1', 'wrote-1']);
+    expect(verdictAt('truncated-1')).toBe('violated');
+  });
+});
