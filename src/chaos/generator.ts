@@ -178,11 +178,11 @@ export class Generator {
   }
 
   get #auditsCrash(): boolean {
-    const { scenario, profile, servers, failures } = this.system;
+    const { scenario, servers, failures } = this.system;
     const mayRestartAll =
       scenario.model.failures === 'crash-recovery' && failures.allows(servers.map(({ name }) => name));
     const claimsPersistence = scenario.programs !== undefined && scenario.guarantees.persisted;
-    return claimsPersistence && mayRestartAll && this.system.allows('crashes') && profile.survivesCrash;
+    return claimsPersistence && mayRestartAll && this.system.allows('crashes');
   }
 
   isWithinModel(situation: Situation): boolean {

@@ -2,7 +2,7 @@
 
 import { itemAt } from '../base/lists.ts';
 import type { MessageId } from '../contract/index.ts';
-import type { Execution, RunResult, SituationResult } from '../run/index.ts';
+import type { Execution, RunResult } from '../run/index.ts';
 import { clientName, type Scenario } from '../scenario/index.ts';
 import type { SimNode, SimNodeSpec, TraceEntry } from '../simulator/index.ts';
 import { pageCostsUs, pageLimits } from './pages.ts';
@@ -77,7 +77,6 @@ export function measureProfile(first: TracedRun, further: readonly TracedRun[]):
     restartUs: spanOf(recovery) || bootEndUs + defaults.restartUs,
     timersUs: roundestOf(nodes.filter((node) => !hasBrowser(node)).flatMap(timersOf)),
     maxBytes: pages.length > 0 ? Math.min(deliveredBytes, pageLimits.maxBytes) : deliveredBytes,
-    survivesCrash: survivesCrash(phases.audit.crash, phases.situations.results()),
     keepsRoomsApart: false,
     eventCostUs,
     events: {
@@ -93,15 +92,6 @@ export function withTriedRooms(profile: Profile, trial: RunResult | undefined): 
   const isAboutRooms = ({ kind }: RunResult['violations'][number]) => kind === 'unexpected' || kind === 'stuck';
   const hasWorked = trial !== undefined && trial.deliveries > 0 && trial.verdict !== 'unknown';
   return { ...profile, keepsRoomsApart: hasWorked && !trial.violations.some(isAboutRooms) };
-}
-
-/** A run that is stuck after its own crash of all servers may never get to the audit's. */
-function survivesCrash(
-  auditCrash: Execution['phases']['audit']['crash'],
-  situations: readonly SituationResult[],
-): boolean {
-  if (auditCrash !== 'none') return auditCrash === 'survived';
-  return situations.every(({ name, hasRecovered }) => hasRecovered || kindOf(name) !== allCrash);
 }
 
 /** All machines are profiled. Of further users, only the first senders and members are, since copies may be neither. */

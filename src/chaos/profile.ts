@@ -55,8 +55,6 @@ export interface Profile {
   readonly timersUs: readonly number[];
   /** The largest body that was delivered, and that later situations can afford. */
   readonly maxBytes: number;
-  /** False if the first run has failed at a crash of all servers. The audit's crash would then fail every run. */
-  readonly survivesCrash: boolean;
   /** True once a run has shown that the service takes rooms of tutti's choice, and keeps them apart. */
   readonly keepsRoomsApart: boolean;
   /** The processor time of one event, with its system calls. It follows from counts, and never from a clock. */
@@ -88,7 +86,6 @@ export function guessProfile(
     restartUs: 1_000_000,
     timersUs: [],
     maxBytes: smallBytes,
-    survivesCrash: true,
     keepsRoomsApart: false,
     eventCostUs: 400,
     events: { message: 30, restart: 500, idleSecond: 10 },

@@ -13,6 +13,7 @@ export {
 export {
   acceptedFaultsOf,
   isCutShort,
+  isHalted,
   judgeLog,
   judgeRun,
   kindOfFinding,
@@ -31,6 +32,7 @@ export {
   questionsOfCore,
   questionsOfPlan,
   questionsOfSelection,
+  unaudited,
 } from './search.ts';
 export { judgeSituation, notRun, notStarted } from './situation.ts';
 export {

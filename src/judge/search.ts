@@ -79,6 +79,13 @@ export function judgeSearch({ batches, runsWithoutResult, isOutOfTime, isIncompl
   return merge(...batches, { questions });
 }
 
+/** For the situations of a run that has ended in its audit. */
+export const unaudited: OpenQuestion = {
+  kind: 'no-effect',
+  reason: "the history was not read after the audit's crash, so memory may hide a loss",
+  remedy: 'fix the finding in the row `audit crash`, or check less with `audit: { crash: false }`',
+};
+
 export const outOfTime: OpenQuestion = {
   kind: 'no-result',
   reason: 'time ran out before each scenario had a result',

@@ -34,7 +34,7 @@ export interface ResultTable {
 }
 
 interface TableRow {
-  /** A traffic, a condition or an event, or `pairs`, or `random runs`. */
+  /** A traffic, a condition or an event, or `pairs`, `audit crash` or `random runs`. */
   readonly name: string;
   readonly cells: readonly TableCell[];
 }
@@ -61,7 +61,8 @@ interface Advice {
 
 const wholeSystem = 'all';
 const randomRow = 'random runs';
-const ownLines = ['pairs', randomRow];
+const auditRow = 'audit crash';
+const ownLines = ['pairs', auditRow, randomRow];
 const maxAdvice = 5;
 const maxReasons = 4;
 
@@ -80,16 +81,15 @@ export function resultTable(table: PlanTable, out: string): ResultTable {
     );
     return own.every(({ hasRun }) => !hasRun) ? [] : { name: kindInWords(row), cells };
   });
-  const random = {
-    name: randomRow,
-    cells: programs.map((program) =>
-      program === null ? cellOfResults(table.randomRuns, table, out) : cellOf([], table, out),
-    ),
+  const rowOfRuns = (name: string, results: readonly Judgement[]): readonly TableRow[] => {
+    if (results.length === 0) return [];
+    const emptyCells = programs.slice(1).map(() => cellOf([], table, out));
+    return [{ name, cells: [cellOfResults(results, table, out), ...emptyCells] }];
   };
   return {
     title: `What ${testCase.name} survives`,
     columns: programs.map((program) => program ?? wholeSystem),
-    rows: table.randomRuns.length === 0 ? rows : [...rows, random],
+    rows: [...rows, ...rowOfRuns(auditRow, table.auditCrashes), ...rowOfRuns(randomRow, table.randomRuns)],
     facts: [
       { label: 'plan', lines: planLines(table) },
       { label: 'unknown', lines: unknownLines(situations) },

@@ -4,6 +4,7 @@ export { type Batch, batchOf } from './batch.ts';
 export { type Execution, type Progress, type RunOptions, traceOf } from './execution.ts';
 export { materializeExecution } from './materialize.ts';
 export {
+  auditCrashName,
   type Backlog,
   type Bounds,
   type CopiesBeforeLoss,

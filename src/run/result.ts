@@ -396,3 +396,6 @@ export function ruleOf({ violations: [first] }: { readonly violations: readonly 
 export function endsAtRealLimit(rule: string | undefined): boolean {
   return rule === 'contract/limit-exceeded';
 }
+
+/** The `situation` of a finding that belongs to the audit's crash of all servers. */
+export const auditCrashName = 'audit-crash';

@@ -1,7 +1,7 @@
 /** The entries of a report: one for each signature without a waiver, and one for each entry of `known`. */
 import type { Failure } from '../failures/failure.ts';
 import { acceptedFaultsOf, isUnwaived, type JudgedFinding, type Judgement } from '../judge/index.ts';
-import { type FailureReport, labelOfRun } from '../run/index.ts';
+import { auditCrashName, type FailureReport, labelOfRun } from '../run/index.ts';
 import type { AcceptedFaults, KnownFinding } from '../scenario/index.ts';
 import type { ExplorationResults, RecordedFailure, TestCase } from './results.ts';
 
@@ -52,8 +52,12 @@ export function extentOf(
   const hasStruck = ({ findings }: Judgement) => findings.some(isOfEntry);
   const plan = plans.find((each) => each.testCase === testCase);
   const others = runs.filter((ran) => ran.testCase === testCase && (!plan || ran.result.planned.length === 0));
+  const names = plan?.outcomes.filter(hasStruck).map(({ name }) => name) ?? [];
+  const isInAudit = runs
+    .filter((ran) => ran.testCase === testCase && plan !== undefined && ran.result.planned.length > 0)
+    .some(({ result }) => result.findings.some((each) => each.situation === auditCrashName && isOfEntry(each)));
   return {
-    situations: plan?.outcomes.filter(hasStruck).map(({ name }) => name) ?? [],
+    situations: isInAudit ? [...names, auditCrashName] : names,
     seeds: others.filter(({ result }) => hasStruck(result)).map(({ result }) => labelOfRun(result)),
   };
 }

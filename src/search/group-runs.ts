@@ -13,6 +13,7 @@ import { assert } from '../base/assert.ts';
 import { itemAt, lastOf } from '../base/lists.ts';
 import {
   isCutShort,
+  isHalted,
   type JudgedFinding,
   type Judgement,
   judgeSituation,
@@ -20,8 +21,9 @@ import {
   noResult,
   notRun,
   notStarted,
+  unaudited,
 } from '../judge/index.ts';
-import type { RunResult } from '../run/index.ts';
+import { auditCrashName, type RunResult } from '../run/index.ts';
 import type { JobId, SituationOutcome } from './results.ts';
 import type { Attempt } from './seed-loop.ts';
 
@@ -92,22 +94,28 @@ function decidedBy(result: RunResult, ran: readonly string[]): readonly string[]
   return isSpoiled ? [lastOf(ran)] : ran;
 }
 
+function hasDiedAtAuditCrash(result: RunResult): boolean {
+  const hasDiedInAudit = isHalted(result) && hasRecoveredFromAll(result);
+  return hasDiedInAudit && result.findings.some(({ situation }) => situation === auditCrashName);
+}
+
 function hasRecoveredFromAll({ situations }: RunResult): boolean {
   return situations.every(({ hasRecovered }) => hasRecovered);
 }
 
 /**
- * If the system stops working only in the audit, any situation may be the cause, and none has had its audit. So each
+ * If the system stops working only at a final read, any situation may be the cause, and none has had its audit. So each
  * gets the findings of the last one, which include that one.
  */
 function findingsOf(name: string, result: RunResult, ran: readonly string[]): readonly JudgedFinding[] {
-  const hasFailedAudit = isCutShort(result) && hasRecoveredFromAll(result);
+  const hasFailedAudit = isCutShort(result) && hasRecoveredFromAll(result) && !hasDiedAtAuditCrash(result);
   const owners = hasFailedAudit ? [name, lastOf(ran)] : [name];
   return result.findings.filter(({ situation }) => owners.includes(situation ?? itemAt(ran, 0)));
 }
 
 function outcomeOf(name: string, result: RunResult, findings: readonly JudgedFinding[]): Outcome {
-  const { situations, questions } = result;
+  const { situations } = result;
+  const questions = hasDiedAtAuditCrash(result) ? [...result.questions, unaudited] : result.questions;
   const { refused = 0, slowestDeliveryUs = 0 } = situations.find((each) => each.name === name) ?? {};
   return {
     name,

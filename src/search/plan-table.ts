@@ -1,8 +1,8 @@
 /** What a scenario under `chaos` has been through: each situation of its plan, and its random runs. */
 import { type PlanEntry, rowNames } from '../chaos/index.ts';
 import type { Guarantees } from '../contract/index.ts';
-import { type Judgement, notRun } from '../judge/index.ts';
-import type { RunResult } from '../run/index.ts';
+import { type Judgement, merge, notRun, unaudited } from '../judge/index.ts';
+import { auditCrashName, type RunResult } from '../run/index.ts';
 import { type FoundFailure, isNewWith, type KnownEntry } from './entries.ts';
 import { withoutFigures } from './group-runs.ts';
 import type { JobId, PlanResults, SituationOutcome, TestCase } from './results.ts';
@@ -22,6 +22,8 @@ export interface PlanTable extends Pick<PlanResults, 'totals' | 'omissions' | 's
   readonly rows: readonly string[];
   /** Those that have run, and the others of the core or of a selection. */
   readonly situations: readonly TriedSituation[];
+  /** One for each run of the plan whose audit has crashed the servers, with the findings of that crash. */
+  readonly auditCrashes: readonly Judgement[];
   readonly randomRuns: readonly RunResult[];
   /** The cells have the numbers of these entries. */
   readonly failures: readonly FoundFailure[];
@@ -49,11 +51,19 @@ export function planTableOf(
     totals,
     omissions,
     selection,
+    auditCrashes: runs.filter(({ planned }) => planned.length > 0).flatMap((run) => auditCrashOf(run) ?? []),
     randomRuns: runs.filter(({ planned }) => planned.length === 0),
     failures: failures.filter((found) => found.testCase === testCase),
     known: known.filter((entry) => entry.testCase === testCase),
     weakerGuarantees: weakerGuarantees(runs.filter(({ verdict }) => verdict === 'violated')),
   };
+}
+
+function auditCrashOf(run: RunResult): Judgement | undefined {
+  const findings = run.findings.filter(({ situation }) => situation === auditCrashName);
+  if (findings.length > 0) return merge({ findings });
+  if (!run.audit?.hasCrashedServers) return undefined;
+  return merge({ questions: run.audit.isHistoryUnchecked ? [unaudited] : [] });
 }
 
 /** The entries of the report that these findings belong to, by number. */

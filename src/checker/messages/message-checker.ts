@@ -257,6 +257,10 @@ export class MessageChecker {
     }
   }
 
+  get hasConfirmedRemoval(): boolean {
+    return this.#removals.hasConfirmed;
+  }
+
   /** The deliveries that are still owed, and the confirmations for which senders still wait. */
   pending(): Pending {
     const owed = new Anomalies();

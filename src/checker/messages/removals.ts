@@ -30,6 +30,10 @@ export class RemovalCheck {
     this.#anomalies = anomalies;
   }
 
+  get hasConfirmed(): boolean {
+    return [...this.#byReceiver.values()].some(({ confirmedSeq }) => confirmedSeq !== never);
+  }
+
   /** Only a common clock shows what is sent later. */
   request(receiver: Receiver | undefined, { change: id, seq }: EventOf<'removing'>): void {
     const removal = getOrCreate(this.#byId, id, () => ({ id, requestedSeq: seq, confirmedSeq: never }));

@@ -3,6 +3,7 @@ import type { Operation, Violation } from '../../contract/index.ts';
 import { type FaultClass, faultClasses } from '../../faults/index.ts';
 import { classOfFault } from '../../scenario/fault-catalogue.ts';
 import type { Execution } from '../execution.ts';
+import { auditCrashName } from '../result.ts';
 import { disksOf } from '../signature.ts';
 
 /** A situation, from its start to that of the next one. */
@@ -17,6 +18,9 @@ interface Period {
 type Moment = Pick<Violation, 'event' | 'atUs'>;
 
 const never = Number.POSITIVE_INFINITY;
+
+/** These faults may damage files, and only a later restart shows that. */
+const storageClasses: readonly FaultClass[] = ['power-loss', 'posix-power-loss', 'disk-errors'];
 
 export class Circumstances {
   readonly #execution: Execution;
@@ -38,8 +42,22 @@ export class Circumstances {
       .filter(({ kind }) => kind === 'disconnect' || kind === 'command');
   }
 
-  /** That of its message, or else of its moment. Undefined without situations, and before the first. */
-  situationOf(violation: Violation): Period | undefined {
+  /** Null without situations, and before the first. */
+  situationOf(violation: Violation, shown: Moment = violation): string | null {
+    const period = this.#periodOf(violation);
+    if (period === undefined) return null;
+    return this.#isOfAuditCrash(violation, shown) ? auditCrashName : period.name;
+  }
+
+  /** A waiver of crashes must not accept the damage that the audit's crash has only uncovered. */
+  faultsOf(violation: Violation, shown: Moment = violation): readonly FaultClass[] {
+    if (!this.#isOfAuditCrash(violation, shown)) return this.#ownFaultsOf(violation, shown);
+    const ofStorage = this.#classesBefore(shown).filter((faultClass) => storageClasses.includes(faultClass));
+    return ofStorage.length > 0 ? ofStorage : ['crashes'];
+  }
+
+  /** That of its message, or else of its moment. */
+  #periodOf(violation: Violation): Period | undefined {
     const atUs = this.#destroyedUsOf(violation) ?? this.#messageOf(violation)?.sentUs ?? violation.atUs;
     return this.#periodAt(atUs);
   }
@@ -48,20 +66,22 @@ export class Circumstances {
    * Those of its situation. If that has none, those of all faults before the finding showed. A `state` is compared only
    * at the end, so any earlier fault may be its cause.
    */
-  faultsOf(violation: Violation, shown: Moment = violation): readonly FaultClass[] {
-    const situation = violation.check === 'state-differs' ? undefined : this.situationOf(violation);
+  #ownFaultsOf(violation: Violation, shown: Moment): readonly FaultClass[] {
+    const situation = violation.check === 'state-differs' ? undefined : this.#periodOf(violation);
     const ofSituation = situation === undefined ? [] : this.#classesIn(situation);
     if (ofSituation.length > 0) {
       const ofRepetition = this.#classesOfRepetition(violation);
       return faultClasses.filter((faultClass) => ofSituation.includes(faultClass) || ofRepetition.includes(faultClass));
     }
+    return this.#classesBefore(shown);
+  }
+
+  #classesBefore(shown: Moment): readonly FaultClass[] {
     const { simulator, scenario } = this.#execution;
     const earlier = [...simulator.counters.firstEvents].filter(([, event]) => event <= shown.event);
     const hasWrongClocks = scenario.clocks.skewUs > 0 || scenario.clocks.driftPpm > 0;
     const faults = [...earlier.map(([name]) => name), ...(hasWrongClocks ? ['clock-skew'] : [])];
-    const classes = this.#classesIn({ startUs: 0, endUs: shown.atUs + 1, faults });
-    // The audit's crash mostly uncovers what another fault has done, so it counts only alone.
-    return classes.length === 0 && this.#followsAuditCrash(violation, shown) ? ['crashes'] : classes;
+    return this.#classesIn({ startUs: 0, endUs: shown.atUs + 1, faults });
   }
 
   /** The time of the fault that has taken a delivered message from the history. A replica's disk may still have it. */
@@ -115,13 +135,33 @@ export class Circumstances {
     return classes.length === 0 && operations.includes('command') ? ['deploys'] : classes;
   }
 
-  /** Members get nothing after that crash, so only a new reader shows a finding about a message then. */
-  #followsAuditCrash(violation: Violation, shown: Moment): boolean {
-    const { checker } = this.#execution;
-    const { auditCrashSeq } = checker.messages.faults;
+  /**
+   * Whether only the audit's crash shows the finding, and no fault of its message explains it:
+   *
+   * 1. The write of m1 fails, and the server keeps m1 in memory. The server writes m2 to its disk.
+   * 2. The audit crashes the server, and a new reader gets neither message.
+   * 3. The loss of m1 belongs to the failed write. The loss of m2 belongs to the audit's crash.
+   */
+  #isOfAuditCrash(violation: Violation, shown: Moment): boolean {
+    const { firstCrashUs } = this.#execution.phases.audit;
     // The crash comes at the very time at which the read before it ends.
-    if (auditCrashSeq === never || shown.atUs <= checker.history.moments.of(auditCrashSeq).atUs) return false;
-    return violation.messageId === undefined || this.#isAtNewReader(violation);
+    if (shown.atUs <= firstCrashUs) return false;
+    const message = this.#messageOf(violation);
+    if (message === undefined || (message.sentUs ?? 0) > firstCrashUs) return true;
+    if (!this.#isAtNewReader(violation)) return shown.atUs < this.#membersEndUs;
+    if (this.#ownFaultsOf(violation, shown).length === 0) return true;
+    const period = this.#periodOf(violation);
+    const mayBeDamaged = period !== undefined && this.#classesIn(period).some((each) => storageClasses.includes(each));
+    if (violation.kind !== 'lost' || mayBeDamaged) return false;
+    const state = disksOf(this.#execution)?.fateOf(message.id)?.state;
+    return state === 'stored' || state === 'removed';
+  }
+
+  /** Members get nothing after the audit's last crash. A later time only means that a wait has ended with the run. */
+  get #membersEndUs(): number {
+    const { checker, simulator } = this.#execution;
+    const { auditCrashSeq } = checker.messages.faults;
+    return auditCrashSeq === never ? simulator.nowUs : checker.history.moments.of(auditCrashSeq).atUs;
   }
 
   #messageOf({ messageId }: Violation) {

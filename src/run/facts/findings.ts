@@ -24,14 +24,15 @@ export function findingsOf(execution: Execution): ExecutionFindings {
   const identified = (violation: Violation) => identify(violation, execution, circumstances);
   let followUps: ReadonlyMap<Violation, Violation> = new Map();
   const groupOf = (violation: Violation) =>
-    keyOf(circumstances.situationOf(violation)?.name ?? null, signatureOfFinding(violation, execution));
+    keyOf(circumstances.situationOf(violation), signatureOfFinding(violation, execution));
   const found = checker.findings(phases.isFinished, (singles) => {
     followUps = followUpsAmong(singles, execution, (loss) => circumstances.takenUsOf(loss));
     return singles.map((single) => (followUps.has(single) ? undefined : groupOf(single)));
   });
   const stuck = phases.stuckReasons.map((reason) => {
     const violation = stuckFinding(reason, execution);
-    return { ...identified(violation), faults: circumstances.faultsOf(violation, reason.noticed) };
+    const situation = circumstances.situationOf(violation, reason.noticed);
+    return { ...identified(violation), situation, faults: circumstances.faultsOf(violation, reason.noticed) };
   });
   // The reason of a stuck run says more than an overdue message.
   const isExplained = ({ check, situation }: RunViolation) =>
@@ -61,7 +62,7 @@ export function identify(
     ...violation,
     description: headlineOfFinding(violation, execution),
     signature: signatureOfFinding(violation, execution),
-    situation: circumstances.situationOf(violation)?.name ?? null,
+    situation: circumstances.situationOf(violation),
     faults: circumstances.faultsOf(violation),
   };
 }

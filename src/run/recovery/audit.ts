@@ -3,9 +3,11 @@
  *
  * 1. A new reader for each copy of the servers that clients use.
  * 2. An unrestricted new reader, for the rooms that no copy has given.
- * 3. With `audit.crash`, all servers crash, and a further new reader reads before any new message.
+ * 3. With `audit.crash` and a confirmed removal, all servers crash. The removed member must get no later probe.
+ * 4. With `audit.crash`, all servers crash, and a further new reader reads before any new message.
  *
- * Before these, `states.ts` compares the `state` of devices. A room that no new reader can read is left to a member that handles `read`. Step 3 then has no reader, and is omitted.
+ * Before these, `states.ts` compares the `state` of devices. A room that no new reader can read is left to a member
+ * that handles `read`. Step 4 then has no reader, and is omitted.
  */
 import { defined } from '../../base/assert.ts';
 import type { Read } from '../../checker/index.ts';
@@ -19,27 +21,36 @@ import { pollIntervalUs, type RecoveryContext } from './context.ts';
 import { CopyReaders } from './copy-readers.ts';
 import type { FinalRead } from './final-read.ts';
 import { NewReader, type Patience, type ReaderContext } from './new-reader.ts';
+import { awaitQuietTime } from './quiet-time.ts';
 import { compareStates } from './states.ts';
 
 const downtimeUs = 100_000;
+
+/** A removed member may get a probe later than all members. */
+const leakWaitUs = 1_000_000;
 
 export interface AuditOptions extends RecoveryContext {
   readonly readBack: ReadBack;
   readonly diagnosis: Diagnosis;
   /** The scenario's `audit.crash`. */
   readonly auditsCrash: boolean;
+  readonly maxVirtualUs: number;
 }
+
+/** Awaits a recovery, and records its failure. The ids of its probes begin with `label`. Returns whether it succeeded. */
+type Recover = (label: string) => Steps<boolean>;
 
 export class HistoryAudit {
   hasBegun = false;
-  /** The crash is `unread` until a reader has read each room again, and `survived` if it got all that was readable. */
-  crash: 'none' | 'unread' | 'lost' | 'survived' = 'none';
+  /** The crash of step 4 is `unread` until a reader has read each room again. */
+  crash: 'none' | 'unread' | 'read' = 'none';
+  /** The time of the first crash, in step 3 or 4. */
+  firstCrashUs = Number.POSITIVE_INFINITY;
   states: Audit['states'] = 'none';
   /** Each copy that had a reader, and whether it was read in any room. */
   readonly copies = new Map<NodeId, boolean>();
   readonly #context: AuditOptions & ReaderContext;
-  /** By room, the messages that new readers have got. */
-  readonly #readable = new Map<RoomId, Set<MessageId>>();
+  readonly #readRooms = new Set<RoomId>();
   #unusedReaders: FinalReader[] = [];
   #awaitsMessages = true;
 
@@ -49,29 +60,42 @@ export class HistoryAudit {
 
   /** The rooms that need no read by a member. */
   get readRooms(): ReadonlySet<RoomId> {
-    return new Set(this.#readable.keys());
+    return this.#readRooms;
   }
 
   /**
    * `awaitsMessages` is false if the run has given up on the messages that are still missing. Returns a symptom if
    * the system does not return from the crash.
    */
-  *run(awaitsMessages: boolean): Steps<Symptom | undefined> {
-    const { checker, guarantees, auditsCrash, finalRead, readBack } = this.#context;
+  *run(awaitsMessages: boolean, recover: Recover): Steps<Symptom | undefined> {
+    const { checker, auditsCrash, readBack } = this.#context;
     this.#unusedReaders = [...readBack.finalReaders()];
     this.#awaitsMessages = awaitsMessages;
     this.hasBegun = this.#unusedReaders.length > 0;
     if (!this.hasBegun) return undefined;
     this.states = yield* compareStates(this.#context);
-    if (guarantees.history === 'none') return undefined;
+    const canReadAgain = yield* this.#readHistory();
+    if (!auditsCrash || this.#crashableServers.length === 0) return undefined;
+    const checksRemovals = awaitsMessages && checker.messages.hasConfirmedRemoval;
+    const notReady = checksRemovals ? yield* this.#crashAndProbe(recover) : undefined;
+    return notReady ?? (canReadAgain ? yield* this.#crashAndRead() : undefined);
+  }
+
+  get #crashableServers(): readonly SimNode[] {
+    return this.#context.simulator.participants.filter(isCrashable);
+  }
+
+  /** Returns whether new readers can read all rooms that anyone can read. */
+  *#readHistory(): Steps<boolean> {
+    const { checker, guarantees, finalRead } = this.#context;
+    if (guarantees.history === 'none') return false;
     const rooms = [...checker.messages.rooms.keys()].filter((room) => checker.messages.committed(room).length > 0);
-    if (rooms.length === 0) return undefined;
-    const unread = () => rooms.filter((room) => !this.#readable.has(room));
+    if (rooms.length === 0) return false;
+    const unread = () => rooms.filter((room) => !this.#readRooms.has(room));
     yield* this.#readCopies(rooms);
     if (unread().length > 0) yield* this.#readUnrestricted(unread());
     const needsMembers = unread().some((room) => finalRead.hasReadingMember(room));
-    const canReadAgain = this.#readable.size > 0 && !needsMembers;
-    return auditsCrash && canReadAgain ? yield* this.#crashAndRead() : undefined;
+    return this.#readRooms.size > 0 && !needsMembers;
   }
 
   *#readCopies(rooms: readonly RoomId[]): Steps {
@@ -108,16 +132,29 @@ export class HistoryAudit {
     return reader;
   }
 
+  /** Clients run on, so the checker takes this crash for an ordinary fault. */
+  *#crashAndProbe(recover: Recover): Steps<Symptom | undefined> {
+    const { simulator, maxVirtualUs } = this.#context;
+    const notReady = yield* this.#restartServers();
+    if (notReady !== undefined) return notReady;
+    this.#awaitsMessages = yield* recover('probe-restart');
+    if (!this.#awaitsMessages) return undefined;
+    // Nothing shows when a removed member has reconnected. Its backoff may be longer than that of the members.
+    yield* awaitQuietTime(simulator, maxVirtualUs);
+    this.#awaitsMessages = yield* recover('probe-removal');
+    yield leakWaitUs;
+    return undefined;
+  }
+
   *#crashAndRead(): Steps<Symptom | undefined> {
     const { simulator, checker, heal } = this.#context;
-    const servers = simulator.participants.filter(isCrashable);
-    if (servers.length === 0) return undefined;
     // A probe may have been confirmed during the reads, and members get nothing after the crash.
     const deadlineUs = simulator.nowUs + (this.#awaitsMessages ? heal.withinUs : 0);
     while (simulator.nowUs < deadlineUs && checker.pending() !== undefined) yield pollIntervalUs;
     this.crash = 'unread';
     this.#freezeClients();
-    const notReady = yield* this.#restart(servers);
+    checker.history.auditCrashBegins();
+    const notReady = yield* this.#restartServers();
     return notReady ?? (yield* this.#readAfterCrash());
   }
 
@@ -129,12 +166,13 @@ export class HistoryAudit {
     }
   }
 
-  *#restart(servers: readonly SimNode[]): Steps<Symptom | undefined> {
-    const { simulator, checker, diagnosis, heal } = this.#context;
+  *#restartServers(): Steps<Symptom | undefined> {
+    const { simulator, diagnosis, heal } = this.#context;
     const crashUs = simulator.nowUs;
+    this.firstCrashUs = Math.min(this.firstCrashUs, crashUs);
+    const servers = this.#crashableServers;
     const serving = servers.filter(({ spec }) => spec.program?.isReady);
     simulator.counters.close();
-    checker.history.auditCrashBegins();
     diagnosis.onProgress();
     for (const { id } of servers) simulator.nodeControl.crash(id);
     while (simulator.nowUs < crashUs + downtimeUs) yield pollIntervalUs;
@@ -156,24 +194,18 @@ export class HistoryAudit {
   /** New readers have got these rooms before, so an empty history is now a lost one, unless the reader keeps failing. */
   *#readAfterCrash(): Steps<Symptom | undefined> {
     const { simulator, checker, heal } = this.#context;
-    const rooms = [...this.#readable.keys()];
+    const rooms = [...this.#readRooms];
     const finalReader = this.#takeReader();
     const reader = yield* this.#read(finalReader, rooms, 'always');
     const isFailing = reader.failedUs !== undefined && simulator.nowUs - reader.failedUs < heal.withinUs / 2;
     const isServed = finalReader.status.hasLoggedIn && !isFailing;
     const reads = rooms.flatMap((room) => reader.readOf(room) ?? []);
     const answers = reads.filter(({ items }) => items.length > 0 || reader.answersReads || isServed);
-    const hasLost = answers.some((read) => this.#lacksReadable(read));
     for (const read of answers) checker.history.add(read);
     const silentRoom = rooms.find((room) => !answers.some((read) => read.room === room));
     if (silentRoom !== undefined) return this.#symptomOfSilence(finalReader, silentRoom);
-    this.crash = hasLost ? 'lost' : 'survived';
+    this.crash = 'read';
     return undefined;
-  }
-
-  #lacksReadable(read: Read): boolean {
-    const readable = defined(this.#readable.get(read.room), 'the readable messages of a room');
-    return [...this.#context.checker.history.gapsOf(read).owed].some(({ id }) => readable.has(id));
   }
 
   #symptomOfSilence({ node, status }: FinalReader, room: RoomId): Symptom {
@@ -185,9 +217,7 @@ export class HistoryAudit {
   }
 
   #record(read: Read): void {
-    const readable = this.#readable.get(read.room) ?? new Set();
-    for (const { message } of read.items) readable.add(message);
-    this.#readable.set(read.room, readable);
+    this.#readRooms.add(read.room);
     this.#context.checker.history.add(read);
   }
 

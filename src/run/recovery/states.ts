@@ -19,7 +19,6 @@ interface Pair {
   readonly room: RoomId;
 }
 
-/** Each `yield` lets the run go on until the next poll. */
 export function* compareStates(context: Context): Steps<Audit['states']> {
   const { checker, simulator, guarantees, heal, readBack } = context;
   const { messages } = checker;

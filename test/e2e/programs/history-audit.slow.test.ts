@@ -148,17 +148,9 @@ describe('the crash of all servers', () => {
     expect(replay.out).toMatch(/lacks it after the audit crashed all servers/);
   });
 
-  it('is a finding of the first run, which later runs do not repeat', async () => {
-    const folder = searchFolder('forgets-at-second-restart', ['crashes']);
-    const { out } = await tutti(folder, ['explore', '--situation', 'restarts', '--workers', '1', '--no-shrink']);
-    expect(out).toMatch(/lost .* lacks it after the audit crashed all servers/);
-    expect(out).toMatch(/restarts +✓/);
-  });
-
-  it('is omitted if the first run is stuck after its own crash', async () => {
+  it('stays in later runs if the first run has failed at a crash', async () => {
     const { out } = await tutti(searchFolder('boots-once', ['crashes']), ['run', '--situation', 'all-send-at-once']);
-    expect(out).toMatch(/✓ +held/);
-    expect(out).toContain('history not read again after a crash of all servers');
+    expect(out).toContain('after the audit crashed all servers');
   });
 });
 

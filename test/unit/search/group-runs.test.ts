@@ -91,6 +91,11 @@ it('no situation gets a tick if the system dies in the audit', async () => {
   expect(await decide('ab', { ab })).toEqual({ runs: ['ab'], states: { a: 'violated: stuck', b: 'violated: stuck' } });
 });
 
+it("a death at the audit's crash is no finding of a situation, and leaves each unknown", async () => {
+  const ab = { ...deadIn('ab', 'audit-crash'), situations: situationsOf(['a', 'b']) };
+  expect((await decide('ab', { ab })).states).toEqual({ a: 'unknown: no-effect', b: 'unknown: no-effect' });
+});
+
 it('situations that a run has not reached get a new run', async () => {
   const { runs, states } = await decide('abc', { abc: { situations: situationsOf([...'abc'], 'a') } });
   expect([runs, states.c]).toEqual([['abc', 'bc'], 'held']);

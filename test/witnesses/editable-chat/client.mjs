@@ -65,6 +65,30 @@ function listOf({ messages, optimistic }) {
   });
 }
 
+async function follow(store, { deliver, signal }) {
+  const isBounded = STYLE === 'bounded-list';
+  const list = () => listOf(store).slice(isBounded ? -8 : 0);
+  store.report = () => deliver({ list: list(), fromStart: !isBounded, state: { count: store.count } });
+  store.isLive = false;
+  const input = await post(store, { kind: 'follow', after: store.cursor }, signal);
+  for await (const line of createInterface({ input })) {
+    const event = JSON.parse(line);
+    store.cursor = event.cursor ?? store.cursor;
+    if (event.kind === 'caught-up') store.isLive = true;
+    else if (event.kind !== 'kick') apply(store, event);
+    if (MISTAKE === `undoes-${event.kind}` && store.isLive) setTimeout(() => flicker(store, event), 100);
+    if (store.isLive) store.report();
+  }
+}
+
+/** As an SDK that reconnects by itself, and knows nothing of a removal. */
+async function followForEver(store, subscription) {
+  while (!subscription.signal.aborted) {
+    await follow(store, subscription).catch(() => {});
+    await new Promise((resolve) => setTimeout(resolve, 1_000));
+  }
+}
+
 defineClient({
   connect({ name, device }) {
     const empty = { messages: new Map(), originals: new Map(), optimistic: new Map(), seen: new Set(), count: 0 };
@@ -76,19 +100,5 @@ defineClient({
   edit: (store, edit) => change(store, { kind: 'edit', ...edit }),
   delete: (store, deletion) => change(store, { kind: 'delete', ...deletion }),
   kick: (store, removal) => write(store, { kind: 'kick', ...removal }),
-  async receive(store, { deliver, signal }) {
-    const isBounded = STYLE === 'bounded-list';
-    const list = () => listOf(store).slice(isBounded ? -8 : 0);
-    store.report = () => deliver({ list: list(), fromStart: !isBounded, state: { count: store.count } });
-    store.isLive = false;
-    const input = await post(store, { kind: 'follow', after: store.cursor }, signal);
-    for await (const line of createInterface({ input })) {
-      const event = JSON.parse(line);
-      store.cursor = event.cursor ?? store.cursor;
-      if (event.kind === 'caught-up') store.isLive = true;
-      else if (event.kind !== 'kick') apply(store, event);
-      if (MISTAKE === `undoes-${event.kind}` && store.isLive) setTimeout(() => flicker(store, event), 100);
-      if (store.isLive) store.report();
-    }
-  },
+  receive: STYLE === 'follows-again' ? followForEver : follow,
 });

@@ -6,9 +6,11 @@ import { json } from 'node:stream/consumers';
 const { MISTAKE, STYLE } = process.env;
 const lines = readFileSync('log', { encoding: 'utf8', flag: 'a+' }).split('\n');
 const events = lines.filter(Boolean).map((line) => JSON.parse(line));
+if (MISTAKE === 'skips-first-line') events.shift();
+const firstRemoval = MISTAKE === 'restart-forgets-removals' ? events.length : 0;
 const streams = new Set();
 
-const isRemoved = (name) => events.some((event) => event.kind === 'kick' && event.name === name);
+const isRemoved = (name) => events.slice(firstRemoval).some((event) => event.kind === 'kick' && event.name === name);
 const isChange = ({ kind }) => kind === 'edit' || kind === 'delete';
 
 function isSuperseded(event, index) {

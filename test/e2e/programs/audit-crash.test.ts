@@ -1,0 +1,47 @@
+/** The audit's crash owns the findings that no other fault explains, and a removal must last through it. */
+import { resolve } from 'node:path';
+import { expect, it } from 'vitest';
+import { type RunResult, simulate } from '../../../src/api/index.ts';
+import { tutti } from '../../support/command.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
+
+const source = (name: string) => resolve(`test/witnesses/editable-chat/${name}.mjs`);
+
+function folderOf(MISTAKE: string, keys: object): string {
+  const programs = {
+    server: { run: source('server'), env: { MISTAKE } },
+    client: { run: source('client'), role: 'client', count: 3, after: ['server'], env: { STYLE: 'follows-again' } },
+  };
+  const scenario = { programs, topology: { rooms: ['general'] }, heal: { within: '10s' }, ...keys };
+  return temporaryFolder({ 'tutti.yaml': JSON.stringify(scenario) });
+}
+
+function run(mistake: string, operations: readonly object[], faults: readonly object[] = []): RunResult {
+  const keys = { situations: ['a'], operations, faults, audit: { crash: true } };
+  return simulate(resolve(folderOf(mistake, keys), 'tutti.yaml'));
+}
+
+const findingsOf = ({ violations }: RunResult) =>
+  violations.map(({ situation, kind, faults }) => [`${situation}:`, kind, ...faults].join(' '));
+
+const message = { in: 'a', at: '1s', client: 'c1', broadcast: 'general' };
+const kick = { in: 'a', at: '2s', client: 'c1', kick: 'c3', room: 'general' };
+
+it('a removal must last through a restart', () => {
+  expect(run('', [message, kick]).verdict).toBe('held');
+  expect(findingsOf(run('restart-forgets-removals', [message, kick]))).toEqual(['audit-crash: unexpected crashes']);
+});
+
+it("the loss of a stored message belongs to the audit's crash", () => {
+  const faults = [{ in: 'a', at: '0s', disconnect: 'c2', for: '100ms' }];
+  expect(findingsOf(run('skips-first-line', [message], faults))).toEqual(['audit-crash: lost crashes']);
+});
+
+it("the audit's crash has its own row in the table", async () => {
+  const folder = folderOf('skips-first-line', { chaos: [], workload: { size: '40B' }, audit: { crash: true } });
+  const quick = ['--workers', '0', '--no-shrink', '--self-check', '0'];
+  const { out } = await tutti(folder, ['explore', '--seeds', '1', ...quick]);
+  expect(out).toMatch(/single messages +✓/);
+  expect(out).toMatch(/audit crash +#1/);
+  expect(out).toContain('(audit-crash)');
+});
