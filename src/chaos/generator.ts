@@ -210,8 +210,9 @@ export class Generator {
   /** The script of a situation that begins a run. It must meet clients that are connected. */
   firstScriptOf(situation: Situation): Script {
     const { senders } = this.system;
-    const { world, placeInRun } = this.scriptOf(situation);
-    const needsWarmUp = situation.name !== singleMessages.name && world.rooms === undefined && placeInRun !== 'alone';
+    const { world, faults } = this.scriptOf(situation);
+    const isInStartup = faults.some(({ trigger }) => trigger?.isInStartup);
+    const needsWarmUp = situation.name !== singleMessages.name && world.rooms === undefined && !isInStartup;
     const script = this.newScript();
     if (needsWarmUp) {
       script.talk(senders);

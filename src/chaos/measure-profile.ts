@@ -10,7 +10,7 @@ import { guessProfile, type Profile, type ProfiledNode, smallBytes } from './pro
 import { kindAt } from './situations/combine.ts';
 import { crashes, reconnects } from './situations/events.ts';
 import { whenIdle } from './situations/moments.ts';
-import { idleGapUs, singleMessages } from './situations/traffic.ts';
+import { idleGapUs, similarRooms, singleMessages } from './situations/traffic.ts';
 import { bootStepsOf, hasPayload, messageStepsOf, programOf, reconnectStepsOf } from './steps.ts';
 
 type Trace = readonly TraceEntry[];
@@ -87,8 +87,20 @@ export function measureProfile(first: TracedRun, further: readonly TracedRun[]):
   };
 }
 
-/** `trial` is the run with several rooms. A service that ignores rooms, or lacks them, would fail each later run. */
-export function withTriedRooms(profile: Profile, trial: RunResult | undefined): Profile {
+/** A later run of the plan's first job, and its own profile. Both are missing if the run has no result. */
+interface Trial {
+  readonly result?: RunResult | undefined;
+  readonly profile?: Profile | undefined;
+}
+
+/** Adds what the trial of the situations `names` has shown: whether rooms work, or else the largest delivered size. */
+export function withTrial(profile: Profile, names: readonly string[], trial: Trial): Profile {
+  if (names.includes(similarRooms.name)) return withTriedRooms(profile, trial.result);
+  return { ...profile, maxBytes: trial.profile?.maxBytes ?? profile.maxBytes };
+}
+
+/** A service that ignores rooms, or lacks them, would fail each later run. */
+function withTriedRooms(profile: Profile, trial: RunResult | undefined): Profile {
   const isAboutRooms = ({ kind }: RunResult['violations'][number]) => kind === 'unexpected' || kind === 'stuck';
   const hasWorked = trial !== undefined && trial.deliveries > 0 && trial.verdict !== 'unknown';
   return { ...profile, keepsRoomsApart: hasWorked && !trial.violations.some(isAboutRooms) };

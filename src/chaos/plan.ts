@@ -94,7 +94,7 @@ const randomJobsOfFour = { programs: 1, protocol: 3 };
 export class Plan {
   /** In the order in which they run. */
   readonly entries: readonly PlanEntry[];
-  /** The first job has the run that measures the profile, and the one that tries several rooms, if that applies. */
+  /** The first job has the run that measures the profile, and those that try unstated sizes and several rooms. */
   readonly profilingGroups: readonly (readonly string[])[];
   /** The core, and as many further jobs as the default budget buys. A small plan ends earlier, after its last situation. */
   readonly defaultJobCount: number;
@@ -235,24 +235,25 @@ function namesOf(group: Group): readonly string[] {
   return group.map(({ name }) => name);
 }
 
-/** A service may hang on a large message, so that comes last in the first run. */
+/** A service may hang on a large message. So stated sizes come last in the first run, and others run alone. */
 function profilingGroupsOf(generator: Generator): readonly Group[] {
   const { system } = generator;
   const ofEachProgram = strikesOf(reconnects, system).filter(({ subject }) => subject.program !== undefined);
   const servers = system.servers.map(({ name }) => name).join();
   const ofAllServers = strikesOf(crashes, system).filter(({ subject }) => subject.nodes.join() === servers);
+  const sizes = trafficSituations(largeMessages, system);
   const first = [
     ...trafficSituations(singleMessages, system),
     ...situationsAt(ofEachProgram, whenIdle, system),
     ...situationsAt(ofAllServers, whenIdle, system),
-    ...trafficSituations(largeMessages, system),
   ];
-  const groups = [first, trafficSituations(similarRooms, system)];
+  const rooms = trafficSituations(similarRooms, system);
+  const groups = system.stated.size ? [[...first, ...sizes], rooms] : [first, sizes, rooms];
   // A crash for good would end the run, and has no restart to measure.
   const isUsable = (situation: Situation) =>
     generator.isWithinModel(situation) &&
     generator.isWithinLimits(situation) &&
-    generator.scriptOf(situation).placeInRun === 'any';
+    generator.scriptOf(situation).placeInRun !== 'last';
   return groups.map((group) => group.filter(isUsable)).filter(({ length }) => length > 0);
 }
 

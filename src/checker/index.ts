@@ -15,6 +15,7 @@ export { MessageChecker } from './messages/message-checker.ts';
 export { minOutageUs, type Outage } from './messages/outages.ts';
 export type { Read } from './messages/reads.ts';
 export { type MessageRecord, nameOfMessage, type Receiver, type Room } from './messages/records.ts';
+export type { Unchecked } from './messages/size-limit.ts';
 export { builtInProperties } from './properties.ts';
 export type { RunFaults } from './run-faults.ts';
 export type { RunHistory } from './run-history.ts';

@@ -12,7 +12,7 @@ import {
   randomStage,
   stages,
   type TracedRun,
-  withTriedRooms,
+  withTrial,
 } from '../chaos/index.ts';
 import { execute } from '../run/execution.ts';
 import { knownNamesOf, type RunOptions, traceOf } from '../run/index.ts';
@@ -97,8 +97,12 @@ export function profileOf(prepared: Source, { onProgress, onNotice, onMilestone 
   const guessed = measure(chaos.firstPlan());
   const measured = chaos.hasGuessedWrong(guessed) ? measure(chaos.firstPlan(guessed)) : guessed;
   const ofFirstJob = chaos.plan(measured, []);
-  const [, rooms] = ofFirstJob.profilingGroups;
-  const profile = withTriedRooms(measured, rooms && runWithDetails(optionsOf(ofFirstJob, rooms), {}).result);
+  let profile = measured;
+  for (const names of ofFirstJob.profilingGroups.slice(1)) {
+    const { result, execution } = runWithDetails(optionsOf(ofFirstJob, names), { keepsTrace: true });
+    const own = measureProfile({ trace: traceOf(execution).entries, execution }, []);
+    profile = withTrial(profile, names, { result, profile: own });
+  }
   profiles.set(prepared.data, profile);
   return profile;
 }

@@ -1,6 +1,5 @@
 /** Judges one run, and one recorded log. */
-
-import { excuses, type LedgerEntry, type MessageCounts } from '../checker/index.ts';
+import { excuses, type LedgerEntry, type MessageCounts, type Unchecked } from '../checker/index.ts';
 import type { Violation } from '../contract/index.ts';
 import { type AcceptedFaults, type Expectation, faultClasses, type KnownFinding } from '../scenario/index.ts';
 import {
@@ -39,10 +38,8 @@ export interface RunFacts {
   readonly limit: ReachedLimit | null;
   /** Not null if probes or reads did not get through, also as the consequence of another finding, or with a `stranded` message. */
   readonly stuck: { readonly stranded?: object } | null;
-  /** The size of a message that the service did not take, if the scenario does not claim that size. */
-  readonly oversizedBytes: number | null;
-  /** A room has taken no probe since such a message. */
-  readonly hasUnprobedRoom: boolean;
+  /** The parts of the run that the checker could not check. */
+  readonly unchecked: readonly Unchecked[];
   readonly situations: readonly SituationFacts[];
   readonly unmet: readonly UnmetExpectation[];
   /** Whether a violation or a real limit has ended the run, so that unmet expectations might still have been met. */
@@ -125,7 +122,7 @@ export function doubtsOf(run: RunFacts): readonly OpenQuestion[] {
     ...ofLedger,
     ...(run.audit?.isHistoryUnchecked ? [uncheckedHistory] : []),
     ...(run.audit?.states === 'unanswered' ? [uncheckedState] : []),
-    ...(run.hasUnprobedRoom ? [unprobedRoom] : []),
+    ...run.unchecked.filter(({ mayHideFinding }) => mayHideFinding).map(questionOfUnchecked),
   ];
 }
 
@@ -154,7 +151,8 @@ function gapsOfScripts(run: RunFacts): readonly OpenQuestion[] {
 function coverageGapsOf(run: RunFacts): readonly OpenQuestion[] {
   if (isCutShort(run)) return [];
   const gaps = run.unmet.filter(({ ofPpm }) => ofPpm === allRunsPpm).map(questionOfUnmet);
-  return run.oversizedBytes === null ? gaps : [oversizedQuestion(run.oversizedBytes), ...gaps];
+  const untested = run.unchecked.filter(({ mayHideFinding }) => !mayHideFinding);
+  return [...untested.map(questionOfUnchecked), ...gaps];
 }
 
 export function limitQuestion({ key, description }: ReachedLimit): OpenQuestion {
@@ -165,21 +163,9 @@ export function limitQuestion({ key, description }: ReachedLimit): OpenQuestion 
   return { kind: 'limit', reason: description, remedy };
 }
 
-function oversizedQuestion(sizeBytes: number): OpenQuestion {
-  return {
-    kind: 'no-effect',
-    reason: `a message of ${sizeBytes} bytes was neither confirmed nor refused, or ended a reader's connection`,
-    remedy: stateSizes,
-  };
+function questionOfUnchecked({ reason, remedy, mayHideFinding }: Unchecked): OpenQuestion {
+  return { kind: mayHideFinding ? 'undecided' : 'no-effect', reason, remedy };
 }
-
-const stateSizes = 'state the sizes that must work, such as `workload: { size: 16B..10kB }`';
-
-const unprobedRoom: OpenQuestion = {
-  kind: 'undecided',
-  reason: 'a large message got no answer, and no later message of its only sender did; the service may be dead',
-  remedy: `add a second sender, or ${stateSizes}`,
-};
 
 const uncheckedHistory: OpenQuestion = {
   kind: 'history',

@@ -45,7 +45,7 @@ export function runLine(result: RunResult): string {
 
 function runJson(result: RunResult): Report['runs'][number] {
   // The fields that are named but not used are internal.
-  const { limit, oversizedBytes, hasUnprobedRoom, unmet, endedEarly, usage, ...shown } = result;
+  const { limit, unchecked, unmet, endedEarly, usage, ...shown } = result;
   const { violations, crashes, backlogs, ...run } = shown;
   const [violation = null, ...otherViolations] = violations.map(violationJson);
   return {

@@ -1,7 +1,7 @@
 /** The result of a run as plain data. */
 
 import { defined } from '../base/assert.ts';
-import type { MessageCounts, Persistence } from '../checker/index.ts';
+import type { MessageCounts, Persistence, Unchecked } from '../checker/index.ts';
 import type { ChangeKind, Guarantees, MessageId, NodeId, Violation } from '../contract/index.ts';
 import type { FindingIdentity, Judgement, ReachedLimit, UnmetExpectation } from '../judge/index.ts';
 import type { ModelPlan } from '../scenario/model.ts';
@@ -203,10 +203,8 @@ export interface RunResult extends Judgement {
   readonly audit: Audit | null;
   /** Null unless a limit has ended the run. */
   readonly limit: ReachedLimit | null;
-  /** The size of a message that the service did not take. Null unless `chaos` has tried a size that is not claimed. */
-  readonly oversizedBytes: number | null;
-  /** A room has taken no probe since such a message. */
-  readonly hasUnprobedRoom: boolean;
+  /** The parts of the run that the checker could not check. */
+  readonly unchecked: readonly Unchecked[];
   /** Null unless the run has ended stuck, or a message was stranded. */
   readonly stuck: Stuck | null;
   /** One for each node with a capacity. */

@@ -12,7 +12,6 @@ import { type Execution, type ExecutionOptions, execute, isEarlyEnd, type RunOpt
 import { auditOf } from './facts/audit.ts';
 import { boundsOf } from './facts/bounds.ts';
 import { findingsOf, identify, judgeExits } from './facts/findings.ts';
-import { findOversized, hasUnprobedRoom } from './facts/size-limit.ts';
 import { type RunCounts, skippedFaultWarnings, smallClusterWarnings, unmetExpectations } from './facts/unmet.ts';
 import { type Histogram, type Percentiles, type RunResult, type RunViolation, withSignatureFirst } from './result.ts';
 import { SetupError } from './setup/layout.ts';
@@ -54,7 +53,6 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     ...found.violations,
     ...allowedExits.filter(({ signature }) => signature === options.leadingSignature),
   ];
-  const oversized = findOversized(execution);
   // A finding, or an unread history, says more than that persistence was not tested.
   const isExplained = violations.length > 0 || audit?.isHistoryUnchecked === true;
   const unmet = unmetOf(execution, {
@@ -67,8 +65,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     audit,
     limit: limitReached(execution),
     stuck: phases.stuck?.details ?? null,
-    oversizedBytes: oversized?.sizeBytes ?? null,
-    hasUnprobedRoom: hasUnprobedRoom(execution.checker),
+    unchecked: checker.messages.unchecked(),
     situations: phases.situations.results(),
     unmet,
     endedEarly: isEarlyEnd(end),

@@ -89,8 +89,7 @@ function outcomesOf(names: readonly string[], { result, why }: Attempt, context:
 
 /** The situations of `ran` for which this run is enough. */
 function decidedBy(result: RunResult, ran: readonly string[]): readonly string[] {
-  // A client may retry an oversized message for ever, so its run decides no other situation.
-  const isSpoiled = result.oversizedBytes !== null || (isCutShort(result) && !hasRecoveredFromAll(result));
+  const isSpoiled = isCutShort(result) && !hasRecoveredFromAll(result);
   return isSpoiled ? [lastOf(ran)] : ran;
 }
 

@@ -4,7 +4,7 @@
  */
 import { defined } from '../base/assert.ts';
 import { itemAt } from '../base/lists.ts';
-import { type Chaos, type Plan, type Profile, type Stage, withTriedRooms } from '../chaos/index.ts';
+import { type Chaos, type Plan, type Profile, type Stage, withTrial } from '../chaos/index.ts';
 import { chaosOf, unknownSituationError } from '../harness/generated.ts';
 import { asScenarioError, type PreparedScenario } from '../harness/prepare.ts';
 import { SetupError } from '../run/index.ts';
@@ -151,7 +151,8 @@ export class Jobs {
         seed,
         planned,
         generated: plan.scenarioOf(planned),
-        measuresProfile: index === 0,
+        measuresProfile: true,
+        beginsPlan: index === 0,
       });
     };
     try {
@@ -169,11 +170,17 @@ export class Jobs {
     }
     if (first?.profile === undefined) return first === undefined ? [] : [first];
     const ofFirstJob = chaos.plan(first.profile, []);
-    const triesRooms = hasStarted && ofFirstJob.profilingGroups.length > 1;
-    const trial = triesRooms ? await attemptGroup(ofFirstJob, 1) : undefined;
+    const attempts = [first];
+    let { profile } = first;
+    for (const names of hasStarted ? ofFirstJob.profilingGroups.slice(1) : []) {
+      const trial = await attemptGroup(ofFirstJob, attempts.length);
+      if (trial === undefined) break;
+      attempts.push(trial);
+      profile = withTrial(profile, names, trial);
+    }
     this.#isHopeless = first.result?.situations.length === 0;
-    this.#adopt(withTriedRooms(first.profile, trial?.result), runner, chaos);
-    return trial === undefined ? [first] : [first, trial];
+    this.#adopt(profile, runner, chaos);
+    return attempts;
   }
 
   #adopt(profile: Profile, runner: JobRunner, chaos: Chaos): void {

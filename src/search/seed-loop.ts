@@ -230,8 +230,8 @@ export class SeedLoop {
   }
 
   /** The first runs of later scenarios overlap other runs, so the order of their lines would depend on the workers. */
-  #isFirstRun({ testCase, measuresProfile = false }: RunRequest): boolean {
-    return measuresProfile && testCase === this.testCases.findIndex(({ isRegression }) => !isRegression);
+  #isFirstRun({ testCase, beginsPlan = false }: RunRequest): boolean {
+    return beginsPlan && testCase === this.testCases.findIndex(({ isRegression }) => !isRegression);
   }
 
   #timeoutMsOf({ testCase }: JobId): number | undefined {

@@ -29,8 +29,7 @@ export function resultWith(given: Partial<RunResult> = {}, expect: Scenario['exp
     planned: [],
     situations: [],
     limit: null,
-    oversizedBytes: null,
-    hasUnprobedRoom: false,
+    unchecked: [],
     violations: [],
     failedChecks: [],
     bounds: {

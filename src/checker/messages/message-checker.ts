@@ -39,6 +39,7 @@ import {
   Sequence,
 } from './records.ts';
 import { RemovalCheck } from './removals.ts';
+import { type Unchecked, uncheckedSizes } from './size-limit.ts';
 import { checkStates, differenceOfStates } from './states.ts';
 import { withdrawCommits } from './uniformity.ts';
 import { VersionCheck } from './versions.ts';
@@ -145,19 +146,13 @@ export class MessageChecker {
     return this.#messages;
   }
 
-  /** The messages above the owed size, with the sizes of their bodies. */
-  get oversized(): ReadonlyMap<Readonly<MessageRecord>, number> {
-    return this.#oversized;
+  /** The clients that may retry an oversized message for ever. They need not send, receive or read anything more. */
+  get blockedClients(): readonly NodeId[] {
+    return [...this.#oversized.keys()].filter(isUnanswered).flatMap(({ sender }) => sender ?? []);
   }
 
-  /** Their senders may retry them for ever, and need not do anything else. */
-  get unansweredOversized(): readonly Readonly<MessageRecord>[] {
-    return [...this.#oversized.keys()].filter(isUnanswered);
-  }
-
-  /** The first oversized message that has no answer, or for which the system has dropped a reader. */
-  findTurnedDown(): Readonly<MessageRecord> | undefined {
-    return [...this.#oversized.keys()].find((message) => this.#losses.isTurnedDown(message));
+  unchecked(): readonly Unchecked[] {
+    return uncheckedSizes(this.#oversized, (message) => this.#losses.isTurnedDown(message));
   }
 
   /** Whether the receiver lacks the message, and nothing excuses that. */

@@ -8,7 +8,6 @@
  * 4. All deliveries and answers that are still owed arrive.
  */
 import { assert } from '../../base/assert.ts';
-import { awaitsOversized } from '../facts/size-limit.ts';
 import type { Symptom } from '../facts/stuck.ts';
 import type { Nemesis } from '../nemesis/nemesis.ts';
 import { awaitStartup } from '../setup/startup.ts';
@@ -115,11 +114,7 @@ function checkCrashLoop({ diagnosis, stall }: RecoveryOptions): Recovery | undef
 
 /** Whether the next probes may go. */
 function hasDrained(options: RecoveryOptions, rules: RecoveryRules): boolean {
-  const { simulator, checker, stall, stranded } = options;
-  if (awaitsOversized(checker, simulator.nowUs)) {
-    stall.restart();
-    return false;
-  }
+  const { checker, stall, stranded } = options;
   if (stranded.hasEndedWait || skipsDrain(options)) return true;
   const { awaited } = checker.history.pendingMessages();
   if (awaited.length === 0) return true;

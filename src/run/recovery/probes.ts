@@ -6,7 +6,6 @@ import { defined } from '../../base/assert.ts';
 import type { MessageRecord, Receiver, Room } from '../../checker/index.ts';
 import { type MessageId, makeMessage, type NodeId } from '../../contract/index.ts';
 import type { Scenario } from '../../scenario/index.ts';
-import { blockedSendersOf } from '../facts/size-limit.ts';
 import type { Symptom } from '../facts/stuck.ts';
 import type { StuckCause } from '../result.ts';
 import { messageBody, usualBodyBytes } from '../workload/body.ts';
@@ -94,7 +93,7 @@ export class Probes {
   /** Without another sender, only a blocked one can show that the room works. Nothing waits for its probe. */
   #tryBlockedSenders(probed: ProbedRoom): void {
     if (probed.probers.length > 0) return;
-    const blocked = new Set(blockedSendersOf(this.#context.checker));
+    const blocked = new Set(this.#context.checker.messages.blockedClients);
     for (const node of blocked) if (probed.room.senders.has(node)) this.#sendOne(probed, node, 1);
   }
 
@@ -129,7 +128,7 @@ export class Probes {
     // A fault may have lost a request to join, and only a declared receiver is known to repeat it.
     const mayBeOutside = (member: Receiver) =>
       !this.#isDeclaredReceiver(member) && checker.messages.mayHaveLostJoin(member);
-    const blocked = blockedSendersOf(checker);
+    const blocked = checker.messages.blockedClients;
     const members = room.clients
       .filter((node) => !blocked.includes(node))
       .map((node) => defined(room.receiverOf(node), 'the receiver'))

@@ -38,8 +38,10 @@ import type { JobId, PlannedRun } from '../results.ts';
 
 /** A regression ignores the seed. Its first job is the recorded run, and the others are its variations. */
 export interface RunRequest extends PlannedRun, JobId {
-  /** It is the first run of a plan. */
+  /** It is a run of the first job of a plan. */
   readonly measuresProfile?: boolean;
+  /** It is the first run of a plan. */
+  readonly beginsPlan?: boolean;
   readonly deadline: Deadline;
   /** Shortens the deadline. Counts from the start of the run, so that starting a worker does not use it up. */
   readonly timeoutMs?: number | undefined;

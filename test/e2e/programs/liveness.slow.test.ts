@@ -3,7 +3,6 @@ import { resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { prepareScenario } from '../../../src/api/inputs.ts';
 import { executePrepared } from '../../../src/harness/prepare.ts';
-import { findOversized } from '../../../src/run/facts/size-limit.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
@@ -27,7 +26,7 @@ function factsOf(server: object, keys: object = {}) {
     ...counts,
     kinds: violations.map(({ kind }) => kind).sort(),
     stuck: phases.stuck?.details.cause,
-    oversized: findOversized(execution)?.sizeBytes,
+    oversized: checker.messages.unchecked()[0]?.reason,
   };
 }
 
@@ -85,7 +84,7 @@ describe('a message above the owed size', () => {
   it.each(['ignores', 'kicks'])('is no finding if the server %s', (mistake) => {
     const facts = meeting(mistake);
     expect(facts).toMatchObject({ kinds: [], stuck: undefined, ledger: { undecidedConfirmed: [] } });
-    expect(facts.oversized).toBeGreaterThanOrEqual(3_000);
+    expect(facts.oversized).toMatch(/^a message of 30\d\d bytes/);
   });
 
   it('does not excuse that other clients cannot send', () => {

@@ -392,3 +392,10 @@ describe('a plan with pages', () => {
     expect(countSentBy(scenario, bot!)).toBeGreaterThan(50);
   });
 });
+
+it('an unstated size gets a run of its own', () => {
+  const triesSizes = (name: string) => /^(large|huge)-messages/.test(name);
+  const groups = usual.plan.groups.filter((names) => names.some(triesSizes));
+  expect(groups).toContainEqual(['large-messages']);
+  expect(groups.filter(({ length }) => length > 1)).toEqual([]);
+});

@@ -75,7 +75,12 @@ it.each<[string, unknown, Partial<RunResult>, number]>([
   ['an undecided message', 'held', undecidedFor(), 3],
   ['an unread history', 'held', unread, 3],
   ['no delivery', 'held', withoutDeliveries, 3],
-  ['an unanswered size that is not claimed', 'held', { oversizedBytes: 1_100 }, 3],
+  [
+    'an unanswered size that is not claimed',
+    'held',
+    { unchecked: [{ reason: 'no answer', remedy: 'state it', mayHideFinding: false }] },
+    3,
+  ],
   ['the expected finding', 'lost', { violations: [lost] }, 0],
   [
     'findings that are expected by kind and by property',

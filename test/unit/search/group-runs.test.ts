@@ -101,13 +101,6 @@ it('situations that a run has not reached get a new run', async () => {
   expect([runs, states.c]).toEqual([['abc', 'bc'], 'held']);
 });
 
-it('a size limit leaves its situation unknown, and the others run again for their audit', async () => {
-  expect(await decide('abc', { abc: { oversizedBytes: 4_000 } })).toEqual({
-    runs: ['abc', 'ab'],
-    states: { a: 'held', b: 'held', c: 'unknown: no-effect' },
-  });
-});
-
 it('a system that fails at its start gets no second run, and no waiver makes that a pass', async () => {
   const abc = { ...stuckFor('not ready'), situations: [] };
   expect(await decide('abc', { abc }, { known: 'stuck' })).toEqual({

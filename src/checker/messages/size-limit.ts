@@ -1,0 +1,38 @@
+/**
+ * `chaos` tries sizes that the scenario does not state. A service may turn down a large message in silence, or by
+ * closing a connection. The excuse `oversized` allows that, and this file says what it leaves unchecked.
+ */
+import { type Facts, isUnanswered } from './excuses.ts';
+import { type MessageRecord, never } from './records.ts';
+
+/** A part of a run that the checker could not check. */
+export interface Unchecked {
+  readonly reason: string;
+  readonly remedy: string;
+  /** If false, the run has only tested less than it tried. */
+  readonly mayHideFinding: boolean;
+}
+
+const stateSizes = 'state the sizes that must work, such as `workload: { size: 16B..10kB }`';
+
+const unprobedRoom: Unchecked = {
+  reason: 'a large message got no answer, and no later message of its only sender did; the service may be dead',
+  remedy: `add a second sender, or ${stateSizes}`,
+  mayHideFinding: true,
+};
+
+export function uncheckedSizes(
+  oversized: Facts['oversized'],
+  isTurnedDown: (message: MessageRecord) => boolean,
+): readonly Unchecked[] {
+  const [, sizeBytes] = [...oversized].find(([message]) => isTurnedDown(message)) ?? [];
+  if (sizeBytes === undefined) return [];
+  const reason = `a message of ${sizeBytes} bytes was neither confirmed nor refused, or ended a reader's connection`;
+  const untestedSize = { reason, remedy: stateSizes, mayHideFinding: false };
+  const isAlive = [...oversized.keys()].filter(isUnanswered).every(hasLaterProbe);
+  return isAlive ? [untestedSize] : [untestedSize, unprobedRoom];
+}
+
+function hasLaterProbe({ room, index }: MessageRecord): boolean {
+  return room.messages.slice(index + 1).some(({ isProbe, committedSeq }) => isProbe && committedSeq !== never);
+}
