@@ -77,7 +77,7 @@ interface Grouping {
 
 /** The core always runs to its end, so its runs are long. Later runs take turns with random runs, and the budget ends them. */
 const groupings = {
-  core: { maxSize: 20, costsInRuns: [2, 6, 12, 18] },
+  core: { maxSize: 20, costsInRuns: [3, 9, 18, 27] },
   rest: { maxSize: 8, costsInRuns: [2, 3, 3, 4, 4, 5, 6] },
   pages: { maxSize: 12, costsInRuns: [2, 3, 3, 4, 4, 5, 6] },
 } satisfies Record<string, Grouping>;

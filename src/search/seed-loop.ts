@@ -18,6 +18,9 @@ import type { Pool } from './workers/pool.ts';
 import type { RanReply, RunRequest, SeedReply } from './workers/seed-tasks.ts';
 import type { TaskResult } from './workers/tasks.ts';
 
+/** A run with more situations than this gets a multiple of the default timeout. */
+const situationsPerTimeout = 7;
+
 export interface SeedListener {
   onRunStart?(request: RunRequest, testCase: TestCase): void;
   /** Called also if the run has no result. */
@@ -234,8 +237,10 @@ export class SeedLoop {
     return beginsPlan && testCase === this.testCases.findIndex(({ isRegression }) => !isRegression);
   }
 
-  #timeoutMsOf({ testCase }: JobId): number | undefined {
-    return this.#options.timeoutMs ?? this.#testCaseAt(testCase).cost.timeoutMs;
+  #timeoutMsOf({ testCase, planned = [] }: Pick<RunRequest, 'testCase' | 'planned'>): number | undefined {
+    const usualMs = this.#testCaseAt(testCase).cost.timeoutMs;
+    const factor = Math.max(1, Math.ceil(planned.length / situationsPerTimeout));
+    return this.#options.timeoutMs ?? (usualMs === undefined ? undefined : factor * usualMs);
   }
 
   async #attempt(worker: number, job: Job, request: RunRequest): Promise<Attempt | undefined> {
@@ -335,7 +340,7 @@ export class SeedLoop {
   async #selfCheck(worker: number, ran: RunRecord, deadline: Deadline): Promise<void> {
     const { testCase, jobIndex } = ran;
     const { seed, planned, digest, violations, limit, endedEarly } = ran.result;
-    const timeoutMs = this.#timeoutMsOf(ran);
+    const timeoutMs = this.#timeoutMsOf({ testCase, planned });
     const run = { testCase, jobIndex, seed, planned, generated: this.#generated.get(ran.result) };
     const task = { ...run, digest, violations, limit, endedEarly, deadline, timeoutMs };
     const reply = await this.#pool.run({ kind: 'self-check', ...task }, worker);

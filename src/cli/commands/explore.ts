@@ -67,7 +67,10 @@ const exploreOptions = {
   ...optionGroup('Output:', { reporter: reporterOption }),
   ...optionGroup('Workers:', {
     workers: workersOption,
-    timeout: { value: 'time', help: 'give up a run that takes so long (default: 5m for programs)' },
+    timeout: {
+      value: 'time',
+      help: 'give up a run that takes so long (default: 5m for programs, more with many situations)',
+    },
   }),
   ...exhaustiveOptions,
 } as const;
