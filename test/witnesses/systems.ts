@@ -23,20 +23,33 @@ const chats = {
   ],
 } as const;
 
+/** Forms of the plain chat, to which each script must adapt. */
+export const forms = {
+  slow: [
+    'network.latency={ p50: 1500us, p90: 2800us, p99: 6ms, max: 20ms }',
+    'disk.latency={ p50: 600us, p90: 1500us, p99: 8ms, max: 80ms }',
+  ],
+  throttled: ['programs.client.env.FORM=throttled'],
+  'rate-limited': ['programs.front.env.FORM=rate-limited'],
+  'slow-login': ['programs.client.env.FORM=slow-login'],
+} as const;
+
+export type Form = keyof typeof forms;
+
 const protocolScenario = { protocol: 'mirrored-log', chaos: 'everything' } as const;
 
 export const shapes = ['plain', 'crowd', 'pairs', 'protocol', 'editable', 'page'] as const;
 
 export type Shape = (typeof shapes)[number];
 
-function prepare(shape: Shape, mistake?: string) {
+function prepare(shape: Shape | Form, mistake?: string) {
   if (shape === 'protocol') return prepareScenario(protocolScenario, { protocol: mirroredLog(mistake) });
   if (shape === 'editable' || shape === 'page') {
     const set = mistake === undefined ? [] : [`programs.server.env.MISTAKE=${mistake}`];
     return prepareScenario(fileOf(`${shape}-chat/tutti.yaml`), { set });
   }
   const programs = mistake === undefined ? [] : ['store', 'front', 'client'];
-  const set = [...chats[shape], ...programs.map((name) => `programs.${name}.env.MISTAKE=${mistake}`)];
+  const set = [...{ ...chats, ...forms }[shape], ...programs.map((name) => `programs.${name}.env.MISTAKE=${mistake}`)];
   return prepareScenario(fileOf('chat/tutti.yaml'), { set });
 }
 
@@ -49,11 +62,11 @@ interface RunOptions {
 
 /** The plan always comes from the correct system. */
 export class ReferenceSystem {
-  readonly #shape: Shape;
+  readonly #shape: Shape | Form;
   readonly #correct;
   readonly plan;
 
-  constructor(shape: Shape) {
+  constructor(shape: Shape | Form) {
     this.#shape = shape;
     this.#correct = prepare(shape);
     this.plan = planOf(this.#correct);

@@ -26,7 +26,7 @@ function optionsOf({ phases, operations = [], faults = [], ...keys }: Script) {
     faults: faults.map((fault) => ({ ...place, ...fault })),
     ...keys,
   };
-  return runOptionsOf(prepareScenario(data, {}), scheduleOfSeed('1'));
+  return runOptionsOf(prepareScenario(data as Parameters<typeof prepareScenario>[0], {}), scheduleOfSeed('1'));
 }
 
 function run(script: Script) {

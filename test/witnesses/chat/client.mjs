@@ -3,7 +3,7 @@ import { EventEmitter, on } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { defineClient, Refused } from 'tutti/user';
 import { connect } from './link.mjs';
-import { has } from './mistake.mjs';
+import { has, hasForm } from './mistake.mjs';
 
 const fronts = process.env.FRONTS.split(' ');
 const renewalMs = 15_000;
@@ -11,12 +11,17 @@ const renewalMs = 15_000;
 const renewalTimeoutMs = 165_000;
 const tokenMs = 900_000;
 
+const throttleMs = 200;
+
 let attempts = 0;
+let nextSendMs = 0;
+const tried = new Set();
 const numbers = new Map();
 /** By device, the newest position that its last login has announced. */
 const heads = new Map();
 
 async function logIn({ device, rooms, signal, lost }) {
+  if (hasForm('slow-login')) await sleep(1_000 + 2_000 * Math.random(), undefined, { signal });
   const link = connect(fronts[has('never-returns') ? 0 : attempts++ % fronts.length]);
   const inbox = new EventEmitter();
   link.handlers = { message: (message) => void inbox.emit(message.room, message) };
@@ -42,8 +47,17 @@ function keyOf(device, id) {
   return `${device}/${numbers.get(id)}`;
 }
 
+async function throttle() {
+  const waitMs = Math.max(0, nextSendMs - performance.now());
+  nextSendMs = performance.now() + waitMs + throttleMs;
+  await sleep(waitMs);
+}
+
 async function send({ device, link }, { room, id, text }) {
-  const say = (key) => link.ask({ type: 'say', key, room, text });
+  if (hasForm('throttled')) await throttle();
+  const isRetry = tried.has(id);
+  tried.add(id);
+  const say = (key) => link.ask({ type: 'say', key, room, text, isRetry });
   const repeat = has('has-slow-links') && setTimeout(() => say(`${id}/2`).catch(() => {}), 150);
   try {
     const { status } = await say(keyOf(device, id));
@@ -64,4 +78,4 @@ async function receive({ link, inbox, skipsTo }, { room, after = 0, signal, deli
   }
 }
 
-defineClient({ connect: logIn, send, receive, retry: true, pipeline: true, timeoutMs: 8_000 });
+defineClient({ connect: logIn, send, receive, retry: true, pipeline: !hasForm('throttled'), timeoutMs: 8_000 });

@@ -2,7 +2,7 @@
 import { append, flush, follow } from './back-end.mjs';
 import { missedMessages } from './catch-up.mjs';
 import { Closed, listen, Timeout } from './link.mjs';
-import { has } from './mistake.mjs';
+import { has, hasForm } from './mistake.mjs';
 import { logIn, renew, sessions } from './sessions.mjs';
 
 /** For each connection. */
@@ -58,7 +58,19 @@ async function say({ key, room, text }) {
   return 'stored';
 }
 
+/** A token bucket: three messages at once, and then one each second. */
+function rateLimiter() {
+  let freeMs = 0;
+  return () => {
+    freeMs = Math.max(freeMs, performance.now());
+    if (freeMs - performance.now() > 2_000) return false;
+    freeMs += 1_000;
+    return true;
+  };
+}
+
 function serve(link) {
+  const admits = rateLimiter();
   let session;
   let openRequests = 0;
   link.handlers = {
@@ -72,6 +84,8 @@ function serve(link) {
     },
     subscribe: (subscription) => subscribe(session, subscription),
     async say(message) {
+      // An earlier attempt may be stored, so a retry must not be refused.
+      if (hasForm('rate-limited') && !message.isRetry && !admits()) return { status: 'refused' };
       if (openRequests >= maxOpenRequests) return { status: 'busy' };
       openRequests++;
       return { status: await say(message).finally(() => openRequests--) };

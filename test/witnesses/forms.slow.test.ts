@@ -1,0 +1,22 @@
+/** Scripts wait for events. So they keep their effect in a chat that is slow, throttles, refuses, or logs in late. */
+import { describe, expect, it } from 'vitest';
+import { type Form, forms, ReferenceSystem } from './systems.ts';
+
+/** By mistake, a situation that exposes it. */
+const exposures = {
+  reconnects: 'reconnects/client',
+  'with-a-backlog': 'is-away-with-a-backlog/client',
+  'write-fails': 'write-fails/store',
+};
+
+describe.each(Object.keys(forms) as Form[])('the %s chat', (form) => {
+  it('holds, each situation has its effect, and mistakes are found', () => {
+    const system = new ReferenceSystem(form);
+    const situations = ['connection-is-reset/front/client', ...Object.values(exposures)];
+    expect(system.run(situations)).toMatchObject({ verdict: 'held', questions: [] });
+    for (const [mistake, situation] of Object.entries(exposures)) {
+      const isFound = [1, 2, 3].some((seed) => system.run([situation], { mistake, seed }).verdict === 'violated');
+      expect.soft(isFound, mistake).toBe(true);
+    }
+  });
+});
