@@ -36,7 +36,12 @@ export function operationData(operation: TimedOperation): ScenarioFragment {
   };
 }
 
-export function phaseData({ atUs, trips, until, patienceUs }: ScriptPhase): ScenarioFragment {
+export function phaseData({
+  atUs,
+  trips,
+  until,
+  patienceUs,
+}: Pick<ScriptPhase, 'atUs' | 'trips' | 'until' | 'patienceUs'>): ScenarioFragment {
   return {
     ...(atUs > 0 && { lasts: formatDuration(atUs) }),
     ...tripsData('trips', trips),
@@ -59,7 +64,7 @@ function timeData({ phase, atUs, trips }: ScriptTime): ScenarioFragment {
   return { phase, at: formatDuration(atUs), ...tripsData('trips', trips) };
 }
 
-function tripsData(key: string, trips: number): ScenarioFragment {
+export function tripsData(key: string, trips: number): ScenarioFragment {
   return trips === 0 ? {} : { [key]: Number(trips.toFixed(3)) };
 }
 

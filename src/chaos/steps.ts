@@ -66,7 +66,7 @@ export function bootStepsOf(entries: Trace, nodes: readonly SimNode[]): readonly
 }
 
 /** Evenly spaced, and with the last step. */
-function sampleOf(steps: readonly Step[], maxCount: number): readonly Step[] {
+export function sampleOf(steps: readonly Step[], maxCount: number): readonly Step[] {
   const shareOf = (count: number) => Math.floor((count * maxCount) / steps.length);
   return steps.filter((_, index) => shareOf(index + 1) > shareOf(index));
 }

@@ -4,20 +4,19 @@
  */
 
 import { itemAt } from '../base/lists.ts';
-import type { NodeId } from '../contract/index.ts';
+import { atEachStep, type TracedMessage, withPatience } from '../chaos/transforms/at-each-step.ts';
+import { dataWithMove, dataWithoutFault, dataWithScript } from '../chaos/transforms/data.ts';
+import { maxFactorOf, scale, scaleSizes, startOf } from '../chaos/transforms/scale.ts';
 import { type ExecutedRun, type PreparedScenario, prepareWith } from '../harness/prepare.ts';
 import { type Trail, Trails } from '../run/evidence/trails.ts';
-import { traceOf } from '../run/index.ts';
+import { type Execution, traceOf } from '../run/index.ts';
 import { ruleIdsOf } from '../run/nemesis/nemesis.ts';
-import { isTcpPacket } from '../run/trace/mentions.ts';
+import type { PhaseStart } from '../run/script/script-run.ts';
 import type { FaultRule, Scenario } from '../scenario/index.ts';
 import { isObservation, operationOf, type TraceEntry } from '../simulator/index.ts';
 import { ruleName } from '../simulator/random/index.ts';
-import type { Target } from '../values/targets.ts';
-import { duration, formatDuration, formatSize, type Range, readQuantity, readRange, size } from '../values/units.ts';
+import { isMapping } from '../values/fields.ts';
 import { type Failure, lastEventOf } from './failure.ts';
-
-type Data = PreparedScenario['data'];
 
 export interface HarderScenario {
   /** Such as `crash-server at a step of c1-s4`. */
@@ -26,17 +25,13 @@ export interface HarderScenario {
 }
 
 const maxMovedRules = 3;
-const maxSteps = 8;
 const minFactor = 2;
 const maxFactor = 10;
 
 /** The factor keeps a larger run within about this many events. */
 const maxEvents = 60_000;
 
-/** A body of the usual size tries no limit. */
-const maxUsualBytes = 200;
-const maxBytes = 5_000_000;
-const maxBytesOfSeries = 50_000_000;
+const maxUnstatedBytes = 5_000_000;
 
 /**
  * `prepared` is the scenario of the failure. `neededFaults` are the labels of the rules that shrinking has kept. `measure`
@@ -51,50 +46,26 @@ export function* harderScenariosOf(
   // Such a schedule ignores the times and the workload of its scenario.
   if (failure.schedule.faults !== undefined || failure.schedule.operations !== undefined) return;
   // The scenario may forbid a change, such as a fault after `limits.virtual`.
-  const ifValid = (change: string, data: Data | undefined): readonly HarderScenario[] => {
-    const changed = data && prepareWith(prepared, data);
+  const ifValid = (change: string, changedData: PreparedScenario['data']): readonly HarderScenario[] => {
+    const changed = prepareWith(prepared, changedData);
     return changed === undefined ? [] : [{ change, prepared: changed }];
   };
-  for (const { index, label } of decidingRulesOf(failure, neededFaults, prepared.scenario)) {
-    for (const { messageId, data } of withMovedFault(index, failure, prepared, measure))
-      yield* ifValid(`${label} at a step of ${messageId}`, data);
-  }
-  const factor = factorOf(failure, prepared.scenario);
-  if (factor > 1) yield* ifValid(`${factor} times the messages and lengths`, stretched(prepared, factor));
-  yield* ifValid('larger messages', withLargerMessages(prepared));
-}
-
-/** A run without the fault shows the steps. With the same seed, a run with the fault is the same up to that fault. */
-function withMovedFault(
-  index: number,
-  failure: Failure,
-  prepared: PreparedScenario,
-  measure: (prepared: PreparedScenario) => ExecutedRun,
-): readonly { readonly messageId: string; readonly data: Data }[] {
   const { data, scenario } = prepared;
-  const entries = listOf(data.faults);
-  const withoutFault = prepareWith(prepared, { ...data, faults: entries.toSpliced(index, 1) });
-  if (withoutFault === undefined) return [];
-  const { execution, result } = measure(withoutFault);
-  const trails = Trails.of(traceOf(execution));
-  const rule = itemAt(scenario.faults, index);
-  const { workloadStartUs = 0 } = execution.phases;
-  const periods = [{ name: undefined, startUs: workloadStartUs }, ...result.situations];
-  const originUs = periods.find(({ name }) => name === rule.situation)?.startUs ?? workloadStartUs;
-  const trail = messageNear(originUs + startOf(rule), failure, trails);
-  if (trail === undefined) return [];
-  const { candidates, isOneOfThem } = victimsOf(rule);
-  const isCandidate = (node: NodeId) => candidates?.includes(trails.nameOf(node)) ?? true;
-  return stepsOf(trail, trails, isCandidate).map(({ atUs, node }) => {
-    const period = periods.findLast(({ startUs }) => startUs <= atUs) ?? itemAt(periods, 0);
-    const moved = {
-      ...without(itemAt(entries, index), ['in', 'after', 'nth', 'times', 'wait', 'from', 'until']),
-      ...(period.name !== undefined && { in: period.name }),
-      at: formatDuration(atUs + 1 - period.startUs),
-      ...(isOneOfThem && { [rule.verb]: trails.nameOf(node) }),
-    };
-    return { messageId: trail.message.id, data: { ...data, faults: entries.with(index, moved) } };
-  });
+  for (const { rule, index, label } of decidingRulesOf(failure, neededFaults, scenario)) {
+    const patient = dataWithScript(data, withPatience(scenario, rule.situation));
+    // With the same seed, a run with the fault equals this one up to that fault.
+    const withoutFault = prepareWith(prepared, dataWithoutFault(patient, index));
+    const message = withoutFault && tracedMessageOf(measure(withoutFault).execution, rule, failure);
+    if (message === undefined) continue;
+    for (const move of atEachStep(scenario, index, message))
+      yield* ifValid(`${label} at a step of ${message.id}`, dataWithMove(patient, scenario, move));
+  }
+  const affordable = Math.max(minFactor, Math.floor(maxEvents / Math.max(1, lastEventOf(failure))));
+  const factor = Math.min(maxFactor, affordable, maxFactorOf(scenario));
+  if (factor > 1)
+    yield* ifValid(`${factor} times the messages and lengths`, dataWithScript(data, scale(scenario, factor)));
+  const larger = withLargerMessages(prepared);
+  if (larger !== undefined) yield* ifValid('larger messages', dataWithScript(data, larger));
 }
 
 /** The latest single faults in the situation of the finding. If shrinking has kept some of them, only those. */
@@ -105,34 +76,23 @@ function decidingRulesOf(failure: Failure, neededFaults: readonly string[], { fa
   const struck = faults
     .map((rule, index) => ({ rule, index, label: itemAt(labels, index) }))
     .filter(({ rule, label }) => struckFaults.includes(label) && rule.situation === violation.situation)
-    .sort((one, other) => startOf(one.rule) - startOf(other.rule));
+    .sort((one, other) => (one.rule.phase ?? 0) - (other.rule.phase ?? 0) || startOf(one.rule) - startOf(other.rule));
   const needed = struck.filter(({ label }) => neededFaults.includes(label));
-  return (needed.length > 0 ? needed : struck).slice(-maxMovedRules);
+  return (needed.length > 0 ? needed : struck).filter(({ rule }) => rule.timing.kind !== 'every').slice(-maxMovedRules);
 }
 
-function startOf({ timing }: FaultRule): number {
-  return timing.kind === 'at' ? timing.atUs : (timing.fromUs ?? 0);
-}
-
-interface Victims {
-  /** The names of the nodes that the rule may hit. Undefined if they depend on the run, or it hits links. */
-  readonly candidates: readonly string[] | undefined;
-  /** It hits one of them, and so should hit the one that takes the step. */
-  readonly isOneOfThem: boolean;
-}
-
-function victimsOf(rule: FaultRule): Victims {
-  const target = 'target' in rule ? rule.target : undefined;
-  const named = target?.kind === 'it' ? placeOfTrigger(rule) : target;
-  const candidates = named !== undefined && 'names' in named ? named.names : undefined;
-  return { candidates, isOneOfThem: candidates !== undefined && target?.kind !== 'named' };
-}
-
-function placeOfTrigger({ timing }: FaultRule): Target | undefined {
-  if (timing.kind !== 'after') return undefined;
-  const { event } = timing;
-  if ('of' in event) return event.of;
-  return event.kind === 'sent' ? event.from : event.to;
+function tracedMessageOf(execution: Execution, rule: FaultRule, failure: Failure): TracedMessage | undefined {
+  const { workloadStartUs = 0, situations } = execution.phases;
+  const trails = Trails.of(traceOf(execution));
+  const workload: PhaseStart = { place: {}, startUs: workloadStartUs };
+  const starts = situations.phaseStarts;
+  const ofRule = starts.find(({ place }) => place.situation === rule.situation && place.phase === rule.phase);
+  const trail = messageNear((ofRule ?? workload).startUs + startOf(rule), failure, trails);
+  if (trail === undefined) return undefined;
+  const atUs = trails.timeOf(trail.sentIndex);
+  const { place, startUs } = starts.findLast((start) => start.startUs <= atUs) ?? workload;
+  const nodes = execution.simulator.participants;
+  return { id: trail.message.id, place, sentUs: atUs - startUs, path: pathOf(trail, trails), nodes };
 }
 
 /** The message of the finding, or else the one that is sent closest to this time. Probes come after all faults. */
@@ -147,120 +107,21 @@ function messageNear(atUs: number, { violation }: Failure, trails: Trails): Trai
   return own ?? ordinary.sort((one, other) => distanceOf(one) - distanceOf(other))[0];
 }
 
-/** The moments at which a node acts, from the sending of the message to its confirmation and its last first delivery. */
-function stepsOf(trail: Trail, trails: Trails, isCandidate: (node: NodeId) => boolean): readonly TraceEntry[] {
-  const { message, sentIndex, reports } = trail;
+/** All events from the sending of the message to its confirmation and its last first delivery. */
+function pathOf({ message, sentIndex, reports }: Trail, trails: Trails): readonly TraceEntry[] {
   const firstReports = new Map(reports.toReversed().map(({ node, index }) => [node, index]));
   const deliveries = [...firstReports].flatMap(([node, index]) => (trails.isNewReader(node) ? [] : index));
   const answer = trails.entries.findIndex((entry) => isObservation(entry, 'outcome') && entry.detail[1] === message.id);
   const endIndex = deliveries.reduce((last, index) => Math.max(last, index), answer);
-  const acts = trails.entries.slice(sentIndex, endIndex + 1).filter((entry) => isAct(entry) && isCandidate(entry.node));
-  const steps = acts.filter(({ atUs }, nth) => atUs !== acts[nth + 1]?.atUs);
-  if (steps.length <= maxSteps) return steps;
-  return Array.from({ length: maxSteps }, (_, nth) =>
-    itemAt(steps, Math.floor((nth * (steps.length - 1)) / (maxSteps - 1))),
-  );
-}
-
-/** No program sees the segments of TCP, so its calls count instead. */
-function isAct(entry: TraceEntry): boolean {
-  if (entry.what === 'send') return !isTcpPacket(entry.detail);
-  return entry.what === 'disk' || (entry.what === 'socket' && (entry.name === 'write' || entry.name === 'read'));
-}
-
-/** No silence may become longer than `limits.absence`. */
-function factorOf(failure: Failure, { operations, faults, workload, limits }: Scenario): number {
-  const starts = [
-    ...operations,
-    // Generated messages fill the time between faults.
-    ...(workload.broadcasts > 0 ? [] : faults.map((rule) => ({ situation: rule.situation, atUs: startOf(rule) }))),
-  ].sort((one, other) => one.atUs - other.atUs);
-  const latestUs = new Map<string | undefined, number>();
-  let longestGapUs = 1;
-  for (const { situation, atUs } of starts) {
-    longestGapUs = Math.max(longestGapUs, atUs - (latestUs.get(situation) ?? 0));
-    latestUs.set(situation, atUs);
-  }
-  const affordable = Math.max(minFactor, Math.floor(maxEvents / Math.max(1, lastEventOf(failure))));
-  return Math.min(maxFactor, affordable, Math.floor(limits.absenceUs / longestGapUs));
-}
-
-/** Each series of messages keeps its rate, and lasts longer. The faults keep their places in it. */
-function stretched({ data, scenario }: PreparedScenario, factor: number): Data | undefined {
-  const { operations, workload, limits } = scenario;
-  const hasSeries = workload.broadcasts > 0 || listOf(data.operations).some((entry) => 'count' in entry);
-  if (!hasSeries && scenario.faults.length === 0 && operations.length < 2) return undefined;
-  const later = (us: number) => us * factor;
-  const longer = (us: number) => Math.max(us, Math.min(us * factor, limits.absenceUs));
-  const times = { at: later, from: later, until: later };
-  const withCount = (entry: Data) => {
-    const count = countOf(entry) * factor;
-    return 'count' in entry && count * sizeOf(entry) <= maxBytesOfSeries ? { ...entry, count } : entry;
-  };
-  const withLengths = (entry: Data, index: number) =>
-    withDurations(
-      { ...lengthsOf(itemAt(scenario.faults, index)), ...entry },
-      { ...times, for: longer, restart: longer },
-    );
-  return {
-    ...data,
-    workload: { ...sectionOf(data.workload), broadcasts: workload.broadcasts * factor },
-    operations: listOf(data.operations).map((entry) => withCount(withDurations(entry, times))),
-    faults: listOf(data.faults).map(withLengths),
-  };
-}
-
-/** As a scenario would state them. They may be defaults. */
-function lengthsOf(rule: FaultRule): Data {
-  if ('for' in rule) return { for: formatRange(rule.for) };
-  return 'restart' in rule && typeof rule.restart === 'object' ? { restart: formatRange(rule.restart) } : {};
-}
-
-function formatRange({ min, max }: Range): string {
-  return [...new Set([min, max])].map(formatDuration).join('..');
-}
-
-function withDurations(entry: Data, changes: Readonly<Record<string, (us: number) => number>>): Data {
-  const changed = Object.entries(changes).flatMap(([key, change]) => {
-    const read = readRange(duration, entry[key]);
-    if (!('value' in read)) return [];
-    return [[key, formatRange({ min: change(read.value.min), max: change(read.value.max) })] as const];
-  });
-  return { ...entry, ...Object.fromEntries(changed) };
+  return trails.entries.slice(sentIndex, endIndex + 1);
 }
 
 /** A stated size is a limit. Otherwise the service need not answer a larger message, but must not lose it. */
-function withLargerMessages({ data, scenario }: PreparedScenario): Data | undefined {
-  const workload = sectionOf(data.workload);
-  const limitBytes = 'size' in workload ? scenario.workload.sizeBytes.max : maxBytes;
-  const canGrow = (entry: Data) => sizeOf(entry) > maxUsualBytes && sizeOf(entry) < limitBytes;
-  const entries = listOf(data.operations);
-  if (!entries.some(canGrow)) return undefined;
-  const grown = (entry: Data) => {
-    const bytes = Math.min(sizeOf(entry) * maxFactor, limitBytes, Math.floor(maxBytesOfSeries / countOf(entry)));
-    return canGrow(entry) && bytes > sizeOf(entry) ? { ...entry, size: formatSize(bytes) } : entry;
-  };
-  const owed = 'size' in workload ? {} : { 'owed-size': formatSize(Math.max(...entries.map(sizeOf))) };
-  return { ...data, workload: { ...owed, ...workload }, operations: entries.map(grown) };
-}
-
-function sizeOf(operation: Data): number {
-  const read = readQuantity(size, operation.size);
-  return 'value' in read ? read.value : 0;
-}
-
-function countOf({ count }: Data): number {
-  return typeof count === 'number' ? count : 1;
-}
-
-function listOf(section: unknown): readonly Data[] {
-  return Array.isArray(section) ? section : [];
-}
-
-function sectionOf(section: unknown): Data {
-  return (section ?? {}) as Data;
-}
-
-function without(entry: Data, keys: readonly string[]): Data {
-  return Object.fromEntries(Object.entries(entry).filter(([key]) => !keys.includes(key)));
+function withLargerMessages({ data, scenario }: PreparedScenario): Scenario | undefined {
+  const { workload, operations } = scenario;
+  const statesSize = isMapping(data.workload) && 'size' in data.workload;
+  if (statesSize) return scaleSizes(scenario, maxFactor, workload.sizeBytes.max);
+  const sizes = operations.map(({ operation }) => (operation.kind === 'broadcast' ? (operation.sizeBytes ?? 0) : 0));
+  const maxOwedBytes = workload.maxOwedBytes ?? sizes.reduce((max, bytes) => Math.max(max, bytes), 0);
+  return scaleSizes({ ...scenario, workload: { ...workload, maxOwedBytes } }, maxFactor, maxUnstatedBytes);
 }

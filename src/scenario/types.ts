@@ -11,7 +11,7 @@ import type { WorkloadPlan } from './workload.ts';
 
 export type { FaultAction, FaultClass, FaultRule } from '../faults/index.ts';
 export type { ClientTarget, CutShape, EventPattern, Target } from '../values/targets.ts';
-export type { Timing } from '../values/timing.ts';
+export type { ScriptPlace, Timing } from '../values/timing.ts';
 export type { Range } from '../values/units.ts';
 export type { LatencyPlan, LinkPlan, NetworkPlan, RolePair } from './environment.ts';
 export type { Expectation } from './expect.ts';

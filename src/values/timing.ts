@@ -59,7 +59,7 @@ export const atLeastSchema = oneOf<AtLeast>([inEverySeed, inSomeSeeds], (value) 
 
 const situationKey = text().optional().describe('One of the situations. Times then count from its start.');
 
-const maxTrips = 100_000;
+export const maxTrips = 100_000;
 
 export const tripsKey = scalar<number>(
   (value) =>

@@ -1,12 +1,19 @@
 /** Runs the phases of one situation in turn. A script that reaches its end has had its effect. */
 import { assert } from '../../base/assert.ts';
+import type { ScriptPlace } from '../../scenario/types.ts';
 import type { PlannedPhase, PlannedSituation } from '../setup/planned-situations.ts';
 import type { ScriptContext } from './context.ts';
 import { ScriptFault } from './fault.ts';
 import { Phase } from './phase.ts';
 import type { TrafficRecord } from './traffic.ts';
 
+export interface PhaseStart {
+  readonly place: ScriptPlace;
+  readonly startUs: number;
+}
+
 export class ScriptRun {
+  readonly phaseStarts: PhaseStart[] = [];
   /** What a phase has waited for in vain. The later phases have not run. */
   #timeout: string | undefined;
   readonly #context: ScriptContext;
@@ -67,6 +74,8 @@ export class ScriptRun {
     this.#faults = [...this.#faults, ...plan.awaitedRules.map((rule) => new ScriptFault(this.#context, rule))];
     const phase = new Phase(this.#context, plan, this.#faults, this.#record);
     this.#phases.push(phase);
+    const place = { situation: this.#planned.name, ...(!plan.isTimetable && { phase: plan.number }) };
+    this.phaseStarts.push({ place, startUs: simulator.nowUs });
     this.#current = { phase, nextPollUs: Number.POSITIVE_INFINITY };
     this.#pollBy(phase.earliestEndUs);
   }

@@ -6,7 +6,7 @@ import {
   type Scenario,
   startupSituation,
 } from '../../scenario/index.ts';
-import type { ScriptPlace } from '../../values/timing.ts';
+import type { ScriptPlace } from '../../scenario/types.ts';
 import { timetableOf } from '../workload/scripted.ts';
 
 export interface PlannedSituation {

@@ -54,6 +54,23 @@ it.each([
   });
 });
 
+it('a fault moves into the phase of the message, and the later phases still end', async () => {
+  const script = `situations: [late]
+phases:
+  - { in: late, lasts: 1s }
+  - { in: late, until: confirmed }
+  - { in: late, lasts: 2s }
+  - { in: late, until: { reconnected: [c2] } }
+operations: [{ in: late, phase: 2, at: 0s, trips: 2, client: c1, broadcast: general, text: hi }]
+faults: [{ in: late, phase: 3, at: 200ms, trips: 1, crash: server, restart: 100ms, through: 3 }]`;
+  const { replayWith } = await failureWith('saves-late', 500, script);
+  expect(await replayWith('EXTENT=1')).toMatchObject(notFixed('crash-server at a step of c1-s1-2-1'));
+  expect(await replayWith('BUGS=none')).toMatchObject({
+    code: 0,
+    out: expect.stringMatching(/at a step of \S+: held \(\d runs\).*10 times the messages and lengths: held/s),
+  });
+});
+
 it('counts and lengths grow, also default ones, within the limits of the current scenario', async () => {
   const backlog = 'workload: { broadcasts: 40, every: 30ms, senders: [c1] }\nfaults: [{ at: 0.1s, disconnect: c2 }]';
   const { replayWith, addToScenario } = await failureWith('replays-only-the-newest', 2, backlog);

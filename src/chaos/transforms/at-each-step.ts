@@ -1,0 +1,81 @@
+/** Moves a fault of a scenario to each step of a message. The steps are those that the plan would choose. */
+import { itemAt } from '../../base/lists.ts';
+import type { FaultRule, Scenario } from '../../scenario/index.ts';
+import { targetsOf } from '../../scenario/rule-targets.ts';
+import type { SimNode, TraceEntry } from '../../simulator/index.ts';
+import type { Target } from '../../values/targets.ts';
+import type { ScriptPlace } from '../../values/timing.ts';
+import type { Trigger } from '../script.ts';
+import { messageStepsOf, programOf, sampleOf } from '../steps.ts';
+
+const maxSteps = 8;
+
+/** A trigger counts events until this long after the message's usual arrival. */
+const slackUs = 1_000_000;
+
+const patienceUs = 10_000_000;
+
+/** A message of a run without the fault. */
+export interface TracedMessage {
+  readonly id: string;
+  readonly place: ScriptPlace;
+  /** From the start of its place. */
+  readonly sentUs: number;
+  /** All events from its sending until its arrival. */
+  readonly path: readonly TraceEntry[];
+  readonly nodes: readonly SimNode[];
+}
+
+/** The new timing of the scenario's fault number `index`. */
+export interface Move extends ScriptPlace {
+  readonly index: number;
+  readonly trigger: Trigger;
+  readonly fromUs: number;
+  readonly untilUs: number;
+  readonly through: number | undefined;
+  /** The rule has chosen one of several nodes, and now hits the one that takes the step. */
+  readonly hitsNodeOfStep: boolean;
+}
+
+export function atEachStep(scenario: Scenario, index: number, message: TracedMessage): readonly Move[] {
+  const { place, sentUs, path, nodes } = message;
+  const rule = itemAt(scenario.faults, index);
+  const victims = victimsOf(rule);
+  const programs = nodes.filter(({ name }) => victims?.includes(name) ?? true).map(({ spec }) => programOf(spec));
+  const steps = messageStepsOf(path, [], nodes).filter(({ program }) => programs.includes(program));
+  const lengthUs = (path.at(-1)?.atUs ?? 0) - (path[0]?.atUs ?? 0);
+  const window = { fromUs: sentUs, untilUs: sentUs + lengthUs + slackUs };
+  const through = lastPhaseOf(rule, place, scenario);
+  const hitsNodeOfStep = victims !== undefined && 'target' in rule && rule.target.kind !== 'named';
+  return sampleOf(steps, maxSteps).map((trigger) => ({ index, trigger, ...place, ...window, through, hitsNodeOfStep }));
+}
+
+/** Once a fault has left its phase, the script may wait in vain, such as for a reconnect. It must then go on. */
+export function withPatience(scenario: Scenario, situation: string | undefined): Scenario {
+  const phases = scenario.phases.map((phase) =>
+    phase.situation === situation ? { ...phase, patienceUs: phase.patienceUs ?? patienceUs } : phase,
+  );
+  return { ...scenario, phases };
+}
+
+/** The fault lasts through as many phases as before. */
+function lastPhaseOf({ phase = 1, through }: FaultRule, place: ScriptPlace, { phases }: Scenario): number | undefined {
+  if (through === undefined || place.phase === undefined) return undefined;
+  const count = phases.filter(({ situation }) => situation === place.situation).length;
+  return Math.min(count, place.phase + through - phase);
+}
+
+/** The names of the nodes that the rule may hit. Undefined if they depend on the run, or it hits fixed links. */
+function victimsOf(rule: FaultRule): readonly string[] | undefined {
+  const followsTrigger = targetsOf(rule).some(([{ kind }]) => kind === 'it');
+  const ownTarget = 'target' in rule ? rule.target : undefined;
+  const target = followsTrigger ? nodesOfTrigger(rule) : ownTarget;
+  return target !== undefined && 'names' in target ? target.names : undefined;
+}
+
+function nodesOfTrigger({ timing }: FaultRule): Target | undefined {
+  if (timing.kind !== 'after') return undefined;
+  const { event } = timing;
+  if ('of' in event) return event.of;
+  return event.kind === 'sent' ? event.from : event.to;
+}
