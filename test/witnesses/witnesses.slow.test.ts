@@ -48,7 +48,7 @@ const witnesses: Readonly<Record<string, Witness>> = {
   'link-is-cut': { in: 'link-is-cut', finds: 'stuck' },
   'has-slow-links': { in: 'has-slow-links/client', finds: 'duplicated' },
   'link-fails-one-way': { in: 'link-fails-one-way/store/front', finds: 'duplicated' },
-  'is-silently-offline': { in: 'is-silently-offline/client', finds: 'not-delivered' },
+  'is-silently-offline': { in: 'is-silently-offline/client', finds: 'stuck' },
   'holds-a-message': { in: 'holds-a-message/client', finds: 'duplicated' },
   'stops-reading': { in: 'stops-reading-with-megabytes/client', finds: 'not-delivered' },
   'is-slow': { in: 'is-slow/store', finds: 'lost' },
