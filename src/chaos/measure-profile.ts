@@ -236,7 +236,7 @@ function idleEventsPerSecond(situation: Trace): number {
 interface CatchUp {
   /** The client's events, from its first packet until it has caught up. */
   readonly entries: Trace;
-  /** In the last half second offline, scaled to a second. */
+  /** Its own events in the last half second offline, scaled to a second. Other nodes may still handle messages. */
   readonly offlineEvents: number;
 }
 
@@ -250,7 +250,7 @@ function catchUpOf(situation: Trace): CatchUp {
   return {
     // A client that is owed nothing has caught up when it has subscribed.
     entries: entries.length > 0 || firstPacket < 0 ? entries : own.slice(firstPacket),
-    offlineEvents: 2 * eventsIn(offline),
+    offlineEvents: 2 * new Set(offline.filter((entry) => entry.node === node).map(({ event }) => event)).size,
   };
 }
 
