@@ -7,7 +7,7 @@ import { temporaryFolder } from '../../support/temporary-folder.ts';
 const fixture = (name: string) => resolve(`test/fixtures/programs/${name}.mjs`);
 const situations = ['a', 'b', 'c'];
 
-/** c1 sends three messages in each situation: c1-s1 to c1-s3 in `a`, and c1-s7 to c1-s9 in `c`. */
+/** c1 sends three messages in each situation: c1-s1-1-1 to c1-s1-1-3 in `a`, and c1-s3-1-1 to c1-s3-1-3 in `c`. */
 function run(programs: object, keys: object = {}): RunResult {
   const operations = situations.flatMap((name) =>
     ['1s', '3s', '5s'].map((at) => ({ in: name, at, client: 'c1', broadcast: 'general', text: 'hi' })),
@@ -48,7 +48,7 @@ describe('a run goes on', () => {
     ['drops', 'lost'],
     ['holds', 'stuck'],
   ])('after a server %s the last message of a situation', (mistake, kind) => {
-    const result = runFeed({ '^c1-s[36] ': mistake });
+    const result = runFeed({ '^c1-s[12]-1-3 ': mistake });
     expect(findingsOf(result)).toEqual([`a: ${kind}`, `b: ${kind}`]);
     expect(recovered(result)).toEqual(situations);
     expect(result.audit).not.toBeNull();
@@ -56,27 +56,27 @@ describe('a run goes on', () => {
 
   it('after a loss without an order, which no probe can prove', () => {
     const result = runFeed(
-      { '^c1-s2 ': 'drops', '^c1-s8 ': 'repeats' },
+      { '^c1-s1-1-2 ': 'drops', '^c1-s3-1-2 ': 'repeats' },
       { guarantees: { to: 'connected', order: 'none' } },
     );
     expect(findingsOf(result)).toEqual(['a: lost', 'c: duplicated']);
   });
 
   it('without waiting again for an earlier loss', () => {
-    const [, b, c] = runFeed({ '^c1-s3 ': 'drops' }).situations;
+    const [, b, c] = runFeed({ '^c1-s1-1-3 ': 'drops' }).situations;
     expect(c!.startUs - b!.startUs).toBeLessThan(6_000_000);
   });
 
   it('until the system is dead', () => {
-    const result = runFeed({ '^c1-s1 ': 'repeats', '^c1-s5 ': 'dies' });
+    const result = runFeed({ '^c1-s1-1-1 ': 'repeats', '^c1-s2-1-2 ': 'dies' });
     expect(findingsOf(result)).toEqual(['a: duplicated', 'b: stuck']);
     expect(result.situations.map(({ hasRecovered }) => hasRecovered)).toEqual([true, false]);
   });
 
   it('and a control run decides whether early probes have released a message of a busy system', () => {
-    const result = runFeed({ '^c1-s3 ': 'drops', '^c1-s6 ': 'holds' }, {}, { TICK_MS: '3' });
+    const result = runFeed({ '^c1-s1-1-3 ': 'drops', '^c1-s2-1-3 ': 'holds' }, {}, { TICK_MS: '3' });
     expect(findingsOf(result)).toEqual(['a: lost', 'b: stuck']);
-    expect(result.stuck?.stranded?.messageId).toBe('c1-s6');
+    expect(result.stuck?.stranded?.messageId).toBe('c1-s2-1-3');
     expect(result.virtualUs).toBeLessThan(60_000_000);
   });
 });
@@ -84,8 +84,8 @@ describe('a run goes on', () => {
 describe('a later situation', () => {
   it('does not excuse an earlier loss', () => {
     const faults = [{ in: 'b', at: '0s', crash: 'server', restart: '100ms' }];
-    const result = runFeed({ '^c1-s3 ': 'drops' }, { faults, guarantees: { persisted: false, history: 'none' } });
-    expect(result.violations[0]).toMatchObject({ situation: 'a', affectedMessageIds: ['c1-s3'], faults: [] });
+    const result = runFeed({ '^c1-s1-1-3 ': 'drops' }, { faults, guarantees: { persisted: false, history: 'none' } });
+    expect(result.violations[0]).toMatchObject({ situation: 'a', affectedMessageIds: ['c1-s1-1-3'], faults: [] });
   });
 
   it('does not disguise an earlier miss by repairing it', () => {
@@ -180,7 +180,7 @@ it('a miss that only follows from a wrong count belongs to the loss, also if a l
   for (const later of [[], [{ in: 'c', at: '0s', 'power-loss': 'server', restart: '100ms' }]]) {
     const { violations } = runPlanted('no-fsync', [...faults, ...later]);
     expect(violations.filter(({ kind }) => kind !== 'lost')).toEqual([]);
-    expect(violations[0]?.description).toMatch(/c2 later resumed from a wrong count, and missed c1-s\d$/);
+    expect(violations[0]?.description).toMatch(/c2 later resumed from a wrong count, and missed c1-s[\d-]+$/);
   }
 });
 
@@ -189,12 +189,12 @@ it('a situation without faults gets the classes of the earlier ones', () => {
     { in: 'a', at: '2s', pause: 'c2', for: '100ms' },
     { in: 'c', at: '0s', disconnect: 'c2', for: '100ms' },
   ];
-  const result = runFeed({ '^c1-s[369] ': 'repeats' }, { faults });
+  const result = runFeed({ '^c1-s[123]-1-3 ': 'repeats' }, { faults });
   expect(findingsOf(result)).toEqual(['a: duplicated clocks', 'b: duplicated clocks', 'c: duplicated disconnects']);
 });
 
 it('each situation has its own exit', () => {
-  const result = runFeed({ '^c1-s[39] ': 'exits' });
+  const result = runFeed({ '^c1-s[13]-1-3 ': 'exits' });
   expect(findingsOf(result).filter((each) => each.includes('exit'))).toEqual(['a: exit', 'c: exit']);
 });
 
@@ -204,7 +204,7 @@ it('an exit hides the exit of a program that depends on it, and no other', () =>
     server: {
       run: fixture('feed/mistakes'),
       restart: '100ms',
-      env: { MISTAKES: JSON.stringify({ '^c1-s2 ': 'exits' }) },
+      env: { MISTAKES: JSON.stringify({ '^c1-s1-1-2 ': 'exits' }) },
     },
     watcher: { ...job(`require('net').connect(3000, 'server').on('close', () => process.exit(1))`), after: ['server'] },
     loner: job(
@@ -218,7 +218,7 @@ it('an exit hides the exit of a program that depends on it, and no other', () =>
 });
 
 it('a crash without a supervisor ends no run of programs, with or without `known`', () => {
-  const server = { run: fixture('feed/mistakes'), env: { MISTAKES: JSON.stringify({ '^c1-s2 ': 'exits' }) } };
+  const server = { run: fixture('feed/mistakes'), env: { MISTAKES: JSON.stringify({ '^c1-s1-1-2 ': 'exits' }) } };
   const programs = { server, client: { run: fixture('feed/client'), role: 'client', count: 2, after: ['server'] } };
   const plain = run(programs, { guarantees: { to: 'connected' } });
   const known = plain.violations.map(({ signature }) => ({ finding: signature, faults: 'any', reason: 'It exits.' }));
