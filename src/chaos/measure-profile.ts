@@ -71,9 +71,7 @@ export function measureProfile(first: TracedRun, further: readonly TracedRun[]):
       )
       .map((node) => ({ ...profileOfNode(node, trace, messages), isPeer: isPeer(node) })),
     links,
-    messageSteps: messageStepsOf(path, pathOf(messages, -2), nodes),
-    reconnectSteps: catchUps.flatMap(({ entries }) => reconnectStepsOf(entries, nodes)),
-    bootSteps: bootStepsOf(startup, nodes),
+    ...sampledStepsOf({ messages, catchUps, startup }, nodes),
     restartUs: spanOf(recovery) || bootEndUs + defaults.restartUs,
     timersUs: roundestOf(nodes.filter((node) => !hasBrowser(node)).flatMap(timersOf)),
     maxBytes: pages.length > 0 ? Math.min(deliveredBytes, pageLimits.maxBytes) : deliveredBytes,
@@ -83,6 +81,25 @@ export function measureProfile(first: TracedRun, further: readonly TracedRun[]):
       message: Math.max(5, eventsIn(path)) + Math.ceil((pages.length * pageCostsUs.message) / eventCostUs),
       restart: startEvents + eventsIn(recovery),
       idleSecond: Math.max(1, idleEventsPerSecond(messages), ...catchUps.map(({ offlineEvents }) => offlineEvents)),
+    },
+  };
+}
+
+function sampledStepsOf(
+  { messages, catchUps, startup }: { messages: Trace; catchUps: readonly CatchUp[]; startup: Trace },
+  nodes: readonly SimNode[],
+) {
+  const ofMessage = messageStepsOf(pathOf(messages, -1), pathOf(messages, -2), nodes);
+  const ofReconnects = catchUps.map(({ entries }) => reconnectStepsOf(entries, nodes));
+  const ofBoot = bootStepsOf(startup, nodes);
+  return {
+    messageSteps: ofMessage.steps,
+    reconnectSteps: ofReconnects.flatMap(({ steps }) => steps),
+    bootSteps: ofBoot.steps,
+    stepTotals: {
+      message: ofMessage.total,
+      reconnect: ofReconnects.reduce((sum, { total }) => sum + total, 0),
+      boot: ofBoot.total,
     },
   };
 }

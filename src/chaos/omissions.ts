@@ -3,18 +3,57 @@
  * that `chaos` or `model` exclude are the user's choice, and are not listed.
  */
 import type { Generator } from './generator.ts';
+import { shorteningsOf } from './parameters.ts';
+import { maxCopies } from './situations/subjects.ts';
 import type { System } from './situations/system.ts';
+import { largestTriedBytes } from './situations/traffic.ts';
 
-/** One line for each omission, with its reason. */
+/** One line for each omission. */
 export function omissionsOf(generator: Generator): readonly string[] {
   const { system } = generator;
-  return [...omittedRooms(system), ...beyondLimits(generator)];
+  return [
+    ...shorteningsOf(system),
+    ...omittedSizes(system),
+    ...omittedRooms(system),
+    ...omittedSteps(system),
+    ...omittedCopies(system),
+    ...(system.pages.length > 0 ? ['pages get a shorter core, and no situation waits for their timers'] : []),
+    ...beyondLimits(generator),
+  ];
+}
+
+function omittedSizes(system: System): readonly string[] {
+  const { maxBytes } = system.profile;
+  const wantedBytes = largestTriedBytes(system);
+  return maxBytes < wantedBytes ? [`later large messages have ${maxBytes} bytes, not ${wantedBytes}`] : [];
 }
 
 function omittedRooms({ rooms, stated, isQueue, takesAnyRoom, profile }: System): readonly string[] {
   if (rooms.length > 1 || stated.rooms || isQueue) return [];
-  if (!takesAnyRoom) return ['a second room: tutti cannot choose the rooms of these clients'];
-  return profile.keepsRoomsApart ? [] : ['a second room: no run has shown that the service keeps rooms apart'];
+  if (!takesAnyRoom) return ['no second room: tutti cannot choose the rooms of these clients'];
+  return profile.keepsRoomsApart ? [] : ['no second room: no run has shown that the service keeps rooms apart'];
+}
+
+function omittedSteps({ profile }: System): readonly string[] {
+  const { messageSteps, reconnectSteps, bootSteps, stepTotals } = profile;
+  const paths = [
+    { name: 'a message', count: messageSteps.length, total: stepTotals.message },
+    { name: 'a reconnect', count: reconnectSteps.length, total: stepTotals.reconnect },
+    { name: 'the boot', count: bootSteps.length, total: stepTotals.boot },
+  ];
+  const samples = paths
+    .filter(({ count, total }) => count < total)
+    .map(({ name, count, total }) => `${count} of ${total} in ${name}`);
+  return [
+    ...(messageSteps.length === 0 ? ['no faults at the steps of a message: the first run has shown none'] : []),
+    ...(samples.length > 0 ? [`steps are sampled: ${samples.join(', ')}`] : []),
+  ];
+}
+
+function omittedCopies(system: System): readonly string[] {
+  const programs = new Set([...system.servers, ...system.peers].map(({ program }) => program));
+  const large = [...programs].filter((program) => system.copiesOf(program).length > maxCopies);
+  return large.length === 0 ? [] : [`only ${maxCopies} copies of ${large.join(', ')} have situations of their own`];
 }
 
 function beyondLimits(generator: Generator): readonly string[] {
@@ -22,5 +61,5 @@ function beyondLimits(generator: Generator): readonly string[] {
   const [first, ...others] = all.filter((situation) => !generator.isWithinLimits(situation));
   if (first === undefined) return [];
   const names = others.length === 0 ? first.name : `${first.name} and ${others.length} more`;
-  return [`${names}: beyond \`limits.virtual\` or \`limits.events\``];
+  return [`\`limits\` leave no room for ${names}`];
 }

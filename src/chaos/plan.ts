@@ -153,7 +153,7 @@ export class Plan {
       .filter((part) => part.records.length > 0);
   }
 
-  /** Each part of the whole plan that is shortened or left out, and why. */
+  /** Each part of the whole plan that is shortened or left out. */
   get omissions(): readonly string[] {
     return omissionsOf(this.#generator);
   }

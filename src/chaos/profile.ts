@@ -49,6 +49,8 @@ export interface Profile {
   readonly reconnectSteps: readonly Step[];
   /** Some of the disk calls of each server program before the workload. */
   readonly bootSteps: readonly Step[];
+  /** The numbers of steps in the first run. The three lists have a sample of them. */
+  readonly stepTotals: { readonly message: number; readonly reconnect: number; readonly boot: number };
   /** From a restart of all servers to the first new message that is confirmed or delivered. Only deadlines use it. */
   readonly restartUs: number;
   /** The durations of the system's own timers, the roundest first. Those of pages are unknown. */
@@ -83,6 +85,7 @@ export function guessProfile(
     messageSteps: [],
     reconnectSteps: [],
     bootSteps: [],
+    stepTotals: { message: 0, reconnect: 0, boot: 0 },
     restartUs: 1_000_000,
     timersUs: [],
     maxBytes: smallBytes,

@@ -33,11 +33,17 @@ interface TracedStep {
   readonly step: Step;
 }
 
+/** The steps that get faults, and the number from which they were chosen. */
+interface StepSample {
+  readonly steps: readonly Step[];
+  readonly total: number;
+}
+
 /**
  * `path` has all events from the sending of a message until its arrival. `earlierPath` has those of another message, or
  * none. A step that the other message lacks is background traffic.
  */
-export function messageStepsOf(path: Trace, earlierPath: Trace, nodes: readonly SimNode[]): readonly Step[] {
+export function messageStepsOf(path: Trace, earlierPath: Trace, nodes: readonly SimNode[]): StepSample {
   const earlierCounts = new Map(stepsOf(earlierPath, nodes).map(({ series, step }) => [series, step.nth]));
   const isCommon = ({ series, step }: TracedStep) => step.nth <= (earlierCounts.get(series) ?? 0);
   const steps = stepsOf(path, nodes).filter((each) => earlierCounts.size === 0 || isCommon(each));
@@ -46,23 +52,25 @@ export function messageStepsOf(path: Trace, earlierPath: Trace, nodes: readonly 
   const cuts = fanOuts.flatMap((fanOut) => [itemAt(fanOut.cuts, 0), lastOf(fanOut.cuts)]);
   const basicCuts = fanOutsByProgram.map((own) => lastOf(itemAt(own, 0).cuts));
   const kept = new Set([...outerSteps(steps), ...cuts, ...fanOuts.map(({ last }) => last)]);
-  return steps
+  const marked = steps
     .filter((each) => kept.has(each))
-    .map((each) => {
+    .map((each): Step => {
       const isFirstDiskCall = each.entry.what === 'disk' && each.step.nth === 1;
       const isBasic = isFirstDiskCall || basicCuts.includes(each);
       return { ...each.step, ...(cuts.includes(each) && { isInFanOut: true }), ...(isBasic && { isBasic }) };
     });
+  return { steps: marked, total: steps.length };
 }
 
-export function reconnectStepsOf(entries: Trace, nodes: readonly SimNode[]): readonly Step[] {
+export function reconnectStepsOf(entries: Trace, nodes: readonly SimNode[]): StepSample {
   const steps = stepsOf(entries, nodes).filter(({ step }) => !step.isInsideHandler);
-  return outerSteps(steps).map(({ step }) => step);
+  return { steps: outerSteps(steps).map(({ step }) => step), total: steps.length };
 }
 
-export function bootStepsOf(entries: Trace, nodes: readonly SimNode[]): readonly Step[] {
+export function bootStepsOf(entries: Trace, nodes: readonly SimNode[]): StepSample {
   const steps = stepsOf(entries, nodes).map(({ step }) => step);
-  return groupBy(steps, ({ program }) => program).flatMap((own) => sampleOf(own, maxBootSteps));
+  const sample = groupBy(steps, ({ program }) => program).flatMap((own) => sampleOf(own, maxBootSteps));
+  return { steps: sample, total: steps.length };
 }
 
 /** Evenly spaced, and with the last step. */

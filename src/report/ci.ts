@@ -175,7 +175,7 @@ export function junitText(exploration: ExplorationSummary, errors: readonly Erro
 function gapLines({ batches, tables }: ExplorationSummary): readonly string[] {
   return batches.flatMap(({ testCase, batch }) => {
     const { omissions = [] } = tables.find((table) => table.testCase === testCase) ?? {};
-    const lines = [...omissions.map((omission) => `left out: ${omission}`), ...uncheckedEntryLines(batch.runs)];
+    const lines = [...omissions.map((omission) => `reduced: ${omission}`), ...uncheckedEntryLines(batch.runs)];
     return lines.map((line) => `${testCase.name}: ${line}`);
   });
 }

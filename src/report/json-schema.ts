@@ -143,7 +143,7 @@ const planSchema = z.strictObject({
     )
     .describe('those that have run, and the others of the core or of --situation'),
   sizes: z.record(z.string(), countSchema).describe('by stage, the number of situations in the whole plan'),
-  omissions: z.array(z.string()).readonly().describe('each part of the plan that is shortened or left out, and why'),
+  omissions: z.array(z.string()).readonly().describe('each part of the plan that is shortened or left out'),
   randomRuns: countSchema,
 });
 

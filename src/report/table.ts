@@ -98,7 +98,7 @@ export function resultTable(table: PlanTable, out: string): ResultTable {
       { label: 'checked', lines: checkedLines(runs) },
       { label: 'waits', lines: [...slowestLines(runs), ...slowestWithoutFaults(situations)] },
       { label: 'tried', lines: triedLines(runs.filter(({ verdict }) => verdict === 'held')) },
-      { label: 'left out', lines: table.omissions },
+      { label: 'reduced', lines: table.omissions },
     ],
     advice: adviceOf(table).slice(0, maxAdvice),
     entries: entryLines(table.failures, table.known, false, { colors: colorsAt(0), out, unwritten: new Set() }),

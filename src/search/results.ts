@@ -106,7 +106,7 @@ export interface PlanResults {
   readonly coreBeyondLimits: readonly string[];
   /** Of the whole plan, of which `entries` may be a selection. Undefined without a profile. */
   readonly totals: Readonly<Record<Stage, { readonly count: number; readonly costUs: number }>> | undefined;
-  /** Each part of the whole plan that is shortened or left out, and why. */
+  /** Each part of the whole plan that is shortened or left out. */
   readonly omissions: readonly string[];
   /** The situations or stages that the user has chosen. The search is judged on those. */
   readonly selection: readonly string[] | undefined;

@@ -25,7 +25,7 @@ export interface Subject {
   readonly atWork?: { readonly trigger: Trigger; readonly subject: Subject };
 }
 
-const maxCopies = 3;
+export const maxCopies = 3;
 
 const namesOf = (nodes: readonly ProfiledNode[]) => nodes.map(({ name }) => name);
 

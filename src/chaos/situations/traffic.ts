@@ -45,6 +45,11 @@ function maxBytesOf({ stated, scenario }: System): number {
   return stated.size ? scenario.workload.sizeBytes.max : Number.POSITIVE_INFINITY;
 }
 
+/** The largest size that the first job tries. */
+export function largestTriedBytes(system: System): number {
+  return Math.min(Math.max(...largeSizes), maxBytesOf(system));
+}
+
 /** A shorter body has no room for a word of another alphabet. */
 const minTextBytes = 8;
 

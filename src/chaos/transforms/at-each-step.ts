@@ -42,7 +42,7 @@ export function atEachStep(scenario: Scenario, index: number, message: TracedMes
   const rule = itemAt(scenario.faults, index);
   const victims = victimsOf(rule);
   const programs = nodes.filter(({ name }) => victims?.includes(name) ?? true).map(({ spec }) => programOf(spec));
-  const steps = messageStepsOf(path, [], nodes).filter(({ program }) => programs.includes(program));
+  const steps = messageStepsOf(path, [], nodes).steps.filter(({ program }) => programs.includes(program));
   const lengthUs = (path.at(-1)?.atUs ?? 0) - (path[0]?.atUs ?? 0);
   const window = { fromUs: sentUs, untilUs: sentUs + lengthUs + slackUs };
   const through = lastPhaseOf(rule, place, scenario);

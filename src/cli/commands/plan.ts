@@ -64,7 +64,7 @@ function overviewText({ entries, parts, omissions }: SituationPlan, { colors }: 
   const coreTime = roughTime(Math.ceil(coreCostUsOf(entries) / 1_000_000));
   return [
     ...sections.flat(),
-    ...(omissions.length === 0 ? [] : [...section('left out', omissions, colors.strong), '']),
+    ...(omissions.length === 0 ? [] : [...section('reduced', omissions, colors.strong), '']),
     `${pluralize(entries.length, 'situation')}: ${counts.join(', ')}. To see their names: --list core`,
     `The core takes roughly ${coreTime} of processor time, which the workers share.`,
   ].join('\n');

@@ -76,7 +76,8 @@ function tableOf({ title, columns, rows }: ResultTable, linkTo: LinkTo): Markup 
 /** The first words of a cell are the numbers of its files. */
 function linked(text: string, files: readonly string[], linkTo: LinkTo): Markup[] {
   return text.split(' ').map((part, nth) => {
-    const link = linkTo(files[nth] ?? '');
+    const file = files[nth];
+    const link = file === undefined ? undefined : linkTo(file);
     return markup`${nth > 0 && ' '}${link === undefined ? part : markup`<a href="${link}">${part}</a>`}`;
   });
 }

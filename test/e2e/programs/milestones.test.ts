@@ -49,6 +49,6 @@ it('a run reports no finding that may get a waiver', () => {
 it('tutti plan reports its run on stderr, and estimates the core', async () => {
   const { out, err } = await tutti(chaosChat('', { chaos: ['disconnects'] }), ['plan', 'chat.yaml']);
   expect(err.match(/first run: /g)).toHaveLength(3);
-  expect(out).toMatch(/left out.* a second room/s);
+  expect(out).toMatch(/reduced.* no second room/s);
   expect(out).toMatch(/The core takes roughly [1-9]/);
 });

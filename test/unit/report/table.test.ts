@@ -347,14 +347,14 @@ describe('other reports of a plan', () => {
   });
 
   it('each format names the omissions of the plan, and the entries of a page that were not checked', () => {
-    const plans = [{ ...planWith(calm), omissions: ['a second room'] }];
+    const plans = [{ ...planWith(calm), omissions: ['no second room'] }];
     const summary = summaryOf(calm, [{ uncheckedEntries: { count: 2, example: 'Today' } }], { plans });
     for (const text of [explorationText(summary, options), jobSummary(summary, [], 'f'), junitText(summary, [], 'f')]) {
-      expect(text).toMatch(/left out.* a second room/);
+      expect(text).toMatch(/reduced.* no second room/);
       expect(text).toMatch(/not checked: up to 2 entries of a page .*Today/);
     }
     expect(reportSchema.parse(explorationReport(summary, { exitCode: 0, errors: [], out: 'f' }))).toMatchObject({
-      plans: [{ omissions: ['a second room'] }],
+      plans: [{ omissions: ['no second room'] }],
       runs: [{}, { uncheckedEntries: { count: 2 } }],
     });
   });
