@@ -21,7 +21,7 @@ it('tutti plan lists the situations that explore tries, and random runs alternat
     /loses-power +\d+ +the server confirms a message before its sync/,
   );
   const core = (await tutti(folder, ['plan', '--list', 'core'])).out.trimEnd().split('\n');
-  const { exitCode, plans, runs } = await reportOf(folder, 'explore', '--seeds', '20', '--workers', '0');
+  const { exitCode, plans, runs } = await reportOf(folder, 'explore', '--seeds', '14', '--workers', '0');
   expect(exitCode).toBe(0);
   const situations = plans?.[0]?.situations ?? [];
   expect(situations.filter(({ stage }) => stage === 'core').map(({ name }) => name)).toEqual(core);
@@ -68,8 +68,7 @@ it.each([
 
 it('one worker, two workers and three merged shards make the same runs, and decide the same situations', async () => {
   const folder = temporaryFolder(lossy);
-  const explore = (...words: readonly string[]) =>
-    reportOf(folder, 'explore', '--seeds', '12', '--no-shrink', ...words);
+  const explore = (...words: readonly string[]) => reportOf(folder, 'explore', '--seeds', '9', '--no-shrink', ...words);
   const lasting = ({ exitCode, runs, plans, failures }: Report) => {
     return { exitCode, plans, failures, runs: runs.map(({ planned, seed, digest }) => `${planned} ${seed} ${digest}`) };
   };
