@@ -69,17 +69,17 @@ const restartsPerRun = 4;
 
 /** Longer runs save boots and audits. But they report later, replay more slowly, and occupy fewer workers. */
 interface Grouping {
-  /** The most situations of a run, apart from one that has to end it. */
   readonly maxSize: number;
   /** The situations of each group may cost so many boots and audits. The last number holds for all further groups. */
   readonly costsInRuns: readonly number[];
+  /** A situation that has to end a run joins the latest run whose end is free, even a full one. */
+  readonly fillsEnds: boolean;
 }
 
-/** The core always runs to its end, so its runs are long. Later runs take turns with random runs, and the budget ends them. */
 const groupings = {
-  core: { maxSize: 20, costsInRuns: [3, 9, 18, 27] },
-  rest: { maxSize: 8, costsInRuns: [2, 3, 3, 4, 4, 5, 6] },
-  pages: { maxSize: 12, costsInRuns: [2, 3, 3, 4, 4, 5, 6] },
+  long: { maxSize: 20, costsInRuns: [3, 9, 18, 27], fillsEnds: true },
+  short: { maxSize: 8, costsInRuns: [2, 3, 3, 4, 4, 5, 6], fillsEnds: false },
+  pages: { maxSize: 12, costsInRuns: [2, 3, 3, 4, 4, 5, 6], fillsEnds: false },
 } satisfies Record<string, Grouping>;
 
 /** The processor time of a search without a stated budget. */
@@ -273,11 +273,20 @@ function laterGroupsOf(generator: Generator, profiling: Group, selection: readon
   // The situations of any run of the plan must fit one run again, so that their names repeat it.
   const hasOnlyNames = selection?.every((given) => stages.every((stage) => stage !== given)) ?? false;
   const wantedGroupsOf = (all: Group, part: 'core' | 'rest') => {
-    const { maxSize, costsInRuns } = groupings[generator.system.pages.length > 0 ? 'pages' : part];
-    const grouping = { maxSize, costsInRuns: hasOnlyNames ? costsInRuns.slice(-1) : costsInRuns };
-    return groupsOf(all.filter(isWanted), generator, grouping);
+    const grouping = groupingOf(part, generator);
+    const costsInRuns = hasOnlyNames ? grouping.costsInRuns.slice(-1) : grouping.costsInRuns;
+    return groupsOf(all.filter(isWanted), generator, { ...grouping, costsInRuns });
   };
   return { core: wantedGroupsOf(core, 'core'), rest: wantedGroupsOf(rest, 'rest'), stageOf };
+}
+
+/** The core always runs to its end, so its runs are long. Later runs take turns with random runs until the budget ends. */
+function groupingOf(part: 'core' | 'rest', { system }: Generator): Grouping {
+  if (system.pages.length > 0) return groupings.pages;
+  const { history } = system.scenario.guarantees;
+  // The audit would not cover the early situations of a long run.
+  const hasLimitedHistory = history !== 'all' && history !== 'none';
+  return part === 'core' && !hasLimitedHistory ? groupings.long : groupings.short;
 }
 
 /** Of each four places, `gaps` are left for random runs. */
@@ -297,29 +306,31 @@ interface OpenGroup {
   hasEnd: boolean;
 }
 
-/**
- * An earlier group that has room takes a situation, unless the situation would overtake this many groups. Each run has
- * only one end, so a situation that needs it looks further back, and does not start a run that would stay nearly empty.
- */
-const maxOvertakenGroups = { any: 2, last: 8, alone: 0 };
+/** An earlier group that has room takes a situation, unless the situation would overtake this many groups. */
+const maxOvertakenGroups = 2;
 
-function groupsOf(situations: Group, generator: Generator, { maxSize, costsInRuns }: Grouping): readonly Group[] {
+function groupsOf(
+  situations: Group,
+  generator: Generator,
+  { maxSize, costsInRuns, fillsEnds }: Grouping,
+): readonly Group[] {
   const { limits, system } = generator;
   const maxCostAt = (place: number) => (costsInRuns[place] ?? lastOf(costsInRuns)) * runCostOf(system.profile);
+  const hasRoom = (group: OpenGroup) => group.situations.length < maxSize && group.cost < group.maxCost;
   const fits = (group: OpenGroup, script: Script) => {
-    const hasRoom = group.situations.length - Number(group.hasEnd) < maxSize && group.cost < group.maxCost;
     const isWithinLimits =
       group.cost + generator.costOf(script) <= limits.events && group.virtualUs + script.endUs <= limits.virtualUs;
-    const hasPlace = script.placeInRun === 'last' ? !group.hasEnd : hasRoom;
+    const hasPlace = script.placeInRun === 'any' || (script.placeInRun === 'last' && !group.hasEnd);
     return isWithinLimits && hasPlace && group.world === JSON.stringify(script.world);
   };
   const groups: OpenGroup[] = [];
   const shared: OpenGroup[] = [];
   for (const situation of situations) {
     const script = generator.scriptOf(situation);
-    const recent = shared.slice(Math.max(0, shared.length - maxOvertakenGroups[script.placeInRun]));
-    const fitting = recent.filter((each) => fits(each, script));
-    let group = script.placeInRun === 'last' ? fitting.at(-1) : fitting[0];
+    let group =
+      fillsEnds && script.placeInRun === 'last'
+        ? shared.findLast((each) => fits(each, script))
+        : shared.slice(-maxOvertakenGroups).find((each) => hasRoom(each) && fits(each, script));
     if (group === undefined) {
       const maxCost = maxCostAt(groups.length);
       group = { situations: [], world: JSON.stringify(script.world), maxCost, cost: 0, virtualUs: 0, hasEnd: false };

@@ -118,6 +118,12 @@ describe('a plan', () => {
     expect([...conditions, ...events].filter(({ name }) => !names.includes(name))).toEqual([]);
   });
 
+  it('has long runs in its core, unless the audit reads only the newest messages', () => {
+    const longestOf = ({ groups }: typeof usual.plan) => Math.max(...groups.map(({ length }) => length));
+    expect(longestOf(usual.plan)).toBeGreaterThan(15);
+    expect(longestOf(chaosWith({ guarantees: { history: 100 } }).plan)).toBe(8);
+  });
+
   it('takes no misspelt kind', () => {
     expectTypeOf<'crashes-when-idle+changes'>().toExtend<Priority['kind']>();
     type Misspelt = 'crashs' | 'crashes-when-idel' | 'is-dwon+crashes';
