@@ -42,7 +42,7 @@ const extremeEvents = 12_000;
  */
 const minLongUs = { pages: 35 * secondUs, programs: 15 * secondUs, protocol: 2 * secondUs };
 const maxLongUs = 150 * secondUs;
-const longLadderUs = [maxLongUs, 35 * secondUs, 15 * secondUs];
+const longLadderUs = [maxLongUs, 70 * secondUs, 35 * secondUs, 15 * secondUs];
 const extremeLadderUs = [12_000 * secondUs, 4_000 * secondUs, 1_000 * secondUs];
 
 const fullSizes = { count: 3, backlog: 120 };

@@ -1,7 +1,6 @@
 /** Reads and checks scenario files. */
 
 export { faultClasses } from '../faults/index.ts';
-export { defaultGraceUs } from '../faults/kinds/program.ts';
 export { startupSituation } from '../values/timing.ts';
 export { formatDuration, formatFraction } from '../values/units.ts';
 export { nearest } from '../values/wording.ts';

@@ -13,7 +13,7 @@ const readinessPollUs = 10_000;
 /** The time that a deploy allows each new process until it is ready. After the heal, no further copy is stopped. */
 const deployStartupUs = 2_000_000;
 
-export const defaultGraceUs = 10_000_000;
+const defaultGraceUs = 10_000_000;
 
 interface Deploy {
   readonly verb: 'deploy' | 'upgrade';

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import type { ScenarioData } from '../../../src/api/index.ts';
 import { prepareScenario } from '../../../src/api/inputs.ts';
 import { runOptionsOf } from '../../../src/harness/prepare.ts';
 import { execute } from '../../../src/run/execution.ts';
@@ -17,7 +18,7 @@ interface Script {
 function optionsOf({ phases, operations = [], faults = [], ...keys }: Script) {
   const place = { in: 'test', phase: 2 };
   const message = { ...place, at: '0s', client: 'c1', broadcast: 'general' };
-  const data = {
+  const data: object = {
     protocol: 'chat-server',
     topology: { clients: 2, rooms: ['general'] },
     situations: ['test'],
@@ -26,7 +27,7 @@ function optionsOf({ phases, operations = [], faults = [], ...keys }: Script) {
     faults: faults.map((fault) => ({ ...place, ...fault })),
     ...keys,
   };
-  return runOptionsOf(prepareScenario(data as Parameters<typeof prepareScenario>[0], {}), scheduleOfSeed('1'));
+  return runOptionsOf(prepareScenario(data as ScenarioData, {}), scheduleOfSeed('1'));
 }
 
 function run(script: Script) {
