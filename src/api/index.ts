@@ -7,6 +7,7 @@ export type { ExcuseReason } from '../checker/messages/excuses.ts';
 export type { AnomalyCounts, ExcusedCount, MessageCounts, Persistence } from '../checker/messages/findings.ts';
 export type { Ledger, LedgerEntry } from '../checker/messages/ledger.ts';
 export type { Outage } from '../checker/messages/outages.ts';
+export type { Unchecked } from '../checker/messages/size-limit.ts';
 export type { ChangedScenario, Changes } from '../failures/changes.ts';
 export type {
   Counterexample,

@@ -4,7 +4,7 @@ import { exploreSabotaged, sabotages, testControls, testSabotages } from '../../
 testControls();
 testSabotages(sabotages.filter(({ isInSample }) => isInSample));
 
-it('a situation whose special messages are all refused gets no tick, and fails no search', async () => {
+it('a situation whose special messages are all refused gets no tick, and alone it is no pass', async () => {
   const { code, report } = await exploreSabotaged(['refuses-special-texts'], { needs: ['line-breaks', 'crashes'] });
   const unknown = report.plans?.[0]?.situations.filter(({ verdict }) => verdict === 'unknown');
   const refusedAll = { refused: expect.toSatisfy((count) => count > 0), questions: [{ kind: 'no-effect' }] };
@@ -13,5 +13,5 @@ it('a situation whose special messages are all refused gets no tick, and fails n
     { name: 'line-breaks', ...refusedAll },
   ]);
   expect(report.runs.filter(({ bounds }) => bounds.hasLineBreaks || bounds.messageBytes > 200)).toEqual([]);
-  expect(code).toBe(0);
+  expect(code).toBe(3);
 });

@@ -35,6 +35,7 @@ describe('a scenario file', () => {
       },
       settings: {},
       situations: [],
+      phases: [],
       audit: { crash: false },
       network: {
         'client-server': link,

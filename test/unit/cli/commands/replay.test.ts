@@ -68,9 +68,9 @@ describe('tutti replay', () => {
   it('replays with the protocol of --protocol', async () => {
     const { mutant: _, ...sound } = failure;
     const { code, printed } = await replayed(sound, { protocol: 'newsfeed' });
-    // The newsfeed sends no acknowledgement, so the power never fails.
-    expect(code).toBe(3);
-    expect(printed).toMatch(/unknown {2}power-loss {2}newsfeed /);
+    // The newsfeed sends no acknowledgement, so the power fails only in the variations that move the fault.
+    expect(code).toBe(4);
+    expect(printed).toMatch(/power-loss {2}newsfeed /);
     expect(printed).toMatch(/repeat +npx tutti replay \S+failure\.json --protocol newsfeed$/);
     expect(await refused(failure, { protocol: 'newsfed' })).toMatch(/^--protocol: there is no protocol "newsfed"/);
   });
@@ -78,7 +78,6 @@ describe('tutti replay', () => {
   it.each([
     ['the finding is gone', 'faults=[]', 0, /^✓ {2}held {2}no longer fails.*variations +0 of 8 fail now/s],
     ['the finding is still there', 'faults.0.restart=40ms', 1, /^✗ {2}violated {2}still fails /],
-    ['the fault never happens', 'faults.0.nth=999', 3, /^\? {2}unknown .*none of the faults/s],
     ['a limit ends the run', 'limits.events=30', 3, /^\? {2}unknown .*the limit of 30 events/s],
   ])('changes the scenario under --set, and says that %s', async (_, setting, exitCode, message) => {
     const file = written(failure);
@@ -87,6 +86,16 @@ describe('tutti replay', () => {
     expect(printed[0]).toMatch(message);
     expect(printed[0]).toContain(setting);
     expect(readFileSync(file, 'utf8')).toBe(text);
+  });
+
+  it('is no pass if the fault never happens, and finds the bug at another step while it is there', async () => {
+    const { mutant: _, ...sound } = failure;
+    const set = ['faults.0.nth=999'];
+    expect(await replayed(sound, { set })).toMatchObject({
+      code: 3,
+      printed: expect.stringMatching(/none of the faults/),
+    });
+    expect(await replayed(failure, { set })).toMatchObject({ code: 1, printed: expect.stringMatching(/at a step of/) });
   });
 
   it('does not call a shrunk failure fixed if its fault waits for an event that never comes', async () => {
