@@ -46,6 +46,7 @@ export function asRecordedRun(
     isMessageUntested: isMessageUntested(violation, { result, execution }),
     isVariation: varied !== undefined,
     signature: failure.violation.signature,
+    situation: violation.situation,
     otherSignatures,
     shownBefore: failure.expect === 'held' ? [] : signaturesShownBefore(failure),
     known: scenario.known,

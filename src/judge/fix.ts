@@ -5,6 +5,7 @@
 import type { KnownFinding } from '../scenario/index.ts';
 import { allRunsPpm, questionOfUnmet, type UnmetExpectation, unmet } from './expectations.ts';
 import { doubtsOf, isHalted, judgeRun, knownWaiver, type RunFacts } from './run.ts';
+import { questionsOfScript } from './situation.ts';
 import { hasBecomeFrequent, type VariationCounts } from './variation-counts.ts';
 import {
   isCoverageGap,
@@ -30,6 +31,7 @@ export interface Recording {
   readonly isVariation: boolean;
   /** Of the recorded finding. */
   readonly signature: string;
+  readonly situation?: string | undefined;
   /** Of the other findings in the recorded run. */
   readonly otherSignatures: readonly string[];
   /** The signatures that the code with the bug showed in any run of the file. Empty for a regression. */
@@ -72,7 +74,9 @@ function coverageGapsOf(run: RunFacts, recording: Recording): readonly OpenQuest
     if (schedule === 'shrunk') return kind === 'deliveries' || kind === 'persistence';
     return schedule === 'seed';
   };
-  const gaps = run.unmet.filter(isRequired).map(questionOfUnmet);
+  // A script that has timed out may have stopped before the phase that exposes the finding.
+  const ofScript = run.situations.filter(({ name }) => name === recording.situation).flatMap(questionsOfScript);
+  const gaps = [...run.unmet.filter(isRequired).map(questionOfUnmet), ...ofScript];
   if (!isVariation || missedFault === undefined) return gaps;
   return [...gaps, unmet(`fault "${missedFault}" did not happen`, exploreAgain)];
 }

@@ -98,3 +98,11 @@ describe('another finding in variations', () => {
     expect(isWeakEvidence(counts, 8)).toBe(true);
   });
 });
+
+it('a run proves nothing if the script of the recorded finding has timed out', () => {
+  const situations = [{ name: 'backlog', waitedFor: 'confirmation 3 of 150', hasRecovered: true }];
+  const verdictIn = (situation: string) =>
+    judgeRecordedRun({ ...resultWith({}), situations }, { ...recording, situation }).verdict;
+  expect(verdictIn('backlog')).toBe('unknown');
+  expect(verdictIn('other')).toBe('held');
+});
