@@ -88,7 +88,7 @@ export const priorities: readonly Priority[] = [
   { kind: 'is-away-with-a-backlog', core: 1 },
   { kind: 'is-deployed', core: 'each-program' },
   { kind: 'is-split-off', core: 'each-program' },
-  { kind: 'loses-power-on-posix-twice', core: 2 },
+  { kind: 'loses-power-on-posix-twice', core: 4 },
   { kind: 'stops-reading-with-megabytes', core: 1 },
   { kind: 'pipelined-sends', core: 'each-program' },
   { kind: 'gaps-around-a-timer', core: 'each-program' },
