@@ -8,6 +8,7 @@ import { itemAt, lastOf } from '../base/lists.ts';
 import type { Model } from '../contract/index.ts';
 import { faultKinds } from '../faults/index.ts';
 import type { Alphabet, PhaseEnd, Range } from '../scenario/index.ts';
+import { awaitsOwnMessages } from '../scenario/phases.ts';
 import type { DiskEventKind } from '../values/targets.ts';
 
 /** Names, or `it` for the node of the event that a fault waits for. */
@@ -229,7 +230,7 @@ export class Script {
 
   /** Ends the phase, once its faults have met traffic and this event has come. */
   until(until: PhaseEnd | undefined, patienceUs?: number): void {
-    this.#phases.push({ ...this.#now, until, patienceUs });
+    this.#phases.push(this.#withPossibleEnd({ ...this.#now, until, patienceUs }));
     this.#now = { phase: this.#phases.length + 1, atUs: 0, trips: 0 };
   }
 
@@ -316,6 +317,13 @@ export class Script {
   silence(client: string): void {
     this.#silentClients.add(client);
     this.operations = this.operations.filter((each) => !isAboutMessage(each) || each.client !== client);
+    this.#phases = this.#phases.map((phase) => this.#withPossibleEnd(phase));
+  }
+
+  /** All senders of a phase may be silent. */
+  #withPossibleEnd(phase: ScriptPhase): ScriptPhase {
+    const isVoid = awaitsOwnMessages(phase.until) && this.operations.every((each) => each.phase !== phase.phase);
+    return isVoid ? { ...phase, until: undefined } : phase;
   }
 
   request(request: Request): void {

@@ -30,6 +30,8 @@ export class FaultContext {
   readonly badCopies: BadCopyLimit;
   readonly nodesByRegion: ReadonlyMap<string, readonly NodeId[]>;
   readonly extensions: Extensions;
+  /** By the name of a rule, the signs that its faults have had an effect. For other rules, the injection is the effect. */
+  readonly effects = new Map<string, (() => boolean)[]>();
   /** Called when no fault is active any more. */
   onHealed = () => {};
   /** How often `admitsFailure` has said no. */

@@ -47,7 +47,7 @@ export interface SimulatorControl {
   readonly hasMoreEventsNow: boolean;
   readonly nodeControl: Omit<NodeControl, 'heal' | 'afterDiskError' | 'freeze' | 'startsBy' | 'unmetDependenciesOf'>;
   readonly clocks: Pick<ClockControl, 'step' | 'freeze' | 'unfreeze'>;
-  readonly links: Pick<LinkControl, 'cut' | 'clog' | 'grey' | 'end'>;
+  readonly links: Pick<LinkControl, 'cut' | 'clog' | 'grey' | 'end' | 'hasMetTraffic'>;
   readonly tabs: Pick<TabControl, 'begin' | 'end'>;
   readonly disks: Omit<DiskControl, 'heal'>;
   /** Asks a node to do something, such as disconnect; false if it is down or paused. */

@@ -1,6 +1,8 @@
 /** The decisions of one fault, each by its name, such as `lasts`. */
 
-import { type FaultDecision, type FaultId, uniformBelow } from '../simulator/random/index.ts';
+import { getOrCreate } from '../base/maps.ts';
+import type { NodeId } from '../contract/index.ts';
+import { type FaultDecision, type FaultId, ruleName, uniformBelow } from '../simulator/random/index.ts';
 import { isSingleNode, type Target } from '../values/targets.ts';
 import type { Range } from '../values/units.ts';
 import type { FaultContext } from './context.ts';
@@ -62,6 +64,18 @@ export class FaultDecisions {
     context.runAfter(this.inRange(name, lengthUs), () =>
       context.extensions.endOrExtend(this.#decisionOf(name), startUs, end),
     );
+  }
+
+  /** The fault has had its effect only when this holds, or another such condition of its rule. */
+  expectEffect(hasHappened: () => boolean): void {
+    getOrCreate(this.#context.effects, ruleName(this.#fault), () => []).push(hasHappened);
+  }
+
+  /** The effect is a further count of this name at the node. */
+  expectCount(name: string, node: NodeId): void {
+    const { counters } = this.#context.simulator;
+    const before = counters.at(name, node);
+    this.expectEffect(() => counters.at(name, node) > before);
   }
 
   /** Separate decisions for each node of a group: `… s1 lasts`. */

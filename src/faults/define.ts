@@ -61,8 +61,8 @@ export interface FaultKind<Action extends { readonly verb: string }> extends Fau
   readonly decisions: readonly string[];
   /** Its length is decided when it begins, so no phase can extend it. */
   readonly hasFixedLength?: true;
-  /** The counter that shows its effect, such as a packet that a partition has cut. Default: injecting it is the effect. */
-  effectCounter?(action: Action): string;
+  /** It does nothing unless traffic meets it, so a phase extends it until then. `inject` names that effect. */
+  readonly needsTraffic?: true;
   /** A reason to refuse the rule, and the key to blame. */
   check?(action: Action, scenario: { readonly hasPrograms: boolean }): (Issue & { readonly key: string }) | undefined;
   /** The longest time until the fault has ended. Default: the largest value of its key `for`, or 0. */

@@ -149,7 +149,7 @@ function cellOfFindings(cell: Judgement, table: PlanTable, out: string): TableCe
 }
 
 /**
- * Such as `core 58 of 58, steps 40 of 310, pairs 21 of 420, 3 random runs; the rest would take about 12m`. A situation
+ * Such as `core 58 of 58, steps 40 of 310, pairs 21 of 420, 3 random runs; the rest of the plan would take about 12m`. A situation
  * without effect has run too. The line `plan` counts those.
  */
 export function extentText(table: PlanTable): string {
@@ -158,7 +158,7 @@ export function extentText(table: PlanTable): string {
   const ofPlan = totals ? stages.map((stage) => `${stage} ${ranOf(stage)} of ${totals[stage].count}`) : ['no plan'];
   const parts = [...ofPlan, ...(randomRuns.length === 0 ? [] : [pluralize(randomRuns.length, 'random run')])];
   const seconds = restSecondsOf(table);
-  const rest = seconds === 0 ? '' : `; the rest would take about ${roughTime(seconds)}`;
+  const rest = seconds === 0 ? '' : `; the rest of the plan would take about ${roughTime(seconds)}`;
   return `${selection === undefined ? '' : 'a selection: '}${parts.join(', ')}${rest}`;
 }
 

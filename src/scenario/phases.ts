@@ -13,6 +13,10 @@ const endWords = ['first-confirmed', 'confirmed', 'delivered', 'healed'] as cons
 /** The event that ends a phase. `scenarios/manual/phases.md` defines each. */
 export type PhaseEnd = (typeof endWords)[number] | { readonly reconnected: readonly string[] };
 
+export function awaitsOwnMessages(until: PhaseEnd | undefined): boolean {
+  return until === 'first-confirmed' || until === 'confirmed';
+}
+
 const endWord: z.ZodType<PhaseEnd> = keyword(endWords, ', or { reconnected: [NODE] }');
 const reconnected: z.ZodType<PhaseEnd> = mapping({
   reconnected: list('nodes', nodeName()).describe('Each of these nodes has opened or accepted a connection.'),

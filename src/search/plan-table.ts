@@ -62,7 +62,9 @@ export function planTableOf(
 function auditCrashOf(run: RunResult): Judgement | undefined {
   const findings = run.findings.filter(({ situation }) => situation === auditCrashName);
   if (findings.length > 0) return merge({ findings });
-  if (!run.audit?.hasCrashedServers) return undefined;
+  // A loss at the crash may belong to the situation of its message. That run is no pass for this row either.
+  const hasLoss = run.violations.some(({ kind }) => kind === 'lost');
+  if (!run.audit?.hasCrashedServers || hasLoss) return undefined;
   return merge({ questions: run.audit.isHistoryUnchecked ? [unaudited] : [] });
 }
 

@@ -66,7 +66,7 @@ function overviewText({ entries, parts, omissions }: SituationPlan, { colors }: 
     ...sections.flat(),
     ...(omissions.length === 0 ? [] : [...section('reduced', omissions, colors.strong), '']),
     `${pluralize(entries.length, 'situation')}: ${counts.join(', ')}. To see their names: --list core`,
-    `The core takes roughly ${coreTime} of processor time, which the workers share.`,
+    `The core takes roughly ${coreTime} of processor time, which the workers share. A rate limit adds to that.`,
   ].join('\n');
 }
 

@@ -39,7 +39,7 @@ export const diskFaults = [
     scenario: 'disk-errors',
     keys: { for: durationKey('100ms..1s', 'Time until there is space again.') },
     decisions: ['lasts'],
-    effectCounter: () => 'refused-write',
+    needsTraffic: true,
     inject({ verb, target, for: durationUs }, injection) {
       const { context, draw } = injection;
       const { disks, counters } = context.simulator;
@@ -47,6 +47,7 @@ export const diskFaults = [
       for (const node of nodes) {
         counters.count(verb);
         disks.setFull(node.id);
+        draw.expectCount('refused-write', node.id);
         draw.ofNode(target, node).endAfter('lasts', durationUs, () => disks.clearFull(node.id));
       }
       return nodes.length > 0;
@@ -66,7 +67,7 @@ export const diskFaults = [
       for: durationKey('100ms..1s', 'If no such operation completes within this time, none fails.'),
     },
     decisions: ['mode', 'lasts'],
-    effectCounter: ({ operation }) => `failed-${operation}`,
+    needsTraffic: true,
     inject({ verb, target, operation, for: durationUs }, injection) {
       const { context } = injection;
       const { disks, counters } = context.simulator;
@@ -74,6 +75,7 @@ export const diskFaults = [
       for (const node of nodes) {
         const draw = injection.draw.ofNode(target, node);
         counters.count(verb);
+        draw.expectCount(`failed-${operation}`, node.id);
         const cancel = disks.failNext(node.id, { operation, mode: draw.below('mode', 2) === 0 ? 1 : 2 });
         draw.endAfter('lasts', durationUs, cancel);
       }

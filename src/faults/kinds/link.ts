@@ -18,7 +18,7 @@ export const linkFaults = [
     category: 'network',
     chaosClass: 'network',
     scenario: 'partition',
-    effectCounter: () => 'cut',
+    needsTraffic: true,
     keys: { for: linkDurationKey('200ms..2s', 'Time until the partition heals.'), packets: packetKindKey() },
     decisions: [...cutDecisions, 'lasts'],
     inject(action, injection) {
@@ -35,7 +35,7 @@ export const linkFaults = [
     category: 'network',
     chaosClass: 'network',
     scenario: 'clogs',
-    effectCounter: () => 'held',
+    needsTraffic: true,
     keys: {
       for: linkDurationKey('200ms..2s', 'Time until all held packets are released at once.'),
       packets: packetKindKey(),
@@ -54,6 +54,7 @@ export const linkFaults = [
     category: 'network',
     chaosClass: 'network',
     scenario: 'grey-network',
+    needsTraffic: true,
     keys: {
       loss: quantity(fraction).prefault('20%').describe('Additional fraction of packets lost.'),
       delay: durationKey('10ms..100ms', 'Additional latency of each packet.'),
@@ -93,6 +94,7 @@ function countAndEndLater(
   { context, draw }: Injection,
 ): boolean {
   if (begun.length === 0) return false;
+  draw.expectEffect(() => begun.some((linkFault) => context.simulator.links.hasMetTraffic(linkFault)));
   draw.endAfter('lasts', action.for, () => {
     for (const linkFault of begun) context.simulator.links.end(linkFault);
   });

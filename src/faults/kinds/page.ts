@@ -17,7 +17,6 @@ const ofPage = {
   chaosClass: 'tabs',
   scenario: 'web-chat-tabs',
   onlyFor: { system: 'programs', remedy: 'use crash or pause' },
-  effectCounter: ({ verb }: PageAction) => verb,
   inject,
 } as const;
 
@@ -66,6 +65,7 @@ function inject({ verb, target, for: lengthUs }: PageAction, { context, draw }: 
   const nodes = draw.nodes(target, isFreePage);
   for (const node of nodes) {
     const { id, incarnation } = node;
+    draw.expectCount(verb, id);
     tabs.begin(id, verb);
     if (lengthUs === undefined) continue;
     draw.endAfter(perNode('lasts', target, node), lengthUs, () => {

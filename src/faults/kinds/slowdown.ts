@@ -43,7 +43,7 @@ export const slowdownFaults = [
     // `chaos` holds messages only before the crash of the client.
     chaosClass: 'crashes',
     scenario: 'slow-job',
-    effectCounter: () => 'held-message',
+    needsTraffic: true,
     keys: { for: durationKey('1s..15s', 'Time until it reports the held messages, in order.') },
     decisions: ['lasts'],
     onlyFor: { system: 'programs', remedy: 'use stop-reading' },
@@ -75,6 +75,7 @@ function slowDown(action: Slowdown, isEligible: IsEligible, { context, draw }: I
     slowed.set(id, incarnation);
     if ('cost' in action) nodeControl.slowDown(id, verb, draw.inRange(perNode('cost', target, node), action.cost));
     else nodeControl.slowDown(id, verb);
+    if (verb === 'slow-handler') draw.expectCount('held-message', id);
     draw.endAfter(perNode('lasts', target, node), action.for, () => {
       if (node.incarnation !== incarnation) return;
       slowed.delete(id);

@@ -162,9 +162,14 @@ export class Nemesis {
     else this.#triggers.reset(rule);
   }
 
-  /** No event triggers the rule any more. */
+  /** The rule no longer repeats, and no event triggers it. */
   stopRule(rule: number): void {
-    if (itemAt(this.#rules, rule).timing.kind === 'after') this.#periods.delete(rule);
+    this.#periods.delete(rule);
+  }
+
+  hasHadEffect(rule: number): boolean {
+    const signs = this.#context.effects.get(ruleName(itemAt(this.#ruleIds, rule)));
+    return itemAt(this.#faultCounts, rule) > 0 && (signs?.some((hasHappened) => hasHappened()) ?? true);
   }
 
   get extensions(): Extensions {
@@ -245,7 +250,7 @@ export class Nemesis {
     if (atUs > Math.min(endUs, startUs + (timing.untilUs ?? Number.POSITIVE_INFINITY))) return;
     this.#simulator.schedule(atUs, () => {
       this.#runLastInMicrosecond(() => {
-        if (this.#state !== 'injecting') return;
+        if (this.#state !== 'injecting' || !this.#periods.has(rule)) return;
         if (this.#triggers.mayInjectNow(rule)) this.#injectIfDecided(rule, nth);
         this.#scheduleNext(rule, nth + 1, atUs);
       });

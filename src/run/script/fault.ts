@@ -2,6 +2,7 @@
 import { itemAt } from '../../base/lists.ts';
 import { kindOf } from '../../faults/index.ts';
 import type { FaultRule } from '../../scenario/index.ts';
+import { ruleName } from '../../simulator/random/index.ts';
 import type { ScriptContext } from './context.ts';
 
 export class ScriptFault {
@@ -10,9 +11,6 @@ export class ScriptFault {
   readonly #rule: FaultRule;
   readonly #label: string;
   readonly #startUs: number;
-  /** The counter that shows the fault's effect. Undefined if the injection itself is the effect. */
-  readonly #counter: string | undefined;
-  readonly #countBefore: number;
   readonly #isExtended: boolean;
 
   /** `index` is that of its rule in the scenario. Its phase begins now. */
@@ -24,16 +22,18 @@ export class ScriptFault {
     this.#rule = rule;
     this.#label = itemAt(nemesis.labels, index);
     this.#startUs = simulator.nowUs;
-    this.#counter = kindOf(rule).effectCounter?.(rule);
-    this.#countBefore = this.#count;
-    // A page counts its own fault, perhaps only at the end of that fault.
-    const needsTraffic = this.#isRequired && this.#counter !== undefined && this.#counter !== rule.verb;
+    const needsTraffic = this.#isRequired && kindOf(rule).needsTraffic === true;
     this.#isExtended = needsTraffic || rule.through !== undefined;
     if (this.#isExtended) nemesis.extensions.keep(this.#label, scenario.limits.absenceUs);
   }
 
   get lastPhase(): number {
     return this.#rule.through ?? this.#rule.phase ?? 1;
+  }
+
+  /** The time of its latest injection, or 0. */
+  get injectedUs(): number {
+    return this.#context.nemesis.injectedFaults.findLast(({ fault }) => ruleName(fault) === this.#label)?.atUs ?? 0;
   }
 
   /** What this phase must still wait for, as the object of "waited for". */
@@ -67,6 +67,7 @@ export class ScriptFault {
 
   /** The fault ends at its own length, or now. */
   finish(): void {
+    if (this.#rule.timing.kind === 'every') this.#context.nemesis.stopRule(this.#index);
     this.#context.nemesis.extensions.release(this.#label);
   }
 
@@ -79,10 +80,6 @@ export class ScriptFault {
   }
 
   get #hasEffect(): boolean {
-    return this.#isInjected && (this.#counter === undefined || this.#count > this.#countBefore);
-  }
-
-  get #count(): number {
-    return this.#context.simulator.counters.all.get(this.#counter ?? '') ?? 0;
+    return this.#context.nemesis.hasHadEffect(this.#index);
   }
 }

@@ -1,6 +1,7 @@
 /** One phase of a script: it begins its operations and faults, and decides when it has ended or timed out. */
 import { defined } from '../../base/assert.ts';
 import type { MessageId } from '../../contract/index.ts';
+import { awaitsOwnMessages } from '../../scenario/phases.ts';
 import type { PlannedPhase } from '../setup/planned-situations.ts';
 import { isStarting } from '../setup/startup.ts';
 import { timetableOf } from '../workload/scripted.ts';
@@ -47,13 +48,13 @@ export class Phase {
     const lengthUs = plan.starts.reduce((max, { us, trips }) => Math.max(max, us + Math.ceil(trips * tripUs)), 0);
     this.earliestEndUs = simulator.nowUs + lengthUs + 1;
     this.#busyUs = this.earliestEndUs;
-    watch.unconnected.clear();
+    watch.connectedUs.clear();
     for (const name of typeof until === 'object' ? until.reconnected : [])
-      watch.unconnected.add(simulator.node(defined(nodeId(name), 'a node of a phase')).runsOn.id);
-    nemesis.startPhase(plan.rules, lengthUs, tripUs);
+      watch.connectedUs.set(simulator.node(defined(nodeId(name), 'a node of a phase')).runsOn.id, -1);
+    nemesis.startPhase(plan.rules, plan.isTimetable ? lengthUs : Number.POSITIVE_INFINITY, tripUs);
     this.traffic = new Traffic(context, {
       timetable: timetableOf(plan.operations, tripUs),
-      retriesMessages: until === 'first-confirmed' || until === 'confirmed' || until === 'delivered',
+      retriesMessages: awaitsOwnMessages(until) || until === 'delivered',
       retriesChanges: !plan.isTimetable,
       maxGapUs: this.#patienceUs,
       record,
@@ -66,15 +67,15 @@ export class Phase {
     this.#advance();
     if (nowUs < this.earliestEndUs) return { name: 'waiting', nextPollUs: this.earliestEndUs };
     const stalledUs = nowUs - Math.max(this.#busyUs, this.traffic.progressUs);
-    const isCutShort = this.#faults.some((fault) => fault.isCutShort);
-    const isHopeless = isCutShort || this.traffic.isExhausted;
+    if (this.#faults.some((fault) => fault.isCutShort)) return timedOut('the end of a fault within `limits.absence`');
+    const isHopeless = this.traffic.isExhausted;
     const mayGoOn = this.#plan.patienceUs !== undefined && (isHopeless || stalledUs >= this.#patienceUs);
     const ofFault = this.#faults.map((fault) => fault.awaitedIn(this.#plan.number)).find(Boolean);
     const awaited = ofFault ?? (mayGoOn ? undefined : this.#awaitedEvent);
     if (awaited === undefined) return !mayGoOn && this.#awaitsDeliveries ? this.#waiting() : { name: 'ended' };
     // The last third of the run's time is kept for its end.
     const isLate = nowUs * 3 > scenario.limits.virtualUs * 2;
-    if (isCutShort || isLate) return timedOut(`${awaited}, within \`limits.${isLate ? 'virtual' : 'absence'}\``);
+    if (isLate) return timedOut(`${awaited}, within \`limits.virtual\``);
     if (isHopeless || stalledUs >= scenario.heal.withinUs) return timedOut(`${awaited}${this.#refusals}`);
     return ofFault === undefined || this.#helpFaults() ? this.#waiting() : timedOut(ofFault);
   }
@@ -121,6 +122,7 @@ export class Phase {
     const { until } = this.#plan;
     const { confirmedCount, messageCount, unconfirmedChange } = this.traffic;
     if (unconfirmedChange !== undefined) return `a confirmed ${unconfirmedChange}`;
+    if (awaitsOwnMessages(until) && this.#plan.operations.length === 0) return 'a message, but the phase has none';
     switch (until) {
       case undefined:
         return undefined;
@@ -128,12 +130,13 @@ export class Phase {
         if (nemesis.hasActiveFaults) return 'the end of its faults';
         return isStarting(simulator) ? 'the start of all programs' : undefined;
       case 'first-confirmed':
-        return confirmedCount === 0 && messageCount > 0 ? 'a confirmed message' : undefined;
+        return this.traffic.hasConfirmation || this.traffic.isIdle ? undefined : 'a confirmed message';
       case 'confirmed':
       case 'delivered':
         return confirmedCount < messageCount ? `confirmation ${confirmedCount + 1} of ${messageCount}` : undefined;
       default: {
-        const [node] = watch.unconnected;
+        const faultUs = Math.max(0, ...this.#faults.map(({ injectedUs }) => injectedUs));
+        const [node] = [...watch.connectedUs].find(([, atUs]) => atUs < faultUs) ?? [];
         return node === undefined ? undefined : `a new connection of ${simulator.node(node).name}`;
       }
     }

@@ -47,6 +47,8 @@ export interface TrafficRecord {
 
 export class Traffic {
   readonly messageCount: number;
+  /** Of a message or a change. */
+  hasConfirmation = false;
   refusedCount = 0;
   /** The time of the latest request or confirmation. */
   progressUs: number;
@@ -199,6 +201,7 @@ export class Traffic {
     const change = changeKinds.find((kind) => kind === planned.operation.kind);
     if (change === undefined) this.#confirmed.add(planned);
     else this.#options.record.confirmedChanges.add(change);
+    this.hasConfirmation = true;
     if (++this.#successStreak % 2 === 0 && this.gapUs > backoff.firstUs) this.gapUs /= backoff.factor;
     this.progressUs = this.#context.simulator.nowUs;
     this.#nextTurnUs = this.progressUs + this.gapUs;

@@ -12,8 +12,8 @@ const openingKinds = ['syn', 'syn-ack', 'udp'];
 export class ScriptWatch {
   /** Called at each answer, and when an awaited node connects. */
   onEvent = () => {};
-  /** The nodes that have yet to open or accept a connection. For a protocol, any packet counts. */
-  readonly unconnected = new Set<NodeId>();
+  /** By awaited node, when it has last opened or accepted a connection; -1 at first. For a protocol, any packet counts. */
+  readonly connectedUs = new Map<NodeId, number>();
   readonly #simulator: Simulator;
   /** The times at which the unanswered requests were made. */
   readonly #openUs = new Map<MessageId, number>();
@@ -34,9 +34,9 @@ export class ScriptWatch {
       },
     });
     this.#simulator.watchPackets((from, _to, { kind }) => {
-      if (!this.unconnected.has(from)) return;
+      if (!this.connectedUs.has(from)) return;
       if (this.#simulator.node(from).spec.program !== undefined && !openingKinds.includes(kind)) return;
-      this.unconnected.delete(from);
+      this.connectedUs.set(from, this.#simulator.nowUs);
       this.onEvent();
     });
   }

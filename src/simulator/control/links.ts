@@ -25,6 +25,10 @@ export class LinkControl {
     this.#transport = transport;
   }
 
+  hasMetTraffic(fault: LinkFault): boolean {
+    return this.#network.linkFaults.hasMetTraffic(fault);
+  }
+
   /** Packets sent from now on are lost: all, or those of the kind `packets`. Reliable links hold them instead. */
   cut(from: readonly NodeId[], to: readonly NodeId[], packets?: string): Cut | Clog {
     if (this.#network.links !== 'fair-loss') return this.clog(from, to, packets);

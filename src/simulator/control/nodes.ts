@@ -121,7 +121,7 @@ export class NodeControl {
       nowUs: () => this.#services.queue.nowUs,
       event: () => this.#log.event,
       hasFaultHappened: () => this.#log.counters.all.size > 0,
-      countHeldMessage: () => this.#log.counters.count('held-message'),
+      countHeldMessage: () => this.#log.counters.count('held-message', undefined, node.id),
       countTabAction: (action: TabAction) => {
         const fault = faultBegunBy(action);
         if (fault !== undefined) this.#log.counters.count(fault, node.id);

@@ -110,6 +110,7 @@ export class EventLog {
 /** How often each kind of fault happened in a run, by name, in order of first occurrence. */
 export class Counters {
   readonly #counts = new Map<string, number>();
+  readonly #countsAtNodes = new Map<string, number>();
   readonly #currentEvent: () => number;
 
   /** The number of the event in which the first fault happened. Infinite until then. */
@@ -126,7 +127,8 @@ export class Counters {
   }
 
   /** `struckNode` is given for a fault without a duration, which no other event reports to the checker. */
-  count(name: string, struckNode?: NodeId): void {
+  count(name: string, struckNode?: NodeId, node = struckNode): void {
+    if (node !== undefined) this.#countsAtNodes.set(`${name} ${node}`, this.at(name, node) + 1);
     this.attempt(name, struckNode);
     if (!this.#isClosed) this.#counts.set(name, this.of(name) + 1);
   }
@@ -146,6 +148,11 @@ export class Counters {
 
   of(name: string): number {
     return this.#counts.get(name) ?? 0;
+  }
+
+  /** Only of counts that have named their node. */
+  at(name: string, node: NodeId): number {
+    return this.#countsAtNodes.get(`${name} ${node}`) ?? 0;
   }
 
   get all(): ReadonlyMap<string, number> {

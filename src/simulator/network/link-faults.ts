@@ -45,6 +45,7 @@ export type LinkFault = Cut | Clog | GreyLink;
 export class LinkFaults {
   hasAny = false;
   #all: readonly LinkFault[] = [];
+  readonly #used = new WeakSet<LinkFault>();
 
   /** The oldest first. */
   get all(): readonly LinkFault[] {
@@ -62,6 +63,15 @@ export class LinkFaults {
     this.#all = this.#all.filter((each) => each !== fault);
     this.hasAny = this.#all.length > 0;
     return true;
+  }
+
+  onPacket(from: NodeId, to: NodeId, packetKind: string): void {
+    for (const fault of this.#all) if (blocks(fault, from, to, packetKind)) this.#used.add(fault);
+  }
+
+  /** Whether a packet was sent into the fault. */
+  hasMetTraffic(fault: LinkFault): boolean {
+    return this.#used.has(fault);
   }
 
   isCut(from: NodeId, to: NodeId, packetKind: string): boolean {

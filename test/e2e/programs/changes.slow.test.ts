@@ -46,7 +46,7 @@ it('follows a missed edit in the timeline, and shrinks to one message and its ed
   const mistake = ['--set', 'programs.server.env.MISTAKE=changes'];
   const { out } = await tutti(folder, ['run', scenario, '--situation', 'is-away+changes', ...mistake]);
   expect(out).toMatch(
-    /is asked to edit (c\d-s\d+) \((c\d-edit-s\d+)\)[^#]*sends \1, \2 to server[^#]*still shows that version/,
+    /is asked to edit (c\d-s[\d-]+) \((c\d-edit-s[\d-]+)\)[^#]*sends \1, \2 to server[^#]*still shows that version/,
   );
   const [file = ''] = /\S+-diverged-\w+\.json/.exec(out) ?? [];
   const shrunk = await tutti(folder, ['shrink', file]);

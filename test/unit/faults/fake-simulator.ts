@@ -122,6 +122,7 @@ export class FakeSimulator implements SimulatorControl {
   };
 
   readonly links: SimulatorControl['links'] = {
+    hasMetTraffic: () => false,
     cut: (from, to) => ({ kind: 'cut', ...this.#trouble('cut', from, to) }),
     clog: (from, to) => ({ kind: 'clog', held: [], ...this.#trouble('clog', from, to) }),
     grey: (from, to, strength) => ({ kind: 'grey', ...strength, ...this.#trouble('grey', from, to) }),

@@ -65,7 +65,37 @@ describe('a fault with `through`', () => {
   });
 });
 
+it.each<[string, Script]>([
+  [
+    'traffic that meets partition-c1-and-c2',
+    {
+      phases: [{}],
+      operations: [{}],
+      faults: [{ between: ['c1', 'c2'] }, { isolate: 'c1' }].map((partition) => ({ at: '0s', partition, for: '1s' })),
+    },
+  ],
+  ['limits.absence', { ...backlog, phases: [{ lasts: '9s' }], limits: { absence: '1s' } }],
+  [
+    'a new connection of c2',
+    {
+      phases: [{ until: { reconnected: ['c2'] } }],
+      operations: [{ client: 'c2' }],
+      faults: [{ at: '1s', crash: 'c2', restart: 'never' }],
+    },
+  ],
+  ['the phase has none', { phases: [{ until: 'confirmed' }] }],
+])('a script without effect names "%s"', (text, script) => {
+  expect(run(script)).toMatchObject({ verdict: 'unknown', situations: [{ waitedFor: expect.stringContaining(text) }] });
+});
+
 describe('a phase', () => {
+  it('repeats a fault until its event has come', () => {
+    const faults = [{ every: '1s', disconnect: 'c2', for: '10ms' }];
+    const operations = [{ count: 2, every: '3500ms' }];
+    const result = run({ phases: [{ until: 'confirmed' }, { lasts: '5s' }], operations, faults });
+    expect(result.faults.get('disconnect')).toBe(3);
+  });
+
   it('keeps a fault going until traffic has met it', () => {
     const faults = [{ at: '0s', 'disk-full': 'server', for: '1ms' }];
     expect(run({ phases: [{}], operations: [{ at: '2s' }], faults }).faults.has('refused-write')).toBe(true);
