@@ -22,6 +22,7 @@ export const reduceScenario: Pass = (run) => [
   ...fewerClientsAndRooms(run),
   ...fewerServers(run),
   ...defaultKeys(run),
+  ...withoutPhases(run),
   ...withoutUnusedRules(run),
   ...onExt4(run),
 ];
@@ -113,6 +114,17 @@ function defaultKeys({ prepared: { data } }: FailingRun): readonly Edit[] {
       ),
     ),
   ];
+}
+
+/** The schedule has the times and lengths that the phases have led to. They would only keep their nodes in the cluster. */
+function withoutPhases({ prepared }: FailingRun): readonly Edit[] {
+  if (prepared.scenario.phases.length === 0) return [];
+  const outsidePhase = ({ phase, trips: _trips, through: _through, ...rule }: ScenarioData) =>
+    phase === undefined ? rule : { ...rule, 'at-least': 0 };
+  const change = ({ data: { phases: _phases, operations: _operations, ...data } }: Draft) => ({
+    data: Array.isArray(data.faults) ? { ...data, faults: data.faults.map(outsidePhase) } : data,
+  });
+  return [edit('phases', linePrior ** 2, change)];
 }
 
 /**

@@ -1,4 +1,5 @@
 /** Edits, deletions, removals and `state`, from the plan to the report. Each correct design holds. */
+import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { unwaivedSignatures } from '../../../src/judge/index.ts';
@@ -51,6 +52,8 @@ it('follows a missed edit in the timeline, and shrinks to one message and its ed
   const [file = ''] = /\S+-diverged-\w+\.json/.exec(out) ?? [];
   const shrunk = await tutti(folder, ['shrink', file]);
   expect(shrunk.out).toMatch(/is asked to edit/);
+  const [shrunkFile = ''] = /\S+-shrunk\.json/.exec(shrunk.out) ?? [file];
+  expect(JSON.parse(readFileSync(resolve(folder, shrunkFile), 'utf8')).scenario).not.toHaveProperty('phases');
   expect((await tutti(folder, ['replay', file])).code).toBe(1);
 });
 
