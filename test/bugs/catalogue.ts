@@ -1,6 +1,7 @@
 /** The bugs that `npm run bugs` searches for, and how a finding is traced to each. */
 import type { FindingKind } from '../../src/contract/index.ts';
 import type { FaultClass } from '../../src/scenario/index.ts';
+import { blind } from './blind.ts';
 import { unseen } from './unseen.ts';
 
 export interface Bug {
@@ -316,7 +317,8 @@ const fresh: readonly Bug[] = [
  * The generator is tuned on the bugs under `tuned`. Only the others show how well it generalizes. A group moves to
  * `tuned` once a change of the generator has used it.
  */
-export const catalogue: Readonly<Record<'tuned' | 'unseen', Readonly<Record<string, readonly Bug[]>>>> = {
+export const catalogue: Readonly<Record<'tuned' | 'unseen' | 'blind', Readonly<Record<string, readonly Bug[]>>>> = {
   tuned: { packages, planted, limits, timers, servers, fresh, changes, pages },
   unseen: { unseen },
+  blind: { blind },
 };

@@ -1,0 +1,6 @@
+programs:
+  server: { exec: exec /usr/bin/python3 server.py, env: { VERSION: buggy } }
+  client: { run: ./client.mjs, role: client, count: 2, after: [server] }
+topology: { rooms: [general] }
+guarantees: { persisted: false }
+chaos: [network, disconnects, clocks]
