@@ -212,7 +212,7 @@ export class Generator {
     const { senders } = this.system;
     const { world, faults } = this.scriptOf(situation);
     const isInStartup = faults.some(({ trigger }) => trigger?.isInStartup);
-    const needsWarmUp = situation.name !== singleMessages.name && world.rooms === undefined && !isInStartup;
+    const needsWarmUp = situation.row !== singleMessages.name && world.rooms === undefined && !isInStartup;
     const script = this.newScript();
     if (needsWarmUp) {
       script.talk(senders);

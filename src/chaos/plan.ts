@@ -248,7 +248,9 @@ function profilingGroupsOf(generator: Generator): readonly Group[] {
     ...situationsAt(ofAllServers, whenIdle, system),
   ];
   const rooms = trafficSituations(similarRooms, system);
-  const groups = system.stated.size ? [[...first, ...sizes], rooms] : [first, sizes, rooms];
+  // A probe needs no confirmation, so only further messages show that the restarted servers work fully.
+  const again = trafficSituations(singleMessages, system).map((each) => ({ ...each, name: `${each.name}#2` }));
+  const groups = system.stated.size ? [[...first, ...again, ...sizes], rooms] : [[...first, ...again], sizes, rooms];
   // A crash for good would end the run, and has no restart to measure.
   const isUsable = (situation: Situation) =>
     generator.isWithinModel(situation) &&

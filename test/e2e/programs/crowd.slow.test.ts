@@ -86,7 +86,7 @@ describe('the plan', () => {
     const chosen = situations.flatMap((name) => ['--situation', name]);
     const { out, code } = await tutti(folder, ['explore', '--workers', '0', ...chosen]);
     expect(code).toBe(0);
-    expect(out).toContain('8 held');
+    expect(out).toContain('9 held');
     expect(out).toContain('up to 24 clients');
     expect((await tutti(folderOf('', { count: 3 }), ['plan'])).out).not.toContain('crowd');
   });
