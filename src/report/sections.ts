@@ -342,14 +342,24 @@ function missedFaults(runs: readonly RunResult[]): string[] {
   return names.length === 0 ? [] : [`with this seed these faults never happened: ${names.join(', ')}`];
 }
 
-const generatedSections = ['topology', 'settings', 'network', 'disk', 'clocks', 'workload', 'operations', 'faults'];
+const generatedSections = [
+  'topology',
+  'settings',
+  'network',
+  'disk',
+  'clocks',
+  'workload',
+  'phases',
+  'operations',
+  'faults',
+];
 
 /** The main sections of a scenario that `chaos` generated, as YAML. */
 function generatedLines(scenario: NonNullable<RunResult['generatedScenario']>): string[] {
   return generatedSections.flatMap((key) => {
     const value = key === 'workload' ? generatedWorkload(scenario[key]) : scenario[key];
     if (value === undefined) return [];
-    // Every generated fault has `at-least: 0` (it need not happen), so that key is left out.
+    // Each fault of a random run has `at-least: 0` (it need not happen), so that key is left out.
     if (Array.isArray(value))
       return [`${key}:`, ...value.map(({ 'at-least': _, ...entry }) => `  - ${flowYaml(entry)}`)];
     return wrapItems(`${key}: ${flowYaml(value)}`.split(', ')).map((line, nth) => (nth === 0 ? line : `  ${line}`));
