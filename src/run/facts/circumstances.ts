@@ -151,7 +151,9 @@ export class Circumstances {
     if (!this.#isAtNewReader(violation)) return shown.atUs < this.#membersEndUs;
     if (this.#ownFaultsOf(violation, shown).length === 0) return true;
     const period = this.#periodOf(violation);
-    const mayBeDamaged = period !== undefined && this.#classesIn(period).some((each) => storageClasses.includes(each));
+    const classes = period === undefined ? [] : this.#classesIn(period);
+    if (period !== undefined && classes.length === 0) return true;
+    const mayBeDamaged = classes.some((each) => storageClasses.includes(each));
     if (violation.kind !== 'lost' || mayBeDamaged) return false;
     const state = disksOf(this.#execution)?.fateOf(message.id)?.state;
     return state === 'stored' || state === 'removed';
