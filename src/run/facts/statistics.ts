@@ -12,18 +12,13 @@ import {
 } from '../../contract/index.ts';
 import { type ChangeCounts, Histogram } from '../result.ts';
 
-/** Counts the confirmed edits, deletions and kicks, by the time of their requests. */
+/** Counts the confirmed edits, deletions and kicks. */
 export class ChangeLog implements Property {
-  readonly #changes = new Map<MessageId, { readonly kind: ChangeKind; readonly atUs: number; isConfirmed: boolean }>();
-  readonly #nowUs: () => number;
-
-  constructor(nowUs: () => number) {
-    this.#nowUs = nowUs;
-  }
+  readonly #changes = new Map<MessageId, { readonly kind: ChangeKind; isConfirmed: boolean }>();
 
   requested(_node: NodeId, operation: Operation): void {
     if (isChangeOperation(operation))
-      this.#changes.set(operation.request, { kind: operation.kind, atUs: this.#nowUs(), isConfirmed: false });
+      this.#changes.set(operation.request, { kind: operation.kind, isConfirmed: false });
   }
 
   outcome(_node: NodeId, _room: RoomId, request: MessageId, outcome: Outcome): void {
@@ -31,10 +26,9 @@ export class ChangeLog implements Property {
     if (change !== undefined && outcome === 'accepted') change.isConfirmed = true;
   }
 
-  confirmedBetween(fromUs = 0, untilUs = Number.POSITIVE_INFINITY): ChangeCounts {
+  get confirmed(): ChangeCounts {
     const counts = { edit: 0, delete: 0, kick: 0 };
-    for (const { kind, atUs, isConfirmed } of this.#changes.values())
-      if (isConfirmed && fromUs <= atUs && atUs < untilUs) counts[kind]++;
+    for (const { kind, isConfirmed } of this.#changes.values()) if (isConfirmed) counts[kind]++;
     return counts;
   }
 }
