@@ -1,4 +1,5 @@
 /** Counts the findings of a failure's variations, and compares the counts before and after a change of the code. */
+import { isMoreFrequent } from './samples.ts';
 import type { Judgement } from './verdict.ts';
 
 export interface VariationCounts {
@@ -50,25 +51,4 @@ export function isWeakEvidence(before: VariationCounts | undefined, countedNow: 
 export function hasBecomeFrequent(signature: string, before: VariationCounts, now: VariationCounts): boolean {
   const sampleOf = (counts: VariationCounts) => ({ hits: countOfOther(counts, signature), runs: counts.tried });
   return isMoreFrequent(sampleOf(now), sampleOf(before));
-}
-
-interface Sample {
-  readonly hits: number;
-  readonly runs: number;
-}
-
-/** Fisher's exact test, one-sided, at 5%. */
-function isMoreFrequent(one: Sample, other: Sample): boolean {
-  const allHits = one.hits + other.hits;
-  let waysAsUneven = 0;
-  for (let hits = one.hits; hits <= allHits; hits++)
-    waysAsUneven += binomial(one.runs, hits) * binomial(other.runs, allHits - hits);
-  return 20 * waysAsUneven <= binomial(one.runs + other.runs, allHits);
-}
-
-/** 0 if `k` exceeds `n`. */
-function binomial(n: number, k: number): number {
-  let ways = 1;
-  for (let nth = 1; nth <= k; nth++) ways = (ways * Math.max(0, n - nth + 1)) / nth;
-  return ways;
 }

@@ -1,0 +1,22 @@
+/** Tells a difference between two sets of runs from luck. */
+
+export interface Sample {
+  readonly hits: number;
+  readonly runs: number;
+}
+
+/** Fisher's exact test, one-sided. With equal true rates, it is true for at most `errorPercent` of all samples. */
+export function isMoreFrequent(one: Sample, other: Sample, errorPercent = 5): boolean {
+  const allHits = one.hits + other.hits;
+  let waysAsUneven = 0;
+  for (let hits = one.hits; hits <= allHits; hits++)
+    waysAsUneven += binomial(one.runs, hits) * binomial(other.runs, allHits - hits);
+  return 100 * waysAsUneven <= errorPercent * binomial(one.runs + other.runs, allHits);
+}
+
+/** 0 if `k` exceeds `n`. */
+function binomial(n: number, k: number): number {
+  let ways = 1;
+  for (let nth = 1; nth <= k; nth++) ways = (ways * Math.max(0, n - nth + 1)) / nth;
+  return ways;
+}
