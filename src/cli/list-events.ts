@@ -1,7 +1,7 @@
 /** The events that `replay --until` and `--follow` print in place of the timeline. */
 import { InputError } from '../api/inputs.ts';
+import { type EventFilter, eventListOf } from '../explain/trace/event-list.ts';
 import type { RunOptions, TimelineStep } from '../run/index.ts';
-import { type EventFilter, eventListOf } from '../run/trace/event-list.ts';
 import { nearest } from '../scenario/index.ts';
 import type { Terminal } from './terminal.ts';
 

@@ -1,10 +1,10 @@
 /** `tutti replay --logs`: executes a run once, and prints only its log. */
 import { InputError } from '../api/inputs.ts';
+import { type EventFilter, isUntil } from '../explain/trace/event-list.ts';
+import { RunLog } from '../explain/trace/run-log.ts';
 import { ExitCode } from '../judge/exit-codes.ts';
 import { findingLogLines, type LogLine, logLineFormatter, logLines } from '../report/log-text.ts';
 import { machineNameOf, nodeNamesOf, type RunOptions, runWithDetails } from '../run/index.ts';
-import { type EventFilter, isUntil } from '../run/trace/event-list.ts';
-import { RunLog } from '../run/trace/run-log.ts';
 import type { TraceEntry } from '../simulator/index.ts';
 import { didYouMean } from '../values/wording.ts';
 import { differenceText, listNames, openRun, type RunChoice } from './open-run.ts';

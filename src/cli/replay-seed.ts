@@ -2,14 +2,15 @@
  * `tutti replay SCENARIO.yaml` for a run that does not fail, and so has no failure file. It shows what the faults have
  * hit, which a user needs to aim them. With `--set`, the run may still have a finding.
  */
+
+import { timelineOf, timelineOfFaults } from '../explain/causes.ts';
+import type { EventFilter } from '../explain/trace/event-list.ts';
 import { markOutputFile } from '../files/output-marker.ts';
 import { type ExitCode, exitCodeOf } from '../judge/exit-codes.ts';
 import { judgementOf, judgeRun } from '../judge/index.ts';
 import { commandLine } from '../report/index.ts';
 import { seedReplayText } from '../report/seed-replay-text.ts';
 import { type RunResult, runWithDetails, signatureOf, traceOf } from '../run/index.ts';
-import type { EventFilter } from '../run/trace/event-list.ts';
-import { timelineOf, timelineOfFaults } from '../timeline/causes.ts';
 import { inspectIfAsked, type inspectOptions } from './inspect.ts';
 import { listEvents, stepsJson } from './list-events.ts';
 import { type OpenedRun, openRun, type RunChoice } from './open-run.ts';

@@ -4,6 +4,8 @@
  */
 
 import { defined } from '../base/assert.ts';
+import { causesIn, timelineOf } from '../explain/causes.ts';
+import { stepOf } from '../explain/trace/event-list.ts';
 import { type PreparedScenario, runOptionsOf, withLeadingSignature } from '../harness/prepare.ts';
 import {
   awaitsVariations,
@@ -27,10 +29,8 @@ import {
   traceOf,
   withEachSignatureFirst,
 } from '../run/index.ts';
-import { stepOf } from '../run/trace/event-list.ts';
 import type { TraceEntry, Tracer } from '../simulator/index.ts';
 import { type Decisions, faultName, idOf, patternOf } from '../simulator/random/index.ts';
-import { causesIn, timelineOf } from '../timeline/causes.ts';
 import { type Changes, changesSinceRecording, isCodeChanged } from './changes.ts';
 import {
   compressCheckpoints,

@@ -5,6 +5,7 @@ import { basename, dirname, extname, resolve } from 'node:path';
 import { defined } from '../base/assert.ts';
 import type { Profile } from '../chaos/index.ts';
 import type { ContractViolation, Protocol } from '../contract/index.ts';
+import { timelineOf } from '../explain/causes.ts';
 import { kindOf } from '../files/read.ts';
 import { ProgramError, programSystem } from '../programs/index.ts';
 import {
@@ -33,7 +34,6 @@ import {
 import { nextVersionOf } from '../scenario/programs.ts';
 import type { SystemUnderTest } from '../simulator/index.ts';
 import { type Schedule, scheduleOfSeed, seedOf } from '../simulator/random/index.ts';
-import { timelineOf } from '../timeline/causes.ts';
 import { didYouMean } from '../values/wording.ts';
 import { rejectBrokenOpen, rejectBrokenSteps } from './broken-page.ts';
 import { registry } from './built-in-protocols.ts';

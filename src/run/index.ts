@@ -1,5 +1,6 @@
 /** Runs a scenario, and has the judge decide the verdict of a run or a batch. */
 
+export { describeEvent, type NameOf } from '../explain/trace/describe.ts';
 export { type Batch, batchOf } from './batch.ts';
 export { type Execution, type Progress, type RunOptions, traceOf } from './execution.ts';
 export { materializeExecution } from './materialize.ts';
@@ -32,6 +33,5 @@ export { knownNamesOf, machineNameOf, nodeNamesOf } from './setup/known-names.ts
 export { buildNodeLayout, ScheduleError, SetupError } from './setup/layout.ts';
 export { protocolSystem } from './setup/protocol-system.ts';
 export { topologyOf } from './setup/simulator-config.ts';
-export { describeEvent, type NameOf } from './trace/describe.ts';
-export type { Trace } from './trace/recorder.ts';
+export type { Trace } from './trace.ts';
 export { usualBodyBytes } from './workload/body.ts';

@@ -6,11 +6,11 @@
 
 import { getOrCreate } from '../base/maps.ts';
 import type { Violation } from '../contract/index.ts';
+import { describeEvent } from '../explain/trace/describe.ts';
 import { formatDuration } from '../scenario/index.ts';
 import { findDivergence, type TraceEntry } from '../simulator/index.ts';
 import { type Execution, type ExecutionOptions, execute, type RunOptions } from './execution.ts';
 import { nameOfRun, type RunIdentity, type RunResult } from './result.ts';
-import { describeEvent } from './trace/describe.ts';
 
 export interface SelfCheck extends RunIdentity {
   /** Undefined if both executions were the same. */

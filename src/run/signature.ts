@@ -7,18 +7,18 @@
 
 import type { MessageCheck } from '../checker/index.ts';
 import type { ContractViolation, NodeId, Violation } from '../contract/index.ts';
+import { explainDivergence } from '../explain/evidence/changes.ts';
+import { followUpsOf, type TakenUsOf } from '../explain/evidence/cursors.ts';
+import type { Disks, StoredFile } from '../explain/evidence/disks.ts';
+import { Evidence, type Explanation } from '../explain/evidence/explanation.ts';
+import { explainByLoss, explainMissing } from '../explain/evidence/missing.ts';
+import { explainExit, explainStall } from '../explain/evidence/stalls.ts';
+import { explainAlteration, explainDuplicate, explainOrder } from '../explain/evidence/wrong-output.ts';
 import { allowedExitProperty } from '../simulator/diagnosis.ts';
 import type { Simulator } from '../simulator/index.ts';
-import { explainDivergence } from './evidence/changes.ts';
-import { followUpsOf, type TakenUsOf } from './evidence/cursors.ts';
-import type { Disks, StoredFile } from './evidence/disks.ts';
-import { Evidence, type Explanation } from './evidence/explanation.ts';
-import { explainByLoss, explainMissing } from './evidence/missing.ts';
-import { explainExit, explainStall } from './evidence/stalls.ts';
-import { explainAlteration, explainDuplicate, explainOrder } from './evidence/wrong-output.ts';
 import type { Execution } from './execution.ts';
 import type { StuckCause } from './result.ts';
-import type { Trace } from './trace/recorder.ts';
+import type { Trace } from './trace.ts';
 
 const lost = 'a message is lost';
 const waits = 'a message waits although no fault is active';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
+import { printableLines, RunLog } from '../../src/explain/trace/run-log.ts';
 import { run } from '../../src/run/index.ts';
-import { printableLines, RunLog } from '../../src/run/trace/run-log.ts';
 import type { TraceEntry } from '../../src/simulator/index.ts';
 import { runAlone } from '../support/single-program.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';

@@ -138,7 +138,7 @@ const pureFolders = new Set([
   'scenario',
   'checker',
   'run',
-  'timeline',
+  'explain',
 ]);
 
 const bannedGlobals = new Set([

@@ -1,5 +1,6 @@
 import { InputError } from '../../api/inputs.ts';
 import { itemAt } from '../../base/lists.ts';
+import type { EventFilter } from '../../explain/trace/event-list.ts';
 import type { ExplainedFailure, Failure } from '../../failures/failure.ts';
 import { type Replay, replay, replayOptionsOf, type Variations } from '../../failures/replay.ts';
 import { markOutputFile } from '../../files/output-marker.ts';
@@ -8,7 +9,6 @@ import { judgementOf, kindOfFinding } from '../../judge/index.ts';
 import { optionFlag } from '../../report/command.ts';
 import { commandLine, replayText } from '../../report/index.ts';
 import type { TimelineStep } from '../../run/index.ts';
-import type { EventFilter } from '../../run/trace/event-list.ts';
 import { seedOf } from '../../simulator/random/index.ts';
 import { duration, readQuantity } from '../../values/units.ts';
 import {

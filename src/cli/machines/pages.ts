@@ -1,5 +1,6 @@
 /** `replay --screens` and `replay --playwright`: what the users in browsers have seen. */
 import { InputError } from '../../api/inputs.ts';
+import { timelineOf } from '../../explain/causes.ts';
 import { markOutputFile } from '../../files/output-marker.ts';
 import { requireWritable, writeAtomically } from '../../files/write.ts';
 import { ExitCode } from '../../judge/exit-codes.ts';
@@ -8,7 +9,6 @@ import { failureReportOf, type RunResult, traceOf } from '../../run/index.ts';
 import type { Moment } from '../../run/moment.ts';
 import { tracePages } from '../../run/screens.ts';
 import type { ScenarioError } from '../../scenario/index.ts';
-import { timelineOf } from '../../timeline/causes.ts';
 import { optionsOfVisit } from '../exec-words.ts';
 import { openRun, type RunChoice } from '../open-run.ts';
 import { allowOnly, type OptionValues } from '../options.ts';

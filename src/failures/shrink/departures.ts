@@ -6,7 +6,7 @@
 
 import { getOrCreate } from '../../base/maps.ts';
 import type { MessageId, NodeId } from '../../contract/index.ts';
-import { isSegment, mentions, messageFinder } from '../../run/trace/mentions.ts';
+import { isSegment, mentions, messageFinder } from '../../explain/trace/mentions.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
 import type { FaultTime, Schedule, ScheduledOperation } from '../../simulator/random/index.ts';
 

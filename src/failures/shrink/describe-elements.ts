@@ -1,7 +1,8 @@
 /** Puts the elements of a run into words. */
+
+import { isTcpPacket } from '../../explain/trace/mentions.ts';
+import { summaryOf } from '../../explain/trace/traffic/summary.ts';
 import { describeEvent, type NameOf } from '../../run/index.ts';
-import { isTcpPacket } from '../../run/trace/mentions.ts';
-import { summaryOf } from '../../run/trace/traffic/summary.ts';
 import { formatDuration } from '../../scenario/index.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
 import {

@@ -4,6 +4,7 @@
  */
 
 import { defined } from '../../base/assert.ts';
+import { causesIn } from '../../explain/causes.ts';
 import {
   type PreparedScenario,
   runOptionsOf,
@@ -12,7 +13,6 @@ import {
   withShortTimeLimit,
 } from '../../harness/prepare.ts';
 import { endsAtRealLimit, failureReportOf } from '../../run/index.ts';
-import { causesIn } from '../../timeline/causes.ts';
 import { isCodeChanged } from '../changes.ts';
 import {
   type CounterexampleElement,

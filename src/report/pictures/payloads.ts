@@ -1,6 +1,6 @@
 /** The whole content of an event as text. */
 import { isUtf8 } from 'node:buffer';
-import { maskedPayloads } from '../../run/trace/mentions.ts';
+import { maskedPayloads } from '../../explain/trace/mentions.ts';
 
 /** The first bytes of WebSocket frames with text or binary data (RFC 6455, 5.2). */
 const dataFrames = [0x01, 0x02, 0x81, 0x82];

@@ -3,6 +3,8 @@
  * keeps its timeline, its faults, and its last events.
  */
 import type { NodeId } from '../../contract/index.ts';
+import { causesIn, givenOf, timelineOfFaults } from '../../explain/causes.ts';
+import { printableLines, RunLog } from '../../explain/trace/run-log.ts';
 import {
   type RunOptions,
   type RunResult,
@@ -14,9 +16,7 @@ import {
   withEachSignatureFirst,
 } from '../../run/index.ts';
 import { pagesOf } from '../../run/screens.ts';
-import { printableLines, RunLog } from '../../run/trace/run-log.ts';
 import { eventKinds, isObservation, type Simulator, type TraceEntry } from '../../simulator/index.ts';
-import { causesIn, givenOf, timelineOfFaults } from '../../timeline/causes.ts';
 import { formatCount, pluralize } from '../format.ts';
 import { type DiagramData, levels, type Row, type Span } from './diagram-data.ts';
 import { payloadOf } from './payloads.ts';

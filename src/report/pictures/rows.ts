@@ -4,12 +4,12 @@
  */
 import { itemAt } from '../../base/lists.ts';
 import type { Message, MessageId, NodeId } from '../../contract/index.ts';
+import type { Given } from '../../explain/timeline/timeline.ts';
+import { isHeartbeat, promptUs, textOf } from '../../explain/timeline/transfer-text.ts';
+import { idFinder } from '../../explain/trace/mentions.ts';
+import { type Transfer, transfersOf } from '../../explain/trace/transfers.ts';
 import { describeEvent } from '../../run/index.ts';
-import { idFinder } from '../../run/trace/mentions.ts';
-import { type Transfer, transfersOf } from '../../run/trace/transfers.ts';
 import { broadcastOf, diskArgumentsOf, isFault, isPacketEntry, type TraceEntry } from '../../simulator/index.ts';
-import type { Given } from '../../timeline/timeline.ts';
-import { isHeartbeat, promptUs, textOf } from '../../timeline/transfer-text.ts';
 import { shortDuration } from '../format.ts';
 import type { Level, Row } from './diagram-data.ts';
 

@@ -4,10 +4,10 @@
  */
 
 import type { NodeId } from '../../contract/index.ts';
+import { isEvent } from '../../explain/trace/event-list.ts';
 import { type PreparedScenario, runOptionsOf } from '../../harness/prepare.ts';
 import { type Execution, execute } from '../../run/execution.ts';
 import { findingsOf } from '../../run/facts/findings.ts';
-import { isEvent } from '../../run/trace/event-list.ts';
 import type { Simulator, TraceEntry, Tracer } from '../../simulator/index.ts';
 import { mix32 } from '../../simulator/random/index.ts';
 import { retryOnSpuriousTimeout, runWithSharedTimeLimit } from '../../simulator/sandbox/time-limit.ts';

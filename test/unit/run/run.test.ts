@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { causesIn } from '../../../src/explain/causes.ts';
 import { runWithDetails, traceOf } from '../../../src/run/index.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
-import { causesIn } from '../../../src/timeline/causes.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
 import { resultWith, violationOf } from '../../support/results.ts';
 

@@ -2,10 +2,10 @@ import { describe, expect, it } from 'vitest';
 import type { ScenarioFault } from '../../../../src/api/index.ts';
 import { prepareScenario } from '../../../../src/api/inputs.ts';
 import type { AnyPacket, Host, Protocol } from '../../../../src/contract/index.ts';
+import { describeEvent } from '../../../../src/explain/trace/describe.ts';
 import { runOptionsOf } from '../../../../src/harness/prepare.ts';
 import { execute, traceOf } from '../../../../src/run/execution.ts';
 import { materializeExecution } from '../../../../src/run/materialize.ts';
-import { describeEvent } from '../../../../src/run/trace/describe.ts';
 import { type Schedule, scheduleOfSeed } from '../../../../src/simulator/random/index.ts';
 
 type Handler = (host: Host<AnyPacket>) => void;

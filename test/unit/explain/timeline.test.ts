@@ -1,0 +1,492 @@
+import { describe, expect, it } from 'vitest';
+import { makeMessage, type Violation } from '../../../src/contract/index.ts';
+import { timelineOf } from '../../../src/explain/causes.ts';
+import {
+  asked,
+  c1,
+  c2,
+  c3,
+  db,
+  delivers,
+  first,
+  message,
+  nodes,
+  operation,
+  outage,
+  passed,
+  report,
+  restart,
+  second,
+  sender,
+  server,
+  socket,
+  start,
+  text,
+  uploaded,
+} from '../../support/chat-trace.ts';
+import { violationOf } from '../../support/results.ts';
+import { type PartialEntry as Entry, entryWith } from '../../support/trace.ts';
+
+/** Each entry is an event, 10 ms after the one before. Without a finding, c2 is stuck a minute later. */
+function stepsOf(trace: readonly (Entry | readonly Entry[])[], finding?: Partial<Violation>) {
+  const entries = trace.flat().map((entry, at) => entryWith({ event: at + 1, cause: at, atUs: at * 10_000, ...entry }));
+  const { event, atUs } = entries.at(-1)!;
+  const stuck: Violation = {
+    kind: 'stuck',
+    property: 'liveness',
+    check: 'cannot-receive',
+    description: '',
+    nodes: [3],
+    event,
+    atUs: atUs + 60_000_000,
+  };
+  const found = { ...violationOf('all-or-nothing/undelivered'), event, atUs, ...finding };
+  return timelineOf({ entries, nodes, lastEvent: event }, { violations: [finding ? found : stuck] });
+}
+
+function timeline(...given: Parameters<typeof stepsOf>): string[] {
+  return stepsOf(...given).map(
+    ({ text, mark }) => `${{ fault: '! ', violation: '✗ ', none: '' }[mark ?? 'none']}${text}`,
+  );
+}
+
+/** The patterns match lines in this order. Other lines may come between them. */
+function expectInOrder(lines: readonly string[], ...patterns: readonly RegExp[]): void {
+  expect(lines.join('\n')).toMatch(new RegExp(patterns.map(({ source }) => source).join('.*\n[^]*?')));
+}
+
+const prints = (line: string) => report(server, 'printed', line);
+const heal: Entry = { what: 'heal' };
+const skipped = { kind: 'not-delivered', messageId: 'c1-2', related: 'c1-3', nodes: [c2] } as const;
+
+describe('rule 1: the path of the message', () => {
+  it('ends at the duplicate, although the same event delivers another message', () => {
+    const inOneEvent = [delivers(c2, 'c1-1'), delivers(c2, 'c1-2')].map((entry) => ({ ...entry, event: 100 }));
+    const trace = [start, passed('c1-1'), uploaded('c1-2'), first.answers(text('c1-1') + text('c1-2')), inOneEvent];
+    const lines = timeline(trace, { kind: 'duplicated', messageId: 'c1-1', nodes: [c2] });
+    expect(lines.at(-1)).toBe('✗ c2 delivers c1-1 to its user again');
+  });
+
+  it('has each hop, and no other message', () => {
+    const trace = [
+      start,
+      passed('c1-1'),
+      passed('c1-2'),
+      passed('c1-3'),
+      first.answers(text('c1-2')),
+      delivers(c2, 'c1-2'),
+    ];
+    const lines = timeline(trace, { kind: 'duplicated', messageId: 'c1-2', nodes: [c2] });
+    const [sent, delivered] = [/server sends c1-2 to c2/, /c2 delivers c1-2/];
+    expectInOrder(
+      lines,
+      /c1 sends c1-2 to server/,
+      /server receives c1-2/,
+      sent,
+      delivered,
+      sent,
+      /✗ c2 delivers c1-2/,
+    );
+    expect(lines.join()).not.toMatch(/c1-[13]|some words/);
+  });
+
+  it('says that a write is never read', () => {
+    const lines = timeline([start, passed('c1-1'), uploaded('c1-2'), first.write(server, text('c1-2'))]);
+    expectInOrder(lines, /server sends c1-2 to c2.*never reads/, /✗/);
+  });
+
+  it('shows who has ended the connection of that write, and no later probe', () => {
+    const again = socket(c1, server, 2);
+    const later = [again.connect, asked('c1-3'), ...again.asks(text('c1-3')), ...again.answers(text('c1-3'))];
+    const unread = [sender.call(server, 'close'), asked('c1-2'), sender.write(c1, text('c1-2'))];
+    const lines = timeline([start, unread, later, delivers(c1, 'c1-3'), heal], {
+      kind: 'lost',
+      messageId: 'c1-2',
+      nodes: [c1],
+      atUs: 9e6,
+    });
+    expectInOrder(lines, /server closes its connection to c1/, /c1 sends c1-2 to server.*never reads/);
+    expect(lines.join()).not.toContain('c1-3');
+  });
+
+  it('leaves out the later snapshots of a message', () => {
+    const snapshot = (): Entry[] => [
+      { name: 'write', diskArguments: ['new', 0, message('c1-2').bytes] },
+      { name: 'sync', diskArguments: ['new'], cause: 1_000 },
+      { name: 'rename', diskArguments: ['new', 'state'] },
+    ];
+    const trace = [
+      start,
+      passed('c1-1'),
+      uploaded('c1-2'),
+      outage(c2),
+      snapshot(),
+      snapshot(),
+      snapshot(),
+      passed('c1-3'),
+    ];
+    const lines = timeline(trace, skipped).join('\n');
+    expect(lines.match(/writes c1-2/g)).toHaveLength(1);
+    expect(lines).not.toContain('had c1-2');
+  });
+
+  it('finds an id that two writes split', () => {
+    const trace = [start, asked('c1-2'), sender.asks('c1'), delivers(c1, 'c1-0'), sender.asks('-2 some words')];
+    expectInOrder(timeline(trace, skipped), /c1 sends c1-2 to server/, /server receives c1-2/);
+  });
+
+  it('follows the packets of a protocol, and shows the fault that hits one', () => {
+    const [post, show] = ['post', 'show'].map((kind) => ({ kind, message: message('c1-2') }));
+    const trace: Entry[] = [
+      asked('c1-2'),
+      { what: 'send', node: c1, other: server, detail: post, cause: 1 },
+      { what: 'receive', node: server, other: c1, detail: post, cause: 1 },
+      { what: 'lost', name: 'drop', node: server, other: c2, detail: show },
+      delivers(c2, 'c1-3'),
+    ];
+    expectInOrder(
+      timeline(trace, skipped),
+      /c1 sends c1-2 to server: post/,
+      /! the network loses show/,
+      /✗.*c1-3.*without c1-2/,
+    );
+  });
+
+  it('runs on to the delivery that makes a skip a violation', () => {
+    const trace = [
+      start,
+      asked('c1-2'),
+      passed('c1-3'),
+      sender.asks(text('c1-2')),
+      delivers(c1, 'c1-2'),
+      passed('c1-4'),
+    ];
+    const lines = timeline(trace, { ...skipped, nodes: [c2, c1], event: 11, atUs: 100_000 });
+    expectInOrder(lines, /c2 delivers c1-3 to its user, without c1-2/, /c1 sends c1-2 to server/);
+    expect(lines.filter((line) => line.startsWith('✗'))).toEqual(['✗ c1 delivers c1-2 to its user']);
+    expect(lines.at(-1)).toMatch(/^✗/);
+  });
+
+  it('shows the unusual characters of the text', () => {
+    const broadcast = { kind: 'broadcast', room: 'general', message: makeMessage('c1-2', 'a\nb 🎻 🎺') };
+    expect(timeline([operation(c1, broadcast)], skipped)[0]).toMatch(/c1-2 \(with the characters \\n 🎻\)/);
+  });
+
+  it('has each deletion of a copy, but no truncation that spares it', () => {
+    const disk = (name: string, ...diskArguments: (string | number | Uint8Array)[]) =>
+      ({ name, diskArguments }) as Entry;
+    const copies = ['a', 'b', 'c', 'd'].map((file) => disk('write', file, 0, message('c1-2').bytes));
+    const deletions = [
+      disk('truncate', 'a', 100),
+      disk('remove', 'b'),
+      disk('truncate', 'c', 0),
+      disk('rename', 'x', 'd'),
+    ];
+    expect(timeline([asked('c1-2'), copies, deletions], skipped).filter((line) => line.includes('had c1-2'))).toEqual([
+      'server deletes b  (b had c1-2; a still has it)',
+      'server truncates c  (c had c1-2; a still has it)',
+      '✗ server renames x to d  (d had c1-2; a still has it)',
+    ]);
+  });
+
+  it('counts only a sync that was issued after the write', () => {
+    const write: Entry = { name: 'write', diskArguments: ['log', 0, message('c1-2').bytes] };
+    const withSyncFrom = (cause: number) =>
+      timeline([asked('c1-2'), write, { name: 'sync', diskArguments: ['log'], cause }], { ...skipped, kind: 'lost' });
+    expect(withSyncFrom(1).join()).toContain('without a sync');
+    expectInOrder(withSyncFrom(2), /server writes c1-2 to log/, /server syncs log/);
+  });
+});
+
+describe('rule 2: the faults', () => {
+  const many = Array.from({ length: 40 }, () => restart(server)).flat();
+
+  it('are all named if they hit the path: the nearest singly, and the others in one line', () => {
+    const pause: Entry = { what: 'pause' };
+    const trace = [start, pause, many, asked('c1-2'), outage(c2), restart(c3), many, passed('c1-3')];
+    const lines = timeline(trace, skipped);
+    expectInOrder(
+      lines,
+      /\(78 other faults, .* not shown: server is paused; server crashes\)/,
+      /c2 goes offline, until/,
+    );
+    expect(lines.filter((line) => line.startsWith('!'))).toHaveLength(5);
+    expect(lines.length).toBeLessThanOrEqual(14);
+  });
+
+  it('have no line if other messages have got through since', () => {
+    const survived = [1, 2, 3, 4, 5, 6].flatMap((nth) => [...restart(server), ...passed(`c1-1${nth}`)]);
+    const lines = timeline([start, survived, outage(c2), uploaded('c1-2'), passed('c1-3')], skipped);
+    expect(lines.filter((line) => line.startsWith('!'))).toEqual([expect.stringContaining('c2 goes offline')]);
+  });
+
+  it('have one line for a crash loop, with its error and the input before the first exit', () => {
+    const exit: Entry[] = [
+      { what: 'exit-reason', detail: 'bad JSON' },
+      { what: 'crash', name: 'exit', atUs: 40_000 },
+      { what: 'boot' },
+    ];
+    const later = exit.map((entry) => ({ ...entry, atUs: 1_000_000 }));
+    const lines = timeline([
+      start.slice(0, 2),
+      sender.asks('').slice(0, 1),
+      sender.asks('{"say":'),
+      exit,
+      later,
+      later,
+    ]);
+    expectInOrder(lines, /c1 sends to server: \{"say":/, /! server ends with bad JSON.*the first of 3/);
+    expect(lines.filter((line) => line.startsWith('!'))).toHaveLength(1);
+  });
+});
+
+describe('rule 3: the commands next to the story', () => {
+  it('have the request that an outage leaves without a reply', () => {
+    const polls = [1, 2, 3].flatMap(() => [...first.asks('take job'), ...first.answers('none')]);
+    const trace = [start, polls, uploaded('c1-1'), first.asks('take job'), outage(c2)];
+    const lines = timeline(trace, { kind: 'lost', messageId: 'c1-1', nodes: [c2] });
+    expectInOrder(lines, /c2 sends to server: take job {2}\(no reply yet\)/, /! c2 goes offline/);
+  });
+
+  const pings = (on: typeof first) =>
+    Array.from({ length: 5 }, () => [...on.asks('ping'), ...on.answers('pong')]).flat();
+
+  it('have the cursor of a reconnect and the request that it causes, but no heartbeats', () => {
+    const backend = socket(server, db);
+    const reconnect = [second.connect, ...second.asks('subscribe general after 2'), ...backend.asks('select from 3')];
+    const trace = [
+      start,
+      backend.connect,
+      passed('c1-1'),
+      outage(c2),
+      uploaded('c1-2'),
+      reconnect,
+      pings(second),
+      passed('c1-3', second),
+    ];
+    const lines = timeline(trace, skipped);
+    expectInOrder(
+      lines,
+      /c2 goes offline/,
+      /c2 sends to server: subscribe general after 2/,
+      /server sends to db: select/,
+      /✗/,
+    );
+    expect(lines.join()).not.toMatch(/p[io]ng/);
+  });
+
+  it('have the reply to a message that goes no further', () => {
+    const backend = socket(server, db);
+    const trace = [
+      start,
+      backend.connect,
+      uploaded('c1-2'),
+      backend.asks(text('c1-2')),
+      backend.answers('-ERR out of memory\r\n'),
+    ];
+    expectInOrder(
+      timeline(trace, { kind: 'lost', messageId: 'c1-2', nodes: [c1] }),
+      /server sends c1-2 to db/,
+      /db sends to server: ERR out/,
+    );
+  });
+
+  it('have the request with which a worker takes a job', () => {
+    const trace = [start, first.asks('BRPOP jobs'), uploaded('c1-2'), first.answers(text('c1-2')), restart(c2)];
+    const lines = timeline(trace, { kind: 'lost', messageId: 'c1-2', nodes: [c1] });
+    expectInOrder(lines, /c2 sends to server: BRPOP/, /c2 receives c1-2/, /! c2 crashes/);
+  });
+
+  it('have the end of the connection that a stuck client has used', () => {
+    const reconnect = [first.call(c2, 'error', { errno: 'ECONNRESET' }), second.connect, ...second.asks('hello')];
+    const lines = timeline([start, passed('c1-1'), reconnect, uploaded('c1-2'), pings(second)]);
+    expectInOrder(lines, /server sends c1-1 to c2/, /ECONNRESET/, /hello/, /server receives c1-2/);
+  });
+
+  it('have what a program prints about the message, and about no other', () => {
+    const logged = (id: string) => [...uploaded(id), prints(`${id} is stored`)];
+    const trace = [
+      start,
+      logged('c1-1'),
+      first.answers(text('c1-1')),
+      delivers(c2, 'c1-1'),
+      logged('c1-2'),
+      passed('c1-3'),
+    ];
+    expect(timeline(trace, skipped).filter((line) => line.includes('prints'))).toEqual([
+      'server prints: c1-2 is stored',
+    ]);
+  });
+
+  it('are the causes of an event, if the finding has no message', () => {
+    const received: Entry = { what: 'receive', other: c1, detail: { kind: 'vote' } };
+    const lines = timeline(
+      [{ what: 'boot', node: c1 } as const, received, report(server, 'becameLeader', 1, 2)].map((each, at) => ({
+        ...each,
+        event: Math.min(at + 1, 2),
+      })),
+      { nodes: [server] },
+    );
+    expectInOrder(lines, /c1 boots/, /server receives vote/, /✗ server reports becameLeader/);
+  });
+});
+
+describe('rule 4: the differences from healthy traffic', () => {
+  const backend = socket(server, db);
+  const unusual = (...given: Parameters<typeof timeline>) =>
+    timeline(...given).filter((line) => /\((new|stopped|never repeated)/.test(line));
+  const stored = (id: string) => [...uploaded(id), ...backend.asks(`count ${id.length}`), prints('row 7 is stored')];
+  const handled = (id: string) => [...stored(id), ...first.answers(text(id)), delivers(c2, id)];
+
+  it('have a new command and new output, but not those of each message or each start', () => {
+    const trouble = [
+      ...restart(server),
+      prints('pid 2 starts'),
+      prints('room is empty'),
+      ...backend.asks('forget general'),
+    ];
+    const trace = [
+      prints('pid 1 starts'),
+      start,
+      backend.connect,
+      handled('c1-1'),
+      trouble,
+      stored('c1-2'),
+      handled('c1-3'),
+    ];
+    expect(unusual(trace, skipped)).toEqual([
+      'server prints: room is empty  (new)',
+      'server sends to db: forget general  (new)',
+    ]);
+  });
+
+  it('learn from messages after the finding, as a shrunk run must', () => {
+    const trace = [start, backend.connect, outage(c2), backend.asks('forget general'), stored('c1-2'), passed('c1-3')];
+    const event = trace.flat().length;
+    expect(unusual([...trace, handled('c1-4')], { ...skipped, event, atUs: (event - 1) * 10_000 })).toEqual([
+      'server sends to db: forget general  (new)',
+    ]);
+  });
+
+  it('have a new command in a fault, although other jobs get through meanwhile', () => {
+    const other = socket(c3, server);
+    const job = (id: string) => [...uploaded(id), ...other.answers(text(id)), delivers(c3, id)];
+    const taken = [...uploaded('c1-2'), ...first.answers(text('c1-2'))];
+    const deploy: Entry[] = [{ node: c2, what: 'signal', name: 'SIGTERM' }, ...first.asks('delete consumer')];
+    const meanwhile = [...uploaded('c1-4'), ...deploy, ...other.answers(text('c1-4')), delivers(c3, 'c1-4')];
+    const trace = [start, other.connect, job('c1-1'), taken, job('c1-3'), meanwhile, job('c1-5'), heal];
+    expect(unusual(trace, { kind: 'lost', messageId: 'c1-2', nodes: [c1], atUs: 9e6 })).toEqual([
+      'c2 sends to server: delete consumer  (new)',
+    ]);
+  });
+
+  it('leave out what happens in another situation', () => {
+    const other = (word: string) => [...restart(db), prints(`${word} failed`)];
+    const trace = [
+      start,
+      other('before'),
+      passed('c1-1'),
+      uploaded('c1-2'),
+      passed('c1-4'),
+      other('after'),
+      passed('c1-5'),
+      heal,
+    ];
+    const lines = timeline(trace, { kind: 'not-delivered', messageId: 'c1-2', nodes: [c2], atUs: 9e6 });
+    expect(lines.join()).not.toContain('failed');
+    expect(lines).toContain('(1 other fault is not shown)');
+  });
+
+  it('are at most five, and the alarming ones among them', () => {
+    const words = ['one', 'two', 'three', 'four', 'five', 'six', 'refused'];
+    const chatter = words.flatMap((word) => [
+      prints(word),
+      ...backend.asks(`${word}?`),
+      ...backend.answers(`${word}!`),
+    ]);
+    const lines = unusual(
+      [start, backend.connect, passed('c1-1'), outage(c2), uploaded('c1-2'), chatter, passed('c1-3')],
+      skipped,
+    );
+    expect(lines.length).toBeLessThanOrEqual(5);
+    expect(lines).toContain('server prints: refused  (new)');
+  });
+
+  /** The entries happen in this second. */
+  const at = (second: number, ...entries: (Entry | readonly Entry[])[]) =>
+    entries.flat().map((entry) => ({ ...entry, atUs: second * 1_000_000 }));
+  const seconds = (from: number, to: number) => Array.from({ length: to - from }, (_, nth) => from + nth);
+
+  it('have a request that has stopped, but not one that ends with the boot or the workload', () => {
+    const migrations = seconds(0, 9).flatMap((nth) => at(nth / 100, first.asks(`migrate to ${nth}`)));
+    const work = (second: number) => at(second, passed(`c1-1${second}`), first.asks(`ack ${second}`));
+    const trace = [
+      at(0, start),
+      migrations,
+      seconds(1, 11).flatMap((second) => [...at(second, first.asks('poll'), first.asks('reclaim')), ...work(second)]),
+      seconds(11, 20).flatMap((second) => at(second, first.asks('poll'), first.asks('reclaim'))),
+      at(20, outage(c2), uploaded('c1-2')),
+      seconds(21, 60).flatMap((second) => at(second, first.asks('poll'))),
+    ];
+    expect(unusual(trace, { kind: 'not-delivered', messageId: 'c1-2', nodes: [c2], atUs: 99e6 })).toEqual([
+      'c2 sends to server: reclaim  (stopped: the last of 19 times)',
+    ]);
+  });
+
+  it('have neither the banner of each boot, nor a migration just before a fault', () => {
+    const banner = (pid: number) => [{ what: 'boot' } as const, prints(`pid ${pid} listens`)];
+    const migrations = seconds(0, 9).flatMap((nth) => at(nth / 100, backend.asks(`migrate to ${nth}`)));
+    const retries = seconds(2, 6).flatMap((nth) =>
+      at(nth, socket(server, db, nth).connect, socket(server, db, nth).asks('ping')),
+    );
+    const trace = [
+      at(0, banner(1), start, backend.connect),
+      migrations,
+      at(0.09, uploaded('c1-2'), { what: 'crash' }),
+      at(1, banner(2)),
+      retries,
+      seconds(6, 10).flatMap((second) => at(second, passed(`c1-1${second}`))),
+      at(60, heal),
+    ];
+    expect(unusual(trace, { kind: 'not-delivered', messageId: 'c1-2', nodes: [c2], atUs: 99e6 })).toEqual([]);
+  });
+
+  it('have a new close, and the request that was on that connection', () => {
+    const listening = [backend.connect, ...backend.asks('listen general')];
+    const trace = [listening, start, passed('c1-1'), restart(db), backend.call(server, 'close'), uploaded('c1-2')];
+    expect(unusual(trace)).toEqual([
+      'server sends to db: listen general  (never repeated)',
+      'server closes its connection to db  (new)',
+    ]);
+  });
+
+  it('have the request of a handshake that a stuck client never repeats', () => {
+    const trace = [start, passed('c1-1'), outage(c2), second.connect, second.asks('hello'), uploaded('c1-2')];
+    expectInOrder(unusual(trace), /subscribe general.*never repeated/, /hello.*new/);
+  });
+});
+
+it('ends at the read of a missing message that comes only after the skip', () => {
+  const trace = [start, uploaded('c1-2'), passed('c1-3'), first.answers(text('c1-2'))];
+  expect(stepsOf(trace, { ...skipped, event: 13 }).at(-1)?.text).toBe('c2 receives c1-2 from server');
+});
+
+it('shows the last leave and join in the room of a missing message', () => {
+  const changes = ['leave', 'join'].map((kind) => operation(c1, { kind, room: 'general', request: kind }));
+  expectInOrder(timeline([changes, asked('c1-1')]), /c1 .*leave general/, /c1 .*join general/, /c1-1/);
+});
+
+it('ends at the step back of a message, although its edits have more hops than a timeline has lines', () => {
+  const shows = (words: string) =>
+    report(c2, 'listed', 'general', { keptAbove: 0, keptBelow: 0, entries: [{ message: makeMessage('c1-1', words) }] });
+  const store = socket(server, db);
+  const edits = Array.from({ length: 10 }, (_, nth) => {
+    const request = `c1-edit-${nth}`;
+    const edit = { kind: 'edit', room: 'general', messageId: 'c1-1', request, text: `c1-1 ${request}` };
+    const hops = [sender.asks, store.asks, store.answers, store.asks, store.answers, first.answers];
+    return [operation(c1, edit), ...hops.flatMap((hop) => hop(edit.text)), shows(request)];
+  });
+  const finding = { kind: 'reverted', messageId: 'c1-1', related: 'c1-edit-9', room: 'general', nodes: [c2] } as const;
+  const lines = timeline([store.connect, start, passed('c1-1'), ...edits, shows('some words')], finding);
+  expectInOrder(lines, /c2 shows the edit c1-edit-9/, /✗ c2 shows the original of c1-1/);
+});
