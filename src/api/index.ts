@@ -32,6 +32,7 @@ export type { FindingIdentity, JudgedFinding, Judgement, OpenQuestion, Verdict, 
 export type { Colors } from '../report/format.ts';
 export type { CounterexampleTextOptions } from '../report/run-text.ts';
 export type { Batch } from '../run/batch.ts';
+export type { DescribedEvent, FirstDifference, NonDeterminism, SelfCheck } from '../run/non-determinism.ts';
 export type {
   Audit,
   Backlog,
@@ -51,7 +52,6 @@ export type {
   StuckCause,
   TimelineStep,
 } from '../run/result.ts';
-export type { DescribedEvent, FirstDifference, NonDeterminism, SelfCheck } from '../run/self-check.ts';
 export type { ScenarioError, SourceLocation } from '../scenario/errors.ts';
 export type { AcceptedFaults } from '../scenario/known.ts';
 export type { LossLimit } from '../scenario/lost-servers.ts';

@@ -31,3 +31,10 @@ export function escapeLineBreaks(text: string): string {
 function escapeCharacter(character: string): string {
   return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
 }
+
+/** One line of a program's output for a terminal. NUL bytes stay visible: they are the usual sign of a damaged file. */
+export function printable(line: string): string {
+  // biome-ignore lint/suspicious/noControlCharactersInRegex: a colour begins with ESC
+  const withoutColors = line.replace(/\x1b\[[\d;]*m/g, '');
+  return withoutColors.replaceAll('\0', '\\0').replace(/[\p{Cc}\p{Bidi_Control}]/gu, ' ');
+}

@@ -1,8 +1,9 @@
 /** The files of `--trace` and `--pcap`. They are written while the run happens, and survive a crash of this process. */
 
+import { describeEvent } from '../explain/trace/describe.ts';
 import { openStream } from '../files/write.ts';
 import { traceEndLine, traceHeaderLine, traceLine } from '../report/index.ts';
-import { describeEvent, nodeNamesOf, type RunOptions, type RunResult } from '../run/index.ts';
+import { nodeNamesOf, type RunOptions, type RunResult } from '../run/index.ts';
 import { InputError } from '../scenario/errors.ts';
 import type { ScenarioError } from '../scenario/index.ts';
 import type { SystemUnderTest, Tracer } from '../simulator/index.ts';

@@ -2,8 +2,9 @@
 import type { DiskReader, MessageId, NodeId, RoomId, Violation } from '../contract/index.ts';
 import { type Execution, execute, type RunOptions } from '../run/execution.ts';
 import type { CopiesBeforeLoss, ReplicaCopy } from '../run/result.ts';
+import type { NameOf } from '../run/trace.ts';
 import { eventKinds, type SimNode, type Simulator, type TraceEntry } from '../simulator/index.ts';
-import { describeEvent, type NameOf } from './trace/describe.ts';
+import { describeEvent } from './trace/describe.ts';
 import { mentions } from './trace/mentions.ts';
 
 /** The message that a violation is about. */

@@ -3,7 +3,7 @@
 import type { Replay } from '../failures/replay.ts';
 import type { Judgement } from '../judge/index.ts';
 import type { ModelPlan } from '../scenario/model.ts';
-import type { SearchResult } from '../search/exhaustive/index.ts';
+import type { SearchResult } from '../search/search-exhaustively.ts';
 import { type CommandCall, commandLine } from './command.ts';
 import { type Colors, formatCount, pluralize, shortDuration } from './format.ts';
 import { counterexampleJson, reportOf } from './json.ts';

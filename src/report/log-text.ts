@@ -1,8 +1,10 @@
 /** The log of a run as text, in the layout of `docker compose logs --timestamps`. */
+
+import { printable } from '../base/escape.ts';
 import { itemAt } from '../base/lists.ts';
-import { printable } from '../explain/trace/describe.ts';
+import { describeEvent } from '../explain/trace/describe.ts';
 import { type LogEntry, printableLines } from '../explain/trace/run-log.ts';
-import { describeEvent, type NameOf, type RunResult, signatureOf, withEachSignatureFirst } from '../run/index.ts';
+import { type NameOf, type RunResult, signatureOf, withEachSignatureFirst } from '../run/index.ts';
 import { type Colors, formatTimestamp } from './format.ts';
 import { failureTitle } from './violation.ts';
 

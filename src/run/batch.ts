@@ -2,8 +2,8 @@
 import { itemAt } from '../base/lists.ts';
 import { type BatchDimension, divergence, type Judgement, judgeBatch, merge } from '../judge/index.ts';
 import type { Scenario } from '../scenario/index.ts';
+import { describeNonDeterminism, type SelfCheck } from './non-determinism.ts';
 import { labelOfRun, type RunResult } from './result.ts';
-import { describeNonDeterminism, type SelfCheck } from './self-check.ts';
 
 export interface Batch extends Judgement {
   readonly scenario: string;

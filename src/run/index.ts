@@ -1,9 +1,9 @@
 /** Runs a scenario, and has the judge decide the verdict of a run or a batch. */
 
-export { describeEvent, type NameOf } from '../explain/trace/describe.ts';
 export { type Batch, batchOf } from './batch.ts';
 export { type Execution, type Progress, type RunOptions, traceOf } from './execution.ts';
 export { materializeExecution } from './materialize.ts';
+export type { SelfCheck } from './non-determinism.ts';
 export {
   auditCrashName,
   type Backlog,
@@ -28,10 +28,9 @@ export {
   withEachSignatureFirst,
 } from './result.ts';
 export { rejectMisuse, run, runWithDetails } from './run.ts';
-export { checkDeterminism, type SelfCheck } from './self-check.ts';
 export { knownNamesOf, machineNameOf, nodeNamesOf } from './setup/known-names.ts';
 export { buildNodeLayout, ScheduleError, SetupError } from './setup/layout.ts';
 export { protocolSystem } from './setup/protocol-system.ts';
 export { topologyOf } from './setup/simulator-config.ts';
-export type { Trace } from './trace.ts';
+export type { NameOf, Trace } from './trace.ts';
 export { usualBodyBytes } from './workload/body.ts';

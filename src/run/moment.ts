@@ -1,11 +1,10 @@
 /** Repeats a run up to a moment, for a look into its machines. */
 import type { NodeId } from '../contract/index.ts';
-import type { EventFilter } from '../explain/trace/event-list.ts';
 import type { ExecEnd, ExecRequest, SimNode, Simulator, TraceEntry } from '../simulator/index.ts';
 import { type Execution, execute, type RunOptions } from './execution.ts';
 
 /** The end of an event, or of all events up to a time. Events that one fault causes at once are not separated. */
-export type Moment = NonNullable<EventFilter['until']>;
+export type Moment = { readonly event: number } | { readonly atUs: number };
 
 /** `epilogue` is that of `Simulator.setEpilogue`, and `onEntry` gets the trace. The disks outlast the execution. */
 export function executeUntil(

@@ -54,3 +54,6 @@ export class TraceRecorder implements Tracer {
     return { entries: this.#entries, lastEvent: this.lastEvent, nodes };
   }
 }
+
+/** Names a node. Node 0 stands for no node, in events that concern no single one. */
+export type NameOf = (node: NodeId) => string;

@@ -7,7 +7,7 @@ import type { AnyPacket, NodeId } from '../contract/index.ts';
 import type { DiskCompletions, DiskOutcome } from './disk/context.ts';
 import type { EventLog } from './engine/event-log.ts';
 import { type EventQueue, kindOf, nodeOf, QueuedEvent } from './engine/event-queue.ts';
-import { eventKinds } from './engine/events.ts';
+import { eventKinds } from './events.ts';
 import { EncodedPacket, type Transport } from './network/transport.ts';
 import type { HandlerRunner } from './nodes/handler-runner.ts';
 import type { SimNode, SimNodes } from './nodes/node.ts';

@@ -20,7 +20,6 @@ export type { PowerLossDecisions } from './disk/disk.ts';
 export type { DiskFaults } from './disk/operations.ts';
 export type { FileTree } from './disk/volume.ts';
 export { Counters, type RunObserver } from './engine/event-log.ts';
-export { eventKinds } from './engine/events.ts';
 export { latencyDistribution } from './engine/latency.ts';
 export {
   broadcastOf,
@@ -44,6 +43,7 @@ export {
   type TraceEntry,
   type Tracer,
 } from './engine/trace.ts';
+export { eventKinds } from './events.ts';
 export type { LinkFault } from './network/link-faults.ts';
 export type { LinkModel, NetworkModel, RegionModel } from './network/packet-fate.ts';
 export type { PacketWatcher } from './network/transport.ts';
@@ -52,7 +52,7 @@ export { type ExecEnd, type ExecRequest, type Machine, type MachineHost, OutOfRe
 export type { SimNode } from './nodes/node.ts';
 export type { Box, PageControl, Screen, Sighting, WantedMessage } from './nodes/page.ts';
 export type { ProgramStatus } from './nodes/program-status.ts';
-export { type TabAction, type TabFault, tabActions } from './nodes/tab-faults.ts';
+export type { ProgramNodeSpec, SimNodeSpec } from './nodes/spec.ts';
 export { callSite, describeThrown } from './sandbox/stack-trace.ts';
 export { retryOnSpuriousTimeout } from './sandbox/time-limit.ts';
 export { runUserCode, type UserCodeResult } from './sandbox/user-code.ts';
@@ -70,12 +70,11 @@ export type {
   InstanceOptions,
   NeededMachines,
   NewDevice,
-  ProgramNodeSpec,
   ReadBack,
   RunCost,
   SetupState,
-  SimNodeSpec,
   SparedVolume,
   SystemLayout,
   SystemUnderTest,
 } from './system.ts';
+export { type TabAction, type TabFault, tabActions } from './tab-faults.ts';

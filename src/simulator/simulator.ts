@@ -32,13 +32,13 @@ import { nodeWithId, SimNode, type SimNodes } from './nodes/node.ts';
 import { ObservationValidator } from './nodes/observations.ts';
 import type { PageControl } from './nodes/page.ts';
 import { usersReachedBy } from './nodes/shared-network.ts';
+import type { SimNodeSpec } from './nodes/spec.ts';
 import { Timers } from './nodes/timers.ts';
 import type { Decision, Decisions } from './random/index.ts';
 import { watchBuiltins } from './sandbox/builtins.ts';
 import { installNondeterminismGuard } from './sandbox/guard.ts';
 import { runWithTimeLimit, Starved } from './sandbox/time-limit.ts';
 import { StateHasher } from './state-hash.ts';
-import type { SimNodeSpec } from './system.ts';
 
 export class Simulator {
   readonly nodes: SimNodes;

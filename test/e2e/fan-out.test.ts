@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { explore, replay, shrink, simulate } from '../../src/api/index.ts';
 import { prepareScenario } from '../../src/api/inputs.ts';
 import { Deadline } from '../../src/harness/deadline.ts';
-import { searchExhaustively } from '../../src/search/exhaustive/index.ts';
+import { searchExhaustively } from '../../src/search/search-exhaustively.ts';
 
 const bestEffort = {
   protocol: 'best-effort',

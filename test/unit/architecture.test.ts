@@ -44,7 +44,7 @@ const exemptions: readonly Exemption[] = [
   ),
   exempt('src/simulator/digest/seal.ts', 'Object.keys', 'sums over the properties of a packet, as above'),
   exempt('src/simulator/network/transport.ts', 'for…in', 'sums the sizes of properties, as above'),
-  exempt('src/run/facts/packet-counter.ts', 'Object.values', 'looks for bytes in a packet, in any order'),
+  exempt('src/run/counters/packet-counter.ts', 'Object.values', 'looks for bytes in a packet, in any order'),
   exempt('src/programs/node/thread/process.ts', 'prints or exits: process.exitCode', 'is the process of a program'),
   exempt('src/user/index.ts', 'prints or exits: console.log', 'runs in a client program, whose output reports quote'),
   ...['tabs', 'simulation'].map((name) =>

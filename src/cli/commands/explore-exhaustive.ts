@@ -19,8 +19,8 @@ import {
 import { SetupError } from '../../run/index.ts';
 import { formatError } from '../../scenario/index.ts';
 import { ignoredSections } from '../../search/exhaustive/deviations.ts';
-import { type SearchProgress, type SearchResult, searchExhaustively } from '../../search/exhaustive/index.ts';
 import { defaultOptions } from '../../search/explore.ts';
+import { type SearchProgress, type SearchResult, searchExhaustively } from '../../search/search-exhaustively.ts';
 import { errorJson } from '../errors.ts';
 import { planScenarios } from '../inputs.ts';
 import {

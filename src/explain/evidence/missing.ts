@@ -3,9 +3,9 @@
  * has met the message, such as the last holder for a client that was away. The headline has them.
  */
 
+import { printable } from '../../base/escape.ts';
 import { itemAt } from '../../base/lists.ts';
 import type { Violation } from '../../contract/index.ts';
-import { printable } from '../trace/describe.ts';
 import type { DiskFate, PowerLoss, Weakness } from './disks.ts';
 import { type Evidence, type Explanation, withFacts } from './explanation.ts';
 import { describeDrop, describeHolder, droppingRead, lastHolder, type Miss } from './last-holder.ts';

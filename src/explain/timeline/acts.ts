@@ -1,9 +1,11 @@
 /** What nodes do apart from passing messages on: commands, replies, output, and closes. Equal acts share a pattern. */
+
+import { printable } from '../../base/escape.ts';
 import { groupBy } from '../../base/lists.ts';
 import type { NodeId } from '../../contract/index.ts';
 import { isRoutine, templateOf } from '../../programs/routine-output.ts';
 import { isFault, isObservation } from '../../simulator/index.ts';
-import { describeEvent, printable } from '../trace/describe.ts';
+import { describeEvent } from '../trace/describe.ts';
 import type { Transfer } from '../trace/transfers.ts';
 import { endings } from './path-lines.ts';
 import type { Story } from './story.ts';

@@ -1,9 +1,9 @@
 /** Rule 1, for a finding about an edit, a deletion or a `state`: the requests, and the versions that clients have shown. */
 
+import { printable } from '../../base/escape.ts';
 import { itemAt } from '../../base/lists.ts';
 import type { ListEntry, MessageId, NodeId } from '../../contract/index.ts';
 import { changeOf, isObservation } from '../../simulator/index.ts';
-import { printable } from '../trace/describe.ts';
 import { describeReport } from './path-lines.ts';
 import { indicesOf, type Line, Rank, type Story } from './story.ts';
 import { shorten } from './transfer-text.ts';

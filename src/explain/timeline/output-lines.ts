@@ -10,9 +10,10 @@ import {
   operationOf,
   type TraceEntry,
 } from '../../simulator/index.ts';
+import { isTcpPacket } from '../../simulator/network/tcp-packet.ts';
 import { describeEvent } from '../trace/describe.ts';
 import { isEvent } from '../trace/event-list.ts';
-import { idFinder, isTcpPacket } from '../trace/mentions.ts';
+import { idFinder } from '../trace/mentions.ts';
 import { outputOf } from './acts.ts';
 import { describeReport } from './path-lines.ts';
 import { firstAndLast, indicesOf, type Line, Rank, type Story } from './story.ts';

@@ -1,5 +1,6 @@
 /** Rule 1, on the network: the writes and reads that carry the finding's messages, and what clients report about them. */
 
+import { printable } from '../../base/escape.ts';
 import { groupBy, itemAt, lastOf } from '../../base/lists.ts';
 import type { Message, MessageId, NodeId, Outcome } from '../../contract/index.ts';
 import { firstReadNumber } from '../../run/recovery/final-read.ts';
@@ -13,7 +14,7 @@ import {
   operationOf,
   type TraceEntry,
 } from '../../simulator/index.ts';
-import { countBytes, describeEvent, describeOperation, printable } from '../trace/describe.ts';
+import { countBytes, describeEvent, describeOperation } from '../trace/describe.ts';
 import { chainTo, type Transfer } from '../trace/transfers.ts';
 import { firstAndLast, indicesOf, isAboutStorage, type Line, Rank, type Story } from './story.ts';
 import { promptUs, transferLine } from './transfer-text.ts';

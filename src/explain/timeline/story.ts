@@ -2,8 +2,8 @@
 
 import { itemAt, lastOf } from '../../base/lists.ts';
 import type { Message, MessageId, NodeId, Violation } from '../../contract/index.ts';
+import type { NameOf } from '../../run/trace.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
-import type { NameOf } from '../trace/describe.ts';
 import { indexOfId } from '../trace/mentions.ts';
 import type { Transfer } from '../trace/transfers.ts';
 

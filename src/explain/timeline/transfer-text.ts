@@ -1,10 +1,11 @@
 /** The content of a transfer, short enough for one line. The text of each message is replaced by its id. */
 
 import { defined } from '../../base/assert.ts';
+import { printable } from '../../base/escape.ts';
 import { itemAt } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { MessageId } from '../../contract/index.ts';
-import { describePacket, printable } from '../trace/describe.ts';
+import { describePacket } from '../trace/describe.ts';
 import { type Decoded, soundsLikeHeartbeat, textOrSize } from '../trace/traffic/decoder.ts';
 import { decodeBytes, toLine } from '../trace/traffic/describe-bytes.ts';
 import type { Transfer } from '../trace/transfers.ts';

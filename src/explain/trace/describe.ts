@@ -1,14 +1,6 @@
-/** Describes events, and the reasons why a room makes no progress, in words. */
-
-import type { ClusterStatus, StallReason } from '../../checker/index.ts';
-import {
-  type AnyPacket,
-  type Message,
-  type NodeId,
-  type Operation,
-  observations,
-  type RoomId,
-} from '../../contract/index.ts';
+import { printable } from '../../base/escape.ts';
+import { type AnyPacket, type Message, type NodeId, type Operation, observations } from '../../contract/index.ts';
+import type { NameOf } from '../../run/trace.ts';
 import { formatDuration } from '../../scenario/index.ts';
 import type {
   ClockChange,
@@ -21,9 +13,6 @@ import type {
   TraceEntry,
 } from '../../simulator/index.ts';
 import { summaryOf } from './traffic/summary.ts';
-
-/** Names a node. Node 0 stands for no node, in events that concern no single one. */
-export type NameOf = (node: NodeId) => string;
 
 const tabPhrases: Readonly<Record<TabAction, string>> = {
   reload: 'reloads its page',
@@ -208,13 +197,6 @@ function describeLoss({ name, detail }: EntryOf<'lost'>, from: string, to: strin
   return `${packet} is lost, because ${to} is down`;
 }
 
-/** One line of a program's output for a terminal. NUL bytes stay visible: they are the usual sign of a damaged file. */
-export function printable(line: string): string {
-  // biome-ignore lint/suspicious/noControlCharactersInRegex: a colour begins with ESC
-  const withoutColors = line.replace(/\x1b\[[\d;]*m/g, '');
-  return withoutColors.replaceAll('\0', '\\0').replace(/[\p{Cc}\p{Bidi_Control}]/gu, ' ');
-}
-
 function firstLine(output: string): string {
   const [line = ''] = output.trim().split('\n', 1);
   return truncateText(printable(line), 120);
@@ -300,30 +282,6 @@ function isMessage(value: object): value is Message {
 
 function truncateText(text: string, maxLength: number): string {
   return text.length <= maxLength ? text : `${text.slice(0, maxLength - 1)}…`;
-}
-
-/** Why a room may make no progress: `r2 and r3 are down since 1.2s`. */
-export function describeVoters(room: RoomId, status: ClusterStatus, nameOf: NameOf): string {
-  const blockers = status.stallReasonsOf(room).map((blocker) => describeBlocker(blocker, nameOf));
-  if (blockers.length > 0) return blockers.join('; ');
-  const voters = status.votersOf(room);
-  return `${joinNames(voters, nameOf)} ${voters.length === 1 ? 'runs' : 'run, and packets pass between them'}`;
-}
-
-function describeBlocker(blocker: StallReason, nameOf: NameOf): string {
-  // Round down to milliseconds.
-  const since = `since ${formatDuration(blocker.sinceUs - (blocker.sinceUs % 1_000))}`;
-  if (blocker.kind === 'leaderless') return `shard ${blocker.shard} has no leader ${since}`;
-  const { kind, nodes } = blocker;
-  // A late node is paused or slow, or has a faulty disk or clock.
-  const how = { down: 'down', late: 'held up', 'cut-off': 'cut off' }[kind];
-  return `${joinNames(nodes, nameOf)} ${nodes.length === 1 ? 'is' : 'are'} ${how} ${since}`;
-}
-
-function joinNames(nodes: readonly NodeId[], nameOf: NameOf): string {
-  const all = nodes.slice(0, maxNamed).map(nameOf);
-  if (nodes.length > maxNamed) all.push(`${nodes.length - maxNamed} more`);
-  return all.length < 2 ? all.join('') : `${all.slice(0, -1).join(', ')} and ${all.at(-1)}`;
 }
 
 /** Empty for a crash between two handlers. */

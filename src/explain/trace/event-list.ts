@@ -1,9 +1,11 @@
 /** Lists the events of a run in words. */
 import type { NodeId } from '../../contract/index.ts';
 import { execute, type RunOptions } from '../../run/execution.ts';
+import type { Moment } from '../../run/moment.ts';
 import type { TimelineStep } from '../../run/result.ts';
+import type { NameOf } from '../../run/trace.ts';
 import { eventKinds, isFault, sidesOf, type TraceEntry } from '../../simulator/index.ts';
-import { describeEvent, type NameOf } from './describe.ts';
+import { describeEvent } from './describe.ts';
 import { mentions } from './mentions.ts';
 
 /** A trace of twice this length drops its older half. */
@@ -26,7 +28,7 @@ export function isEvent({ what }: TraceEntry): boolean {
 /** Selects the entries that `eventListOf` describes. */
 export interface EventFilter {
   /** The last event, or the last virtual time. */
-  readonly until?: { readonly event: number } | { readonly atUs: number } | undefined;
+  readonly until?: Moment | undefined;
   /**
    * A node, a message id, or a position such as `general#4`. A message is found by its id in operations, packets and
    * observations, but not in compressed or encrypted bytes.

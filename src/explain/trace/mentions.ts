@@ -5,6 +5,7 @@
 import { itemAt } from '../../base/lists.ts';
 import type { AnyPacket, Message, MessageId } from '../../contract/index.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
+import { isTcpPacket, type TcpPacket } from '../../simulator/network/tcp-packet.ts';
 
 /** After an id, this pattern shows that the id is only the start of a longer one, such as `c1-1.2`. */
 const restOfId = String.raw`[\w~-]|\.\d`;
@@ -35,18 +36,8 @@ export function mentions(value: unknown, messageId: MessageId): boolean {
   return Object.values(value).some((inner) => mentions(inner, messageId));
 }
 
-/** A packet of the simulated TCP. */
-export interface TcpPacket extends AnyPacket {
-  readonly connection: string;
-  readonly sequence: number;
-}
-
 interface Segment extends TcpPacket {
   readonly bytes: Uint8Array;
-}
-
-export function isTcpPacket(packet: AnyPacket): packet is TcpPacket {
-  return 'connection' in packet && typeof packet.connection === 'string' && 'sequence' in packet;
 }
 
 export function isSegment(packet: AnyPacket): packet is Segment {

@@ -2,11 +2,12 @@
  * The log of a run: the output of its nodes, and the faults, exits and restarts between the lines. `replay --logs` and
  * the HTML report show it.
  */
+
+import { printable } from '../../base/escape.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId } from '../../contract/index.ts';
 import type { RunOptions } from '../../run/execution.ts';
 import { eventKinds, isFault, isObservation, type TraceEntry, type Tracer } from '../../simulator/index.ts';
-import { printable } from './describe.ts';
 
 export interface LogEntry {
   /** A line that was written in pieces has the entry of its last piece. */

@@ -7,7 +7,8 @@ import { itemAt, lastOf } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { AnyPacket, Message, MessageId, NodeId } from '../../contract/index.ts';
 import { type EntryOf, isPacketEntry, type PacketEntry, type TraceEntry } from '../../simulator/index.ts';
-import { idFinder, isTcpPacket } from './mentions.ts';
+import { isTcpPacket } from '../../simulator/network/tcp-packet.ts';
+import { idFinder } from './mentions.ts';
 
 export interface Transfer {
   /** The entry of the write. */

@@ -1,10 +1,11 @@
 /** Puts the elements of a run into words. */
 
-import { isTcpPacket } from '../../explain/trace/mentions.ts';
+import { describeEvent } from '../../explain/trace/describe.ts';
 import { summaryOf } from '../../explain/trace/traffic/summary.ts';
-import { describeEvent, type NameOf } from '../../run/index.ts';
+import type { NameOf } from '../../run/index.ts';
 import { formatDuration } from '../../scenario/index.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
+import { isTcpPacket } from '../../simulator/network/tcp-packet.ts';
 import {
   type Decision,
   type DiskDecision,

@@ -10,8 +10,8 @@ import type { JudgedExits } from '../../simulator/diagnosis.ts';
 import type { Execution } from '../execution.ts';
 import type { RunViolation } from '../result.ts';
 import { followUpsAmong, headlineOfFinding, signatureOfFinding } from '../signature.ts';
+import type { StuckReason } from '../stuck.ts';
 import { Circumstances } from './circumstances.ts';
-import type { StuckReason } from './stuck.ts';
 
 interface ExecutionFindings extends RunFindings {
   /** Those of the checker come first, in order of events. Exits follow them, and a stuck run comes last. */

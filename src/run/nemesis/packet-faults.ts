@@ -6,8 +6,8 @@
 import { getOrCreate } from '../../base/maps.ts';
 import type { RunFaults } from '../../checker/index.ts';
 import type { NodeId } from '../../contract/index.ts';
-import { isTcpPacket, type TcpPacket } from '../../explain/trace/mentions.ts';
 import type { PacketWatcher } from '../../simulator/index.ts';
+import { isTcpPacket, type TcpPacket } from '../../simulator/network/tcp-packet.ts';
 
 /** Other segments take no sequence number, and are never sent again. */
 const retransmittedKinds = new Set(['syn', 'syn-ack', 'data', 'fin']);

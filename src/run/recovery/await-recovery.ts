@@ -8,10 +8,10 @@
  * 4. All deliveries and answers that are still owed arrive.
  */
 import { assert } from '../../base/assert.ts';
-import type { Symptom } from '../facts/stuck.ts';
 import type { Nemesis } from '../nemesis/nemesis.ts';
 import { awaitStartup } from '../setup/startup.ts';
 import { type Steps, unless } from '../steps.ts';
+import type { Symptom } from '../stuck.ts';
 import { pollIntervalUs } from './context.ts';
 import { crashPartlyCutOff } from './heal-quorum.ts';
 import { type Probes, probeGapUs } from './probes.ts';

@@ -10,8 +10,8 @@ import { itemAt } from '../../base/lists.ts';
 import type { NodeId } from '../../contract/index.ts';
 import { formatDuration } from '../../scenario/index.ts';
 import type { SimNode } from '../../simulator/index.ts';
-import type { Symptom } from '../facts/stuck.ts';
 import type { Backlog, BacklogSample } from '../result.ts';
+import type { Symptom } from '../stuck.ts';
 import type { RecoveryContext } from './context.ts';
 import { isUnsubscribed } from './probes.ts';
 

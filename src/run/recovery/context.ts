@@ -1,11 +1,11 @@
 /** The parts of a run that probes and the final read need after the heal. */
 import type { Checker } from '../../checker/index.ts';
 import type { Guarantees, NodeId, RoomId } from '../../contract/index.ts';
-import { describeVoters } from '../../explain/trace/describe.ts';
 import { formatDuration, type Scenario } from '../../scenario/index.ts';
 import type { Simulator } from '../../simulator/index.ts';
 import type { Replicas } from '../setup/create-checker.ts';
 import type { Requests } from '../workload/requests.ts';
+import { describeVoters } from './describe-voters.ts';
 
 /** How often a recovery and the audit check what they wait for. */
 export const pollIntervalUs = 50_000;

@@ -6,7 +6,7 @@ import { itemAt } from '../../base/lists.ts';
 import type { Room } from '../../checker/index.ts';
 import type { Message, NodeId, Operation, Property, RoomId } from '../../contract/index.ts';
 import { uniformBelow } from '../../simulator/random/index.ts';
-import type { Symptom } from '../facts/stuck.ts';
+import type { Symptom } from '../stuck.ts';
 import { wrapOneBased } from '../workload/choices.ts';
 import { describeStall, type RecoveryContext } from './context.ts';
 

@@ -11,7 +11,7 @@ import { itemAt } from '../../base/lists.ts';
 import type { NodeId } from '../../contract/index.ts';
 import { formatDuration } from '../../scenario/index.ts';
 import type { EventSampler } from '../../simulator/index.ts';
-import type { Symptom } from '../facts/stuck.ts';
+import type { Symptom } from '../stuck.ts';
 import type { RecoveryContext } from './context.ts';
 
 const secondUs = 1_000_000;

@@ -4,12 +4,12 @@
  */
 import type { RunHistory } from '../../checker/index.ts';
 import type { ReadBack, Simulator } from '../../simulator/index.ts';
-import type { RunPhases } from '../phases.ts';
+import type { Requests } from '../workload/requests.ts';
 
 interface EndedRun {
   readonly simulator: Simulator;
   readonly readBack: ReadBack;
-  readonly phases: RunPhases;
+  readonly requests: Requests;
   readonly messages: RunHistory;
 }
 
@@ -21,9 +21,9 @@ export function recordPersistence(run: EndedRun): void {
   if (messages.pendingFinding() !== undefined || messages.checker.hasWriteOffs) recordStored(run);
 }
 
-function recordStored({ simulator, readBack: { searchFiles }, phases, messages }: EndedRun): void {
+function recordStored({ simulator, readBack: { searchFiles }, requests, messages }: EndedRun): void {
   if (searchFiles === undefined) return;
-  const sent = phases.performedOperations.flatMap(({ operation }) =>
+  const sent = requests.performed.flatMap(({ operation }) =>
     operation.kind === 'broadcast' ? [operation.message] : [],
   );
   for (const { id: node, spec, disk, retired } of simulator.participants) {

@@ -12,7 +12,7 @@ import { itemAt } from '../../base/lists.ts';
 import type { AwaitedMessage } from '../../checker/index.ts';
 import type { MessageId } from '../../contract/index.ts';
 import type { Diagnosis, ReadBack } from '../../simulator/index.ts';
-import { explainStranded, type StrandedMessage, type StuckReason } from '../facts/stuck.ts';
+import { explainStranded, type StrandedMessage, type StuckReason } from '../stuck.ts';
 import type { RecoveryContext } from './context.ts';
 import type { LoopWatch } from './loops.ts';
 

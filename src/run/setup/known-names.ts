@@ -1,13 +1,17 @@
 /** The names that protocols define, for parsing scenarios and for reports. */
 import { builtInProperties } from '../../checker/index.ts';
 import { faultCounterNames } from '../../scenario/fault-catalogue.ts';
-import type { KnownNames, ProtocolNames } from '../../scenario/index.ts';
+import type { KnownNames, ProtocolNames, Scenario } from '../../scenario/index.ts';
 import type { Declarations, SystemUnderTest } from '../../simulator/index.ts';
-import type { RunOptions } from '../execution.ts';
 import { buildNodeLayout, namedMachinesOf } from './layout.ts';
 import { topologyOf } from './simulator-config.ts';
 
 type Names = Declarations & Pick<SystemUnderTest, 'sometimes'>;
+
+interface ScenarioWithSystem {
+  readonly scenario: Scenario;
+  readonly system: SystemUnderTest;
+}
 
 /** The names that a scenario may use with these protocols. */
 export function knownNamesOf(protocols: Iterable<Names>): KnownNames {
@@ -33,12 +37,12 @@ function protocolNamesOf(protocol: Names): ProtocolNames {
 }
 
 /** The names of a run's nodes, from id 1. */
-export function nodeNamesOf({ scenario, system }: Pick<RunOptions, 'scenario' | 'system'>): readonly string[] {
+export function nodeNamesOf({ scenario, system }: ScenarioWithSystem): readonly string[] {
   return buildNodeLayout(system, topologyOf(scenario, system)).nodes.map(({ name }) => name);
 }
 
 /** The name of the node whose process runs this user. Any other name stands for itself. */
-export function machineNameOf(name: string, { scenario, system }: Pick<RunOptions, 'scenario' | 'system'>): string {
+export function machineNameOf(name: string, { scenario, system }: ScenarioWithSystem): string {
   const topology = topologyOf(scenario, system);
   const { nodes } = buildNodeLayout(system, topology, scenario.limits.handlerMs, namedMachinesOf(scenario));
   const { runsOn = 0 } = nodes.find((node) => node.name === name) ?? {};

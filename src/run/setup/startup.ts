@@ -5,8 +5,8 @@
 import { defined } from '../../base/assert.ts';
 import { formatDuration } from '../../scenario/index.ts';
 import type { ClientSetup, Diagnosis, SimNode, Simulator } from '../../simulator/index.ts';
-import type { Symptom } from '../facts/stuck.ts';
 import type { Steps } from '../steps.ts';
+import type { Symptom } from '../stuck.ts';
 
 const pollIntervalUs = 10_000;
 

@@ -18,10 +18,11 @@ import {
   scenarioForSchedule,
   withLeadingSignature,
 } from '../../harness/prepare.ts';
+import type { CheckedResult } from '../../harness/self-check.ts';
+import { checkDeterminism } from '../../harness/self-check.ts';
 import { isUnwaived } from '../../judge/index.ts';
 import { resultsOfAllowedExits } from '../../run/facts/allowed-exits.ts';
 import {
-  checkDeterminism,
   failureReportOf,
   type Progress,
   type RunResult,
@@ -30,7 +31,6 @@ import {
   signatureOf,
 } from '../../run/index.ts';
 import { findingMilestone, firstRunReporter } from '../../run/milestones.ts';
-import type { CheckedResult } from '../../run/self-check.ts';
 import type { ScenarioError } from '../../scenario/index.ts';
 import { scheduleOfSeed } from '../../simulator/random/index.ts';
 import { resultsToReport } from '../first-failures.ts';

@@ -2,8 +2,7 @@ import type { NodeId } from '../../contract/index.ts';
 import { hashAppend, hashNumber, hashString } from '../digest/value-hash.ts';
 import type { EventLog } from '../engine/event-log.ts';
 import type { EventQueue } from '../engine/event-queue.ts';
-import type { ClockChange } from '../engine/trace.ts';
-import type { ClockName } from '../nodes/clock.ts';
+import type { ClockChange, ClockName } from '../engine/trace.ts';
 import { nodeWithId, type SimNode, type SimNodes } from '../nodes/node.ts';
 
 /**

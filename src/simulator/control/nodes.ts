@@ -6,12 +6,12 @@ import type { EffectKind, ProgramEnding, Slowdown, SocketCall } from '../engine/
 import type { HandlerRunner } from '../nodes/handler-runner.ts';
 import type { ProcessExit, ProcessTask } from '../nodes/machine.ts';
 import { isSlowed, nodeWithId, type SimNode, type SimNodes, slowdowns } from '../nodes/node.ts';
-import { ProcessHost, type SimulatorServices } from '../nodes/process-host.ts';
 import { RunQueue } from '../nodes/run-queue.ts';
 import type { ServiceQueues } from '../nodes/service-queues.ts';
-import { faultBegunBy, type TabAction } from '../nodes/tab-faults.ts';
+import type { ProgramNodeSpec, StartCondition } from '../nodes/spec.ts';
+import { ProcessHost, type SimulatorServices } from '../process-host.ts';
 import { guard } from '../sandbox/guard.ts';
-import type { ProgramNodeSpec, StartCondition } from '../system.ts';
+import { faultBegunBy, type TabAction } from '../tab-faults.ts';
 import { RestartBackoff } from './restart-backoff.ts';
 
 /** How often a program that waits for others checks whether they are ready. */

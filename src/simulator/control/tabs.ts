@@ -8,7 +8,7 @@ import { hashString } from '../digest/value-hash.ts';
 import type { EventLog } from '../engine/event-log.ts';
 import type { HandlerRunner } from '../nodes/handler-runner.ts';
 import { nodeWithId, type SimNode, type SimNodes } from '../nodes/node.ts';
-import { type TabAction, type TabFault, tabFaults } from '../nodes/tab-faults.ts';
+import { type TabAction, type TabFault, tabFaults } from '../tab-faults.ts';
 
 export class TabControl {
   readonly #log: EventLog;

@@ -1,6 +1,6 @@
 import { defined } from '../../base/assert.ts';
 import type { Message, NodeId, RoomId } from '../../contract/index.ts';
-import { eventKindOf } from '../engine/events.ts';
+import { eventKindOf } from '../events.ts';
 import { mix32 } from '../random/index.ts';
 import { DigestTag, hashAppend, hashMessage, hashNumber, hashString, sealedHashOf } from './value-hash.ts';
 

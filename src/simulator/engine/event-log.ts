@@ -5,9 +5,9 @@
 import type { AnyPacket, ContractViolation, EnvironmentEvents, NodeId, Observations } from '../../contract/index.ts';
 import type { RunDigest } from '../digest/digest.ts';
 import { DigestTag } from '../digest/value-hash.ts';
+import { type EventKind, eventKinds } from '../events.ts';
 import { hashText } from '../random/index.ts';
 import type { EventQueue } from './event-queue.ts';
-import { type EventKind, eventKinds } from './events.ts';
 import type { Happening, PacketStep, Tracer } from './trace.ts';
 
 const eventsPerBacklogEntry = 10;

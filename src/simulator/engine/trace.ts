@@ -12,9 +12,8 @@ import {
   type Observer,
   type Operation,
 } from '../../contract/index.ts';
-import type { ClockName } from '../nodes/clock.ts';
-import { faultBegunBy, type TabAction } from '../nodes/tab-faults.ts';
-import { eventKinds } from './events.ts';
+import { eventKinds } from '../events.ts';
+import { faultBegunBy, type TabAction } from '../tab-faults.ts';
 
 export type TraceEntry = Happening & {
   /** The number of the event, from 1. */
@@ -156,6 +155,8 @@ export interface Links {
 
 /** The `detail` of `rot` is the file. */
 export type DiskEvent = 'stall' | 'stall-end' | 'full' | 'full-end' | 'fail-next' | 'rot';
+
+export type ClockName = 'wall' | 'monotonic';
 
 export type ClockChange =
   | { readonly what: 'step'; readonly byUs: number }

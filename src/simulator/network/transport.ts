@@ -4,7 +4,7 @@
  *
  * | File | Step |
  * |---|---|
- * | nodes/process-host.ts | `send`: a process sends the packet while its handler runs |
+ * | process-host.ts | `send`: a process sends the packet while its handler runs |
  * | network/transport.ts | `send`: takes the packet through the steps below |
  * | digest/seal.ts | `seal`: freezes the packet and hashes its content |
  * | network/packet-fate.ts | `decide`: when the packet arrives, how often, or why it is lost |

@@ -1,3 +1,4 @@
+import type { ClockName } from '../engine/trace.ts';
 import { type Decision, type Decisions, uniformBelow } from '../random/index.ts';
 
 /** Bounds of each node's random clock skew and drift. */
@@ -5,8 +6,6 @@ export interface ClockModel {
   readonly skewUs: number;
   readonly driftPpm: number;
 }
-
-export type ClockName = 'wall' | 'monotonic';
 
 /** Virtual time 0 on a perfect wall clock: 2026-01-01T00:00:00Z. */
 const wallStartUs = 1_767_225_600_000_000;

@@ -9,11 +9,11 @@ import type { EventLog } from '../engine/event-log.ts';
 import type { EventQueue } from '../engine/event-queue.ts';
 import { BannedCall, guard, HostMisuse, recordContractViolation } from '../sandbox/guard.ts';
 import { describeThrown } from '../sandbox/stack-trace.ts';
+import { tabFaults } from '../tab-faults.ts';
 import { CrashPoints, type DueFault } from './crash-points.ts';
 import { type Machine, OutOfResources } from './machine.ts';
 import { isSlowed, type SimNode, slowdowns } from './node.ts';
 import type { RunQueue } from './run-queue.ts';
-import { tabFaults } from './tab-faults.ts';
 
 export class HandlerRunner {
   /** The host of the process whose handler runs; undefined between events. */

@@ -5,8 +5,8 @@
 import type { AnyPacket, Host, NodeId, Observer, Operation, Process } from '../../contract/index.ts';
 import type { SimDisk } from '../disk/disk.ts';
 import type { EffectKind, SocketCall } from '../engine/trace.ts';
+import type { TabAction } from '../tab-faults.ts';
 import type { PageControl } from './page.ts';
-import type { TabAction } from './tab-faults.ts';
 
 export interface Machine<Packet extends AnyPacket = AnyPacket> extends Process<Packet> {
   /** `user` is the machine's own node, or one of the further users of its process. */

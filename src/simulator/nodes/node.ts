@@ -1,12 +1,12 @@
 import type { AnyPacket, Host, NodeId, OperationKind, Process } from '../../contract/index.ts';
 import type { SimDisk } from '../disk/disk.ts';
 import type { Interruption, Slowdown } from '../engine/trace.ts';
-import type { SimNodeSpec } from '../system.ts';
+import type { TabFault } from '../tab-faults.ts';
 import type { NodeClock } from './clock.ts';
 import type { Machine } from './machine.ts';
 import type { RunQueue } from './run-queue.ts';
 import { ServiceQueue } from './service-queue.ts';
-import type { TabFault } from './tab-faults.ts';
+import type { SimNodeSpec } from './spec.ts';
 import type { ProcessTimers } from './timers.ts';
 
 const noUsers: readonly SimNode[] = [];

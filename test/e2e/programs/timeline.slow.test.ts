@@ -1,8 +1,8 @@
 /** Timelines of real programs: the trace must show what each program did, whatever the kernel did meanwhile. */
 import { describe, expect, it } from 'vitest';
 import { timelineOf } from '../../../src/explain/causes.ts';
-import { isTcpPacket } from '../../../src/explain/trace/mentions.ts';
 import { runWithDetails, traceOf } from '../../../src/run/index.ts';
+import { isTcpPacket } from '../../../src/simulator/network/tcp-packet.ts';
 import { runAlone } from '../../support/single-program.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { prepareScenario } from '../../../src/api/inputs.ts';
+import { describeEvent } from '../../../src/explain/trace/describe.ts';
 import { spansOf } from '../../../src/report/pictures/spans.ts';
 import { execute } from '../../../src/run/execution.ts';
-import { describeEvent } from '../../../src/run/index.ts';
 import type { TraceEntry } from '../../../src/simulator/index.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 

@@ -6,7 +6,7 @@ import { prepare } from '../../../src/harness/prepare.ts';
 import { merge } from '../../../src/judge/index.ts';
 import { exhaustiveText } from '../../../src/report/exhaustive-text.ts';
 import { colorsAt } from '../../../src/report/format.ts';
-import { searchExhaustively } from '../../../src/search/exhaustive/index.ts';
+import { searchExhaustively } from '../../../src/search/search-exhaustively.ts';
 
 it('does not say that everything holds with fewer deviations if a worker died', async () => {
   const text = `{ summary: One word., protocol: chat-server, mutant: ack-before-sync,

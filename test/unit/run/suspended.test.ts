@@ -3,8 +3,8 @@ import type { AnyPacket, Process, Protocol } from '../../../src/contract/index.t
 import { failureOf } from '../../../src/failures/failure.ts';
 import { replay } from '../../../src/failures/replay.ts';
 import { shrink } from '../../../src/failures/shrink/index.ts';
+import { checkDeterminism } from '../../../src/harness/self-check.ts';
 import { protocolSystem, run } from '../../../src/run/index.ts';
-import { checkDeterminism } from '../../../src/run/self-check.ts';
 import type { TraceEntry } from '../../../src/simulator/index.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { runUnguarded } from '../../../src/simulator/sandbox/guard.ts';

@@ -14,7 +14,7 @@ import {
   type SearchOptions,
   type SearchResult,
   searchExhaustively,
-} from '../../../src/search/exhaustive/index.ts';
+} from '../../../src/search/search-exhaustively.ts';
 
 const tiny = 'topology: { replicas: 1, clients: 1, rooms: 1 }\nworkload: { broadcasts: 1 }';
 

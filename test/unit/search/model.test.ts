@@ -9,7 +9,7 @@ import { execute } from '../../../src/run/execution.ts';
 import { traceOf } from '../../../src/run/index.ts';
 import { type Branch, expandBranch } from '../../../src/search/exhaustive/branch.ts';
 import { endOfRun, scheduleOf, withOutageFaults } from '../../../src/search/exhaustive/deviations.ts';
-import { defaultOrder } from '../../../src/search/exhaustive/index.ts';
+import { defaultOrder } from '../../../src/search/search-exhaustively.ts';
 import type { TraceEntry } from '../../../src/simulator/index.ts';
 import { type Schedule, scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { cluster, clusterProfile } from '../../support/cluster.ts';

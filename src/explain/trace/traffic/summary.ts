@@ -1,6 +1,7 @@
 /** Summarizes the packets of programs. Few packets are ever shown, so they carry no text of their own. */
 import type { AnyPacket } from '../../../contract/index.ts';
-import { isSegment, isTcpPacket, type TcpPacket } from '../mentions.ts';
+import { isTcpPacket, type TcpPacket } from '../../../simulator/network/tcp-packet.ts';
+import { isSegment } from '../mentions.ts';
 import { describeBytes } from './describe-bytes.ts';
 
 /** The fields that only some kinds of segments and datagrams have. */

@@ -9,7 +9,6 @@ import { homedir, tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { getOrCreate } from '../../../base/maps.ts';
 import { shippedPath } from '../../../installation/shipped-files.ts';
-import type { Image } from '../../images/image.ts';
 import { isWithin, type SystemLayer } from '../../machine/files/source-tree.ts';
 import type { ProcessSpec } from '../../machine/guest.ts';
 import { nameServerAddress } from '../../machine/network/addresses.ts';
@@ -101,7 +100,7 @@ export function imageMounts(root: string): readonly string[] {
   return readdirSync(root).flatMap((name) => (['dev', 'proc', 'sys'].includes(name) ? [] : `/${name}`));
 }
 
-export function imageLayer(placement: Placement, { root, files }: Image): SystemLayer {
+export function imageLayer(placement: Placement, { root, files }: NonNullable<SystemLayer['image']>): SystemLayer {
   const generated = Object.entries(machineFiles(placement));
   return { image: { root, files }, mounts: imageMounts(root), directories: [], links: [], files: generated };
 }

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { simulate } from '../../../../src/api/index.ts';
-import type { Protocol } from '../../../../src/contract/index.ts';
-import { replay } from '../../../../src/failures/replay.ts';
-import { failureOfSeed } from '../../../support/failures.ts';
-import { forgetfulServer, inlineScenario } from '../../../support/inline-scenario.ts';
+import { simulate } from '../../../src/api/index.ts';
+import type { Protocol } from '../../../src/contract/index.ts';
+import { replay } from '../../../src/failures/replay.ts';
+import { failureOfSeed } from '../../support/failures.ts';
+import { forgetfulServer, inlineScenario } from '../../support/inline-scenario.ts';
 
 function replayed(keys: string, seed = '1') {
   const prepared = inlineScenario(keys);

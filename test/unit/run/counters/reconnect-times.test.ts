@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { makeMessage } from '../../../../src/contract/index.ts';
-import { ReconnectTimes } from '../../../../src/run/facts/statistics.ts';
+import { ReconnectTimes } from '../../../../src/run/counters/statistics.ts';
 
 const [replica, gateway, client] = [1, 2, 3];
 

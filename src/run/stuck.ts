@@ -1,12 +1,13 @@
 /** Turns the symptom of a stuck run into its reason, with the cause that the system's diagnosis finds. */
-import { itemAt } from '../../base/lists.ts';
-import type { MessageFinding } from '../../checker/index.ts';
-import { nameOfReceiver } from '../../contract/guarantees.ts';
-import type { Guarantees, MessageId, Violation } from '../../contract/index.ts';
-import { printable } from '../../explain/trace/describe.ts';
-import { formatDuration } from '../../scenario/index.ts';
-import type { Symptom as AnySymptom, Diagnosis, NodeOutput, Simulator } from '../../simulator/index.ts';
-import type { Stuck, StuckCause } from '../result.ts';
+
+import { printable } from '../base/escape.ts';
+import { itemAt } from '../base/lists.ts';
+import type { MessageFinding } from '../checker/index.ts';
+import { nameOfReceiver } from '../contract/guarantees.ts';
+import type { Guarantees, MessageId, Violation } from '../contract/index.ts';
+import { formatDuration } from '../scenario/index.ts';
+import type { Symptom as AnySymptom, Diagnosis, NodeOutput, Simulator } from '../simulator/index.ts';
+import type { Stuck, StuckCause } from './result.ts';
 
 export type Symptom = AnySymptom<StuckCause>;
 

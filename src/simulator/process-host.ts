@@ -15,19 +15,19 @@ import {
   observationNames,
   observations,
   type RoomId,
-} from '../../contract/index.ts';
-import type { RunDigest } from '../digest/digest.ts';
-import { hashAppend, hashMessages, hashString } from '../digest/value-hash.ts';
-import type { EventLog, RunObserver } from '../engine/event-log.ts';
-import type { EventQueue } from '../engine/event-queue.ts';
-import type { EffectKind } from '../engine/trace.ts';
-import type { Transport } from '../network/transport.ts';
-import type { Decision, Decisions } from '../random/index.ts';
-import { HostMisuse } from '../sandbox/guard.ts';
-import type { HandlerRunner } from './handler-runner.ts';
-import type { SimNode } from './node.ts';
-import { isValidDelivery, type ObservationValidator } from './observations.ts';
-import { ProcessTimers, type Timers } from './timers.ts';
+} from '../contract/index.ts';
+import type { RunDigest } from './digest/digest.ts';
+import { hashAppend, hashMessages, hashString } from './digest/value-hash.ts';
+import type { EventLog, RunObserver } from './engine/event-log.ts';
+import type { EventQueue } from './engine/event-queue.ts';
+import type { EffectKind } from './engine/trace.ts';
+import type { Transport } from './network/transport.ts';
+import type { HandlerRunner } from './nodes/handler-runner.ts';
+import type { SimNode } from './nodes/node.ts';
+import { isValidDelivery, type ObservationValidator } from './nodes/observations.ts';
+import { ProcessTimers, type Timers } from './nodes/timers.ts';
+import type { Decision, Decisions } from './random/index.ts';
+import { HostMisuse } from './sandbox/guard.ts';
 
 /** The parts of the simulator that all hosts share. */
 export interface SimulatorServices {

@@ -1,9 +1,10 @@
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { AnyPacket, NodeSpec, Protocol } from '../../../src/contract/index.ts';
 import { loadProtocol } from '../../../src/harness/load-protocol.ts';
+import { checkDeterminism } from '../../../src/harness/self-check.ts';
 import type { RunOptions } from '../../../src/run/index.ts';
 import { protocolSystem, run } from '../../../src/run/index.ts';
-import { checkDeterminism, describeNonDeterminism } from '../../../src/run/self-check.ts';
+import { describeNonDeterminism } from '../../../src/run/non-determinism.ts';
 import { Simulator } from '../../../src/simulator/index.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { makeMessage } from '../../../../src/contract/index.ts';
-import { Statistics } from '../../../../src/run/facts/statistics.ts';
+import { Statistics } from '../../../../src/run/counters/statistics.ts';
 
 it('counts the last outcome of each message, and no probes', () => {
   const statistics = new Statistics(() => 0);

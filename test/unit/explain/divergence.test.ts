@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { type Execute, firstDivergence } from '../../../src/explain/divergence.ts';
 import { execute, type RunOptions } from '../../../src/run/execution.ts';
 import { protocolSystem } from '../../../src/run/index.ts';
-import { type Execute, firstDivergence } from '../../../src/run/self-check.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
 

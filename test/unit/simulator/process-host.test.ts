@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { type Boot, testSimulator } from '../../../support/test-simulator.ts';
+import { type Boot, testSimulator } from '../../support/test-simulator.ts';
 
 it('lets protocols take methods off the host and its disk', () => {
   const done: string[] = [];

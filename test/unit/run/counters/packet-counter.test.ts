@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { makeMessage } from '../../../../src/contract/index.ts';
-import { PacketCounter } from '../../../../src/run/facts/packet-counter.ts';
+import { PacketCounter } from '../../../../src/run/counters/packet-counter.ts';
 import { packetsPerBroadcast, protocolSystem, run } from '../../../../src/run/index.ts';
 import { scheduleOfSeed } from '../../../../src/simulator/random/index.ts';
 import { inlineScenario } from '../../../support/inline-scenario.ts';

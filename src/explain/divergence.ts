@@ -1,97 +1,11 @@
-/**
- * Checks that a run is a pure function of code, scenario and seed. The run is executed again, with a fresh instance of
- * the protocol's module in each simulated process, and must have the same digest. If not, bisection finds the first
- * event that differs. A run that exceeds a limit of real time or memory is not checked, because its end varies.
- */
-
+/** Finds the first event in which two executions of a run differ, and describes it. */
 import { getOrCreate } from '../base/maps.ts';
-import type { Violation } from '../contract/index.ts';
-import { describeEvent } from '../explain/trace/describe.ts';
-import { formatDuration } from '../scenario/index.ts';
+import { type Execution, type ExecutionOptions, execute, type RunOptions } from '../run/execution.ts';
+import type { DescribedEvent, FirstDifference } from '../run/non-determinism.ts';
 import { findDivergence, type TraceEntry } from '../simulator/index.ts';
-import { type Execution, type ExecutionOptions, execute, type RunOptions } from './execution.ts';
-import { nameOfRun, type RunIdentity, type RunResult } from './result.ts';
+import { describeEvent } from './trace/describe.ts';
 
-export interface SelfCheck extends RunIdentity {
-  /** Undefined if both executions were the same. */
-  readonly divergence: NonDeterminism | undefined;
-}
-
-/** How two executions of one run differ. */
-export interface NonDeterminism {
-  /**
-   * `shared`: processes share state, or keep it over a restart, in a module or in the protocol's `layout()`.
-   * `unrepeatable`: even identical executions differ.
-   */
-  readonly cause: 'shared' | 'unrepeatable';
-  /** Undefined if the difference did not show again. */
-  readonly firstDifference: FirstDifference | undefined;
-  /** Something real that the simulator cannot hide on this machine. */
-  readonly likelyCause?: string | undefined;
-}
-
-export interface FirstDifference {
-  readonly event: number;
-  /** The event in each execution; null if that execution had already ended. */
-  readonly first: DescribedEvent | null;
-  readonly second: DescribedEvent | null;
-}
-
-export type CheckedResult = Pick<RunResult, 'seed' | 'digest' | 'violations' | 'limit' | 'endedEarly'>;
-
-/** Executes the run of this result again. Undefined for a run that is not repeated. */
-export function checkDeterminism(
-  options: RunOptions,
-  { seed, digest, violations, limit, endedEarly }: CheckedResult,
-): SelfCheck | undefined {
-  if (violations.some(exceedsLimit) || (limit !== null && endedEarly)) return undefined;
-  const repeated = digestOf(options, true);
-  if (repeated === undefined) return undefined;
-  if (repeated === digest) return { seed, divergence: undefined };
-  const isShared = digestOf(options, false) === digest;
-  return {
-    seed,
-    divergence: {
-      cause: isShared ? 'shared' : 'unrepeatable',
-      firstDifference: findFirstDifference(options, isShared),
-      likelyCause: options.system.explainDivergence?.(),
-    },
-  };
-}
-
-export function describeNonDeterminism(
-  run: RunIdentity,
-  { cause, firstDifference, likelyCause }: NonDeterminism,
-): string {
-  const what =
-    cause === 'shared'
-      ? `${nameOfRun(run)} runs differently if each process evaluates the protocol's code: processes share a variable of the module or of layout, or it survives a restart`
-      : `${nameOfRun(run)} gives two different runs: something depends on more than code, scenario and seed`;
-  const where = firstDifference && describeDifference(firstDifference);
-  return [what, where, likelyCause && `a likely cause is ${likelyCause}`].filter(Boolean).join('; ');
-}
-
-function describeDifference({ event, first, second }: FirstDifference): string {
-  const one = describeSide(first);
-  const other = describeSide(second);
-  return `at event ${event}, ${one === other ? `${one}, with other content` : `${one}; in the other run, ${other}`}`;
-}
-
-function describeSide(side: DescribedEvent | null): string {
-  return side === null ? 'the run is over' : `${side.text} (${formatDuration(side.atUs)})`;
-}
-
-/** Undefined if a limit of real time or memory has ended the run, which a busy machine can cause. */
-function digestOf(options: RunOptions, isolateProcesses: boolean): string | undefined {
-  const { end, simulator } = execute(options, { isolateProcesses });
-  return end === 'resources' || end === 'event-timeout' ? undefined : simulator.digest.hex();
-}
-
-function exceedsLimit({ property, check }: Violation): boolean {
-  return property === 'contract' && check === 'limit-exceeded';
-}
-
-function findFirstDifference(options: RunOptions, isShared: boolean): FirstDifference | undefined {
+export function findFirstDifference(options: RunOptions, isShared: boolean): FirstDifference | undefined {
   const executeWith = (isolateProcesses: boolean) => (executionOptions: ExecutionOptions) =>
     execute(options, { ...executionOptions, isolateProcesses });
   const view = firstDivergence(executeWith(false), executeWith(isShared));
@@ -113,12 +27,6 @@ function eventAt(index: number, events: readonly DescribedEvent[]): DescribedEve
 
 /** Executes a run with these options. */
 export type Execute = (executionOptions: ExecutionOptions) => Execution;
-
-/** A trace entry in words. One event may have several entries. */
-export interface DescribedEvent {
-  readonly atUs: number;
-  readonly text: string;
-}
 
 /** The first event in which two runs differ. */
 export interface DivergenceView {

@@ -9,19 +9,18 @@
  * is not part of the state.
  */
 
-import { defined } from '../../base/assert.ts';
-import { type CounterexampleElement, type Failure, failureOf } from '../../failures/failure.ts';
-import { describeElements } from '../../failures/shrink/describe-elements.ts';
-import { elementOf, elementOfFault } from '../../failures/shrink/elements.ts';
-import { recordRun } from '../../failures/shrink/trials.ts';
-import type { Deadline } from '../../harness/deadline.ts';
-import { executePrepared, type PreparedScenario, runOptionsOf } from '../../harness/prepare.ts';
-import { execute } from '../../run/execution.ts';
-import { signatureOf } from '../../run/index.ts';
-import { lacksSecondReceiver } from '../../run/run.ts';
-import { formatDuration } from '../../scenario/index.ts';
-import type { TraceEntry } from '../../simulator/index.ts';
-import { openPool, type Pool, type PoolOptions } from '../workers/pool.ts';
+import { defined } from '../base/assert.ts';
+import { type CounterexampleElement, type Failure, failureOf } from '../failures/failure.ts';
+import { describeElements } from '../failures/shrink/describe-elements.ts';
+import { elementOf, elementOfFault } from '../failures/shrink/elements.ts';
+import { recordRun } from '../failures/shrink/trials.ts';
+import type { Deadline } from '../harness/deadline.ts';
+import { executePrepared, type PreparedScenario, runOptionsOf } from '../harness/prepare.ts';
+import { execute } from '../run/execution.ts';
+import { signatureOf } from '../run/index.ts';
+import { lacksSecondReceiver } from '../run/run.ts';
+import { formatDuration } from '../scenario/index.ts';
+import type { TraceEntry } from '../simulator/index.ts';
 import {
   type Branch,
   type BranchOptions,
@@ -30,8 +29,9 @@ import {
   type KnownStates,
   maxStates,
   sortIntoSharedMemory,
-} from './branch.ts';
-import { type Deviation, type NodeOutage, scheduleOf, withOutageFaults } from './deviations.ts';
+} from './exhaustive/branch.ts';
+import { type Deviation, type NodeOutage, scheduleOf, withOutageFaults } from './exhaustive/deviations.ts';
+import { openPool, type Pool, type PoolOptions } from './workers/pool.ts';
 
 export interface SearchOptions extends PoolOptions {
   /** The most deviations in one run. */

@@ -1,0 +1,42 @@
+/**
+ * Checks that a run is a pure function of code, scenario and seed. The run is executed again, with a fresh instance of
+ * the protocol's module in each simulated process, and must have the same digest. If not, bisection finds the first
+ * event that differs. A run that exceeds a limit of real time or memory is not checked, because its end varies.
+ */
+import type { Violation } from '../contract/index.ts';
+import { findFirstDifference } from '../explain/divergence.ts';
+import { execute, type RunOptions } from '../run/execution.ts';
+import type { SelfCheck } from '../run/non-determinism.ts';
+import type { RunResult } from '../run/result.ts';
+
+export type CheckedResult = Pick<RunResult, 'seed' | 'digest' | 'violations' | 'limit' | 'endedEarly'>;
+
+/** Executes the run of this result again. Undefined for a run that is not repeated. */
+export function checkDeterminism(
+  options: RunOptions,
+  { seed, digest, violations, limit, endedEarly }: CheckedResult,
+): SelfCheck | undefined {
+  if (violations.some(exceedsLimit) || (limit !== null && endedEarly)) return undefined;
+  const repeated = digestOf(options, true);
+  if (repeated === undefined) return undefined;
+  if (repeated === digest) return { seed, divergence: undefined };
+  const isShared = digestOf(options, false) === digest;
+  return {
+    seed,
+    divergence: {
+      cause: isShared ? 'shared' : 'unrepeatable',
+      firstDifference: findFirstDifference(options, isShared),
+      likelyCause: options.system.explainDivergence?.(),
+    },
+  };
+}
+
+/** Undefined if a limit of real time or memory has ended the run, which a busy machine can cause. */
+function digestOf(options: RunOptions, isolateProcesses: boolean): string | undefined {
+  const { end, simulator } = execute(options, { isolateProcesses });
+  return end === 'resources' || end === 'event-timeout' ? undefined : simulator.digest.hex();
+}
+
+function exceedsLimit({ property, check }: Violation): boolean {
+  return property === 'contract' && check === 'limit-exceeded';
+}

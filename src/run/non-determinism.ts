@@ -1,0 +1,57 @@
+/** The result of a self-check, which executes a run twice, and its text. */
+
+import { formatDuration } from '../scenario/index.ts';
+import { nameOfRun, type RunIdentity } from './result.ts';
+
+export interface SelfCheck extends RunIdentity {
+  /** Undefined if both executions were the same. */
+  readonly divergence: NonDeterminism | undefined;
+}
+
+/** How two executions of one run differ. */
+export interface NonDeterminism {
+  /**
+   * `shared`: processes share state, or keep it over a restart, in a module or in the protocol's `layout()`.
+   * `unrepeatable`: even identical executions differ.
+   */
+  readonly cause: 'shared' | 'unrepeatable';
+  /** Undefined if the difference did not show again. */
+  readonly firstDifference: FirstDifference | undefined;
+  /** Something real that the simulator cannot hide on this machine. */
+  readonly likelyCause?: string | undefined;
+}
+
+export interface FirstDifference {
+  readonly event: number;
+  /** The event in each execution; null if that execution had already ended. */
+  readonly first: DescribedEvent | null;
+  readonly second: DescribedEvent | null;
+}
+
+export function describeNonDeterminism(
+  run: RunIdentity,
+  { cause, firstDifference, likelyCause }: NonDeterminism,
+): string {
+  const what =
+    cause === 'shared'
+      ? `${nameOfRun(run)} runs differently if each process evaluates the protocol's code: processes share a variable of the module or of layout, or it survives a restart`
+      : `${nameOfRun(run)} gives two different runs: something depends on more than code, scenario and seed`;
+  const where = firstDifference && describeDifference(firstDifference);
+  return [what, where, likelyCause && `a likely cause is ${likelyCause}`].filter(Boolean).join('; ');
+}
+
+function describeDifference({ event, first, second }: FirstDifference): string {
+  const one = describeSide(first);
+  const other = describeSide(second);
+  return `at event ${event}, ${one === other ? `${one}, with other content` : `${one}; in the other run, ${other}`}`;
+}
+
+function describeSide(side: DescribedEvent | null): string {
+  return side === null ? 'the run is over' : `${side.text} (${formatDuration(side.atUs)})`;
+}
+
+/** A trace entry in words. One event may have several entries. */
+export interface DescribedEvent {
+  readonly atUs: number;
+  readonly text: string;
+}

@@ -1,0 +1,41 @@
+/** The description from which the simulator builds a node. */
+import type { AnyPacket, NodeId, NodeSpec, OperationKind, RoomId } from '../../contract/index.ts';
+import type { FileTree } from '../disk/volume.ts';
+import type { Machine, MachineHost } from './machine.ts';
+import type { ProgramStatus } from './program-status.ts';
+
+/** A node runs a process directly, or a kernel that runs the process. */
+export type SimNodeSpec = ((NodeSpec & Partial<Record<keyof MachineParts, undefined>>) | ProgramNodeSpec) & {
+  /** For a peer, the rooms of which it is a member at the start. */
+  readonly rooms?: readonly RoomId[];
+};
+
+export type ProgramNodeSpec<Packet extends AnyPacket = AnyPacket> = Omit<NodeSpec, 'boot' | 'role'> &
+  MachineParts<Packet> & { readonly role: 'server' | 'client' };
+
+export type StartCondition = 'started' | 'ready' | 'completed';
+
+interface MachineParts<Packet extends AnyPacket = AnyPacket> {
+  readonly program: ProgramStatus;
+  /** Set for a user in the process of another client. It never boots, and shares that node's state and faults. */
+  readonly runsOn?: NodeId;
+  /** Its disk has no random faults. */
+  readonly isReliable?: boolean;
+  /** How many tasks that read the network its process runs in a second. */
+  readonly capacity?: number | undefined;
+  /** The programs that must meet a condition before this one starts. */
+  readonly after: readonly { readonly copies: readonly NodeId[]; readonly condition: StartCondition }[];
+  /** The program's own choices for a deploy. */
+  readonly stop?: {
+    readonly signal: string | undefined;
+    readonly signalAfterUpgrade?: string | undefined;
+    readonly graceUs: number | undefined;
+  };
+  /** Whether the process listens for this kind of operation. Default: for all. */
+  handles?(kind: OperationKind): boolean;
+  /** Whether its machine implements `exec`. */
+  readonly runsCommands?: boolean;
+  /** Works without power too. A relative path starts in the program's working directory. */
+  findFile?(disk: MachineHost['device'], path: string): FileTree | undefined;
+  powerOn(host: MachineHost<Packet>): Machine<Packet>;
+}
