@@ -156,7 +156,8 @@ export function unknownSituationError(given: readonly string[], { entries }: Pla
   return errorAt({ file: '--situation', line: 0, column: 0 }, message, 'tutti plan lists the names');
 }
 
-function parseChanged({ file, system, chosen, services }: Source, data: unknown) {
+/** Parses other data for the same system. */
+export function parseChanged({ file, system, chosen, services }: Source, data: unknown) {
   const options = { protocol: chosen?.protocol.name, readCompose: () => defined(services, 'the compose file') };
   return parseScenario(sourceOfData(data, file), file, knownNamesOf([...registry.values(), system]), options);
 }

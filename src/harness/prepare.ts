@@ -32,6 +32,7 @@ import {
   type ScenarioError,
 } from '../scenario/index.ts';
 import { nextVersionOf } from '../scenario/programs.ts';
+import type { SourceDocument } from '../scenario/source.ts';
 import type { SystemUnderTest } from '../simulator/index.ts';
 import { type Schedule, scheduleOfSeed, seedOf } from '../simulator/random/index.ts';
 import { didYouMean } from '../values/wording.ts';
@@ -123,7 +124,7 @@ export function isProtocolFile(protocolSpecifier: string): boolean {
 
 /** Without `chosen`, the scenario names its protocol. */
 export function prepare(
-  input: ScenarioInput,
+  input: Omit<ScenarioInput, 'text'> & { readonly text: string | SourceDocument },
   chosen?: ChosenProtocol,
   reader = composeReaderOf(input),
 ): PreparedScenario | InvalidScenario {
@@ -157,7 +158,7 @@ export function prepare(
   };
 }
 
-function composeReaderOf({ file, folder = dirname(file), isUntrusted }: ScenarioInput): ComposeReader {
+function composeReaderOf({ file, folder = dirname(file), isUntrusted }: Omit<ScenarioInput, 'text'>): ComposeReader {
   return (request) => {
     for (const path of [request.compose].flat()) {
       if (!isUntrusted) trustFile(resolve(folder, path));

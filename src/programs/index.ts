@@ -1,6 +1,6 @@
 export { binariesOf, commandsOf, cwdOnRealMachine, findBinary, installationRemedy, isInstalled } from './binaries.ts';
 export { imageOfProgram } from './container.ts';
-export { identityOf } from './images/store.ts';
+export { identityOf, imageOfBase, pathsOfImage } from './images/store.ts';
 export { whyLinuxIsUnavailable } from './linux/availability.ts';
 export { browserFilesOf } from './linux/files/browser.ts';
 export { visibleNamesIn } from './machine/files/overlay.ts';

@@ -6,6 +6,7 @@ import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join, posix, relative, resolve, sep } from 'node:path';
 import { defined } from '../base/assert.ts';
+import { ancestorsOf, contains, nearestWith } from '../files/folders.ts';
 import { versionsOf } from '../scenario/programs.ts';
 import type { ProgramPlan } from '../scenario/types.ts';
 import { basePythonOf, binariesOf, commandsOf, cwdOnRealMachine, withInterpreters } from './binaries.ts';
@@ -121,19 +122,6 @@ function projectOf(folders: readonly string[], paths: readonly string[], scenari
 /** Translates a real path to the path that the program sees. Paths outside the project are unchanged. */
 function mounted(path: string, sourceRoot: string): string {
   return contains(sourceRoot, path) ? posix.join(mountPoint, ...relative(sourceRoot, path).split(sep)) : path;
-}
-
-function nearestWith(name: string, folders: readonly string[]): string | undefined {
-  return folders.find((folder) => existsSync(join(folder, name)));
-}
-
-function contains(folder: string, path: string): boolean {
-  return ancestorsOf(path).includes(folder);
-}
-
-/** The folder itself comes first. */
-function ancestorsOf(folder: string): readonly string[] {
-  return dirname(folder) === folder ? [folder] : [folder, ...ancestorsOf(dirname(folder))];
 }
 
 function isWorkspaceRoot(folder: string): boolean {

@@ -2,10 +2,11 @@
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
+import { InputError } from '../../scenario/errors.ts';
 import { addToCache, cachedImage, cacheLimit, imagesFolder, imageWithAlias, inWorkFolder, setAlias } from './cache.ts';
 import { readDockerArchive, readOciLayout } from './formats.ts';
 import { DamagedImage, type Image, type ImageBuild, ImageError, type ImageSource } from './image.ts';
-import { builtImage, imageNamed } from './tools.ts';
+import { builtImage, imageNamed, provenanceOf } from './tools.ts';
 
 /** A source with absolute paths. */
 type Origin =
@@ -42,6 +43,38 @@ export function imageOf(source: ImageSource, folder: string): Image {
 export function identityOf(source: ImageSource, folder: string): string {
   const origin = originOf(source, folder);
   return JSON.stringify(origin.kind === 'name' ? origin.name : origin);
+}
+
+/** The real files and folders that an image comes from. */
+export function pathsOfImage(source: ImageSource, folder: string): readonly string[] {
+  const origin = originOf(source, folder);
+  if (origin.kind === 'build') return [origin.build, resolve(origin.build, origin.dockerfile ?? 'Dockerfile')];
+  return origin.kind === 'name' ? [] : [origin.path];
+}
+
+/**
+ * For a source that both sides of a comparison name. An engine has one image for each tag, so the base's build of
+ * `app:1` has the tag `app:1-base`. Without that tag, the sides share an image from a registry.
+ *
+ * @throws InputError if they would share a local build.
+ */
+export function imageOfBase(source: string): string {
+  if (originOf(source, '.').kind !== 'name' || source.includes('@')) return source;
+  const key = `tutti image of the base ${source}`;
+  const known = getEnvironmentData(key);
+  if (typeof known === 'string') return known;
+  const own = /:[^/]+$/.test(source) ? `${source}-base` : `${source}:latest-base`;
+  const hasOwn = provenanceOf(own) !== 'absent';
+  if (!hasOwn && provenanceOf(source) === 'built') {
+    throw InputError.of(
+      '--base',
+      `both checkouts name the image ${source}, which was built on this machine, so both would run the same code`,
+      `build the base's image with the tag ${own}, or let tutti build both: \`build\` in place of the name`,
+    );
+  }
+  const image = hasOwn ? own : source;
+  setEnvironmentData(key, image);
+  return image;
 }
 
 function originOf(source: ImageSource, folder: string): Origin {

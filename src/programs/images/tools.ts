@@ -14,6 +14,8 @@ interface Engine {
   /** Fails if the tool cannot work, as docker without its daemon. */
   readonly check: readonly string[];
   readonly printId: readonly string[];
+  /** Prints the names of an image in registries. A local build has none, or only names in `localhost/`. */
+  readonly printOrigins: readonly string[];
   readonly build: readonly string[];
   save(id: string, file: string): readonly string[];
 }
@@ -24,6 +26,7 @@ const docker: Engine = {
   name: 'docker',
   check: ['version'],
   printId: ['image', 'inspect', '--format', '{{.Id}}'],
+  printOrigins: ['image', 'inspect', '--format', '{{range .RepoDigests}}{{println .}}{{end}}'],
   build: ['build'],
   save: (id, file) => ['save', '--output', file, id],
 };
@@ -32,6 +35,7 @@ const buildah: Engine = {
   name: 'buildah',
   check: ['info'],
   printId: ['inspect', '--type', 'image', '--format', '{{.FromImageID}}'],
+  printOrigins: ['inspect', '--type', 'image', '--format', '{{.FromImage}}'],
   build: buildInDockerFormat,
   save: (id, file) => ['push', id, `docker-archive:${file}`],
 };
@@ -54,6 +58,15 @@ export function imageNamed(name: string): Image {
     if (id) return setAlias(name, exported(engine, id, name));
   }
   return imageWithAlias(name) ?? setAlias(name, pulled(name));
+}
+
+/** How an image came into an engine's store. Some engines record a registry for a local build too. */
+export function provenanceOf(name: string): 'absent' | 'built' | 'registry' {
+  for (const engine of engines) {
+    const origins = query(engine, [...engine.printOrigins, name])?.split('\n');
+    if (origins) return origins.every((each) => each === '' || each.startsWith('localhost/')) ? 'built' : 'registry';
+  }
+  return 'absent';
 }
 
 /** Tries each tool, because each has its own logins. */

@@ -54,6 +54,7 @@ export interface Service {
 }
 
 export interface Build {
+  readonly tags?: readonly string[];
   readonly context: string;
   readonly dockerfile?: string;
   readonly target?: string;

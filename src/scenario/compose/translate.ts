@@ -53,9 +53,9 @@ interface Remark<Content> {
 /** `file` stands in the messages that belong to no particular file. */
 export function translate(file: string, input: Input): Translation {
   const { project: whole, placeOf, textOf, counts, envFiles, unsetVariables } = input;
-  const services = sortedEntries(whole.services).filter(
-    ([name, service]) => replicasOf(service) > 0 && counts.get(programNameOf(name)) !== 0,
-  );
+  const services = sortedEntries(whole.services)
+    .filter(([name, service]) => replicasOf(service) > 0 && counts.get(programNameOf(name)) !== 0)
+    .map(([name, service]) => [name, withBuildOfImage(service, whole)] as const);
   // The number of copies decides whether a volume is shared.
   const scaled = services.map(([name, service]) => {
     const replicas = counts.get(programNameOf(name)) ?? replicasOf(service);
@@ -90,6 +90,20 @@ export function translate(file: string, input: Input): Translation {
     warnings: [...new Set(warnings)],
     errors: errorsOf(issues, fileOf),
   };
+}
+
+/**
+ * A service may name the image that another one builds. It gets that build, because the engine's image with this tag
+ * may be stale, or come from another checkout.
+ */
+function withBuildOfImage(service: Service, project: Project): Service {
+  if (service.build !== undefined || service.image === undefined) return service;
+  const shortened = (tag: string) => tag.replace(/:latest$/, '');
+  for (const [name, { build, image = `${project.name}-${name}` }] of sortedEntries(project.services)) {
+    const tags = [image, ...(build?.tags ?? [])].map(shortened);
+    if (build !== undefined && tags.includes(shortened(service.image))) return { ...service, build };
+  }
+  return service;
 }
 
 /** Services with the same problem in the same file get one error. */

@@ -1,0 +1,143 @@
+/**
+ * The two checkouts of a comparison: which paths correspond, and whether the base stands on its own. A base that ran
+ * the change's code would have each new bug too, and so excuse it.
+ */
+import { type Dirent, existsSync, readdirSync, realpathSync } from 'node:fs';
+import { basename, dirname, join, relative, resolve } from 'node:path';
+import { parse } from 'jsonc-parser';
+import { ancestorsOf, contains, nearestWith, repositoryOf } from '../files/folders.ts';
+import { kindOf, readText } from '../files/read.ts';
+import { locate, mountsOf, pathsOfImage } from '../programs/index.ts';
+import { InputError } from '../scenario/errors.ts';
+import type { ProgramPlan } from '../scenario/index.ts';
+import { versionsOf } from '../scenario/programs.ts';
+import { entryFilesOf } from './fingerprint.ts';
+import { isProtocolFile, type PreparedScenario } from './prepare.ts';
+
+/** The real paths of two folders that correspond. They are equal if only options differ. */
+export interface Checkouts {
+  readonly change: string;
+  readonly base: string;
+}
+
+export const checkoutRemedy = 'check out the base, as with `git worktree add ../base main`, then install and build it';
+
+/**
+ * `dir` corresponds to the working directory or to the root of the repository. `file` is the change's scenario or
+ * protocol. If it lies in neither, `dir` corresponds to its folder.
+ *
+ * @throws InputError
+ */
+export function findCheckouts(dir: string, file: string): Checkouts {
+  if (kindOf(dir) !== 'folder') throw InputError.of('--base', `there is no folder ${dir}`, checkoutRemedy);
+  const base = realpathSync(dir);
+  const cwd = realpathSync('.');
+  const folder = realpathSync(dirname(file));
+  const repository = repositoryOf(folder);
+  const roots = repository === undefined ? [] : [repository];
+  const inOrder = repositoryOf(base) === base ? [...roots, cwd] : [cwd, ...roots];
+  const around = inOrder
+    .map((change) => widened({ change, base }, repository))
+    .filter(({ change }) => contains(change, folder));
+  const candidates = around.length > 0 ? around : [{ change: folder, base }];
+  const found =
+    candidates.find((each) => existsSync(inBase(file, each))) ??
+    candidates.find((each) => existsSync(dirname(inBase(file, each))));
+  if (found !== undefined) return found;
+  const remedy = 'name the folder of the base that corresponds to the working directory, or the root of its repository';
+  throw InputError.of('--base', `${dir} has no folder ${relative(cwd, folder)}`, remedy);
+}
+
+/** From two subfolders with the same path to the roots of their repositories. */
+function widened({ change, base }: Checkouts, repository: string | undefined): Checkouts {
+  if (repository === undefined || !contains(repository, change)) return { change, base };
+  const root = resolve(base, relative(change, repository));
+  return relative(root, base) === relative(repository, change) ? { change: repository, base: root } : { change, base };
+}
+
+/** The absolute path of a file of the change in the base. A file outside the checkout serves both sides. */
+export function inBase(file: string, { change, base }: Checkouts): string {
+  const path = join(realpathSync(dirname(file)), basename(file));
+  return contains(change, path) ? join(base, relative(change, path)) : path;
+}
+
+/** @throws InputError if the base lacks its packages, or uses a file of the change. */
+export function checkIsolation(base: PreparedScenario, checkouts: Checkouts): void {
+  const { scenario, folder = '.', services, protocolSpecifier = '' } = base;
+  const programs = (scenario.programs ?? []).flatMap(versionsOf);
+  const modules = [
+    ...programs.flatMap(({ run }) => (run === undefined ? [] : resolve(folder, run))),
+    ...(isProtocolFile(protocolSpecifier) ? [resolve(protocolSpecifier)] : []),
+  ];
+  const reject = (paths: readonly string[], remedy: string) => {
+    const path = paths.find((each) => isOfChange(each, checkouts));
+    if (path === undefined) return;
+    const link = realpathSync(path) === path ? '' : `, through ${path}`;
+    throw InputError.of('--base', `the base would use ${realpathSync(path)} of the change${link}`, remedy);
+  };
+  reject(
+    [...modules, ...(services?.composeFiles ?? []), ...programs.flatMap((program) => pathsOf(program, folder))],
+    'in the base, name it by a relative path that stays in the checkout',
+  );
+  const packageFolders = [...new Set(modules.flatMap((file) => packageFolderOf(file) ?? []))];
+  const projects = programs.flatMap((program) => (program.image ? [] : locate(program, folder).sourceRoot));
+  reject([...packageFolders, ...projects], `install the base's own packages in ${checkouts.base}, as with npm ci`);
+  reject(
+    [checkouts.base, ...packageFolders].flatMap((each) => linksIn(each, checkouts)),
+    "replace the link with the base's own files",
+  );
+  for (const file of modules) checkInstalled(file);
+}
+
+/** Either checkout may lie inside the other, so the nearest one owns a path. */
+function isOfChange(path: string, { change, base }: Checkouts): boolean {
+  if (!existsSync(path)) return false;
+  return ancestorsOf(realpathSync(path)).find((folder) => folder === change || folder === base) === change;
+}
+
+function pathsOf(program: ProgramPlan, folder: string): readonly string[] {
+  return [
+    ...entryFilesOf(program, folder),
+    ...mountsOf(program, folder).map(([, path]) => path),
+    ...locate(program, folder).binaries,
+    ...(program.image === undefined ? [resolve(folder, program.cwd ?? '.')] : pathsOfImage(program.image, folder)),
+  ];
+}
+
+function packageFolderOf(file: string): string | undefined {
+  const parent = nearestWith('node_modules', ancestorsOf(file));
+  return parent && join(parent, 'node_modules');
+}
+
+/** The checkouts may share these, because they hold no code under test. */
+const sharedPath = /\/(\.git|\.env|node_modules\/tutti)$/;
+const installedPackage = /\/node_modules\/(@[^/]+\/)?[^@/][^/]*$/;
+
+/** A package may be a link, but its content is not searched. */
+function linksIn(folder: string, checkouts: Checkouts): readonly string[] {
+  return entriesOf(folder).flatMap((entry) => {
+    const path = join(folder, entry.name);
+    if (sharedPath.test(path) || path === checkouts.change) return [];
+    if (entry.isSymbolicLink()) return path;
+    return entry.isDirectory() && !installedPackage.test(path) ? linksIn(path, checkouts) : [];
+  });
+}
+
+function entriesOf(folder: string): readonly Dirent[] {
+  try {
+    return readdirSync(folder, { withFileTypes: true });
+  } catch {
+    // A program cannot read this folder either. It may be the volume of a real container.
+    return [];
+  }
+}
+
+function checkInstalled(file: string): void {
+  const root = nearestWith('package.json', ancestorsOf(file));
+  if (root === undefined || packageFolderOf(file) !== undefined) return;
+  const manifest = join(root, 'package.json');
+  // tutti provides its own modules.
+  const missing = Object.keys(parse(readText(manifest))?.dependencies ?? {}).find((name) => name !== 'tutti');
+  if (missing !== undefined)
+    throw InputError.of(manifest, `the base needs ${missing}, but has no node_modules`, `run npm ci in ${root}`);
+}

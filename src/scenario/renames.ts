@@ -1,0 +1,103 @@
+/**
+ * Moves a script from one version of a system to another, whose programs may have other names or counts. The base of a
+ * comparison needs this, and so does a failure file that is older than a rename.
+ */
+import { faultSchema } from '../faults/index.ts';
+import { sortedKeys } from '../values/fields.ts';
+import type { ProgramPlan } from './programs.ts';
+import { targetsOf } from './rule-targets.ts';
+import type { Path } from './source.ts';
+
+type Data = Readonly<Record<string, unknown>>;
+
+/** Both maps have only the names that differ. */
+export interface Renames {
+  readonly programs: ReadonlyMap<string, string>;
+  /** Copies correspond by their number. A copy without a counterpart has no entry. */
+  readonly nodes: ReadonlyMap<string, string>;
+}
+
+type ProgramPair = readonly [from: ProgramPlan, to: ProgramPlan];
+
+/** Pairs programs by name. Among the servers, and among the clients, one leftover on each side is a rename. */
+export function matchPrograms(from: readonly ProgramPlan[], to: readonly ProgramPlan[]): readonly ProgramPair[] {
+  return from.flatMap((program): ProgramPair[] => {
+    const namesake = to.find(({ name }) => name === program.name);
+    if (namesake !== undefined) return [[program, namesake]];
+    const leftovers = (side: readonly ProgramPlan[], other: readonly ProgramPlan[]) =>
+      side.filter(({ name, role }) => role === program.role && !other.some((each) => each.name === name));
+    const added = leftovers(to, from);
+    const isRename = added.length === 1 && leftovers(from, to).length === 1;
+    return isRename ? added.map((renamed) => [program, renamed]) : [];
+  });
+}
+
+export function renamesOf(pairs: readonly ProgramPair[]): Renames {
+  const programs = new Map<string, string>();
+  const nodes = new Map<string, string>();
+  for (const [from, to] of pairs) {
+    if (from.name !== to.name) programs.set(from.name, to.name);
+    for (const list of ['nodes', 'clients'] as const) {
+      for (const [index, name] of from[list].entries()) {
+        const counterpart = to[list][index] ?? name;
+        if (counterpart !== name) nodes.set(name, counterpart);
+      }
+    }
+  }
+  return { programs, nodes };
+}
+
+/** `*` is each entry of a list or mapping. */
+const pathsOfNodes: readonly Path[] = [
+  ...['client', 'connect', 'disconnect', 'kick', 'node'].map((key) => ['operations', '*', key]),
+  ['phases', '*', 'until', 'reconnected', '*'],
+  ['topology', 'members', '*'],
+  ['topology', 'rooms', '*', 'members', '*'],
+];
+
+/** Here the name of a program means all its copies, however many it has. */
+const pathsOfGroups: readonly Path[] = [
+  ['workload', 'senders', '*'],
+  ['network', 'regions', '*', 'nodes', '*'],
+  ['model', 'lost', 'of', '*'],
+  ['model', 'lost', '*', 'of', '*'],
+];
+
+/** As in `web1..web3`. */
+const rangeSeparator = '..';
+
+/**
+ * A copy of a scenario's data whose script has the new names. `programs`, `known` and the names of situations stay.
+ * The data need not be valid.
+ */
+export function renameInScript(data: Data, pairs: readonly ProgramPair[]): Data {
+  const { programs, nodes } = renamesOf(pairs);
+  const renameNode = (name: string) => nodes.get(name) ?? programs.get(name) ?? name;
+  const renameGroup = (name: string) =>
+    pairs.some(([from]) => from.name === name)
+      ? (programs.get(name) ?? name)
+      : name.split(rangeSeparator).map(renameNode).join(rangeSeparator);
+  // Unlike `structuredClone`, JSON separates the values that YAML aliases share.
+  const copy = JSON.parse(JSON.stringify(data));
+  for (const path of [...pathsOfNodes, ...pathsOfTargets(data)]) replaceTexts(copy, path, renameNode);
+  for (const path of pathsOfGroups) replaceTexts(copy, path, renameGroup);
+  return copy;
+}
+
+/** A target is a name or a list of names. */
+function pathsOfTargets({ faults }: Data): readonly Path[] {
+  return (Array.isArray(faults) ? faults : []).flatMap((entry, index) => {
+    const rule = faultSchema.safeParse(entry).data;
+    const paths = rule === undefined ? [] : targetsOf(rule).map(([, keyPath]) => ['faults', index, ...keyPath]);
+    return paths.flatMap((path) => [path, [...path, '*']]);
+  });
+}
+
+function replaceTexts(parent: unknown, [step, ...rest]: Path, replace: (text: string) => string): void {
+  if (typeof parent !== 'object' || parent === null || step === undefined) return;
+  for (const key of step === '*' ? sortedKeys(parent) : [step]) {
+    const value: unknown = Reflect.get(parent, key);
+    if (rest.length === 0 && typeof value === 'string') Reflect.set(parent, key, replace(value));
+    else replaceTexts(value, rest, replace);
+  }
+}
