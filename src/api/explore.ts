@@ -53,7 +53,7 @@ export interface Exploration extends Judgement {
   readonly isInterrupted: boolean;
   /** The runs and the verdict of each scenario with at least one run, in the given order. */
   readonly batches: readonly Batch[];
-  /** One shrunk failure for each signature without a waiver, as `tutti explore` writes them to files. `replay` takes each. */
+  /** One shrunk failure for each key without a waiver, as `tutti explore` writes them to files. `replay` takes each. */
   readonly failures: readonly Failure[];
   /** One for each scenario under `chaos`, unless its seeds were listed. */
   readonly plans: readonly ExploredPlan[];

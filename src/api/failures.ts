@@ -1,6 +1,7 @@
 /** The API to load, replay, shrink and save failures. */
 
 import { join } from 'node:path';
+import { describeKey } from '../checker/index.ts';
 import type { Failure } from '../failures/failure.ts';
 import { failureText, findProgramsFolder, readFailure } from '../failures/file.ts';
 import { availableFileName } from '../failures/file-names.ts';
@@ -83,11 +84,11 @@ export function shrink(failing: Run | Failure, options: FailureOptions & ShrinkO
   const shrunkFailure = withInputErrors(prepared, () => shrinkFailure(prepared, failure, { ...options, deadline }));
   if (shrunkFailure !== undefined) return withVariationCounts(shrunkFailure, { ...prepared, sets: [] }, { deadline });
   const remedy = 'replay it to see where the run differs';
-  throw InputError.of('shrink', `the run no longer has the finding "${failure.violation.signature}"`, remedy);
+  throw InputError.of('shrink', `the run no longer has the finding "${describeKey(failure.violation.key)}"`, remedy);
 }
 
 /**
- * Writes a failure file, and overwrites neither a regression nor another signature. Creates the folder if necessary. Returns the path.
+ * Writes a failure file, and overwrites neither a regression nor another key. Creates the folder if necessary. Returns the path.
  *
  * @throws FileError
  */

@@ -16,7 +16,6 @@ export type {
   ExplainedFailure,
   Failure,
   FailureAsFound,
-  FailureViolation,
   NodeCounts,
 } from '../failures/failure.ts';
 export type { HarderVariation, Replay, ReplayDivergence, Variations } from '../failures/replay.ts';
@@ -28,7 +27,7 @@ export type { BatchDimension } from '../judge/batch.ts';
 export type { UnmetExpectation } from '../judge/expectations.ts';
 export type { ReachedLimit } from '../judge/run.ts';
 export type { VariationCounts } from '../judge/variation-counts.ts';
-export type { FindingIdentity, JudgedFinding, Judgement, OpenQuestion, Verdict, Waiver } from '../judge/verdict.ts';
+export type { Finding, Judgement, OpenQuestion, Verdict, Waiver } from '../judge/verdict.ts';
 export type { Colors } from '../report/format.ts';
 export type { CounterexampleTextOptions } from '../report/run-text.ts';
 export type { Batch } from '../run/batch.ts';
@@ -46,7 +45,6 @@ export type {
   ReplicaCopy,
   RunIdentity,
   RunResult,
-  RunViolation,
   SituationResult,
   Stuck,
   StuckCause,

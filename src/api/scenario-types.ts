@@ -515,7 +515,7 @@ export interface ScenarioKeys {
       )[];
   /** Accepted findings: { finding, faults, reason }. They fail no run. tutti accept writes them. */
   readonly known?: readonly {
-    /** The signature of the finding, as the report prints it. */
+    /** The key of the finding, as the report prints it. */
     readonly finding: string;
     /** The classes of faults under which the finding is accepted, or any. */
     readonly faults:

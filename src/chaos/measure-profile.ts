@@ -118,9 +118,9 @@ export function withTrial(profile: Profile, names: readonly string[], trial: Tri
 
 /** A service that ignores rooms, or lacks them, would fail each later run. */
 function withTriedRooms(profile: Profile, trial: RunResult | undefined): Profile {
-  const isAboutRooms = ({ kind }: RunResult['violations'][number]) => kind === 'unexpected' || kind === 'stuck';
+  const isAboutRooms = ({ kind }: RunResult['findings'][number]) => kind === 'unexpected' || kind === 'stuck';
   const hasWorked = trial !== undefined && trial.deliveries > 0 && trial.verdict !== 'unknown';
-  return { ...profile, keepsRoomsApart: hasWorked && !trial.violations.some(isAboutRooms) };
+  return { ...profile, keepsRoomsApart: hasWorked && !trial.findings.some(isAboutRooms) };
 }
 
 /** All machines are profiled. Of further users, only the first senders and members are, since copies may be neither. */

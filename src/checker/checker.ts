@@ -5,10 +5,11 @@
  */
 
 import { defined } from '../base/assert.ts';
+import { itemAt } from '../base/lists.ts';
+import type { ErrorOrigin, FindingKey } from '../contract/finding-key.ts';
 import type {
   ContractViolation,
   EnvironmentEvents,
-  Finding,
   Message,
   MessageId,
   NodeId,
@@ -17,13 +18,14 @@ import type {
   PropertyFactory,
   RoomId,
   Violation,
+  ViolationDetails,
 } from '../contract/index.ts';
 import { Cluster } from './cluster/cluster.ts';
 import { type Origin, type RunFindings, ViolationLog } from './findings.ts';
 import { invariants } from './invariants/index.ts';
 import type { Invariant } from './invariants/invariant.ts';
-import type { Grouping, MessageFinding } from './messages/findings.ts';
 import type { MessageChecker } from './messages/message-checker.ts';
+import { never } from './messages/records.ts';
 import type { RunFacts } from './run-facts.ts';
 import { RunFaults } from './run-faults.ts';
 import { RunHistory, type RunHistoryOptions } from './run-history.ts';
@@ -33,6 +35,8 @@ export interface CheckerOptions extends Omit<RunHistoryOptions, 'cluster' | 'isO
   readonly properties: readonly PropertyFactory[];
   /** Whether the run goes on after an uncaught error. The other programs still work, and may show another bug. */
   readonly outlastsCrashes?: boolean;
+  /** By node, the name of its program. The nodes of a protocol have none. */
+  readonly programs?: readonly (string | undefined)[];
 }
 
 type Events = Observations & EnvironmentEvents;
@@ -40,8 +44,8 @@ type Events = Observations & EnvironmentEvents;
 export class Checker implements Events {
   /** Whether a violation was found that ends the run. */
   isDecided = false;
-  /** Whether damage outside the model explains that something is late or missing. Such a finding is dropped. */
-  isOutsideModel: (finding: Pick<Finding, 'nodes' | 'room'>) => boolean = () => false;
+  /** Whether damage outside the model explains that something is late or missing. That is then no violation. */
+  isOutsideModel: (finding: Pick<ViolationDetails, 'nodes' | 'room'>) => boolean = () => false;
   /** Checks that are not possible because the protocol reports too little: "persisted: …". */
   readonly skippedChecks: string[] = [];
   /** Undefined if no node is a replica, and so no invariant applies. */
@@ -51,6 +55,7 @@ export class Checker implements Events {
   readonly messages: MessageChecker;
   readonly #facts: RunFacts;
   readonly #outlastsCrashes: boolean;
+  readonly #programs: readonly (string | undefined)[];
   readonly #violations = new ViolationLog();
   /** The first violation of each node that no check of messages has found. */
   readonly #failures = new Map<NodeId | undefined, Violation>();
@@ -68,6 +73,7 @@ export class Checker implements Events {
     const isOutsideModel = (node: NodeId, room: RoomId) => this.isOutsideModel({ nodes: [node], room });
     this.#facts = facts;
     this.#outlastsCrashes = options.outlastsCrashes ?? false;
+    this.#programs = options.programs ?? [];
     this.cluster = cluster;
     const lastTrafficUs = (node: NodeId) => this.faults.lastTrafficUsOf(node);
     this.history = new RunHistory({ ...options, cluster, isOutsideModel, lastTrafficUs });
@@ -120,30 +126,61 @@ export class Checker implements Events {
   }
 
   /**
-   * The result of a run that has ended. `isFinished`: the run has waited long enough for all pending messages. Without
-   * `grouping`, the messages of each kind give one finding.
+   * The result of a run that has ended. `isFinished`: the run has waited long enough for all pending messages. Each
+   * message has its own violations, so that the caller can merge them by situation.
    */
-  findings(isFinished: boolean, grouping?: Grouping<Violation>): RunFindings {
-    const ofMessages =
-      grouping && ((singles: readonly MessageFinding[]) => grouping(singles.map((each) => this.#violationOf(each))));
-    const { findings, counts, persistence, ...others } = this.messages.findings(
-      isFinished,
-      this.violations,
-      ofMessages,
-    );
+  findings(isFinished: boolean): RunFindings {
+    const {
+      violations: ofMessages,
+      counts,
+      persistence,
+      ...others
+    } = this.messages.findings(isFinished, this.violations);
     const violations = this.#violations
-      .findingsWith(
-        findings.map((finding) => this.#violationOf(finding)),
+      .linkedWith(
+        ofMessages().map((violation) => this.#withMoment(violation)),
         (failure) => !this.#isOfBystander(failure),
       )
       .map((violation) => (this.#isAboutProbes(violation) ? { ...violation, isAboutProbes: true } : violation));
     const violated = { ...counts.violated };
-    for (const { kind, affectedMessageIds } of violations) {
+    for (const { kind, affectedMessageIds } of violations.filter(({ causedBy }) => causedBy === undefined)) {
       if (kind === undefined || affectedMessageIds === undefined) continue;
       violated[kind] = Math.max(violated[kind] ?? 0, affectedMessageIds.length);
     }
     const isTested = persistence !== 'not-claimed' && this.#invariantsTestPersistence;
     return { ...others, violations, counts: { ...counts, violated }, persistence: isTested ? 'tested' : persistence };
+  }
+
+  /** The key of a violation that is the failure of one node, such as an exit. */
+  keyOfFailure(check: string, node: NodeId, origin?: ErrorOrigin): FindingKey {
+    const program = this.#programs[node];
+    return { check, ...(program !== undefined && { program }), ...origin };
+  }
+
+  /** Whether no client has needed this program, such as a job that reports metrics. */
+  isBystander(node: NodeId): boolean {
+    if (this.messages.deliveryCount === 0) return false;
+    const clients = this.#facts.nodes.flatMap((each) => (each?.role === 'client' ? each.id : []));
+    const needs = (client: NodeId) =>
+      client === node || this.messages.faults.dependsOn({ node: client, isClient: true }, node);
+    return !clients.some(needs);
+  }
+
+  /**
+   * Whether this exit is no violation: a program may exit when a server that it depends on has failed, as after a
+   * fault. A failure that a supervisor repairs counts only if it `isRecent`.
+   */
+  allowsExitAfter(failure: Violation, exit: Violation, isRecent: boolean): boolean {
+    const node = itemAt(exit.nodes, 0);
+    const [failed = node] = failure.nodes;
+    // A client without a listener ends first, and only then shows its misuse.
+    if (failure.check === 'misused' && this.#programs[failed] === this.#programs[node]) return true;
+    if (failure === exit || failure.event > exit.event) return false;
+    const isForGood = this.violations.some(({ event }) => event === failure.event);
+    if (failed === node) return isForGood;
+    const isClient = (id: NodeId) => this.#facts.nodes[id]?.role === 'client';
+    const isNeeded = !isClient(failed) && this.messages.faults.dependsOn({ node, isClient: isClient(node) }, failed);
+    return isNeeded && (isForGood || isRecent);
   }
 
   /** Called after a sync or power loss, once the node's disk reader has got the changes. */
@@ -168,18 +205,23 @@ export class Checker implements Events {
   }
 
   contractBroken(node: NodeId, violation: ContractViolation): void {
-    const { description, where } = violation;
+    const { origin, ...details } = violation;
+    const { check, description, where } = details;
+    const key = this.keyOfFailure(check, node, origin);
     const location = where === undefined ? '' : ` (${where})`;
     // Node 0 stands for protocol code outside any node, such as the top level of its module.
     const nodes = node === 0 ? [] : [node];
-    this.#report({ ...violation, property: 'contract', description: description + location, nodes }, 'own');
+    this.#report({ ...details, key, property: 'contract', description: description + location, nodes }, 'own');
     for (const listener of this.#listeners) listener.contractBroken?.(node, violation);
   }
 
   ended(): void {
     for (const messageId of this.history.mutatedMessages()) {
       const description = `the bytes of ${messageId} changed after it was reported`;
-      this.#report({ property: 'contract', check: 'impure', description, nodes: [], messageId }, 'own');
+      this.#report(
+        { property: 'contract', check: 'impure', key: { check: 'impure' }, description, nodes: [], messageId },
+        'own',
+      );
     }
     for (const listener of this.#listeners) listener.ended?.();
   }
@@ -229,9 +271,10 @@ export class Checker implements Events {
     };
   }
 
-  #violationOf({ seq, ...finding }: MessageFinding): Violation {
-    if (seq !== undefined) return { ...finding, ...this.history.moments.of(seq) };
-    return { ...finding, ...this.#now(), description: finding.description + this.#expiredDeadline };
+  /** Replaces the number of an event in the history by its number in the simulator. */
+  #withMoment(violation: Violation): Violation {
+    if (violation.event !== never) return { ...violation, ...this.history.moments.of(violation.event) };
+    return { ...violation, ...this.#now(), description: violation.description + this.#expiredDeadline };
   }
 
   #isAboutProbes({ messageId, related = messageId }: Violation): boolean {
@@ -255,12 +298,12 @@ export class Checker implements Events {
       const lack = need === 'disk reader' ? 'has no disk reader' : `does not report \`${need}\``;
       this.skippedChecks.push(`${defined(checks[check], 'a check').property}: ${question}: the protocol ${lack}`);
     }
-    const report = (check: string, finding: Finding) => {
+    const report = (check: string, finding: ViolationDetails) => {
       const { property, kind, isSymptom } = defined(checks[check], 'a check');
       const isLiveness = kind === 'stuck' || kind === 'late';
       if (isLiveness && this.isOutsideModel(finding)) return;
       const description = finding.description + (kind === 'stuck' ? this.#expiredDeadline : '');
-      const violation = { property, check, ...(kind && { kind }), ...finding, description };
+      const violation = { property, check, key: { check }, ...(kind && { kind }), ...finding, description };
       if (isSymptom) this.#violations.add({ ...violation, ...this.#now() }, 'symptom');
       else if (isLiveness) this.#report(violation, 'symptom');
       else this.#report(violation, kind === undefined ? 'own' : 'safety');
@@ -272,14 +315,14 @@ export class Checker implements Events {
   #createProperty(factory: PropertyFactory, cluster: Cluster): Property {
     const { name: property, checks, livenessChecks = [] } = factory;
     const { nodes, rooms, retention, observes, deadlines, nowUs } = this.#facts;
-    const reportViolation = (check: string, finding: Finding) => {
+    const reportViolation = (check: string, finding: ViolationDetails) => {
       if (!Object.hasOwn(checks, check)) {
         throw new Error(`property ${property} reports the check "${check}", which it does not declare`);
       }
       const isLiveness = livenessChecks.includes(check);
       if (isLiveness && this.isOutsideModel(finding)) return;
       const description = finding.description + (isLiveness ? this.#expiredDeadline : '');
-      this.#report({ property, check, ...finding, description }, 'own');
+      this.#report({ property, check, ...finding, key: { check: `${property}/${check}` }, description }, 'own');
     };
     const context = {
       nodes,
@@ -307,14 +350,9 @@ export class Checker implements Events {
     this.#violations.add(found, origin);
   }
 
-  /** Whether it is the crash of a program that no client has needed, such as a job that reports metrics. */
   #isOfBystander({ check, nodes: [node] }: Violation): boolean {
     const isCrash = this.#outlastsCrashes && check === 'threw';
-    if (!isCrash || node === undefined || this.messages.deliveryCount === 0) return false;
-    const clients = this.#facts.nodes.flatMap((each) => (each?.role === 'client' ? each.id : []));
-    const needs = (client: NodeId) =>
-      client === node || this.messages.faults.dependsOn({ node: client, isClient: true }, node);
-    return !clients.some(needs);
+    return isCrash && node !== undefined && this.isBystander(node);
   }
 
   #now(): Pick<Violation, 'event' | 'atUs'> {

@@ -1,10 +1,13 @@
-/** Turns the violations of a run into its findings: one for each root cause, without follow-up errors. */
+/** Links the violations of a run to their causes, and merges those with one key. No key is dropped. */
 
+import { defined } from '../base/assert.ts';
+import { itemAt } from '../base/lists.ts';
 import { getOrCreate } from '../base/maps.ts';
+import { idOfKey } from '../contract/finding-key.ts';
 import type { MessageId, Violation } from '../contract/index.ts';
 import type { MessageFindings } from './messages/findings.ts';
 
-export interface RunFindings extends Omit<MessageFindings, 'findings'> {
+export interface RunFindings extends Omit<MessageFindings, 'violations'> {
   readonly violations: readonly Violation[];
 }
 
@@ -44,30 +47,36 @@ export class ViolationLog {
     this.#entries.push({ violation, origin });
   }
 
-  /** In order of events. The first finding lists the properties of the violations that are left out. */
-  findingsWith(
-    ofMessages: readonly Violation[],
-    explainsStalls: (own: Violation) => boolean = () => true,
-  ): readonly Violation[] {
-    const of = (wanted: Origin) =>
-      this.#entries.flatMap(({ violation, origin }) => (origin === wanted ? [violation] : []));
-    const firstOf = (origin: Origin) =>
-      of(origin)
-        .slice(0, 1)
-        .map((first) => this.#withAffected(first));
-    const own = of('own');
-    const causesOfStalls = own.filter(explainsStalls);
-    const safety = firstOf('safety');
-    const isStalled = ({ kind }: Violation) => kind === 'stuck' || kind === 'late';
-    const isRootCause = (finding: Violation) =>
-      !safety.some((root) => explains(root, finding)) &&
-      !(isStalled(finding) && causesOfStalls.some((each) => byMoment(each, finding) <= 0));
-    const causes = [...safety, ...own, ...ofMessages.filter(isRootCause)].sort(byMoment);
-    const [first, ...others] = causes.length > 0 ? causes : firstOf('symptom');
-    if (first === undefined) return [];
-    const consequences = new Set([...this.all, ...ofMessages].map(({ property }) => property));
-    for (const { property } of [first, ...others]) consequences.delete(property);
-    return [consequences.size === 0 ? first : { ...first, consequences: [...consequences] }, ...others];
+  /** These violations and `ofMessages`. Each consequence names its cause. A fatal error halts the system. */
+  linkedWith(ofMessages: readonly Violation[], isFatal: (own: Violation) => boolean): readonly Violation[] {
+    const own = this.#of('own');
+    const fatal = own.filter(isFatal);
+    const [root, ...laterSafety] = this.#firstOfEachCheck('safety');
+    const rootMessages = new Set(root?.affectedMessageIds);
+    const link = (violation: Violation): Violation => {
+      const { causedBy, affectedMessageIds, kind } = violation;
+      if (causedBy !== undefined) return violation;
+      const isStall = kind === 'stuck' || kind === 'late';
+      const halt = isStall ? fatal.find((each) => byMoment(each, violation) <= 0) : undefined;
+      if (halt !== undefined) return asConsequence(violation, halt, true);
+      const isSameMessage = affectedMessageIds?.every((id) => rootMessages.has(id)) === true;
+      const follows = root !== undefined && (isSameMessage || explains(root, violation));
+      return follows ? asConsequence(violation, root, isSameMessage && root.kind === kind) : violation;
+    };
+    const all = [...(root === undefined ? [] : [root]), ...own, ...[...laterSafety, ...ofMessages].map(link)];
+    const symptoms = this.#firstOfEachCheck('symptom').map(link);
+    const [first] = [...all.toSorted(byMoment), ...symptoms].filter(({ causedBy }) => causedBy === undefined);
+    const linkSymptom = (symptom: Violation) =>
+      symptom === first || symptom.causedBy ? symptom : asConsequence(symptom, defined(first, 'a cause'), false);
+    return [...all, ...symptoms.map(linkSymptom)];
+  }
+
+  #of(wanted: Origin): readonly Violation[] {
+    return this.#entries.flatMap(({ violation, origin }) => (origin === wanted ? [violation] : []));
+  }
+
+  #firstOfEachCheck(origin: Origin): readonly Violation[] {
+    return mergeViolations(this.#of(origin)).map((first) => this.#withAffected(first));
   }
 
   /** Adds the other messages that violate the same check. */
@@ -84,11 +93,42 @@ export class ViolationLog {
   }
 }
 
-/** A broken invariant explains all that follows it, and earlier signs of the same mistake. */
-function explains(root: Violation, finding: Violation): boolean {
-  const isSameMessage = root.messageId !== undefined && finding.affectedMessageIds?.includes(root.messageId) === true;
-  const isSameMistake = root.kind === finding.kind || isSameMessage;
-  return byMoment(root, finding) <= 0 || isSameMistake;
+export function asConsequence<Found extends Violation>(
+  violation: Found,
+  { key }: Violation,
+  isCertain: boolean,
+): Found {
+  return { ...violation, causedBy: { key, isCertain } };
+}
+
+/**
+ * Keeps the first violation of each key, cause and situation, with the messages of all. The result is in order of
+ * events, and consequences come last.
+ */
+export function mergeViolations<Found extends Violation & { readonly situation?: string | null }>(
+  violations: readonly Found[],
+): readonly Found[] {
+  const groups = new Map<string, Found[]>();
+  for (const violation of violations) {
+    const { key, kind, situation, causedBy } = violation;
+    const cause = causedBy && `${idOfKey(causedBy.key)} ${causedBy.isCertain}`;
+    getOrCreate(groups, `${idOfKey(key)} ${kind} ${cause} ${situation}`, () => []).push(violation);
+  }
+  const merged = Array.from(groups.values(), (group) => {
+    const first = itemAt(group, 0);
+    const ids = group.flatMap(({ messageId, affectedMessageIds }) => affectedMessageIds ?? messageId ?? []);
+    return ids.length === 0 ? first : { ...first, affectedMessageIds: [...new Set(ids)] };
+  });
+  return merged.sort((one, other) => consequencesLast(one, other) || byMoment(one, other));
+}
+
+export function consequencesLast(one: Violation, other: Violation): number {
+  return Number(one.causedBy !== undefined) - Number(other.causedBy !== undefined);
+}
+
+/** A broken invariant is the likely cause of all that follows it, and of earlier signs of the same mistake. */
+function explains(root: Violation, violation: Violation): boolean {
+  return byMoment(root, violation) <= 0 || root.kind === violation.kind;
 }
 
 /** Also compares times: a deadline expires between events, so its violation shares the number of an event. */

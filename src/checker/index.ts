@@ -4,9 +4,9 @@
  */
 export { Checker, type CheckerOptions } from './checker.ts';
 export { ClusterStatus, type StallReason } from './cluster/status.ts';
-export type { RunFindings } from './findings.ts';
+export { asConsequence, consequencesLast, mergeViolations, type RunFindings } from './findings.ts';
+export { checksOfKeys, describeKey } from './key-phrases.ts';
 export { causesOfKinds } from './messages/anomalies.ts';
-export type { MessageCheck } from './messages/checks.ts';
 export type * from './messages/events.ts';
 export { excuseReasons, excuses } from './messages/excuses.ts';
 export type * from './messages/findings.ts';

@@ -13,11 +13,12 @@ import type {
   Outcome,
   Property,
   RoomId,
+  ViolationDetails,
 } from '../contract/index.ts';
 import type { Cluster } from './cluster/cluster.ts';
 import type { RoomLog } from './cluster/room-log.ts';
 import type { HistoryEvent, HistoryFact, MessageCopy } from './messages/events.ts';
-import type { MessageFinding, Pending } from './messages/findings.ts';
+import type { Pending } from './messages/findings.ts';
 import { MessageChecker } from './messages/message-checker.ts';
 import type { Read, ReadGaps } from './messages/reads.ts';
 import type { MessageCheckerOptions } from './messages/records.ts';
@@ -129,7 +130,7 @@ export class RunHistory implements Property {
   }
 
   /** A finding about a delivery or an outcome that is still owed, if the run ended now. */
-  pendingFinding(): MessageFinding | undefined {
+  pendingFinding(): ViolationDetails | undefined {
     return this.pendingMessages().first;
   }
 

@@ -2,10 +2,12 @@
  * Adds a known finding to the text of a scenario file. It inserts text at the source ranges of the parsed document,
  * because printing the document again would change its formatting.
  */
+
 import { isDeepStrictEqual } from 'node:util';
 import { isMap, isNode, isScalar, isSeq, type Node, stringify, type YAMLMap, type YAMLSeq } from 'yaml';
 import { assert, defined } from '../base/assert.ts';
 import { itemAt } from '../base/lists.ts';
+import { isSameKey } from '../contract/finding-key.ts';
 import { errorAt, InputError } from '../scenario/errors.ts';
 import { faultClasses } from '../scenario/index.ts';
 import { type AcceptedFaults, joinFaults, type KnownFinding } from '../scenario/known.ts';
@@ -15,7 +17,7 @@ import { readSource, SourceDocument } from '../scenario/source.ts';
 
 export interface AddedKnown {
   readonly text: string;
-  /** `widened`: an entry for the signature has got further classes, and keeps its reason. */
+  /** `widened`: an entry for the key has got further classes, and keeps its reason. */
   readonly change: 'added' | 'widened' | 'none';
   /** The entry as it is in `text`. */
   readonly entry: KnownFinding;
@@ -25,7 +27,7 @@ export interface AddedKnown {
 export function addKnown(content: string, file: string, wanted: KnownFinding): AddedKnown {
   const data = dataOf(content, file);
   const known = (data.known ?? []) as readonly KnownFinding[];
-  const index = known.findIndex(({ finding }) => finding === wanted.finding);
+  const index = known.findIndex(({ finding }) => isSameKey(finding, wanted.finding));
   const existing = known[index];
   const missing = missingFaults(known, wanted);
   if (existing !== undefined && missing.length === 0) return { text: content, change: 'none', entry: existing };
@@ -58,9 +60,9 @@ function dataOf(text: string, file: string): Readonly<Record<string, unknown>> {
   return read.data;
 }
 
-/** The faults of `wanted` that no entry for its signature accepts yet. */
+/** The faults of `wanted` that no entry for its key accepts yet. */
 function missingFaults(known: readonly KnownFinding[], wanted: KnownFinding): AcceptedFaults {
-  const accepted = known.filter(({ finding }) => finding === wanted.finding).flatMap(({ faults }) => faults);
+  const accepted = known.filter(({ finding }) => isSameKey(finding, wanted.finding)).flatMap(({ faults }) => faults);
   if (accepted.includes('any')) return [];
   if (wanted.faults === 'any') return 'any';
   return faultClasses.filter((name) => wanted.faults.includes(name) && !accepted.includes(name));
@@ -69,7 +71,11 @@ function missingFaults(known: readonly KnownFinding[], wanted: KnownFinding): Ac
 /** The lines of an entry in a block list, without the dash. */
 export function entryLines({ finding, faults, reason }: KnownFinding): readonly string[] {
   const classes = faults === 'any' ? faults : `[${faults.join(', ')}]`;
-  return [`finding: ${blockScalar(finding)}`, `faults: ${classes}`, `reason: ${blockScalar(reason)}`];
+  return [
+    `finding: ${stringify(finding, { collectionStyle: 'flow', lineWidth: 0 }).trimEnd()}`,
+    `faults: ${classes}`,
+    `reason: ${blockScalar(reason)}`,
+  ];
 }
 
 /** A JSON string is a YAML scalar on one line. */

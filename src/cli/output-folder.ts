@@ -142,7 +142,7 @@ export function fileWithSameFailure(given: Failure, file: string): string | unde
 }
 
 /**
- * Writes a failure file in place of an earlier one of its signature. If that has the same run of the same code in a
+ * Writes a failure file in place of an earlier one of its key. If that has the same run of the same code in a
  * smaller form, it stays. Returns the name, which has a number if the preferred one is taken.
  */
 export function saveFailure(output: OutputFolder, preferredName: string, failure: Failure): string {

@@ -2,6 +2,8 @@
 
 import { existsSync, realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { describeKey } from '../checker/index.ts';
+import { type FindingKey, isSameKey } from '../contract/finding-key.ts';
 import type { Failure } from '../failures/failure.ts';
 import { replayOptionsOf } from '../failures/replay.ts';
 import { requireWritable, writeAtomically } from '../files/write.ts';
@@ -13,7 +15,7 @@ import type { Overview } from '../report/pictures/overview.ts';
 import { pictureOf, reportPageOf, runPageOf } from '../report/pictures/page.ts';
 import { type DiagramLimits, recordDiagram } from '../report/pictures/record.ts';
 import { svgOf } from '../report/pictures/svg.ts';
-import { type RunOptions, type RunResult, SetupError, signatureOf } from '../run/index.ts';
+import { firstKeyOf, type RunOptions, type RunResult, SetupError } from '../run/index.ts';
 import { InputError } from '../scenario/errors.ts';
 import { writeHistory } from './history.ts';
 import type { OptionValues } from './options.ts';
@@ -38,7 +40,7 @@ export interface RunToDraw extends Omit<PageRun, 'result'> {
   readonly folder: string;
   readonly options: RunOptions;
   /** Undefined if the run passes. The run is executed again for the picture, and has to end in the same way. */
-  readonly signature: string | undefined;
+  readonly key: FindingKey | undefined;
 }
 
 /** A run of a report, with the result that the search has found. */
@@ -94,23 +96,23 @@ export function writePictures(run: RunToDraw, request: PictureRequest, terminal:
     terminal.progress(`${file}  drawing`);
     recorded ??= record(run, pageLimits);
     const { diagram, result, warning = [] } = recorded;
-    const title = result.violations[0]?.description ?? result.scenario;
+    const title = result.findings[0]?.description ?? result.scenario;
     writeAtomically(file, [format === 'html' ? pageOfRun(recorded) : svgOf(diagram, title).text]);
     terminal.log([`wrote ${file}`, warning, diagram.omitted].flat().join('\n  '));
   }
 }
 
 function record(run: RunToDraw, limits: DiagramLimits): RecordedRun {
-  const { options, signature } = run;
-  const recorded = { ...run, ...recordDiagram(options, limits, signature) };
-  if (signatureOf(recorded.result) === signature) return recorded;
-  const warning = `This is not the original run, whose result was ${signature ?? 'held'}: the code has changed, or is not deterministic.`;
+  const { options, key } = run;
+  const recorded = { ...run, ...recordDiagram(options, limits, key) };
+  if (isSameKey(firstKeyOf(recorded.result), key)) return recorded;
+  const warning = `This is not the original run, whose result was ${key === undefined ? 'held' : describeKey(key)}: the code has changed, or is not deterministic.`;
   return { ...recorded, counterexample: undefined, file: undefined, warning };
 }
 
 function pageOfRun(run: RecordedRun): string {
   const { options, result, diagram, hasPages } = run;
-  const moment = result.violations.length === 0 ? { event: result.events } : undefined;
+  const moment = result.findings.length === 0 ? { event: result.events } : undefined;
   const screens = hasPages ? drawScreens(options, result, moment) : undefined;
   return runPageOf(projectNameOf(run.folder), { ...run, picture: pictureOf(diagram), screens });
 }
@@ -172,13 +174,13 @@ function withPicture(run: PageRun & RunToDraw, limits: DiagramLimits): PageRun {
 export function failureToDraw(failure: Failure, prepared: PreparedScenario, command: string): RunToDraw {
   const { violation, counterexample, expect } = failure;
   // A saved failure expects `held` once its bug is fixed.
-  const signature = expect === 'held' ? undefined : violation.signature;
+  const key = expect === 'held' ? undefined : violation.key;
   return {
     options: replayOptionsOf(failure, prepared),
     folder: prepared.folder ?? '.',
     command,
-    signature,
-    counterexample: signature === undefined ? undefined : counterexample,
+    key,
+    counterexample: key === undefined ? undefined : counterexample,
   };
 }
 

@@ -10,7 +10,7 @@ import { type ExitCode, exitCodeOf } from '../judge/exit-codes.ts';
 import { judgementOf, judgeRun } from '../judge/index.ts';
 import { commandLine } from '../report/index.ts';
 import { seedReplayText } from '../report/seed-replay-text.ts';
-import { type RunResult, runWithDetails, signatureOf, traceOf } from '../run/index.ts';
+import { firstKeyOf, type RunResult, runWithDetails, traceOf } from '../run/index.ts';
 import { inspectIfAsked, type inspectOptions } from './inspect.ts';
 import { listEvents, stepsJson } from './list-events.ts';
 import { type OpenedRun, openRun, type RunChoice } from './open-run.ts';
@@ -37,12 +37,12 @@ export async function replaySeed(
   await inspectIfAsked({ file, prepared }, request, terminal);
   terminal.progress(`${file}  replaying`);
   const result = opened.withErrors(() => execute(opened, request));
-  const listing = listEvents(options, result.violations[0]?.event, filter, terminal);
+  const listing = listEvents(options, result.findings[0]?.event, filter, terminal);
   const command = commandLine({ command: 'replay', file, options: { protocol, set } });
   const exitCode = exitCodeOf(result);
   if (!json) terminal.print(seedReplayText(result, { colors: terminal.colors, listing, command }));
   const folder = prepared.folder ?? '.';
-  writePictures({ options, folder, command, signature: signatureOf(result) }, request, terminal);
+  writePictures({ options, folder, command, key: firstKeyOf(result) }, request, terminal);
   if (json) {
     const { scenario, seed, digest, events } = result;
     const timeline = stepsJson(listing ?? result.timeline);
@@ -57,6 +57,6 @@ function execute({ options }: OpenedRun, request: ReplayRequest): RunResult {
     runWithDetails(options, { tracer, keepsTrace: true }),
   );
   const trace = traceOf(execution);
-  const timeline = result.violations.length > 0 ? timelineOf(trace, result) : timelineOfFaults(trace);
+  const timeline = result.findings.length > 0 ? timelineOf(trace, result) : timelineOfFaults(trace);
   return { ...result, ...judgeRun(result, { kind: 'held' }), timeline };
 }

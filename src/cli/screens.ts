@@ -21,7 +21,7 @@ export function drawScreens(
   report: FailureReport,
   moment = momentOfFinding(report),
 ): Markup | undefined {
-  const [finding] = report.violations;
+  const [finding] = report.findings;
   const screens = screensAt(options, moment, finding);
   const headline = finding && `${findingTitle(finding)}: ${finding.description.split('; ', 1)}`;
   return screens.pages.length === 0 ? undefined : screensSvg(screens, headline);

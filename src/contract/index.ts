@@ -1,9 +1,10 @@
 /**
  * The interface between tutti and a protocol. `Boot` starts a process, which uses `Host` instead of Node's API, and
  * reports to the checker through an `Observer`. A `Property` checks one guarantee, and reports each violation as a
- * `Finding`.
+ * `Violation`.
  */
 export type { Disk, DiskCallback, DiskError, DiskReader, DurableMessage } from './disk.ts';
+export type { ErrorOrigin, FindingKey } from './finding-key.ts';
 export {
   allowsMissedMessages,
   completeGuarantees,
@@ -35,7 +36,6 @@ export type {
   ContractViolation,
   Deadlines,
   EnvironmentEvents,
-  Finding,
   History,
   LinkOutage,
   NodeInfo,
@@ -44,6 +44,7 @@ export type {
   PropertyContext,
   PropertyFactory,
   Violation,
+  ViolationDetails,
 } from './property.ts';
 export {
   type ClientRights,

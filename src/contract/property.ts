@@ -1,6 +1,7 @@
 // A property checks one guarantee during a run. This file has the events that it gets and the findings that it reports.
 
 import type { DiskReader } from './disk.ts';
+import type { ErrorOrigin, FindingKey } from './finding-key.ts';
 import type { FindingKind } from './guarantees.ts';
 import type { ObservationName, Observer } from './observer.ts';
 import type { MessageId, NodeId, Operation, Role, RoomId, RoomSpec } from './values.ts';
@@ -55,7 +56,7 @@ export interface PropertyContext {
   readonly history: History;
   nowUs(): number;
   /** Records a violation at the current event. `check` is a key of the property's `checks`. */
-  reportViolation(check: string, finding: Finding): void;
+  reportViolation(check: string, finding: ViolationDetails): void;
   /** A long task that an operator asked for has advanced. The deadlines of the room, and that of the run, start again. */
   progressed(room: RoomId): void;
   /** An operator has ended the room. Its members leave, and its joins and reads need no answer. */
@@ -139,8 +140,7 @@ export interface ContractViolation {
     | 'misread';
   readonly description: string;
   readonly where?: string;
-  /** See `Finding.origin`. */
-  readonly origin?: string;
+  readonly origin?: ErrorOrigin;
   /** The exception or failed assertion of user code. */
   readonly error?: string;
 }
@@ -172,8 +172,8 @@ export interface PropertyFactory {
   skippedChecks?(context: PropertyContext): readonly string[];
 }
 
-/** A finding is data. `description` is for people: no code parses it. */
-export interface Finding {
+/** The part of a violation that a property states. `description` is for people: no code parses it. */
+export interface ViolationDetails {
   /** Undefined for findings such as two leaders, or an exception in protocol code. */
   readonly kind?: FindingKind;
   /** One sentence with nodes and positions: "c7 delivered general#41 twice". */
@@ -192,8 +192,6 @@ export interface Finding {
   readonly difference?: ContentDifference;
   /** `file:line:column` in user code. */
   readonly where?: string;
-  /** The function and file of an error, or else the status of an exit: `in parse of log.js`, `with SIGSEGV`. */
-  readonly origin?: string;
   /** The exception or failed assertion of user code: `TypeError: x is not a function`. */
   readonly error?: string;
 }
@@ -208,14 +206,19 @@ export interface ContentDifference {
   readonly got: string;
 }
 
-export interface Violation extends Finding {
+/** A check has failed. */
+export interface Violation extends ViolationDetails {
   readonly property: string;
   readonly check: string;
+  readonly key: FindingKey;
   /** The number of the event, from 1. */
   readonly event: number;
   readonly atUs: number;
   /** Set if its messages are probes, and none of the workload. */
   readonly isAboutProbes?: boolean;
-  /** Other properties that failed as a consequence. They get no findings of their own. */
-  readonly consequences?: readonly string[];
+  /**
+   * Set for a consequence of another violation in the same run. `isCertain`: the cause implies this violation, as the
+   * loss of a message implies that a client misses it. Otherwise a second bug may be the true cause.
+   */
+  readonly causedBy?: { readonly key: FindingKey; readonly isCertain: boolean };
 }

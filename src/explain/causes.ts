@@ -14,8 +14,8 @@ import { attributeToUsers, processOf } from './trace/shared-processes.ts';
 /** The timeline of one violation of the run, by default the first. Empty if the run has none. */
 export function timelineOf(
   trace: Trace,
-  result: { readonly violations: readonly Violation[] },
-  finding: Violation | undefined = result.violations[0],
+  result: { readonly findings: readonly Violation[] },
+  finding: Violation | undefined = result.findings[0],
 ): readonly TimelineStep[] {
   if (finding === undefined) return [];
   if (finding.event > trace.lastEvent) {
@@ -68,7 +68,7 @@ export function causesIn(
   options: RunOptions,
   result: RunResult,
 ): Causes {
-  const [violation] = result.violations;
+  const [violation] = result.findings;
   const timeline = timelineOf(trace, result);
   if (
     violation === undefined ||

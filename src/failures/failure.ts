@@ -4,10 +4,11 @@
  */
 
 import { isAbsolute, relative } from 'node:path';
-import type { Finding, Role, Violation } from '../contract/index.ts';
+import { type FindingKey, isSameKey } from '../contract/finding-key.ts';
+import type { Role } from '../contract/index.ts';
 import { fileHashes, folderListings } from '../harness/fingerprint.ts';
 import { type PreparedScenario, runOptionsOf, scenarioForSchedule } from '../harness/prepare.ts';
-import { acceptedFaultsOf, unwaivedSignatures, type VariationCounts } from '../judge/index.ts';
+import { acceptedFaultsOf, type Finding, keysOf, unwaivedKeys, type VariationCounts } from '../judge/index.ts';
 import {
   type Execution,
   endsAtRealLimit,
@@ -16,30 +17,14 @@ import {
   type RunResult,
   runWithDetails,
 } from '../run/index.ts';
-import { withSignatureFirst } from '../run/result.ts';
+import { withKeyFirst } from '../run/result.ts';
 import { pagesOf } from '../run/screens.ts';
 import type { AcceptedFaults } from '../scenario/index.ts';
 import { type Checkpoints, type DivergenceWindow, findDivergence, type Simulator } from '../simulator/index.ts';
 import type { Schedule } from '../simulator/random/index.ts';
 
 /** Incremented when the format changes. */
-export const failureFormat = 4;
-
-/** `nodes` are names. */
-export interface FailureViolation extends Omit<Finding, 'nodes' | 'difference'>, Pick<Violation, 'isAboutProbes'> {
-  /** Such as `persisted`. */
-  readonly property: string;
-  /** Such as `persisted/accepted-lost`. */
-  readonly rule: string;
-  /** Equal signatures mean the same bug. */
-  readonly signature: string;
-  /** Undefined if the run has no situations. */
-  readonly situation?: string;
-  /** The violating event; for a stuck run, the last one. */
-  readonly event: number;
-  readonly atUs: number;
-  readonly nodes: readonly string[];
-}
+export const failureFormat = 5;
 
 export interface Failure {
   readonly format: number;
@@ -70,13 +55,14 @@ export interface Failure {
   readonly secretFiles?: readonly string[];
   /** The seed, or the explicit faults, operations and random values of the run. */
   readonly schedule: Schedule;
-  readonly violation: FailureViolation;
+  /** The recorded finding. */
+  readonly violation: Finding;
   /** The classes of faults under which the finding has struck. `any` if it needs no fault. */
   readonly faults: AcceptedFaults;
   /** Number of nodes of each role. Undefined if the file does not have it. */
   readonly cluster?: NodeCounts;
-  /** The signatures of the run's other findings, if it has any. */
-  readonly otherSignatures?: readonly string[];
+  /** The keys of the run's other findings, if it has any. */
+  readonly otherKeys?: readonly FindingKey[];
   /** The labels of the rules whose faults have struck, except those that repeat at random times. */
   readonly struckFaults?: readonly string[];
   /** Set if the run was to continue to its end after a violation, as with a mutant or a waiver. */
@@ -87,8 +73,8 @@ export interface Failure {
   readonly digest?: string;
   /** Set by shrinking: how the variations ended with the code that has the bug. */
   readonly variations?: VariationCounts;
-  /** Set by shrinking: the other signatures that the harder variations had with that code. */
-  readonly harderSignatures?: readonly string[];
+  /** Set by shrinking: the other keys that the harder variations had with that code. */
+  readonly harderKeys?: readonly FindingKey[];
   /** Set by `tutti keep`: the verdict must be `held`. The file is then a regression test. */
   readonly expect?: 'held';
   /** Set by shrinking. */
@@ -102,15 +88,7 @@ export type NodeCounts = Readonly<Partial<Record<Role, number>>>;
 
 export type FailureAsFound = Pick<
   Failure,
-  | 'scenario'
-  | 'schedule'
-  | 'violation'
-  | 'otherSignatures'
-  | 'struckFaults'
-  | 'cluster'
-  | 'keepGoing'
-  | 'events'
-  | 'digest'
+  'scenario' | 'schedule' | 'violation' | 'otherKeys' | 'struckFaults' | 'cluster' | 'keepGoing' | 'events' | 'digest'
 >;
 
 /** The last event of the recorded run. */
@@ -124,7 +102,7 @@ export function asFound(failure: Failure): Failure {
     found,
     counterexample: _,
     checkpoints,
-    otherSignatures,
+    otherKeys,
     struckFaults,
     keepGoing,
     events,
@@ -147,11 +125,11 @@ export function runToFailure(
   return { result, failure: failureOfRun(prepared, schedule, toolVersion, { ...ran, result }) };
 }
 
-/** Moves the finding with the `preferred` signature to the front, or else the first one without a waiver. */
-export function withUnwaivedFirst(result: RunResult, preferred?: string): RunResult {
-  const unwaived = unwaivedSignatures(result);
-  const leading = unwaived.find((signature) => signature === preferred) ?? unwaived[0];
-  return { ...result, violations: withSignatureFirst(result.violations, leading) };
+/** Moves the finding with the `preferred` key to the front, or else the first one without a waiver. */
+export function withUnwaivedFirst(result: RunResult, preferred?: FindingKey): RunResult {
+  const unwaived = unwaivedKeys(result);
+  const leading = unwaived.find((key) => isSameKey(key, preferred)) ?? unwaived[0];
+  return { ...result, findings: withKeyFirst(result.findings, leading) };
 }
 
 /** Undefined if the run has no violation. */
@@ -171,14 +149,14 @@ export function failureOfRun(
   toolVersion: string,
   { result, execution }: ReturnType<typeof runWithDetails>,
 ): Failure | undefined {
-  const violation = violationOf(result, execution.simulator);
+  const [violation] = result.findings;
   if (violation === undefined) return undefined;
   const { protocolSpecifier, mutant, fingerprint, data, folder, services, scenarioFile } = prepared;
   const struckFaults = struckFaultsOf(execution);
   const binaries = prepared.binaries();
   const folders = folder === undefined ? {} : folderListings(execution.filesRead, folder);
-  const [, ...otherSignatures] = new Set(result.violations.map(({ signature }) => signature));
-  const isTimeout = endsAtRealLimit(violation.rule);
+  const otherKeys = keysOf(result).filter((key) => !isSameKey(key, violation.key));
+  const isTimeout = endsAtRealLimit(violation);
   return {
     format: failureFormat,
     toolVersion,
@@ -195,9 +173,9 @@ export function failureOfRun(
     ...(pagesOf(execution.simulator).length > 0 && { hasPages: true }),
     ...(services?.secretFiles.length && { secretFiles: services.secretFiles }),
     schedule,
-    violation,
-    faults: acceptedFaultsOf(result.violations.filter(({ signature }) => signature === violation.signature)),
-    ...(otherSignatures.length > 0 && { otherSignatures }),
+    violation: { ...violation, waiver: null },
+    faults: acceptedFaultsOf(result.findings.filter(({ key }) => isSameKey(key, violation.key))),
+    ...(otherKeys.length > 0 && { otherKeys }),
     ...(struckFaults.length > 0 && { struckFaults }),
     cluster: nodeCountsOf(execution.simulator),
     ...(execution.keepGoing && { keepGoing: true }),
@@ -221,48 +199,6 @@ function nodeCountsOf({ participantsAndUsers }: Simulator): NodeCounts {
   return counts;
 }
 
-/** Undefined if the run did not fail. */
-export function violationOf(result: RunResult, simulator: Simulator): FailureViolation | undefined {
-  const [first] = result.violations;
-  if (first === undefined) return undefined;
-  const {
-    property,
-    check,
-    description,
-    event,
-    atUs,
-    nodes,
-    room,
-    position,
-    messageId,
-    kind,
-    related,
-    affectedMessageIds,
-    isAboutProbes,
-    where,
-    error,
-  } = first;
-  return {
-    property,
-    rule: `${property}/${check}`,
-    signature: first.signature,
-    ...(first.situation !== null && { situation: first.situation }),
-    ...(kind !== undefined && { kind }),
-    description,
-    event,
-    atUs,
-    nodes: nodes.map((id) => simulator.nodes[id]?.name ?? 'environment'),
-    ...(room !== undefined && { room }),
-    ...(position !== undefined && { position }),
-    ...(messageId !== undefined && { messageId }),
-    ...(related !== undefined && { related }),
-    ...(affectedMessageIds !== undefined && { affectedMessageIds }),
-    ...(isAboutProbes !== undefined && { isAboutProbes }),
-    ...(where !== undefined && { where }),
-    ...(error !== undefined && { error }),
-  };
-}
-
 /** Makes absolute paths relative, so that the file fits other machines. */
 export function relativeToFolder(path: string): string {
   return isAbsolute(path) ? relative('.', path) : path;
@@ -275,7 +211,7 @@ export interface CounterexampleElement {
   readonly description: string;
   /** Set for an operation that sends a message. */
   readonly isMessage?: true;
-  /** The result of the run without this element: a verdict or another signature. Undefined if it was not tried. */
+  /** The result of the run without this element: a verdict or another key. Undefined if it was not tried. */
   readonly resultWithout?: string;
 }
 

@@ -1,5 +1,7 @@
-/** Names failure files. A scenario has one file for each signature, so a second search adds none for the same bug. */
+/** Names failure files. A scenario has one file for each key, so a second search adds none for the same bug. */
+
 import { join } from 'node:path';
+import { idOfKey, isSameKey } from '../contract/finding-key.ts';
 import { FileError } from '../files/file-error.ts';
 import { readText } from '../files/read.ts';
 import type { PreparedScenario } from '../harness/prepare.ts';
@@ -15,7 +17,7 @@ export interface FileNameParts {
   readonly run?: string;
 }
 
-/** Such as `power-loss-rooms-lost-0c9a1f.json`. The hash is of the signature and the input. */
+/** Such as `power-loss-rooms-lost-0c9a1f.json`. The hash is of the key and the input. */
 export function failureFileName(
   { scenario, violation, mutant }: Failure,
   { protocol, inputHash, run }: FileNameParts,
@@ -24,7 +26,7 @@ export function failureFileName(
     String(scenario.name),
     mutant === undefined ? protocol : `${protocol}+${mutant}`,
     violation.kind ?? violation.property,
-    shortHash(`${inputHash} ${violation.signature}`),
+    shortHash(`${inputHash} ${idOfKey(violation.key)}`),
     ...(run === undefined ? [] : [runInFileName(run)]),
   ];
   // The parts may come from the file of a shard, and must not lead out of the folder.
@@ -77,7 +79,7 @@ function mayWrite(file: string, failure: Failure): boolean {
 /** A regression is a test, so only the same test replaces it. */
 function mayReplace(existing: Failure, failure: Failure): boolean {
   if (existing.expect !== failure.expect) return false;
-  if (existing.violation.signature !== failure.violation.signature) return false;
+  if (!isSameKey(existing.violation.key, failure.violation.key)) return false;
   return existing.expect === undefined || isSameRunAsFound(existing, failure);
 }
 

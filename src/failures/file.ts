@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import { type Node as JsonNode, parseTree } from 'jsonc-parser';
 import { z } from 'zod';
-import { findingKinds, makeMessage, type Operation, roles } from '../contract/index.ts';
+import { makeMessage, type Operation, roles } from '../contract/index.ts';
 import { kindOf } from '../files/read.ts';
 import {
   type ChosenProtocol,
@@ -21,6 +21,7 @@ import type { Schedule } from '../simulator/random/index.ts';
 import { didYouMean, quoteValue } from '../values/wording.ts';
 import { decisionSchema, faultIdSchema } from './decision-schema.ts';
 import { type Failure, failureFormat } from './failure.ts';
+import { findingKeySchema, findingSchema } from './finding-schema.ts';
 
 const countSchema = z.int().nonnegative();
 const integerSchema = z.int();
@@ -77,26 +78,6 @@ const scheduleSchema = z.strictObject({
   healAtUs: countSchema.optional(),
 });
 
-const violationSchema = z.strictObject({
-  property: z.string(),
-  rule: z.string(),
-  signature: z.string(),
-  situation: z.string().optional(),
-  kind: z.enum(findingKinds).optional(),
-  description: z.string(),
-  event: countSchema,
-  atUs: countSchema,
-  nodes: z.array(z.string()),
-  room: z.string().optional(),
-  position: countSchema.optional().describe('the sequence number of the message in its room'),
-  messageId: z.string().optional().describe('the message that the finding is about'),
-  related: z.string().optional().describe('the message that overtook or replaced it'),
-  affectedMessageIds: z.array(z.string()).optional().describe('all messages with the same violation'),
-  isAboutProbes: z.boolean().optional().describe('its messages are probes, and none of the workload'),
-  where: z.string().optional().describe('file:line:column in user code'),
-  error: z.string().optional().describe('the exception or failed assertion of user code'),
-});
-
 const counterexampleSchema = z.strictObject({
   elements: z.array(
     z.strictObject({
@@ -116,7 +97,7 @@ const counterexampleSchema = z.strictObject({
 const clusterSchema = z
   .partialRecord(z.enum([...roles, 'server']), countSchema)
   .describe('number of nodes of each role');
-const otherSignaturesSchema = z.array(z.string()).describe("the signatures of the run's other findings");
+const otherKeysSchema = z.array(findingKeySchema).describe("the keys of the run's other findings");
 const struckFaultsSchema = z.array(z.string()).describe('the faults that a variation must have too');
 const keepGoingSchema = z.literal(true).describe('the run continued to its end after the violation');
 const eventsSchema = countSchema.describe('length of the run, if it went on after the violating event');
@@ -127,7 +108,7 @@ const variationsSchema = z
     tried: countSchema.max(100),
     counted: countSchema,
     failed: countSchema,
-    others: z.array(z.strictObject({ signature: z.string(), count: countSchema })),
+    others: z.array(z.strictObject({ key: findingKeySchema, count: countSchema })),
   })
   .refine(({ counted, failed }) => failed <= counted, 'more variations have failed than were counted')
   .refine(
@@ -161,18 +142,18 @@ export const failureSchema = z.strictObject({
     .optional()
     .describe('paths of the secrets and environment files that a replay reads'),
   schedule: scheduleSchema.describe('the faults, operations and random decisions of the run'),
-  violation: violationSchema,
+  violation: findingSchema,
   faults: z
     .union([z.literal('any'), z.array(z.enum(faultClasses)).min(1)])
     .describe('the classes of faults under which the finding has struck; any if it needs no fault'),
-  otherSignatures: otherSignaturesSchema.optional(),
+  otherKeys: otherKeysSchema.optional(),
   struckFaults: struckFaultsSchema.optional(),
   cluster: clusterSchema.optional(),
   keepGoing: keepGoingSchema.optional(),
   events: eventsSchema.optional(),
   digest: digestSchema.optional(),
   variations: variationsSchema.optional(),
-  harderSignatures: z.array(z.string()).optional().describe('the other findings of harder variations, before any fix'),
+  harderKeys: z.array(findingKeySchema).optional().describe('the other findings of harder variations, before any fix'),
   expect: z
     .literal('held', { error: ({ input }) => `expected held, found ${quoteValue(input)}` })
     .optional()
@@ -182,8 +163,8 @@ export const failureSchema = z.strictObject({
     .strictObject({
       scenario: z.record(z.string(), z.unknown()),
       schedule: scheduleSchema,
-      violation: violationSchema,
-      otherSignatures: otherSignaturesSchema.optional(),
+      violation: findingSchema,
+      otherKeys: otherKeysSchema.optional(),
       struckFaults: struckFaultsSchema.optional(),
       cluster: clusterSchema.optional(),
       keepGoing: keepGoingSchema.optional(),

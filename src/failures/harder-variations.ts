@@ -75,7 +75,7 @@ function decidingRulesOf(failure: Failure, neededFaults: readonly string[], { fa
   const labels = ruleIdsOf(faults).map(ruleName);
   const struck = faults
     .map((rule, index) => ({ rule, index, label: itemAt(labels, index) }))
-    .filter(({ rule, label }) => struckFaults.includes(label) && rule.situation === violation.situation)
+    .filter(({ rule, label }) => struckFaults.includes(label) && (rule.situation ?? null) === violation.situation)
     .sort((one, other) => (one.rule.phase ?? 0) - (other.rule.phase ?? 0) || startOf(one.rule) - startOf(other.rule));
   const needed = struck.filter(({ label }) => neededFaults.includes(label));
   return (needed.length > 0 ? needed : struck).filter(({ rule }) => rule.timing.kind !== 'every').slice(-maxMovedRules);

@@ -4,13 +4,15 @@
  */
 
 import { defined } from '../base/assert.ts';
+import { isSameKey } from '../contract/finding-key.ts';
 import { causesIn, timelineOf } from '../explain/causes.ts';
 import { stepOf } from '../explain/trace/event-list.ts';
-import { type PreparedScenario, runOptionsOf, withLeadingSignature } from '../harness/prepare.ts';
+import { type PreparedScenario, runOptionsOf, withLeadingKey } from '../harness/prepare.ts';
 import {
   awaitsVariations,
   countsOfVariations,
-  hasSignature,
+  type Finding,
+  hasKey,
   isCounted,
   isWeakEvidence,
   type Judgement,
@@ -27,7 +29,7 @@ import {
   runWithDetails,
   type TimelineStep,
   traceOf,
-  withEachSignatureFirst,
+  withEachKeyFirst,
 } from '../run/index.ts';
 import type { TraceEntry, Tracer } from '../simulator/index.ts';
 import { type Decisions, faultName, idOf, patternOf } from '../simulator/random/index.ts';
@@ -37,11 +39,9 @@ import {
   type ExplainedFailure,
   eventCount,
   type Failure,
-  type FailureViolation,
   failureOfRun,
   firstDifference,
   lastEventOf,
-  violationOf,
   withUnwaivedFirst,
 } from './failure.ts';
 import {
@@ -66,10 +66,10 @@ export interface Replay extends Changes, Judgement {
   readonly failure: Failure;
   /** The result of the new run. The recorded finding comes first, or else one without a waiver. */
   readonly result: RunResult;
-  /** A copy of `result` for each further signature, with that finding first and with its timeline. */
+  /** A copy of `result` for each further key, with that finding first and with its timeline. */
   readonly otherFindings: readonly RunResult[];
   /** The violation of the new run. */
-  readonly violation: FailureViolation | undefined;
+  readonly violation: Finding | undefined;
   /** The events between which the runs first differ. Undefined if they are the same, or the file has no checkpoints. */
   readonly divergence: ReplayDivergence | undefined;
   /** Undefined unless the recorded run holds after a change. */
@@ -115,7 +115,7 @@ export function replayOptionsOf(failure: Failure, prepared: PreparedScenario): R
   // With its own code, a failure must repeat its digest, and so cannot go on for the sake of known findings.
   const mayDiffer = () => failure.expect === 'held' || prepared.sets.length > 0 || isCodeChanged(failure, prepared);
   const keepGoing = failure.keepGoing === true || (keepsGoing(failure, prepared) && mayDiffer());
-  return { ...runOptionsOf(withLeadingSignature(prepared, violation), schedule), keepGoing };
+  return { ...runOptionsOf(withLeadingKey(prepared, violation), schedule), keepGoing };
 }
 
 /**
@@ -140,11 +140,11 @@ export function replay(
     recordDecisions: failure.schedule.overrides.length > 0,
   });
   const judged = asRecordedRun({ result, execution }, failure, prepared);
-  const { signature } = failure.violation;
-  const reordered = withUnwaivedFirst(judged, signature);
+  const { key } = failure.violation;
+  const reordered = withUnwaivedFirst(judged, key);
   const trace = traceOf(execution);
   const { sets } = prepared;
-  const violation = violationOf(reordered, execution.simulator);
+  const [violation] = reordered.findings;
   const checkpoints = compressCheckpoints(execution.simulator.digest.checkpoints());
   const isSameRun =
     failure.digest === undefined ? isSameViolation(violation, failure.violation) : result.digest === failure.digest;
@@ -156,7 +156,7 @@ export function replay(
       : divergenceRangeOf(options, failure, { events: result.events, checkpoints });
   const isExact = isSameRun && violation?.event === failure.violation.event;
   const isOtherRun = changes.changedBinaries.length + sets.length > 0;
-  const hasFinding = hasSignature(judged, signature);
+  const hasFinding = hasKey(judged, key);
   const isReproduced = hasFinding && (isExact || isOtherRun || changes.isOtherArchitecture);
   const isRegression = failure.expect === 'held';
   const isExplained = hasFinding ? isReproduced || changes.isChanged : hasChange(failure, changes);
@@ -167,11 +167,11 @@ export function replay(
     hasRecordedFinding: hasFinding,
     isReproduced,
     isOtherFinding: !hasFinding,
-    isKnown: prepared.scenario.known.some(({ finding }) => finding === signature),
+    isKnown: prepared.scenario.known.some(({ finding }) => isSameKey(finding, key)),
     variations: undefined,
     failure,
     result: { ...reordered, ...causesIn(trace, execution, options, reordered) },
-    otherFindings: withEachSignatureFirst(reordered)
+    otherFindings: withEachKeyFirst(reordered)
       .slice(1)
       .map((other) => ({ ...other, timeline: timelineOf(trace, other) })),
     violation,
@@ -210,7 +210,7 @@ export function* tryVariations(
 ): Generator<TriedVariation, void> {
   let hasFailed = false;
   const tried = (ran: VariationRun) => {
-    hasFailed ||= hasSignature(ran.result, failure.violation.signature);
+    hasFailed ||= hasKey(ran.result, failure.violation.key);
     return triedVariationOf(ran, failure, toolVersion);
   };
   for (let nth = 1; nth <= variationCount; nth++) yield tried(runVariation(failure, prepared, nth));
@@ -225,7 +225,7 @@ function triedVariationOf(ran: VariationRun, failure: Failure, toolVersion: stri
   const { change } = ran;
   const result = judgementOf(ran.result);
   if (result.verdict !== 'violated') return { result, change, found: undefined };
-  const failed = withUnwaivedFirst(ran.result, failure.violation.signature);
+  const failed = withUnwaivedFirst(ran.result, failure.violation.key);
   const found = defined(
     failureOfRun(ran.prepared, ran.schedule, toolVersion, { ...ran, result: failed }),
     'the failure of a variation',
@@ -237,16 +237,16 @@ function triedVariationOf(ran: VariationRun, failure: Failure, toolVersion: stri
 /** Decides the replay. */
 export function withVariations(replayed: Replay, tried: readonly TriedVariation[], isInterrupted = false): Replay {
   const { failure } = replayed;
-  const { signature } = failure.violation;
+  const { key } = failure.violation;
   const results = tried.flatMap(({ result, change }) => (change === undefined ? result : []));
   const harder = tried.flatMap(({ result, change }) => (change === undefined ? [] : { ...result, change }));
-  const counts = countsOfVariations(results, signature);
+  const counts = countsOfVariations(results, key);
   const allFound = tried.flatMap(({ found }) => found ?? []);
-  const same = allFound.find((found) => found.failure.violation.signature === signature);
+  const same = allFound.find((found) => isSameKey(found.failure.violation.key, key));
   const variations: Variations = {
     ...counts,
     isWeak: isWeakEvidence(failure.variations, counts.counted),
-    whyNotCounted: results.find((result) => !isCounted(result, signature))?.questions[0]?.reason ?? null,
+    whyNotCounted: results.find((result) => !isCounted(result, key))?.questions[0]?.reason ?? null,
     harder: harder.map(({ change, verdict, questions }) => ({
       change,
       verdict,
@@ -254,7 +254,7 @@ export function withVariations(replayed: Replay, tried: readonly TriedVariation[
     })),
     // These counts were made with the bug and the same scenario, so they serve the next fix.
     sameFinding: same && harder.length === 0 ? { ...same, failure: { ...same.failure, variations: counts } } : same,
-    newFinding: allFound.find((found) => found.failure.violation.signature !== signature),
+    newFinding: allFound.find((found) => !isSameKey(found.failure.violation.key, key)),
   };
   const judgement = judgeFix({
     recorded: replayed,
@@ -269,8 +269,8 @@ export function withVariations(replayed: Replay, tried: readonly TriedVariation[
 }
 
 /** For runs aborted because a handler did not return, which have no digest. The description names node and packet. */
-function isSameViolation(found: Replay['violation'], { signature, description }: FailureViolation): boolean {
-  return found?.signature === signature && found.description === description;
+function isSameViolation(found: Replay['violation'], { key, description }: Finding): boolean {
+  return isSameKey(found?.key, key) && found?.description === description;
 }
 
 type DivergenceRange = Omit<ReplayDivergence, 'steps'>;

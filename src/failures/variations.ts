@@ -6,6 +6,7 @@
  * It varies the run as it was found. A shrunk run has only the one message that hit the race, and misses it after an edit.
  */
 
+import type { FindingKey } from '../contract/finding-key.ts';
 import { type Deadline, unlessAborted } from '../harness/deadline.ts';
 import {
   type ExecutedRun,
@@ -13,12 +14,12 @@ import {
   executePrepared,
   type PreparedScenario,
   prepareWith,
-  withLeadingSignature,
+  withLeadingKey,
 } from '../harness/prepare.ts';
-import { countsOfVariations, type Judgement, judgementOf, judgeRecordedRun } from '../judge/index.ts';
+import { countsOfVariations, type Finding, type Judgement, judgementOf, judgeRecordedRun } from '../judge/index.ts';
 import type { RunResult } from '../run/index.ts';
 import { isOfFault, type Schedule, seedOf } from '../simulator/random/index.ts';
-import { asFound, type Failure, type FailureViolation } from './failure.ts';
+import { asFound, type Failure } from './failure.ts';
 import { harderScenariosOf } from './harder-variations.ts';
 
 export const variationCount = 8;
@@ -33,7 +34,7 @@ export function asRecordedRun(
   { scenario }: PreparedScenario,
   varied?: Failure,
 ): RunResult {
-  const { schedule, violation, struckFaults = [], otherSignatures = [] } = varied ?? failure;
+  const { schedule, violation, struckFaults = [], otherKeys = [] } = varied ?? failure;
   const { faultCounts, labels } = execution.nemesis;
   const isShrunk = seedOf(schedule) === undefined;
   const hasMessages = schedule.operations?.some(({ operation }) => operation.kind === 'broadcast') !== false;
@@ -45,17 +46,17 @@ export function asRecordedRun(
     missedFault: labels.find((label, rule) => struckFaults.includes(label) && faultCounts[rule] === 0),
     isMessageUntested: isMessageUntested(violation, { result, execution }),
     isVariation: varied !== undefined,
-    signature: failure.violation.signature,
+    key: failure.violation.key,
     situation: violation.situation,
-    otherSignatures,
-    shownBefore: failure.expect === 'held' ? [] : signaturesShownBefore(failure),
+    otherKeys,
+    shownBefore: failure.expect === 'held' ? [] : keysShownBefore(failure),
     known: scenario.known,
   });
   return { ...result, ...judgement };
 }
 
 function isMessageUntested(
-  { kind, messageId }: FailureViolation,
+  { kind, messageId }: Finding,
   { result, execution }: Pick<ExecutedRun, 'result' | 'execution'>,
 ): boolean {
   if (messageId === undefined) return false;
@@ -63,15 +64,15 @@ function isMessageUntested(
   return isUnread || !execution.checker.messages.hasArrived(messageId);
 }
 
-/** The other signatures that the code with the bug has shown: in the recorded run, as found, and in variations. */
-export function signaturesShownBefore({ otherSignatures = [], found, variations }: Failure): readonly string[] {
-  const ofVariations = variations?.others.map(({ signature }) => signature) ?? [];
-  return [...otherSignatures, ...(found?.otherSignatures ?? []), ...ofVariations];
+/** The other keys that the code with the bug has shown: in the recorded run, as found, and in variations. */
+export function keysShownBefore({ otherKeys = [], found, variations }: Failure): readonly FindingKey[] {
+  const ofVariations = variations?.others.map(({ key }) => key) ?? [];
+  return [...otherKeys, ...(found?.otherKeys ?? []), ...ofVariations];
 }
 
 /** Whether all variations have run with the code that has the bug. */
-export function hasBaseline({ variations, harderSignatures }: Failure): boolean {
-  return variations?.tried === variationCount && harderSignatures !== undefined;
+export function hasBaseline({ variations, harderKeys }: Failure): boolean {
+  return variations?.tried === variationCount && harderKeys !== undefined;
 }
 
 /** `nth` counts from 1. A failure of a variation has the same variations as the failure that it came from. */
@@ -100,7 +101,7 @@ export function runVariation(
     overrides: varied.schedule.overrides.filter(({ decision }) => isOfFault(decision)),
   };
   const options = { ...extra, keepGoing: keepsGoing(varied, own) };
-  const ran = executePrepared(withLeadingSignature(own, varied.violation), schedule, options);
+  const ran = executePrepared(withLeadingKey(own, varied.violation), schedule, options);
   const result = asRecordedRun(ran, failure, own, varied);
   return { ...ran, result, schedule };
 }
@@ -118,10 +119,10 @@ export function* harderRuns(
   // A finding that the old code had only in these runs excuses none in the others.
   const judged = {
     ...failure,
-    otherSignatures: [failure.otherSignatures ?? [], failure.harderSignatures ?? []].flat(),
+    otherKeys: [failure.otherKeys ?? [], failure.harderKeys ?? []].flat(),
   };
   for (const { change, prepared: changed } of harderScenariosOf(varied, failure.struckFaults ?? [], own, measure)) {
-    const ran = executePrepared(withLeadingSignature(changed, varied.violation), schedule, options);
+    const ran = executePrepared(withLeadingKey(changed, varied.violation), schedule, options);
     yield { ...ran, result: asRecordedRun(ran, judged, own, varied), schedule, change };
   }
 }
@@ -167,12 +168,12 @@ export function withVariationCounts(
   if (!isComplete && all.length <= (failure.variations?.tried ?? 0)) return failure;
   // `checkpoints` stay the last key of the failure file.
   const { checkpoints, ...fields } = failure;
-  const { signature } = failure.violation;
-  const harderSignatures = countsOfVariations(harder, signature).others.map((other) => other.signature);
+  const { key } = failure.violation;
+  const harderKeys = countsOfVariations(harder, key).others.map((other) => other.key);
   return {
     ...fields,
-    variations: countsOfVariations(all, signature),
-    ...(isComplete && { harderSignatures }),
+    variations: countsOfVariations(all, key),
+    ...(isComplete && { harderKeys }),
     ...(checkpoints && { checkpoints }),
   };
 }

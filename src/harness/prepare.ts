@@ -4,12 +4,14 @@ import { existsSync } from 'node:fs';
 import { basename, dirname, extname, resolve } from 'node:path';
 import { defined } from '../base/assert.ts';
 import type { Profile } from '../chaos/index.ts';
+import { type FindingKey, isSameKey } from '../contract/finding-key.ts';
 import type { ContractViolation, Protocol } from '../contract/index.ts';
 import { timelineOf } from '../explain/causes.ts';
 import { kindOf } from '../files/read.ts';
 import { ProgramError, programSystem } from '../programs/index.ts';
 import {
   type Execution,
+  firstKeyOf,
   knownNamesOf,
   protocolSystem,
   type RunOptions,
@@ -17,7 +19,6 @@ import {
   rejectMisuse,
   runWithDetails,
   type SetupError,
-  signatureOf,
   type TimelineStep,
   type Trace,
   traceOf,
@@ -94,8 +95,8 @@ export interface PreparedScenario extends ParsedScenario {
   readonly fingerprint: string;
   /** A shorter time limit for handlers than the scenario's. It speeds up shrinking when a handler never returns. */
   readonly handlerMs?: number;
-  /** The signature of the finding to report first, if a run has several. */
-  readonly leadingSignature?: string | undefined;
+  /** The key of the finding to report first, if a run has several. */
+  readonly leadingKey?: FindingKey | undefined;
   /** Whether `chaos` generated this scenario. */
   readonly isGenerated?: true;
 }
@@ -230,12 +231,10 @@ export function prepareWith(
   data: PreparedScenario['data'],
   set: readonly string[] = [],
 ): PreparedScenario | undefined {
-  const { file, scenarioFile, folder, mutant, handlerMs, leadingSignature } = prepared;
+  const { file, scenarioFile, folder, mutant, handlerMs, leadingKey } = prepared;
   const input = { file, scenarioFile, folder, text: JSON.stringify(data), set, mutant, isUntrusted: true };
   const changed = prepare(input, prepared.chosen, () => defined(prepared.services, 'the compose file'));
-  return 'errors' in changed
-    ? undefined
-    : { ...changed, leadingSignature, ...(handlerMs !== undefined && { handlerMs }) };
+  return 'errors' in changed ? undefined : { ...changed, leadingKey, ...(handlerMs !== undefined && { handlerMs }) };
 }
 
 /**
@@ -256,12 +255,12 @@ export function scenarioForSchedule(
   return withGenerated(prepared, chaosOf(prepared, onProgress).randomRun(seedOf(schedule) ?? scenario.seed, profile));
 }
 
-/** Makes runs report the finding with this signature first. A run may have several; a saved failure names one. */
-export function withLeadingSignature(
+/** Makes runs report the finding with this key first. A run may have several; a saved failure names one. */
+export function withLeadingKey(
   prepared: PreparedScenario,
-  finding: { readonly signature?: string } = {},
+  finding: { readonly key?: FindingKey } = {},
 ): PreparedScenario {
-  return { ...prepared, leadingSignature: finding.signature };
+  return { ...prepared, leadingKey: finding.key };
 }
 
 /** The short time limit of a handler. Every run with a handler that never returns takes this long. */
@@ -283,7 +282,7 @@ export function runOptionsOf(given: PreparedScenario, schedule: Schedule): RunOp
     system,
     mutant,
     schedule,
-    leadingSignature: prepared.leadingSignature,
+    leadingKey: prepared.leadingKey,
   };
 }
 
@@ -392,7 +391,7 @@ export function executePrepared(given: PreparedScenario, schedule: Schedule, ext
     },
     profile: () => completeProfile({ trace: traceOf(execution).entries, execution }, options),
     timelineOf(failed) {
-      if (signatureOf(failed) === undefined) return [];
+      if (firstKeyOf(failed) === undefined) return [];
       trace ??= traceOfRepetition(options, result);
       return trace === undefined ? [] : timelineOf(trace, failed);
     },
@@ -402,7 +401,7 @@ export function executePrepared(given: PreparedScenario, schedule: Schedule, ext
 /** Undefined if the run now ends in another way. */
 function traceOfRepetition(options: RunOptions, original: RunResult): Trace | undefined {
   const { result, execution } = runWithDetails(options, { keepsTrace: true });
-  return signatureOf(result) === signatureOf(original) ? execution.trace : undefined;
+  return isSameKey(firstKeyOf(result), firstKeyOf(original)) ? execution.trace : undefined;
 }
 
 /** The result of a schedule, with the timeline of its first finding. */

@@ -9,14 +9,14 @@ import { execute, type RunOptions } from '../run/execution.ts';
 import type { SelfCheck } from '../run/non-determinism.ts';
 import type { RunResult } from '../run/result.ts';
 
-export type CheckedResult = Pick<RunResult, 'seed' | 'digest' | 'violations' | 'limit' | 'endedEarly'>;
+export type CheckedResult = Pick<RunResult, 'seed' | 'digest' | 'findings' | 'limit' | 'endedEarly'>;
 
 /** Executes the run of this result again. Undefined for a run that is not repeated. */
 export function checkDeterminism(
   options: RunOptions,
-  { seed, digest, violations, limit, endedEarly }: CheckedResult,
+  { seed, digest, findings, limit, endedEarly }: CheckedResult,
 ): SelfCheck | undefined {
-  if (violations.some(exceedsLimit) || (limit !== null && endedEarly)) return undefined;
+  if (findings.some(exceedsLimit) || (limit !== null && endedEarly)) return undefined;
   const repeated = digestOf(options, true);
   if (repeated === undefined) return undefined;
   if (repeated === digest) return { seed, divergence: undefined };

@@ -2,15 +2,17 @@
  * Judges several runs of one scenario. Each finding and each doubt of a run counts. A gap in coverage counts only if
  * no other run closes it.
  */
+
 import { assert } from '../base/assert.ts';
 import { getOrCreate } from '../base/maps.ts';
 import type { Persistence } from '../checker/index.ts';
+import { idOfKey } from '../contract/finding-key.ts';
 import type { Expectation } from '../scenario/index.ts';
 import { missingFinding, questionOfUnmet, tooRare, type UnmetExpectation } from './expectations.ts';
 import { isCutShort, type RunFacts } from './run.ts';
 import {
+  type Finding,
   isCoverageGap,
-  type JudgedFinding,
   type Judgement,
   judgementOf,
   merge,
@@ -38,7 +40,7 @@ export interface BatchOptions {
   readonly isPartial: boolean;
 }
 
-/** Has one finding for each signature and waiver, and one question for each kind of doubt. They name their runs. */
+/** Has one finding for each key and waiver, and one question for each kind of doubt. They name their runs. */
 export function judgeBatch(runs: readonly BatchRun[], options: BatchOptions): Judgement {
   const [first] = runs;
   assert(first !== undefined, 'a batch has at least one run');
@@ -56,8 +58,9 @@ export function judgeBatch(runs: readonly BatchRun[], options: BatchOptions): Ju
 
 type NameRuns = (runs: readonly BatchRun[]) => string;
 
-function findingsOf(runs: readonly BatchRun[], nameRuns: NameRuns): readonly JudgedFinding[] {
-  const keyOf = ({ signature, waiver }: JudgedFinding) => `${signature} ${waiver?.by}`;
+function findingsOf(runs: readonly BatchRun[], nameRuns: NameRuns): readonly Finding[] {
+  const keyOf = ({ key, waiver, causedBy }: Finding) =>
+    `${idOfKey(key)} ${waiver?.by} ${causedBy && idOfKey(causedBy.key)}`;
   return groupsOf(runs, (run) => run.findings, keyOf).map(({ first, runs: own }) => {
     return { ...first, description: `with ${nameRuns(own)}` };
   });
@@ -73,7 +76,7 @@ function doubtsOf(runs: readonly BatchRun[], nameRuns: NameRuns): readonly OpenQ
 function coverageGapsOf(all: readonly BatchRun[], { unit }: BatchOptions): readonly OpenQuestion[] {
   // A run that was halted might have met each expectation later.
   const runs = all.filter((run) => !isCutShort(run));
-  const isKnown = ({ waiver }: JudgedFinding) => waiver?.by === 'known';
+  const isKnown = ({ waiver }: Finding) => waiver?.by === 'known';
   if (runs.length === 0 && all.every(({ findings }) => findings.some(isKnown))) return [alwaysHalted];
   const keyOf = ({ kind, name, wanted, ofPpm }: UnmetExpectation) =>
     kind === 'at-least' ? `${kind} ${name} ${wanted} ${ofPpm}` : `${kind} ${name}`;
@@ -109,9 +112,7 @@ function tooFewRuns(atLeast: UnmetExpectation, metCount: number, runCount: numbe
 /** Some run must show each expected finding. Other seeds may miss them, but the scenario's own seed must hold alone. */
 function missingFindings(runs: readonly BatchRun[], { expect, seed, unit }: BatchOptions): readonly OpenQuestion[] {
   if (expect.kind === 'held') return [];
-  const shown = runs
-    .flatMap(({ violations }) => violations)
-    .flatMap(({ kind, property, consequences = [] }) => [kind, property, ...consequences]);
+  const shown = runs.flatMap(({ findings }) => findings).flatMap(({ kind, property }) => [kind, property]);
   const missing = expect.names.filter((name) => !shown.includes(name));
   if (missing.length > 0) return missing.map((name) => missingFinding([name], `with any of ${runs.length} ${unit}s`));
   const gapsOfOwnSeed = runs.find(({ label }) => label === seed)?.questions.filter(isCoverageGap) ?? [];

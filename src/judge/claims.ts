@@ -1,10 +1,13 @@
 /** Judges each claim by itself, for the table of `tutti compare`. */
+import { itemAt } from '../base/lists.ts';
+import { describeKey } from '../checker/index.ts';
 import { messageChecks } from '../checker/messages/checks.ts';
+import { isSameKey } from '../contract/finding-key.ts';
 import type { Guarantees, Violation } from '../contract/index.ts';
 import type { BatchRun } from './batch.ts';
 import { unmet, untestedAgreement } from './expectations.ts';
 import { doubtsOf, isHalted } from './run.ts';
-import { type Judgement, merge, type OpenQuestion } from './verdict.ts';
+import { type Finding, type Judgement, merge, type OpenQuestion } from './verdict.ts';
 
 /** The four guarantees, each with the claims that make it up. */
 export const claimsByGuarantee = {
@@ -71,20 +74,21 @@ function failedChecksOf(claim: Claim, { failedChecks }: ClaimRun) {
 }
 
 /**
- * The finding of a run that refutes the claim. All lost messages of a run share one finding, which names the check of
+ * The finding of a run that refutes the claim. Lost messages share one finding, which names the check of
  * the first. A crash may have taken the others.
  */
-export function findingAgainst(claim: Claim, run: ClaimRun): ClaimRun['violations'][number] | undefined {
-  const own = run.violations.find((violation) => claimsRefutedBy(violation).includes(claim));
+export function findingAgainst(claim: Claim, run: ClaimRun): Finding | undefined {
+  const causes = run.findings.filter(({ causedBy }) => causedBy === undefined);
+  const own = causes.find((violation) => claimsRefutedBy(violation).includes(claim));
   const isAmongLosses = failedChecksOf(claim, run).some(({ kind }) => kind === 'lost');
-  return own ?? (isAmongLosses ? run.violations.find(({ kind }) => kind === 'lost') : undefined);
+  return own ?? (isAmongLosses ? causes.find(({ kind }) => kind === 'lost') : undefined);
 }
 
 /** `questions` are about the runs as a whole. A claim that no run could have refuted has a gap in coverage. */
 export function judgeClaim(claim: Claim, runs: readonly ClaimRun[], questions: readonly OpenQuestion[]): Judgement {
   const findings = runs.flatMap((run) => {
     const refuting = findingAgainst(claim, run);
-    return run.findings.filter(({ signature }) => signature === refuting?.signature);
+    return run.findings.filter(({ key, causedBy }) => isSameKey(key, refuting?.key) && causedBy === undefined);
   });
   const claiming = runs.filter(({ guarantees }) => isClaimed(claim, guarantees));
   const doubts = claiming.flatMap((run) => doubtsAbout(claim, run));
@@ -94,13 +98,14 @@ export function judgeClaim(claim: Claim, runs: readonly ClaimRun[], questions: r
 function doubtsAbout(claim: Claim, run: ClaimRun): readonly OpenQuestion[] {
   const doubt = (reason: string): OpenQuestion => ({
     kind: 'undecided',
-    reason: `${reason} "${run.violations[0]?.signature}"`,
+    reason: `${reason} "${describeKey(itemAt(run.findings, 0).key)}"`,
     remedy: 'fix that finding first',
   });
   if (run.limit !== null) return doubtsOf(run);
   if (run.endedEarly) return [doubt('a run has ended early, at')];
-  const consequences = run.violations.flatMap((violation) => violation.consequences ?? []);
-  const isConsequence = consequences.some((property) => claimsOfProperties[property]?.includes(claim));
+  const isConsequence = run.findings.some(
+    (each) => each.causedBy !== undefined && claimsRefutedBy(each).includes(claim),
+  );
   if (isConsequence || failedChecksOf(claim, run).length > 0) return [doubt('its check has failed, but only after')];
   // The other doubts are about messages that have not arrived.
   const needsArrival = claim === 'reliable' || claim === 'uniform' || claim === 'persisted';

@@ -2,14 +2,15 @@
  * Judges a fix: the recorded run of a failure file with today's code, and its variations. A regression is judged in
  * the same way.
  */
+import { type FindingKey, includesKey, isSameKey } from '../contract/finding-key.ts';
 import type { KnownFinding } from '../scenario/index.ts';
 import { allRunsPpm, questionOfUnmet, type UnmetExpectation, unmet } from './expectations.ts';
 import { doubtsOf, isHalted, judgeRun, knownWaiver, type RunFacts } from './run.ts';
 import { questionsOfScript } from './situation.ts';
 import { hasBecomeFrequent, type VariationCounts } from './variation-counts.ts';
 import {
+  type Finding,
   isCoverageGap,
-  type JudgedFinding,
   type Judgement,
   merge,
   type OpenQuestion,
@@ -30,12 +31,12 @@ export interface Recording {
   readonly isMessageUntested: boolean;
   readonly isVariation: boolean;
   /** Of the recorded finding. */
-  readonly signature: string;
-  readonly situation?: string | undefined;
+  readonly key: FindingKey;
+  readonly situation?: string | null;
   /** Of the other findings in the recorded run. */
-  readonly otherSignatures: readonly string[];
-  /** The signatures that the code with the bug showed in any run of the file. Empty for a regression. */
-  readonly shownBefore: readonly string[];
+  readonly otherKeys: readonly FindingKey[];
+  /** The keys that the code with the bug showed in any run of the file. Empty for a regression. */
+  readonly shownBefore: readonly FindingKey[];
   readonly known: readonly KnownFinding[];
 }
 
@@ -43,26 +44,26 @@ export interface Recording {
 export function judgeRecordedRun(run: RunFacts, recording: Recording): Judgement {
   const { findings } = judgeRun(run, { kind: 'held' });
   const isEarlier = recording.missedFault !== undefined || recording.isMessageUntested;
-  const doubts = mayHaltHideFinding(run, recording.otherSignatures, isEarlier) ? [haltedByOther] : doubtsOf(run);
+  const doubts = mayHaltHideFinding(run, recording.otherKeys, isEarlier) ? [haltedByOther] : doubtsOf(run);
   const gaps = doubts.length > 0 ? [] : coverageGapsOf(run, recording);
   return waive(merge({ findings, questions: [...doubts, ...gaps] }), (finding) => waiverOf(finding, recording));
 }
 
 /** The recorded finding gets no waiver, even if it is known. */
-function waiverOf(finding: JudgedFinding, { signature, known, shownBefore }: Recording): Waiver | null {
-  if (finding.signature === signature) return null;
-  return knownWaiver(known, finding) ?? (shownBefore.includes(finding.signature) ? { by: 'recorded' } : null);
+function waiverOf(finding: Finding, { key, known, shownBefore }: Recording): Waiver | null {
+  if (isSameKey(finding.key, key)) return null;
+  return knownWaiver(known, finding) ?? (includesKey(shownBefore, finding.key) ? { by: 'recorded' } : null);
 }
 
 /**
  * A halt hides nothing if the recorded run got stuck in the same way and showed its finding, and if this run has come as
  * far: past the same faults, and past the message of that finding.
  */
-function mayHaltHideFinding(run: RunFacts, otherSignatures: readonly string[], isEarlier = false): boolean {
-  if (!isHalted(run) || run.violations.length === 0) return false;
+function mayHaltHideFinding(run: RunFacts, otherKeys: readonly FindingKey[], isEarlier = false): boolean {
+  if (!isHalted(run) || run.findings.length === 0) return false;
   if (run.endedEarly || isEarlier) return true;
-  const stuck = run.violations.filter(({ kind }) => kind === 'stuck');
-  return stuck.length === 0 || stuck.some(({ signature }) => !otherSignatures.includes(signature));
+  const stuck = run.findings.filter(({ kind, causedBy }) => kind === 'stuck' && causedBy === undefined);
+  return stuck.length === 0 || stuck.some(({ key }) => !includesKey(otherKeys, key));
 }
 
 function coverageGapsOf(run: RunFacts, recording: Recording): readonly OpenQuestion[] {
@@ -82,14 +83,14 @@ function coverageGapsOf(run: RunFacts, recording: Recording): readonly OpenQuest
 }
 
 /**
- * Judges a run of the shrinker that lacks the finding. `otherSignatures` are those of the run that is shrunk. A trial
+ * Judges a run of the shrinker that lacks the finding. `otherKeys` are those of the run that is shrunk. A trial
  * has dropped faults and messages on purpose, so gaps in its coverage do not count.
  */
-export function judgeTrial(run: RunFacts, otherSignatures: readonly string[]): Judgement {
+export function judgeTrial(run: RunFacts, otherKeys: readonly FindingKey[]): Judgement {
   const { findings } = judgeRun(run, { kind: 'held' });
-  const mayHide = mayHaltHideFinding(run, otherSignatures);
+  const mayHide = mayHaltHideFinding(run, otherKeys);
   const judgement = merge({ findings, questions: mayHide ? [haltedByOther] : doubtsOf(run) });
-  return waive(judgement, ({ signature }) => (otherSignatures.includes(signature) ? { by: 'recorded' } : null));
+  return waive(judgement, ({ key }) => (includesKey(otherKeys, key) ? { by: 'recorded' } : null));
 }
 
 const exploreAgain = 'explore the scenario again';
@@ -160,8 +161,7 @@ export function judgeFix(facts: FixFacts): Judgement {
  */
 function withoutOutgrownWaivers(variation: Judgement, { before, now }: FixFacts): Judgement {
   if (before === undefined) return variation;
-  const isOutgrown = ({ waiver, signature }: JudgedFinding) =>
-    waiver?.by === 'recorded' && hasBecomeFrequent(signature, before, now);
+  const isOutgrown = ({ waiver, key }: Finding) => waiver?.by === 'recorded' && hasBecomeFrequent(key, before, now);
   const findings = variation.findings.map((finding) => (isOutgrown(finding) ? { ...finding, waiver: null } : finding));
   return merge({ findings, questions: variation.questions });
 }

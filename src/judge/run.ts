@@ -1,6 +1,7 @@
 /** Judges one run, and one recorded log. */
+
 import { excuses, type LedgerEntry, type MessageCounts, type Unchecked } from '../checker/index.ts';
-import type { Violation } from '../contract/index.ts';
+import { isSameKey } from '../contract/finding-key.ts';
 import { type AcceptedFaults, type Expectation, faultClasses, type KnownFinding } from '../scenario/index.ts';
 import {
   allRunsPpm,
@@ -11,14 +12,7 @@ import {
   type UnmetExpectation,
 } from './expectations.ts';
 import { questionsOfScript, type SituationFacts } from './situation.ts';
-import {
-  type FindingIdentity,
-  type JudgedFinding,
-  type Judgement,
-  merge,
-  type OpenQuestion,
-  type Waiver,
-} from './verdict.ts';
+import { type Finding, type Judgement, merge, type OpenQuestion, type Waiver, waive } from './verdict.ts';
 
 /** The limit that has ended a run. `key` is the one in the scenario's `limits`; null for a real resource. */
 export interface ReachedLimit {
@@ -29,7 +23,7 @@ export interface ReachedLimit {
 /** The facts of a run that decide its verdict. */
 export interface RunFacts {
   /** The findings. A run that is stuck, and a program that has crashed, are among them. */
-  readonly violations: readonly (Violation & FindingIdentity)[];
+  readonly findings: readonly Finding[];
   readonly counts: Pick<MessageCounts, 'ledger'>;
   readonly audit: {
     readonly isHistoryUnchecked: boolean;
@@ -46,13 +40,6 @@ export interface RunFacts {
   readonly endedEarly: boolean;
 }
 
-type NamedFinding = Pick<Violation, 'kind' | 'property' | 'check' | 'description'>;
-
-/** Such as `lost`, or `contract/threw`. */
-export function kindOfFinding({ kind, property, check }: Omit<NamedFinding, 'description'>): string {
-  return kind ?? `${property}/${check}`;
-}
-
 /** The word for a kind of finding in reports. A broken invariant has the name of its check. */
 export function nameOfKind(kind: string): string {
   return kind === 'contract/threw' ? 'crashed' : kind.replace(/^.*\//, '');
@@ -61,11 +48,9 @@ export function nameOfKind(kind: string): string {
 /** `expect` and `known` are the scenario's waivers. */
 export function judgeRun(run: RunFacts, expect: Expectation, known: readonly KnownFinding[] = []): Judgement {
   const expected = expect.kind === 'violated' ? expect.names : [];
-  const findings = run.violations.map((violation) =>
-    judgeFinding(violation, expectedWaiver(expected, violation) ?? knownWaiver(known, violation)),
-  );
+  const findings = run.findings.map((finding) => ({ ...finding, waiver: null }));
   const lacksExpected = expected.length > 0 && findings.length === 0;
-  return merge({
+  const judgement = merge({
     findings,
     questions: [
       ...doubtsOf(run),
@@ -74,23 +59,19 @@ export function judgeRun(run: RunFacts, expect: Expectation, known: readonly Kno
       ...(lacksExpected ? [missingFinding(expected)] : []),
     ],
   });
-}
-
-function judgeFinding(finding: NamedFinding & FindingIdentity, waiver: Waiver | null): JudgedFinding {
-  const { description, signature, situation, faults } = finding;
-  return { kind: kindOfFinding(finding), description, signature, situation, faults, waiver };
+  return waive(judgement, (finding) => expectedWaiver(expected, finding) ?? knownWaiver(known, finding));
 }
 
 /** `expected` names kinds of findings, such as `lost`, and properties, such as `persisted`. */
-function expectedWaiver(expected: readonly string[], { kind, property }: NamedFinding): Waiver | null {
+function expectedWaiver(expected: readonly string[], { kind, property }: Finding): Waiver | null {
   return expected.some((name) => name === kind || name === property) ? { by: 'expect' } : null;
 }
 
-/** An entry accepts a finding with its signature, if the finding has struck under one of its classes of faults. */
-export function knownWaiver(known: readonly KnownFinding[], { signature, faults }: FindingIdentity): Waiver | null {
+/** An entry accepts a finding with its key, if the finding has struck under one of its classes of faults. */
+export function knownWaiver(known: readonly KnownFinding[], { key, faults }: Finding): Waiver | null {
   const acceptsFaults = ({ faults: accepted }: KnownFinding) =>
     accepted === 'any' || faults.some((faultClass) => accepted.includes(faultClass));
-  const entry = known.findIndex((each) => each.finding === signature && acceptsFaults(each));
+  const entry = known.findIndex((each) => isSameKey(each.finding, key) && acceptsFaults(each));
   return entry < 0 ? null : { by: 'known', entry };
 }
 
@@ -100,7 +81,7 @@ const classesFromMildest = ['clocks', ...faultClasses.filter((faultClass) => fau
  * The `faults` of an entry that accepts all these findings. A finding under several classes adds a class only if no
  * other finding has one of them, and then the harshest.
  */
-export function acceptedFaultsOf(findings: readonly Pick<FindingIdentity, 'faults'>[]): AcceptedFaults {
+export function acceptedFaultsOf(findings: readonly Pick<Finding, 'faults'>[]): AcceptedFaults {
   const accepted = new Set<string>();
   for (const { faults } of findings.toSorted((one, other) => one.faults.length - other.faults.length)) {
     const harshest = classesFromMildest.findLast((faultClass) => faults.includes(faultClass));
@@ -186,7 +167,7 @@ function undecidedQuestion({ message, room, receiver, reason }: LedgerEntry): Op
 }
 
 export interface LogFacts {
-  readonly violations: readonly NamedFinding[];
+  readonly findings: readonly Finding[];
   readonly ledger: MessageCounts['ledger'];
   /** `echoes`: each delivery may be a local echo. */
   readonly deliveries: 'none' | 'echoes' | 'some';
@@ -198,14 +179,9 @@ export interface LogFacts {
 
 export function judgeLog(log: LogFacts): Judgement {
   return merge({
-    findings: log.violations.map((violation) => judgeFinding({ ...violation, ...identityInLog(violation) }, null)),
+    findings: log.findings,
     questions: questionsOfLog(log),
   });
-}
-
-/** A log has no trace, so its findings differ only by their kind. */
-function identityInLog(finding: NamedFinding): FindingIdentity {
-  return { signature: kindOfFinding(finding), situation: null, faults: [] };
 }
 
 function questionsOfLog({ deliveries, ledger, isComplete, isFinished }: LogFacts): readonly OpenQuestion[] {

@@ -1,6 +1,7 @@
 /** Counts the findings of a failure's variations, and compares the counts before and after a change of the code. */
+import { type FindingKey, includesKey, isSameKey } from '../contract/finding-key.ts';
 import { isMoreFrequent } from './samples.ts';
-import type { Judgement } from './verdict.ts';
+import { type Judgement, keysOf } from './verdict.ts';
 
 export interface VariationCounts {
   readonly tried: number;
@@ -8,34 +9,34 @@ export interface VariationCounts {
   readonly counted: number;
   /** Those of them that had the recorded finding. */
   readonly failed: number;
-  /** For each other signature, the number of variations that had it. */
-  readonly others: readonly { readonly signature: string; readonly count: number }[];
+  /** For each other key, the number of variations that had it. */
+  readonly others: readonly { readonly key: FindingKey; readonly count: number }[];
 }
 
-export function hasSignature({ findings }: Pick<Judgement, 'findings'>, signature: string): boolean {
-  return findings.some((finding) => finding.signature === signature);
+export function hasKey(judgement: Pick<Judgement, 'findings'>, key: FindingKey): boolean {
+  return includesKey(keysOf(judgement), key);
 }
 
 /** Whether a variation shows if the code has the recorded finding. */
-export function isCounted(variation: Judgement, recorded: string): boolean {
-  return hasSignature(variation, recorded) || variation.questions.length === 0;
+export function isCounted(variation: Judgement, recorded: FindingKey): boolean {
+  return hasKey(variation, recorded) || variation.questions.length === 0;
 }
 
-/** `recorded` is the signature of the failure. */
-export function countsOfVariations(variations: readonly Judgement[], recorded: string): VariationCounts {
-  const countOf = (signature: string) => variations.filter((each) => hasSignature(each, signature)).length;
-  const others = new Set(variations.flatMap(({ findings }) => findings.map(({ signature }) => signature)));
-  others.delete(recorded);
+/** `recorded` is the key of the failure. */
+export function countsOfVariations(variations: readonly Judgement[], recorded: FindingKey): VariationCounts {
+  const countOf = (key: FindingKey) => variations.filter((each) => hasKey(each, key)).length;
+  const all = keysOf({ findings: variations.flatMap(({ findings }) => findings) });
+  const others = all.filter((key) => !isSameKey(key, recorded));
   return {
     tried: variations.length,
     counted: variations.filter((variation) => isCounted(variation, recorded)).length,
     failed: countOf(recorded),
-    others: [...others].map((signature) => ({ signature, count: countOf(signature) })),
+    others: others.map((key) => ({ key, count: countOf(key) })),
   };
 }
 
-export function countOfOther({ others }: VariationCounts, signature: string): number {
-  return others.find((other) => other.signature === signature)?.count ?? 0;
+export function countOfOther({ others }: VariationCounts, key: FindingKey): number {
+  return others.find((other) => isSameKey(other.key, key))?.count ?? 0;
 }
 
 /**
@@ -48,7 +49,7 @@ export function isWeakEvidence(before: VariationCounts | undefined, countedNow: 
 }
 
 /** Whether so many more variations have this other finding that luck hardly explains it. */
-export function hasBecomeFrequent(signature: string, before: VariationCounts, now: VariationCounts): boolean {
-  const sampleOf = (counts: VariationCounts) => ({ hits: countOfOther(counts, signature), runs: counts.tried });
+export function hasBecomeFrequent(key: FindingKey, before: VariationCounts, now: VariationCounts): boolean {
+  const sampleOf = (counts: VariationCounts) => ({ hits: countOfOther(counts, key), runs: counts.tried });
   return isMoreFrequent(sampleOf(now), sampleOf(before));
 }

@@ -1,4 +1,7 @@
 /** The three verdicts, and the one function that decides between them. Source: Jepsen's `merge-valid`. */
+
+import { distinctKeys, type FindingKey, isSameKey } from '../contract/finding-key.ts';
+import type { Violation } from '../contract/index.ts';
 import type { FaultClass } from '../scenario/index.ts';
 
 /** `violated`: a finding has no waiver. `unknown`: else, a question is open. `held`: else. */
@@ -11,20 +14,15 @@ export type Verdict = 'held' | 'violated' | 'unknown';
  */
 export type Waiver = { readonly by: 'expect' | 'recorded' } | { readonly by: 'known'; readonly entry: number };
 
-/** The facts of a finding that tell which bug it is, and where it has struck. */
-export interface FindingIdentity {
-  /** A phrase without ids, times or situations. Findings with one signature count as one bug. */
-  readonly signature: string;
+/** A violation in its run, as plain data. Results, failure files and JSON reports all have this form. */
+export interface Finding extends Violation {
   /** The situation that it belongs to. Null outside of situations. */
   readonly situation: string | null;
   /** The classes of faults under which it has struck. Empty only if no fault came before it. */
   readonly faults: readonly FaultClass[];
-}
-
-export interface JudgedFinding extends FindingIdentity {
-  /** Such as `lost` or `stuck`. For a broken invariant or contract, `property/check`. */
-  readonly kind: string;
-  readonly description: string;
+  /** For the kind `not-delivered`: the name of the client that lacks the message. */
+  readonly missedBy?: string | undefined;
+  /** Null if the finding fails its run. */
   readonly waiver: Waiver | null;
 }
 
@@ -61,7 +59,7 @@ export interface OpenQuestion {
 export interface Judgement {
   readonly verdict: Verdict;
   /** With and without waivers. */
-  readonly findings: readonly JudgedFinding[];
+  readonly findings: readonly Finding[];
   readonly questions: readonly OpenQuestion[];
 }
 
@@ -73,27 +71,65 @@ export function merge(...parts: readonly Partial<Omit<Judgement, 'verdict'>>[]):
   return { verdict: questions.length > 0 ? 'unknown' : 'held', findings, questions };
 }
 
-export function isUnwaived({ waiver }: JudgedFinding): boolean {
+export function isUnwaived({ waiver }: Finding): boolean {
   return waiver === null;
 }
 
-/** Each kind once, in order. */
-export function unwaivedKinds({ findings }: Pick<Judgement, 'findings'>): readonly string[] {
-  return [...new Set(findings.filter(isUnwaived).map(({ kind }) => kind))];
+/** Such as `lost`, or `contract/threw`. */
+export function kindOfFinding({ kind, property, check }: Pick<Violation, 'kind' | 'property' | 'check'>): string {
+  return kind ?? `${property}/${check}`;
 }
 
-/** Each signature once, in order. */
-export function unwaivedSignatures({ findings }: Pick<Judgement, 'findings'>): readonly string[] {
-  return [...new Set(findings.filter(isUnwaived).map(({ signature }) => signature))];
+/** The findings without a waiver, except for those that a report lists under their cause. */
+export function findingsToReport({ findings }: Pick<Judgement, 'findings'>): readonly Finding[] {
+  const unwaived = findings.filter(isUnwaived);
+  const reported = unwaived.filter((finding) => causesAmong(unwaived, finding).length === 0);
+  // Keys are coarse, so two consequences may name each other.
+  return reported.length > 0 ? reported : unwaived;
 }
 
-/** Asks for the waiver of each finding that has none. Other findings, and all questions, stay as they are. */
-export function waive<Judged extends Judgement>(
-  judged: Judged,
-  waiverOf: (finding: JudgedFinding) => Waiver | null,
-): Judged {
+function causesAmong(findings: readonly Finding[], { causedBy }: Finding): readonly Finding[] {
+  if (causedBy === undefined) return [];
+  return findings.filter((each) => isSameKey(each.key, causedBy.key) && !isSameKey(each.causedBy?.key, causedBy.key));
+}
+
+/** Of the findings to report: each kind once, in order. */
+export function unwaivedKinds(judgement: Pick<Judgement, 'findings'>): readonly string[] {
+  return [...new Set(findingsToReport(judgement).map(kindOfFinding))];
+}
+
+/** Of the findings to report: each key once, in order. */
+export function unwaivedKeys(judgement: Pick<Judgement, 'findings'>): readonly FindingKey[] {
+  return distinctKeys(findingsToReport(judgement));
+}
+
+/** Each key once, in order. A certain consequence does not count, because it shows no bug of its own. */
+export function keysOf({ findings }: Pick<Judgement, 'findings'>): readonly FindingKey[] {
+  return distinctKeys(findings.filter(({ causedBy }) => !causedBy?.isCertain));
+}
+
+/**
+ * Asks for the waiver of each finding that has none, and passes waivers on to consequences. Other findings, and all
+ * questions, stay as they are.
+ */
+export function waive<Judged extends Judgement>(judged: Judged, waiverOf: (finding: Finding) => Waiver | null): Judged {
   const findings = judged.findings.map((finding) => ({ ...finding, waiver: finding.waiver ?? waiverOf(finding) }));
-  return { ...judged, ...merge({ findings, questions: judged.questions }) };
+  return { ...judged, ...merge({ findings: withInheritedWaivers(findings), questions: judged.questions }) };
+}
+
+/** A cause may itself be a consequence, so this repeats until nothing changes. */
+function withInheritedWaivers(findings: readonly Finding[]): readonly Finding[] {
+  const next = findings.map((finding) => ({
+    ...finding,
+    waiver: finding.waiver ?? inheritedWaiver(finding, findings),
+  }));
+  return next.filter(isUnwaived).length < findings.filter(isUnwaived).length ? withInheritedWaivers(next) : findings;
+}
+
+function inheritedWaiver(finding: Finding, all: readonly Finding[]): Waiver | null {
+  const waivers = causesAmong(all, finding).map(({ waiver }) => waiver);
+  const covers = (waiver: Waiver | null) => (finding.causedBy?.isCertain ? waiver !== null : waiver?.by === 'expect');
+  return waivers.every(covers) ? (waivers[0] ?? null) : null;
 }
 
 export function withQuestions<Judged extends Judgement>(judged: Judged, questions: readonly OpenQuestion[]): Judged {

@@ -1,8 +1,14 @@
 /** Checks a recorded history of any system: the findings, the lines that show them, and the limits of the log. */
 
-import { MessageChecker, type MessageCounts, type MessageFinding } from '../checker/index.ts';
-import { completeGuarantees, findContradiction, type Guarantees, type StatedGuarantees } from '../contract/index.ts';
-import { type Judgement, judgeLog } from '../judge/index.ts';
+import { MessageChecker, type MessageCounts, mergeViolations } from '../checker/index.ts';
+import {
+  completeGuarantees,
+  findContradiction,
+  type Guarantees,
+  type StatedGuarantees,
+  type Violation,
+} from '../contract/index.ts';
+import { type Finding, type Judgement, judgeLog } from '../judge/index.ts';
 import { errorAt } from '../scenario/errors.ts';
 import type { ScenarioError } from '../scenario/index.ts';
 import { beforeLog, eventsOf } from './events.ts';
@@ -24,8 +30,10 @@ export interface CheckOptions {
   readonly isUnfinished?: boolean | undefined;
 }
 
-export interface HistoryViolation extends Omit<MessageFinding, 'nodes' | 'seq'> {
-  readonly nodes: readonly string[];
+/** The lines of the log that show a finding. */
+export interface LogEvidence {
+  /** The names of the finding's `nodes`. */
+  readonly nodeNames: readonly string[];
   /** The change to make if the log is the reason, and not the system; null if that is unlikely. */
   readonly remedy: string | null;
   /** The line that shows the violation; null for the end of the history. */
@@ -40,8 +48,8 @@ export interface CheckResult extends Judgement {
   readonly messages: number;
   readonly deliveries: number;
   readonly counts: MessageCounts;
-  /** One for each kind of finding, and for each claim about order or uniformity. */
-  readonly violations: readonly HistoryViolation[];
+  /** One for each key and cause. `event` counts the events of the log from 0, and is their number for its end. */
+  readonly findings: readonly (Finding & LogEvidence)[];
   /** Guarantees that the history cannot show, each with the reason. */
   readonly skippedChecks: readonly string[];
 }
@@ -90,18 +98,19 @@ export function checkHistory(recording: Recording, options: CheckOptions): Check
     ...(isUnfinished ? ['the recording is unfinished'] : []),
     ...files.flatMap(({ name, cutOffLine }) => (cutOffLine === undefined ? [] : `${name}:${cutOffLine} is cut off`)),
   ];
-  const { findings, counts, hasDelivered, persistence } = checker.findings(whyUnfinished.length === 0);
+  const { violations, counts, hasDelivered, persistence } = checker.findings(whyUnfinished.length === 0);
+  const findings = mergeViolations(violations()).map((violation) => withEvidence(recording, violation, isComplete));
   const isFinished = whyUnfinished.length === 0;
   const withoutDelivery = recording.countOf('delivered') > 0 ? 'echoes' : 'none';
   const deliveries = hasDelivered ? 'some' : withoutDelivery;
   return {
-    ...judgeLog({ violations: findings, ledger: counts.ledger, deliveries, isComplete, isFinished }),
+    ...judgeLog({ findings, ledger: counts.ledger, deliveries, isComplete, isFinished }),
     guarantees,
     nodes: recording.nodes.texts.length,
     messages: recording.messages.texts.filter((_, message) => !recording.isChange(message)).length,
     deliveries: recording.countOf('delivered'),
     counts,
-    violations: findings.map((finding) => withEvidence(recording, finding, isComplete)),
+    findings,
     skippedChecks: [
       ...findNotChecked(recording, { guarantees, checksLatency, isComplete }),
       ...(persistence === 'untestable' ? ['whether messages survive a crash: no `read` or delivery shows it'] : []),
@@ -122,13 +131,17 @@ function mergeGuarantees(logged: StatedGuarantees = {}, options: StatedGuarantee
   return merged;
 }
 
-function withEvidence(recording: Recording, finding: MessageFinding, isComplete: boolean): HistoryViolation {
-  const { seq, ...rest } = finding;
+function withEvidence(recording: Recording, finding: Violation, isComplete: boolean): Finding & LogEvidence {
+  const event = Math.min(finding.event, recording.length);
   return {
-    ...rest,
-    nodes: finding.nodes.map((node) => recording.nodes.textOf(node)),
+    ...finding,
+    event,
+    situation: null,
+    faults: [],
+    waiver: null,
+    nodeNames: finding.nodes.map((node) => recording.nodes.textOf(node)),
     remedy: isComplete ? null : (findRemedy(recording, finding) ?? null),
-    at: seq === undefined ? null : evidenceLine(recording, seq),
+    at: event === recording.length ? null : evidenceLine(recording, event),
     lines: findEvidence(recording, finding).map((each) => evidenceLine(recording, each)),
   };
 }

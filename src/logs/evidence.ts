@@ -1,5 +1,7 @@
 /** Finds and describes the lines of a recorded history that show a finding. */
-import { type MessageFinding, nameOfMessage } from '../checker/index.ts';
+
+import { nameOfMessage } from '../checker/index.ts';
+import type { Violation } from '../contract/index.ts';
 import type { Recording } from './recording.ts';
 
 export interface EvidenceLine {
@@ -18,7 +20,7 @@ const maxFaultLines = 3;
  */
 export function findEvidence(
   recording: Recording,
-  { messageId, related = messageId, nodes, seq: findingSeq }: MessageFinding,
+  { messageId = '', related = messageId, nodes, event }: Violation,
 ): readonly number[] {
   const messages = [messageId, related].map((id) => recording.messages.numberOf(id));
   const shownNodes = new Set(nodes);
@@ -27,7 +29,7 @@ export function findEvidence(
   for (let seq = 0; seq < recording.length; seq++) {
     const kind = recording.kindOf(seq);
     const node = recording.nodeOf(seq);
-    if (kind === 'fault' && events.length > 0 && seq < (findingSeq ?? recording.length)) {
+    if (kind === 'fault' && events.length > 0 && seq < event) {
       const hitsOneClient = recording.detailsOf<'fault'>(seq).scope === 'client';
       if (!hitsOneClient || nodes.includes(node)) faults.push(seq);
     }
@@ -35,7 +37,9 @@ export function findEvidence(
     if (kind === 'delivered' && shownNodes.size < 2) shownNodes.add(node);
     if (kind !== 'delivered' || shownNodes.has(node)) events.push(seq);
   }
-  const shown = [...events.slice(0, maxMessageLines), ...faults.slice(0, maxFaultLines)].concat(findingSeq ?? []);
+  const shown = [...events.slice(0, maxMessageLines), ...faults.slice(0, maxFaultLines)].concat(
+    event < recording.length ? event : [],
+  );
   return [...new Set(shown)].sort((a, b) => a - b);
 }
 

@@ -1,15 +1,15 @@
 /** A correct system looks wrong if its log lacks something. A remedy says how to change the log. */
-import type { MessageFinding } from '../checker/index.ts';
+import type { Violation } from '../contract/index.ts';
 import type { EventKind } from './line.ts';
 import type { Recording } from './recording.ts';
 
 /** Undefined if the log is unlikely to be the reason. */
-export function findRemedy(recording: Recording, finding: MessageFinding): string | undefined {
-  const { kind, check, messageId, related, seq: findingSeq, nodes, room } = finding;
+export function findRemedy(recording: Recording, finding: Violation): string | undefined {
+  const { kind, check, messageId = '', related, event, nodes, room } = finding;
   const [node = -1] = nodes;
   const name = recording.nodes.texts[node];
   const hasEarlier = (wanted: EventKind, message?: number) => {
-    for (let seq = 0; seq < (findingSeq ?? recording.length); seq++) {
+    for (let seq = 0; seq < Math.min(event, recording.length); seq++) {
       if (recording.nodeOf(seq) !== node || recording.kindOf(seq) !== wanted) continue;
       if (
         message === undefined
@@ -20,7 +20,7 @@ export function findRemedy(recording: Recording, finding: MessageFinding): strin
     }
     return false;
   };
-  if (findingSeq !== undefined && recording.kindOf(findingSeq) !== 'delivered') return undefined;
+  if (event < recording.length && recording.kindOf(event) !== 'delivered') return undefined;
   if (kind === 'duplicated' && hasEarlier('delivered', recording.messages.numberOf(messageId))) {
     return `if ${name} restarted and forgot the messages that it had got, log \`restarted\` there`;
   }

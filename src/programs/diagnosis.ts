@@ -1,8 +1,10 @@
 /** Finds the cause of a stuck run in the exits, host lookups, connections and output of programs. */
+
 import { defined } from '../base/assert.ts';
+import { itemAt } from '../base/lists.ts';
 import { getOrCreate } from '../base/maps.ts';
 import type { NodeId, Violation } from '../contract/index.ts';
-import { allowedExitProperty, type ExitRule, type JudgedExits } from '../simulator/diagnosis.ts';
+import { allowedExitProperty, type ExitRule, type JudgedExits, type ProgramExit } from '../simulator/diagnosis.ts';
 import type { Diagnosis, NodeOutput, RealUsage, Remarks, RootCause, Symptom } from '../simulator/index.ts';
 import { cpuClock } from '../simulator/sandbox/time-limit.ts';
 import type { Crash, Diagnostics } from './machine/diagnostics.ts';
@@ -164,26 +166,28 @@ export class ProgramDiagnosis implements Diagnosis {
       .flatMap((node) => [...this.#judgeCrashes(node, isAllowed), ...judgeFinalExit(node)])
       .sort((one, other) => one.event - other.event);
     const allowed = exits.filter(({ property }) => property === allowedExitProperty);
+    const groupOf = ({ check, nodes }: ProgramExit) =>
+      `${check} ${itemAt(this.#nodes, itemAt(nodes, 0) - 1).status.name}`;
     return {
       fatal: exits.filter(({ property }) => property !== allowedExitProperty),
-      allowed: allowed.filter((exit) => exit === allowed.find(({ check }) => check === exit.check)),
+      allowed: allowed.filter((exit) => exit === allowed.find((other) => groupOf(other) === groupOf(exit))),
     };
   }
 
   #judgeCrashes({ id, name, isClient, status }: ProgramNode, isAllowed: ExitRule) {
     const startupCount = this.#startupCrashCounts.get(id) ?? status.crashes.length;
-    return status.crashes.map(({ isNeverAllowed, ...crash }, index): Violation => {
+    return status.crashes.map(({ isNeverAllowed, ...crash }, index): ProgramExit => {
       const text = `${name} crashes with ${crash.error}`;
       if (isNeverAllowed) return fatalExit(id, crash, text);
       const allowed = { ...crash, property: allowedExitProperty, nodes: [id] };
       if (index < startupCount)
         return {
           ...allowed,
-          check: `${status.name}-at-startup`,
+          check: 'exit-at-startup',
           description: `${text}; before the workload, this fails no run`,
         };
       if (isAllowed({ node: id, isClient }, crash.atUs))
-        return { ...allowed, check: status.name, description: `${text}; after a fault, this fails no run` };
+        return { ...allowed, check: 'exit-after-fault', description: `${text}; after a fault, this fails no run` };
       return fatalExit(id, crash, `${text}, without a recent fault on it or on a server that it depends on`);
     });
   }
@@ -263,12 +267,12 @@ export class ProgramDiagnosis implements Diagnosis {
   }
 }
 
-function judgeFinalExit({ id, name, isClient, status: { finalExit } }: ProgramNode): readonly Violation[] {
+function judgeFinalExit({ id, name, isClient, status: { finalExit } }: ProgramNode): readonly ProgramExit[] {
   if (!isClient || finalExit === undefined) return [];
   return [fatalExit(id, finalExit, `${name} ends with ${finalExit.error}, and is not started again (see \`restart\`)`)];
 }
 
-function fatalExit(node: NodeId, crash: Crash, description: string): Violation {
+function fatalExit(node: NodeId, crash: Crash, description: string): ProgramExit {
   return { ...crash, property: 'contract', check: 'threw', description, nodes: [node] };
 }
 
@@ -296,7 +300,7 @@ function findExit(suspects: readonly ProgramNode[]): Cause | undefined {
   const node = suspects.find(({ status }) => !status.isRunning && status.hasUsedNetwork);
   if (node === undefined) return undefined;
   const reason = `${node.name} ended with ${node.status.exitDescription}, and was not started again (see \`restart\`)`;
-  return { cause: 'exited', nodes: [node.id], reason, origin: node.status.exitOrigin };
+  return { cause: 'exited', nodes: [node.id], reason };
 }
 
 function unknownHostsOf(programs: readonly ProgramNode[]): readonly string[] {

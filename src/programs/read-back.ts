@@ -1,6 +1,6 @@
 /** How to find out what programs have kept. tutti cannot parse their files. */
 import { itemAt } from '../base/lists.ts';
-import type { Message, NodeId } from '../contract/index.ts';
+import type { NodeId } from '../contract/index.ts';
 import { codeOf } from '../scenario/programs.ts';
 import type { ProgramPlan } from '../scenario/types.ts';
 import type { FinalReader, ReadBack } from '../simulator/index.ts';
@@ -24,7 +24,6 @@ export function programReadBack(options: ReadBackOptions): ReadBack {
       ),
     copySets: () => copySetsOf(options),
     confine: (reader, copies, free) => options.hosts.fences.confine(reader, copies, free),
-    searchFiles: findPlainText,
   };
 }
 
@@ -58,14 +57,4 @@ function copySetsOf({ programs, nodes, hosts }: ReadBackOptions): readonly (read
     else twin.copies.push(...copies);
   }
   return sets.map(({ copies }) => copies).filter((copies) => copies.length > 1);
-}
-
-function findPlainText(files: Iterable<Uint8Array>, messages: readonly Message[]): readonly Message[] {
-  const decoder = new TextDecoder();
-  const contents = Array.from(files, (bytes) => decoder.decode(bytes));
-  return messages.filter(({ bytes }) => {
-    const text = decoder.decode(bytes);
-    const forms = [text, JSON.stringify(text).slice(1, -1)];
-    return contents.some((content) => forms.some((form) => content.includes(form)));
-  });
 }

@@ -3,7 +3,8 @@
 import { defined } from '../base/assert.ts';
 import { nameOfReceiver } from '../contract/guarantees.ts';
 import type { Guarantees } from '../contract/index.ts';
-import type { CheckResult, HistoryViolation } from '../logs/check.ts';
+import type { Finding } from '../judge/index.ts';
+import type { CheckResult, LogEvidence } from '../logs/check.ts';
 import { countsLines, findingHeadline, guaranteesText } from './finding.ts';
 import { type Colors, columnWidths, formatRow, pluralize } from './format.ts';
 import { section } from './sections.ts';
@@ -11,7 +12,7 @@ import { questionLines, verdictText } from './verdict.ts';
 
 /** Lists each violation with the lines of the history files that prove it. There is no final newline. */
 export function checkText(checked: CheckResult, files: readonly string[], colors: Colors): string {
-  const { nodes, messages, deliveries, violations, guarantees, counts, skippedChecks } = checked;
+  const { nodes, messages, deliveries, findings, guarantees, counts, skippedChecks } = checked;
   const name = files.length === 1 ? defined(files[0], 'the only file') : pluralize(files.length, 'file');
   const figures = [
     pluralize(nodes, 'node'),
@@ -21,7 +22,9 @@ export function checkText(checked: CheckResult, files: readonly string[], colors
   return [
     `${verdictText(checked, colors)}  ${colors.strong(name)}  ${colors.faint(figures.join(', '))}`,
     ...questionLines(checked, colors),
-    ...violations.flatMap((violation) => violationLines(violation, guarantees, colors)),
+    ...findings
+      .filter(({ causedBy }) => causedBy === undefined)
+      .flatMap((violation) => violationLines(violation, guarantees, colors)),
     '',
     ...countsLines(counts).map((line) => `  ${line}`),
     '',
@@ -30,8 +33,8 @@ export function checkText(checked: CheckResult, files: readonly string[], colors
   ].join('\n');
 }
 
-function violationLines(violation: HistoryViolation, guarantees: Guarantees, colors: Colors): string[] {
-  const { nodes, remedy, at, lines } = violation;
+function violationLines(violation: Finding & LogEvidence, guarantees: Guarantees, colors: Colors): string[] {
+  const { nodeNames, remedy, at, lines } = violation;
   const locations = lines.map(({ file, line }) => [`${file}:${line}`]);
   const widths = columnWidths(locations);
   const evidence = lines.map(({ file, line, description: event }) => {
@@ -41,7 +44,7 @@ function violationLines(violation: HistoryViolation, guarantees: Guarantees, col
   });
   return [
     '',
-    findingHeadline({ ...violation, missedBy: nameOfReceiver(guarantees, nodes[0]) }, colors),
+    findingHeadline({ ...violation, missedBy: nameOfReceiver(guarantees, nodeNames[0]) }, colors),
     ...(remedy === null ? [] : [`  ${colors.faint(remedy)}`]),
     ...(evidence.length === 0 ? [] : ['', ...evidence]),
   ];

@@ -3,7 +3,8 @@
  * one test case, with a batch of runs, and so is each situation of a plan.
  */
 
-import { isUnwaived, type OpenQuestion, outOfTime, withoutCoverageGaps } from '../judge/index.ts';
+import { describeKey } from '../checker/index.ts';
+import { findingsToReport, type OpenQuestion, outOfTime, withoutCoverageGaps } from '../judge/index.ts';
 import { type FoundFailure, worstFirst } from '../search/entries.ts';
 import { entriesOf, type PlanTable, type TriedSituation } from '../search/plan-table.ts';
 import type { TestCase } from '../search/results.ts';
@@ -186,7 +187,7 @@ function situationCases(table: PlanTable, isShard: boolean, out: string): readon
   const caseOf = (situation: TriedSituation): JUnitCase => {
     const { name, verdict, findings, questions, wallMs } = situation;
     const own = { name, classname: testCase.name, wallMs, problems: [] };
-    const labels = findings.filter((finding) => verdict !== 'violated' || isUnwaived(finding)).map(findingLabel);
+    const labels = (verdict === 'violated' ? findingsToReport(situation) : findings).map(findingLabel);
     const title = [...new Set(labels)].join(', ');
     if (verdict === 'unknown') return { ...own, skipped: `unknown: ${questions.map(questionText).join('. ')}` };
     if (verdict === 'held') return findings.length === 0 ? own : { ...own, skipped: title };
@@ -270,8 +271,8 @@ function problemOfQuestion({ reason, remedy }: OpenQuestion): Problem {
 
 const noColors = colorsAt(0);
 
-function entryTitle({ number, signature }: FoundFailure): string {
-  return `${entryLabel(number)} ${signature}`;
+function entryTitle({ number, key }: FoundFailure): string {
+  return `${entryLabel(number)} ${describeKey(key)}`;
 }
 
 function replayLine(file: string): string {
@@ -300,7 +301,7 @@ function problemsOf(exploration: ExplorationSummary, out: string): readonly Test
     }
     const replayLines = testCase.isRegression ? [replayLine(testCase.file)] : [];
     // A regression has no new file.
-    for (const finding of own.length === 0 ? batch.findings.filter(isUnwaived) : []) {
+    for (const finding of own.length === 0 ? findingsToReport(batch) : []) {
       const { description } = finding;
       problems.push({ testCase, kind: 'failure', title: findingLabel(finding), description, details: replayLines });
     }

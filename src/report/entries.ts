@@ -1,5 +1,8 @@
 /** The list of findings with which the report of a search ends. */
+
 import { escapeLineBreaks } from '../base/escape.ts';
+import { describeKey } from '../checker/index.ts';
+import { isSameKey } from '../contract/finding-key.ts';
 import { type Extent, type FoundFailure, type KnownEntry, worstFirst } from '../search/entries.ts';
 import type { TestCase } from '../search/results.ts';
 import { commandLine, pathInFolder, repeatCall } from './command.ts';
@@ -56,11 +59,11 @@ export function entryLines(
     ...rest.map((line) => `  ${' '.repeat(labelWidth)}${line}`),
   ];
   const ofKnown = known.flatMap((entry) => {
-    const title = escapeLineBreaks(entry.finding) + scenarioOf(entry.testCase);
+    const title = escapeLineBreaks(describeKey(entry.finding)) + scenarioOf(entry.testCase);
     return block(knownLabel(entry.number), colors.warn, [title, knownText(entry, colors)]);
   });
   const ofFailures = worstFirst(failures).flatMap((found) => {
-    const title = colors.strong(escapeLineBreaks(found.signature)) + scenarioOf(found.testCase);
+    const title = colors.strong(escapeLineBreaks(describeKey(found.key))) + scenarioOf(found.testCase);
     return block(entryLabel(found.number), colors.bad, [title, ...detailLines(found, known, options)]);
   });
   const accept = `${commandLine({ command: 'accept', file: 'FILE' })} --reason TEXT`;
@@ -77,7 +80,9 @@ function detailLines(found: FoundFailure, known: readonly KnownEntry[], options:
   const { name, recorded } = found.file;
   const { counterexample } = recorded.failure;
   const file = pathInFolder(out, name);
-  const namesakes = known.filter(({ testCase, finding }) => testCase === found.testCase && finding === found.signature);
+  const namesakes = known.filter(
+    ({ testCase, finding }) => testCase === found.testCase && isSameKey(finding, found.key),
+  );
   const remarks = [
     struckText(found),
     ...namesakes.map(({ number }) => `${knownLabel(number)} accepts it only under other faults`),
@@ -98,7 +103,7 @@ function onlyAloneLines({ onlyAlone, testCase, planned, seed }: FoundFailure): s
   if (onlyAlone.length === 0) return [];
   const call = repeatCall(testCase.file, { seed, planned: planned.slice(0, 1) }, { set: testCase.sets });
   return [
-    ...onlyAlone.map((signature) => `alone, its situation also shows: ${escapeLineBreaks(signature)}`),
+    ...onlyAlone.map((key) => `alone, its situation also shows: ${escapeLineBreaks(describeKey(key))}`),
     `for the file: ${commandLine(call)}`,
   ];
 }

@@ -70,11 +70,11 @@ export function exhaustiveJson(
   return {
     ...report,
     failures: found.map(({ replay: { failure }, file }, index) => {
-      const { signature, description } = failure.violation;
+      const { key, description } = failure.violation;
       return {
         ...testCase,
         number: index + 1,
-        signature,
+        key,
         faults: failure.faults,
         description,
         // The run has no seed: every random choice has its default value, except the deviations.

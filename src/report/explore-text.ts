@@ -1,9 +1,10 @@
 /**
- * An exploration as text. Each signature is one block, printed when it is found. The final report has the result of
+ * An exploration as text. Each key is one block, printed when it is found. The final report has the result of
  * each scenario, the tables with their advice, and last the list of findings.
  */
 
 import { escapeLineBreaks } from '../base/escape.ts';
+import { describeKey } from '../checker/index.ts';
 import { incomplete } from '../judge/index.ts';
 import { nameOfRun, type RunIdentity, type RunResult } from '../run/index.ts';
 import type { FoundFailure } from '../search/entries.ts';
@@ -75,7 +76,7 @@ export function allowedExitsSection(
   return section('allowed', lines, colors.warn);
 }
 
-/** The first failure of a signature, printed when it is found, and a blank line. */
+/** The first failure of a key, printed when it is found, and a blank line. */
 export function foundText(
   recorded: RecordedFailure,
   testCase: TestCase,
@@ -86,7 +87,7 @@ export function foundText(
     ? rerunOf(testCase, recorded)
     : { command: 'replay', file: pathInFolder(out, name) };
   return [
-    `${colors.bad(entryLabel(number))} ${colors.strong(escapeLineBreaks(recorded.failure.violation.signature))}`,
+    `${colors.bad(entryLabel(number))} ${colors.strong(escapeLineBreaks(describeKey(recorded.failure.violation.key)))}`,
     ...findingLines(recorded.report, colors, { source: `${testCase.name}, ${nameOfRun(recorded)}`, repeat }),
     '',
   ].join('\n');

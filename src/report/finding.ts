@@ -10,19 +10,11 @@ import {
   guaranteeValues,
   isAtomicBroadcast,
 } from '../contract/index.ts';
+import type { Finding } from '../judge/index.ts';
 import type { RunResult } from '../run/index.ts';
 import { type Colors, formatCount, pluralize, shortDuration } from './format.ts';
 
 type Counts = RunResult['counts'];
-
-export interface ReportedFinding {
-  readonly kind?: FindingKind | undefined;
-  readonly property: string;
-  readonly check: string;
-  readonly description: string;
-  /** For the kind `not-delivered`: the name of the client that lacks the message. */
-  readonly missedBy?: string | undefined;
-}
 
 /** Titles by `property/check`, where the kind of finding would be too vague. */
 const titlesOfChecks = new Map([
@@ -33,14 +25,14 @@ const titlesOfChecks = new Map([
 ]);
 
 /** `lost`, `not delivered to c2`. A finding without a kind has the name of its check: `property/check`. */
-export function findingTitle({ kind, property, check, missedBy }: ReportedFinding): string {
-  const signature = `${property}/${check}`;
+export function findingTitle({ kind, property, check, missedBy }: Finding): string {
+  const rule = `${property}/${check}`;
   if (kind === 'not-delivered' && missedBy !== undefined) return `not delivered to ${missedBy}`;
-  return titlesOfChecks.get(signature) ?? (kind === undefined ? signature : kindInWords(kind));
+  return titlesOfChecks.get(rule) ?? (kind === undefined ? rule : kindInWords(kind));
 }
 
 /** `✗ duplicated  c1 got c2-4 twice   (exactly-once)` */
-export function findingHeadline(finding: ReportedFinding, colors: Colors): string {
+export function findingHeadline(finding: Finding, colors: Colors): string {
   const property = finding.kind === undefined ? '' : `   ${colors.faint(`(${finding.property})`)}`;
   return `${colors.bad(`✗ ${findingTitle(finding)}`)}  ${finding.description}${property}`;
 }
@@ -75,7 +67,7 @@ const ledgerStates: readonly (readonly [LedgerState, string])[] = [
 
 /** The sum of these ledgers: `ledger of 40 possible deliveries: 36 delivered, 4 tolerated`. */
 export function ledgerText(ledgers: readonly Ledger[]): string {
-  const sumOf = (key: LedgerState | 'total') => ledgers.reduce((sum, ledger) => sum + ledger[key], 0);
+  const sumOf = (rule: LedgerState | 'total') => ledgers.reduce((sum, ledger) => sum + ledger[rule], 0);
   const states = ledgerStates
     .filter(([state]) => state === 'delivered' || sumOf(state) > 0)
     .map(([state, text]) => `${formatCount(sumOf(state))} ${text}`);

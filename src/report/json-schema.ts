@@ -7,6 +7,7 @@ import { z } from 'zod';
 import { excuseReasons } from '../checker/index.ts';
 import { changeKinds, findingKinds, guaranteeValues } from '../contract/index.ts';
 import { modelValues } from '../contract/model.ts';
+import { findingKeySchema, findingSchema } from '../failures/finding-schema.ts';
 import { questionKinds } from '../judge/index.ts';
 import { faultClasses } from '../scenario/index.ts';
 import { stages } from '../search/plan-table.ts';
@@ -40,24 +41,9 @@ const backlogSchema = z.strictObject({
   busyUs: countSchema,
   samples: z.array(backlogSampleSchema).readonly(),
 });
-const waiverSchema = z.union([
-  z.strictObject({ by: z.enum(['expect', 'recorded']) }),
-  z.strictObject({ by: z.literal('known'), entry: countSchema.describe('index in `known`') }),
-]);
 const judgementFields = {
   verdict: verdictSchema,
-  findings: z
-    .array(
-      z.strictObject({
-        kind: z.string(),
-        signature: z.string(),
-        description: z.string(),
-        situation: z.string().nullable(),
-        faults: faultClassesSchema.describe('the classes of faults under which it has struck'),
-        waiver: waiverSchema.nullable(),
-      }),
-    )
-    .readonly(),
+  findings: z.array(findingSchema).readonly(),
   questions: questionsSchema,
 };
 const mutantSchema = z.string().nullable();
@@ -76,7 +62,7 @@ const extentFields = {
 const knownSchema = z.strictObject({
   scenario: z.string(),
   number: countSchema.describe('its place in `known`, from 1'),
-  finding: z.string(),
+  finding: findingKeySchema,
   faults: acceptedFaultsSchema,
   reason: z.string(),
   ...extentFields,
@@ -86,14 +72,14 @@ const knownSchema = z.strictObject({
 const failureSchema = z.strictObject({
   ...scenarioFields,
   number: countSchema.describe('from 1 in each scenario; 0 for an allowed exit'),
-  signature: z.string().describe('findings with one signature count as one bug'),
+  key: findingKeySchema,
   faults: acceptedFaultsSchema.describe('the classes under which it has struck; any if it needs no fault'),
   description: z.string(),
   seed: z.string().describe('the seed of the failure file'),
   planned: plannedSchema,
   ...extentFields,
   needsOthers: z.boolean().describe('its situation does not show it if it runs alone'),
-  onlyAlone: z.array(z.string()).readonly().describe('signatures that only that run has shown'),
+  onlyAlone: z.array(findingKeySchema).readonly().describe('keys that only that run has shown'),
   file: z.string().nullable().describe('failure file; null if the seed did not fail again'),
   counterexample: z
     .strictObject({
@@ -149,7 +135,7 @@ const planSchema = z.strictObject({
 
 /** Only in reports of `run`, `explore` and `merge`. */
 const explorationFields = {
-  failures: z.array(failureSchema).optional().describe('one for each signature without a waiver, with its file'),
+  failures: z.array(failureSchema).optional().describe('one for each key without a waiver, with its file'),
   known: z.array(knownSchema).optional().describe('the entries of `known`'),
   allowedExits: z
     .array(failureSchema)
@@ -192,31 +178,6 @@ const explorationFields = {
     .optional()
     .describe('real time, which differs between executions'),
 };
-
-const violationSchema = z.strictObject({
-  kind: z.enum(findingKinds).nullable().describe('what happened to the message'),
-  property: z.string(),
-  check: z.string(),
-  description: z.string(),
-  event: countSchema.describe('number of the violating event, from 1'),
-  atUs: countSchema.describe('virtual time'),
-  nodes: z.array(countSchema).describe('ids of the nodes concerned'),
-  room: z.string().nullable(),
-  position: countSchema.nullable(),
-  messageId: z.string().nullable().describe('the message that the finding is about'),
-  related: z.string().nullable().describe('a second message that shows the violation'),
-  difference: z
-    .strictObject({
-      offset: countSchema,
-      sentLength: countSchema,
-      gotLength: countSchema,
-      sent: z.string(),
-      got: z.string(),
-    })
-    .nullable()
-    .describe('where an altered message first differs, in characters, with an excerpt of each text'),
-  affectedMessageIds: z.array(z.string()).describe('all messages with the same violation'),
-});
 
 const copiesBeforeLossSchema = z.strictObject({
   atUs: countSchema,
@@ -340,8 +301,6 @@ const runSchema = z.strictObject({
     })
     .nullable()
     .describe('null for a protocol, and for a run that ended before its audit'),
-  violation: violationSchema.nullable().describe('the first violation'),
-  otherViolations: z.array(violationSchema).describe('all other violations, in order'),
   failedChecks: z.array(z.string()).readonly().describe('the checks of messages that failed, also as a consequence'),
   timeline: z
     .array(
@@ -495,4 +454,3 @@ type DeepReadonly<Value> = unknown extends Value ? Value : { readonly [Key in ke
 export type Report = DeepReadonly<z.infer<typeof reportSchema>>;
 export type ErrorJson = z.infer<typeof errorSchema>;
 export type SelfCheckJson = z.infer<typeof selfCheckSchema>;
-export type ViolationJson = z.infer<typeof violationSchema>;

@@ -1,6 +1,5 @@
 /** Builds the report that `--json` prints. */
 
-import type { Violation } from '../contract/index.ts';
 import type { Counterexample } from '../failures/failure.ts';
 import { type Judgement, judgementOf } from '../judge/index.ts';
 import type { Batch, RunResult, SelfCheck } from '../run/index.ts';
@@ -9,7 +8,7 @@ import { entriesOf, stages } from '../search/plan-table.ts';
 import type { RunWithoutResult } from '../search/results.ts';
 import type { ExplorationSummary } from '../search/summary.ts';
 import { pathInFolder } from './command.ts';
-import type { ErrorJson, Report, SelfCheckJson, ViolationJson } from './json-schema.ts';
+import type { ErrorJson, Report, SelfCheckJson } from './json-schema.ts';
 
 export function reportOf(outcome: {
   readonly toolVersion: string;
@@ -46,14 +45,11 @@ export function runLine(result: RunResult): string {
 function runJson(result: RunResult): Report['runs'][number] {
   // The fields that are named but not used are internal.
   const { limit, unchecked, unmet, endedEarly, usage, ...shown } = result;
-  const { violations, crashes, backlogs, ...run } = shown;
-  const [violation = null, ...otherViolations] = violations.map(violationJson);
+  const { crashes, backlogs, ...run } = shown;
   return {
     ...run,
     ...(crashes.length > 0 && { crashes: [...crashes] }),
     ...(backlogs.length > 0 && { backlogs }),
-    violation,
-    otherViolations,
     timeline: result.timeline.map(({ mark, nodes: _, index: _index, ...step }) => ({ ...step, mark: mark ?? null })),
     situations: result.situations.map((each) => ({ ...each, faults: Object.fromEntries([...each.faults].sort()) })),
     wallMs: Math.round(result.wallMs),
@@ -66,25 +62,6 @@ function selfCheckJson({ seed, divergence }: SelfCheck): SelfCheckJson {
   if (divergence === undefined) return { seed, divergence: null };
   const { event = null, first = null, second = null } = divergence.firstDifference ?? {};
   return { seed, divergence: { cause: divergence.cause, event, first, second } };
-}
-
-function violationJson(violation: Violation): ViolationJson {
-  const { property, check, description, event, atUs, nodes, room, position, messageId } = violation;
-  return {
-    kind: violation.kind ?? null,
-    property,
-    check,
-    description,
-    event,
-    atUs,
-    nodes: [...nodes],
-    room: room ?? null,
-    position: position ?? null,
-    messageId: messageId ?? null,
-    related: violation.related ?? null,
-    difference: violation.difference ?? null,
-    affectedMessageIds: [...(violation.affectedMessageIds ?? [])],
-  };
 }
 
 /** In characters. The report of a long exploration may exceed Node's maximum string length. */
@@ -191,7 +168,7 @@ function failureJson(
   {
     testCase,
     number,
-    signature,
+    key,
     faults,
     description,
     seed,
@@ -209,7 +186,7 @@ function failureJson(
     protocol: testCase.protocol,
     mutant: testCase.mutant,
     number,
-    signature,
+    key,
     faults,
     description,
     seed,

@@ -4,7 +4,7 @@ import { printable } from '../base/escape.ts';
 import { itemAt } from '../base/lists.ts';
 import { describeEvent } from '../explain/trace/describe.ts';
 import { type LogEntry, printableLines } from '../explain/trace/run-log.ts';
-import { type NameOf, type RunResult, signatureOf, withEachSignatureFirst } from '../run/index.ts';
+import { firstKeyOf, type NameOf, type RunResult, withEachKeyFirst } from '../run/index.ts';
 import { type Colors, formatTimestamp } from './format.ts';
 import { failureTitle } from './violation.ts';
 
@@ -20,14 +20,14 @@ export interface LogLine {
 
 /** The first finding of a failed run. */
 function findingLogLine(result: RunResult): LogLine {
-  const { event, atUs, description } = itemAt(result.violations, 0);
+  const { event, atUs, description } = itemAt(result.findings, 0);
   const text = `${failureTitle(result)}: ${description}`;
   return { atUs, event, kind: 'violation', node: null, text: printable(text) };
 }
 
 /** The first finding of each kind, in the order of events. */
 export function findingLogLines(result: RunResult): LogLine[] {
-  const lines = signatureOf(result) === undefined ? [] : withEachSignatureFirst(result).map(findingLogLine);
+  const lines = firstKeyOf(result) === undefined ? [] : withEachKeyFirst(result).map(findingLogLine);
   return lines.sort((one, other) => one.event - other.event);
 }
 

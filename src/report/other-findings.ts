@@ -1,17 +1,18 @@
 /** The findings of a replay beside the recorded one: which are new, known or old, and what tutti cannot tell. */
+import { describeKey } from '../checker/index.ts';
+import { type FindingKey, includesKey, isSameKey } from '../contract/finding-key.ts';
 import type { Replay } from '../failures/replay.ts';
-import { hasBaseline, signaturesShownBefore } from '../failures/variations.ts';
-import { countOfOther, hasSignature } from '../judge/index.ts';
+import { hasBaseline, keysShownBefore } from '../failures/variations.ts';
+import { countOfOther, hasKey, keysOf } from '../judge/index.ts';
 import { commandLine } from './command.ts';
 
 type Status = 'known' | 'not known' | 'as before' | 'more often' | 'new' | 'new or old';
 
-/** One line for each signature, and then advice. */
+/** One line for each key, and then advice. */
 export function otherFindingLines(replay: Replay, file: string): string[] {
-  const signatures = new Set(replay.findings.map(({ signature }) => signature));
-  signatures.delete(replay.failure.violation.signature);
-  const others = [...signatures].map((signature) => ({ signature, status: statusOf(signature, replay) }));
-  const lines = others.map(({ signature, status }) => `${status}: ${signature}${countsOf(signature, replay)}`);
+  const keys = keysOf(replay).filter((key) => !isSameKey(key, replay.failure.violation.key));
+  const others = keys.map((key) => ({ key, status: statusOf(key, replay) }));
+  const lines = others.map(({ key, status }) => `${status}: ${describeKey(key)}${countsOf(key, replay)}`);
   // The recorded bug is the one to fix first.
   if (!replay.isOtherFinding) return lines;
   const statuses = new Set(others.map(({ status }) => status));
@@ -27,21 +28,21 @@ export function otherFindingLines(replay: Replay, file: string): string[] {
   ];
 }
 
-function statusOf(signature: string, { findings, failure, result }: Replay): Status {
-  const waivers = findings.filter((finding) => finding.signature === signature).map(({ waiver }) => waiver?.by);
+function statusOf(key: FindingKey, { findings, failure, result }: Replay): Status {
+  const waivers = findings.filter((finding) => isSameKey(finding.key, key)).map(({ waiver }) => waiver?.by);
   if (waivers.every((by) => by === 'known')) return 'known';
   if (failure.expect === 'held') return 'not known';
   if (!waivers.includes(undefined)) return 'as before';
-  if (signaturesShownBefore(failure).includes(signature)) return 'more often';
+  if (includesKey(keysShownBefore(failure), key)) return 'more often';
   // The old code has always made the recorded run.
-  return hasSignature(result, signature) || hasBaseline(failure) ? 'new' : 'new or old';
+  return hasKey(result, key) || hasBaseline(failure) ? 'new' : 'new or old';
 }
 
-function countsOf(signature: string, { result, variations: now, failure: { variations: before } }: Replay): string {
+function countsOf(key: FindingKey, { result, variations: now, failure: { variations: before } }: Replay): string {
   if (now === undefined) return '';
-  const isOnlyHarder = countOfOther(now, signature) === 0 && !hasSignature(result, signature);
+  const isOnlyHarder = countOfOther(now, key) === 0 && !hasKey(result, key);
   if (isOnlyHarder) return ' (in a harder variation)';
-  const ofNow = `${countOfOther(now, signature)} of ${now.tried}`;
+  const ofNow = `${countOfOther(now, key)} of ${now.tried}`;
   if (before === undefined) return ` (in ${ofNow} variations)`;
-  return ` (in ${countOfOther(before, signature)} of ${before.tried} variations before, ${ofNow} now)`;
+  return ` (in ${countOfOther(before, key)} of ${before.tried} variations before, ${ofNow} now)`;
 }

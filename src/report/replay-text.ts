@@ -1,9 +1,11 @@
 /** Replays and shrunk failures as text. */
 
+import { describeKey } from '../checker/index.ts';
+import { isSameKey } from '../contract/finding-key.ts';
 import { asFound, type ExplainedFailure } from '../failures/failure.ts';
 import type { Replay } from '../failures/replay.ts';
-import { unwaivedSignatures, type VariationCounts } from '../judge/index.ts';
-import { signatureOf, type TimelineStep } from '../run/index.ts';
+import { unwaivedKeys, type VariationCounts } from '../judge/index.ts';
+import { firstKeyOf, type TimelineStep } from '../run/index.ts';
 import { describeSeed, seedOf } from '../simulator/random/index.ts';
 import { commandLine } from './command.ts';
 import { type Colors, columnWidths, formatCount, formatRow, formatTimestamp, pluralize } from './format.ts';
@@ -42,8 +44,8 @@ export function replayText(
     ...(replay.verdict === 'unknown' ? questionLines(replay, colors) : []),
     '',
   ];
-  const unwaived = unwaivedSignatures(result);
-  const shown = [result, ...otherFindings].filter((one) => unwaived.some((each) => each === signatureOf(one)));
+  const unwaived = unwaivedKeys(result);
+  const shown = [result, ...otherFindings].filter((one) => unwaived.some((each) => isSameKey(each, firstKeyOf(one))));
   for (const one of shown)
     lines.push(...findingLines(listing === undefined ? one : { ...one, timeline: [] }, colors), '');
   if (shown.length > 0) lines.push(...countsSection(result, colors));
@@ -54,7 +56,7 @@ export function replayText(
   }
   if (listing !== undefined && listing.length > 0) lines.push('', ...timelineStepLines(listing, colors), '');
   lines.push(
-    ...section('signature', replay.hasRecordedFinding ? [failure.violation.signature] : [], colors.strong),
+    ...section('finding', replay.hasRecordedFinding ? [describeKey(failure.violation.key)] : [], colors.strong),
     ...section('variations', variationLines(replay), colors.strong),
     ...section('harder', harderLines(replay), colors.strong),
     ...section('weak', weakLines(replay), colors.warn),
@@ -192,13 +194,13 @@ function recordedLines(replay: Replay): string[] {
   const { failure, violation, sets, variations } = replay;
   const isRegression = failure.expect === 'held';
   if (replay.isReproduced && !isRegression && sets.length === 0) return [];
-  const { signature, description, event, atUs } = failure.violation;
-  const isSameSignature = violation?.signature === signature;
-  const lines = [`${signature} at ${formatTimestamp(atUs)}, event ${formatCount(event)}`, description];
+  const { key, description, event, atUs } = failure.violation;
+  const hasSameKey = isSameKey(violation?.key, key);
+  const lines = [`${describeKey(key)} at ${formatTimestamp(atUs)}, event ${formatCount(event)}`, description];
   const isOpen = replay.verdict === 'unknown' && !hasDiverged(replay);
   if (isOpen || variations !== undefined) return lines;
   if (replay.hasRecordedFinding || isRegression)
-    return isSameSignature && violation.description === description ? lines.slice(0, 1) : lines;
+    return hasSameKey && violation?.description === description ? lines.slice(0, 1) : lines;
   return [...lines, violation === undefined ? 'now there is no violation' : 'now there is another violation'];
 }
 

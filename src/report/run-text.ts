@@ -3,9 +3,18 @@
  * it. A single batch is printed with all details.
  */
 
+import { idOfKey } from '../contract/finding-key.ts';
 import type { Replay } from '../failures/replay.ts';
-import { type BatchDimension, isUnwaived, type Judgement, merge, withoutCoverageGaps } from '../judge/index.ts';
-import { type Batch, labelOfRun, nameOfRun, type RunResult, signatureOf } from '../run/index.ts';
+import {
+  type BatchDimension,
+  type Finding,
+  findingsToReport,
+  isUnwaived,
+  type Judgement,
+  merge,
+  withoutCoverageGaps,
+} from '../judge/index.ts';
+import { type Batch, firstKeyOf, labelOfRun, nameOfRun, type RunResult } from '../run/index.ts';
 import { type CommandCall, commandLine } from './command.ts';
 import { type Colors, type Column, colorsAt, formatCount, formatRow, pluralize, shortDuration } from './format.ts';
 import {
@@ -94,8 +103,7 @@ export function batchText(batch: Batch, options: BatchTextOptions): string {
   const shownRuns = (full || showsFailure) && !hasShownFailures ? runsToShow(batch) : [];
   // A table, or the report of a single failure, says more than a list of findings.
   const isObvious = detail === 'title' || (full && only !== undefined);
-  if (!isObvious)
-    lines.push(...findingTexts(batch.findings.filter(isUnwaived)).map((text) => `  ${colors.bad(`✗ ${text}`)}`));
+  if (!isObvious) lines.push(...findingTexts(findingsToReport(batch)).map((text) => `  ${colors.bad(`✗ ${text}`)}`));
   if (detail !== 'title') lines.push(...(shownRuns.length === 0 ? waivedLines : waivedLabels)(batch, colors));
   lines.push(...questionLines(batch, colors));
   for (const run of shownRuns) {
@@ -190,14 +198,14 @@ function batchHeadline(batch: Batch, { colors, widths, extent, wallMs }: BatchTe
   return formatRow(row, widths, [coloured, coloured, name, left, left, figure, figure, figure]);
 }
 
-/** One run for each signature. Beside findings without a waiver, the others are left out. */
+/** One run for each key. Beside findings without a waiver, the others are left out. */
 function runsToShow({ runs, verdict }: Batch): readonly RunResult[] {
-  const bySignature = new Map<string, RunResult>();
+  const byKey = new Map<string, RunResult>();
   for (const run of verdict === 'violated' ? runs.filter((each) => each.verdict === 'violated') : runs) {
-    const signature = signatureOf(run);
-    if (signature !== undefined && !bySignature.has(signature)) bySignature.set(signature, run);
+    const key = firstKeyOf(run);
+    if (key !== undefined && !byKey.has(idOfKey(key))) byKey.set(idOfKey(key), run);
   }
-  return [...bySignature.values()].slice(0, maxRunsShown);
+  return [...byKey.values()].slice(0, maxRunsShown);
 }
 
 /** Warns about faults that exceed the model. */
@@ -210,12 +218,12 @@ function outsideModelLines({ protocol, runs }: Batch, colors: Colors): string[] 
 }
 
 function waivedLines({ findings }: Judgement, colors: Colors): string[] {
-  return findingTexts(findings.filter((finding) => !isUnwaived(finding))).map((text) => colors.faint(`   ${text}`));
+  return findingTexts(findings.filter(isWaivedCause)).map((text) => colors.faint(`   ${text}`));
 }
 
 /** Above a report that describes the findings. */
 function waivedLabels({ findings }: Judgement, colors: Colors): string[] {
-  const labels = new Set(findings.filter((finding) => !isUnwaived(finding)).map(findingLabel));
+  const labels = new Set(findings.filter(isWaivedCause).map(findingLabel));
   return labels.size === 0 ? [] : [colors.faint(`   ${[...labels].join(', ')}`)];
 }
 
@@ -312,4 +320,8 @@ const noColors = colorsAt(0);
 
 function runHeadline(run: RunResult, colors: Colors): string {
   return `${colors[verdictStyles[run.verdict].color](verdictInWords(run))}  ${runTitle(run, colors)}`;
+}
+
+function isWaivedCause(finding: Finding): boolean {
+  return !isUnwaived(finding) && finding.causedBy === undefined;
 }

@@ -180,7 +180,7 @@ export function wrapItems(items: readonly string[], separator = ',', columns = m
 
 /** The guarantees, the ledger, the anomalies that were excused, and for a pass whether persistence was exercised. */
 export function checkedLines(runs: readonly RunResult[]): string[] {
-  const hasCleanRun = runs.some(({ violations }) => violations.length === 0);
+  const hasCleanRun = runs.some(({ findings }) => findings.length === 0);
   const isPass = hasCleanRun && runs.every(({ verdict }) => verdict !== 'violated');
   return [
     ...guaranteesLines(runs),

@@ -18,7 +18,7 @@ interface SeedReplayOptions {
 /** Without a final line end. */
 export function seedReplayText(result: RunResult, { colors, listing, command }: SeedReplayOptions): string {
   const shown = listing === undefined ? result : { ...result, timeline: [] };
-  const hasFinding = result.violations.length > 0;
+  const hasFinding = result.findings.length > 0;
   return [
     `${verdictText(result, colors)}  ${runTitle(result, colors)}`,
     ...questionLines(result, colors),

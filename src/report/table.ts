@@ -273,8 +273,8 @@ function isPowerLossHarmless(runs: readonly RunResult[]): boolean {
   const hasPowerLoss = ({ faults }: RunResult) => faults.has('power-loss') || faults.has('posix-power-loss');
   const own = runs.filter((run) => hasPowerLoss(run) && run.verdict !== 'unknown');
   const damage = ['lost-sector', 'torn-sector', 'lost-directory-entry'];
-  const isHarmless = ({ faults, violations }: RunResult) =>
-    violations.length === 0 && !damage.some((name) => faults.has(name));
+  const isHarmless = ({ faults, findings }: RunResult) =>
+    findings.length === 0 && !damage.some((name) => faults.has(name));
   return own.length > 0 && own.every(isHarmless);
 }
 

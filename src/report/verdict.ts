@@ -1,5 +1,12 @@
 /** The judge's answer as text. */
-import { type JudgedFinding, type Judgement, nameOfKind, type OpenQuestion, type Verdict } from '../judge/index.ts';
+import {
+  type Finding,
+  type Judgement,
+  kindOfFinding,
+  nameOfKind,
+  type OpenQuestion,
+  type Verdict,
+} from '../judge/index.ts';
 import { kindInWords } from './finding.ts';
 import type { Colors } from './format.ts';
 
@@ -36,13 +43,14 @@ export function questionText({ reason, remedy }: OpenQuestion): string {
 const waiverWords = { expect: 'expected', known: 'known', recorded: 'as recorded' } as const;
 
 /** `not delivered`, or with a waiver `known: not delivered`. */
-export function findingLabel({ kind, waiver }: Pick<JudgedFinding, 'kind' | 'waiver'>): string {
-  const name = kindInWords(nameOfKind(kind));
+export function findingLabel(finding: Finding): string {
+  const { waiver } = finding;
+  const name = kindInWords(nameOfKind(kindOfFinding(finding)));
   return waiver === null ? name : `${waiverWords[waiver.by]}: ${name}`;
 }
 
 /** One line for each label, with the description of its first finding. */
-export function findingTexts(findings: readonly JudgedFinding[]): string[] {
+export function findingTexts(findings: readonly Finding[]): string[] {
   const labels = findings.map(findingLabel);
   return findings.flatMap(({ description }, index) => {
     const label = labels[index] ?? '';

@@ -3,7 +3,10 @@
 import { escapeLineBreaks } from '../base/escape.ts';
 import { itemAt } from '../base/lists.ts';
 import { getOrCreate } from '../base/maps.ts';
+import { describeKey } from '../checker/index.ts';
+import { distinctKeys, idOfKey, includesKey, isSameKey } from '../contract/finding-key.ts';
 import type { Counterexample, Failure, NodeCounts } from '../failures/failure.ts';
+import { type Finding, findingsToReport } from '../judge/index.ts';
 import { type CopiesBeforeLoss, type FailureReport, leadsWithStuck } from '../run/index.ts';
 import { backlogLines } from './backlogs.ts';
 import { type CommandCall, commandLine } from './command.ts';
@@ -20,7 +23,7 @@ interface FindingOptions {
 
 /** The first finding of a failed run as one block: headline, timeline, and the command that repeats it. */
 export function findingLines(run: FailureReport, colors: Colors, { source, repeat }: FindingOptions = {}): string[] {
-  const violation = itemAt(run.violations, 0);
+  const violation = itemAt(run.findings, 0);
   const headline = leadsWithStuck(run)
     ? stuckHeadline(violation.description, colors)
     : findingHeadline(violation, colors);
@@ -28,6 +31,7 @@ export function findingLines(run: FailureReport, colors: Colors, { source, repea
   return [
     `  ${first}${source === undefined ? '' : `   ${colors.strong(escapeLineBreaks(source))}`}`,
     ...rest.map((line) => `    ${line}`),
+    ...consequenceLines(run).map((line) => `    ${colors.faint(line)}`),
     ...timelineLines(run, colors).map(escapeLineBreaks),
     ...stateLines(run, colors),
     ...section('repeat', repeat === undefined ? [] : [commandLine(repeat)], colors.strong),
@@ -36,18 +40,18 @@ export function findingLines(run: FailureReport, colors: Colors, { source, repea
 
 /** All findings of a run: the first as a block, the others by name, then the counts. Without one, its open questions. */
 export function violationLines(run: FailureReport, colors: Colors): string[] {
-  if (run.violations.length === 0) return questionLines(run, colors);
+  if (run.findings.length === 0) return questionLines(run, colors);
   return [...findingLines(run, colors), '', ...remainderLines(run, colors)];
 }
 
 /** `violationLines` without the headline and the timeline. */
 export function detailLines(run: FailureReport, colors: Colors): string[] {
-  if (run.violations.length === 0) return questionLines(run, colors);
+  if (run.findings.length === 0) return questionLines(run, colors);
   return [...stateLines(run, colors), ...remainderLines(run, colors)];
 }
 
 function stateLines(run: FailureReport, colors: Colors): string[] {
-  const { kind } = itemAt(run.violations, 0);
+  const { kind } = itemAt(run.findings, 0);
   const isDelay = kind === 'stuck' || kind === 'late';
   return [
     ...section('backlog', isDelay ? backlogLines(run.backlogs) : [], colors.warn),
@@ -58,7 +62,7 @@ function stateLines(run: FailureReport, colors: Colors): string[] {
 
 function remainderLines(run: FailureReport, colors: Colors): string[] {
   return [
-    ...section('also', otherViolationLines(run.violations), colors.strong),
+    ...section('also', otherFindingLines(run), colors.strong),
     ...countsSection(run, colors),
     ...questionLines(run, colors),
   ];
@@ -83,8 +87,8 @@ function lastOutputLines({ stuck }: FailureReport, colors: Colors): string[] {
 }
 
 /** The title of the first violation, such as `lost` or `not delivered to c2`. */
-export function failureTitle({ violations }: FailureReport): string {
-  return findingTitle(itemAt(violations, 0));
+export function failureTitle({ findings }: FailureReport): string {
+  return findingTitle(itemAt(findings, 0));
 }
 
 export function checkedSection({ guarantees }: Pick<FailureReport, 'guarantees'>, colors: Colors): string[] {
@@ -186,11 +190,23 @@ export function timelineLines({ timeline: steps }: FailureReport, colors: Colors
   });
 }
 
-/** One line for each signature but the first. */
-function otherViolationLines(violations: FailureReport['violations']): string[] {
-  const bySignature = new Map<string, FailureReport['violations'][number][]>();
-  for (const violation of violations) getOrCreate(bySignature, violation.signature, () => []).push(violation);
-  return [...bySignature.values()].slice(1).map((findings) => {
+/** One line that names the consequences of the first finding, if it has any. */
+function consequenceLines({ findings }: FailureReport): string[] {
+  const keys = [itemAt(findings, 0).key];
+  for (const cause of keys) {
+    const effects = distinctKeys(findings.filter(({ causedBy }) => isSameKey(causedBy?.key, cause)));
+    keys.push(...effects.filter((key) => !includesKey(keys, key)));
+  }
+  return keys.length === 1 ? [] : [`consequences: ${keys.slice(1).map(describeKey).join('; ')}`];
+}
+
+/** One line for each key but the first. A consequence gets one only if it fails the run by itself. */
+function otherFindingLines(run: FailureReport): string[] {
+  const causes = run.findings.filter(({ causedBy }, index) => index === 0 || causedBy === undefined);
+  const byKey = new Map<string, Finding[]>();
+  for (const finding of new Set([...causes, ...findingsToReport(run)]))
+    getOrCreate(byKey, idOfKey(finding.key), () => []).push(finding);
+  return [...byKey.values()].slice(1).map((findings) => {
     const first = itemAt(findings, 0);
     const others = findings.length === 1 ? '' : ` (and in ${pluralize(findings.length - 1, 'more situation')})`;
     return `${findingTitle(first)}: ${first.description}${others}`;

@@ -12,6 +12,7 @@ export {
   endsAtRealLimit,
   type FailureReport,
   failureReportOf,
+  firstKeyOf,
   labelOfRun,
   leadsWithStuck,
   nameOfRun,
@@ -23,9 +24,8 @@ export {
   ruleOf,
   type SituationResult,
   type Stuck,
-  signatureOf,
   type TimelineStep,
-  withEachSignatureFirst,
+  withEachKeyFirst,
 } from './result.ts';
 export { rejectMisuse, run, runWithDetails } from './run.ts';
 export { knownNamesOf, machineNameOf, nodeNamesOf } from './setup/known-names.ts';

@@ -33,7 +33,7 @@ export function findingMilestone(description: string): Milestone {
 export class Milestones implements Property {
   readonly #simulator: Simulator;
   readonly #checker: Checker;
-  /** A waiver needs the kind or the signature of a finding, and only the end of the run decides those. */
+  /** A waiver needs the kind or the key of a finding, and only the end of the run decides those. */
   readonly #hasWaivers: boolean;
   readonly #reached = new Set<Milestone['kind']>();
   readonly #unreported: ReachedMilestone[] = [];

@@ -2,8 +2,15 @@
 
 import { defined } from '../base/assert.ts';
 import type { MessageCounts, Persistence, Unchecked } from '../checker/index.ts';
+import { distinctKeys, type FindingKey, isSameKey } from '../contract/finding-key.ts';
 import type { ChangeKind, Guarantees, MessageId, NodeId, Violation } from '../contract/index.ts';
-import type { FindingIdentity, Judgement, ReachedLimit, UnmetExpectation } from '../judge/index.ts';
+import {
+  type Finding,
+  findingsToReport,
+  type Judgement,
+  type ReachedLimit,
+  type UnmetExpectation,
+} from '../judge/index.ts';
 import type { ModelPlan } from '../scenario/model.ts';
 import type { NodeOutput, RealUsage, RootCause, SparedVolume } from '../simulator/index.ts';
 
@@ -47,11 +54,6 @@ export interface CopiesBeforeLoss {
   readonly replicas: readonly ReplicaCopy[];
 }
 
-export interface RunViolation extends Violation, FindingIdentity {
-  /** For a `not-delivered` violation, the name of the client that lacks the message. */
-  readonly missedBy?: string | undefined;
-}
-
 /** The part of a result that the report of a failure needs. */
 export type FailureReport = Pick<
   RunResult,
@@ -59,7 +61,7 @@ export type FailureReport = Pick<
   | 'questions'
   | 'stuck'
   | 'backlogs'
-  | 'violations'
+  | 'findings'
   | 'timeline'
   | 'copiesBeforeLoss'
   | 'counts'
@@ -67,31 +69,29 @@ export type FailureReport = Pick<
   | 'faults'
 >;
 
-/** Moves the first finding with this signature to the front. */
-export function withSignatureFirst(
-  findings: readonly RunViolation[],
-  signature: string | undefined,
-): readonly RunViolation[] {
-  const leading = findings.find((finding) => finding.signature === signature);
+/** Moves the first finding with this key to the front. */
+export function withKeyFirst(findings: readonly Finding[], key: FindingKey | undefined): readonly Finding[] {
+  const leading = findings.find((finding) => isSameKey(finding.key, key) && !finding.causedBy?.isCertain);
   return leading === undefined ? findings : [leading, ...findings.filter((other) => other !== leading)];
 }
 
 /** Whether the first finding is that the run has ended stuck. A single overdue message has the kind `stuck` too. */
-export function leadsWithStuck({ violations: [first], stuck }: Pick<RunResult, 'violations' | 'stuck'>): boolean {
+export function leadsWithStuck({ findings: [first], stuck }: Pick<RunResult, 'findings' | 'stuck'>): boolean {
   return first?.kind === 'stuck' && first.check === stuck?.cause;
 }
 
-/** One copy of a result for each signature in it, with the first finding of that signature in front. */
-export function withEachSignatureFirst(result: RunResult): readonly RunResult[] {
-  const { violations } = result;
-  const [, ...others] = new Set(violations.map(({ signature }) => signature));
-  return [result, ...others.map((signature) => ({ ...result, violations: withSignatureFirst(violations, signature) }))];
+/** One copy of a result for each key in it, with the first finding of that key in front. Consequences get none. */
+export function withEachKeyFirst(result: RunResult): readonly RunResult[] {
+  const { findings } = result;
+  const causes = findings.filter(({ causedBy }, index) => index === 0 || causedBy === undefined);
+  const [, ...others] = distinctKeys([...causes, ...findingsToReport(result)]);
+  return [result, ...others.map((key) => ({ ...result, findings: withKeyFirst(findings, key) }))];
 }
 
 export function failureReportOf(result: RunResult): FailureReport {
-  const { verdict, questions, stuck, backlogs, violations } = result;
+  const { verdict, questions, stuck, backlogs, findings } = result;
   const { timeline, copiesBeforeLoss, counts, guarantees, faults } = result;
-  return { verdict, questions, stuck, backlogs, violations, timeline, copiesBeforeLoss, counts, guarantees, faults };
+  return { verdict, questions, stuck, backlogs, findings, timeline, copiesBeforeLoss, counts, guarantees, faults };
 }
 
 export type StuckCause =
@@ -217,9 +217,9 @@ export interface RunResult extends Judgement {
   readonly crashes: readonly { readonly program: string; readonly reason: string }[];
   /** Set if a page has shown entries without a message id, which no check sees: the most in one list, and one text. */
   readonly uncheckedEntries?: { readonly count: number; readonly example: string };
-  /** The details of the findings. Those of the checker come first, but one of `RunOptions.leadingSignature` leads. */
-  readonly violations: readonly RunViolation[];
-  /** The checks of messages that the run violates. A finding names only one, and consequences are no findings. */
+  /** Those of the checker come first and consequences last, but one of `RunOptions.leadingKey` leads. */
+  readonly findings: readonly Finding[];
+  /** The checks of messages that the run violates. A finding names only one. */
   readonly failedChecks: readonly string[];
   /** 16 hex digits. */
   readonly digest: string;
@@ -381,18 +381,18 @@ function upperEdgeOf(bucket: number): number {
 }
 
 /** Of the first finding. Undefined without a finding. */
-export function signatureOf({ violations: [first] }: Pick<RunResult, 'violations'>): string | undefined {
-  return first?.signature;
+export function firstKeyOf({ findings: [first] }: Pick<RunResult, 'findings'>): FindingKey | undefined {
+  return first?.key;
 }
 
 /** The property and check of the first finding, such as `persisted/accepted-lost`. Undefined without a finding. */
-export function ruleOf({ violations: [first] }: { readonly violations: readonly Violation[] }): string | undefined {
+export function ruleOf({ findings: [first] }: { readonly findings: readonly Violation[] }): string | undefined {
   return first && `${first.property}/${first.check}`;
 }
 
-/** Whether real time may decide where a run that breaks this rule ends. Its digest does not repeat. */
-export function endsAtRealLimit(rule: string | undefined): boolean {
-  return rule === 'contract/limit-exceeded';
+/** Whether real time may decide where a run with this violation ends. Its digest does not repeat. */
+export function endsAtRealLimit({ key }: Violation): boolean {
+  return key.check === 'limit-exceeded';
 }
 
 /** The `situation` of a finding that belongs to the audit's crash of all servers. */

@@ -1,9 +1,10 @@
 /** Runs a scenario with a system, and makes its result. */
 
 import { defined } from '../base/assert.ts';
+import { isSameKey } from '../contract/finding-key.ts';
 import { nameOfReceiver } from '../contract/guarantees.ts';
 import { changeKinds } from '../contract/index.ts';
-import { judgeRun, type ReachedLimit } from '../judge/index.ts';
+import { type Finding, judgeRun, type ReachedLimit } from '../judge/index.ts';
 import { classOfFault } from '../scenario/fault-catalogue.ts';
 import { clientNumber, formatDuration } from '../scenario/index.ts';
 import type { SimNode } from '../simulator/index.ts';
@@ -11,9 +12,9 @@ import { describeSeed } from '../simulator/random/index.ts';
 import { type Execution, type ExecutionOptions, execute, isEarlyEnd, type RunOptions } from './execution.ts';
 import { auditOf } from './facts/audit.ts';
 import { boundsOf } from './facts/bounds.ts';
-import { findingsOf, identify, judgeExits } from './facts/findings.ts';
+import { allowedExitsOf, findingsOf } from './facts/findings.ts';
 import { type RunCounts, skippedFaultWarnings, smallClusterWarnings, unmetExpectations } from './facts/unmet.ts';
-import { type Histogram, type Percentiles, type RunResult, type RunViolation, withSignatureFirst } from './result.ts';
+import { type Histogram, type Percentiles, type RunResult, withKeyFirst } from './result.ts';
 import { SetupError } from './setup/layout.ts';
 
 /**
@@ -48,19 +49,16 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
   const audit = auditOf(execution);
   // A delivery after a restart does not show that the claimed history has survived.
   const persistence = found.persistence === 'tested' && audit?.isHistoryUnchecked ? 'untestable' : found.persistence;
-  const allowedExits = judgeExits(execution).allowed.map((exit) => identify(exit, execution));
-  const violations = [
-    ...found.violations,
-    ...allowedExits.filter(({ signature }) => signature === options.leadingSignature),
-  ];
+  const allowedExits = allowedExitsOf(execution);
+  const findings = [...found.findings, ...allowedExits.filter(({ key }) => isSameKey(key, options.leadingKey))];
   // A finding, or an unread history, says more than that persistence was not tested.
-  const isExplained = violations.length > 0 || audit?.isHistoryUnchecked === true;
+  const isExplained = findings.length > 0 || audit?.isHistoryUnchecked === true;
   const unmet = unmetOf(execution, {
-    isSilent: !hasDelivered && !violations.some(({ kind }) => kind === 'lost' || kind === 'not-delivered'),
+    isSilent: !hasDelivered && !findings.some(({ kind }) => kind === 'lost' || kind === 'not-delivered'),
     isPersistenceUntestable: persistence === 'untestable' && !isExplained,
   });
   const facts = {
-    violations: withSignatureFirst(violations, options.leadingSignature).map((each) => withMissedBy(each, execution)),
+    findings: withKeyFirst(findings, options.leadingKey).map((each) => withMissedBy(each, execution)),
     counts,
     audit,
     limit: limitReached(execution),
@@ -78,14 +76,14 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     mutant: mutant ?? null,
     seed: describeSeed(schedule),
     planned: [],
-    ...judgement,
     ...facts,
+    ...judgement,
     guarantees: scenario.guarantees,
     model: scenario.model,
     deliveryDeadlineUs: scenario.deadlines.hasDeliveryDeadline ? scenario.deadlines.deliveryUs : null,
     persistence,
     backlogs: phases.backlogs,
-    ...diagnosisOf(execution, judgement.verdict === 'held' && violations.length === 0),
+    ...diagnosisOf(execution, judgement.verdict === 'held' && findings.length === 0),
     failedChecks,
     digest: simulator.digest.hex(),
     events: simulator.events,
@@ -153,7 +151,7 @@ function diagnosisOf({ diagnosis, scenario, nemesis, simulator }: Execution, isF
   };
 }
 
-function withMissedBy(violation: RunViolation, { scenario, simulator }: Execution): RunViolation {
+function withMissedBy(violation: Finding, { scenario, simulator }: Execution): Finding {
   if (violation.kind !== 'not-delivered') return violation;
   const node = simulator.nodes[violation.nodes[0] ?? 0];
   return { ...violation, missedBy: nameOfReceiver(scenario.guarantees, node?.name) };
@@ -164,14 +162,14 @@ function withMissedBy(violation: RunViolation, { scenario, simulator }: Executio
  * stays a violation: it may follow from a bug in the system.
  */
 export function rejectMisuse(result: RunResult, execution: Execution): void {
-  const { violations } = result;
+  const { findings } = result;
   const { simulator, scenario, diagnosis } = execution;
   rejectTabsWithoutPage(execution);
   rejectBrokenClient(result, execution);
-  const violation = violations.find(({ property }) => property === 'contract');
+  const violation = findings.find(({ property }) => property === 'contract');
   const node = violation?.check === 'misused' ? simulator.nodes[violation.nodes[0] ?? 0] : undefined;
   if (violation === undefined || node === undefined) return;
-  const followsViolation = violations.some(({ event }) => event < violation.event);
+  const followsViolation = findings.some(({ event }) => event < violation.event);
   if (followsViolation || simulator.counters.firstFaultEvent <= violation.event) return;
   const { senders } = scenario.workload;
   const isListed = typeof senders !== 'string' && senders.includes(clientNumber(node.name, scenario.programs));
@@ -195,14 +193,14 @@ function rejectTabsWithoutPage({ scenario, simulator, nemesis }: Execution): voi
 }
 
 /** A client that has never worked tests nothing. But a fault, a crash or a server that is not ready may be the cause. */
-function rejectBrokenClient({ verdict, violations, stuck, crashes }: RunResult, execution: Execution): void {
+function rejectBrokenClient({ verdict, findings, stuck, crashes }: RunResult, execution: Execution): void {
   const hasOtherCause =
     Number.isFinite(execution.simulator.counters.firstFaultEvent) ||
     execution.end === 'resources' ||
     crashes.length > 0 ||
-    violations.some(({ kind }) => kind === undefined) ||
+    findings.some(({ kind }) => kind === undefined) ||
     ['crash-loop', 'exited', 'not-ready', 'overloaded'].includes(stuck?.cause ?? '');
-  const isFlawless = verdict === 'held' && violations.length === 0;
+  const isFlawless = verdict === 'held' && findings.length === 0;
   const mistake = isFlawless || hasOtherCause ? undefined : execution.diagnosis.findBrokenClient();
   if (mistake === undefined) return;
   const remedy = 'The run had no fault, so check the client, and the address and credentials that it uses';

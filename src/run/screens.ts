@@ -41,8 +41,8 @@ export function pagesOf({ nodes }: Simulator): readonly SimNode[] {
 }
 
 /** A message may be skipped before its sender shows it as sent. The timeline then ends after the finding's event. */
-export function momentOfFinding({ violations, timeline }: Pick<RunResult, 'violations' | 'timeline'>): Moment {
-  return { event: Math.max(violations[0]?.event ?? 0, timeline.at(-1)?.event ?? 0) };
+export function momentOfFinding({ findings, timeline }: Pick<RunResult, 'findings' | 'timeline'>): Moment {
+  return { event: Math.max(findings[0]?.event ?? 0, timeline.at(-1)?.event ?? 0) };
 }
 
 type Marked = Pick<Violation, 'kind' | 'messageId' | 'related' | 'nodes'>;

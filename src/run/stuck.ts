@@ -2,7 +2,8 @@
 
 import { printable } from '../base/escape.ts';
 import { itemAt } from '../base/lists.ts';
-import type { MessageFinding } from '../checker/index.ts';
+import type { AwaitedMessage, Checker } from '../checker/index.ts';
+import type { FindingKey } from '../contract/finding-key.ts';
 import { nameOfReceiver } from '../contract/guarantees.ts';
 import type { Guarantees, MessageId, Violation } from '../contract/index.ts';
 import { formatDuration } from '../scenario/index.ts';
@@ -14,7 +15,7 @@ export type Symptom = AnySymptom<StuckCause>;
 /** Why the run cannot go on, and the check of a property that it therefore neither passes nor violates. */
 export interface StuckReason {
   readonly reason: string;
-  readonly rule: Pick<Violation, 'property' | 'check' | 'origin'>;
+  readonly rule: Pick<Violation, 'property' | 'check' | 'key'>;
   readonly details: Stuck;
   /** The end of the wait. The audit may follow it. */
   readonly noticed: Pick<Violation, 'event' | 'atUs'>;
@@ -28,20 +29,39 @@ export interface StrandedMessage {
 
 interface StuckRun {
   readonly simulator: Simulator;
+  readonly checker: Checker;
   readonly diagnosis: Diagnosis;
+  /** The symptom, with the overloaded program that may be its cause. */
+  readonly overload?: Symptom | undefined;
   /** A loop during the wait. It is the cause, unless the diagnosis knows one. */
   readonly loop?: Symptom | undefined;
 }
 
-export function explainStuck({ simulator, diagnosis, loop }: StuckRun, symptom: Symptom): StuckReason {
+export function explainStuck(
+  { simulator, checker, diagnosis, loop, overload }: StuckRun,
+  observed: Symptom,
+): StuckReason {
+  const symptom = overload ?? observed;
   const { root = loop, output } = diagnosis.explain(symptom);
-  const { cause, nodes, origin } = root ?? symptom;
+  const { cause, nodes } = root ?? symptom;
+  const isCrashLoop = root?.cause === 'crash-loop' && !checker.isBystander(itemAt(nodes, 0));
+  const key = keyOfStall(isCrashLoop ? root : observed, checker);
   return {
     reason: printable(root === undefined ? symptom.reason : `${root.reason}; ${symptom.reason}`),
-    rule: { property: cause === 'read-back-short' ? 'persisted' : 'liveness', check: cause, ...(origin && { origin }) },
+    rule: { property: observed.cause === 'read-back-short' ? 'persisted' : 'liveness', check: cause, key },
     details: { cause, nodes: nodes.map((id) => simulator.node(id).name), output: printableOutput(output) },
     noticed: { event: simulator.events, atUs: simulator.nowUs },
   };
+}
+
+/**
+ * Most causes are no part of the key. Rates of events decide `loop` and `overloaded`, and a loop ends the wait before
+ * probes show who cannot send or receive. Any program may have a dead connection, an unknown host or an exit.
+ */
+function keyOfStall({ cause, nodes, origin }: Symptom, checker: Checker): FindingKey {
+  if (cause === 'crash-loop' || cause === 'not-ready') return checker.keyOfFailure(cause, itemAt(nodes, 0), origin);
+  const isOfRead = cause === 'read-unanswered' || cause === 'read-back-short';
+  return isOfRead ? { check: 'stuck', at: 'new-reader' } : { check: 'stuck' };
 }
 
 /**
@@ -50,10 +70,11 @@ export function explainStuck({ simulator, diagnosis, loop }: StuckRun, symptom: 
  */
 export function explainStranded(
   run: StuckRun,
-  { messageId, check, nodes }: MessageFinding,
+  { messageId, check, finding }: AwaitedMessage,
   guarantees: Guarantees,
   waitedUs: number,
 ): StrandedMessage {
+  const { nodes } = finding();
   const { events: event, nowUs: atUs } = run.simulator;
   const { name } = run.simulator.node(itemAt(nodes, 0));
   const missing =

@@ -3,11 +3,13 @@
  * points, properties, and counters of faults. With `--protocol`, names that only the file's own protocol knows are
  * ignored and reported.
  */
+
 import { commandName, findingKinds, type Protocol } from '../contract/index.ts';
 import { joinShortened } from '../values/fields.ts';
 import { clientPattern } from '../values/targets.ts';
 import { didYouMean } from '../values/wording.ts';
 import { errorAt, maxErrors, type ScenarioError } from './errors.ts';
+import type { KnownFinding } from './known.ts';
 import { triggerEventsOf } from './rule-targets.ts';
 import type { Path, SourceDocument } from './source.ts';
 import type { Expectation, FaultRule, PlannedOperation } from './types.ts';
@@ -34,6 +36,8 @@ export interface NamedParts {
   readonly operations: readonly (PlannedOperation | undefined)[];
   readonly faults: readonly (FaultRule | undefined)[];
   readonly expect: Expectation | undefined;
+  readonly known: readonly KnownFinding[];
+  readonly programs: readonly { readonly name: string }[] | undefined;
 }
 
 /** Valid names, ignored names, and errors. */
@@ -82,6 +86,12 @@ export function checkNames(
   const expected = expect?.kind === 'violated' && !isUnknownProtocol ? expect.names : [];
   for (const [index, name] of expected.entries()) {
     check.checkKnown(name, ['expect', 'violated', index], [...findingKinds, ...names.properties], 'finding');
+  }
+  const programs = (parts.programs ?? []).map(({ name }) => name);
+  for (const [index, { finding }] of isUnknownProtocol ? [] : parts.known.entries()) {
+    check.checkKnown(finding.check, ['known', index, 'finding', 'check'], names.checks, 'check');
+    if (finding.program !== undefined)
+      check.checkKnown(finding.program, ['known', index, 'finding', 'program'], programs, 'program');
   }
   const protocol = replacement ?? parts.protocol ?? '';
   const { errors, ignored } = check;
@@ -194,6 +204,8 @@ export interface KnownNames {
   readonly protocols: ReadonlyMap<string, ProtocolNames>;
   /** Every property, including those of protocols. */
   readonly properties: readonly string[];
+  /** The checks that the key of a finding may name. */
+  readonly checks: readonly string[];
   /** The names under which reports count faults. */
   readonly counters: readonly string[];
 }

@@ -1,7 +1,9 @@
 /** The `known:` section: findings that the team has accepted. They stay in the report, and fail no run. */
+
 import type { z } from 'zod';
+import { type FindingKey, viewpoints } from '../contract/finding-key.ts';
 import { type FaultClass, faultClasses } from '../faults/index.ts';
-import { keyword, list, mapping, oneOf, text } from '../values/fields.ts';
+import { count, flag, keyword, list, mapping, oneOf, text, textMatching } from '../values/fields.ts';
 
 /** `any`: under all faults, and without one. */
 export type AcceptedFaults = 'any' | readonly FaultClass[];
@@ -13,8 +15,23 @@ const someClasses: z.ZodType<AcceptedFaults> = list('classes of faults', keyword
   'expected at least one class of faults, or any',
 );
 
+const exitCode: z.ZodType<number | string> = count(0, 255);
+const signal: z.ZodType<number | string> = textMatching('an exit code, or a signal such as SIGSEGV', /^SIG\w+$/);
+
+const keySchema: z.ZodType<FindingKey> = mapping({
+  check: text().describe('The check that fails, such as undelivered, lost or threw.'),
+  at: keyword(viewpoints).optional().describe('The client that shows the violation.'),
+  confirmed: flag().optional().describe('For a message that no client got: whether it was confirmed.'),
+  program: text().optional().describe('The program that fails.'),
+  status: oneOf([exitCode, signal], (value) => (typeof value === 'number' ? exitCode : signal))
+    .optional()
+    .describe('The exit code of the program, or the signal that ends it.'),
+  function: text().optional().describe('The innermost function on the stack of the error.'),
+  file: text().optional().describe('The file of that function, without its folder.'),
+});
+
 const entrySchema = mapping({
-  finding: text().describe('The signature of the finding, as the report prints it.'),
+  finding: keySchema.describe('The key of the finding, as `tutti accept` writes it. All fields must be equal.'),
   faults: oneOf([anyFaults, someClasses], (value) => (Array.isArray(value) ? someClasses : anyFaults)).describe(
     'The classes of faults under which the finding is accepted, or any.',
   ),

@@ -70,7 +70,7 @@ export function parseScenario(
   if (keyErrors.length > 0) return { errors: sortErrors(keyErrors) };
   const whole = fileSchema.safeParse(data);
   const parts = readParts(data);
-  const checked = checkNames(parts, source, names, options);
+  const checked = checkNames({ ...parts, known: whole.data?.known ?? [] }, source, names, options);
   const own = names.protocols.get(checked.protocol);
   const isMapping = typeof data === 'object' && data !== null && !Array.isArray(data);
   const errors = [

@@ -1,6 +1,7 @@
-/** The entries of a report: one for each signature without a waiver, and one for each entry of `known`. */
+/** The entries of a report: one for each key without a waiver, and one for each entry of `known`. */
+import { type FindingKey, includesKey, isSameKey } from '../contract/finding-key.ts';
 import type { Failure } from '../failures/failure.ts';
-import { acceptedFaultsOf, isUnwaived, type JudgedFinding, type Judgement } from '../judge/index.ts';
+import { acceptedFaultsOf, type Finding, isUnwaived, type Judgement } from '../judge/index.ts';
 import { auditCrashName, type FailureReport, labelOfRun } from '../run/index.ts';
 import type { AcceptedFaults, KnownFinding } from '../scenario/index.ts';
 import type { ExplorationResults, RecordedFailure, TestCase } from './results.ts';
@@ -13,12 +14,12 @@ export interface Extent {
   readonly seeds: readonly string[];
 }
 
-/** The findings of one signature that have no waiver, and their file. An allowed exit has the same form. */
+/** The findings of one key that have no waiver, and their file. An allowed exit has the same form. */
 export interface FoundFailure extends Extent {
   readonly testCase: TestCase;
   /** From 1 in each test case, in the order of the search. 0 for an allowed exit. */
   readonly number: number;
-  readonly signature: string;
+  readonly key: FindingKey;
   /** The classes under which it has struck. `any` if it needs no fault. */
   readonly faults: AcceptedFaults;
   /** Of the finding in the file. */
@@ -29,8 +30,8 @@ export interface FoundFailure extends Extent {
   readonly planned: RecordedFailure['planned'];
   /** Its situation does not show it if it runs alone. */
   readonly needsOthers: boolean;
-  /** Signatures that only that run has shown. They have no entries, because the run is no part of the results. */
-  readonly onlyAlone: readonly string[];
+  /** Keys that only that run has shown. They have no entries, because the run is no part of the results. */
+  readonly onlyAlone: readonly FindingKey[];
   readonly file: { readonly name: string; readonly recorded: RecordedFailure };
 }
 
@@ -47,7 +48,7 @@ type Searched = Pick<ExplorationResults, 'runs' | 'plans'>;
 export function extentOf(
   { runs, plans }: Searched,
   testCase: number,
-  isOfEntry: (finding: JudgedFinding) => boolean,
+  isOfEntry: (finding: Finding) => boolean,
 ): Extent {
   const hasStruck = ({ findings }: Judgement) => findings.some(isOfEntry);
   const plan = plans.find((each) => each.testCase === testCase);
@@ -63,27 +64,27 @@ export function extentOf(
 }
 
 export function factsOfRunAlone(
-  { testCase, failure, signaturesAlone }: RecordedFailure,
+  { testCase, failure, keysAlone }: RecordedFailure,
   { recorded }: Pick<ExplorationResults, 'recorded'>,
 ): Pick<FoundFailure, 'needsOthers' | 'onlyAlone'> {
   // The later findings of a mutant follow from its first.
-  if (signaturesAlone === undefined || failure.mutant !== undefined) return { needsOthers: false, onlyAlone: [] };
-  const listed = recorded.flatMap((each) => (each.testCase === testCase ? each.failure.violation.signature : []));
+  if (keysAlone === undefined || failure.mutant !== undefined) return { needsOthers: false, onlyAlone: [] };
+  const listed = recorded.flatMap((each) => (each.testCase === testCase ? each.failure.violation.key : []));
   return {
-    needsOthers: !signaturesAlone.includes(failure.violation.signature),
-    onlyAlone: signaturesAlone.filter((signature) => !listed.includes(signature)),
+    needsOthers: !includesKey(keysAlone, failure.violation.key),
+    onlyAlone: keysAlone.filter((key) => !includesKey(listed, key)),
   };
 }
 
-export function isNewWith(signature: string): (finding: JudgedFinding) => boolean {
-  return (finding) => finding.signature === signature && isUnwaived(finding);
+export function isNewWith(key: FindingKey): (finding: Finding) => boolean {
+  return (finding) => isSameKey(finding.key, key) && isUnwaived(finding) && !finding.causedBy?.isCertain;
 }
 
 /** The failure with the classes of faults of all runs. Its own run, alone or shrunk, may show that it needs none. */
 export function withFaultsOfSearch({ failure, testCase }: RecordedFailure, { runs }: Searched): Failure {
   const findings = runs
     .filter((ran) => ran.testCase === testCase)
-    .flatMap(({ result }) => result.findings.filter(isNewWith(failure.violation.signature)));
+    .flatMap(({ result }) => result.findings.filter(isNewWith(failure.violation.key)));
   const keepsOwn = failure.faults === 'any' || findings.length === 0;
   return keepsOwn ? failure : { ...failure, faults: acceptedFaultsOf(findings) };
 }
@@ -94,7 +95,7 @@ export function knownEntriesOf(results: ExplorationResults, testCase: TestCase):
   const index = results.testCases.indexOf(testCase);
   const isComplete = isSearchComplete(results, index);
   return testCase.known.map((known, entry) => {
-    const isAccepted = ({ waiver }: JudgedFinding) => waiver?.by === 'known' && waiver.entry === entry;
+    const isAccepted = ({ waiver }: Finding) => waiver?.by === 'known' && waiver.entry === entry;
     const extent = extentOf(results, index, isAccepted);
     const isUsed = extent.situations.length + extent.seeds.length > 0;
     return { ...known, ...extent, testCase, number: entry + 1, isStale: isComplete && !isUsed };
@@ -126,7 +127,7 @@ const kindsFromWorst = [
 
 /** By kind. Then a finding that needs no fault comes first, and then one that strikes more often. */
 export function worstFirst(failures: readonly FoundFailure[]): readonly FoundFailure[] {
-  const rankOf = ({ report }: FoundFailure) => kindsFromWorst.indexOf(report.violations[0]?.kind ?? 'stuck');
+  const rankOf = ({ report }: FoundFailure) => kindsFromWorst.indexOf(report.findings[0]?.kind ?? 'stuck');
   const needsFault = ({ faults }: FoundFailure) => Number(faults !== 'any');
   const countOf = ({ situations, seeds }: FoundFailure) => situations.length + seeds.length;
   return failures.toSorted(

@@ -1,25 +1,24 @@
 /**
- * A search keeps one failure for each signature of a test case: the first in the order of jobs, whichever worker is
+ * A search keeps one failure for each key of a test case: the first in the order of jobs, whichever worker is
  * faster.
  */
 
-import { itemAt } from '../base/lists.ts';
 import { getOrCreate } from '../base/maps.ts';
-import { isUnwaived } from '../judge/index.ts';
+import { idOfKey } from '../contract/finding-key.ts';
+import { findingsToReport } from '../judge/index.ts';
 import { isAllowedExit } from '../run/facts/allowed-exits.ts';
 import type { RunResult } from '../run/index.ts';
 import type { RecordedFailure } from './results.ts';
 
-/** For each signature without a waiver, a copy of the result in which its first such finding leads. */
+/** For each key without a waiver, a copy of the result in which its first such finding leads. */
 export function resultsToReport(result: RunResult): readonly RunResult[] {
-  const { violations, findings, mutant } = result;
-  const unwaived = violations.filter((_, index) => isUnwaived(itemAt(findings, index)));
-  const firsts = firstOfEach(unwaived, ({ signature }) => signature);
+  const { findings, mutant } = result;
+  const firsts = firstOfEach(findingsToReport(result), ({ key }) => idOfKey(key));
   // The run of a mutant goes on after its one bug, and all later findings follow from that.
   const reported = mutant === null ? firsts : firsts.slice(0, 1);
   return reported.map((first) => ({
     ...result,
-    violations: [first, ...violations.filter((other) => other !== first)],
+    findings: [first, ...findings.filter((other) => other !== first)],
   }));
 }
 
@@ -30,7 +29,7 @@ export function firstFailures(found: readonly RecordedFailure[]): readonly Recor
 }
 
 export function keyOfFailure({ testCase, failure }: RecordedFailure): string {
-  return `${testCase} ${failure.violation.signature}`;
+  return `${testCase} ${idOfKey(failure.violation.key)}`;
 }
 
 /** An allowed exit has a file, but is no finding. */

@@ -12,9 +12,9 @@
 import { assert } from '../base/assert.ts';
 import { itemAt, lastOf } from '../base/lists.ts';
 import {
+  type Finding,
   isCutShort,
   isHalted,
-  type JudgedFinding,
   type Judgement,
   judgeSituation,
   merge,
@@ -45,7 +45,7 @@ export async function decideGroup(
   context: GroupContext,
 ): Promise<void> {
   // A situation that runs again keeps what its earlier runs have found.
-  const found = new Map<string, readonly JudgedFinding[]>();
+  const found = new Map<string, readonly Finding[]>();
   let open = names;
   let attempt = first;
   while (attempt !== undefined) {
@@ -106,13 +106,13 @@ function hasRecoveredFromAll({ situations }: RunResult): boolean {
  * If the system stops working only at a final read, any situation may be the cause, and none has had its audit. So each
  * gets the findings of the last one, which include that one.
  */
-function findingsOf(name: string, result: RunResult, ran: readonly string[]): readonly JudgedFinding[] {
+function findingsOf(name: string, result: RunResult, ran: readonly string[]): readonly Finding[] {
   const hasFailedAudit = isCutShort(result) && hasRecoveredFromAll(result) && !hasDiedAtAuditCrash(result);
   const owners = hasFailedAudit ? [name, lastOf(ran)] : [name];
   return result.findings.filter(({ situation }) => owners.includes(situation ?? itemAt(ran, 0)));
 }
 
-function outcomeOf(name: string, result: RunResult, findings: readonly JudgedFinding[]): Outcome {
+function outcomeOf(name: string, result: RunResult, findings: readonly Finding[]): Outcome {
   const { situations } = result;
   const questions = hasDiedAtAuditCrash(result) ? [...result.questions, unaudited] : result.questions;
   const { refused = 0, slowestDeliveryUs = 0 } = situations.find((each) => each.name === name) ?? {};

@@ -63,12 +63,12 @@ function auditCrashOf(run: RunResult): Judgement | undefined {
   const findings = run.findings.filter(({ situation }) => situation === auditCrashName);
   if (findings.length > 0) return merge({ findings });
   // A loss at the crash may belong to the situation of its message. That run is no pass for this row either.
-  const hasLoss = run.violations.some(({ kind }) => kind === 'lost');
+  const hasLoss = run.findings.some(({ kind }) => kind === 'lost');
   if (!run.audit?.hasCrashedServers || hasLoss) return undefined;
   return merge({ questions: run.audit.isHistoryUnchecked ? [unaudited] : [] });
 }
 
 /** The entries of the report that these findings belong to, by number. */
 export function entriesOf({ failures }: PlanTable, { findings }: Judgement): readonly FoundFailure[] {
-  return failures.filter(({ signature }) => findings.some(isNewWith(signature)));
+  return failures.filter(({ key }) => findings.some(isNewWith(key)));
 }

@@ -1,6 +1,7 @@
 /** The results of an exploration as data, from one machine or merged from several. `summary.ts` evaluates them. */
 
 import type { GeneratedScenario, PlanEntry, Stage } from '../chaos/index.ts';
+import type { FindingKey } from '../contract/finding-key.ts';
 import type { ExplainedFailure } from '../failures/failure.ts';
 import { inputHashOf } from '../failures/file-names.ts';
 import type { PreparedScenario } from '../harness/prepare.ts';
@@ -121,8 +122,8 @@ export interface RecordedFailure extends ExplainedFailure, JobId {
   readonly seed: string;
   /** The situations of the plan in its run. The one that has failed comes first. */
   readonly planned: readonly string[];
-  /** Set if its situation has run alone: the signatures without a waiver in that run. */
-  readonly signaturesAlone?: readonly string[];
+  /** Set if its situation has run alone: the keys without a waiver in that run. */
+  readonly keysAlone?: readonly FindingKey[];
 }
 
 /** Real time, which differs between executions. */
@@ -153,7 +154,7 @@ export interface ExplorationResults {
   readonly runsCutOff: readonly RunWithoutResult[];
   /** The number of jobs that `--seeds` asks for, and that `--for` left no time to start. */
   readonly runsNotStarted: number;
-  /** The first failure of each signature, in order of test case and seed index. */
+  /** The first failure of each key, in order of test case and seed index. */
   readonly recorded: readonly RecordedFailure[];
   readonly errors: readonly ScenarioError[];
   /** The indexes of the test cases whose runs one of the `errors` has ended. */

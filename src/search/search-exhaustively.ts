@@ -10,6 +10,9 @@
  */
 
 import { defined } from '../base/assert.ts';
+import { itemAt } from '../base/lists.ts';
+import { describeKey } from '../checker/index.ts';
+import { idOfKey, isSameKey } from '../contract/finding-key.ts';
 import { type CounterexampleElement, type Failure, failureOf } from '../failures/failure.ts';
 import { describeElements } from '../failures/shrink/describe-elements.ts';
 import { elementOf, elementOfFault } from '../failures/shrink/elements.ts';
@@ -17,7 +20,7 @@ import { recordRun } from '../failures/shrink/trials.ts';
 import type { Deadline } from '../harness/deadline.ts';
 import { executePrepared, type PreparedScenario, runOptionsOf } from '../harness/prepare.ts';
 import { execute } from '../run/execution.ts';
-import { signatureOf } from '../run/index.ts';
+import { firstKeyOf } from '../run/index.ts';
 import { lacksSecondReceiver } from '../run/run.ts';
 import { formatDuration } from '../scenario/index.ts';
 import type { TraceEntry } from '../simulator/index.ts';
@@ -74,7 +77,7 @@ export interface SearchResult {
   /** Whether the default order delivers no message. */
   readonly deliversNothing: boolean;
   readonly isAgreementUntested: boolean;
-  /** For each signature, a failure with the fewest deviations, and its scenario. */
+  /** For each key, a failure with the fewest deviations, and its scenario. */
   readonly found: readonly { readonly failure: Failure; readonly prepared: PreparedScenario }[];
   /** For each branch whose worker died, the reason. */
   readonly workerDeaths: readonly string[];
@@ -155,7 +158,7 @@ class SearchCounts {
   readonly runs: number[] = [];
   events = 0;
   runsAtLimit = 0;
-  /** By signature, the deviations of the first run that failed. */
+  /** By key, the deviations of the first run that failed. */
   readonly failing = new Map<string, readonly Deviation[]>();
   /** Why workers died. */
   readonly workerDeaths: string[] = [];
@@ -177,8 +180,8 @@ class SearchCounts {
     this.events += events;
     this.runsAtLimit += runsAtLimit;
     for (const state of states) if (this.#states.size < maxStates) this.#states.add(state);
-    for (const { signature, deviations } of failing) {
-      if (!this.failing.has(signature)) this.failing.set(signature, deviations);
+    for (const { key, deviations } of failing) {
+      if (!this.failing.has(idOfKey(key))) this.failing.set(idOfKey(key), deviations);
     }
   }
 
@@ -207,9 +210,13 @@ function failureOfDeviations(
   if (failure === undefined) throw new Error(`a run that failed does not fail again: ${JSON.stringify(schedule)}`);
   const describe = describeElements(recordRun({ prepared: searched, schedule }));
   const faults = (schedule.faults ?? []).values();
-  const elements = deviations.map(({ outage, overrides: [first] }, nth): CounterexampleElement => {
+  const keysWithout = deviations.map((_, nth) => {
     const others = deviations.filter((_, other) => other !== nth);
-    const resultWithout = signatureOf(executePrepared(searched, scheduleOf(others, healAtUs)).result) ?? 'held';
+    return firstKeyOf(executePrepared(searched, scheduleOf(others, healAtUs)).result);
+  });
+  const elements = deviations.map(({ outage, overrides: [first] }, nth): CounterexampleElement => {
+    const keyWithout = itemAt(keysWithout, nth);
+    const resultWithout = keyWithout === undefined ? 'held' : describeKey(keyWithout);
     const description = describe(
       outage === undefined
         ? elementOf(defined(first, 'the override of a deviation').decision)
@@ -221,7 +228,7 @@ function failureOfDeviations(
       resultWithout,
     };
   });
-  const isMinimal = elements.every(({ resultWithout }) => resultWithout !== failure.violation.signature);
+  const isMinimal = !keysWithout.some((key) => isSameKey(key, failure.violation.key));
   const counterexample = { elements, sizeBeforeShrinking: elements.length, runs, isMinimal };
   return { failure: deviations.length === 0 ? failure : { ...failure, counterexample }, prepared: searched };
 }

@@ -7,9 +7,10 @@
 import { defined } from '../base/assert.ts';
 import { getOrCreate } from '../base/maps.ts';
 import type { Profile } from '../chaos/index.ts';
+import type { FindingKey } from '../contract/finding-key.ts';
 import type { ExplainedFailure } from '../failures/failure.ts';
 import type { Deadline } from '../harness/deadline.ts';
-import { unwaivedSignatures } from '../judge/index.ts';
+import { unwaivedKeys } from '../judge/index.ts';
 import type { RunResult } from '../run/index.ts';
 import { formatDuration, type ScenarioError } from '../scenario/index.ts';
 import { firstFailures, isFinding, keyOfFailure, numberOf } from './first-failures.ts';
@@ -33,7 +34,7 @@ export interface SeedListener {
   onNotice?(text: string, testCase: TestCase): void;
   /** A failure needs a file, or was shrunk. */
   onFailure?(recorded: RecordedFailure, testCase: TestCase): void;
-  /** The first failure of a signature, after its `onFailure`. It waits for the earlier jobs that are in progress. */
+  /** The first failure of a key, after its `onFailure`. It waits for the earlier jobs that are in progress. */
   onShow?(recorded: RecordedFailure, testCase: TestCase, number: number): void;
 }
 
@@ -98,7 +99,7 @@ export class SeedLoop {
   readonly #setupErrorJobs = new Map<number, number>();
   /** The first result of each test case. */
   readonly #firstResults = new Map<number, RunResult>();
-  /** The first failure of each signature so far. */
+  /** The first failure of each key so far. */
   #recorded: readonly RecordedFailure[] = [];
   /** The place of the latest shown failure in the order of jobs. */
   #lastShown = -1;
@@ -171,7 +172,7 @@ export class SeedLoop {
     });
   }
 
-  /** Replaces the failure of the same signature with a smaller one. */
+  /** Replaces the failure of the same key with a smaller one. */
   replace(smaller: RecordedFailure): void {
     this.#recorded = this.#recorded.map((known) => (keyOfFailure(known) === keyOfFailure(smaller) ? smaller : known));
     this.#options.listener.onFailure?.(smaller, this.#testCaseAt(smaller.testCase));
@@ -214,10 +215,10 @@ export class SeedLoop {
     };
   }
 
-  async #perform(worker: number, request: RunRequest, seenSignatures: readonly string[]) {
+  async #perform(worker: number, request: RunRequest, seenKeys: readonly FindingKey[]) {
     const explored = this.#testCaseAt(request.testCase);
     const { toolVersion, buildsTimelines: buildsTimeline, listener } = this.#options;
-    const recording = { toolVersion, seenSignatures };
+    const recording = { toolVersion, seenKeys };
     const timeoutMs = this.#timeoutMsOf(request);
     const reportsMilestones = explored.hasPrograms && this.#isFirstRun(request);
     listener.onRunStart?.(request, explored);
@@ -249,7 +250,7 @@ export class SeedLoop {
     const reply = await this.#perform(
       worker,
       request,
-      earlier.map(({ failure }) => failure.violation.signature),
+      earlier.map(({ failure }) => failure.violation.key),
     );
     const withoutResult = this.#runsWithoutResult.length;
     if (reply.kind === 'ran') return this.#addRun(job, request, reply);
@@ -284,7 +285,7 @@ export class SeedLoop {
     return { request, result, profile: reply.profile };
   }
 
-  /** Ignores the failure if an earlier job has one with its signature. */
+  /** Ignores the failure if an earlier job has one with its key. */
   #addFailure(job: Job, found: RecordedFailure): void {
     this.#recorded = firstFailures([...this.#recorded, found]);
     if (!this.#recorded.includes(found)) return;
@@ -334,15 +335,15 @@ export class SeedLoop {
     if (reply.kind !== 'ran') return found;
     const alone = reply.failures.map((each) => recordOf(each, request));
     const smaller = alone.find((each) => keyOfFailure(each) === keyOfFailure(found)) ?? found;
-    return { ...smaller, signaturesAlone: unwaivedSignatures(reply.result) };
+    return { ...smaller, keysAlone: unwaivedKeys(reply.result) };
   }
 
   async #selfCheck(worker: number, ran: RunRecord, deadline: Deadline): Promise<void> {
     const { testCase, jobIndex } = ran;
-    const { seed, planned, digest, violations, limit, endedEarly } = ran.result;
+    const { seed, planned, digest, findings, limit, endedEarly } = ran.result;
     const timeoutMs = this.#timeoutMsOf({ testCase, planned });
     const run = { testCase, jobIndex, seed, planned, generated: this.#generated.get(ran.result) };
-    const task = { ...run, digest, violations, limit, endedEarly, deadline, timeoutMs };
+    const task = { ...run, digest, findings, limit, endedEarly, deadline, timeoutMs };
     const reply = await this.#pool.run({ kind: 'self-check', ...task }, worker);
     if (reply.kind === 'bug') this.bug = reply;
     if (reply.kind !== 'checked') return;
@@ -392,7 +393,7 @@ export class SeedLoop {
 
 function recordOf(found: ExplainedFailure, request: RunRequest): RecordedFailure {
   const { testCase, jobIndex, seed, planned = [] } = request;
-  const situation = found.report.violations[0]?.situation;
+  const situation = found.report.findings[0]?.situation;
   const failedFirst = planned.toSorted((one, other) => Number(other === situation) - Number(one === situation));
   return {
     ...found,

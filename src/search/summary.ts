@@ -5,12 +5,14 @@
 
 import { assert, defined } from '../base/assert.ts';
 import { isMeant } from '../chaos/index.ts';
+import { distinctKeys, idOfKey, includesKey } from '../contract/finding-key.ts';
 import type { Failure } from '../failures/failure.ts';
 import { failureFileName } from '../failures/file-names.ts';
 import {
   type CoreFacts,
   conclusiveRuns,
   incomplete,
+  isUnwaived,
   type Judgement,
   judgeSearch,
   noResult,
@@ -18,7 +20,7 @@ import {
   questionsOfCore,
   questionsOfPlan,
   questionsOfSelection,
-  unwaivedSignatures,
+  unwaivedKeys,
   withQuestions,
 } from '../judge/index.ts';
 import { type Batch, batchOf, labelOfRun, nameOfRun } from '../run/index.ts';
@@ -48,7 +50,7 @@ export interface ExplorationSummary extends Judgement {
    * One for each test case with runs. A test case that a scenario error aborted is left out, unless its runs failed.
    */
   readonly batches: readonly { readonly testCase: TestCase; readonly batch: Batch }[];
-  /** One for each signature without a waiver, by test case and number. */
+  /** One for each key without a waiver, by test case and number. */
   readonly failures: readonly FoundFailure[];
   readonly known: readonly KnownEntry[];
   /** They have files like failures, but fail no run. */
@@ -124,18 +126,17 @@ function selectedResultsOf({ entries, outcomes, selection }: PlanResults, { runs
   return [...outcomes.filter(({ name }) => names.has(name)), ...randomRuns];
 }
 
-/** Each finding of each run has a waiver, or else fails the search and has a failure file of its signature. */
+/** Each finding of each run has a waiver, or else fails the search and has a failure file of its key. */
 function assertEachFindingIsReported({ testCases, runs, recorded }: ExplorationResults, search: Judgement): void {
-  const reported = unwaivedSignatures(search);
+  const reported = distinctKeys(search.findings.filter(isUnwaived));
   const files = new Set(recorded.map(keyOfFailure));
   for (const ran of runs) {
     const { testCase, result } = ran;
-    assert(result.findings.length === result.violations.length, 'the judge has seen each finding of a run');
     // A regression is a failure file itself, and the findings of a mutant share one.
     const needsFiles = testCases[testCase]?.isRegression === false && result.mutant === null;
-    for (const signature of unwaivedSignatures(result)) {
-      const isReported = reported.includes(signature) && (!needsFiles || files.has(`${testCase} ${signature}`));
-      assert(isReported, `"${signature}" in ${labelOfRun(ran.result)} is reported or waived`);
+    for (const key of unwaivedKeys(result)) {
+      const isReported = includesKey(reported, key) && (!needsFiles || files.has(`${testCase} ${idOfKey(key)}`));
+      assert(isReported, `${idOfKey(key)} in ${labelOfRun(ran.result)} is reported or waived`);
     }
   }
 }
@@ -192,12 +193,12 @@ function failuresOf(results: ExplorationResults, save: SaveFailure): readonly Fo
   return results.recorded.map((first) => {
     const recorded = { ...first, failure: withFaultsOfSearch(first, results) };
     const { failure, report, seed, planned } = recorded;
-    const { signature, description } = failure.violation;
+    const { key, description } = failure.violation;
     const testCase = defined(results.testCases[first.testCase], 'the test case of a failure');
-    const extent = { ...extentOf(results, first.testCase, isNewWith(signature)), ...factsOfRunAlone(first, results) };
+    const extent = { ...extentOf(results, first.testCase, isNewWith(key)), ...factsOfRunAlone(first, results) };
     const file = { name: save(recordedFileName(recorded, testCase), failure), recorded };
     const number = numberOf(first, results.recorded);
-    return { testCase, number, signature, faults: failure.faults, ...extent, description, report, seed, planned, file };
+    return { testCase, number, key, faults: failure.faults, ...extent, description, report, seed, planned, file };
   });
 }
 

@@ -16,13 +16,14 @@ const optionalChecks = new Set([...refutedClaims.keys(), 'delivered-twice', 'uni
 
 /** The changes to the guarantees with which all these failed runs hold. Undefined if none are known. */
 export function weakerGuarantees(
-  failed: readonly Pick<RunResult, 'guarantees' | 'violations' | 'failedChecks' | 'counts'>[],
+  failed: readonly Pick<RunResult, 'guarantees' | 'findings' | 'failedChecks' | 'counts'>[],
 ): Partial<Guarantees> | undefined {
-  const checks = new Set(failed.flatMap((run) => [...run.failedChecks, ...run.violations.map(({ check }) => check)]));
+  const causes = failed.flatMap(({ findings }) => findings.filter(({ causedBy }) => causedBy === undefined));
+  const checks = new Set([...failed.flatMap(({ failedChecks }) => failedChecks), ...causes.map(({ check }) => check)]);
   // A run that is stuck, or ends while messages are under way, may hide a loss.
   const isExplained = failed.every(
-    ({ violations, counts }) =>
-      violations.length > 0 && !counts.excused.some(({ reason }) => reason === 'unfinished' || reason === 'stuck'),
+    ({ findings, counts }) =>
+      findings.length > 0 && !counts.excused.some(({ reason }) => reason === 'unfinished' || reason === 'stuck'),
   );
   if (checks.size === 0 || !isExplained || [...checks].some((check) => !optionalChecks.has(check))) return undefined;
   const { delivery, order } = itemAt(failed, 0).guarantees;

@@ -2,6 +2,7 @@
  * What a system knows about its own failures in one run. The run sees only symptoms, such as an unanswered probe, and
  * asks here for their cause. No check of a guarantee reads this.
  */
+import type { ErrorOrigin } from '../contract/finding-key.ts';
 import type { NodeId, Violation } from '../contract/index.ts';
 
 export interface Symptom<Cause extends string = string> {
@@ -10,7 +11,7 @@ export interface Symptom<Cause extends string = string> {
   readonly nodes: readonly NodeId[];
   readonly reason: string;
   /** Of the exit that is the cause. */
-  readonly origin?: Violation['origin'] | undefined;
+  readonly origin?: ErrorOrigin | undefined;
 }
 
 export type RootCause = 'crash-loop' | 'exited' | 'unknown-host' | 'dead-connection';
@@ -66,11 +67,14 @@ export type ExitRule = (program: { readonly node: NodeId; readonly isClient: boo
 
 export const allowedExitProperty = 'allowed-exit';
 
+/** The checker turns the origin into a key. */
+export type ProgramExit = Omit<Violation, 'key'> & { readonly origin?: ErrorOrigin };
+
 export interface JudgedExits {
   /** All exits that fail the run, in order, even if every message has arrived. */
-  readonly fatal: readonly Violation[];
+  readonly fatal: readonly ProgramExit[];
   /** Of each program, the first allowed exit before the workload, and the first after a fault. */
-  readonly allowed: readonly Violation[];
+  readonly allowed: readonly ProgramExit[];
 }
 
 /** What a run of programs has cost so far. Its times are real, and differ between executions. */

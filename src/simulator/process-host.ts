@@ -2,6 +2,7 @@
  * The host of a process: clocks, randomness, packets, timers, disk and observations. Each observation is validated,
  * added to the digest, and passed on.
  */
+import type { ErrorOrigin } from '../contract/finding-key.ts';
 import {
   type AnyPacket,
   type Disk,
@@ -293,7 +294,7 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
   }
 
   /** Static, to hide it from protocols. The digest and the count of reports take it as a line of output. */
-  static reportExitReason(host: ProcessHost, reason: string, frame?: string, origin?: string): void {
+  static reportExitReason(host: ProcessHost, reason: string, frame?: string, origin?: ErrorOrigin): void {
     const { log } = host.#parts;
     log.reports++;
     log.trace({ what: 'exit-reason', detail: reason, frame, origin }, host.id);

@@ -2,7 +2,7 @@
  * Everything that the engine knows about the code that it runs. `protocolSystem` adapts a protocol to it, and
  * `programSystem` the programs of a scenario. The type is internal.
  */
-import type { ContractViolation, DiskReader, Message, NodeId, Protocol, Topology } from '../contract/index.ts';
+import type { ContractViolation, DiskReader, NodeId, Protocol, Topology } from '../contract/index.ts';
 import type { Diagnosis } from './diagnosis.ts';
 import type { Tracer } from './engine/trace.ts';
 import type { ProgramStatus } from './nodes/program-status.ts';
@@ -65,7 +65,7 @@ export interface RunCost {
   /** A search gives up a run after this long. Undefined if `limits.events` ends every run within minutes. */
   readonly timeoutMs: number | undefined;
   /**
-   * Every run keeps its trace, and its signatures use it. False if tracing costs more than repeating the few runs
+   * Every run keeps its trace, and the headlines of its findings use it. False if tracing costs more than repeating the few runs
    * whose timeline is needed: it slows a protocol by a sixth.
    */
   readonly keepsTrace: boolean;
@@ -127,8 +127,6 @@ export interface ReadBack {
   copySets(): readonly (readonly NodeId[])[];
   /** Of `copies`, the reader reaches only one: the first of `free` that it connects to. It removes that from `free`. */
   confine(reader: NodeId, copies: readonly NodeId[], free: Set<NodeId>): Confinement;
-  /** Returns the messages that it recognizes in the durable files of a server. */
-  readonly searchFiles?: (files: Iterable<Uint8Array>, messages: readonly Message[]) => readonly Message[];
 }
 
 export interface FinalReader {

@@ -25,8 +25,8 @@ describe.runIf(process.arch === 'arm64')('on arm64', () => {
     for (const [name, [file, ...set]] of Object.entries(servers)) {
       it.each([1, 2, 3])(`${name} delivers through a power loss, and repeats its digest with seed %i`, (seed) => {
         const run = () => simulate(file, { seed, set: [...short, ...set] });
-        const { verdict, questions, violations, faults, digest } = run();
-        expect({ verdict, questions, violations }).toMatchObject({ verdict: 'held' });
+        const { verdict, questions, findings, faults, digest } = run();
+        expect({ verdict, questions, findings }).toMatchObject({ verdict: 'held' });
         expect(faults.get('power-loss')).toBe(1);
         expect(run().digest).toBe(digest);
       });

@@ -74,11 +74,11 @@ export async function search(bug: Bug, firstSeed: number, maxSeconds: number): P
 /** The findings that the bug can cause, and that go away with its fix. */
 function findingsOf(bug: Bug, run: RunResult): readonly string[] {
   const { kinds, only, needs, fixed } = bug;
-  const fitsFaults = ({ faults }: RunResult['violations'][number]) => {
+  const fitsFaults = ({ faults }: RunResult['findings'][number]) => {
     const hasOnlyThose = only === undefined || faults.every((name) => only.includes(name));
     return hasOnlyThose && (needs === undefined || faults.some((name) => needs.includes(name)));
   };
-  const fitting = kindsOf({ violations: run.violations.filter(fitsFaults) });
+  const fitting = kindsOf({ findings: run.findings.filter(fitsFaults) });
   const possible = fitting.filter((kind) => kinds?.some((each) => each === kind) ?? true);
   if (fixed === undefined || possible.length === 0) return possible;
   const remaining = kindsWith(folderOf(bug), fixed, run.generatedScenario!, run.seed);
@@ -97,6 +97,6 @@ function kindsWith(folder: string, set: readonly string[], generated: ScenarioDa
   }
 }
 
-function kindsOf({ violations }: Pick<RunResult, 'violations'>): readonly string[] {
-  return [...new Set(violations.map(({ kind, property }) => kind ?? property))];
+function kindsOf({ findings }: Pick<RunResult, 'findings'>): readonly string[] {
+  return [...new Set(findings.map(({ kind, property }) => kind ?? property))];
 }

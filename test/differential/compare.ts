@@ -29,8 +29,8 @@ export function expectSameOutput(file: string, options: CompareOptions = {}): re
   const expected = linesOf(real.stdout);
   expect(expected, 'the output of real Node').not.toEqual([]);
   for (const { lines, ending, result } of runs) {
-    const simulated = { lines, violations: result.violations, hasEnded: ending !== undefined };
-    expect(simulated, `seed ${result.seed}`).toEqual({ lines: expected, violations: [], hasEnded: true });
+    const simulated = { lines, findings: result.findings, hasEnded: ending !== undefined };
+    expect(simulated, `seed ${result.seed}`).toEqual({ lines: expected, findings: [], hasEnded: true });
   }
   return expected;
 }

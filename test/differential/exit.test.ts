@@ -28,5 +28,5 @@ it.each([
   ['throw 7', 'Uncaught: 7'],
 ])('the violation names the error of %s', (source, error) => {
   const { result } = runAlone(temporaryFolder({ 'main.cjs': source }), 'main.cjs');
-  expect(JSON.stringify(result.violations)).toContain(`"error":"${error}"`);
+  expect(JSON.stringify(result.findings)).toContain(`"error":"${error}"`);
 });

@@ -21,7 +21,7 @@ it('keeps a hostile program from the real machine, and names call, line and reme
   const { lines, result } = runSource(source, { args: [real, '9000'], env: { NODE_NO_WARNINGS: '1' } });
   expect(lines).toEqual(['read: ENOENT', 'require: MODULE_NOT_FOUND', 'internals: MODULE_NOT_FOUND', 'done']);
   expect(readdirSync(real)).toEqual(['secret.json']);
-  const violation = JSON.stringify(result.violations[0]);
+  const violation = JSON.stringify(result.findings[0]);
   expect(violation).toContain('child_process.execSync, which cannot be simulated; write the other process as');
   expect(violation).toContain(`main.cjs:${source.split('\n').findIndex((line) => line.includes('execSync')) + 1}:`);
 });
@@ -67,7 +67,7 @@ it.each([
   [`process.env.TZ = 'Asia/Tokyo';`, /TZ=Asia\/Tokyo/],
 ])('warns about %s', (source, warning) => {
   const { result } = runAlone(temporaryFolder({ 'main.cjs': source }), 'main.cjs', { within: '600ms' });
-  expect(result).toMatchObject({ violations: [], warnings: [expect.stringMatching(warning)] });
+  expect(result).toMatchObject({ findings: [], warnings: [expect.stringMatching(warning)] });
 });
 
 it('shows no real memory in a new buffer', () => {
@@ -93,11 +93,11 @@ function loadAddon(name: string, addons: readonly string[]) {
 it('lets a package fall back from an addon that is not allowed', () => {
   const { lines, result } = loadAddon('fast', []);
   expect(lines).toEqual(['ERR_DLOPEN_FAILED']);
-  expect(result).toMatchObject({ violations: [], warnings: [expect.stringContaining('addons: [fast]')] });
+  expect(result).toMatchObject({ findings: [], warnings: [expect.stringContaining('addons: [fast]')] });
 });
 
 it('refuses an addon that does I/O, even if it is listed', () => {
-  expect(loadAddon('sqlite3', ['sqlite3']).result.violations[0]?.description).toContain('uses the real disk');
+  expect(loadAddon('sqlite3', ['sqlite3']).result.findings[0]?.description).toContain('uses the real disk');
 });
 
 it('runs an addon that computes, and a logger that would start a thread', () => {

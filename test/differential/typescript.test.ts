@@ -37,7 +37,7 @@ it.each([
     'main.ts',
   );
   expect(lines).toEqual(['Store', `say / 160 ${typeOfRequire}`]);
-  expect(JSON.stringify(result.violations)).toMatch(/fails here.*main\.ts:13:/);
+  expect(JSON.stringify(result.findings)).toMatch(/fails here.*main\.ts:13:/);
 });
 
 it.each([
@@ -76,7 +76,7 @@ it("ignores a package's tsconfig.json that extends a missing file", () => {
 
 it('reports the line of a syntax error', () => {
   const { result } = runAlone(temporaryFolder({ 'main.ts': 'type A = 1;\n\nconst a: = 1;\n' }), 'main.ts');
-  expect(JSON.stringify(result.violations)).toContain('main.ts:3:10');
+  expect(JSON.stringify(result.findings)).toContain('main.ts:3:10');
 });
 
 it.each(['setTimeout(console.log, 1, N);', 'setTimeout(console.log, 1, await N);'])(

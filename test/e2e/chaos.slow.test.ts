@@ -41,7 +41,7 @@ it('a protocol file needs no scenario', () => {
   // The example fails under many faults, but only the planted bug throws.
   const bug = "if (heads.size > 1) throw new Error('a second room');";
   writeFileSync(file, protocolTemplate.replace('heads.set(room, position);', `$& ${bug}`));
-  expect(firstViolation(file, 'contract').violations[0]?.description).toContain('a second room');
+  expect(firstViolation(file, 'contract').findings[0]?.description).toContain('a second room');
 });
 
 it('finds the message that a plain Socket.IO chat loses', () => {
@@ -49,7 +49,7 @@ it('finds the message that a plain Socket.IO chat loses', () => {
     server: { run: 'test/fixtures/chats/socketio/plain.js' },
     client: { run: 'test/fixtures/chats/socketio/client.js', role: 'client', count: 3 },
   } as const;
-  expect(firstViolation({ programs, chaos: 'everything' }, 'all-or-nothing').violations[0]?.description).toContain(
+  expect(firstViolation({ programs, chaos: 'everything' }, 'all-or-nothing').findings[0]?.description).toContain(
     'never got',
   );
 });

@@ -54,8 +54,8 @@ function isTold(value: unknown): boolean {
 
 describe('a room that is deleted and created again', () => {
   it('holds, and only the new room is probed and read back', () => {
-    const { verdict, questions, violations, reports } = outcomeOf();
-    expect({ verdict, questions, violations }).toEqual({ verdict: 'held', questions: [], violations: [] });
+    const { verdict, questions, findings, reports } = outcomeOf();
+    expect({ verdict, questions, findings }).toEqual({ verdict: 'held', questions: [], findings: [] });
     expect(reports).toContain('outcome general c2-s1 refused');
     expect(reports).toContain('delivered general~2 1');
     const probed = reports.filter((report) => report.startsWith('broadcast') && report.includes('probe-'));
@@ -66,15 +66,15 @@ describe('a room that is deleted and created again', () => {
 
   it('holds if it is deleted after heal, between two probes', () => {
     const late = `${scenario}  - { at: 2s, node: s1, command: delete, arguments: { room: side } }\n`;
-    const { verdict, questions, violations, reports } = outcomeOf({ deletesAfterUs: 30_000 }, late);
-    expect({ verdict, questions, violations }).toEqual({ verdict: 'held', questions: [], violations: [] });
+    const { verdict, questions, findings, reports } = outcomeOf({ deletesAfterUs: 30_000 }, late);
+    expect({ verdict, questions, findings }).toEqual({ verdict: 'held', questions: [], findings: [] });
     const probed = reports.filter((report) => report.startsWith('broadcast side probe-'));
     expect(probed).toEqual(['broadcast side probe-side-c1']);
   });
 
   it('is named by a stuck run if the new room accepts nothing', () => {
     const result = outcomeOf({ refuses: true }, scenario.replace('[general, side]', '[general]'));
-    expect(result).toMatchObject({ verdict: 'violated', violations: [{ kind: 'stuck' }] });
+    expect(result).toMatchObject({ verdict: 'violated', findings: [{ kind: 'stuck' }] });
     expect(reasonOf(result)).toBe('c1 got only refusals in general~2 within 10s after heal; s1 runs');
   });
 });

@@ -44,10 +44,7 @@ workload: { broadcasts: 1 }
       tutti(folder, ['explore', 'tiny.yaml', '--exhaustive', '--json', '--deviations', '1', ...words]);
     const mutant = ['--mutant', 'ack-before-sync'];
     const caught = await exhaust('--workers', '2', ...mutant);
-    expect([caught.code, reportOf(caught).failures?.[0]?.signature]).toEqual([
-      1,
-      'a replica violates persisted/overwritten',
-    ]);
+    expect([caught.code, reportOf(caught).failures?.[0]?.key]).toEqual([1, { check: 'overwritten' }]);
     expect(lasting(await exhaust('--workers', '0', ...mutant))).toEqual(lasting(caught));
   });
 });

@@ -21,8 +21,8 @@ it.each([1, 2, 3, 4])(
   'a crash between two sends breaks best-effort broadcast, and no reliable one: seed %i',
   (seed) => {
     const scenario = { ...bestEffort, ...afterSecondSend };
-    expect(simulate(scenario, { seed }).violations[0]?.property).toBe('all-or-nothing');
-    expect(simulate({ ...scenario, protocol: 'uniform-reliable' }, { seed }).violations).toEqual([]);
+    expect(simulate(scenario, { seed }).findings[0]?.property).toBe('all-or-nothing');
+    expect(simulate({ ...scenario, protocol: 'uniform-reliable' }, { seed }).findings).toEqual([]);
   },
 );
 

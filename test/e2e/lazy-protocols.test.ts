@@ -37,8 +37,8 @@ function outcomeOf(laziness: Laziness) {
 
 /** The checks that object. */
 function checksOf(laziness: Laziness): readonly string[] {
-  const { violations } = outcomeOf(laziness);
-  return [...new Set(violations.map(({ property, check }) => `${property}/${check}`))].sort();
+  const { findings } = outcomeOf(laziness);
+  return [...new Set(findings.map(({ property, check }) => `${property}/${check}`))].sort();
 }
 
 describe('a chat that', () => {
@@ -50,24 +50,24 @@ describe('a chat that', () => {
     const result = outcomeOf({ refuses: true });
     expect(result).toMatchObject({
       verdict: 'violated',
-      violations: [{ kind: 'stuck', property: 'liveness', check: 'probe-unaccepted' }],
+      findings: [{ kind: 'stuck', property: 'liveness', check: 'probe-unaccepted' }],
     });
     expect(reasonOf(result)).toBe('c1, c2 got only refusals in general within 10s after heal; s1 runs');
   });
 
   it('answers nothing is caught by liveness', () => {
-    expect(outcomeOf({ answersNothing: true }).violations).toMatchObject([{ property: 'liveness', kind: 'stuck' }]);
+    expect(outcomeOf({ answersNothing: true }).findings).toMatchObject([{ property: 'liveness', kind: 'stuck' }]);
   });
 
   it('disconnects slow clients for good is caught by all-or-nothing', () => {
-    expect(outcomeOf({ patience: 5 }).violations).toMatchObject([
+    expect(outcomeOf({ patience: 5 }).findings).toMatchObject([
       { kind: 'not-delivered', missedBy: 'c5' },
       { kind: 'stuck', check: 'cannot-receive' },
     ]);
   });
 
   it('never reports new members is caught by liveness and by all-or-nothing', () => {
-    expect(outcomeOf({ reportsNoMembers: true }).violations[0]).toMatchObject({
+    expect(outcomeOf({ reportsNoMembers: true }).findings[0]).toMatchObject({
       check: 'delivered-to-non-member',
       consequences: expect.arrayContaining(['liveness']),
     });

@@ -98,7 +98,7 @@ it('traps a nondeterministic call in a protocol that was imported before tutti r
     const boot = () => ({ receive() {}, perform: () => void randomBytes(1) });
     const layout = () => [{ name: 'c1', role: 'client', boot }];
     const scenario = { protocol: 'lucky', topology: { clients: 1 }, workload: { broadcasts: 1 } };
-    console.log(simulate(scenario, { protocol: { name: 'lucky', summary: 'Draws lots.', layout } }).violations[0].description);`;
+    console.log(simulate(scenario, { protocol: { name: 'lucky', summary: 'Draws lots.', layout } }).findings[0].description);`;
   const folder = project({ 'lucky.mjs': program }, onTestFinished);
   return expect(runProgram(folder, 'lucky.mjs')).resolves.toContain('crypto.randomBytes()');
 });

@@ -30,7 +30,7 @@ it.each(Object.entries(mutants))('%s fails only with its mutant, which uses ever
   expect(replayWith(correctRules).verdict).toBe('held');
 
   const { verdict, questions, violation, failure, unusedDecisions } = replayWith({ ...correctRules, ...wrongRules });
-  const outcome = [verdict, violation?.signature ?? questions[0]?.kind];
-  expect(outcome).toEqual(name === reachesLimit ? ['unknown', 'limit'] : ['violated', failure.violation.signature]);
+  const outcome = [verdict, violation?.key ?? questions[0]?.kind];
+  expect(outcome).toEqual(name === reachesLimit ? ['unknown', 'limit'] : ['violated', failure.violation.key]);
   expect(unusedDecisions).toEqual([]);
 });

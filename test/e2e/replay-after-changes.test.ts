@@ -86,7 +86,7 @@ describe.each(cases.map((one) => ({ name: one[0], ...shrunkCaseOf(one) })))(
       expect(replay(shrunk, { protocol: tried }).isReproduced).toBe(true);
       const replayed = replay(shrunk, { protocol: chattier(tried) });
       expect(replayed).toMatchObject({ hasRecordedFinding: true, isReproduced: false });
-      expect(replayed.violation?.signature).toBe(shrunk.violation.signature);
+      expect(replayed.violation?.key).toEqual(shrunk.violation.key);
     });
 
     // The contrast has nothing that could be mended.

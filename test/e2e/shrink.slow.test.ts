@@ -16,14 +16,13 @@ it('a shrunk failure has a few clients even if the original has a hundred thousa
   const { failure } = failing(forgets, '1');
   const { related: _, ...overwritten } = failure.violation;
   const kind = {
-    rule: 'all-or-nothing/undelivered',
-    signature: 'a client misses a message',
+    check: 'undelivered',
+    key: { check: 'undelivered', at: 'connected-client' },
     kind: 'not-delivered',
-    nodes: ['c1'],
   } as const;
   const violation = { ...overwritten, ...kind, event: 5_000_000 };
   const small = shrink(prepared, { ...failure, schedule: scheduleOfSeed('1'), violation }) as Failure;
-  expect(small.violation.signature).toBe(violation.signature);
+  expect(small.violation.key).toEqual(violation.key);
   expect(prepareWith(prepared, small.scenario)?.scenario.topology.clients).toBeLessThanOrEqual(3);
   expect(small.counterexample?.isMinimal).toBe(true);
   expect(small.counterexample?.size ?? small.counterexample?.elements.length).toBeLessThanOrEqual(12);

@@ -43,11 +43,11 @@ describe('a shrunk failure', () => {
     const { prepared, failure } = failing(forgets, '1');
     const some = shrink(prepared, failure, { runs: 5 });
     expect(some?.counterexample?.isMinimal).toBe(false);
-    expect(some?.violation.signature).toBe(failure.violation.signature);
+    expect(some?.violation.key).toEqual(failure.violation.key);
     const deadline = new Deadline();
     const stopped = shrink(prepared, failure, { deadline, onRunProgress: (runs) => runs > 3 && deadline.interrupt() });
     expect(stopped?.counterexample?.isMinimal).toBe(false);
-    expect(stopped?.violation.signature).toBe(failure.violation.signature);
+    expect(stopped?.violation.key).toEqual(failure.violation.key);
   });
 
   it('loses most elements in few runs, although it needs its timing', () => {
@@ -163,7 +163,7 @@ describe('a shrunk failure is still the one that was found', () => {
       }),
     );
     expect(small.violation).toMatchObject({
-      rule: 'ordered/applied-gap',
+      check: 'applied-gap',
       messageId: expect.stringMatching(/^c\d-5$/),
     });
   });

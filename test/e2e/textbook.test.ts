@@ -22,7 +22,7 @@ async function search(protocol: string, set: string, jobs: number, wanted?: Clai
       deadline,
       listener: {
         onRun({ result }) {
-          for (const claim of result.violations.flatMap(claimsRefutedBy)) refuted.add(claim);
+          for (const claim of result.findings.flatMap(claimsRefutedBy)) refuted.add(claim);
           if (refuted.has(wanted)) deadline.interrupt();
         },
       },

@@ -24,7 +24,7 @@ describe('a protocol', () => {
     (guarantee) => {
       const options = { mutant: 'keeps-uncommitted-tail', set: [`guarantees.${guarantee}`, 'sometimes=[]'] };
       const checksOf = (seed: number) =>
-        simulate('scenarios/protocols/network/leader-isolated.yaml', { ...options, seed }).violations.map(
+        simulate('scenarios/protocols/network/leader-isolated.yaml', { ...options, seed }).findings.map(
           ({ check }) => check,
         );
       expect([1, 2, 3, 4, 5].some((seed) => checksOf(seed).includes('overwritten'))).toBe(true);
@@ -98,7 +98,7 @@ describe('the text of a message', () => {
   });
 
   it('is shown where it first differs', () => {
-    const [altered] = runChat('truncate', { workload: { broadcasts: 1, size: '30B' } }).violations;
+    const [altered] = runChat('truncate', { workload: { broadcasts: 1, size: '30B' } }).findings;
     expect(altered?.difference).toMatchObject({ offset: 20, gotLength: 20, sentLength: 35 });
     expect(altered?.description).toContain(`${JSON.stringify(altered?.difference?.got)} instead of "`);
   });
@@ -113,7 +113,7 @@ describe('a run is unknown', () => {
   it('not if a subscriber lacks what senders have echoed, and the report does not deny those deliveries', () => {
     const run = runChat('silent echo', { ...oneSender, guarantees: { to: 'connected', order: 'none' } });
     expect(run.deliveries).toBeGreaterThan(0);
-    expect(run.violations.map(({ kind }) => kind)).toEqual(['not-delivered', 'stuck']);
+    expect(run.findings.map(({ kind }) => kind)).toEqual(['not-delivered', 'stuck']);
     expect(runText(run)).not.toContain('nothing was delivered');
   });
 });

@@ -11,6 +11,6 @@ const combinations = guaranteeValues.delivery
 
 it.each(combinations)('atomic broadcast also keeps %j', (guarantees) => {
   const set = [`guarantees=${JSON.stringify(guarantees)}`];
-  const { verdict, violations } = simulate('scenarios/protocols/clients/reconnects.yaml', { set });
-  expect({ verdict, violations }).toEqual({ verdict: 'held', violations: [] });
+  const { verdict, findings } = simulate('scenarios/protocols/clients/reconnects.yaml', { set });
+  expect({ verdict, findings }).toEqual({ verdict: 'held', findings: [] });
 });

@@ -69,7 +69,7 @@ describeLinux('Chromium', ['openssl', `${installation}/chromium`, `${installatio
       'offline, worker false',
       'online, worker true',
     ]);
-    expect({ violations: result.violations, warnings: result.warnings }).toEqual({ violations: [], warnings: [] });
+    expect({ findings: result.findings, warnings: result.warnings }).toEqual({ findings: [], warnings: [] });
   });
 
   it('is among the binaries that a failure file records', () => {

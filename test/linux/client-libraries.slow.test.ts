@@ -1,4 +1,3 @@
-/** One suite for the client libraries of all languages: a correct server holds, and each broken twin is found. */
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -159,7 +158,7 @@ function suite(command: object): void {
     ['retry late-answer no-dedupe', [], 'duplicated'],
     ['skips', [offline], 'not-delivered'],
   ])('does not hide the bug of a server with the traits %s', (traits, faults, kind) => {
-    expect(run(command, traits, { faults }).violations[0]?.kind).toBe(kind);
+    expect(run(command, traits, { faults }).findings[0]?.kind).toBe(kind);
   });
 
   // The server does not sync its directory, so a job is on its disk only in a long run.
@@ -422,7 +421,7 @@ describe('the setup of a client', () => {
     (traits, verdict) => {
       const result = run(node, `setup writes-at-boot ${traits}`, faultAt('synced'));
       expect(result.faults.get('crash')).toBe(1);
-      expect(result).toMatchObject({ verdict, violations: [] });
+      expect(result).toMatchObject({ verdict, findings: [] });
     },
   );
 
@@ -437,7 +436,7 @@ describe('the setup of a client', () => {
     const keys = { topology: { rooms: { general: { members: ['c1'] } } } };
     expect(outcomeOf(run(node, 'setup', keys, { client: clientOf(node, 'setup'), silent }))).toBe('held');
     const result = run(node, '', keys, { client: { ...clientOf(node, ''), after: ['silent'] }, silent });
-    expect(result.violations[0]?.description).toContain('so c1 cannot start (see `after`): it has not logged in');
+    expect(result.findings[0]?.description).toContain('so c1 cannot start (see `after`): it has not logged in');
   });
 });
 

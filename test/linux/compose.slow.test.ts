@@ -124,7 +124,7 @@ describeLinux('a compose file', [...imageTools, ...(hasPlugin ? [] : ['docker-co
 
     await run('shrink', 'unhealthy.yaml', '--out', 'stuck.json');
     const stuck = readFileSync(join(folder, 'stuck.json'), 'utf8');
-    expect(JSON.parse(stuck).violation.rule).toBe('liveness/not-ready');
+    expect(JSON.parse(stuck).violation.check).toBe('not-ready');
     expect(stuck).not.toContain('hunter');
 
     const outside = temporaryFolder({ 'compose.yaml': 'services: { a: { image: b } }', secret: '' });

@@ -21,7 +21,7 @@ describeLinux('a Linux guest', ['gcc'], () => {
     ['fork', '10s', 'has more than 256 processes'],
   ])('is unknown at a limit, and is not blamed: %s', (how, limit, description) => {
     const { result } = misbehave(compile('misbehave.c'), how, 1, limit);
-    expect(result).toMatchObject({ verdict: 'unknown', questions: [{ kind: 'limit' }], violations: [], crashes: [] });
+    expect(result).toMatchObject({ verdict: 'unknown', questions: [{ kind: 'limit' }], findings: [], crashes: [] });
     expect(reasonOf(result)).toMatch(new RegExp(`^main .*thread \\d+.*${description}`));
   });
 
@@ -40,7 +40,7 @@ describeLinux('a Linux guest', ['gcc'], () => {
 
   it('fails the run if it crashes', () => {
     const { result } = misbehave(compile('misbehave.c'), 'crash');
-    expect(result.violations).toMatchObject([{ description: expect.stringContaining('SIGSEGV') }]);
+    expect(result.findings).toMatchObject([{ description: expect.stringContaining('SIGSEGV') }]);
   });
 
   it('goes on after unsupported calls, which fail with a warning', () => {
@@ -53,7 +53,7 @@ describeLinux('a Linux guest', ['gcc'], () => {
       clone: 'EPERM',
       futex: 'ENOSYS',
     };
-    expect(result.violations).toEqual([]);
+    expect(result.findings).toEqual([]);
     expect(lines.toSorted()).toEqual(
       Object.entries(errors)
         .map((each) => each.join(' '))
@@ -98,7 +98,7 @@ describeLinux('a Linux guest', ['gcc'], () => {
     onTestFinished(() => void libc().close(inherited));
     const { lines, result } = misbehave(folder, `${injection.start} ${inherited}`);
     expect(lines).toEqual(['fifo ENOENT', 'inherited EBADF']);
-    expect(result.violations[0]?.description).toContain('has overwritten the code that tutti maps into it');
+    expect(result.findings[0]?.description).toContain('has overwritten the code that tutti maps into it');
   });
 
   it.each([

@@ -31,7 +31,7 @@ describeLinux('preemption', ['gcc'], () => {
 
   it('finds nothing under one lock, although other threads poll for that lock', () => {
     const scenario = scenarioOf('./main');
-    for (const seed of seeds) expect(simulate(scenario, { seed }).violations).toEqual([]);
+    for (const seed of seeds) expect(simulate(scenario, { seed }).findings).toEqual([]);
   });
 
   it('hides its single steps from the program', () => void expectSameOutput('single-steps.c', { seeds }));

@@ -26,7 +26,7 @@ for (const { name, binary, hasUnsyncedTwin } of systems) {
 
     if (hasUnsyncedTwin) {
       it('loses a message without syncs', () => {
-        expect(run('-unsynced').violations.map(({ kind }) => kind)).toContain('lost');
+        expect(run('-unsynced').findings.map(({ kind }) => kind)).toContain('lost');
       });
     }
   });

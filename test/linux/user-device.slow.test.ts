@@ -29,12 +29,12 @@ describeLinux('/dev/tutti', ['node'], () => {
         user.delivered(room, text, ++id);
         user.delivered(room, text, id);
       });`;
-    const { violations } = runClient('node client.mjs', { 'client.mjs': source });
-    expect(violations).toMatchObject([{ kind: 'duplicated', messageId: 'c1-1' }]);
+    const { findings } = runClient('node client.mjs', { 'client.mjs': source });
+    expect(findings).toMatchObject([{ kind: 'duplicated', messageId: 'c1-1' }]);
   });
 
   it('takes a report in parts, just before the process dies', () => {
-    expect(runScript(`${assertion}; kill -9 $$`).violations[0]?.description).toContain('no stock');
+    expect(runScript(`${assertion}; kill -9 $$`).findings[0]?.description).toContain('no stock');
   });
 
   it.each([
@@ -48,8 +48,8 @@ describeLinux('/dev/tutti', ['node'], () => {
 
   it('accepts each report of the manual', () => {
     const lines = readFileSync('scenarios/manual/python-and-go.md', 'utf8').match(/\{"type".*?\}/g) ?? [];
-    const { violations } = runScript(lines.map((line) => `echo '${line}'\n`).join(''));
-    const descriptions = violations.map(({ description }) => description).join('\n');
+    const { findings } = runScript(lines.map((line) => `echo '${line}'\n`).join(''));
+    const descriptions = findings.map(({ description }) => description).join('\n');
     expect(descriptions).toContain('the stock is negative');
     expect(descriptions).not.toContain('no report');
   });
@@ -73,7 +73,7 @@ describeLinux('a failure file', [], () => {
     const elsewhere = { architecture: 'riscv64', binaries: { sh: '0' }, digest: '0'.repeat(16) };
     const failure = { ...runScript(assertion).failure()!, ...elsewhere };
     expect(replay(failure)).toMatchObject({ isReproduced: true, isOtherArchitecture: true, divergence: undefined });
-    const unfound = { ...failure, violation: { ...failure.violation, signature: 'persisted/overwritten' } };
+    const unfound = { ...failure, violation: { ...failure.violation, key: { check: 'persisted/overwritten' } } };
     expect(replay(unfound)).toMatchObject({ hasRecordedFinding: false, verdict: 'violated', changedBinaries: [] });
     expect(replay({ ...unfound, fingerprint: '' }).verdict).toBe('violated');
   });

@@ -67,9 +67,9 @@ it('a history holds under the weaker guarantees that the advice names', () => {
   const law = fc.property(fc.constantFrom(...combinations), choiceBytes, (guarantees, bytes) => {
     const choices = new Choices(bytes);
     const events = withAnomalies(new System(guarantees, choices).run(), choices, 1 + choices.below(4));
-    const { findings, ...verdict } = verdictOf(events, guarantees);
-    const violations = findings.map((finding) => ({ ...finding, ...identityOf(finding.kind), event: 0, atUs: 0 }));
-    const weaker = weakerGuarantees([{ ...verdict, guarantees, violations }]);
+    const verdict = verdictOf(events, guarantees);
+    const findings = verdict.findings.map((finding) => ({ ...identityOf(finding.check), ...finding }));
+    const weaker = weakerGuarantees([{ ...verdict, guarantees, findings }]);
     if (weaker === undefined) return;
     for (const key of Object.keys(weaker)) advised.add(key);
     expect(verdictOf(events, { ...guarantees, ...weaker }).findings).toEqual([]);
@@ -113,14 +113,14 @@ describe.each(weakenings)('$guarantees removes only the checks that it names', (
       if (strong.findings.length === 0) expect(weak.findings).toEqual([]);
       for (const finding of strong.findings) {
         if (weak.findings.some(({ kind }) => kind === finding.kind)) continue;
-        if (guarantees.order !== undefined && needsTotalOrder(finding, events)) continue;
+        if (guarantees.order !== undefined && needsTotalOrder({ messageId: '', ...finding }, events)) continue;
         const mayBeHit = guarantees.order !== undefined && sentSinceFault(finding.nodes[0], events);
         expect(mayBeHit ? [...kinds, 'late'] : kinds).toContain(finding.kind);
         // Systems that may miss messages need neither outcomes nor a history to read.
-        const isUnchecked = finding.kind === 'stuck' || events[finding.seq ?? -1]?.type === 'read';
+        const isUnchecked = finding.kind === 'stuck' || events[finding.event]?.type === 'read';
         // A loss that a fault excuses only after the latency limit stays a finding.
         const isLate = weak.findings.some(
-          ({ kind, affectedMessageIds }) => kind === 'late' && affectedMessageIds.includes(finding.messageId),
+          ({ kind, affectedMessageIds }) => kind === 'late' && affectedMessageIds?.includes(finding.messageId!),
         );
         if (!isUnchecked && !isLate) expect(weak.counts.excused.map(({ kind }) => kind)).toContain(finding.kind);
       }
@@ -135,13 +135,11 @@ describe.each(weakenings)('$guarantees removes only the checks that it names', (
           found && !found.isSymptom && found.kind !== 'stuck' && found.kind !== 'late',
       );
     const law = fc.property(brokenRuns, (run) => {
-      const broken = resultOf(run).violations.find(({ check }) => isSafety(check));
+      const broken = resultOf(run).findings.find(({ check }) => isSafety(check));
       // After the heal, the guarantees decide when probes are sent, so the runs may differ.
       if (broken === undefined || checks.includes(broken.check) || broken.related?.startsWith('probe-')) return;
       const { check, event, description } = broken;
-      expect(resultOf(run, guarantees).violations).toContainEqual(
-        expect.objectContaining({ check, event, description }),
-      );
+      expect(resultOf(run, guarantees).findings).toContainEqual(expect.objectContaining({ check, event, description }));
     });
     fc.assert(law, { numRuns: runs(8, 2), seed: 1 });
   });

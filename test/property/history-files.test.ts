@@ -21,7 +21,7 @@ describe('a recorded chat whose clients come and go', () => {
   it('holds if it is correct', () => {
     fc.assert(
       fc.property(chats(150, 3), machineCounts, (chat, machines) => {
-        expect(checkLogs(filesOf(linesOf(chat), machines)).violations).toEqual([]);
+        expect(checkLogs(filesOf(linesOf(chat), machines)).findings).toEqual([]);
       }),
       { numRuns: runs(2_000) },
     );
@@ -31,7 +31,7 @@ describe('a recorded chat whose clients come and go', () => {
     fc.assert(
       fc.property(chats(150, 2), fc.nat(100), (chat, cut) => {
         const lines = linesOf(chat).slice(cut);
-        expect(checkLogs(filesOf(lines, 1)).violations).toEqual([]);
+        expect(checkLogs(filesOf(lines, 1)).findings).toEqual([]);
       }),
       { numRuns: runs(2_000) },
     );
@@ -49,7 +49,7 @@ describe('a recorded chat whose clients come and go', () => {
             .slice(0, -cut() || undefined)
             .join('\n');
         });
-        expect(checkLogs(files, { isUnfinished: true }).violations).toEqual([]);
+        expect(checkLogs(files, { isUnfinished: true }).findings).toEqual([]);
       }),
       { numRuns: runs(2_000) },
     );
@@ -58,7 +58,7 @@ describe('a recorded chat whose clients come and go', () => {
   it('holds if it is correct, and each connection is logged on another machine', () => {
     fc.assert(
       fc.property(chats(150, 1), machineCounts, (chat, machines) => {
-        expect(checkLogs(filesOfMovingClients(linesOf(chat), machines)).violations).toEqual([]);
+        expect(checkLogs(filesOfMovingClients(linesOf(chat), machines)).findings).toEqual([]);
       }),
       { numRuns: runs(2_000) },
     );
@@ -78,7 +78,7 @@ describe('a recorded chat whose clients come and go', () => {
           const isCorrect = hasCorrectOrder(files);
           fc.pre(isCorrect !== undefined);
           counts[isCorrect ? 'correct' : 'wrong']++;
-          const sentences = checkLogs(files).violations.map(({ description }) => description);
+          const sentences = checkLogs(files).findings.map(({ description }) => description);
           expect({ files, sentences, isCorrect: sentences.length === 0 }).toEqual({ files, sentences, isCorrect });
         },
       ),
@@ -112,8 +112,8 @@ describe('a recorded chat of which one client was shown everything', () => {
         const places = placesWithin(lines);
         fc.pre(places.length > 0);
         spoil(lines, places[nth % places.length]!);
-        const { violations } = checkLogs(filesOf(lines, machines));
-        expect([...new Set(violations.map((violation) => violation.kind))]).toEqual([kind]);
+        const { findings } = checkLogs(filesOf(lines, machines));
+        expect([...new Set(findings.map((violation) => violation.kind))]).toEqual([kind]);
       }),
       { numRuns: runs(1_000) },
     );

@@ -40,7 +40,7 @@ describe('a materialized schedule', () => {
     expect(schedule.base).toBe('defaults');
     const [seededRun, told] = [run(options), run({ ...options, schedule })];
     expect(told.digest).toBe(seededRun.digest);
-    expect(told.violations).toEqual(seededRun.violations);
+    expect(told.findings).toEqual(seededRun.findings);
     expect(told.faults).toEqual(seededRun.faults);
   });
 

@@ -118,10 +118,10 @@ it('streams between programs arrive intact and once under every network fault of
       guarantees: { history: none },
       programs: { server: { run: ./server.cjs }, client: { run: ./client.cjs, role: client, after: [server] } },
       network: { ${packets.join(', ')} }, faults: [${links.map((fault) => `{ every: 1s..3s, at-least: 0, ${fault} }`)}] }`;
-    const { verdict, violations } = simulate(`${temporaryFolder({ ...echoChat, 'tutti.yaml': scenario })}/tutti.yaml`, {
+    const { verdict, findings } = simulate(`${temporaryFolder({ ...echoChat, 'tutti.yaml': scenario })}/tutti.yaml`, {
       seed,
     });
-    expect({ verdict, violations }).toEqual({ verdict: 'held', violations: [] });
+    expect({ verdict, findings }).toEqual({ verdict: 'held', findings: [] });
   };
   fc.assert(fc.property(fc.nat(), fc.subarray(packetFaults), fc.subarray(linkFaults), check), {
     numRuns: Math.ceil((fc.readConfigureGlobal().numRuns ?? 100) / 25),

@@ -33,8 +33,8 @@ export function ranAt(jobIndex: number, given: Partial<RunResult> = {}, testCase
 }
 
 /** One that fails by `property/check` at an event. */
-export function failingAt(place: number, signature: string, event: number, testCase = 0): RunRecord {
-  return ranAt(place, { violations: [{ ...violationOf(signature), event }] }, testCase);
+export function failingAt(place: number, key: string, event: number, testCase = 0): RunRecord {
+  return ranAt(place, { findings: [{ ...violationOf(key), event }] }, testCase);
 }
 
 /** The situations of a run, a second apart. The run ends in `failing`. */
@@ -78,9 +78,9 @@ export function explorationWith(given: Partial<ExplorationResults> = {}): Explor
 /** The recorded failure of a run. With `acts` it was shrunk to these faults. */
 export function recordedAt(ran: RunRecord, acts?: readonly string[]): RecordedFailure {
   const { result, testCase, jobIndex } = ran;
-  const { property = '', check = '', description = '', event = 0, atUs = 0 } = result.violations[0] ?? {};
+  const { property = '', check = '', description = '', event = 0, atUs = 0 } = result.findings[0] ?? {};
   const rule = `${property}/${check}`;
-  const { signature = rule, faults = [] } = result.violations[0] ?? {};
+  const { key = { check: rule }, faults = [] } = result.findings[0] ?? {};
   const shrunk = acts && {
     schedule: {
       base: 'defaults' as const,
@@ -101,11 +101,11 @@ export function recordedAt(ran: RunRecord, acts?: readonly string[]): RecordedFa
     planned: result.planned,
     report: result,
     failure: {
-      format: 4,
+      format: 5,
       toolVersion: 'tutti 0.1.0',
       scenario: { name: 'leader-crash' },
       fingerprint: '0123456789abcdef',
-      violation: { property, rule, signature, description, event, atUs, nodes: ['c7'] },
+      violation: { ...violationOf(rule, description), property, key, event, atUs },
       faults: faults.length === 0 ? 'any' : faults,
       schedule: { base: { seed: result.seed }, overrides: [] },
       ...shrunk,

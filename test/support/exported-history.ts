@@ -1,13 +1,15 @@
 /** Compares the findings of a run with those of its exported history. */
+
 import { expect } from 'vitest';
+import { mergeViolations } from '../../src/checker/index.ts';
 import { messageChecks } from '../../src/checker/messages/checks.ts';
 import { historyLines } from '../../src/cli/history.ts';
-import type { Finding, Violation } from '../../src/contract/index.ts';
+import type { Violation, ViolationDetails } from '../../src/contract/index.ts';
 import { checkHistory } from '../../src/logs/check.ts';
 import { Recording } from '../../src/logs/recording.ts';
 import { type RunOptions, runWithDetails } from '../../src/run/index.ts';
 
-const essence = ({ kind, messageId, affectedMessageIds }: Omit<Finding, 'nodes'>) => ({
+const essence = ({ kind, messageId, affectedMessageIds }: Omit<ViolationDetails, 'nodes'>) => ({
   kind,
   messageId,
   affectedMessageIds,
@@ -33,7 +35,7 @@ function runAndJudge(options: RunOptions) {
 
 export function expectSameFindings(options: RunOptions): void {
   const { result, execution, isFinished, judgement } = runAndJudge(options);
-  const logged = judgement.violations.map(essence);
+  const logged = judgement.findings.map(essence);
   const direct = execution.checker.messages.findings(isFinished);
   // A log does not show when clients were connected, so it excuses no delay for that reason.
   const withoutDelays = (counts: typeof direct.counts) => ({
@@ -41,13 +43,13 @@ export function expectSameFindings(options: RunOptions): void {
     excused: counts.excused.filter(({ kind }) => kind !== 'late'),
   });
   expect([logged, withoutDelays(judgement.counts)]).toEqual([
-    direct.findings.map(essence),
+    mergeViolations(direct.violations()).map(essence),
     withoutDelays(direct.counts),
   ]);
   // A bug of the checker looks like an exception of the protocol, and would skip the comparison below.
-  expect(result.violations.map(({ description }) => description).join()).not.toContain('TypeError');
+  expect(result.findings.map(({ description }) => description).join()).not.toContain('TypeError');
   // A log does not show replicas, their disks, or the deadlines of a run.
-  if (!result.violations.every(isAboutDeliveries)) return;
+  if (!result.findings.every(isAboutDeliveries)) return;
   if (needPositions.includes(options.mutant ?? '')) return;
-  expect(logged).toEqual(result.violations.map(essence));
+  expect(logged).toEqual(result.findings.map(essence));
 }

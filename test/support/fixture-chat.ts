@@ -37,8 +37,8 @@ export function runChat(traits: string, keys: object = {}): RunResult {
 }
 
 /** The kinds of findings, or else the verdict. */
-export function outcomeOf({ violations, verdict }: RunResult): string {
-  return [...new Set(violations.map(({ kind, description }) => kind ?? description))].join(', ') || verdict;
+export function outcomeOf({ findings, verdict }: RunResult): string {
+  return [...new Set(findings.map(({ kind, description }) => kind ?? description))].join(', ') || verdict;
 }
 
 export const offline = { faults: [{ at: '450ms', disconnect: 'c2', for: '400ms' }] };

@@ -2,10 +2,12 @@
  * Tests of the checker: histories with the checks of their findings, and histories without a finding. Each runs twice:
  * reports share the bytes of a message, or have copies.
  */
+
 import { describe, expect, it } from 'vitest';
 import { messageChecks } from '../../src/checker/messages/checks.ts';
 import type { FindingKind, Violation } from '../../src/contract/index.ts';
 import { checkScript, type HistoryOptions } from './history-script.ts';
+import { causesOf } from './results.ts';
 
 interface Example {
   readonly title: string;
@@ -16,7 +18,7 @@ interface Example {
 
 /** The findings of a run that ends after this history. Unless the history has `overdue`, the run is cut short. */
 export function findingsOf(history: string, options?: HistoryOptions): readonly Violation[] {
-  return checkScript(`${history}; ended`, options).findings(history.includes('overdue')).violations;
+  return causesOf(checkScript(`${history}; ended`, options).findings(history.includes('overdue')).violations);
 }
 
 export function rejects(

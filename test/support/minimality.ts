@@ -1,9 +1,11 @@
 import { expect } from 'vitest';
 import type { Schedule } from '../../src/api/index.ts';
+import { describeKey } from '../../src/checker/index.ts';
 import type { Failure } from '../../src/failures/failure.ts';
 import { failureText, readFailure } from '../../src/failures/file.ts';
 import { shrink } from '../../src/failures/shrink/index.ts';
 import { runOptionsOf } from '../../src/harness/prepare.ts';
+import { hasKey } from '../../src/judge/index.ts';
 import { run } from '../../src/run/index.ts';
 import { faultName, isOfFault } from '../../src/simulator/random/index.ts';
 import { failing, prepareText } from './failures.ts';
@@ -16,7 +18,7 @@ export function expectMinimal(name: string, mutant: string | undefined, seed: st
   const tried = mutant === undefined ? {} : { mutant };
   const { prepared, failure } = failing(name, seed, tried);
   const small = shrink(prepared, failure) as Failure;
-  expect(small.violation.signature).toBe(failure.violation.signature);
+  expect(small.violation.key).toEqual(failure.violation.key);
   expect(small.counterexample?.isMinimal).toBe(true);
   expect(small.counterexample?.elements.length).toBeLessThanOrEqual(most);
 
@@ -25,13 +27,13 @@ export function expectMinimal(name: string, mutant: string | undefined, seed: st
   expect(failureText(read)).toBe(failureText(small));
   const { prepared: again } = prepareText({ file: 'failure.json', text: JSON.stringify(read.scenario) }, tried);
   const runOf = (schedule: Schedule) => {
-    const { violations, digest } = run({ ...runOptionsOf(again, schedule), keepGoing: false });
-    return { digest, hasFinding: violations.some(({ signature }) => signature === failure.violation.signature) };
+    const { findings, digest } = run({ ...runOptionsOf(again, schedule), keepGoing: false });
+    return { digest, hasFinding: hasKey({ findings }, failure.violation.key) };
   };
   expect(runOf(read.schedule)).toEqual({ digest: small.digest, hasFinding: true });
   for (const schedule of less(read.schedule)) expect(runOf(schedule).hasFinding).toBe(false);
   for (const { resultWithout } of small.counterexample?.elements ?? [])
-    expect(resultWithout).not.toBe(failure.violation.signature);
+    expect(resultWithout).not.toBe(describeKey(failure.violation.key));
 }
 
 /** Every schedule that has one thing less. */

@@ -350,7 +350,7 @@ export function catchMutant(protocol: Protocol, mutant: string): { seed: string;
     const result = run({ ...options, mutant });
     // A run that only hangs proves nothing about a safety property.
     const isOfAim = ({ check }: Violation) => (check === result.stuck?.cause) === (by === 'liveness');
-    const violated = violatedPropertiesOf({ violations: result.violations.filter(isOfAim) });
+    const violated = violatedPropertiesOf({ findings: result.findings.filter(isOfAim) });
     if (violated.includes(by)) return { seed, options };
     outcomes.add([result.verdict, ...new Set(violated)].join(' '));
   }

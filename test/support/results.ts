@@ -1,8 +1,7 @@
-import type { LedgerEntry } from '../../src/checker/index.ts';
-import { completeGuarantees } from '../../src/contract/index.ts';
+import { type LedgerEntry, type MessageFindings, mergeViolations } from '../../src/checker/index.ts';
+import { completeGuarantees, type Violation } from '../../src/contract/index.ts';
 import { defaultModel } from '../../src/contract/model.ts';
-import type { FindingIdentity } from '../../src/judge/index.ts';
-import { type Judgement, judgeRun } from '../../src/judge/index.ts';
+import { type Finding, judgeRun } from '../../src/judge/index.ts';
 import type { RunResult } from '../../src/run/result.ts';
 import type { Scenario } from '../../src/scenario/types.ts';
 
@@ -15,7 +14,7 @@ export function countsWith(given: Partial<RunResult['counts']> = {}): RunResult[
 
 /** The result of a run that held, with these changes of its facts, and judged by them. */
 export function resultWith(given: Partial<RunResult> = {}, expect: Scenario['expect'] = { kind: 'held' }): RunResult {
-  const facts: Omit<RunResult, keyof Judgement> = {
+  const facts: Omit<RunResult, 'verdict' | 'questions'> = {
     scenario: 'leader-crash',
     protocol: 'rooms',
     mutant: null,
@@ -30,7 +29,7 @@ export function resultWith(given: Partial<RunResult> = {}, expect: Scenario['exp
     situations: [],
     limit: null,
     unchecked: [],
-    violations: [],
+    findings: [],
     failedChecks: [],
     bounds: {
       clients: 3,
@@ -82,7 +81,7 @@ export function resultWith(given: Partial<RunResult> = {}, expect: Scenario['exp
 export function stuckFor(description: string): Partial<RunResult> {
   const cause = 'probe-unaccepted';
   const violation = { ...violationOf(`liveness/${cause}`, description), kind: 'stuck' } as const;
-  return { violations: [violation], stuck: { cause, nodes: ['c7'], output: [] } };
+  return { findings: [violation], stuck: { cause, nodes: ['c7'], output: [] } };
 }
 
 /** The facts of a run without a delivery. */
@@ -98,28 +97,33 @@ export function undecidedFor(reason: LedgerEntry['reason'] = 'own-exit'): Partia
 }
 
 /** Why a run is stuck, or else why it is unknown. */
-export function reasonOf({ stuck, violations, questions }: RunResult): string | undefined {
-  return violations.find(({ check }) => check === stuck?.cause)?.description ?? questions[0]?.reason;
+export function reasonOf({ stuck, findings, questions }: RunResult): string | undefined {
+  return findings.find(({ check }) => check === stuck?.cause)?.description ?? questions[0]?.reason;
 }
 
 /** The properties that a run violates, also as a consequence. */
-export function violatedPropertiesOf({ violations }: Pick<RunResult, 'violations'>): readonly string[] {
-  return violations.flatMap(({ property, consequences = [] }) => [property, ...consequences]);
+export function violatedPropertiesOf({ findings }: Pick<RunResult, 'findings'>): readonly string[] {
+  return findings.map(({ property }) => property);
 }
 
 /** A violation of `property/check`. */
 export function violationOf(
   name: string,
   description = 'c7 delivered general#41 twice',
-): RunResult['violations'][number] {
+): RunResult['findings'][number] {
   const [property = '', check = ''] = name.split('/');
   const place = { nodes: [7], room: 'general', position: 41, event: 8_120, atUs: 1_207_310 };
   return { property, check, description, ...place, ...identityOf(name) };
 }
 
 /** Of a finding without faults, outside of situations. */
-export function identityOf(signature: string): FindingIdentity {
-  return { signature, situation: null, faults: [] };
+export function identityOf(check: string): Pick<Finding, 'key' | 'situation' | 'faults' | 'waiver'> {
+  return { key: { check }, situation: null, faults: [], waiver: null };
+}
+
+/** One for each key and situation, without consequences. */
+export function causesOf<Found extends Violation>(violations: readonly Found[]): readonly Found[] {
+  return mergeViolations(violations).filter(({ causedBy }) => causedBy === undefined);
 }
 
 /** A scenario with the fields that the evaluation of a batch reads. */
@@ -180,3 +184,8 @@ export function scenarioWith(expect: Scenario['expect'], seed = '1'): Scenario {
 
 const chances = { lossPpm: 0, duplicatePpm: 0, reorderPpm: 0, stragglePpm: 0, corruptPpm: 0 };
 const link = { latency: 'zone', ...chances, bandwidth: undefined };
+
+/** The result of the message checker, with the `causesOf` its violations. */
+export function withCauses({ violations, ...rest }: MessageFindings) {
+  return { ...rest, findings: causesOf(violations()) };
+}

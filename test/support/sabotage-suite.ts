@@ -2,9 +2,11 @@
  * Sabotage of the exit code: `explore` must not pass a broken service, alone or beside a second bug that is known.
  * The services are those of `test/fixtures/programs/sabotage`.
  */
+
 import { resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { nameOfKind, unwaivedKinds, unwaivedSignatures } from '../../src/judge/index.ts';
+import type { FindingKey } from '../../src/contract/finding-key.ts';
+import { nameOfKind, unwaivedKeys, unwaivedKinds } from '../../src/judge/index.ts';
 import { reportSchema } from '../../src/report/index.ts';
 import { tutti } from './command.ts';
 import { temporaryFolder } from './temporary-folder.ts';
@@ -49,15 +51,13 @@ export const sabotages: readonly Sabotage[] = [
 
 const knownBug = 'repeats-after-restart';
 
-let signaturesOfKnownBug: Promise<readonly string[]> | undefined;
+let keysOfKnownBug: Promise<readonly FindingKey[]> | undefined;
 
 /** If `bugs` has the known one: its entries, as a search with no other bug reports them. */
 async function knownFor(bugs: readonly string[]) {
   if (!bugs.includes(knownBug)) return [];
-  signaturesOfKnownBug ??= exploreSabotaged([knownBug]).then(({ report }) =>
-    report.scenarios.flatMap(unwaivedSignatures),
-  );
-  return (await signaturesOfKnownBug).map((finding) => ({
+  keysOfKnownBug ??= exploreSabotaged([knownBug]).then(({ report }) => report.scenarios.flatMap(unwaivedKeys));
+  return (await keysOfKnownBug).map((finding) => ({
     finding,
     faults: 'any',
     reason: 'A restart repeats a message.',

@@ -124,8 +124,8 @@ function exposureOf(record: string): readonly string[] {
   return getOrCreate(exposures, record, () => {
     for (let seed = 1; seed <= maxSeeds; seed++)
       for (const situation of situationsMeant([prefix], system.plan)) {
-        const { verdict, violations } = system.run([situation], { mistake: record, seed, auditsCrash: needsAudit });
-        if (verdict === 'violated' && violations.some(({ kind }) => kind === finds)) return [situation];
+        const { verdict, findings } = system.run([situation], { mistake: record, seed, auditsCrash: needsAudit });
+        if (verdict === 'violated' && findings.some(({ kind }) => kind === finds)) return [situation];
       }
     return [];
   });
@@ -149,7 +149,7 @@ it('the core cuts the fan-out of a server', () => {
   const core = situationsMeant(['core'], system.plan);
   const cuts = core.filter((name) => name.startsWith('crashes-at-each-step/front/sent-'));
   const isExposedBy = (seed: number) =>
-    system.run(cuts, { mistake: 'in-a-fan-out', seed, auditsCrash: false }).violations[0]?.kind === 'not-delivered';
+    system.run(cuts, { mistake: 'in-a-fan-out', seed, auditsCrash: false }).findings[0]?.kind === 'not-delivered';
   expect(cuts).toHaveLength(1);
   expect(Array.from({ length: maxSeeds }, (_, index) => index + 1).some(isExposedBy)).toBe(true);
 });

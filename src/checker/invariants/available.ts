@@ -4,13 +4,13 @@
  */
 import {
   allowsMissedMessages,
-  type Finding,
   type MessageId,
   type NodeId,
   type Operation,
   type Outcome,
   type Property,
   type RoomId,
+  type ViolationDetails,
 } from '../../contract/index.ts';
 import type { Invariant, InvariantContext } from './invariant.ts';
 
@@ -117,7 +117,7 @@ class Available implements Property {
     for (const [check, finding] of this.#obligations()) this.#context.report(check, finding);
   }
 
-  *#obligations(): Iterable<readonly [keyof typeof checks, Finding]> {
+  *#obligations(): Iterable<readonly [keyof typeof checks, ViolationDetails]> {
     const { cluster, nameOf } = this.#context;
     // No invariant requires that an operator's command creates a room. A closed room must still refuse messages.
     const isOpen = (room: RoomId) => cluster.log(room).exists && !cluster.log(room).isClosed;

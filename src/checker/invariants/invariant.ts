@@ -2,7 +2,7 @@
  * An invariant is a rule for a protocol's replicas and disks. Clients may never notice that one is broken, so the
  * message checker cannot find it. Invariants run under any guarantees, except where a guarantee names the rule.
  */
-import type { Finding, NodeId, ObservationName, Property } from '../../contract/index.ts';
+import type { NodeId, ObservationName, Property, ViolationDetails } from '../../contract/index.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Check } from '../messages/checks.ts';
 import type { MessageChecker } from '../messages/message-checker.ts';
@@ -27,5 +27,5 @@ export interface InvariantContext<Name extends string> extends RunFacts {
   readonly cluster: Cluster;
   readonly messages: Pick<MessageChecker, 'rooms' | 'messages'>;
   nameOf(node: NodeId): string;
-  report(check: Name, finding: Finding): void;
+  report(check: Name, finding: ViolationDetails): void;
 }

@@ -4,7 +4,7 @@
  */
 import { defined } from '../../base/assert.ts';
 import { messageIdOf } from '../../contract/bytes/index.ts';
-import type { Finding, Message, NodeId, Operation, Property, RoomId } from '../../contract/index.ts';
+import type { Message, NodeId, Operation, Property, RoomId, ViolationDetails } from '../../contract/index.ts';
 import { formatPosition, type RoomLog } from '../cluster/room-log.ts';
 import type { Invariant, InvariantContext } from './invariant.ts';
 
@@ -142,7 +142,7 @@ class OneLog implements Property {
     report('misplaced', { description, nodes: [node], room: log.name, position, messageId });
   }
 
-  *#unapplied(): Iterable<Finding> {
+  *#unapplied(): Iterable<ViolationDetails> {
     const { cluster, messages, nameOf } = this.#context;
     if (!this.#reportsApplied || cluster.mayHaveForgotten) return;
     for (const log of cluster.logs) {

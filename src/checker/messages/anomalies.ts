@@ -1,32 +1,26 @@
-/** Groups the anomalies of single messages into findings. Leaves out those that another anomaly causes. */
+/** Collects the anomalies of single messages, and turns them into violations once the history has ended. */
 
-import { assert } from '../../base/assert.ts';
+import { defined } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
-import type { Finding, FindingKind, MessageId, NodeId, RoomId } from '../../contract/index.ts';
+import type { FindingKind, MessageId, NodeId, RoomId, Violation, ViolationDetails } from '../../contract/index.ts';
 import { messageChecks } from './checks.ts';
 import type { ExcuseReason } from './excuses.ts';
-import type { AnomalyCounts, ExcusedCount, Grouping, MessageFinding, Pending } from './findings.ts';
-import { type MessageRecord, never } from './records.ts';
+import type { AnomalyCounts, ExcusedCount, Pending } from './findings.ts';
+import type { MessageKeys, Sighting } from './keys.ts';
+import { type MessageName, never } from './records.ts';
 
-/** A message that nobody sent has no record. */
-export type MessageName = Pick<MessageRecord, 'id' | 'isProbe'>;
-
-export interface Anomaly {
-  readonly check: keyof typeof messageChecks;
-  readonly message: MessageName;
-  /** The second message, if there is one: for example the one that overtook the first. */
-  readonly related?: MessageName | undefined;
+/** A violation without its text and its key. A large room has too many anomalies to describe each. */
+export interface Anomaly extends Omit<Sighting, 'nodes'> {
   readonly room: RoomId;
-  /** Undefined for the end of the history. */
-  readonly seq: number | undefined;
   /** For a message that a restart has taken from the history: that restart. The loss explains nothing before it. */
   readonly takenSeq?: number | undefined;
-  /** Without a `Grouping`, called only for the first anomaly of a finding. */
-  describe(): Pick<Finding, 'description' | 'difference'> & { readonly nodes: readonly (NodeId | undefined)[] };
+  describe(): Pick<ViolationDetails, 'description' | 'difference'> & {
+    readonly nodes: readonly (NodeId | undefined)[];
+  };
 }
 
-/** An anomaly is left out as a consequence if its message also has an anomaly of these kinds. */
+/** An anomaly is a consequence if its message also has an anomaly of these kinds. */
 export const causesOfKinds: Readonly<Partial<Record<FindingKind, readonly FindingKind[]>>> = {
   'not-delivered': ['lost', 'unexpected'],
   lost: ['unexpected'],
@@ -75,7 +69,9 @@ export class Anomalies {
     const byMessage = getOrCreate(this.#violated, kind, () => new Map<MessageId, readonly Anomaly[]>());
     const known = byMessage.get(anomaly.message.id) ?? [];
     const maxCount = repeatedKinds.has(kind) ? maxPerMessage : 1;
-    const rivals = known.filter((each) => claimOf(each) === claimOf(anomaly));
+    const ofClaim = known.filter((each) => claimOf(each) === claimOf(anomaly));
+    // Many members must not displace the final read, which decides the key.
+    const rivals = repeatedKinds.has(kind) ? ofClaim.filter(({ read }) => read === anomaly.read) : ofClaim;
     const lastKept = rivals[maxCount - 1];
     if (lastKept !== undefined && byEvent(lastKept, anomaly) <= 0) return;
     byMessage.set(anomaly.message.id, [...known.filter((each) => each !== lastKept), anomaly].sort(byEvent));
@@ -119,53 +115,59 @@ export class Anomalies {
     return Object.fromEntries(counts.filter(([, count]) => count > 0));
   }
 
-  /** One for each claim and group, in order of events. A finding describes a probe only if it affects no other message. */
-  findings(grouping?: Grouping<MessageFinding>): readonly MessageFinding[] {
-    const anomalies = [...this.#violated].flatMap(([kind, byMessage]) =>
-      [...byMessage.values()]
-        .flat()
-        .filter((anomaly) => !this.#isConsequence(kind, anomaly))
-        .sort((a, b) => probesLast(a, b) || byEvent(a, b)),
-    );
-    const names = grouping?.(anomalies.map((anomaly) => findingOf([anomaly]))) ?? anomalies.map(() => '');
-    const groups = new Map<string, Anomaly[]>();
-    for (const [index, anomaly] of anomalies.entries()) {
-      const name = names[index];
-      if (name !== undefined) getOrCreate(groups, `${claimOf(anomaly)} ${name}`, () => []).push(anomaly);
+  /** One for each anomaly, in order of events. Those of probes come last. `timeOf` also gets the end of the history. */
+  violations(keys: MessageKeys, timeOf: (seq: number | undefined) => number): readonly Violation[] {
+    const violations = new Map<Anomaly, Violation>();
+    for (const ofMessage of [...this.#violated.values()].flatMap((byMessage) => [...byMessage.values()])) {
+      const details = ofMessage.map(detailsOf);
+      const sightings = ofMessage.map((anomaly, index) => ({ ...anomaly, nodes: itemAt(details, index).nodes }));
+      for (const [index, anomaly] of ofMessage.entries()) {
+        const key = keys.of(itemAt(sightings, index), sightings);
+        violations.set(anomaly, { ...itemAt(details, index), key, atUs: timeOf(anomaly.seq) });
+      }
     }
-    assert(groups.size > 0 || anomalies.length === 0, 'a follow-up has a cause');
-    return Array.from(groups.values(), findingOf).sort(byEvent);
+    const inOrder = [...violations].sort(([one], [other]) => probesLast(one, other) || byEvent(one, other));
+    return inOrder.map(([anomaly, violation]) => {
+      const cause = this.#causeOf(anomaly);
+      if (cause === undefined) return violation;
+      // A second copy or an altered text is only the likely reason why a change goes wrong.
+      const isCertain = !['duplicated', 'altered'].includes(messageChecks[cause.check].kind);
+      return { ...violation, causedBy: { key: defined(violations.get(cause), 'the cause').key, isCertain } };
+    });
   }
 
   /** For a collection of missing deliveries and outcomes. */
   asPending(): Pending {
-    const unproven = this.causes.filter(({ seq }) => seq === undefined);
+    const { causes } = this;
+    const [first] = causes.toSorted((one, other) => byEvent(one, other) || probesLast(one, other));
+    const unproven = causes.filter(({ seq }) => seq === undefined);
     return {
-      first: this.findings()[0],
+      first: first && detailsOf(first),
       messageIds: new Set([...this.#violated.values()].flatMap((byMessage) => [...byMessage.keys()])),
       awaited: unproven.map((anomaly) => ({
         messageId: anomaly.message.id,
         check: anomaly.check,
-        finding: () => findingOf([anomaly]),
+        finding: () => detailsOf(anomaly),
       })),
     };
   }
 
   #causesOf(kind: FindingKind): Anomaly[] {
     const firsts = Array.from(this.#violated.get(kind)?.values() ?? [], (anomalies) => itemAt(anomalies, 0));
-    return firsts.filter((anomaly) => !this.#isConsequence(kind, anomaly));
+    return firsts.filter((anomaly) => this.#causeOf(anomaly) === undefined);
   }
 
-  #isConsequence(kind: FindingKind, { message, seq = never }: Anomaly): boolean {
-    return (causesOfKinds[kind] ?? []).some((causeKind) => {
-      const cause = this.#violated.get(causeKind)?.get(message.id)?.[0];
-      if (cause === undefined || this.#isConsequence(causeKind, cause)) return false;
+  #causeOf({ check, message, seq = never }: Anomaly): Anomaly | undefined {
+    const causeKinds = causesOfKinds[messageChecks[check].kind] ?? [];
+    const candidates = causeKinds.flatMap((kind) => this.#violated.get(kind)?.get(message.id)?.[0] ?? []);
+    return candidates.find((cause) => {
+      if (this.#causeOf(cause) !== undefined) return false;
       return cause.takenSeq === undefined || cause.takenSeq < seq;
     });
   }
 }
 
-/** The checks of one kind share a finding, except for those that a system can claim separately. */
+/** The checks of one kind share the anomalies that are kept, except for those that a system can claim separately. */
 function claimOf({ check }: Anomaly): string {
   const { kind } = messageChecks[check];
   return kind === 'out-of-order' || check === 'uniformity' ? check : kind;
@@ -175,8 +177,7 @@ function probesLast(a: Anomaly, b: Anomaly): number {
   return Number(a.message.isProbe) - Number(b.message.isProbe);
 }
 
-function findingOf(anomalies: readonly Anomaly[]): MessageFinding {
-  const { check, message, related, room, seq, describe } = itemAt(anomalies, 0);
+function detailsOf({ check, message, related, room, seq, describe }: Anomaly): Omit<Violation, 'key' | 'atUs'> {
   const { property, kind } = messageChecks[check];
   const { nodes, ...evidence } = describe();
   return {
@@ -184,12 +185,12 @@ function findingOf(anomalies: readonly Anomaly[]): MessageFinding {
     check,
     kind,
     room,
-    seq,
+    event: seq ?? never,
     ...evidence,
     nodes: [...new Set(nodes)].filter((node) => node !== undefined),
     messageId: message.id,
     ...(related !== undefined && { related: related.id }),
-    affectedMessageIds: [...new Set(anomalies.map((each) => each.message.id))],
+    affectedMessageIds: [message.id],
   };
 }
 

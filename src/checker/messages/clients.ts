@@ -2,6 +2,7 @@
  * Which clients are peers, and which have crashed. A client is correct unless it crashes and never returns (Cachin,
  * Guerraoui and Rodrigues, section 2.2). Nothing is checked here.
  */
+import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId } from '../../contract/index.ts';
 import { type MessageRecord, never, type Receiver } from './records.ts';
 
@@ -10,6 +11,12 @@ export class Clients {
   readonly stopped = new Set<NodeId>();
   /** By client, the event of its latest crash. */
   readonly crashSeqs = new Map<NodeId, number>();
+  /** By client, the events at which it has restarted, has reported a disconnect, or has joined a room with messages. */
+  readonly interruptionSeqs = new Map<NodeId, number[]>();
+
+  interrupted({ node, seq }: { readonly node: NodeId; readonly seq: number }): void {
+    getOrCreate(this.interruptionSeqs, node, () => []).push(seq);
+  }
 
   isPeer(node: NodeId | undefined): boolean {
     return node !== undefined && this.peers.has(node);

@@ -1,38 +1,21 @@
 /** The output of the message checker: findings and counts. Only the judge turns them into a verdict. */
-import type { Finding, FindingKind, MessageId } from '../../contract/index.ts';
+import type { FindingKind, MessageId, Violation, ViolationDetails } from '../../contract/index.ts';
 import type { ExcuseReason } from './excuses.ts';
 import type { Ledger } from './ledger.ts';
 import type { Outage } from './outages.ts';
-
-/**
- * Gets a finding for each anomaly, and names the group of each. Those of one kind and group become one finding. One
- * without a group is a follow-up of another, and is left out.
- */
-export type Grouping<Single> = (findings: readonly Single[]) => readonly (string | undefined)[];
-
-/** All violations of one kind and group. Everything but `affectedMessageIds` describes the first. */
-export interface MessageFinding extends Finding {
-  readonly property: string;
-  readonly check: string;
-  readonly kind: FindingKind;
-  readonly messageId: MessageId;
-  readonly affectedMessageIds: readonly MessageId[];
-  /** The event that shows the violation; undefined for the end of the history. */
-  readonly seq: number | undefined;
-}
 
 /** A missing delivery or outcome that may still arrive: no event proves its loss. */
 export interface AwaitedMessage {
   readonly messageId: MessageId;
   readonly check: string;
   /** Costs a pass over the room's receivers. */
-  finding(): MessageFinding;
+  finding(): ViolationDetails;
 }
 
 /** The deliveries and outcomes that would be findings if the history ended now. */
 export interface Pending {
-  /** The earliest one. A proven loss has a `seq`, and comes before all awaited messages. */
-  readonly first: MessageFinding | undefined;
+  /** The earliest one. A proven loss comes before all awaited messages. */
+  readonly first: ViolationDetails | undefined;
   /** The messages of all, proven or not. */
   readonly messageIds: ReadonlySet<MessageId>;
   readonly awaited: readonly AwaitedMessage[];
@@ -68,9 +51,12 @@ export interface MessageCounts {
 export type Persistence = 'not-claimed' | 'not-exercised' | 'tested' | 'untestable';
 
 export interface MessageFindings {
-  /** In order of events. */
-  readonly findings: readonly MessageFinding[];
-  /** The checks of all violations. A finding names only one check, and may hide others as its consequences. */
+  /**
+   * One for each message and receiver, in order of events. Those of probes come last. `event` is a `seq`, or `never` for
+   * the end of the history. Costs a description of each.
+   */
+  violations(): readonly Violation[];
+  /** The checks of all violations. A finding names only one check. */
   readonly failedChecks: readonly string[];
   readonly counts: MessageCounts;
   readonly persistence: Persistence;

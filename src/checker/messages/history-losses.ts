@@ -44,8 +44,9 @@ export class HistoryLosses {
   }
 
   /** The same server may have lost the message in the same way before. */
-  #findRestart({ sentSeq }: MessageRecord, untilSeq: number): Fault | undefined {
-    const crashes = this.#faults.crashes.filter(({ startSeq, endSeq }) => endSeq > sentSeq && startSeq < untilSeq);
+  #findRestart(message: MessageRecord, untilSeq: number): Fault | undefined {
+    const onPath = this.#faults.on({ message, receivers: [] }).filter(({ scope }) => scope === 'crash');
+    const crashes = onPath.filter(({ startSeq, endSeq }) => endSeq > message.sentSeq && startSeq < untilSeq);
     const last = crashes.at(-1);
     if (last === undefined) return undefined;
     const isPowerLoss = (crash: Fault) => crash.node !== undefined && this.#options.lostPower?.(crash.node, crash);

@@ -10,7 +10,7 @@ import {
   Sequence,
 } from './records.ts';
 
-type MemberEvent = EventOf<
+export type MemberEvent = EventOf<
   'joined' | 'joining' | 'leaving' | 'left' | 'stuck' | 'subscribed' | 'unsubscribed' | 'resumed'
 >;
 

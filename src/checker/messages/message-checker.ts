@@ -7,8 +7,14 @@
 
 import { assert, defined } from '../../base/assert.ts';
 import { getOrCreate } from '../../base/maps.ts';
-import { allowsMissedMessages, type Finding, type MessageId, type NodeId, type RoomId } from '../../contract/index.ts';
-import { Anomalies, type Anomaly, type MessageName } from './anomalies.ts';
+import {
+  allowsMissedMessages,
+  type MessageId,
+  type NodeId,
+  type RoomId,
+  type ViolationDetails,
+} from '../../contract/index.ts';
+import { Anomalies, type Anomaly } from './anomalies.ts';
 import { setCauses, takeCauses } from './causality.ts';
 import { deletionOf, isChange, type Version, versionWith } from './changes.ts';
 import { Clients } from './clients.ts';
@@ -16,13 +22,14 @@ import { describeDifference, firstDifference } from './difference.ts';
 import type { Causes, EventOf, HistoryEvent, MessageCopy, Moment } from './events.ts';
 import { type Excuse, excuseByFault, type Facts, isUnanswered, mayBeRetried } from './excuses.ts';
 import { FaultLog } from './fault-log.ts';
-import type { Grouping, MessageFinding, MessageFindings, Pending, Persistence } from './findings.ts';
+import type { MessageFindings, Pending, Persistence } from './findings.ts';
 import { HistoryLosses } from './history-losses.ts';
+import { MessageKeys } from './keys.ts';
 import { LatencyCheck } from './latency.ts';
 import { isClean, LedgerBuilder } from './ledger.ts';
 import { ListCheck } from './lists.ts';
 import { type Accounts, describeCommit, LossCheck } from './losses.ts';
-import { changeMembership, receiverOf, restartClient } from './memberships.ts';
+import { changeMembership, type MemberEvent, receiverOf, restartClient } from './memberships.ts';
 import { OrderCheck } from './order.ts';
 import { OutageMeter } from './outages.ts';
 import { PersistenceEvidence } from './persistence.ts';
@@ -31,6 +38,7 @@ import {
   Change,
   commit,
   type MessageCheckerOptions,
+  type MessageName,
   MessageRecord,
   nameOfMessage,
   never,
@@ -227,6 +235,7 @@ export class MessageChecker {
         this.#stopped(event);
         break;
       case 'disconnected':
+        this.#clients.interrupted(event);
         this.#checkOverdue(event);
         break;
       case 'fault':
@@ -247,9 +256,17 @@ export class MessageChecker {
         break;
       }
       default:
-        if (event.type === 'joining' || event.type === 'leaving') this.#membershipChangesUs.set(event.node, event.atUs);
-        changeMembership(this.#room(event.room), event, this.#options, this.#membershipChangesUs.get(event.node));
+        this.#membershipChanged(event);
     }
+  }
+
+  #membershipChanged(event: MemberEvent): void {
+    const { type, node, atUs } = event;
+    const room = this.#room(event.room);
+    const isJoin = type === 'joining' || type === 'joined';
+    if (isJoin && room.messages.length > 0) this.#clients.interrupted(event);
+    if (type === 'joining' || type === 'leaving') this.#membershipChangesUs.set(node, atUs);
+    changeMembership(room, event, this.#options, this.#membershipChangesUs.get(node));
   }
 
   get hasConfirmedRemoval(): boolean {
@@ -284,14 +301,9 @@ export class MessageChecker {
 
   /**
    * `isFinished`: all pending messages have had enough time to arrive. Changes nothing, so more events may follow.
-   * The messages of `otherFindings`, those of invariants, are not counted as excused too. Without `grouping`, each kind
-   * gives one finding.
+   * The messages of `otherFindings`, those of invariants, are not counted as excused too.
    */
-  findings(
-    isFinished: boolean,
-    otherFindings: readonly Finding[] = [],
-    grouping?: Grouping<MessageFinding>,
-  ): MessageFindings {
+  findings(isFinished: boolean, otherFindings: readonly ViolationDetails[] = []): MessageFindings {
     const anomalies = new Anomalies(this.#anomalies);
     const ledger = this.#account(isFinished ? 'finished' : 'unfinished', anomalies).close(this.#pairCount);
     this.#writeOffs.addRepaired(anomalies);
@@ -299,8 +311,9 @@ export class MessageChecker {
     if (isClean(ledger)) assert(!this.#hasFailedProbe, 'the ledger shows the probe that a stuck receiver lacks');
     for (const { kind, messageId } of otherFindings) if (kind && messageId) anomalies.withdrawExcuses(kind, messageId);
     const messages = [...this.#messages.values()];
+    const timeOf = (seq: number | undefined) => (seq === undefined ? this.#nowUs : (this.#options.timeOf(seq) ?? 0));
     return {
-      findings: anomalies.findings(grouping),
+      violations: () => anomalies.violations(new MessageKeys(this.#facts), timeOf),
       failedChecks: [...anomalies.failedChecks].sort(),
       counts: {
         sent: messages.length,
@@ -432,6 +445,7 @@ export class MessageChecker {
   }
 
   #restarted(event: EventOf<'restarted'>): void {
+    this.#clients.interrupted(event);
     this.#clients.crashSeqs.set(event.node, event.seq);
     this.#versions.restarted(this.#rooms.values(), event);
     this.#lists.restart(event);
@@ -866,14 +880,23 @@ export class MessageChecker {
   #report(
     check: Anomaly['check'],
     message: MessageName,
-    { node, copy, room, seq, takenSeq }: Pick<Anomaly, 'room' | 'seq' | 'takenSeq'> & Witnesses,
+    { node, copy, extent, room, seq, takenSeq }: Pick<Anomaly, 'room' | 'seq' | 'takenSeq'> & Witnesses,
     text: (message: string, node: string) => string,
   ): void {
     const describe = () => ({
       description: text(nameOfMessage(message.id), node === undefined ? '' : this.#options.nameOfNode(node)),
       nodes: [node, copy],
     });
-    this.#anomalies.add({ check, message, room, seq, takenSeq, describe });
+    const reader = copy === undefined ? 'new-reader' : 'one-copy';
+    this.#anomalies.add({
+      check,
+      message,
+      room,
+      seq,
+      takenSeq,
+      read: extent === 'final' ? reader : undefined,
+      describe,
+    });
   }
 }
 
@@ -881,6 +904,7 @@ export class MessageChecker {
 interface Witnesses {
   readonly node: NodeId | undefined;
   readonly copy?: NodeId;
+  readonly extent?: EventOf<'read'>['extent'];
 }
 
 /** No message can pass through the system in no time. */

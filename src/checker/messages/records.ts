@@ -129,6 +129,9 @@ export class MessageRecord {
   }
 }
 
+/** A message that nobody sent has no record. */
+export type MessageName = Pick<MessageRecord, 'id' | 'isProbe'>;
+
 /** An edit or a deletion. Like a message, it has a sender, an outcome, and faults on its path. */
 export class Change extends MessageRecord {
   readonly kind: 'edit' | 'delete';

@@ -49,7 +49,7 @@ function acceptFailures(
   for (const { file, failure } of withoutAllowedExits(files.map((file) => ({ file, failure: readAcceptable(file) })))) {
     const scenarioFile = writableScenarioOf(failure, file);
     const path = realpathSync(scenarioFile);
-    const entry = { finding: failure.violation.signature, faults: failure.faults, reason: reason.trim() };
+    const entry = { finding: failure.violation.key, faults: failure.faults, reason: reason.trim() };
     const added = addKnown(editedTexts.get(path) ?? readScenario(scenarioFile), scenarioFile, entry);
     if (added.change !== 'none') editedTexts.set(path, added.text);
     lines.push(...changeLines(added, scenarioFile));
@@ -84,8 +84,8 @@ function readAcceptable(file: string): Failure {
     const remedy = 'to live with its bug again, delete the regression, and accept the failure of a new search';
     throw InputError.of(file, 'is a regression, and no known finding excuses a regression', remedy);
   }
-  if (!isOneLine(failure.violation.signature))
-    throw InputError.of(file, 'the signature is not one line of text', 'use the file as tutti wrote it');
+  if (!isOneLine(Object.values(failure.violation.key).join()))
+    throw InputError.of(file, 'the key is not one line of text', 'use the file as tutti wrote it');
   return failure;
 }
 

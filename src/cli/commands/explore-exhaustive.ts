@@ -122,7 +122,7 @@ function saveFailures({ found }: SearchResult, output: OutputFolder): Exhaustive
   return found.map(({ failure, prepared }) => {
     const replayed = replay(failure, prepared);
     // These runs have no seed, so the file is named after the violated check.
-    const { check } = itemAt(replayed.result.violations, 0);
+    const { check } = itemAt(replayed.result.findings, 0);
     const preferredName = failureFileName(failure, { ...fileNamePartsOf(prepared), run: check });
     const name = availableFileName(output.path, preferredName, failure);
     output.write(name, failureText(failure));

@@ -202,10 +202,10 @@ function replayJson(
     counterexample,
     copiesBeforeLoss,
     timeline: stepsJson(listing ?? timeline),
-    otherFindings: changes.otherFindings.map(({ violations, timeline }) => {
-      const violation = itemAt(violations, 0);
-      const { signature, description } = violation;
-      return { kind: kindOfFinding(violation), signature, description, timeline: stepsJson(timeline) };
+    otherFindings: changes.otherFindings.map(({ findings, timeline }) => {
+      const violation = itemAt(findings, 0);
+      const { key, description } = violation;
+      return { kind: kindOfFinding(violation), key, description, timeline: stepsJson(timeline) };
     }),
   };
 }

@@ -1,11 +1,12 @@
 /**
  * `tutti run`: explores one scenario after another with the given seeds, in this thread, and shrinks nothing. Prints
- * each signature as soon as it is found, and each scenario as soon as it is done.
+ * each key as soon as it is found, and each scenario as soon as it is done.
  */
 
 import { dirname } from 'node:path';
 import { InputError } from '../../api/inputs.ts';
 import { defined } from '../../base/assert.ts';
+import { isSameKey } from '../../contract/finding-key.ts';
 import { markOutputFile } from '../../files/output-marker.ts';
 import { runOptionsOf } from '../../harness/prepare.ts';
 import type { ExitCode } from '../../judge/exit-codes.ts';
@@ -25,7 +26,7 @@ import {
 import type { PageRun } from '../../report/pictures/findings.ts';
 import type { Markup } from '../../report/pictures/markup.ts';
 import { section } from '../../report/sections.ts';
-import { type Batch, labelOfRun, type RunResult, signatureOf, withEachSignatureFirst } from '../../run/index.ts';
+import { type Batch, firstKeyOf, labelOfRun, type RunResult, withEachKeyFirst } from '../../run/index.ts';
 import { formatError, type ScenarioError } from '../../scenario/index.ts';
 import type { FoundFailure } from '../../search/entries.ts';
 import { defaultOptions, type ExplorationOptions, explore } from '../../search/explore.ts';
@@ -209,13 +210,13 @@ function drawOnlyRun(
 ): void {
   const [run] = toDraw;
   if (run === undefined) return;
-  const entry = summaries[0]?.failures.find(({ signature }) => signature === run.signature);
+  const entry = summaries[0]?.failures.find(({ key }) => isSameKey(key, run.key));
   writePictures({ ...run, file: entry && output.pathOf(entry.file.name) }, request, terminal);
 }
 
 function picturesOf({ failures }: ExplorationSummary, { toDraw, screens }: RunOutcome) {
-  const hasEntry = ({ signature, result }: PageRun & RunToDraw) =>
-    failures.some((entry) => entry.signature === signature && entry.testCase.name === result.scenario);
+  const hasEntry = ({ key, result }: PageRun & RunToDraw) =>
+    failures.some((entry) => isSameKey(entry.key, key) && entry.testCase.name === result.scenario);
   return { screens, otherRuns: toDraw.filter((run) => !hasEntry(run)) };
 }
 
@@ -292,22 +293,22 @@ function checkOutputs(
   );
 }
 
-/** The first run of each signature. If the command makes only one run, that one. */
+/** The first run of each key. If the command makes only one run, that one. */
 function runsToDraw(one: ScenarioRuns, { runs }: Batch, isOnlyRun: boolean, request: RunRequest): RunOutcome['toDraw'] {
   // A variation has another scenario and schedule. `tutti replay` saves it as a failure, which can be drawn.
   const drawable = one.regression === undefined ? runs : runs.filter(({ seed }) => seed === one.runs[0]?.seed);
   const findings = drawable.flatMap((run, nth) => {
     const planned = defined(one.runs[nth], 'the plan of a run');
-    return withEachSignatureFirst(run).map((result) => ({ result, signature: signatureOf(result), planned }));
+    return withEachKeyFirst(run).map((result) => ({ result, key: firstKeyOf(result), planned }));
   });
-  const signatures = findings.map(({ signature }) => signature);
-  return findings.flatMap(({ result, signature, planned }, nth) => {
-    if (!isOnlyRun && (signature === undefined || signatures.indexOf(signature) < nth)) return [];
+  const keys = findings.map(({ key }) => key);
+  return findings.flatMap(({ result, key, planned }, nth) => {
+    if (!isOnlyRun && (key === undefined || keys.findIndex((each) => isSameKey(each, key)) < nth)) return [];
     const schedule = one.regression?.failureFile.failure.schedule ?? scheduleOfSeed(planned.seed);
     const options = runOptionsOf(scenarioOfRun(one.prepared, planned), schedule);
     const command = commandLine(rerunOf(one, result, request));
     const folder = one.prepared.folder ?? dirname(one.prepared.file);
-    return { options, folder, result, signature, command };
+    return { options, folder, result, key, command };
   });
 }
 

@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 import { InputError } from '../../api/inputs.ts';
+import { describeKey } from '../../checker/index.ts';
 import { changesSinceRecording } from '../../failures/changes.ts';
 import type { ExplainedFailure, Failure } from '../../failures/failure.ts';
 import { failureText } from '../../failures/file.ts';
@@ -80,7 +81,7 @@ function shrinkAndReport(
       printJson({ ...common, exitCode: ExitCode.diverged, counterexample: null }, terminal);
     } else {
       const advice = `to see where the run differs: ${commandLine({ command: 'replay', file })}`;
-      const lines = [`${file} no longer has the finding "${failure.violation.signature}"; ${advice}`];
+      const lines = [`${file} no longer has the finding "${describeKey(failure.violation.key)}"; ${advice}`];
       terminal.print([...lines, ...changesSinceRecordingSection(changes, file, terminal.colors)].join('\n'));
     }
     return ExitCode.diverged;

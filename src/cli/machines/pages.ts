@@ -1,5 +1,7 @@
 /** `replay --screens` and `replay --playwright`: what the users in browsers have seen. */
+
 import { InputError } from '../../api/inputs.ts';
+import { type FindingKey, isSameKey } from '../../contract/finding-key.ts';
 import { timelineOf } from '../../explain/causes.ts';
 import { markOutputFile } from '../../files/output-marker.ts';
 import { requireWritable, writeAtomically } from '../../files/write.ts';
@@ -48,7 +50,7 @@ export function writeScreens(
   const { result, execution, moment } = planMoment(opened, until, terminal);
   const report = failureReportOf({ ...result, timeline: timelineOf(traceOf(execution), result) });
   terminal.progress(`${given}  taking the screens`);
-  const isOfFinding = until === undefined && result.violations.length > 0;
+  const isOfFinding = until === undefined && result.findings.length > 0;
   const picture = drawScreens(options, report, isOfFinding ? undefined : moment);
   if (picture === undefined) throw InputError.of('--screens', 'the run has no page at that moment', noPageRemedy);
   writeAtomically(file, [picture.text]);
@@ -83,15 +85,15 @@ export function writeTraces(
       terminal.print(`wrote ${output.pathOf(name)}`);
     }
   }
-  terminal.print(outcomeText(result, failure?.violation.signature, terminal));
+  terminal.print(outcomeText(result, failure?.violation.key, terminal));
   terminal.print('to open a trace: npx playwright-core show-trace FILE');
   return ExitCode.ok;
 }
 
-function outcomeText({ violations }: RunResult, signature: string | undefined, { colors }: Terminal): string {
-  const [first] = violations;
+function outcomeText({ findings }: RunResult, key: FindingKey | undefined, { colors }: Terminal): string {
+  const [first] = findings;
   const found = first === undefined ? 'no finding' : `this finding:\n  ${findingHeadline(first, colors)}`;
-  if (signature === undefined) return `the traced run has ${found}`;
-  if (first?.signature === signature) return `the traced run still has ${found}`;
+  if (key === undefined) return `the traced run has ${found}`;
+  if (isSameKey(first?.key, key)) return `the traced run still has ${found}`;
   return `tracing has changed the timing, so give a later start with --until. The traced run has ${first ? 'only ' : ''}${found}`;
 }

@@ -3,7 +3,7 @@
  * execution, because changed code may move the violation and the end of the run.
  */
 import { InputError } from '../../api/inputs.ts';
-import { compressCheckpoints, eventCount, type Failure, firstDifference, violationOf } from '../../failures/failure.ts';
+import { compressCheckpoints, eventCount, type Failure, firstDifference } from '../../failures/failure.ts';
 import { formatTimestamp } from '../../report/format.ts';
 import type { ExecutionOptions } from '../../run/execution.ts';
 import { type Execution, type RunOptions, runWithDetails } from '../../run/index.ts';
@@ -84,7 +84,7 @@ export function planMoment(
     runWithDetails(options, { tracer: { record }, checkpoints: { every: 1 }, onStart }),
   );
   const { simulator } = execution;
-  const violation = violationOf(result, simulator);
+  const [violation] = result.findings;
   const moment = until ?? { event: violation?.event ?? result.events };
   if (until !== undefined) requireWithinRun(moment, simulator);
   const isEnd = until === undefined && violation === undefined;

@@ -1,20 +1,14 @@
-/** Tells apart the findings about edits and deletions: whose message it is, and whether an edit has reached the client. */
+/** Finds out whether a missed edit has reached the client. */
 import { itemAt } from '../../base/lists.ts';
 import type { Violation } from '../../contract/index.ts';
 import { mentions } from '../trace/mentions.ts';
 import { type Evidence, type Explanation, withFacts } from './explanation.ts';
 import type { Trail } from './trails.ts';
 
-/** `phrase` is that of the finding's check. */
-export function explainDivergence(
-  { trails }: Evidence,
-  violation: Violation,
-  trail: Trail,
-  phrase: string,
-): Explanation {
+export function explainDivergence({ trails }: Evidence, violation: Violation, trail: Trail): Explanation {
   const { check, related = '', event, description } = violation;
   const victim = itemAt(violation.nodes, 0);
-  if (victim === trail.sender) return { signature: `${phrase} (its own message)` };
+  if (victim === trail.sender) return {};
   // The users of one process may share a connection.
   if (check !== 'edit-missed' || trails.isUnreadable || trails.processOf(victim) !== victim) return {};
   // An edit has the id of its message too.
@@ -28,5 +22,5 @@ export function explainDivergence(
   const after = reports.at(-1)?.message.bytes;
   if (before !== undefined && after !== undefined && Buffer.compare(before, after) !== 0) return {};
   const fact = `${trails.nameOf(victim)} has read that edit from ${trails.nameOf(carrier.from)}`;
-  return { signature: 'a client reads an edit, and does not show it', describe: () => withFacts(description, fact) };
+  return { describe: () => withFacts(description, fact) };
 }

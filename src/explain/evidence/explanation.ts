@@ -35,8 +35,6 @@ export class Evidence {
 }
 
 export interface Explanation {
-  /** Undefined if the trace adds nothing to the phrase of the finding's check. */
-  readonly signature?: string | undefined;
   /** The checker's description, with the facts of the trace. It may cost a pass over the trace. */
   describe?(): string;
 }

@@ -1,12 +1,9 @@
-/**
- * Explains a message that is lost or not delivered. The signature leaves out the facts that depend on where a fault
- * has met the message, such as the last holder for a client that was away. The headline has them.
- */
+/** Explains a message that is lost or not delivered. */
 
 import { printable } from '../../base/escape.ts';
 import { itemAt } from '../../base/lists.ts';
 import type { Violation } from '../../contract/index.ts';
-import type { DiskFate, PowerLoss, Weakness } from './disks.ts';
+import type { DiskFate, Weakness } from './disks.ts';
 import { type Evidence, type Explanation, withFacts } from './explanation.ts';
 import { describeDrop, describeHolder, droppingRead, lastHolder, type Miss } from './last-holder.ts';
 import { lastReadBy, type Report, type Trail, type Trails } from './trails.ts';
@@ -22,23 +19,17 @@ export function explainMissing(evidence: Evidence, violation: Violation, whole: 
   const { nodes, kind, description, event } = violation;
   const victim = itemAt(nodes, 0);
   const untilIndex = trails.endOfWait(victim, event);
-  // A later situation may bring the message. That must not change the signature.
+  // A later situation may bring the message. That must not change the headline.
   const arrivesLater = whole.reports.some(({ node, index }) => node === victim && index >= untilIndex);
   const isRepaired = arrivesLater && !trails.isNewReader(victim);
   const miss = { trail: isRepaired ? trailUntil(whole, untilIndex) : whole, victim, untilIndex };
   const [, copy] = nodes;
-  if (trails.isNewReader(victim) && copy !== undefined) {
-    const lack = kind === 'lost' ? 'lacks a message that another copy has' : 'lags behind another copy';
-    return { signature: `a copy of ${trails.programOf(copy)} ${lack}` };
-  }
+  if (trails.isNewReader(victim) && copy !== undefined) return {};
   if (kind === 'lost') {
     const fate = isRepaired ? undefined : evidence.disks.fateOf(whole.message.id);
     return explainLost(evidence, description, miss, fate);
   }
-  return {
-    signature: signatureOfMiss(evidence, violation, miss),
-    describe: () => withFacts(description, describeWay(evidence, miss)),
-  };
+  return { describe: () => withFacts(description, describeWay(evidence, miss)) };
 }
 
 function trailUntil(trail: Trail, untilIndex: number): Trail {
@@ -59,22 +50,6 @@ export function describeWay({ trails, reconnects }: Evidence, miss: Miss): strin
   return withFacts(`${trails.nameOf(victim)} reconnected at that time`, way);
 }
 
-function signatureOfMiss({ trails, reconnects }: Evidence, { check }: Violation, miss: Miss): string | undefined {
-  const { trail, victim, untilIndex } = miss;
-  const dropped = droppingRead(trails, miss);
-  // A client may crash with a message in hand. It is then the catch-up that leaves the message out.
-  const isDropped = dropped !== undefined && !reconnects.isBetween(victim, dropped.readIndex, untilIndex);
-  if (isDropped) return `${trails.programOf(dropped.to)} reads a message, and does not deliver it`;
-  if (check !== 'undelivered') return undefined;
-  const shown = trail.reports.filter(({ node }) => node === victim);
-  if (shown.some(({ isPending }) => !isPending)) return 'a message vanishes from the list of a client';
-  if (shown.length > 0) return 'a client shows a delivered message only as pending';
-  if (trails.isUnreadable) return undefined;
-  if (reconnects.isAround(trail, victim, untilIndex)) return 'a client that reconnects misses a message';
-  const holder = lastHolder(trails, miss);
-  return holder && `a connected client misses a message that gets as far as ${trails.programOf(holder.node)}`;
-}
-
 function explainLost(evidence: Evidence, description: string, miss: Miss, fate: DiskFate | undefined): Explanation {
   const { trails } = evidence;
   const { reports, sender } = miss.trail;
@@ -89,10 +64,7 @@ function explainLost(evidence: Evidence, description: string, miss: Miss, fate: 
   const crash = trails.crashOf(miss.victim);
   if (crash !== undefined && (fate === undefined || fate.state === 'stored')) {
     const fact = `${trails.nameOf(miss.victim)} crashed with ${printable(crash.detail)}`;
-    return {
-      signature: `${trails.programOf(miss.victim)} crashes ${crash.origin}`,
-      describe: () => withFacts(description, fate && describeFate(trails, fate), fact),
-    };
+    return { describe: () => withFacts(description, fate && describeFate(trails, fate), fact) };
   }
   const describe = () => {
     const isTaken = fate?.state === 'power-loss' || fate?.state === 'disk-lost';
@@ -100,27 +72,7 @@ function explainLost(evidence: Evidence, description: string, miss: Miss, fate: 
     const way = wasDelivered && !trails.isNewReader(miss.victim) ? undefined : describeWay(evidence, miss);
     return withFacts(description, fate && describeFate(trails, fate), isTaken ? undefined : way);
   };
-  return { signature: signatureOfLoss(trails, miss, fate, wasDelivered), describe };
-}
-
-function signatureOfLoss(trails: Trails, miss: Miss, fate: DiskFate | undefined, wasDelivered: boolean) {
-  const loss = wasDelivered ? 'a new reader misses a delivered message' : 'no client gets a message';
-  if (fate === undefined || fate.state === 'never-written') {
-    if (wasDelivered) return fate === undefined ? loss : `${loss} that was never on a disk`;
-    const holder = droppingRead(trails, miss)?.to ?? lastHolder(trails, miss)?.node;
-    return holder === undefined ? loss : `${loss} that gets as far as ${trails.programOf(holder)}`;
-  }
-  // Several programs may have it, and a queue among them only for a while.
-  if (fate.state === 'stored') return `${loss} that a disk still has`;
-  const program = trails.programOf(fate.node);
-  if (fate.state === 'power-loss') return signatureOfPowerLoss(trails, fate);
-  if (fate.state === 'disk-lost') return `a message is lost with a disk of ${program}`;
-  return `a message vanishes from the disk of ${program}`;
-}
-
-function signatureOfPowerLoss(trails: Trails, { node, weakness }: PowerLoss): string {
-  const file = `a file of ${trails.programOf(node)}`;
-  return `a power loss takes a message from ${weakness === undefined ? file : `${file} ${weaknesses[weakness]}`}`;
+  return { describe };
 }
 
 /**
@@ -141,7 +93,7 @@ export function explainByLoss(
   const wasPassedOn = trail.carriers.some(({ to, index }) => trails.isClient(to) && trails.timeOf(index) <= loss.atUs);
   if (!wasPassedOn) return undefined;
   const fact = `${id} was passed on, and then ${describeFate(trails, loss)}`;
-  return { signature: signatureOfPowerLoss(trails, loss), describe: () => withFacts(description, fact) };
+  return { describe: () => withFacts(description, fact) };
 }
 
 function describeFate(trails: Trails, fate: DiskFate): string {

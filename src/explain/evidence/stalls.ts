@@ -1,4 +1,4 @@
-/** Adds the facts of the trace to the headline of an exit or a stuck run. Their signatures need no trace. */
+/** Adds the facts of the trace to the headline of an exit or a stuck run. */
 
 import { itemAt, partitionPoint } from '../../base/lists.ts';
 import type { Violation } from '../../contract/index.ts';

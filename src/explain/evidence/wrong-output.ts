@@ -11,10 +11,7 @@ export function explainDuplicate({ trails }: Evidence, violation: Violation, tra
   const { sender } = trail;
   const victim = itemAt(nodes, 0);
   const name = trails.nameOf(victim);
-  const explanation = (signature: string, fact?: string) => ({
-    signature,
-    describe: () => withFacts(description, fact),
-  });
+  const explanation = (fact: string) => ({ describe: () => withFacts(description, fact) });
   if (trails.isUnreadable) return {};
   const untilIndex = trails.endOf(event);
   const reports = trail.reports.filter(({ node, index }) => node === victim && index < untilIndex);
@@ -25,36 +22,26 @@ export function explainDuplicate({ trails }: Evidence, violation: Violation, tra
   const uploads = trails.uploadsOf(trail, untilIndex);
   const isRetried = uploads.length > 1 && (isForAll || isInOneQueue);
   // A sender has its first copy without a read.
-  if (isReadOnce && !(isRetried && victim === sender))
-    return explanation(
-      `${trails.programOf(victim)} delivers a message twice that it reads once`,
-      `${name} read it once`,
-    );
+  if (isReadOnce && !(isRetried && victim === sender)) return explanation(`${name} read it once`);
   if (isRetried) {
     const fact = `${trails.nameOf(sender)} sent it ${uploads.length} times`;
-    return explanation('a message that its sender retries is delivered twice', fact);
+    return explanation(fact);
   }
-  if (isInOneQueue) return explanation('two consumers get the same message');
+  if (isInOneQueue) return {};
   if (first === undefined && victim === sender)
-    return explanation(
-      'a sender gets its own message twice',
-      `${name} delivered it before any server had sent it back`,
-    );
+    return explanation(`${name} delivered it before any server had sent it back`);
   if (first === undefined || second === undefined) return {};
   const server = trails.nameOf(second.from);
   if (isForAll && trail.reports.some(({ node }) => trails.isNewReader(node))) {
     const ofReader = trails.isNewReader(victim) ? '' : ', and a new reader got it twice too';
     const fact = `${trails.nameOf(sender)} sent it once${ofReader}`;
-    return explanation('a message that was sent once is delivered twice', fact);
+    return explanation(fact);
   }
   // Another mention of the id, in this write or an earlier one, may be a copy or only a reference.
   if (first === second) return {};
   if (first.connection !== second.connection)
-    return explanation(
-      'a client gets a message again on another connection',
-      `${name} read it from ${server} on each of two connections`,
-    );
-  return explanation('a client gets a message twice on one connection', `${server} sent it twice on one connection`);
+    return explanation(`${name} read it from ${server} on each of two connections`);
+  return explanation(`${server} sent it twice on one connection`);
 }
 
 /** The writes that have brought the two copies of a message. One read may get two writes, and one list two reads. */
@@ -110,15 +97,6 @@ interface Inversion {
 
 /** `early` has overtaken `late` at the first node of the finding. A second node has the opposite order. */
 export function explainOrder({ trails }: Evidence, violation: Violation, late: Trail, early: Trail): Explanation {
-  const explanation = explainInversion(trails, violation, late, early);
-  // Whether a list shows the order of its reads depends on where its pages end. Only the headline can name a program.
-  const isInList = violation.nodes.some((node) => trails.showsList(node));
-  if (isInList || explanation.signature === undefined) return { ...explanation, signature: undefined };
-  // A waiver for one claim about the order must not cover another.
-  return { ...explanation, signature: `${explanation.signature} (${violation.check})` };
-}
-
-function explainInversion(trails: Trails, violation: Violation, late: Trail, early: Trail): Explanation {
   const { description, nodes, check } = violation;
   const [victim = 0, witness] = nodes;
   const inversionAt = (client: NodeId, first: Trail, second: Trail) => {
@@ -135,30 +113,18 @@ function explainInversion(trails: Trails, violation: Violation, late: Trail, ear
   if (inversion === undefined) return {};
   const { node, cause } = inversion;
   const name = trails.nameOf(node);
-  const program = trails.programOf(node);
   const [first, second] = (isAtWitness ? [late, early] : [early, late]).map(({ message }) => message.id);
-  const explanation = (signature: string, fact: string) => ({
-    signature,
-    describe: () => withFacts(description, fact),
-  });
+  const explanation = (fact: string) => ({ describe: () => withFacts(description, fact) });
   if (cause === 'raced') {
-    const signature = `messages of ${program} overtake each other on two connections`;
-    return explanation(signature, `${name} wrote ${second} first, but ${first} overtook it on another connection`);
+    return explanation(`${name} wrote ${second} first, but ${first} overtook it on another connection`);
   }
   if (node === late.sender && check === 'sender-order' && cause === 'swapped' && wroteFirst(early, late)) {
     const swap = `${name} was asked for ${second} first, and wrote it after ${first}`;
-    return {
-      signature: `${program} sends its messages in the wrong order`,
-      describe: () => `${trails.nameOf(victim)} got ${second} after ${first}: ${swap}`,
-    };
+    return { describe: () => `${trails.nameOf(victim)} got ${second} after ${first}: ${swap}` };
   }
-  if (trails.isClient(node))
-    return explanation(
-      `${program} delivers messages in another order than it reads them`,
-      `${name} read ${second} first`,
-    );
+  if (trails.isClient(node)) return explanation(`${name} read ${second} first`);
   const fact = `${name} is the first program that wrote ${first} before ${second}`;
-  return explanation(`${program} passes messages on in the wrong order`, fact);
+  return explanation(fact);
 }
 
 function wroteFirst(one: Trail, other: Trail): boolean {
@@ -223,11 +189,5 @@ export function explainAlteration({ trails }: Evidence, violation: Violation, tr
   if (next !== undefined && !has(next, report.message)) return {};
   const node = next?.from ?? victim;
   const action = next === undefined ? 'read the original text' : 'is the first program that wrote the altered text';
-  // The last server may have framed the text so that no client can read it, as with a line break in an event stream.
-  const change =
-    next === undefined ? 'reads the original text of a message, and delivers another' : 'alters the text of a message';
-  return {
-    signature: `${trails.programOf(node)} ${change}`,
-    describe: () => withFacts(violation.description, `${trails.nameOf(node)} ${action}`),
-  };
+  return { describe: () => withFacts(violation.description, `${trails.nameOf(node)} ${action}`) };
 }

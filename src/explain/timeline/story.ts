@@ -8,7 +8,7 @@ import { indexOfId } from '../trace/mentions.ts';
 import type { Transfer } from '../trace/transfers.ts';
 
 /** A violation without its text and the names of the broken rule, or the end of a stuck run. */
-export type TimelineFinding = Omit<Violation, 'property' | 'check' | 'description'>;
+export type TimelineFinding = Omit<Violation, 'property' | 'check' | 'key' | 'description'>;
 
 export interface Story {
   readonly finding: TimelineFinding;

@@ -9,7 +9,7 @@ import {
   type PreparedScenario,
   runOptionsOf,
   scenarioForSchedule,
-  withLeadingSignature,
+  withLeadingKey,
   withShortTimeLimit,
 } from '../../harness/prepare.ts';
 import { endsAtRealLimit, failureReportOf } from '../../run/index.ts';
@@ -68,9 +68,9 @@ export function shrinkAndExplain(
 }
 
 function shrinkRun(given: PreparedScenario, failure: Failure, settings: ShrinkSettings) {
-  const prepared = withLeadingSignature(scenarioForSchedule(given, failure.schedule), failure.violation);
+  const prepared = withLeadingKey(scenarioForSchedule(given, failure.schedule), failure.violation);
   // Every run with a handler that never returns takes as long as the time limit.
-  const isEndless = endsAtRealLimit(failure.violation.rule);
+  const isEndless = endsAtRealLimit(failure.violation);
   const trials = new Trials(failure, settings);
   const original = isEndless ? withShortTimeLimit(prepared) : prepared;
   const crowds = smallerCrowds(original, failure.schedule, trials);
@@ -172,7 +172,7 @@ function shrunkFailureOf(run: FailingRun, original: Failure, { verdictWithout, .
   const files = isSameCode && original.files ? { ...original.files, ...fields.files } : fields.files;
   const folders = isSameCode && original.folders ? { ...original.folders, ...fields.folders } : fields.folders;
   const variations = isSameCode ? original.variations : undefined;
-  const harderSignatures = isSameCode ? original.harderSignatures : undefined;
+  const harderKeys = isSameCode ? original.harderKeys : undefined;
   return {
     ...fields,
     // The search may have seen the finding under further classes.
@@ -180,7 +180,7 @@ function shrunkFailureOf(run: FailingRun, original: Failure, { verdictWithout, .
     ...(files && { files }),
     ...(folders && { folders }),
     ...(variations && { variations }),
-    ...(harderSignatures && { harderSignatures }),
+    ...(harderKeys && { harderKeys }),
     counterexample,
     found: failureAsFound(original),
     ...(checkpoints && { checkpoints }),
@@ -188,14 +188,13 @@ function shrunkFailureOf(run: FailingRun, original: Failure, { verdictWithout, .
 }
 
 function failureAsFound(failure: Failure): FailureAsFound {
-  const { found, scenario, schedule, violation, otherSignatures, struckFaults, cluster, keepGoing, events, digest } =
-    failure;
+  const { found, scenario, schedule, violation, otherKeys, struckFaults, cluster, keepGoing, events, digest } = failure;
   if (found !== undefined) return found;
   return {
     scenario,
     schedule,
     violation,
-    ...(otherSignatures && { otherSignatures }),
+    ...(otherKeys && { otherKeys }),
     ...(struckFaults && { struckFaults }),
     ...(cluster && { cluster }),
     ...(keepGoing && { keepGoing }),

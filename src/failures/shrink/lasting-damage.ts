@@ -1,5 +1,5 @@
 /**
- * Shrinking can make a correct system stuck, with the signature of a real bug: it may drop the repair between two
+ * Shrinking can make a correct system stuck, with the key of a real bug: it may drop the repair between two
  * damages, or the command that ends a drain.
  */
 import type { Execution } from '../../run/index.ts';

@@ -5,10 +5,12 @@
 
 import { createHash } from 'node:crypto';
 import { getOrCreate } from '../../base/maps.ts';
+import { describeKey } from '../../checker/index.ts';
+import { type FindingKey, includesKey, isSameKey } from '../../contract/finding-key.ts';
 import type { MessageId } from '../../contract/index.ts';
 import { type Deadline, unlessAborted } from '../../harness/deadline.ts';
 import { type PreparedScenario, runOptionsOf } from '../../harness/prepare.ts';
-import { hasSignature, judgeTrial, unwaivedSignatures } from '../../judge/index.ts';
+import { type Finding, hasKey, judgeTrial, keysOf, unwaivedKeys } from '../../judge/index.ts';
 import {
   type Execution,
   materializeExecution,
@@ -20,7 +22,7 @@ import {
   traceOf,
 } from '../../run/index.ts';
 import { faultName, idOf, type Schedule } from '../../simulator/random/index.ts';
-import { type Failure, type FailureViolation, lastEventOf, violationOf } from '../failure.ts';
+import { type Failure, lastEventOf } from '../failure.ts';
 import { Alignment, type Occurrences } from './alignment.ts';
 import { type Departures, DepartureWatch, departuresOf } from './departures.ts';
 import { elementOf, elementsOf, operationName, type ScheduleElement } from './elements.ts';
@@ -43,7 +45,7 @@ export interface RecordedRun extends Omit<Candidate, 'alignedTo'> {
 
 /** A run that fails like the original. */
 export interface FailingRun extends RecordedRun {
-  readonly violation: FailureViolation;
+  readonly violation: Finding;
   readonly elements: readonly ScheduleElement[];
   readonly workloadStartUs: number;
   /** When each element first takes effect, by its name. Counts from the start of the workload. */
@@ -88,21 +90,21 @@ export class Trials {
   /** Whether runs go on after their first violation. */
   keepGoing = false;
   readonly #limits: TrialLimits;
-  readonly #found: FailureViolation;
-  readonly #otherSignatures: readonly string[];
+  readonly #found: Finding;
+  readonly #otherKeys: readonly FindingKey[];
   readonly #maxTotalEvents: number;
   #maxEvents: number;
   /** From the first failing run. */
   #original: Original | undefined;
   /** How the runs of rejected candidates ended, by their hash. */
   readonly #verdicts = new Map<string, string>();
-  /** By cluster, the signatures of its findings without faults and operations. */
-  readonly #faultFree = new Map<string, readonly string[]>();
+  /** By cluster, the keys of its findings without faults and operations. */
+  readonly #faultFree = new Map<string, readonly FindingKey[]>();
 
   constructor(failure: Failure, limits: TrialLimits) {
     this.#limits = limits;
     this.#found = failure.violation;
-    this.#otherSignatures = failure.otherSignatures ?? [];
+    this.#otherKeys = failure.otherKeys ?? [];
     this.#maxEvents = 2 * lastEventOf(failure) + extraEvents;
     this.#maxTotalEvents = fullRuns * this.#maxEvents;
   }
@@ -118,7 +120,7 @@ export class Trials {
     if (this.isOver || this.#verdicts.has(hash)) return undefined;
     return unlessAborted(() => {
       const run = this.#run(candidate);
-      const violation = typeof run === 'string' ? undefined : violationOf(run.result, run.execution.simulator);
+      const violation = typeof run === 'string' ? undefined : run.result.findings[0];
       if (typeof run === 'string' || violation === undefined || !this.#isSameFailure(run, violation)) {
         this.#verdicts.set(hash, typeof run === 'string' ? run : this.#endOf(run.result));
         return undefined;
@@ -130,7 +132,7 @@ export class Trials {
   }
 
   /**
-   * `held`, `unknown`, `cannot be run`, `runs too long`, or a signature. The original's signature has the prefix `another`.
+   * `held`, `unknown`, `cannot be run`, `runs too long`, or a key in words. The original's key has the prefix `another`.
    * Undefined unless the candidate was rejected.
    */
   verdict(candidate: Candidate): string | undefined {
@@ -139,36 +141,36 @@ export class Trials {
 
   /** The original's other findings do not count, so that one bug does not hide the causes of another. */
   #endOf(result: RunResult): string {
-    const { signature } = this.#found;
-    if (hasSignature(result, signature)) return `another ${signature}`;
-    const judgement = judgeTrial(result, this.#otherSignatures);
-    return unwaivedSignatures(judgement)[0] ?? judgement.verdict;
+    const { key } = this.#found;
+    if (hasKey(result, key)) return `another ${describeKey(key)}`;
+    const judgement = judgeTrial(result, this.#otherKeys);
+    return unwaivedKeys(judgement).map(describeKey)[0] ?? judgement.verdict;
   }
 
-  /** Whether the run shows the bug that was found. `violation` is its first, so the one with the signature if any. */
-  #isSameFailure({ prepared, execution }: RecordedRun, violation: FailureViolation): boolean {
-    const { signature, isAboutProbes } = this.#found;
-    if (violation.signature !== signature) return false;
+  /** Whether the run shows the bug that was found. `violation` is its first, so the one with the key if any. */
+  #isSameFailure({ prepared, execution }: RecordedRun, violation: Finding): boolean {
+    const { key, isAboutProbes } = this.#found;
+    if (!isSameKey(violation.key, key)) return false;
     if (this.#original === undefined) return true;
     const { prepared: original, damage, where } = this.#original;
-    // A signature has no line, because it must survive edits. All trials run the same code.
+    // A key has no line, because it must survive edits. All trials run the same code.
     if (violation.where !== where) return false;
     const hasNewDamage = lastingDamageOf(execution).some((each) => !damage.includes(each));
     if (hasNewDamage && execution.phases.stuck !== undefined) return false;
     // The candidate may fail on a probe where the original failed on a message of the workload. That is the same bug
     // only if the original scenario also fails this way with probes alone.
     const hasMovedToProbes = violation.isAboutProbes === true && !isAboutProbes;
-    if (hasMovedToProbes && !this.#faultFreeSignatures(original).includes(signature)) return false;
+    if (hasMovedToProbes && !includesKey(this.#faultFreeKeys(original), key)) return false;
     if (clusterOf(prepared) === clusterOf(original)) return true;
     // A smaller cluster that fails by itself shows another bug.
-    return this.#faultFreeSignatures(prepared).every((each) => this.#faultFreeSignatures(original).includes(each));
+    return this.#faultFreeKeys(prepared).every((each) => includesKey(this.#faultFreeKeys(original), each));
   }
 
   /** Empty if the scenario holds without faults and operations. */
-  #faultFreeSignatures(prepared: PreparedScenario): readonly string[] {
+  #faultFreeKeys(prepared: PreparedScenario): readonly FindingKey[] {
     return getOrCreate(this.#faultFree, clusterOf(prepared), () => {
       const run = this.#run({ prepared, schedule: emptySchedule });
-      return typeof run === 'string' ? [] : run.result.violations.map(({ signature }) => signature);
+      return typeof run === 'string' ? [] : keysOf(run.result);
     });
   }
 
@@ -215,7 +217,7 @@ export function recordRun(
   return { prepared, schedule: materializeExecution(execution), result, execution, trace, occurrences };
 }
 
-function failingRunOf(run: RecordedRun, violation: FailureViolation): FailingRun {
+function failingRunOf(run: RecordedRun, violation: Finding): FailingRun {
   const { simulator, nemesis, phases } = run.execution;
   const { workloadStartUs = 0 } = phases;
   const departures = departuresOf(run.trace.entries, workloadStartUs);

@@ -1,5 +1,7 @@
 /** Records how a program behaves across all its restarts, so that a stuck run can name its cause. */
+
 import { getOrCreate } from '../../base/maps.ts';
+import type { ErrorOrigin } from '../../contract/finding-key.ts';
 import { changeKinds, type MessageId, type NodeId, type RoomId, type Violation } from '../../contract/index.ts';
 import { commandNameOf } from '../../scenario/command.ts';
 import type { ReadyCheck } from '../../scenario/types.ts';
@@ -25,7 +27,8 @@ export interface OpenConnection {
   readonly isOutgoing: boolean;
 }
 
-export interface Crash extends Pick<Violation, 'event' | 'atUs' | 'where' | 'origin'> {
+export interface Crash extends Pick<Violation, 'event' | 'atUs' | 'where'> {
+  readonly origin?: ErrorOrigin;
   readonly error: string;
 }
 
@@ -61,8 +64,7 @@ export class Diagnostics implements ProgramStatus {
   exitDescription: string | undefined;
   /** The innermost frame of the error that it has printed before that exit. */
   exitFrame: StackFrame | undefined;
-  /** The `Finding.origin` of that exit. */
-  exitOrigin: string | undefined;
+  exitOrigin: ErrorOrigin | undefined;
   childCrashCount = 0;
   /** The signal of the latest crash of a child process, and the error that was printed before it. */
   childCrashReason: string | undefined;

@@ -2,8 +2,10 @@
  * A machine from its boot to the next power loss: a network stack, a file system, and one process at a time. It also
  * decides what the exit of a process means: a restart, a finished job, or a failure of the run.
  */
+
 import { constants } from 'node:os';
 import { defined } from '../../base/assert.ts';
+import type { ErrorOrigin } from '../../contract/finding-key.ts';
 import type { NodeId, Operation } from '../../contract/index.ts';
 import type { ProgramPlan, ReadyCheck } from '../../scenario/types.ts';
 import type { ExecRequest, Machine, MachineHost, TabAction } from '../../simulator/index.ts';
@@ -438,11 +440,11 @@ export class ProgramMachine implements Machine<Packet> {
     }
   }
 
-  #originOf({ code, signal, error }: Exit): string {
+  /** Only the output shows the stack of an error that was not thrown in Node. */
+  #originOf({ code, signal, error }: Exit): ErrorOrigin {
     const { exitFrame } = this.#options.diagnostics;
-    const frame = (error && callOrigin(this.#withRealPaths(error))) ?? (exitFrame && originOf(exitFrame));
-    if (frame !== undefined) return frame;
-    return error === undefined ? `with ${signal ?? `exit code ${code}`}` : `with an uncaught ${error.name}`;
+    const frame = error === undefined ? exitFrame && originOf(exitFrame) : callOrigin(this.#withRealPaths(error));
+    return { status: signal ?? code, ...frame };
   }
 
   #describeFrame(frame: StackFrame | undefined): string | undefined {

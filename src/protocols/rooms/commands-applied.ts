@@ -11,7 +11,6 @@
 import { defined } from '../../base/assert.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type {
-  Finding,
   LogSlot,
   NodeId,
   NodeInfo,
@@ -20,6 +19,7 @@ import type {
   PropertyContext,
   PropertyFactory,
   RoomId,
+  ViolationDetails,
 } from '../../contract/index.ts';
 import { replicasNumbered } from './state/configuration.ts';
 import { shardOf } from './state/settings.ts';
@@ -192,7 +192,7 @@ class CommandsApplied implements Property {
     }
   }
 
-  *#unmet(): Iterable<readonly [keyof typeof checks, Finding]> {
+  *#unmet(): Iterable<readonly [keyof typeof checks, ViolationDetails]> {
     for (const shard of this.#voters.keys()) {
       const voters = this.#votersOf(shard);
       const unmet = voters.unmet();
@@ -210,7 +210,7 @@ class CommandsApplied implements Property {
     }
   }
 
-  #finding(prefix: string, register: Register): Finding {
+  #finding(prefix: string, register: Register): ViolationDetails {
     const unmet = register.unmet();
     const wanted = unmet.map(({ node, value }) => `${value} (the last command to ${this.#namesOf([node])})`);
     return {

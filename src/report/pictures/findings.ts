@@ -1,4 +1,5 @@
 /** A finding in a report: its card in the list, and its own page. Both are complete without scripts. */
+import { describeKey } from '../../checker/index.ts';
 import type { Counterexample } from '../../failures/failure.ts';
 import { type FailureReport, nameOfRun, type RunResult } from '../../run/index.ts';
 import type { FoundFailure } from '../../search/entries.ts';
@@ -48,21 +49,21 @@ ${factsOf(run)}${terminalText([...details, ...shrunk])}${below}`;
 }
 
 function headlineOf({ result, entry }: PageRun): Markup {
-  const [finding] = result.violations;
+  const [finding] = result.findings;
   if (finding === undefined) return verdictOf(result);
   if (entry === undefined && result.verdict !== 'violated')
-    return markup`${verdictOf({ verdict: result.verdict })}, with a known or expected finding: ${finding.signature}`;
-  return markup`${entry && markup`<span class="bad">${entryLabel(entry.number)}</span> `}${finding.signature}`;
+    return markup`${verdictOf({ verdict: result.verdict })}, with a known or expected finding: ${describeKey(finding.key)}`;
+  return markup`${entry && markup`<span class="bad">${entryLabel(entry.number)}</span> `}${describeKey(finding.key)}`;
 }
 
 function summaryOf({ result, warning }: PageRun): Markup {
-  const [finding] = result.violations;
+  const [finding] = result.findings;
   return markup`${warning && markup`<p class="warn">${warning}</p>`}
 ${finding && markup`<p class="summary"><b class="bad">✗ ${findingTitle(finding)}</b> ${finding.description}</p>`}`;
 }
 
 function factsOf({ result, entry, counterexample, command, file }: PageRun): Markup {
-  const [finding] = result.violations;
+  const [finding] = result.findings;
   const isPlanned = result.planned.length > 0;
   const title = runTitle({ ...result, seed: isPlanned ? undefined : result.seed });
   const needs = finding && counterexample && neededLines(findingTitle(finding), counterexample).join(' ');

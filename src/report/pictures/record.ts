@@ -2,18 +2,19 @@
  * Executes a run again, and turns its trace into a `DiagramData`, up to the end of a finding's timeline. A long run
  * keeps its timeline, its faults, and its last events.
  */
+import { type FindingKey, isSameKey } from '../../contract/finding-key.ts';
 import type { NodeId } from '../../contract/index.ts';
 import { causesIn, givenOf, timelineOfFaults } from '../../explain/causes.ts';
 import { printableLines, RunLog } from '../../explain/trace/run-log.ts';
 import {
+  firstKeyOf,
   type RunOptions,
   type RunResult,
   runWithDetails,
-  signatureOf,
   type TimelineStep,
   type Trace,
   traceOf,
-  withEachSignatureFirst,
+  withEachKeyFirst,
 } from '../../run/index.ts';
 import { pagesOf } from '../../run/screens.ts';
 import { eventKinds, isObservation, type Simulator, type TraceEntry } from '../../simulator/index.ts';
@@ -32,27 +33,27 @@ export interface DiagramLimits {
 }
 
 /**
- * `signature` selects one of several findings.
+ * `key` selects one of several findings.
  *
  * @throws SetupError as `run` does.
  */
 export function recordDiagram(
   options: RunOptions,
   limits: DiagramLimits,
-  signature?: string,
+  key?: FindingKey,
 ): { readonly diagram: DiagramData; readonly result: RunResult; readonly hasPages: boolean } {
   const { result: whole, execution } = runWithDetails(options, { keepsTrace: true });
   const trace = traceOf(execution);
-  const found = withEachSignatureFirst(whole).find((each) => signatureOf(each) === signature) ?? whole;
-  const causes = found.violations.length > 0 ? causesIn(trace, execution, options, found) : undefined;
+  const found = withEachKeyFirst(whole).find((each) => isSameKey(firstKeyOf(each), key)) ?? whole;
+  const causes = found.findings.length > 0 ? causesIn(trace, execution, options, found) : undefined;
   const result = { ...found, ...(causes ?? { timeline: timelineOfFaults(trace) }) };
   const nodes = shownNodes(execution.simulator, result, limits.nodes);
   const diagram = diagramOf({ trace, result, nodes, log: new RunLog(options) }, limits);
   return { diagram, result, hasPages: pagesOf(execution.simulator).length > 0 };
 }
 
-function involvedNodes({ timeline, violations }: RunResult): ReadonlySet<NodeId> {
-  return new Set([...(violations[0]?.nodes ?? []), ...timeline.flatMap(({ nodes = [] }) => nodes)]);
+function involvedNodes({ timeline, findings }: RunResult): ReadonlySet<NodeId> {
+  return new Set([...(findings[0]?.nodes ?? []), ...timeline.flatMap(({ nodes = [] }) => nodes)]);
 }
 
 /** The nodes of the timeline, and the first ones of each role. */
@@ -82,9 +83,9 @@ interface Placed {
 }
 
 function diagramOf({ trace, result, nodes, log }: RecordedRun, limits: DiagramLimits): DiagramData {
-  const { timeline, violations } = result;
-  const lastEvent = violations[0] ? Math.max(violations[0].event, timeline.at(-1)?.event ?? 0) : result.events;
-  const given = givenOf(trace, violations[0] ?? { event: lastEvent, atUs: result.virtualUs, nodes: [] });
+  const { timeline, findings } = result;
+  const lastEvent = findings[0] ? Math.max(findings[0].event, timeline.at(-1)?.event ?? 0) : result.events;
+  const given = givenOf(trace, findings[0] ?? { event: lastEvent, atUs: result.virtualUs, nodes: [] });
   const entries = given.entries.filter(({ event }) => event <= lastEvent);
   const narrator = new Narrator(given);
   // A process with several users has a column too, for the traffic that belongs to none of them.
@@ -174,7 +175,7 @@ const maxCarriers = 8;
 
 /** The entries that a picture of the story also needs: the first hops of the message, and the ends of the faults. */
 function contextOf(steps: readonly Placed[], spans: readonly Span[], result: RunResult, narrator: Narrator) {
-  const carriers = narrator.carriersOf(result.violations[0]?.messageId ?? '', involvedNodes(result));
+  const carriers = narrator.carriersOf(result.findings[0]?.messageId ?? '', involvedNodes(result));
   return [
     ...carriers.slice(0, maxCarriers),
     ...steps.flatMap(({ index }) => narrator.arrowOf(index) ?? []),

@@ -8,12 +8,12 @@ import { judgeRun } from '../../judge/index.ts';
 import { allowedExitProperty } from '../../simulator/diagnosis.ts';
 import type { Execution } from '../execution.ts';
 import type { RunResult } from '../result.ts';
-import { identify, judgeExits } from './findings.ts';
+import { allowedExitsOf } from './findings.ts';
 
 /** For each allowed exit, the result as the replay of its file has it. */
 export function resultsOfAllowedExits(result: RunResult, execution: Execution): readonly RunResult[] {
-  return judgeExits(execution).allowed.map((exit) => {
-    const facts = { ...result, violations: [identify(exit, execution), ...result.violations] };
+  return allowedExitsOf(execution).map((exit) => {
+    const facts = { ...result, findings: [exit, ...result.findings] };
     return { ...facts, ...judgeRun(facts, execution.scenario.expect) };
   });
 }

@@ -1,10 +1,9 @@
-/** Finds the situation that a finding belongs to, and the classes of faults under which it struck. */
+/** Finds the classes of faults under which a finding has struck. */
 import type { Operation, Violation } from '../../contract/index.ts';
 import { type FaultClass, faultClasses } from '../../faults/index.ts';
 import { classOfFault } from '../../scenario/fault-catalogue.ts';
 import type { Execution } from '../execution.ts';
 import { auditCrashName } from '../result.ts';
-import { disksOf } from '../signature.ts';
 
 /** A situation, from its start to that of the next one. */
 interface Period {
@@ -42,32 +41,22 @@ export class Circumstances {
       .filter(({ kind }) => kind === 'disconnect' || kind === 'command');
   }
 
-  /** Null without situations, and before the first. */
-  situationOf(violation: Violation, shown: Moment = violation): string | null {
-    const period = this.#periodOf(violation);
-    if (period === undefined) return null;
-    return this.#isOfAuditCrash(violation, shown) ? auditCrashName : period.name;
-  }
-
   /** A waiver of crashes must not accept the damage that the audit's crash has only uncovered. */
-  faultsOf(violation: Violation, shown: Moment = violation): readonly FaultClass[] {
-    if (!this.#isOfAuditCrash(violation, shown)) return this.#ownFaultsOf(violation, shown);
+  faultsOf(violation: Violation, name: string | null, shown: Moment): readonly FaultClass[] {
+    const own = this.#ownFaultsOf(violation, name, shown);
+    const isAfterAuditCrash = shown.atUs > this.#execution.phases.audit.firstCrashUs && this.#isAtNewReader(violation);
+    if (name !== auditCrashName && (own.length > 0 || !isAfterAuditCrash)) return own;
     const ofStorage = this.#classesBefore(shown).filter((faultClass) => storageClasses.includes(faultClass));
     return ofStorage.length > 0 ? ofStorage : ['crashes'];
-  }
-
-  /** That of its message, or else of its moment. */
-  #periodOf(violation: Violation): Period | undefined {
-    const atUs = this.#destroyedUsOf(violation) ?? this.#messageOf(violation)?.sentUs ?? violation.atUs;
-    return this.#periodAt(atUs);
   }
 
   /**
    * Those of its situation. If that has none, those of all faults before the finding showed. A `state` is compared only
    * at the end, so any earlier fault may be its cause.
    */
-  #ownFaultsOf(violation: Violation, shown: Moment): readonly FaultClass[] {
-    const situation = violation.check === 'state-differs' ? undefined : this.#periodOf(violation);
+  #ownFaultsOf(violation: Violation, name: string | null, shown: Moment): readonly FaultClass[] {
+    const situation =
+      violation.check === 'state-differs' ? undefined : this.#periods.find((period) => period.name === name);
     const ofSituation = situation === undefined ? [] : this.#classesIn(situation);
     if (ofSituation.length > 0) {
       const ofRepetition = this.#classesOfRepetition(violation);
@@ -82,34 +71,6 @@ export class Circumstances {
     const hasWrongClocks = scenario.clocks.skewUs > 0 || scenario.clocks.driftPpm > 0;
     const faults = [...earlier.map(([name]) => name), ...(hasWrongClocks ? ['clock-skew'] : [])];
     return this.#classesIn({ startUs: 0, endUs: shown.atUs + 1, faults });
-  }
-
-  /** The time of the fault that has taken a delivered message from the history. A replica's disk may still have it. */
-  takenUsOf(violation: Violation): number | undefined {
-    const { messages, history } = this.#execution.checker;
-    const message = this.#messageOf(violation);
-    if (violation.kind !== 'lost' || message?.firstReceiver === undefined) return undefined;
-    const fate = disksOf(this.#execution)?.fateOf(message.id);
-    if (fate?.state === 'power-loss' || fate?.state === 'disk-lost') return fate.atUs;
-    const takenSeq = messages.historyLosses.takenSeqOf(message) ?? never;
-    return takenSeq === never ? undefined : history.moments.of(takenSeq).atUs;
-  }
-
-  /**
-   * When a replica overwrote the message, or a fault took it from all disks or from the copy that lacks it. Until then,
-   * the message was fine.
-   */
-  #destroyedUsOf(violation: Violation): number | undefined {
-    const { check, nodes, messageId = '' } = violation;
-    if (check === 'overwritten') return violation.atUs;
-    if (violation.kind !== 'lost') return undefined;
-    const disks = disksOf(this.#execution);
-    const copy = this.#isAtNewReader(violation) ? nodes[1] : undefined;
-    const lossAtCopy = copy === undefined ? undefined : disks?.lossAt(copy, messageId);
-    if (lossAtCopy !== undefined) return lossAtCopy.atUs;
-    const takenUs = this.takenUsOf(violation);
-    const isStored = takenUs !== undefined && disks?.fateOf(messageId)?.state === 'stored';
-    return isStored ? undefined : takenUs;
   }
 
   #periodAt(atUs: number): Period | undefined {
@@ -133,40 +94,5 @@ export class Circumstances {
     const struck = new Set([...new Set([...faults, ...operations])].map(classOfFault));
     const classes = faultClasses.filter((faultClass) => struck.has(faultClass));
     return classes.length === 0 && operations.includes('command') ? ['deploys'] : classes;
-  }
-
-  /**
-   * Whether only the audit's crash shows the finding, and no fault of its message explains it:
-   *
-   * 1. The write of m1 fails, and the server keeps m1 in memory. The server writes m2 to its disk.
-   * 2. The audit crashes the server, and a new reader gets neither message.
-   * 3. The loss of m1 belongs to the failed write. The loss of m2 belongs to the audit's crash.
-   */
-  #isOfAuditCrash(violation: Violation, shown: Moment): boolean {
-    const { firstCrashUs } = this.#execution.phases.audit;
-    // The crash comes at the very time at which the read before it ends.
-    if (shown.atUs <= firstCrashUs) return false;
-    const message = this.#messageOf(violation);
-    if (message === undefined || (message.sentUs ?? 0) > firstCrashUs) return true;
-    if (!this.#isAtNewReader(violation)) return shown.atUs < this.#membersEndUs;
-    if (this.#ownFaultsOf(violation, shown).length === 0) return true;
-    const period = this.#periodOf(violation);
-    const classes = period === undefined ? [] : this.#classesIn(period);
-    if (period !== undefined && classes.length === 0) return true;
-    const mayBeDamaged = classes.some((each) => storageClasses.includes(each));
-    if (violation.kind !== 'lost' || mayBeDamaged) return false;
-    const state = disksOf(this.#execution)?.fateOf(message.id)?.state;
-    return state === 'stored' || state === 'removed';
-  }
-
-  /** Members get nothing after the audit's last crash. A later time only means that a wait has ended with the run. */
-  get #membersEndUs(): number {
-    const { checker, simulator } = this.#execution;
-    const { auditCrashSeq } = checker.messages.faults;
-    return auditCrashSeq === never ? simulator.nowUs : checker.history.moments.of(auditCrashSeq).atUs;
-  }
-
-  #messageOf({ messageId }: Violation) {
-    return messageId === undefined ? undefined : this.#execution.checker.messages.messages.get(messageId);
   }
 }

@@ -13,7 +13,7 @@
 
 import { assert } from '../../base/assert.ts';
 import type { ClusterStatus } from '../../checker/index.ts';
-import type { Finding, NodeId, Property, Protocol } from '../../contract/index.ts';
+import type { NodeId, Property, Protocol, ViolationDetails } from '../../contract/index.ts';
 import type { ModelPlan } from '../../scenario/model.ts';
 import type { DiskDamage, SimNodeSpec } from '../../simulator/index.ts';
 
@@ -72,7 +72,7 @@ export class DamageTracker implements Property {
    * Whether damage outside the model explains that something is late or missing: damage of one of these nodes, of a
    * gateway, or of a shard that they or the room depend on.
    */
-  excuses({ nodes, room }: Pick<Finding, 'nodes' | 'room'>): boolean {
+  excuses({ nodes, room }: Pick<ViolationDetails, 'nodes' | 'room'>): boolean {
     if (!this.isExceeded) return false;
     const exceeding = [...this.#exceedingNodes];
     if (exceeding.some((node) => nodes.includes(node) || this.#nodes[node - 1]?.role === 'gateway')) return true;

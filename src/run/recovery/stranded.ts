@@ -96,7 +96,7 @@ export class StrandedWatch {
       this.#overdueIds = new Set(awaited.map(({ messageId }) => messageId));
       this.#overdue = awaited
         .slice(0, maxStrandedMessages)
-        .map((message) => explainStranded(run, message.finding(), guarantees, heal.withinUs));
+        .map((message) => explainStranded(run, message, guarantees, heal.withinUs));
       if (this.isControlling) simulator.stop();
       return true;
     }

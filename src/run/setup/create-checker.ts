@@ -99,6 +99,7 @@ export function createChecker(
     hasLatencyLimit: scenario.deadlines.hasDeliveryDeadline === true,
     recoveryLimitUs: scenario.heal.withinUs,
     dependenciesOf: layout.dependenciesOf,
+    programs: [undefined, ...layout.nodes.map(({ program }) => program?.name)],
     outlastsCrashes: scenario.programs !== undefined,
     properties: (system.properties ?? []).map((factory) =>
       safePropertyFactory(factory, (violation) => contractViolations.report(0, violation)),

@@ -8,6 +8,7 @@
 import { defined } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
 import { machinesOf } from '../../chaos/model.ts';
+import { idOfKey } from '../../contract/finding-key.ts';
 import { type Failure, failureOfRun } from '../../failures/failure.ts';
 import { mayAnyFail } from '../../faults/faulty-nodes.ts';
 import { executePrepared, type PreparedScenario, prepareWith } from '../../harness/prepare.ts';
@@ -16,7 +17,7 @@ import { type Claim, claims, claimsRefutedBy, findingAgainst, isClaimed, judgeCl
 import { unmet } from '../../judge/expectations.ts';
 import { incomplete, type Judgement, type OpenQuestion, withoutCoverageGaps } from '../../judge/index.ts';
 import type { RunResult } from '../../run/index.ts';
-import { withSignatureFirst } from '../../run/result.ts';
+import { withKeyFirst } from '../../run/result.ts';
 import { InputError } from '../../scenario/errors.ts';
 import { completeModel, type ModelPlan } from '../../scenario/model.ts';
 import { scheduleOfSeed } from '../../simulator/random/index.ts';
@@ -160,14 +161,18 @@ class Trial {
       this.#cells.set(claim, { ...judgeClaim(claim, round.runs, questions), failure });
     }
     for (const { failure, report } of round.recorded) {
-      const isOther = claimsRefutedBy(itemAt(report.violations, 0)).length === 0;
-      if (isOther) this.#otherFailures.set(failure.violation.signature, failure);
+      const isOther = claimsRefutedBy(itemAt(report.findings, 0)).length === 0;
+      if (isOther) this.#otherFailures.set(idOfKey(failure.violation.key), failure);
     }
   }
 
   /** A failure file claims only what it refutes, so that it can test a fix. Some findings need the other claims too. */
   #failureAgainst(claim: Claim, { runs }: Round): Failure | undefined {
-    const namesClaim = ({ violations }: RunResult) => violations.flatMap(claimsRefutedBy).includes(claim);
+    const namesClaim = ({ findings }: RunResult) =>
+      findings
+        .filter(({ causedBy }) => causedBy === undefined)
+        .flatMap(claimsRefutedBy)
+        .includes(claim);
     const run = runs.find(namesClaim) ?? runs.find((each) => findingAgainst(claim, each));
     if (run === undefined) return undefined;
     const data = defined(run.generatedScenario ?? undefined, 'the scenario of a generated run');
@@ -177,8 +182,8 @@ class Trial {
       const ran = executePrepared(prepared, schedule);
       const finding = findingAgainst(claim, ran.result);
       if (finding === undefined) continue;
-      const violations = withSignatureFirst(ran.result.violations, finding.signature);
-      return failureOfRun(prepared, schedule, toolVersion, { ...ran, result: { ...ran.result, violations } });
+      const findings = withKeyFirst(ran.result.findings, finding.key);
+      return failureOfRun(prepared, schedule, toolVersion, { ...ran, result: { ...ran.result, findings } });
     }
     return undefined;
   }

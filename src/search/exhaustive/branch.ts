@@ -3,6 +3,7 @@
  * another run reached with as many deviations or fewer, because everything later is covered there.
  */
 
+import type { FindingKey } from '../../contract/finding-key.ts';
 import type { NodeId } from '../../contract/index.ts';
 import { isEvent } from '../../explain/trace/event-list.ts';
 import { type PreparedScenario, runOptionsOf } from '../../harness/prepare.ts';
@@ -39,7 +40,7 @@ export interface BranchOptions {
 
 export interface FailingRun {
   readonly deviations: readonly Deviation[];
-  readonly signature: string;
+  readonly key: FindingKey;
 }
 
 /** The results of all runs with one more deviation. */
@@ -83,13 +84,13 @@ export function executeAll(
   let runsAtLimit = 0;
   const executeNext = () => {
     const deviations = all[branches.length] as readonly Deviation[];
-    const { signature, until, newStates, ...tried } = retryOnSpuriousTimeout(() =>
+    const { key, until, newStates, ...tried } = retryOnSpuriousTimeout(() =>
       executeOne(prepared, deviations, states, options),
     );
     events += tried.events;
     if (tried.isAtLimit) runsAtLimit++;
     for (const state of newStates) states.add(state);
-    if (signature !== undefined) failing.push({ deviations, signature });
+    if (key !== undefined) failing.push({ deviations, key });
     branches.push({ deviations, until });
   };
   const { handlerMs } = prepared.scenario.limits;
@@ -107,7 +108,7 @@ export function executeAll(
 
 interface DeviatedRun {
   /** Undefined if the run did not fail. */
-  readonly signature: string | undefined;
+  readonly key: FindingKey | undefined;
   /** The point at which the run reached a known state. */
   readonly until: RunPosition;
   readonly newStates: readonly number[];
@@ -140,9 +141,9 @@ function executeOne(
     // The run has a violation, whose kind is known only at the end. Repeat the run, and do not abandon it.
     return executeOne(prepared, deviations, states, { ...options, knownStates: undefined });
   }
-  const signature = tracer.isAbandoned ? undefined : signatureOfExecution(execution);
+  const key = tracer.isAbandoned ? undefined : keyOfExecution(execution);
   const isAtLimit = execution.end === 'events' || execution.end === 'virtual-time';
-  return { signature, until, newStates, events: execution.simulator.events, isAtLimit };
+  return { key, until, newStates, events: execution.simulator.events, isAtLimit };
 }
 
 /** Every possible deviation in the run of a branch. */
@@ -183,8 +184,8 @@ export function executeDeviations(
 }
 
 /** Undefined if the run did not fail. */
-export function signatureOfExecution(execution: Execution): string | undefined {
-  return findingsOf(execution).violations[0]?.signature;
+export function keyOfExecution(execution: Execution): FindingKey | undefined {
+  return findingsOf(execution).findings[0]?.key;
 }
 
 /** Inspects a run after each event, until faults end. */

@@ -5,6 +5,7 @@
 
 import { assert } from '../../base/assert.ts';
 import type { Profile } from '../../chaos/index.ts';
+import { type FindingKey, includesKey } from '../../contract/finding-key.ts';
 import { type ExplainedFailure, failureOfRun } from '../../failures/failure.ts';
 import type { Regression } from '../../failures/regressions.ts';
 import { asRecordedRun, keepsGoing, runVariation } from '../../failures/variations.ts';
@@ -16,7 +17,7 @@ import {
   type PreparedScenario,
   runOptionsOf,
   scenarioForSchedule,
-  withLeadingSignature,
+  withLeadingKey,
 } from '../../harness/prepare.ts';
 import type { CheckedResult } from '../../harness/self-check.ts';
 import { checkDeterminism } from '../../harness/self-check.ts';
@@ -24,11 +25,11 @@ import { isUnwaived } from '../../judge/index.ts';
 import { resultsOfAllowedExits } from '../../run/facts/allowed-exits.ts';
 import {
   failureReportOf,
+  firstKeyOf,
   type Progress,
   type RunResult,
   type SelfCheck,
   type Stuck,
-  signatureOf,
 } from '../../run/index.ts';
 import { findingMilestone, firstRunReporter } from '../../run/milestones.ts';
 import type { ScenarioError } from '../../scenario/index.ts';
@@ -58,8 +59,8 @@ interface RunTask extends RunRequest {
   readonly buildsTimeline?: boolean;
   /** Asks for a notice at each milestone of the run. */
   readonly reportsMilestones?: boolean;
-  /** Asks for the failures of the run, except those whose signatures have one already. */
-  readonly recording?: { readonly toolVersion: string; readonly seenSignatures: readonly string[] };
+  /** Asks for the failures of the run, except those whose keys have one already. */
+  readonly recording?: { readonly toolVersion: string; readonly seenKeys: readonly FindingKey[] };
 }
 
 interface SelfCheckTask extends RunRequest, CheckedResult {
@@ -148,11 +149,11 @@ function run(task: RunTask, testCase: LoadedTestCase, hooks: TaskHooks): SeedRep
   const { filesRead } = ran.execution;
   if (recording === undefined) return { kind: 'ran', result, failures: [], filesRead };
   const toRecord = [...resultsToReport(result), ...resultsOfAllowedExits(result, ran.execution)];
-  const isNew = (failed: RunResult) => !recording.seenSignatures.includes(signatureOf(failed) ?? '');
+  const isNew = (failed: RunResult) => !includesKey(recording.seenKeys, firstKeyOf(failed));
   const failures = toRecord.filter(isNew).map((failed) => {
     const failure = failureOfRun(ran.prepared, schedule, recording.toolVersion, { ...ran, result: failed });
     assert(failure !== undefined, 'a result with a finding has a failure');
-    const hasTimeline = buildsTimeline && failed.violations[0] === result.violations[0];
+    const hasTimeline = buildsTimeline && failed.findings[0] === result.findings[0];
     const timeline = hasTimeline ? result.timeline : ran.timelineOf(failed);
     return { failure, report: failureReportOf({ ...failed, timeline }) };
   });
@@ -167,7 +168,7 @@ function runRegression(
 ): RanReply {
   const runRecorded = () => {
     const keepGoing = keepsGoing(failure, prepared);
-    const ran = executePrepared(withLeadingSignature(prepared, failure.violation), failure.schedule, {
+    const ran = executePrepared(withLeadingKey(prepared, failure.violation), failure.schedule, {
       ...hooks,
       keepGoing,
     });

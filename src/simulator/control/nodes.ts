@@ -1,3 +1,4 @@
+import type { ErrorOrigin } from '../../contract/finding-key.ts';
 import type { NodeId, NodeSpec, Observer } from '../../contract/index.ts';
 import { hashString } from '../digest/value-hash.ts';
 import type { FileSystemModel } from '../disk/context.ts';
@@ -130,7 +131,7 @@ export class NodeControl {
         this.#log.observer.commandStarted(user);
         return () => this.#log.observer.commandEnded(user);
       },
-      reportExitReason: (reason: string, frame?: string, origin?: string) =>
+      reportExitReason: (reason: string, frame?: string, origin?: ErrorOrigin) =>
         ProcessHost.reportExitReason(base, reason, frame, origin),
       traceSocket: this.#log.tracer && ((call: SocketCall, peer: NodeId) => this.#log.trace(call, node.id, peer)),
       traceOutput:

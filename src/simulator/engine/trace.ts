@@ -1,4 +1,5 @@
 /** The entries of a trace. `what` is the kind of an entry, and decides the types of its `name` and its `detail`. */
+import type { ErrorOrigin } from '../../contract/finding-key.ts';
 import {
   type AnyPacket,
   type ChangeOperation,
@@ -126,8 +127,8 @@ interface ExitReason {
   readonly detail: string;
   /** The innermost frame of the program's error: `server.py:3, in parse`. */
   readonly frame?: string | undefined;
-  /** Its `Finding.origin`, unless the exit code is 0. */
-  readonly origin?: string | undefined;
+  /** Undefined if the exit code is 0. */
+  readonly origin?: ErrorOrigin | undefined;
 }
 
 /** The changes of one file that a power loss has undone. */

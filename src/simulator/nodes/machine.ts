@@ -2,6 +2,7 @@
  * The simulated kernel of a node that runs a program. It gets packets, timers and disk completions whenever the node
  * has power, even while the process is down, paused or slow. Those faults delay only the tasks of the process.
  */
+import type { ErrorOrigin } from '../../contract/finding-key.ts';
 import type { AnyPacket, Host, NodeId, Observer, Operation, Process } from '../../contract/index.ts';
 import type { SimDisk } from '../disk/disk.ts';
 import type { EffectKind, SocketCall } from '../engine/trace.ts';
@@ -68,7 +69,7 @@ export interface MachineHost<Packet extends AnyPacket = AnyPacket> extends Host<
   /** An operator's command runs for a user of the machine, until the returned function is called. */
   startCommand(user: NodeId): () => void;
   /** Traces why the process has ended, such as `exit code 3`. */
-  reportExitReason(reason: string, frame?: string, origin?: string): void;
+  reportExitReason(reason: string, frame?: string, origin?: ErrorOrigin): void;
   /** Undefined unless the run is traced. The digest ignores these calls. */
   readonly traceSocket?: ((call: SocketCall, peer: NodeId) => void) | undefined;
   readonly traceOutput?: ((text: string, command?: string) => void) | undefined;

@@ -3,8 +3,10 @@
  * of the stack trace, because test runners and `--enable-source-maps` translate only the text. The systems under test
  * in `src/protocols` count as user code. The rest of this package, Node and module loaders do not.
  */
+
 import { basename, isAbsolute, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import type { ErrorOrigin } from '../../contract/finding-key.ts';
 
 /** One line of a stack. `file` is an absolute path, or a name like `node:fs`. Lines and columns count from 1. */
 interface Frame {
@@ -45,18 +47,15 @@ export function callSite(error: unknown): string | undefined {
 }
 
 /** The `originOf` the first location in user code on an error's stack. */
-export function callOrigin(error: unknown): string | undefined {
+export function callOrigin(error: unknown): ErrorOrigin | undefined {
   const frame = firstUserFrame(parseStack(error));
   return frame && originOf(frame);
 }
 
-/**
- * `in parse of log.js`. It survives edits and moves of the project, so it has no line and no folder. It has no class
- * either, because versions of Node print that differently.
- */
-export function originOf({ file, functionName = '' }: Pick<Frame, 'file' | 'functionName'>): string {
+/** Leaves out the class of a method, because versions of Node print that differently. */
+export function originOf({ file, functionName = '' }: Pick<Frame, 'file' | 'functionName'>): ErrorOrigin {
   const name = /(?:^|[. ])([\w$#]+)$/.exec(functionName.replace(/ \[as .*\]$/, ''))?.[1];
-  return name === undefined ? `in ${basename(file)}` : `in ${name} of ${basename(file)}`;
+  return { ...(name !== undefined && { function: name }), file: basename(file) };
 }
 
 /**

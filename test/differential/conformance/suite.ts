@@ -63,7 +63,7 @@ export function passesOnNode(root: string, test: string): boolean {
 export function simulateTest(root: string, test: string): { failure: string | undefined; details: string } {
   try {
     const { lines, result } = runAlone(root, join('test', test));
-    const [violation] = result.violations;
+    const [violation] = result.findings;
     const details = [...lines.slice(-30), JSON.stringify(violation ?? result.questions, null, 1)].join('\n');
     return { failure: violation?.description ?? failureIn(lines), details };
   } catch (error) {

@@ -10,7 +10,7 @@ import { temporaryFolder } from '../../support/temporary-folder.ts';
 const threeMessages = { workload: { broadcasts: 3, every: '100ms', senders: ['c1'] }, heal: { within: '3m' } };
 
 it('proves the loss of the last message within seconds', () => {
-  const [violation] = runChat('skip', threeMessages).violations;
+  const [violation] = runChat('skip', threeMessages).findings;
   expect(violation?.kind).toBe('not-delivered');
   expect(violation?.atUs).toBeLessThan(10e6);
 });

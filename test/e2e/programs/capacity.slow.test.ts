@@ -63,7 +63,7 @@ describe('after the crash of a server', () => {
 
   it('a crowd that does not return is stuck, and the finding shows the backlog', () => {
     const run = crash('storm-never-ends', 'heal.within=12s');
-    expect(run.violations[0]).toMatchObject({ kind: 'stuck', signature: 'accounts stays overloaded' });
+    expect(run.findings[0]).toMatchObject({ kind: 'stuck', check: 'overloaded' });
     const { samples } = run.backlogs[0]!;
     expect(samples.at(-1)!.waiting).toBeGreaterThan(2 * samples[0]!.waiting);
     expect(samples.at(-1)!.unsubscribed).toBeGreaterThan(20);
@@ -73,7 +73,7 @@ describe('after the crash of a server', () => {
 
   it('a crowd that returns too slowly misses the deadline, but is not overloaded for good', () => {
     const run = crash('storm-ends', 'heal.within=4s', 'workload.broadcasts=2');
-    expect(run.violations.map(({ check }) => check)).toEqual(['overdue']);
+    expect(run.findings.map(({ check }) => check)).toEqual(['overdue']);
     expect(run.counts.ledger.undecided).toBe(0);
   });
 

@@ -1,8 +1,10 @@
 /** Edits, deletions, removals and `state`, from the plan to the report. Each correct design holds. */
+
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
-import { unwaivedSignatures } from '../../../src/judge/index.ts';
+import { describeKey } from '../../../src/checker/index.ts';
+import { unwaivedKeys } from '../../../src/judge/index.ts';
 import { reportSchema } from '../../../src/report/index.ts';
 import { tutti } from '../../support/command.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
@@ -33,13 +35,10 @@ it.each([
   ['MISTAKE: forgets-delete', 'a new reader gets a deleted message'],
   ['MISTAKE: undoes-edit', 'a client goes back to an older text'],
   ['MISTAKE: counts-edits', 'two devices of a user end with different states'],
-  [
-    'MISTAKE: keeps-optimistic, STYLE: refuses-some',
-    'a client shows a change that has not taken effect (its own message)',
-  ],
-])('%s is reported as "%s"', async (env, signature) => {
+  ['MISTAKE: keeps-optimistic, STYLE: refuses-some', 'a client shows a change that has not taken effect'],
+])('%s is reported as "%s"', async (env, key) => {
   const { out } = await explore(['all-send-at-once+changes'], env, '--json');
-  expect(reportSchema.parse(JSON.parse(out)).scenarios.flatMap(unwaivedSignatures)).toContain(signature);
+  expect(reportSchema.parse(JSON.parse(out)).scenarios.flatMap(unwaivedKeys).map(describeKey)).toContain(key);
 });
 
 it('follows a missed edit in the timeline, and shrinks to one message and its edit', async () => {

@@ -110,7 +110,7 @@ describe('the plan', () => {
 
 it('a finding in a crowd shows the connection of its victim, and shrinks to the fewest users', () => {
   const run = simulate(crowd('batch-skips', { users: 40, count: 1 }, { workload: { ...workload, broadcasts: 1 } }));
-  expect(run.violations[0]?.description).toMatch(/^c\d+ never got c1-1/);
+  expect(run.findings[0]?.description).toMatch(/^c\d+ never got c1-1/);
   expect(run.timeline.map(({ text }) => text).join('\n')).toMatch(/c1 sends c1-1 to server/);
   const saved: unknown[] = [];
   shrink(run, { runs: 14, progress: ({ failure }) => saved.push(failure().scenario.topology) });

@@ -215,9 +215,9 @@ it('a signal runs its handler, or ends the process until the restart', () => {
     { at: '4s', signal: 'a', restart: '1s' },
     lastsUntil('8s'),
   ];
-  const { lines, violations } = run({ programs: { a: { ...late, env: { HANDLES: 'SIGHUP' } } }, faults });
+  const { lines, findings } = run({ programs: { a: { ...late, env: { HANDLES: 'SIGHUP' } } }, faults });
   expect(lines).toEqual(['2s 1 listens', '3s 1 handles SIGHUP', '4s 1 ends with SIGTERM', '7s 1 listens']);
-  expect(violations).toEqual([]);
+  expect(findings).toEqual([]);
 });
 
 it('a deploy kills a copy after the grace period, and goes on when its successor listens', () => {

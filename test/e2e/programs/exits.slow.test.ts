@@ -84,7 +84,7 @@ it.each([
 ])('allows %s to exit after %o: %s', (fragile, fault, isAllowed) => {
   const run = runChain(fragile, fault);
   expect(run.crashes).toHaveLength(1);
-  expect(run.violations.some(({ description }) => description.startsWith(`${fragile} crashes`))).toBe(!isAllowed);
+  expect(run.findings.some(({ description }) => description.startsWith(`${fragile} crashes`))).toBe(!isAllowed);
 });
 
 it.each([['run'], ['explore', '--seeds', '1', '--workers', '1']])(

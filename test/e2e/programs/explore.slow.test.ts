@@ -1,10 +1,13 @@
 /** `tutti explore` on programs: the table of findings, its failure files, and the time limit. */
+
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { isSameKey } from '../../../src/contract/finding-key.ts';
 import { reportSchema } from '../../../src/report/index.ts';
 import { tutti } from '../../support/command.ts';
 import { chaosChat } from '../../support/fixture-chat.ts';
+import { causesOf } from '../../support/results.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 /** Without large messages, the first run of a plan without faults has one situation. */
@@ -37,8 +40,8 @@ it('a run with two kinds of findings has two shrunk failures that replay', async
   const { findings = [] } = plans?.[0]?.situations[0] ?? {};
   expect(findings.map(({ kind }) => kind).toSorted()).toEqual(['duplicated', 'not-delivered']);
   for (const failure of failures) expect(failure.counterexample?.elements.length).toBeLessThan(10);
-  for (const { kind, signature } of findings) {
-    const file = failures.find((failure) => failure.signature === signature)?.file ?? '';
+  for (const { kind = '', key } of causesOf(findings)) {
+    const file = failures.find((failure) => isSameKey(failure.key, key))?.file ?? '';
     expect((await tutti(folder, ['replay', file])).out).toMatch(
       new RegExp(`reproduced.*✗ ${kind.replace('-', ' ')} `, 's'),
     );

@@ -62,7 +62,7 @@ it.each([
     require('net').createServer((socket) => socket.on('error', () => {}).resume()).listen(80);`;
   const keys = { workload: { broadcasts: 1 }, faults: [{ at, 'power-loss': 'server', 'file-system': 'posix' }] };
   let run = simulateWith(keys, { 'server.cjs': server });
-  for (let seed = 2; seed <= 10 && run.violations.length === 0; seed++)
+  for (let seed = 2; seed <= 10 && run.findings.length === 0; seed++)
     run = simulateWith({ ...keys, seed }, { 'server.cjs': server });
   const causes = shrink(run).counterexample?.elements.map(({ description }) => description);
   expect(causes?.join().includes('posix') ? 'posix' : 'ext4').toBe(needed);

@@ -119,7 +119,7 @@ it('a known finding excuses a new one in a replay only under its classes of faul
   const replay = () => tutti(folder, ['replay', `failures/${file}`, '--set', 'programs.server.env.DISK=on', '--json']);
   const { findings } = JSON.parse((await replay()).out) as Judgement;
   const replayWith = async (faults: unknown) => {
-    const known = findings.map(({ signature }) => ({ finding: signature, faults, reason: 'x' }));
+    const known = findings.map(({ key }) => ({ finding: key, faults, reason: 'x' }));
     writeFileSync(join(folder, 'tutti.yaml'), `${scenario}known: ${JSON.stringify(known)}`);
     return (await replay()).code;
   };

@@ -36,15 +36,15 @@ describe('a reader for each copy', () => {
     ['a list', 'from-list', {}],
     ['a list, and handle `read`', 'from-list read', {}],
   ])('finds a copy that no member uses, if clients pick by %s', (_, traits, keys) => {
-    const { violations, audit } = run(programsOf(`differs ${traits}`, { ...three, ...keys }));
-    expect(violations).toMatchObject([
+    const { findings, audit } = run(programsOf(`differs ${traits}`, { ...three, ...keys }));
+    expect(findings).toMatchObject([
       { kind: 'lost', description: expect.stringMatching(/^chat3 differs: it lacks c\d-\d, .* chat[12] has$/) },
     ]);
     expect(audit?.copiesRead).toEqual(all);
   });
 
   it('blames the power loss that has taken a message from one copy, and no earlier fault', () => {
-    const { violations } = run(programsOf('syncs-only-position from-list', three), {
+    const { findings } = run(programsOf('syncs-only-position from-list', three), {
       situations: ['offline', 'power'],
       workload: undefined,
       operations: [{ in: 'offline', at: '0s', client: 'c1', broadcast: 'general', count: 3 }],
@@ -53,18 +53,18 @@ describe('a reader for each copy', () => {
         { in: 'power', at: '1s', 'power-loss': 'chat3', restart: '200ms' },
       ],
     });
-    expect(violations).toMatchObject([{ kind: 'lost', situation: 'power', faults: ['power-loss'] }]);
+    expect(findings).toMatchObject([{ kind: 'lost', situation: 'power', faults: ['power-loss'] }]);
   });
 
   it('takes programs with the same code and port for copies', () => {
     const server = program('server', 'differs');
     const client = { ...program('client', 'from-list'), role: 'client', count: 2, after: all };
-    const { violations } = run({ chat1: server, chat2: server, chat3: server, client });
-    expect(violations[0]?.description).toMatch(/^chat3 differs/);
+    const { findings } = run({ chat1: server, chat2: server, chat3: server, client });
+    expect(findings[0]?.description).toMatch(/^chat3 differs/);
   });
 
   it('says that a copy lags, but only after heal.within', () => {
-    expect(run(programsOf('lags from-list', three)).violations).toMatchObject([
+    expect(run(programsOf('lags from-list', three)).findings).toMatchObject([
       { kind: 'not-delivered', description: expect.stringMatching(/^chat3 lags/) },
     ]);
     const patient = run(programsOf('lags-briefly from-list', three), { heal: { within: '1m' } });
@@ -72,7 +72,7 @@ describe('a reader for each copy', () => {
   });
 
   it('finds a copy that answers with an empty history', () => {
-    expect(run(programsOf('is-empty from-list read', three)).violations).toMatchObject([
+    expect(run(programsOf('is-empty from-list read', three)).findings).toMatchObject([
       { kind: 'not-delivered', description: expect.stringMatching(/^chat3 lags/) },
     ]);
   });
@@ -111,7 +111,7 @@ describe('the crash of all servers', () => {
   });
 
   it.each(['memory', 'memory read', 'memory short-list'])('makes an empty history a lost one: %s', (traits) => {
-    expect(run(programsOf(traits), crash).violations).toMatchObject([
+    expect(run(programsOf(traits), crash).findings).toMatchObject([
       { kind: 'lost', description: expect.stringMatching(/lacks it after the audit crashed all servers/) },
     ]);
   });
@@ -120,8 +120,8 @@ describe('the crash of all servers', () => {
     ['boots-once', /chat is not ready 5s after the audit crashed all servers/],
     ['fails-after-restart', /c4 got no message of general within 5s after the audit .*; its receive failed/],
   ])('is no pass for a server that %s', (traits, reason) => {
-    const { violations, audit } = run(programsOf(traits), crash);
-    expect(violations).toMatchObject([{ kind: 'stuck', description: expect.stringMatching(reason) }]);
+    const { findings, audit } = run(programsOf(traits), crash);
+    expect(findings).toMatchObject([{ kind: 'stuck', description: expect.stringMatching(reason) }]);
     expect(audit?.isHistoryUnchecked).toBe(true);
   });
 

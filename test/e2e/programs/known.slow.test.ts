@@ -85,17 +85,17 @@ const withKnown = (entry: string) =>
   temporaryFolder({ 'tutti.yaml': `protocol: chat-server\nchaos: []\nknown: [{ ${entry} }]` });
 
 it('a stale entry only warns', async () => {
-  const folder = withKnown('finding: an old bug, faults: any, reason: old');
+  const folder = withKnown('finding: { check: late }, faults: any, reason: old');
   const { code, out } = await tutti(folder, ['explore', '--workers', '0']);
   expect([code, out]).toEqual([0, expect.stringMatching(/k1 {2}an old bug\n +warning: stale/)]);
 });
 
 it.each([
-  ['finding: x, faults: [crash], reason: x', 'did you mean "crashes"?'],
-  ['finding: x, faults: [], reason: x', 'expected at least one class of faults, or any'],
-  ['finding: x, faults: crashes, reason: x', 'expected any, or a list of classes of faults'],
-  ['finding: x, reason: x', 'faults'],
-  ['finding: x, faults: any', 'reason'],
+  ['finding: { check: late }, faults: [crash], reason: x', 'did you mean "crashes"?'],
+  ['finding: { check: late }, faults: [], reason: x', 'expected at least one class of faults, or any'],
+  ['finding: { check: late }, faults: crashes, reason: x', 'expected any, or a list of classes of faults'],
+  ['finding: { check: late }, reason: x', 'faults'],
+  ['finding: { check: late }, faults: any', 'reason'],
 ])('known rejects { %s }', async (entry, message) => {
   const { code, err } = await tutti(withKnown(entry), ['explore']);
   expect(err).toMatch(/^tutti\.yaml:3:/);

@@ -1,9 +1,11 @@
 /** Liveness is judged apart: no other finding and no oversized message hides that a system has stopped working. */
+
 import { resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { prepareScenario } from '../../../src/api/inputs.ts';
 import { executePrepared } from '../../../src/harness/prepare.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
+import { causesOf } from '../../support/results.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const feed = (name: string) => resolve(`test/fixtures/programs/feed/${name}.mjs`);
@@ -24,7 +26,9 @@ function factsOf(server: object, keys: object = {}) {
   const { violations, counts } = checker.findings(phases.isFinished);
   return {
     ...counts,
-    kinds: violations.map(({ kind }) => kind).sort(),
+    kinds: causesOf(violations)
+      .map(({ kind }) => kind)
+      .sort(),
     stuck: phases.stuck?.details.cause,
     oversized: checker.messages.unchecked()[0]?.reason,
   };

@@ -50,9 +50,9 @@ it('nothing waits for a lost server to be ready', () => {
 });
 
 it('a message that only a lost server has stored is lost', () => {
-  expect(runWith({ HIDES: 'yes' }, {}).violations[0]?.kind).toBe('lost');
+  expect(runWith({ HIDES: 'yes' }, {}).findings[0]?.kind).toBe('lost');
 });
 
 it('a lost server does not excuse a crash long after the heal', () => {
-  expect(runWith({}, { EXIT_MS: '5500' }).violations[0]?.description).toContain('without a recent fault');
+  expect(runWith({}, { EXIT_MS: '5500' }).findings[0]?.description).toContain('without a recent fault');
 });

@@ -42,7 +42,7 @@ it('a run reports a skipped message once a later situation has a fault', () => {
 });
 
 it('a run reports no finding that may get a waiver', () => {
-  const known = [{ finding: 'any signature', faults: 'any', reason: 'by design' }];
+  const known = [{ finding: { check: 'late' }, faults: 'any', reason: 'by design' }];
   expect(watch(chatWith('double no-dedupe', { known })).kinds).toEqual(['boot', 'login', 'delivery']);
 });
 

@@ -38,8 +38,8 @@ it.each([
   { server: 'count: 2', clients: 2, check: 'undelivered' },
   { server: 'count: 2, balance: round-robin', clients: 1, check: 'validity' },
 ])('copies that share nothing work only if all connections reach the same one: %o', (options) => {
-  const { verdict, violations } = runChat(options);
-  expect([verdict === 'held', violations[0]?.check]).toEqual([options.check === undefined, options.check]);
+  const { verdict, findings } = runChat(options);
+  expect([verdict === 'held', findings[0]?.check]).toEqual([options.check === undefined, options.check]);
 });
 
 it('with `balance: dns`, a name resolves to the addresses of all copies', () => {
@@ -57,7 +57,7 @@ it('connections survive a disconnect only if it is silent', () => {
     runChat({ fault: `{ at: 1500ms, disconnect: c1, for: 5s, silent: ${silent} }` });
   const { verdict, digest } = disconnect(true);
   expect([verdict, disconnect(true).digest]).toEqual(['held', digest]);
-  expect(disconnect(false).violations[0]?.description).toContain('c1 throws Error: read ECONNRESET');
+  expect(disconnect(false).findings[0]?.description).toContain('c1 throws Error: read ECONNRESET');
 });
 
 it('a protocol cannot disconnect silently', () => {

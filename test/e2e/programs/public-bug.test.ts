@@ -21,7 +21,7 @@ async function searchWith(clientPackage: string) {
 it('explore finds that the client of Socket.IO 4.8.1 duplicates messages', async () => {
   const { exitCode, runs } = await searchWith('socket.io-client-4.8.1');
   expect(exitCode).toBe(1);
-  expect(runs.map(({ violation }) => violation?.kind)).toContain('duplicated');
+  expect(runs.map(({ findings }) => findings[0]?.kind)).toContain('duplicated');
 });
 
 it('the same search holds with the fixed release', async () => {

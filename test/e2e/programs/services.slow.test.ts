@@ -39,8 +39,8 @@ it.each(services)('a service with %s holds, with the same digests for any number
 });
 
 it.each(services)('a service with %s and the bug %s fails as %s', (name, bug, kind) => {
-  const { violations } = simulate(scenarioOf(name), { set: [`programs.server.env={ BUG: ${bug} }`] });
-  expect(violations.map(({ kind }) => kind)).toContain(kind);
+  const { findings } = simulate(scenarioOf(name), { set: [`programs.server.env={ BUG: ${bug} }`] });
+  expect(findings.map(({ kind }) => kind)).toContain(kind);
 });
 
 it('every service is listed', () => {

@@ -1,4 +1,4 @@
-/** A run goes on after a finding, and has one finding for each situation and signature. */
+/** A run goes on after a finding, and has one finding for each situation and key. */
 import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { type RunResult, simulate } from '../../../src/api/index.ts';
@@ -38,8 +38,10 @@ function runPlanted(variant: string, faults: readonly object[]): RunResult {
   return run({ server, client: { ...planted('client'), role: 'client', count: 2 } }, { faults });
 }
 
-const findingsOf = ({ violations }: RunResult) =>
-  violations.map(({ situation, kind = 'exit', faults }) => [`${situation}:`, kind, ...faults].join(' '));
+const findingsOf = ({ findings }: RunResult) =>
+  findings
+    .filter(({ causedBy }) => causedBy === undefined)
+    .map(({ situation, kind = 'exit', faults }) => [`${situation}:`, kind, ...faults].join(' '));
 const recovered = (result: RunResult) => result.situations.filter((each) => each.hasRecovered).map(({ name }) => name);
 
 describe('a run goes on', () => {
@@ -85,7 +87,7 @@ describe('a later situation', () => {
   it('does not excuse an earlier loss', () => {
     const faults = [{ in: 'b', at: '0s', crash: 'server', restart: '100ms' }];
     const result = runFeed({ '^c1-s1-1-3 ': 'drops' }, { faults, guarantees: { persisted: false, history: 'none' } });
-    expect(result.violations[0]).toMatchObject({ situation: 'a', affectedMessageIds: ['c1-s1-1-3'], faults: [] });
+    expect(result.findings[0]).toMatchObject({ situation: 'a', affectedMessageIds: ['c1-s1-1-3'], faults: [] });
   });
 
   it('does not disguise an earlier miss by repairing it', () => {
@@ -94,7 +96,7 @@ describe('a later situation', () => {
       { in: 'b', at: '2s', crash: 'c2', restart: '100ms' },
     ]);
     expect(findingsOf(result)).toEqual(['a: not-delivered disconnects']);
-    expect(result.violations[0]?.signature).toBe('a client that reconnects misses a message');
+    expect(result.findings[0]?.key).toEqual({ check: 'undelivered', at: 'reconnected-client' });
   });
 
   it('adds its class to a duplicate that shows in it', () => {
@@ -116,7 +118,7 @@ describe('a later situation', () => {
 
 it("the audit's crash gives a finding its class only if no other fault has one", () => {
   const keys = { situations: [], operations: [], workload: { broadcasts: 2 }, audit: { crash: true } };
-  const classesWith = (faults: readonly object[]) => runChat('stores-upper-case', faults, keys).violations[0]?.faults;
+  const classesWith = (faults: readonly object[]) => runChat('stores-upper-case', faults, keys).findings[0]?.faults;
   expect(classesWith([])).toEqual(['crashes']);
   expect(classesWith([{ at: '0s', disconnect: 'c2', for: '1s' }])).toEqual(['disconnects']);
 });
@@ -131,26 +133,21 @@ it('a client that crashes with a message in hand has not dropped it', () => {
     { in: 'a', at: '2s', 'slow-handler': 'c2', for: '2s' },
     { in: 'a', at: '3500ms', crash: 'c2', restart: '1s' },
   ];
-  expect(runChat('has-no-history', faults).violations[0]?.signature).toBe('a client that reconnects misses a message');
+  expect(runChat('has-no-history', faults).findings[0]?.key).toEqual({
+    check: 'undelivered',
+    at: 'reconnected-client',
+  });
 });
 
 it('a duplicate hides no other bug that repeats the same message', () => {
-  const { violations } = runChat('repeats-for-c1 repeats-after-restart', [{ in: 'b', at: '0s', deploy: 'server' }]);
-  expect(violations.map(({ signature }) => signature)).toEqual(
-    expect.arrayContaining([
-      'a client gets a message twice on one connection',
-      'a client gets a message again on another connection',
-    ]),
-  );
+  const { findings } = runChat('repeats-for-c1 repeats-after-restart', [{ in: 'b', at: '0s', deploy: 'server' }]);
+  expect(findings.map(({ key }) => key.at)).toEqual(expect.arrayContaining(['connected-client', 'reconnected-client']));
 });
 
 it('a miss hides no other bug that keeps the same message from another client', () => {
   const faults = [{ in: 'a', at: '2s', disconnect: 'c2', for: '2s' }];
-  const { violations } = runChat('skips-second-for-c3 skips-one-in-catch-up', faults);
-  expect(violations.map(({ signature }) => signature).sort()).toEqual([
-    'a client that reconnects misses a message',
-    'a connected client misses a message that gets as far as server',
-  ]);
+  const { findings } = runChat('skips-second-for-c3 skips-one-in-catch-up', faults);
+  expect(findings.map(({ key }) => key.at).sort()).toEqual(['connected-client', 'reconnected-client']);
 });
 
 it('the crash of a program that no client needs hides no deadlock', () => {
@@ -170,18 +167,6 @@ it('a message without a sync belongs to the power loss that took it, and not to 
     { in: 'c', at: '0s', crash: 'server', restart: '100ms' },
   ];
   expect(findingsOf(runPlanted('no-fsync', faults))).toEqual(['b: lost power-loss']);
-});
-
-it('a miss that only follows from a wrong count belongs to the loss, also if a later fault takes that message too', () => {
-  const faults = [
-    { in: 'b', at: '0s', 'power-loss': 'server', restart: '100ms' },
-    { in: 'b', at: '2s', disconnect: 'c2', for: '2s' },
-  ];
-  for (const later of [[], [{ in: 'c', at: '0s', 'power-loss': 'server', restart: '100ms' }]]) {
-    const { violations } = runPlanted('no-fsync', [...faults, ...later]);
-    expect(violations.filter(({ kind }) => kind !== 'lost')).toEqual([]);
-    expect(violations[0]?.description).toMatch(/c2 later resumed from a wrong count, and missed c1-s[\d-]+$/);
-  }
 });
 
 it('a situation without faults gets the classes of the earlier ones', () => {
@@ -212,16 +197,16 @@ it('an exit hides the exit of a program that depends on it, and no other', () =>
     ),
     client: { run: fixture('feed/client'), role: 'client', count: 2, after: ['server'] },
   };
-  const { violations, crashes } = run(programs, { guarantees: { to: 'connected' } });
+  const { findings, crashes } = run(programs, { guarantees: { to: 'connected' } });
   expect(crashes.map(({ program }) => program).sort()).toEqual(['loner', 'server', 'watcher']);
-  expect(violations.map(({ signature }) => signature.split(' ')[0])).toEqual(['server', 'loner']);
+  expect(findings.map(({ key }) => key.program)).toEqual(['server', 'loner']);
 });
 
 it('a crash without a supervisor ends no run of programs, with or without `known`', () => {
   const server = { run: fixture('feed/mistakes'), env: { MISTAKES: JSON.stringify({ '^c1-s1-1-2 ': 'exits' }) } };
   const programs = { server, client: { run: fixture('feed/client'), role: 'client', count: 2, after: ['server'] } };
   const plain = run(programs, { guarantees: { to: 'connected' } });
-  const known = plain.violations.map(({ signature }) => ({ finding: signature, faults: 'any', reason: 'It exits.' }));
+  const known = plain.findings.map(({ key }) => ({ finding: key, faults: 'any', reason: 'It exits.' }));
   expect(findingsOf(plain)).toEqual(['a: exit']);
   expect(run(programs, { guarantees: { to: 'connected' }, known }).digest).toBe(plain.digest);
 });

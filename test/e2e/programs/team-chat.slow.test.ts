@@ -15,10 +15,10 @@ it("finds the example's bug, and leaves the caches of clients out of the timelin
 });
 
 it.each([
-  ['deletion-not-saved', 'restarts+changes', 'a client keeps a deleted message (its own message)'],
+  ['deletion-not-saved', 'restarts+changes', 'keeps a deleted message'],
   ['download-restores', 'large-messages+changes', 'a client goes back to an older text'],
-])('finds %s in %s', async (variant, situation, signature) => {
+])('finds %s in %s', async (variant, situation, key) => {
   const sets = ['server', 'client'].flatMap((name) => ['--set', `programs.${name}.env.VARIANT=${variant}`]);
   const { out } = await run('test/bugs/changes/tutti.yaml', '--situation', situation, ...sets);
-  expect(out).toContain(signature);
+  expect(out).toContain(key);
 });

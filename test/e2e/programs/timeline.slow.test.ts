@@ -55,10 +55,10 @@ describe('a client that writes its messages in the wrong order', () => {
     expect(hasSwappedSegments).toBe(true);
   });
 
-  it('is named in the signature and the headline', () => {
-    expect(failure(files, keys).result.violations).toMatchObject([
+  it('is named in the headline', () => {
+    expect(failure(files, keys).result.findings).toMatchObject([
       {
-        signature: 'client sends its messages in the wrong order (sender-order)',
+        key: { check: 'sender-order' },
         description: expect.stringMatching(/c1 was asked for c1-s1 first, and wrote it after c1-s2$/),
       },
     ]);

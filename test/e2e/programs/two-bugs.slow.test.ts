@@ -1,8 +1,10 @@
 /** A failure file is about one of several bugs in its run: when it is shrunk, replayed, accepted and kept. */
+
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { loadFailure, shrink } from '../../../src/api/index.ts';
+import { describeKey } from '../../../src/checker/index.ts';
 import { failureText } from '../../../src/failures/file.ts';
 import { tuttiHere } from '../../support/scenario-folder.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
@@ -75,12 +77,12 @@ it('each of two losses has one file for all seeds, and shrinks to its own messag
   expect(failureFiles()).toHaveLength(2);
   const found = loadFailure(fileOf('c1-3'));
   const small = shrink({ ...found, faults: ['crashes'] });
-  expect(small.violation.signature).toBe(found.violation.signature);
+  expect(small.violation.key).toEqual(found.violation.key);
   expect(small.counterexample?.elements).toMatchObject([
     { description: expect.stringContaining('c1-3'), resultWithout: 'held' },
   ]);
   expect(small.faults).toBe('any');
-  expect(small.variations?.others).toEqual([{ signature: found.otherSignatures?.[0], count: 8 }]);
+  expect(small.variations?.others).toEqual([{ key: found.otherKeys?.[0], count: 8 }]);
 });
 
 it('a fix of one loss is proved beside the other, and kept once the other is known', async () => {
@@ -90,7 +92,7 @@ it('a fix of one loss is proved beside the other, and kept once the other is kno
   expect((await replayWith(hidden, 'hides')).code).toBe(1);
   expect(await replayWith(dropped, 'hides')).toMatchObject({
     code: 0,
-    out: expect.stringContaining(`as before: ${loadFailure(hidden).violation.signature}`),
+    out: expect.stringContaining(`as before: ${describeKey(loadFailure(hidden).violation.key)}`),
   });
 
   await tuttiHere('accept', dropped, '--reason', 'ticket 1');
@@ -129,7 +131,7 @@ it('a finding that only variations have is old if they were recorded, and else t
   const file = fileOf('c1-2');
   const small = shrink(loadFailure(file));
   // The run as it was found has missed the other bug, as a race may.
-  const { otherSignatures: _, ...found } = small.found!;
+  const { otherKeys: _, ...found } = small.found!;
   const { variations, ...uncounted } = { ...small, found, folder: loadFailure(file).folder! };
   writeFileSync(file, failureText(uncounted));
   expect(await replayWith(file, 'hides')).toMatchObject({

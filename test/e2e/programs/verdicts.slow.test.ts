@@ -16,13 +16,13 @@ describe('reports of clients', () => {
 
   it('do not confirm a message by a local echo', () => {
     expect(runChat('echo typo', { guarantees: { order: 'none' } })).toMatchObject({
-      violations: [{ kind: 'stuck' }],
+      findings: [{ kind: 'stuck' }],
       counts: { confirmed: 0 },
     });
   });
 
   it('are checked after the first outcome', () => {
-    expect(runChat('second-outcome').violations).toMatchObject([{ check: 'accepted-and-refused' }]);
+    expect(runChat('second-outcome').findings).toMatchObject([{ check: 'accepted-and-refused' }]);
   });
 
   it('give one finding for one duplicate', () => {
@@ -49,13 +49,13 @@ describe('reports of clients', () => {
     const operations = ['1s', '2s', '3s', '20s'].map((at) => ({ at, client: 'c1', broadcast: 'general' }));
     const faults = [{ at: '2900ms', pause: 'server', for: '10ms' }];
     const keys = { workload: { broadcasts: 0 }, operations, faults, deadlines: { delivery: '1s' } };
-    expect(runChat('lost-wake-up', keys).violations[0]?.description).toMatch(/had failed for over 10000 ms/);
+    expect(runChat('lost-wake-up', keys).findings[0]?.description).toMatch(/had failed for over 10000 ms/);
     expect(outcomeOf(runChat('lost-wake-up', { ...keys, heal: { within: '20s' } }))).toBe('held');
   });
 
   it('are late although another client has a fault', () => {
     const faults = [{ at: '50ms', 'stop-reading': 'c2', for: '20s' }];
-    const [late] = runChat('slow', { deadlines: { delivery: '1s' }, faults, ...oneSender }).violations;
+    const [late] = runChat('slow', { deadlines: { delivery: '1s' }, faults, ...oneSender }).findings;
     expect(late?.description).toMatch(/^c1 waited \d+ ms for c1-1, although nothing on its way failed/);
   });
 
@@ -101,17 +101,17 @@ describe('persistence', () => {
   });
 
   it('says that the final read returns a stored retry twice', () => {
-    const { violations } = runChat('live read store-retries late-confirm', { ...settledCrash, ...oneSender });
-    expect(violations[0]?.description).toMatch(/^the final read of c\d returns c1-\d+ twice; c1 sent it 2 times$/);
+    const { findings } = runChat('live read store-retries late-confirm', { ...settledCrash, ...oneSender });
+    expect(findings[0]?.description).toMatch(/^the final read of c\d returns c1-\d+ twice; c1 sent it 2 times$/);
   });
 
   it('covers as much of the history as is claimed', () => {
     const keys = { ...settledCrash, guarantees: { history: 6 } };
     expect(runChat('window', keys)).toMatchObject({ verdict: 'held', persistence: 'tested' });
-    expect(runChat('window memory', keys).violations[0]?.description).toMatch(
+    expect(runChat('window memory', keys).findings[0]?.description).toMatch(
       /lacks it; no server has written it to a disk$/,
     );
-    expect(runChat('window', settledCrash).violations[0]?.description).toContain('guarantees: { history: 6 }');
+    expect(runChat('window', settledCrash).findings[0]?.description).toContain('guarantees: { history: 6 }');
   });
 
   it('is not shown by a message that was in flight during the crash', () => {
@@ -136,7 +136,7 @@ describe('persistence', () => {
   });
 
   it('does not call a message lost that is on a disk', () => {
-    expect(runChat('silent').violations).toMatchObject([
+    expect(runChat('silent').findings).toMatchObject([
       { kind: 'not-delivered', description: expect.stringContaining('on the disk of server') },
       { kind: 'stuck' },
     ]);
@@ -172,7 +172,7 @@ describe('a work queue', () => {
 
   it('blames no producer for a job that is stored and never done', () => {
     const run = runChat('queue roles drop', queue);
-    expect(run.violations).toMatchObject([
+    expect(run.findings).toMatchObject([
       {
         description: expect.stringMatching(/^c1-3 is stored .* no consumer ever got it; .* 10s \(heal.within\);/),
         missedBy: 'any consumer',
@@ -185,10 +185,10 @@ describe('a work queue', () => {
 describe('a program that exits by itself', () => {
   it('is a finding if it throws without a fault, although `restart` hides that from clients', () => {
     const run = runChat('throw-once', oneSender);
-    expect(run.violations).toMatchObject([
+    expect(run.findings).toMatchObject([
       { check: 'threw', description: expect.stringMatching(/^server crashes with TypeError/) },
     ]);
-    expect(run.violations[0]?.where).toMatch(/server.cjs:\d+/);
+    expect(run.findings[0]?.where).toMatch(/server.cjs:\d+/);
   });
 
   it('has not crashed if it throws while it shuts down', () => {

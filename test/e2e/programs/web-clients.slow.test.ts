@@ -29,7 +29,7 @@ describe.each(['sse', 'polling', 'websocket', 'socketio'])('the client %s', (PRO
   });
 
   it('finds the loss of a server that does not sync', () => {
-    expect(simulate({ ...chat('unsynced'), ...outages }).violations.map(({ kind }) => kind)).toContain('lost');
+    expect(simulate({ ...chat('unsynced'), ...outages }).findings.map(({ kind }) => kind)).toContain('lost');
   });
 
   it.runIf(PROTOCOL === 'polling')('finds the gap of a server that answers with its newest page', () => {

@@ -61,7 +61,7 @@ describe('a client that adds its listener once it is connected', () => {
 
 describe('a wrong use of tutti/user', () => {
   it('is a finding after a fault', () => {
-    expect(runChat('misuse-offline', lateCrash).violations).toMatchObject([{ check: 'misused' }]);
+    expect(runChat('misuse-offline', lateCrash).findings).toMatchObject([{ check: 'misused' }]);
   });
 
   it('is an error before the first fault, also if the run goes on', () => {
@@ -72,7 +72,7 @@ describe('a wrong use of tutti/user', () => {
 
 describe('the clients', () => {
   it('have the names of their programs, in findings and in the ids of messages', () => {
-    const [violation] = simulate(queueFile({ traits: 'drop' })).violations;
+    const [violation] = simulate(queueFile({ traits: 'drop' })).findings;
     expect(violation?.description).toMatch(/^producer1-\d+ /);
   });
 });

@@ -38,8 +38,8 @@ describe.runIf(process.env.TUTTI_ALL_SERVERS)('the shipped client', () => {
 
     describeLinux(name, [binary], () => {
       it.for(seeds)('holds with seed %i', options, (seed) => {
-        const { verdict, questions, violations } = simulate(file, { seed });
-        expect({ verdict, questions, violations }).toEqual({ verdict: 'held', questions: [], violations: [] });
+        const { verdict, questions, findings } = simulate(file, { seed });
+        expect({ verdict, questions, findings }).toEqual({ verdict: 'held', questions: [], findings: [] });
       });
 
       it('catches a loss under unsafe settings', options, async () => {
@@ -47,8 +47,8 @@ describe.runIf(process.env.TUTTI_ALL_SERVERS)('the shipped client', () => {
         const set = [`programs.${setting}`, `chaos=[${faultClass}, disconnects]`];
         const situations = [`is-away+${faultClass === 'deploys' ? 'is-deployed' : 'loses-power'}`];
         const { batches } = await explore(file, { set, situations });
-        const violations = batches.flatMap(({ runs }) => runs.flatMap((run) => run.violations));
-        expect(violations.some(({ kind }) => kind === 'lost' || kind === 'not-delivered')).toBe(true);
+        const findings = batches.flatMap(({ runs }) => runs.flatMap((run) => run.findings));
+        expect(findings.some(({ kind }) => kind === 'lost' || kind === 'not-delivered')).toBe(true);
       });
     });
   }

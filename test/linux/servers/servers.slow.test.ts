@@ -32,11 +32,11 @@ describeLinux('servers', [], () => {
     }) => {
       const folder = folderOf(server);
       skip(!isInstalled(server), `not installed: ${server.install}`);
-      const { verdict, questions, violations, crashes, before, after, persistence, digest } = runScenario(folder);
-      expect({ verdict, questions, violations, crashes }).toEqual({
+      const { verdict, questions, findings, crashes, before, after, persistence, digest } = runScenario(folder);
+      expect({ verdict, questions, findings, crashes }).toEqual({
         verdict: 'held',
         questions: [],
-        violations: [],
+        findings: [],
         crashes: [],
       });
       expect(before, 'messages before the restart').toBeGreaterThan(0);

@@ -9,6 +9,7 @@ import {
   type Violation,
 } from '../../../src/contract/index.ts';
 import { FakeDiskReader } from '../../support/fake-disk-reader.ts';
+import { causesOf } from '../../support/results.ts';
 import type { Fact, FactKind, FactOf, History, HistorySetup, Voters } from './facts.ts';
 
 /** Histories have no deadlines before their end. */
@@ -48,7 +49,7 @@ export function checkHistory({ setup, facts }: History): readonly Violation[] {
   }
   for (const page of checker.history.finalReads.values()) checker.history.add(page);
   checker.ended();
-  return checker.findings(true).violations;
+  return causesOf(checker.findings(true).violations);
 }
 
 function disksOf({ nodes, voters, stores }: HistorySetup): ReadonlyMap<NodeId, FakeDiskReader> {

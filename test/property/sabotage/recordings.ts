@@ -1,13 +1,15 @@
 /** Histories of simulated runs of sound systems. The faults come in the middle, so both ends are far from them. */
+
 import { resolve } from 'node:path';
 import { expect } from 'vitest';
-import { type HistoryEvent, MessageChecker, type MessageFindings } from '../../../src/checker/index.ts';
+import { type HistoryEvent, MessageChecker } from '../../../src/checker/index.ts';
 import { runOptionsOf } from '../../../src/harness/prepare.ts';
 import { runWithDetails } from '../../../src/run/index.ts';
 import type { Scenario } from '../../../src/scenario/index.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { prepareText } from '../../support/failures.ts';
 import { chatProgram } from '../../support/fixture-chat.ts';
+import { withCauses } from '../../support/results.ts';
 
 export interface Recording {
   readonly scenario: Scenario;
@@ -90,13 +92,13 @@ export function record({ keys, faults }: Example): Recording {
     events.push(event);
   };
   const { result } = runWithDetails(options, { onHistoryEvent });
-  expect(result.violations.map(({ description }) => description)).toEqual([]);
+  expect(result.findings.map(({ description }) => description)).toEqual([]);
   expect(result.verdict).toBe('held');
   return { scenario: options.scenario, events };
 }
 
 /** Numbers the events again, and checks them. Latency is not checked, so that only the guarantees find a damage. */
-export function judge({ scenario, events }: Recording): MessageFindings {
+export function judge({ scenario, events }: Recording) {
   const checker = new MessageChecker({
     guarantees: scenario.guarantees,
     latencyLimitUs: scenario.deadlines.deliveryUs,
@@ -111,5 +113,5 @@ export function judge({ scenario, events }: Recording): MessageFindings {
     if (event.type !== 'read') checker.record({ ...event, seq });
     else checker.record({ ...event, seq, startedSeq: events.findIndex((each) => each.seq >= event.startedSeq) });
   }
-  return checker.findings(true);
+  return withCauses(checker.findings(true));
 }

@@ -72,7 +72,7 @@ describe('shrink()', () => {
     const run = simulate(loadScenario(lossy, { protocol: relay }));
     const small = shrink(run, { runs: 300 });
     expect(small.counterexample).toMatchObject({ isMinimal: true });
-    expect(small.violation.signature).toBe(run.failure()?.violation.signature);
+    expect(small.violation.key).toEqual(run.failure()?.violation.key);
     expect(replay(small, { protocol: relay }).isReproduced).toBe(true);
     const failure = run.failure();
     expect(failure && shrink(failure, { runs: 300, protocol: relay })).toEqual(small);

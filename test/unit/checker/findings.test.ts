@@ -34,10 +34,11 @@ it('has a finding for each kind', () => {
   expect(findingsOf(`${stale}; c3 delivers a at 1`)).toMatchObject([{ check: 'stale' }, { check: 'delivered-twice' }]);
 });
 
-it('ends at a broken invariant, which hides later findings about messages', () => {
+it('ends at a broken invariant, which is the likely cause of later findings', () => {
   expect(checkScript(`${shared}; ${overwrite}`).isDecided).toBe(true);
-  expect(findingsOf(`${shared}; ${overwrite}; c3 delivers b at 2`)).toMatchObject([
-    { check: 'overwritten', messageId: 'a', consequences: ['exactly-once'] },
+  expect(checkScript(`${shared}; ${overwrite}; c3 delivers b at 2`).findings(false).violations).toMatchObject([
+    { check: 'overwritten', messageId: 'a' },
+    { check: 'delivered-twice', causedBy: { key: { check: 'overwritten' }, isCertain: false } },
   ]);
 });
 

@@ -27,15 +27,15 @@ it('peers with disks keep a message through a restart of all', () => {
 
 it('peers without disks violate persistence, if they claim it', () => {
   const settings = { disk: 0 };
-  expect(runAlone('100ms', { settings }).violations).toMatchObject([{ property: 'persisted' }]);
+  expect(runAlone('100ms', { settings }).findings).toMatchObject([{ property: 'persisted' }]);
   expect(runAlone('100ms', { settings, guarantees: { persisted: false } }).verdict).toBe('held');
 });
 
 it('a peer that never returns violates only uniformity', () => {
-  expect(runAlone('never').violations).toMatchObject([
-    { property: 'all-or-nothing', check: 'uniformity', signature: 'only clients that crash get a message' },
+  expect(runAlone('never').findings).toMatchObject([
+    { property: 'all-or-nothing', check: 'uniformity', key: { check: 'uniformity' } },
   ]);
-  expect(runAlone('never', { guarantees: { uniform: false } }).violations).toEqual([]);
+  expect(runAlone('never', { guarantees: { uniform: false } }).findings).toEqual([]);
 });
 
 it('one correct peer has not tested agreement', () => {

@@ -2,12 +2,12 @@ import { describe, expect, it } from 'vitest';
 import { addKnown } from '../../../src/cli/add-known.ts';
 import type { KnownFinding } from '../../../src/scenario/index.ts';
 
-const entry: KnownFinding = { finding: 'c misses a message', faults: ['crashes'], reason: 'ticket 1' };
+const entry: KnownFinding = { finding: { check: 'lost' }, faults: ['crashes'], reason: 'ticket 1' };
 const start = 'protocol:   newsfeed # ours\n';
-const flow = '{ "finding": "c misses a message", "faults": ["crashes"], "reason": "ticket 1" }';
+const flow = '{ "finding": {"check":"lost"}, "faults": ["crashes"], "reason": "ticket 1" }';
 const block = (indent: string) =>
-  `${indent}- finding: c misses a message\n${indent}  faults: [crashes]\n${indent}  reason: ticket 1\n`;
-const other = '{ finding: x, faults: any, reason: y }';
+  `${indent}- finding: { check: lost }\n${indent}  faults: [crashes]\n${indent}  reason: ticket 1\n`;
+const other = '{ finding: { check: x }, faults: any, reason: y }';
 
 const textWith = (text: string, added = entry) => addKnown(text, 'tutti.yaml', added).text;
 
@@ -36,8 +36,14 @@ describe('a new entry changes no other byte', () => {
     ['an empty list', `known:‹ []› # none\n«${block('  ')}»${start}`],
     ['null', `${start}known:‹ ~›\n«${block('  ')}»`],
     ['a block list', `known:\n    - ${other} # old\n«${block('    ')}»\n# next\n${start}`],
-    ['a list that is not indented', `${start}known:\n- finding: x\n  faults: any\n  reason: y # z\n«${block('')}»`],
-    ['a block scalar', `known:\n- finding: x\n  faults: any\n  reason: >\n    y\n    z\n«${block('')}»\n${start}`],
+    [
+      'a list that is not indented',
+      `${start}known:\n- finding: { check: x }\n  faults: any\n  reason: y # z\n«${block('')}»`,
+    ],
+    [
+      'a block scalar',
+      `known:\n- finding: { check: x }\n  faults: any\n  reason: >\n    y\n    z\n«${block('')}»\n${start}`,
+    ],
     ['a flow list', `${start}known: [${other}«, ${flow}»] # old\n`],
     ['a flow list with a comment', `${start}known: [«${flow}» # none\n  ]\n`],
     ['a flow list of lines', `${start}known: [\n  ${other}«,» # old\n«  ${flow}\n»  ]\n`],
@@ -47,9 +53,9 @@ describe('a new entry changes no other byte', () => {
   ])('with %s', (_, marked) => expectEdit(marked));
 });
 
-describe('an entry for the same signature gets the further classes', () => {
+describe('an entry for the same key gets the further classes', () => {
   const known = (faults: string) =>
-    `${start}known:\n  - finding: ${entry.finding}\n    faults:${faults}\n    reason: old\n`;
+    `${start}known:\n  - finding: { check: lost }\n    faults:${faults}\n    reason: old\n`;
   const wider: KnownFinding = { ...entry, faults: ['network', 'deploys', 'crashes'] };
 
   it.each([
@@ -63,18 +69,18 @@ describe('an entry for the same signature gets the further classes', () => {
   );
 
   it('unless another entry has them', () => {
-    const text = `${known(' [deploys]')}  - { finding: ${entry.finding}, faults: any, reason: all }\n`;
+    const text = `${known(' [deploys]')}  - { finding: { check: lost }, faults: any, reason: all }\n`;
     expect(textWith(text)).toBe(text);
   });
 });
 
-it.each(['a: b', 'a # b', '- a', '*a', '12', 'null', '"a" }, { b', 'a\nprograms: {}'])('quotes %j', (finding) => {
+it.each(['a: b', 'a # b', '- a', '*a', '12', 'null', '"a" }, { b', 'a\nprograms: {}'])('quotes %j', (reason) => {
   for (const text of [start, `${start}known: [${other}]`])
-    expect(textWith(text, { ...entry, finding })).toContain(JSON.stringify(finding));
+    expect(textWith(text, { ...entry, reason })).toContain(JSON.stringify(reason));
 });
 
 it('refuses an edit that an anchor carries to another entry', () => {
-  const entries = `  - { finding: ${entry.finding}, faults: &some [deploys], reason: a }\n  - { finding: b, faults: *some, reason: b }`;
+  const entries = `  - { finding: { check: lost }, faults: &some [deploys], reason: a }\n  - { finding: { check: b }, faults: *some, reason: b }`;
   expect(() => textWith(`${start}known:\n${entries}`)).toThrow('write the entry by hand');
 });
 

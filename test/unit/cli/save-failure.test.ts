@@ -28,9 +28,9 @@ describe('a failure file of the same name', () => {
     expect(keptOf(fresh, shrunk)).toBe(failureText(shrunk));
   });
 
-  it('is kept if it has another signature or another format, or is a regression', () => {
+  it('is kept if it has another key or another format, or is a regression', () => {
     const others = [
-      { ...shrunk, violation: { ...shrunk.violation, signature: 'ordered/other' } },
+      { ...shrunk, violation: { ...shrunk.violation, key: { check: 'ordered/other' } } },
       { ...fresh, format: 99 },
       { ...fresh, expect: 'held' as const },
     ];

@@ -32,6 +32,7 @@ function stepsOf(trace: readonly (Entry | readonly Entry[])[], finding?: Partial
   const entries = trace.flat().map((entry, at) => entryWith({ event: at + 1, cause: at, atUs: at * 10_000, ...entry }));
   const { event, atUs } = entries.at(-1)!;
   const stuck: Violation = {
+    key: { check: 'stuck' },
     kind: 'stuck',
     property: 'liveness',
     check: 'cannot-receive',
@@ -41,7 +42,7 @@ function stepsOf(trace: readonly (Entry | readonly Entry[])[], finding?: Partial
     atUs: atUs + 60_000_000,
   };
   const found = { ...violationOf('all-or-nothing/undelivered'), event, atUs, ...finding };
-  return timelineOf({ entries, nodes, lastEvent: event }, { violations: [finding ? found : stuck] });
+  return timelineOf({ entries, nodes, lastEvent: event }, { findings: [finding ? found : stuck] });
 }
 
 function timeline(...given: Parameters<typeof stepsOf>): string[] {

@@ -9,13 +9,12 @@ import { materialize } from '../../support/schedules.ts';
 describe('a failure', () => {
   it('has the violation with names of nodes, and no absolute paths', () => {
     const failure = failing(forgets, '1').failure;
-    expect(failure.violation).toMatchObject({ property: 'persisted', rule: 'persisted/overwritten', event: 42 });
-    expect(failure.violation.nodes.every((name) => /^[a-z]/.test(name))).toBe(true);
+    expect(failure.violation).toMatchObject({ property: 'persisted', check: 'overwritten', event: 42 });
     expect(failure.schedule).toEqual({ base: { seed: '1' }, overrides: [] });
     expect(failureText(failure)).not.toContain(process.cwd());
   });
 
-  it('has one file name for each signature and input, whatever the seed', () => {
+  it('has one file name for each key and input, whatever the seed', () => {
     const { failure, prepared } = failing(forgets, '1');
     const nameOf = (one: Failure, input: Partial<PreparedScenario> = {}) =>
       failureFileName(one, fileNamePartsOf({ ...prepared, ...input }));
@@ -25,7 +24,7 @@ describe('a failure', () => {
     expect(nameOf(failure, { data: { ...prepared.data, known: [] } })).toBe(name);
     const names = [
       name,
-      nameOf({ ...failure, violation: { ...failure.violation, signature: 'another loss' } }),
+      nameOf({ ...failure, violation: { ...failure.violation, key: { check: 'another loss' } } }),
       nameOf(failure, { data: { ...prepared.data, network: { loss: '3%' } } }),
       nameOf(failure, { protocolSpecifier: './a.ts' }),
       nameOf(failure, { protocolSpecifier: './b.ts' }),

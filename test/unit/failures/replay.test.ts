@@ -49,7 +49,7 @@ describe('a replay', () => {
       hasRecordedFinding: true,
       isReproduced: false,
       isChanged: true,
-      violation: { rule: 'persisted/overwritten' },
+      violation: { check: 'overwritten' },
     });
     const { divergence } = replayed;
     expect(divergence?.by).toBe((divergence?.after ?? 0) + 1);
@@ -82,8 +82,8 @@ describe('a replay', () => {
     expect(divergence?.steps[0]?.text).toBe('chat1: the disk completes a write of changes');
   });
 
-  it('is not reproduced by a finding of the same kind with another signature', () => {
-    const other = { ...failure, violation: { ...failure.violation, signature: 'another loss' } };
+  it('is not reproduced by a finding of the same kind with another key', () => {
+    const other = { ...failure, violation: { ...failure.violation, key: { check: 'another loss' } } };
     expect(replay(other, prepared)).toMatchObject({ hasRecordedFinding: false, divergence: undefined });
   });
 
@@ -193,7 +193,7 @@ describe('a replay', () => {
     const looping = prepare({ file, text: text.replace('relay', protocol.name) }, chosen);
     if ('errors' in looping) throw new Error(looping.errors[0]?.message);
     const endless = failureOf(looping, { base: { seed: '1' }, overrides: [] }, 'tutti 0') as Failure;
-    expect(endless).toMatchObject({ violation: { rule: 'contract/limit-exceeded' } });
+    expect(endless).toMatchObject({ violation: { check: 'limit-exceeded' } });
     expect(endless.digest).toBeUndefined();
     expect(replay(endless, looping).isReproduced).toBe(true);
     const elsewhere = { ...endless, violation: { ...endless.violation, description: 'c9 does not return' } };
@@ -215,7 +215,7 @@ describe('a regression file', () => {
 
   it('fails if the bug is back or another property is violated', () => {
     expect(replay(regression, mutant.prepared).verdict).toBe('violated');
-    const other = { ...regression, violation: { ...regression.violation, signature: 'no-stale-reads/stale' } };
+    const other = { ...regression, violation: { ...regression.violation, key: { check: 'no-stale-reads/stale' } } };
     expect(replay(other, mutant.prepared).verdict).toBe('violated');
   });
 });

@@ -38,7 +38,7 @@ describe('a self-check', () => {
     expect(
       checkDeterminism(options, {
         ...run(options),
-        violations: [{ ...timeout, signature: '', situation: null, faults: [] }],
+        findings: [{ ...timeout, key: { check: 'limit-exceeded' }, situation: null, faults: [], waiver: null }],
       }),
     ).toBeUndefined();
   });

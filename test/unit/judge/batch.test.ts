@@ -12,7 +12,7 @@ const unmet = (kind: UnmetExpectation['kind'], name: string, wanted = 1, ofPpm =
   unmet: [{ kind, name, found, wanted, ofPpm }],
 });
 const noNewLeader = unmet('sometimes', 'leader-changed');
-const violating = (...names: string[]) => ({ violations: names.map((name) => violationOf(name)) });
+const violating = (...names: string[]) => ({ findings: names.map((name) => violationOf(name)) });
 const loss = violating('persisted/lost');
 
 type Options = Parameters<typeof batchOf>[2];

@@ -10,18 +10,18 @@ const recording: Recording = {
   missedFault: undefined,
   isMessageUntested: false,
   isVariation: false,
-  signature: 'recorded',
-  otherSignatures: [],
+  key: { check: 'recorded' },
+  otherKeys: [],
   shownBefore: [],
   known: [],
 };
 
-const known = (finding: string) => ({ known: [{ finding, faults: 'any', reason: 'ticket 1' } as const] });
+const known = (check: string) => ({ known: [{ finding: { check }, faults: 'any', reason: 'ticket 1' } as const] });
 
-/** A run with a loss of each signature. */
-function losses(...signatures: readonly string[]): Partial<RunResult> {
+/** A run with a loss of each key. */
+function losses(...keys: readonly string[]): Partial<RunResult> {
   const loss = { ...violationOf('persisted/accepted-lost'), kind: 'lost' } as const;
-  return { violations: signatures.map((signature) => ({ ...loss, signature })) };
+  return { findings: keys.map((check) => ({ ...loss, key: { check } })) };
 }
 
 function judged(facts: Partial<RunResult>, changes: Partial<Recording> = {}) {
@@ -32,22 +32,22 @@ it.each<[string, string, Partial<Recording>, string]>([
   ['the recorded finding, also if it is known', 'recorded', known('recorded'), 'violated'],
   ['a new finding of the same kind', 'other', {}, 'violated'],
   ['a known finding of the same kind', 'other', known('other'), 'held'],
-  ['a finding that the old code showed', 'other', { shownBefore: ['other'] }, 'held'],
-])('a run with %s', (_, signature, changes, verdict) => {
-  expect(judged(losses(signature), changes).verdict).toBe(verdict);
+  ['a finding that the old code showed', 'other', { shownBefore: [{ check: 'other' }] }, 'held'],
+])('a run with %s', (_, key, changes, verdict) => {
+  expect(judged(losses(key), changes).verdict).toBe(verdict);
 });
 
 describe('a known finding that halts the run', () => {
   const stuck = stuckFor('the room is dead');
-  const { signature } = stuck.violations![0]!;
-  const asBefore = { ...known(signature), otherSignatures: [signature] };
+  const { key } = stuck.findings![0]!;
+  const asBefore = { ...known(key.check), otherKeys: [key] };
 
   it('spoils no proof if the recorded run had it beside its own finding', () => {
     expect(judged(stuck, asBefore).verdict).toBe('held');
   });
 
   it.each<[string, Partial<RunResult>, Partial<Recording>]>([
-    ['the recorded run did not have it', stuck, known(signature)],
+    ['the recorded run did not have it', stuck, known(key.check)],
     ['it comes before a recorded fault', stuck, { ...asBefore, missedFault: 'crash-server' }],
     ['it comes before the recorded message', stuck, { ...asBefore, isMessageUntested: true }],
     ['the run ends at once', { ...stuck, endedEarly: true }, asBefore],
@@ -63,10 +63,14 @@ describe('another finding in variations', () => {
   const variationsWith = (count: number, changes: Partial<Recording>) =>
     Array.from({ length: 8 }, (_, nth) => judged(nth < count ? losses('other') : {}, changes));
 
-  function verdictOf(countBefore: number, countNow: number, changes: Partial<Recording> = { shownBefore: ['other'] }) {
+  function verdictOf(
+    countBefore: number,
+    countNow: number,
+    changes: Partial<Recording> = { shownBefore: [{ check: 'other' }] },
+  ) {
     const variations = variationsWith(countNow, changes);
-    const before = countsOfVariations(variationsWith(countBefore, {}), 'recorded');
-    const now = countsOfVariations(variations, 'recorded');
+    const before = countsOfVariations(variationsWith(countBefore, {}), { check: 'recorded' });
+    const now = countsOfVariations(variations, { check: 'recorded' });
     return judgeFix({
       recorded: judged({}),
       variations,
@@ -93,8 +97,10 @@ describe('another finding in variations', () => {
   });
 
   it('does not keep a variation from counting', () => {
-    const counts = countsOfVariations([judged(losses('other', 'recorded')), judged(losses('other'))], 'recorded');
-    expect(counts).toEqual({ tried: 2, counted: 2, failed: 1, others: [{ signature: 'other', count: 2 }] });
+    const counts = countsOfVariations([judged(losses('other', 'recorded')), judged(losses('other'))], {
+      check: 'recorded',
+    });
+    expect(counts).toEqual({ tried: 2, counted: 2, failed: 1, others: [{ key: { check: 'other' }, count: 2 }] });
     expect(isWeakEvidence(counts, 8)).toBe(true);
   });
 });

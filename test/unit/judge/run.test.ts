@@ -1,9 +1,15 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { exitCodeOf } from '../../../src/judge/exit-codes.ts';
-import { acceptedFaultsOf, type Judgement, merge, questionKinds, waive } from '../../../src/judge/index.ts';
+import {
+  acceptedFaultsOf,
+  type Finding,
+  type Judgement,
+  merge,
+  questionKinds,
+  waive,
+} from '../../../src/judge/index.ts';
 import { batchOf, type RunResult } from '../../../src/run/index.ts';
-import type { RunViolation } from '../../../src/run/result.ts';
 import { expectSchema } from '../../../src/scenario/expect.ts';
 import {
   identityOf,
@@ -11,6 +17,7 @@ import {
   scenarioWith,
   stuckFor,
   undecidedFor,
+  violationOf,
   withoutDeliveries,
 } from '../../support/results.ts';
 
@@ -21,7 +28,7 @@ describe('merge', () => {
       description: fc.constant(''),
       waiver: fc.constantFrom(null, { by: 'expect' } as const),
     })
-    .map((each) => ({ ...each, ...identityOf(each.kind) }));
+    .map((each) => ({ ...violationOf(`any/${each.kind}`), ...each }));
   const question = fc.record({ kind: fc.constantFrom(...questionKinds), reason: fc.string(), remedy: fc.string() });
   const judgement = fc
     .record({ findings: fc.array(finding, { maxLength: 2 }), questions: fc.array(question, { maxLength: 1 }) })
@@ -50,27 +57,26 @@ describe('merge', () => {
 });
 
 const place = { check: 'any', description: '', nodes: [], event: 1, atUs: 0 };
-const lost: RunViolation = {
+const lost: Finding = {
   ...place,
   ...identityOf('lost'),
   kind: 'lost',
   property: 'persisted',
-  consequences: ['ordered'],
 };
-const duplicated: RunViolation = {
+const duplicated: Finding = {
   ...place,
   ...identityOf('duplicated'),
   kind: 'duplicated',
   property: 'exactly-once',
 };
-const stuck: RunViolation = { ...place, ...identityOf('stuck'), kind: 'stuck', property: 'liveness' };
+const stuck: Finding = { ...place, ...identityOf('stuck'), kind: 'stuck', property: 'liveness' };
 const atLimit = { limit: { key: 'events', description: 'the limit of 500 events was reached' } } as const;
 const unread = { audit: { isHistoryUnchecked: true } as RunResult['audit'] };
 
 it.each<[string, unknown, Partial<RunResult>, number]>([
   ['nothing is wrong', 'held', {}, 0],
-  ['a finding', 'held', { violations: [lost] }, 1],
-  ['a finding before a limit', 'held', { violations: [stuck], ...atLimit }, 1],
+  ['a finding', 'held', { findings: [lost] }, 1],
+  ['a finding before a limit', 'held', { findings: [stuck], ...atLimit }, 1],
   ['a limit', 'held', atLimit, 3],
   ['an undecided message', 'held', undecidedFor(), 3],
   ['an unread history', 'held', unread, 3],
@@ -81,44 +87,44 @@ it.each<[string, unknown, Partial<RunResult>, number]>([
     { unchecked: [{ reason: 'no answer', remedy: 'state it', mayHideFinding: false }] },
     3,
   ],
-  ['the expected finding', 'lost', { violations: [lost] }, 0],
+  ['the expected finding', 'lost', { findings: [lost] }, 0],
   [
     'findings that are expected by kind and by property',
     { violated: ['duplicated', 'persisted'] },
-    { violations: [lost, duplicated] },
+    { findings: [lost, duplicated] },
     0,
   ],
   [
     'messages under way in a run that is stuck as expected',
     'stuck',
-    { violations: [stuck], stuck: {} as never, ...undecidedFor('stuck') },
+    { findings: [stuck], stuck: {} as never, ...undecidedFor('stuck') },
     0,
   ],
-  ['an unread history beside an expected overdue message', 'stuck', { violations: [stuck], ...unread }, 3],
+  ['an unread history beside an expected overdue message', 'stuck', { findings: [stuck], ...unread }, 3],
   [
     'an unread history beside an expected stranded message',
     'stuck',
-    { violations: [stuck], stuck: { stranded: {} } as never, ...unread },
+    { findings: [stuck], stuck: { stranded: {} } as never, ...unread },
     3,
   ],
   ['no finding although one is expected', 'lost', {}, 3],
-  ['a finding of which only a consequence is expected', { violated: ['ordered'] }, { violations: [lost] }, 1],
-  ['another finding beside the expected one', 'lost', { violations: [lost, duplicated] }, 1],
-  ['a dead system beside the expected finding', 'duplicated', { violations: [duplicated, stuck] }, 1],
-  ['a limit after the expected finding', 'lost', { violations: [lost], ...atLimit }, 3],
+  ['a finding of which only a consequence is expected', { violated: ['ordered'] }, { findings: [lost] }, 1],
+  ['another finding beside the expected one', 'lost', { findings: [lost, duplicated] }, 1],
+  ['a dead system beside the expected finding', 'duplicated', { findings: [duplicated, stuck] }, 1],
+  ['a limit after the expected finding', 'lost', { findings: [lost], ...atLimit }, 3],
   [
     'messages under way after the expected finding',
     'duplicated',
-    { violations: [duplicated], ...undecidedFor('unfinished') },
+    { findings: [duplicated], ...undecidedFor('unfinished') },
     3,
   ],
   [
     'a history that the expected finding has left unread',
     'lost',
-    { violations: [lost], stuck: {} as never, ...unread },
+    { findings: [lost], stuck: {} as never, ...unread },
     0,
   ],
-  ['an unread history beside the expected finding', 'duplicated', { violations: [duplicated], ...unread }, 3],
+  ['an unread history beside the expected finding', 'duplicated', { findings: [duplicated], ...unread }, 3],
 ])('a run with %s (expect: %j)', (_, written, facts, exitCode) => {
   const result = resultWith(facts, expectSchema.parse(written));
   expect(exitCodeOf(result)).toBe(exitCode);

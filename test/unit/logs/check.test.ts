@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { checkLogs } from '../../support/history-shorthand.ts';
 
 function found(...texts: string[]): string[] {
-  return checkLogs(texts).violations.map(({ kind, description }) => `${kind}: ${description}`);
+  return checkLogs(texts).findings.map(({ kind, description }) => `${kind}: ${description}`);
 }
 
 const sent = `
@@ -15,15 +15,15 @@ const sent = `
 
 describe('a recorded history', () => {
   it('holds if all are shown the same', () => {
-    const { verdict, violations, nodes, messages, deliveries } = checkLogs([
+    const { verdict, findings, nodes, messages, deliveries } = checkLogs([
       `${sent}
        b delivered 1
        b delivered 2=two
        b delivered 3`,
     ]);
-    expect({ verdict, violations, nodes, messages, deliveries }).toEqual({
+    expect({ verdict, findings, nodes, messages, deliveries }).toEqual({
       verdict: 'held',
-      violations: [],
+      findings: [],
       nodes: 2,
       messages: 3,
       deliveries: 6,
@@ -48,11 +48,11 @@ describe('a recorded history', () => {
       ['altered: b got 2 as "too" instead of "two" (3 characters instead of 3; the first difference is at 2)'],
     ],
     ['an invented message', ['1', '2', '3', '4'], ['not-delivered: a never got 4, which b got']],
-  ])('shows %s', (_, messages, violations) => {
+  ])('shows %s', (_, messages, findings) => {
     const deliveries = messages.map((message) => `b delivered ${message}`).join('\n');
-    expect(found(`${sent}\n${deliveries}`)).toEqual(violations);
+    expect(found(`${sent}\n${deliveries}`)).toEqual(findings);
     // The order of the files does not matter.
-    expect(found(deliveries, sent)).toEqual(violations);
+    expect(found(deliveries, sent)).toEqual(findings);
   });
 
   it.each([
@@ -103,8 +103,8 @@ describe('a recorded history', () => {
       ['b joined', 'a broadcast 1', 'a delivered 1'],
       ['not-delivered: b never got 1, which a got'],
     ],
-  ])('shows %s', (_, lines, violations) => {
-    expect(found(lines.join('\n'))).toEqual(violations);
+  ])('shows %s', (_, lines, findings) => {
+    expect(found(lines.join('\n'))).toEqual(findings);
   });
 
   it.each([
@@ -140,11 +140,11 @@ describe('a recorded history', () => {
       shown('b', 1, 2, 3),
       's broadcast 1\ns broadcast 2\ns broadcast 3',
     ];
-    expect(checkLogs(logs).violations.map(({ nodes }) => nodes)).toEqual([['x'], ['a', 'x']]);
+    expect(checkLogs(logs).findings.map(({ nodes }) => nodes)).toEqual([['x'], ['a', 'x']]);
   });
 
   it('names the lines that show a violation: of the node, and of another one', () => {
-    const [violation] = checkLogs([`${sent}\nb delivered 1`, 'b delivered 3\nb delivered 2\nc joined']).violations;
+    const [violation] = checkLogs([`${sent}\nb delivered 1`, 'b delivered 3\nb delivered 2\nc joined']).findings;
     expect(violation?.at).toEqual({ file: '2.jsonl', line: 2, description: 'b gets 2' });
     expect(violation?.lines.map(({ file, line, description }) => `${file}:${line} ${description}`)).toEqual([
       '1.jsonl:2 a sends 2',
@@ -171,8 +171,8 @@ describe('a recorded history', () => {
 
   it('names messages that may be missing or invented', () => {
     const lines = ['a broadcast 1=one', 'a delivered 1', 'a left', '1 accepted', 'b joined', 'b delivered 2'];
-    const { violations, skippedChecks } = checkLogs([lines.join('\n')]);
-    expect(violations).toEqual([]);
+    const { findings, skippedChecks } = checkLogs([lines.join('\n')]);
+    expect(findings).toEqual([]);
     expect(skippedChecks).toEqual([
       'whether anyone sent 2: no line has their event `broadcast`',
       'whether anything is missing before 2: no node was there before and after',
@@ -195,13 +195,13 @@ describe('a recorded history', () => {
     ['has an own message altered', `${sent}\na broadcast 4=four\na delivered 4=for\nb joined`, null],
     ['misses a message', `${sent}\nb delivered 1\nb delivered 3`, null],
   ])('says what the log may lack if a client %s', (_, text, remedy) => {
-    expect(checkLogs([text]).violations[0]?.remedy).toBe(remedy);
+    expect(checkLogs([text]).findings[0]?.remedy).toBe(remedy);
   });
 
   it('counts very many violations in one finding', () => {
     const lines = Array.from({ length: 1_200 }, (_, number) => `a delivered ${number}\na delivered ${number}`);
-    const { violations, counts } = checkLogs([lines.join('\n')]);
-    expect([violations.length, counts.violated]).toEqual([1, { duplicated: 1_200 }]);
+    const { findings, counts } = checkLogs([lines.join('\n')]);
+    expect([findings.length, counts.violated]).toEqual([1, { duplicated: 1_200 }]);
   });
 
   it('excuses a loss under at-most-once, unless the log has all faults', () => {
@@ -260,6 +260,6 @@ describe('a recorded history', () => {
 });
 
 it('finds a loss whose confirmation is in an earlier file than its broadcast', () => {
-  const { violations } = checkLogs(['2 accepted', 'a broadcast 1\na broadcast 2\nb delivered 1']);
-  expect(violations).toMatchObject([{ kind: 'lost', messageId: '2' }]);
+  const { findings } = checkLogs(['2 accepted', 'a broadcast 1\na broadcast 2\nb delivered 1']);
+  expect(findings).toMatchObject([{ kind: 'lost', messageId: '2' }]);
 });

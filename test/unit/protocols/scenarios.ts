@@ -19,7 +19,7 @@ export function verdicts(results: readonly RunResult[]): readonly string[] {
 }
 
 /** `property/check` of all violations, each once, sorted. */
-export function signatures(results: readonly RunResult[]): readonly string[] {
-  const all = results.flatMap(({ violations }) => violations.map(({ property, check }) => `${property}/${check}`));
+export function violatedRules(results: readonly RunResult[]): readonly string[] {
+  const all = results.flatMap(({ findings }) => findings.map(({ property, check }) => `${property}/${check}`));
   return [...new Set(all)].sort();
 }

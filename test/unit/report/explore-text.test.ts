@@ -130,8 +130,8 @@ describe('an exploration for JUnit', () => {
   it('has a case for each scenario, and escapes what XML must not hold', () => {
     const description = 'a < b & "c" \u0007\ud800';
     const violated = failingAt(0, 'ordered/gap', 9);
-    const [violation] = violated.result.violations;
-    const run = ranAt(0, { violations: violation === undefined ? [] : [{ ...violation, description }] });
+    const [violation] = violated.result.findings;
+    const run = ranAt(0, { findings: violation === undefined ? [] : [{ ...violation, description }] });
     expect(junitText(summarize(explorationWith({ runs: [run], recorded: [recordedAt(run)] })), [], 'f')).toBe(
       `
 <?xml version="1.0" encoding="UTF-8"?>
@@ -198,7 +198,7 @@ describe('progress', () => {
     nowMs = 2_000;
     for (let nth = 0; nth < 50; nth++) progress.addResult(resultWith({ seed: '25' }));
     expect(progress.text()).toBe('50 of 200 runs  25/s  6s left  leader-crash seed 25');
-    progress.addResult(resultWith({ violations: [violationOf('ordered/gap')] }));
+    progress.addResult(resultWith({ findings: [violationOf('ordered/gap')] }));
     progress.addResult(resultWith(stuckFor('no leader')));
     expect(progress.text()).toContain('  2 failed runs  ');
     progress.setShrunk(1, 2);

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
 import { countsLines, findingHeadline, persistenceText } from '../../../src/report/finding.ts';
 import { colorsAt } from '../../../src/report/format.ts';
-import { countsWith } from '../../support/results.ts';
+import { countsWith, violationOf } from '../../support/results.ts';
 
 it('names the client that lacks a message in the headline', () => {
   const finding = { property: 'all-or-nothing', check: 'undelivered', description: 'c2 never got c1-4' };
-  expect(findingHeadline({ ...finding, kind: 'not-delivered', missedBy: 'c2' }, colorsAt(0))).toBe(
+  expect(findingHeadline({ ...violationOf(''), ...finding, kind: 'not-delivered', missedBy: 'c2' }, colorsAt(0))).toBe(
     '✗ not delivered to c2  c2 never got c1-4   (all-or-nothing)',
   );
 });

@@ -17,7 +17,7 @@ const base = {
 describe('the JSON report', () => {
   it('fits its schema for every kind of result', () => {
     const violated = resultWith({
-      violations: [violationOf('ordered/gap'), { ...violationOf('no-stale-reads/stale'), nodes: [] }],
+      findings: [violationOf('ordered/gap'), { ...violationOf('no-stale-reads/stale'), nodes: [] }],
       timeline: [{ atUs: 1, event: 2, text: 'c1 boots', mark: undefined }],
       copiesBeforeLoss: {
         atUs: 1,
@@ -53,15 +53,15 @@ describe('the JSON report', () => {
 
   it('has each run, with its counts by name', () => {
     const [run] = reportOf({ ...base, batches: [batchOf(held, [resultWith()])] }).runs;
-    expect(run).toMatchObject({ verdict: 'held', violation: null, digest: '9f31c2d40b77aa01', seed: '1' });
+    expect(run).toMatchObject({ verdict: 'held', findings: [], digest: '9f31c2d40b77aa01', seed: '1' });
     expect(JSON.stringify(run?.faults)).toBe('{"crash":3,"drop":212}');
   });
 
   it('separates the first violation from the others', () => {
-    const violations = [violationOf('ordered/gap'), violationOf('no-stale-reads/stale')];
-    const [run] = reportOf({ ...base, batches: [batchOf(held, [resultWith({ violations })])] }).runs;
-    expect(run?.violation).toMatchObject({ property: 'ordered', check: 'gap', messageId: null });
-    expect(run?.otherViolations.map(({ property }) => property)).toEqual(['no-stale-reads']);
+    const findings = [violationOf('ordered/gap'), violationOf('no-stale-reads/stale')];
+    const [run] = reportOf({ ...base, batches: [batchOf(held, [resultWith({ findings })])] }).runs;
+    expect(run?.findings[0]).toMatchObject({ property: 'ordered', check: 'gap' });
+    expect(run?.findings.slice(1).map(({ property }) => property)).toEqual(['no-stale-reads']);
   });
 
   it('lists the findings of each scenario', () => {

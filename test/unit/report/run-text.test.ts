@@ -10,7 +10,7 @@ const caught = scenarioWith({ kind: 'violated', names: ['exactly-once', 'ordered
 const violation = resultWith({
   seed: '7',
   mutant: 'new-id-on-resend',
-  violations: [
+  findings: [
     violationOf('exactly-once/twice-at-client'),
     violationOf('ordered/gap', 'c7 jumped from 41 to 43'),
     violationOf('ordered/gap', 'c9 jumped from 41 to 43'),
@@ -195,8 +195,8 @@ describe('a batch that has not held', () => {
     expect(text(batch, { detail: 'everything', hasShownFailures: true })).toContain('  exercised ');
   });
 
-  it('shows one run for each signature, at most three', () => {
-    const run = (seed: string, name: string) => resultWith({ seed, violations: [violationOf(name)] });
+  it('shows one run for each key, at most three', () => {
+    const run = (seed: string, name: string) => resultWith({ seed, findings: [violationOf(name)] });
     const runs = [run('1', 'a/x'), run('2', 'a/x'), run('3', 'b/x'), run('4', 'c/x'), run('5', 'd/x')];
     const told = text(batchOf(held, runs));
     expect(told.match(/^ {2}seed \d$/gm)).toEqual(['  seed 1', '  seed 3', '  seed 4']);

@@ -43,9 +43,7 @@ function planWith(states: States): PlanResults {
     const isFinding = state === 'lost' || state === 'duplicated';
     const kind = state === 'undecided' ? 'undecided' : 'no-effect';
     const judgement = merge({
-      findings: isFinding
-        ? [{ kind: state, description: '', waiver: null, signature: `${state}/x`, situation: name, faults: [] }]
-        : [],
+      findings: isFinding ? [{ ...violationOf(`${state}/x`), kind: state, situation: name }] : [],
       questions: isFinding || state === 'held' ? [] : [{ kind, reason: `it is ${state}`, remedy: 'try again' }],
     });
     return {
@@ -86,8 +84,7 @@ function summaryOf(
 ) {
   const plan = planWith(states);
   const planned = plan.outcomes.map(({ name, jobIndex, findings }) => {
-    const violations = findings.map(({ kind }) => ({ ...violationOf(`${kind}/x`), kind: kind as FindingKind }));
-    return ranAt(jobIndex, { seed: '1', planned: [name], violations, sometimes: new Map() });
+    return ranAt(jobIndex, { seed: '1', planned: [name], findings, sometimes: new Map() });
   });
   const runs = [
     ...planned,
@@ -132,7 +129,7 @@ describe('the table', () => {
     );
   });
 
-  it('follows one page for each signature, however many situations show it', () => {
+  it('follows one page for each key, however many situations show it', () => {
     const pages = foundTexts(summaryOf({ ...mixed, 'restarts/client': 'duplicated' }), options);
     expect(pages.map((page) => /✗ (\w+)/.exec(page)?.[1])).toEqual(['lost', 'duplicated']);
   });
@@ -187,8 +184,8 @@ describe('the table', () => {
 
   it('counts every finding of a random run, also after the crash of a program', () => {
     const [lost, altered] = (['lost', 'altered'] as const).map((kind) => ({ ...violationOf(`a/${kind}`), kind }));
-    const violations = [violationOf('contract/threw'), lost!, altered!];
-    expect(textOf(calm, [{ violations }])).toMatch(/random runs +#1 #2 #3\n/);
+    const findings = [violationOf('contract/threw'), lost!, altered!];
+    expect(textOf(calm, [{ findings }])).toMatch(/random runs +#1 #2 #3\n/);
   });
 
   it('counts no unknown random run as held', () => {
@@ -207,7 +204,7 @@ describe('the table', () => {
     const runs = [
       { broadcasts: 2_400, bounds: { ...bounds, messageBytes: 1_599_999, offlineUs: 5, hasQuotes: true } },
       { broadcasts: 3, bounds: { ...bounds, offlineUs: 7_200e6, clockStepUs: 3 * 86_400e6 } },
-      { violations: [violationOf('contract/threw')], broadcasts: 9_000 },
+      { findings: [violationOf('contract/threw')], broadcasts: 9_000 },
     ];
     expect(textOf(calm, runs)).toMatch(
       /tried +up to 3 clients and 2,400 messages, the largest 1.5 MB, with quotes and no line breaks\s+clients away for 2 h, clock steps of 3 d$/m,
@@ -217,7 +214,7 @@ describe('the table', () => {
 
 describe('the list of findings', () => {
   const lostUnder = (...faults: FaultClass[]) => ({
-    violations: [{ ...violationOf('lost/y'), kind: 'lost' as const, faults }],
+    findings: [{ ...violationOf('lost/y'), kind: 'lost' as const, faults }],
   });
 
   it('ends the report, with the worst first, and says where each has struck', () => {
@@ -236,20 +233,23 @@ describe('the list of findings', () => {
 
   it('names a finding that only the run of one situation has shown', () => {
     const states = { 'is-paused/db': 'lost' } as const;
-    const recorded = summaryOf(states).results.recorded.map((each) => ({ ...each, signaturesAlone: ['another bug'] }));
+    const recorded = summaryOf(states).results.recorded.map((each) => ({
+      ...each,
+      keysAlone: [{ check: 'another bug' }],
+    }));
     expect(textOf(states, [], { recorded })).toMatch(
       /alone does not show it.*\n.*also shows: another bug\n.*tutti run chat.yaml --situation is-paused\/db/,
     );
   });
 
-  it('has one annotation for each signature', () => {
+  it('has one annotation for each key', () => {
     expect(annotations(summaryOf({ ...calm, 'is-paused/db': 'lost', 'is-paused/api': 'lost' }), [], 'f')).toHaveLength(
       1,
     );
   });
 
   it('calls a known entry stale only after a whole search', () => {
-    const known = [{ finding: 'gone', faults: 'any', reason: 'old' }] as const;
+    const known = [{ finding: { check: 'gone' }, faults: 'any', reason: 'old' }] as const;
     const testCases = [testCaseWith({ name: 'chat', file: 'chat.yaml', hasChaos: true, known })];
     expect(textOf(calm, [], { testCases })).toMatch(/k1 {2}gone\n +warning: stale/);
     expect(textOf({ ...calm, 'is-paused/db': 'not run' }, [], { testCases })).not.toContain('stale');
@@ -272,7 +272,7 @@ describe('the list of findings', () => {
 
 describe('the advice', () => {
   const withChecks = (kind: FindingKind, ...failedChecks: string[]): Partial<RunResult> => {
-    return { violations: [{ ...violationOf(`x/${failedChecks[0]}`), kind }], failedChecks };
+    return { findings: [{ ...violationOf(`x/${failedChecks[0]}`), kind }], failedChecks };
   };
   const duplicated = withChecks('duplicated', 'delivered-twice');
   const unfinished = { ...resultWith().counts, excused: [{ kind: 'lost', reason: 'unfinished', count: 1 }] } as const;
@@ -337,7 +337,7 @@ describe('other reports of a plan', () => {
   });
 
   it('JSON fits its schema, and JSON and Markdown name each file', () => {
-    const summary = summaryOf(mixed, [{ violations: [violationOf('contract/threw')] }]);
+    const summary = summaryOf(mixed, [{ findings: [violationOf('contract/threw')] }]);
     const report = explorationReport(summary, { exitCode: 1, errors: [], out: 'f' });
     expect(reportSchema.parse(JSON.parse(JSON.stringify(report)))).toEqual(report);
     expect(summary.failures).toHaveLength(2);

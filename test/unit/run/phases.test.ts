@@ -23,18 +23,18 @@ ${more}`;
   const record = ({ what, name, detail }: { what: string; name?: string | undefined; detail?: unknown }) => {
     if (what === 'observe' && name === 'broadcast') probes.push(Array.isArray(detail) ? detail[1] : detail);
   };
-  const { violations } = run({
+  const { findings } = run({
     scenario: parsed.scenario,
     system: protocolSystem(chatServer),
     schedule: scheduleOfSeed('1'),
     tracer: { record },
   });
-  return { violations, probes };
+  return { findings, probes };
 }
 
 describe('after heal', () => {
   it('a room is probed by its members', () => {
-    expect(probesOf('')).toEqual({ violations: [], probes: ['probe-attic-c1'] });
+    expect(probesOf('')).toEqual({ findings: [], probes: ['probe-attic-c1'] });
   });
 
   it('a room is not probed by a client whose join was lost with its process', () => {
@@ -42,6 +42,6 @@ describe('after heal', () => {
 faults:
   - { at: 50ms, partition: { between: [c1, chat1] }, for: 200ms }
   - { at: 110ms, crash: c1, restart: 10ms }`);
-    expect(lost).toEqual({ violations: [], probes: [] });
+    expect(lost).toEqual({ findings: [], probes: [] });
   });
 });

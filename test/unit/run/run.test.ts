@@ -23,9 +23,9 @@ describe('a run that fails', () => {
   it('is not explained after too many events', () => {
     const { result, execution } = runWithDetails(options, { keepsTrace: true });
     const trace = traceOf(execution);
-    const [violation = violationOf('persisted/lost')] = result.violations;
+    const [violation = violationOf('persisted/lost')] = result.findings;
     expect(causesIn(trace, execution, options, result).timeline.length).toBeGreaterThan(1);
-    const late = resultWith({ violations: [{ ...violation, event: 250_001 }] });
+    const late = resultWith({ findings: [{ ...violation, event: 250_001 }] });
     expect(causesIn(trace, execution, options, late)).toMatchObject({
       timeline: [{ text: expect.stringContaining('no timeline') }],
       copiesBeforeLoss: null,

@@ -34,7 +34,7 @@ describe("a user's property", () => {
   });
 
   it('can report violations, whether it is an object or a class', () => {
-    const { verdict, violations } = runWith({
+    const { verdict, findings } = runWith({
       create: (context) =>
         new (class implements Property {
           #heard = 0;
@@ -45,7 +45,7 @@ describe("a user's property", () => {
         })(),
     });
     expect(verdict).toBe('violated');
-    expect(violations).toMatchObject([{ property: 'mine', check: 'wrong', description: 'that was the third' }]);
+    expect(findings).toMatchObject([{ property: 'mine', check: 'wrong', description: 'that was the third' }]);
   });
 
   it.each([
@@ -83,21 +83,21 @@ describe("a user's property", () => {
   ])(
     'that throws in %s breaks the contract, which is reported once and with its place',
     (method, property: Property) => {
-      const { violations } = withProperty(property);
-      expect(violations).toHaveLength(1);
+      const { findings } = withProperty(property);
+      expect(findings).toHaveLength(1);
       const heard = method === 'contractBroken' ? 'booted' : method;
-      expect(violations[0]).toMatchObject({ property: 'contract', check: 'threw', nodes: [] });
-      expect(violations[0]?.description).toMatch(
+      expect(findings[0]).toMatchObject({ property: 'contract', check: 'threw', nodes: [] });
+      expect(findings[0]?.description).toMatch(
         new RegExp(`^the property mine throws RangeError: nothing here in ${heard} \\(test/unit/run/user-property`),
       );
     },
   );
 
   it('that reports an undeclared check breaks the contract', () => {
-    const { violations } = runWith({
+    const { findings } = runWith({
       create: (context) => ({ healed: () => context.reportViolation('else', { description: 'x', nodes: [] }) }),
     });
-    expect(violations[0]?.description).toContain('reports the check "else", which it does not declare in healed');
+    expect(findings[0]?.description).toContain('reports the check "else", which it does not declare in healed');
   });
 });
 

@@ -1,13 +1,9 @@
 import { describe, expect, it } from 'vitest';
+import { idOfKey } from '../../../src/contract/finding-key.ts';
 import { replay } from '../../../src/failures/replay.ts';
 import { Deadline } from '../../../src/harness/deadline.ts';
 import { type PreparedScenario, prepare } from '../../../src/harness/prepare.ts';
-import {
-  executeDeviations,
-  expandBranch,
-  StateTracer,
-  signatureOfExecution,
-} from '../../../src/search/exhaustive/branch.ts';
+import { executeDeviations, expandBranch, keyOfExecution, StateTracer } from '../../../src/search/exhaustive/branch.ts';
 import { endOfRun, withOutageFaults } from '../../../src/search/exhaustive/deviations.ts';
 import {
   defaultOrder,
@@ -38,8 +34,8 @@ async function exhausted(prepared: PreparedScenario, options: Partial<SearchOpti
   });
 }
 
-function signatures({ found }: SearchResult): readonly string[] {
-  return found.map(({ failure }) => failure.violation.signature).sort();
+function keys({ found }: SearchResult): readonly string[] {
+  return found.map(({ failure }) => idOfKey(failure.violation.key)).sort();
 }
 
 describe('an exhaustive search', () => {
@@ -56,8 +52,8 @@ describe('an exhaustive search', () => {
     const options = { deviations: 2, keepsGoing: true };
     const pruned = await exhausted(prepared, options);
     const whole = await exhausted(prepared, { ...options, prunes: false });
-    expect(signatures(whole).length).toBeGreaterThan(0);
-    expect(signatures(pruned)).toEqual(signatures(whole));
+    expect(keys(whole).length).toBeGreaterThan(0);
+    expect(keys(pruned)).toEqual(keys(whole));
     const total = ({ runs }: SearchResult) => runs.reduce((sum, count) => sum + count, 0);
     expect(total(pruned)).toBeLessThan(total(whole));
     expect([pruned.isComplete, whole.isComplete]).toEqual([true, true]);
@@ -81,7 +77,7 @@ describe('an exhaustive search', () => {
       const execution = executeDeviations(withFaults, deviations, healAtUs, watch);
       // The same state is seen once for each event of a microsecond.
       const distinct = states.filter((state, nth) => state !== states[nth - 1]);
-      const end = `${signatureOfExecution(execution)} at ${execution.simulator.nowUs}`;
+      const end = `${JSON.stringify(keyOfExecution(execution))} at ${execution.simulator.nowUs}`;
       for (const [nth, state] of distinct.entries()) {
         const next = String(distinct[nth + 1] ?? end);
         expect(following.get(state) ?? next).toBe(next);

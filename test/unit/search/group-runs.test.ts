@@ -39,10 +39,10 @@ async function decide(group: string, results: Results = {}, { needCrash = '', kn
 const lostIn = (situation: string) => ({ ...violationOf('persisted/accepted-lost'), kind: 'lost' as const, situation });
 
 /** `group` has begun up to `name`. */
-function deadIn(group: string, name: string, ...others: RunResult['violations']): Partial<RunResult> {
-  const { violations = [], ...stuck } = stuckFor('no answer');
-  const own = violations.map((violation) => ({ ...violation, situation: name }));
-  return { ...stuck, violations: [...others, ...own], situations: situationsOf([...group], name) };
+function deadIn(group: string, name: string, ...others: RunResult['findings']): Partial<RunResult> {
+  const { findings = [], ...stuck } = stuckFor('no answer');
+  const own = findings.map((violation) => ({ ...violation, situation: name }));
+  return { ...stuck, findings: [...others, ...own], situations: situationsOf([...group], name) };
 }
 
 it('a group that holds needs one run, and a situation counts only if it has happened', async () => {
@@ -53,7 +53,7 @@ it('a group that holds needs one run, and a situation counts only if it has happ
 });
 
 it('findings cost no further run, and each belongs to its own situation', async () => {
-  expect(await decide('abc', { abc: { violations: [lostIn('a'), lostIn('c')] } })).toEqual({
+  expect(await decide('abc', { abc: { findings: [lostIn('a'), lostIn('c')] } })).toEqual({
     runs: ['abc'],
     states: { a: 'violated: lost', b: 'held', c: 'violated: lost' },
   });
@@ -82,7 +82,7 @@ it('a known finding does not spare a situation its audit', async () => {
 });
 
 it('a known finding is no proof that a situation has had its effect', async () => {
-  const { states } = await decide('a', { a: { violations: [lostIn('a')] } }, { needCrash: 'a', known: 'lost' });
+  const { states } = await decide('a', { a: { findings: [lostIn('a')] } }, { needCrash: 'a', known: 'lost' });
   expect(states.a).toBe('unknown: known: lost: no-effect');
 });
 

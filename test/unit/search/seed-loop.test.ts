@@ -58,7 +58,7 @@ function replyTo(task: Task): TaskResult {
   return { kind: 'ran', result: ran.result, failures: place < 2 ? [] : [recordedAt(ran)], filesRead: new Set() };
 }
 
-/** A loop whose jobs have failed, each with its own signature, at these events. */
+/** A loop whose jobs have failed, each with its own key, at these events. */
 async function loopWithFailuresAt(events: readonly number[], pool: HeldPool): Promise<SeedLoop> {
   const loop = loopOn(pool, false);
   const done = loop.run(seedJobs(events.length));
@@ -143,12 +143,12 @@ describe('a seed loop', () => {
     expect(shown).toEqual(['4']);
   });
 
-  it('tries only the first finding of a signature alone, once for each situation, and does not count that run', async () => {
+  it('tries only the first finding of a key alone, once for each situation, and does not count that run', async () => {
     const pool = new HeldPool();
     const shown: string[] = [];
     const loop = loopOn(pool, false, {
-      onShow: ({ planned, signaturesAlone }, _, number) =>
-        shown.push(`#${number} ${planned.join('')} ${signaturesAlone}`),
+      onShow: ({ planned, keysAlone }, _, number) =>
+        shown.push(`#${number} ${planned.join('')} ${keysAlone?.map(({ check }) => check)}`),
     });
     const jobs = ['ab', 'cd'].map((group, jobIndex): Job => {
       const request = { testCase: 0, jobIndex, seed: '1', deadline };
@@ -163,7 +163,7 @@ describe('a seed loop', () => {
       runs.push(planned.join(''));
       const failed = ['ordered/alone', 'ordered/shared']
         .slice(0, planned.length)
-        .map((rule) => ranAt(jobIndex, { violations: [{ ...violationOf(rule), situation: planned.at(-1)! }] }));
+        .map((rule) => ranAt(jobIndex, { findings: [{ ...violationOf(rule), situation: planned.at(-1)! }] }));
       return {
         kind: 'ran',
         result: failed[0]!.result,

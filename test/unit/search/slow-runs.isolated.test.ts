@@ -27,8 +27,8 @@ async function finishedRuns(workers: number, durationMsOf: (jobIndex: number) =>
     await new Promise((resolve) => setTimeout(resolve, durationMsOf(jobIndex)));
     finished.push(`${jobIndex}: ${seed} ${planned}`);
     const failing = planned.find((name) => name.startsWith('loses-power'));
-    const violations = failing === undefined ? [] : [violationOf('persisted/accepted-lost')];
-    const result = resultWith({ seed, planned, violations, situations: situationsOf(planned, failing) });
+    const findings = failing === undefined ? [] : [violationOf('persisted/accepted-lost')];
+    const result = resultWith({ seed, planned, findings, situations: situationsOf(planned, failing) });
     return {
       kind: 'ran',
       result,

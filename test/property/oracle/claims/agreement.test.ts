@@ -73,7 +73,7 @@ function checksOf(files: readonly (readonly object[])[], guarantees: Guarantees)
     );
   expect(recording.errors).toEqual([]);
   return checkHistory(recording, { guarantees, isComplete: true })
-    .violations.map(({ check }) => check)
+    .findings.map(({ check }) => check)
     .sort();
 }
 

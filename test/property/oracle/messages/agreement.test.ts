@@ -25,8 +25,8 @@ function* histories(guarantees: Guarantees, count: number) {
 function check(events: readonly HistoryEvent[], guarantees: Guarantees, isFinished = true): Findings {
   const { findings } = verdictOf(events, guarantees, { isFinished });
   const idsOf = (wanted: string) =>
-    findings.flatMap(({ kind, affectedMessageIds }) => (kind === wanted ? affectedMessageIds : []));
-  return Object.fromEntries(findings.map(({ kind }) => [kind, [...new Set(idsOf(kind))].sort()]));
+    findings.flatMap(({ kind, affectedMessageIds = [] }) => (kind === wanted ? affectedMessageIds : []));
+  return Object.fromEntries(findings.map(({ kind }) => [kind, [...new Set(idsOf(kind!))].sort()]));
 }
 
 /**

@@ -1,4 +1,5 @@
 /** Random histories with planted anomalies, and the checker's verdict on them. */
+
 import { type HistoryEvent, MessageChecker } from '../../../../src/checker/index.ts';
 import {
   allowsMissedMessages,
@@ -6,6 +7,7 @@ import {
   type Guarantees,
   guaranteeValues,
 } from '../../../../src/contract/index.ts';
+import { withCauses } from '../../../support/results.ts';
 import type { Choices } from '../choices.ts';
 import { anomalies, type Delivery, plant } from './anomalies.ts';
 import { latencyLimitUs, recoveryLimitUs } from './system.ts';
@@ -30,7 +32,7 @@ export function verdictOf(
   const timeOf = (seq: number) => events.find((event) => event.seq === seq)?.atUs;
   const checker = new MessageChecker({ ...options, recoveryLimitUs, timeOf, guarantees, isCompressed });
   for (const event of events) checker.record(event);
-  return checker.findings(isFinished);
+  return withCauses(checker.findings(isFinished));
 }
 
 export function deliveriesOf(events: readonly HistoryEvent[]): readonly Delivery[] {

@@ -9,8 +9,8 @@ function kindsOf(events: readonly object[]) {
   const recording = new Recording();
   recording.read('log', lines);
   expect(recording.errors).toEqual([]);
-  const { violations } = checkHistory(recording, {});
-  return violations.map(({ kind }) => kind).sort();
+  const { findings } = checkHistory(recording, {});
+  return findings.map(({ kind }) => kind).sort();
 }
 
 const sent = (messages: string) =>

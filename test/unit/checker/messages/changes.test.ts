@@ -55,7 +55,7 @@ function record(lines: readonly (Line | Line[])[]): Recording {
 function findingsOf(lines: readonly (Line | Line[])[], guarantees: CheckOptions['guarantees'] = {}): readonly string[] {
   const recording = record(lines);
   expect(recording.errors).toEqual([]);
-  return checkHistory(recording, { isComplete: true, guarantees }).violations.map(
+  return checkHistory(recording, { isComplete: true, guarantees }).findings.map(
     ({ check, description }) => `${check}: ${description}`,
   );
 }

@@ -48,9 +48,9 @@ function check(options: CheckOptions, ...parts: readonly Line[][]) {
 
 /** The kinds of findings, or else the verdict and its excuses. */
 function outcome(options: CheckOptions, ...parts: readonly Line[][]): string {
-  const { verdict, violations, counts } = check(options, ...parts);
+  const { verdict, findings, counts } = check(options, ...parts);
   const reasons = new Set(counts.excused.map(({ reason }) => reason));
-  return violations.map(({ kind }) => kind).join() || [verdict, ...reasons].join(' ');
+  return findings.map(({ kind }) => kind).join() || [verdict, ...reasons].join(' ');
 }
 
 const atMostOnce = { guarantees: { delivery: 'at-most-once' } } as const;
@@ -376,7 +376,7 @@ describe('under crash-stop, a server without persistence', () => {
 
   it('violates only uniformity if the client with the message stops too', () => {
     const history = [...crashStop, ...confirmed(100), ...at(100.5, 'b delivered m; b stopped'), ...stops];
-    expect(check(inMemory, history).violations).toMatchObject([{ check: 'uniformity' }]);
+    expect(check(inMemory, history).findings).toMatchObject([{ check: 'uniformity' }]);
     expect(outcome({ guarantees: { persisted: false, uniform: false } }, history)).toBe('held not-persisted');
   });
 });
@@ -386,8 +386,8 @@ describe('among peers', () => {
   const outageOf = (node: string, untilSeconds = 102) => fault(101, untilSeconds, { scope: 'client', node });
 
   it('no fault excuses the loss of the message of a correct sender', () => {
-    const { violations } = check({}, peers, at(100, 'a broadcast m'), outageOf('b'));
-    expect(violations).toMatchObject([
+    const { findings } = check({}, peers, at(100, 'a broadcast m'), outageOf('b'));
+    expect(findings).toMatchObject([
       { check: 'validity', description: 'm was sent by a, which has not crashed since, and no client ever got it' },
     ]);
   });
@@ -405,7 +405,7 @@ describe('among peers', () => {
       ...outageOf(node),
       ...at(101, `${node} restarted`),
     ];
-    expect(check({}, history('a')).violations).toMatchObject([{ check: 'accepted-lost' }]);
+    expect(check({}, history('a')).findings).toMatchObject([{ check: 'accepted-lost' }]);
     expect(outcome(inMemory, history('a'))).toBe('held not-persisted');
     expect(outcome(inMemory, history('b'))).toBe('not-delivered');
   });

@@ -55,7 +55,7 @@ describe('a list', () => {
     ['loses what a server has forgotten', `${four}; b: m1 m2 m3 m4; wait; crash; b: m1 m2`, notPersisted],
     ['is empty after a restart, without a history', `${four}; b: m1 m2 m3 m4; b restarted`, notPersisted],
   ])('holds if it %s', (_, script, options) => {
-    expect(check(script, options)).toMatchObject({ verdict: 'held', violations: [] });
+    expect(check(script, options)).toMatchObject({ verdict: 'held', findings: [] });
   });
 
   it.each<[string, string, CheckOptions?]>([
@@ -89,7 +89,7 @@ describe('a list', () => {
       `${four}; b: m1 m2 m3 m4; crash; reader: ^ m2 m3 m4`,
     ],
   ])('gives the finding "%s"', (description, script, options) => {
-    expect(check(script, options).violations[0]?.description).toContain(description);
+    expect(check(script, options).findings[0]?.description).toContain(description);
   });
 
   it('gives each message one state', () => {

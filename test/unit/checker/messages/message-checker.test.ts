@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest';
 import { type HistoryFact, MessageChecker } from '../../../../src/checker/index.ts';
-import type { Grouping, MessageFinding } from '../../../../src/checker/messages/findings.ts';
 import { completeGuarantees } from '../../../../src/contract/index.ts';
 
 const room = 'general';
@@ -16,7 +15,7 @@ const restart: HistoryFact[] = [
 ];
 
 /** The final read returns the messages `kept`. */
-function check(history: readonly HistoryFact[], kept: readonly string[], grouping: Grouping<MessageFinding>) {
+function check(history: readonly HistoryFact[], kept: readonly string[]) {
   const checker = new MessageChecker({
     guarantees: completeGuarantees({}),
     latencyLimitUs: 0,
@@ -40,14 +39,16 @@ function check(history: readonly HistoryFact[], kept: readonly string[], groupin
     },
   ];
   for (const [seq, fact] of facts.entries()) checker.record({ ...fact, seq });
-  return checker.findings(true, [], grouping);
+  return checker.findings(true);
 }
 
-it('leaves out a follow-up, and still counts it', () => {
-  const history = [...broadcast('gone', [1, 2]), ...restart, ...broadcast('missed', [1])];
-  const { findings, counts } = check(history, ['missed'], (singles) =>
-    singles.map(({ kind }) => (kind === 'lost' ? 'loss' : undefined)),
-  );
-  expect(findings.map(({ kind }) => kind)).toEqual(['lost']);
-  expect(counts.violated).toEqual({ lost: 1, 'not-delivered': 1 });
+it('keeps the miss of a lost message as a consequence, and any other miss as a cause', () => {
+  const history = [...broadcast('gone', [1]), ...restart, ...broadcast('missed', [1])];
+  const violations = check(history.slice(0, 2), []).violations();
+  expect(violations).toMatchObject([
+    { key: { check: 'lost', at: 'new-reader' } },
+    { check: 'undelivered', causedBy: { key: violations[0]?.key, isCertain: true } },
+  ]);
+  const others = check(history, ['missed']).violations();
+  expect(others.find(({ messageId }) => messageId === 'missed')).not.toHaveProperty('causedBy');
 });

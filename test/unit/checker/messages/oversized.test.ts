@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { type HistoryFact, MessageChecker } from '../../../../src/checker/index.ts';
 import { completeGuarantees } from '../../../../src/contract/index.ts';
+import { withCauses } from '../../../support/results.ts';
 
 const room = 'general';
 const [c1, c2] = [1, 2];
@@ -30,7 +31,7 @@ function kindsAfterOversized(...later: readonly HistoryFact[]) {
     ...later,
   ];
   for (const [seq, fact] of facts.entries()) checker.record({ ...fact, seq, atUs: seq });
-  return checker.findings(true).findings.map(({ kind }) => kind);
+  return withCauses(checker.findings(true)).findings.map(({ kind }) => kind);
 }
 
 it('the sender of an unanswered oversized message need not send or receive anything more', () => {

@@ -40,8 +40,8 @@ it.each([
   ['none', '', ''],
   ['none', 'ce', 'd'],
 ])('with history %s, a final read of "%s" has lost "%s"', (history, returned, lost) => {
-  const { violations } = checkRead(history, returned);
-  expect(violations.flatMap(({ affectedMessageIds }) => affectedMessageIds)).toEqual([...lost]);
+  const { findings } = checkRead(history, returned);
+  expect(findings.flatMap(({ affectedMessageIds }) => affectedMessageIds)).toEqual([...lost]);
 });
 
 it('counts the messages that retention has removed', () => {
@@ -49,13 +49,13 @@ it('counts the messages that retention has removed', () => {
 });
 
 it('suggests a shorter history only if the oldest messages are missing', () => {
-  expect(checkRead('all', 'cde').violations[0]?.description).toContain('history: 3');
-  expect(checkRead('all', 'ace').violations[0]?.description).not.toContain('history: ');
+  expect(checkRead('all', 'cde').findings[0]?.description).toContain('history: 3');
+  expect(checkRead('all', 'ace').findings[0]?.description).not.toContain('history: ');
 });
 
 it('lets the copies of a message fill a bounded history only if a fault explains a retry', () => {
   const lostWith = (faults: readonly object[]) =>
-    checkRead(3, 'eee', { delivery: 'at-least-once' }, faults).violations.flatMap((each) => each.affectedMessageIds);
+    checkRead(3, 'eee', { delivery: 'at-least-once' }, faults).findings.flatMap((each) => each.affectedMessageIds);
   expect(lostWith([])).toEqual(['c', 'd']);
   expect(lostWith([{ event: 'fault', scope: 'client', node: 'c1', time: 0 }])).toEqual([]);
 });

@@ -10,7 +10,7 @@ import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 const scenario = '# Our chat.\nprotocol: chat-server\nchaos: everything\n';
 const found: Failure = { ...failing(powerLoss, '1', ackBeforeSync).failure, scenarioFile: 'chat.yaml' };
-const withSignature = (signature: string) => ({ violation: { ...found.violation, signature } });
+const withKey = (check: string) => ({ violation: { ...found.violation, key: { check } } });
 
 function project(...changes: readonly Partial<Failure>[]) {
   const failures = changes.map((change, index) => [`failures/${index}.json`, failureText({ ...found, ...change })]);
@@ -29,19 +29,21 @@ function project(...changes: readonly Partial<Failure>[]) {
   };
 }
 
-it('writes one entry for each signature, prints it, and changes nothing the second time', async () => {
+it('writes one entry for each key, prints it, and changes nothing the second time', async () => {
   const { accept, text } = project(
-    { ...withSignature('one'), faults: ['crashes'] },
-    { ...withSignature('two'), faults: 'any' },
-    { ...withSignature('one'), faults: ['deploys'] },
+    { ...withKey('one'), faults: ['crashes'] },
+    { ...withKey('two'), faults: 'any' },
+    { ...withKey('one'), faults: ['deploys'] },
   );
   const first = await accept();
-  expect(first.out).toContain('chat.yaml has a new known finding:\n  finding: two\n  faults: any\n  reason: ticket 1');
+  expect(first.out).toContain(
+    'chat.yaml has a new known finding:\n  finding: { check: two }\n  faults: any\n  reason: ticket 1',
+  );
   const written = `${scenario}known:
-  - finding: one
+  - finding: { check: one }
     faults: [crashes, deploys]
     reason: ticket 1
-  - finding: two
+  - finding: { check: two }
     faults: any
     reason: ticket 1
 `;
@@ -56,8 +58,8 @@ it.each([' ', 'a\nb', 'a\u001b[2J'])('rejects the reason %j', async (reason) => 
 
 it.each<[string, Partial<Failure>]>([
   ['is a regression', { expect: 'held' }],
-  ['is not one line', withSignature('a\nprograms: {}')],
-  ['is not one line', withSignature('a\u202eb')],
+  ['is not one line', withKey('a\nprograms: {}')],
+  ['is not one line', withKey('a\u202eb')],
   ['is no file of your project', { scenarioFile: 'gone.yaml' }],
   ['is no file of your project', { scenarioFile: 'node_modules/other/chat.yaml' }],
   ['is no valid scenario', { scenarioFile: 'package.json' }],
@@ -69,7 +71,7 @@ it.each<[string, Partial<Failure>]>([
 });
 
 it('skips the file of an allowed exit, unless it is the only one', async () => {
-  const exit = { violation: { ...found.violation, signature: 'an exit', property: allowedExitProperty } };
+  const exit = { violation: { ...found.violation, key: { check: 'an exit' }, property: allowedExitProperty } };
   const { accept, text } = project({}, exit);
   expect([(await accept()).code, text().includes('an exit')]).toEqual([0, false]);
   expect(await project(exit).accept()).toMatchObject({ code: 2, err: expect.stringContaining('a fault allows') });

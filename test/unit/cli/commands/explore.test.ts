@@ -49,7 +49,7 @@ describe('tutti explore', () => {
     }
   });
 
-  it('replaces the file of the same signature from other code, and adds none', async () => {
+  it('replaces the file of the same key from other code, and adds none', async () => {
     const { folder } = await explored(lossy, { seeds: '1' });
     const out = join(folder, 'out');
     const [name = ''] = readdirSync(out);

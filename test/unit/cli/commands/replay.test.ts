@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { simulate } from '../../../../src/api/index.ts';
 import { InputError } from '../../../../src/api/inputs.ts';
+import { describeKey } from '../../../../src/checker/index.ts';
 import { type ReplayRequest, replayFailure, replayFailures } from '../../../../src/cli/commands/replay.ts';
 import { runScenarios } from '../../../../src/cli/commands/run.ts';
 import { toolVersion } from '../../../../src/cli/terminal.ts';
@@ -112,16 +113,16 @@ describe('tutti replay', () => {
     const scenario = join(temporaryFolder({ 'a.yaml': 'protocol: newsfeed\nworkload: { broadcasts: 20 }' }), 'a.yaml');
     await runScenarios([scenario], request, fakeTerminal().terminal);
     const files = readdirSync(out).map((name) => readFileSync(join(out, name), 'utf8'));
-    const violations = files.map((content) => (JSON.parse(content) as Failure).violation);
+    const findings = files.map((content) => (JSON.parse(content) as Failure).violation);
     expect(files.length).toBeGreaterThan(1);
     for (const [at, content] of files.entries()) {
       const { code, printed } = await replayed(content);
       expect([code, printed.match(/^ {2}✗ +\d/gm)?.length]).toEqual([1, 1]);
       expect(printed.match(/as before: /g)).toHaveLength(files.length - 1);
-      expect(printed.split('\n')[2]).toContain(violations[at]!.description);
+      expect(printed.split('\n')[2]).toContain(findings[at]!.description);
     }
-    const first = violations.reduce((one, other) => (one.event < other.event ? one : other));
-    const last = await replayed(files[violations.indexOf(first)]!, { follow: 'c1', json: true });
+    const first = findings.reduce((one, other) => (one.event < other.event ? one : other));
+    const last = await replayed(files[findings.indexOf(first)]!, { follow: 'c1', json: true });
     expect(JSON.parse(last.printed).timeline.at(-1).event).toBeGreaterThan(first.event);
   });
 
@@ -161,7 +162,7 @@ describe('tutti replay', () => {
     expect(code).toBe(1);
     expect(printed).toMatch(/^✗ {2}violated {2}reproduced {2}power-loss {2}chat-server\+ack-before-sync {2}seed 1\n/);
     expect(printed).toContain('  ! 0.060s  chat1 loses power');
-    expect(printed).toContain(`signature   ${failure.violation.signature}\n`);
+    expect(printed).toContain(`finding     ${describeKey(failure.violation.key)}\n`);
     expect(printed).not.toMatch(/^ {2}(recorded|differs|changed) |, was /m);
   });
 
@@ -175,7 +176,7 @@ describe('tutti replay', () => {
     const lost = await replayed({ ...failure, schedule: { ...schedule, base: 'defaults' } });
     expect(lost.code).toBe(4);
     expect(lost.printed).toMatch(/^\? {2}unknown {2}not reproduced, the run differs from event \d+ /);
-    expect(lost.printed).toContain(`recorded    ${violation.signature} at 0.080893s, event 42`);
+    expect(lost.printed).toContain(`recorded    ${describeKey(violation.key)} at 0.080893s, event 42`);
   });
 
   it('names the range of events in which the runs begin to differ', async () => {
@@ -190,7 +191,7 @@ describe('tutti replay', () => {
   });
 
   it('exits with 4 if changed code has another violation', async () => {
-    const violation = { ...failure.violation, signature: 'ordered/gap', kind: 'out-of-order' as const };
+    const violation = { ...failure.violation, key: { check: 'ordered/gap' }, kind: 'out-of-order' as const };
     const { code, printed } = await replayed({ ...failure, fingerprint: '0'.repeat(16), violation });
     expect([code, printed]).toEqual([4, expect.stringContaining('now there is another violation')]);
   });
@@ -228,7 +229,7 @@ describe('tutti replay', () => {
   });
 
   it('exits with 4 if a variation has another finding', async () => {
-    const violation = { ...failure.violation, signature: 'ordered/gap', kind: 'out-of-order' };
+    const violation = { ...failure.violation, key: { check: 'ordered/gap' }, kind: 'out-of-order' };
     const schedule = { ...failure.schedule, base: 'defaults' };
     const { code, printed } = await replayed({
       ...failure,
@@ -305,7 +306,7 @@ describe('tutti replay', () => {
       verdict: 'violated',
       exitCode: 1,
       isReproduced: true,
-      recorded: { rule: 'persisted/overwritten', event: 42, digest: failure.digest },
+      recorded: { check: 'overwritten', event: 42, digest: failure.digest },
       replayed: { verdict: 'violated', violation: { event: 42 }, digest: failure.digest },
       divergence: null,
       codeChanged: false,

@@ -197,7 +197,7 @@ describe('tutti run', () => {
     const { terminal, printed } = fakeTerminal();
     expect(await runScenarios([forgets], { json: true }, terminal)).toBe(0);
     const [run] = (JSON.parse(printed[0] ?? '') as Report).runs;
-    expect(run?.events).toBeGreaterThan(run?.violation?.event ?? 0);
+    expect(run?.events).toBeGreaterThan(run?.findings[0]?.event ?? 0);
   });
 
   it('reports a bug in tutti, and the results before it', async () => {

@@ -86,7 +86,7 @@ describe('tutti shrink', () => {
     expect(kept('f.json')).toBe(failureText(failure));
     const first = kept('f-shrunk.json');
     const variations = { tried: 8, counted: expect.any(Number), failed: expect.any(Number), others: expect.any(Array) };
-    expect(JSON.parse(first)).toEqual({ ...JSON.parse(failureText(minimal)), variations, harderSignatures: [] });
+    expect(JSON.parse(first)).toEqual({ ...JSON.parse(failureText(minimal)), variations, harderKeys: [] });
     const again = async (name: string, options: ShrinkRequest = {}) => {
       const { terminal, printed } = fakeTerminal();
       await shrinkFailure(join(folder, name), { json: true, ...options }, terminal);

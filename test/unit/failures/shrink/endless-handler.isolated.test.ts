@@ -41,7 +41,7 @@ limits: { handler: 1500ms }
   expect(limitsMs.splice(0)).toEqual([1_500]);
   const small = failure && shrink(prepared, failure, { runs: 20 });
   expect(small?.violation).toMatchObject({
-    rule: 'contract/limit-exceeded',
+    check: 'limit-exceeded',
     description: expect.stringContaining('1500 ms'),
   });
   expect(small?.scenario).toMatchObject({ limits: { handler: '1500ms' } });

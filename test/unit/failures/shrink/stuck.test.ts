@@ -9,7 +9,7 @@ function shrunk(scenario: Parameters<typeof prepareScenario>[0], mutant?: string
   const found = failureOfSeed(prepared, '1') as Failure;
   expect(found.violation.kind).toBe('stuck');
   const small = shrink(prepared, found, { runs }) as Failure;
-  expect(small.violation.signature).toBe(found.violation.signature);
+  expect(small.violation.key).toEqual(found.violation.key);
   return { small, elements: small.counterexample?.elements.map(({ description }) => description) };
 }
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Protocol } from '../../../../src/contract/index.ts';
 import { chatServer } from '../../../../src/protocols/chat-server/index.ts';
-import { runSeeds, signatures, verdicts } from '../scenarios.ts';
+import { runSeeds, verdicts, violatedRules } from '../scenarios.ts';
 
 const busy = `
 topology: { clients: 10, rooms: 3 }
@@ -20,7 +20,7 @@ faults:
   - { every: 200ms..400ms, partition: { isolate: node } }
 `;
     const results = runSeeds(chatServer, scenario, 6);
-    expect(signatures(results)).toEqual([]);
+    expect(violatedRules(results)).toEqual([]);
     expect(verdicts(results)).toEqual(['held']);
     for (const fault of ['disconnect', 'crash', 'pause', 'partition', 'drop']) {
       expect(results.some(({ faults }) => (faults.get(fault) ?? 0) > 0)).toBe(true);
@@ -35,7 +35,7 @@ faults:
   - { every: 200ms..400ms, crash: server, restart: 50ms..200ms }
 `;
     const results = runSeeds(chatServer, scenario, 6);
-    expect(signatures(results)).toEqual([]);
+    expect(violatedRules(results)).toEqual([]);
     for (const fault of ['lost-sector', 'failed-read', 'failed-write', 'failed-sync']) {
       expect(results.some(({ faults }) => (faults.get(fault) ?? 0) > 0)).toBe(true);
     }
@@ -49,7 +49,7 @@ faults: [{ after: { sent: ack }, nth: 10, times: 12, power-loss: it, restart: 50
 `;
     const results = runSeeds(mutant, scenario, 4);
     expect(verdicts(results)).toEqual(['violated']);
-    expect(signatures(results)).toEqual(['persisted/overwritten']);
+    expect(violatedRules(results)).toEqual(['persisted/overwritten']);
     expect(verdicts(runSeeds(mutant, busy, 2))).toEqual(['held']);
   });
 });

@@ -4,7 +4,7 @@ import { type Boot, InvalidTopologyError, makeMessage, type Topology } from '../
 import { newsfeed } from '../../../../src/protocols/newsfeed/index.ts';
 import type { Packet } from '../../../../src/protocols/newsfeed/packets.ts';
 import { FakeHost } from '../fake-host.ts';
-import { runSeeds, signatures, verdicts } from '../scenarios.ts';
+import { runSeeds, verdicts, violatedRules } from '../scenarios.ts';
 
 const topology: Topology = {
   shards: 1,
@@ -128,15 +128,15 @@ operations: [{ at: 10s, connect: c1 }]
   });
 
   it('has no order when posts come close', () => {
-    for (const { violations } of runSeeds(newsfeed, calm('1ms..3ms'), 4))
-      expect(violations.map(({ check }) => check)).toContain('total-order');
+    for (const { findings } of runSeeds(newsfeed, calm('1ms..3ms'), 4))
+      expect(findings.map(({ check }) => check)).toContain('total-order');
   });
 
   it('misses messages when packets are lost', () => {
     const lossy = `${calm('100ms..150ms')}network: { loss: 1% }\n`;
     const results = runSeeds(newsfeed, lossy, 4);
     expect(verdicts(results)).toEqual(['violated']);
-    expect(signatures(results)).toEqual(['all-or-nothing/undelivered', 'all-or-nothing/validity']);
+    expect(violatedRules(results)).toEqual(['all-or-nothing/undelivered', 'all-or-nothing/validity']);
   });
 });
 

@@ -46,7 +46,7 @@ function checksOf(operations: readonly string[], faults = '', mistakenFor?: Comm
     schedule: scheduleOfSeed('1'),
   });
   const reason = reasonOf(result);
-  return reason === undefined ? result.violations.map(({ property, check }) => `${property}/${check}`) : [reason];
+  return reason === undefined ? result.findings.map(({ property, check }) => `${property}/${check}`) : [reason];
 }
 
 describe('commands-applied', () => {

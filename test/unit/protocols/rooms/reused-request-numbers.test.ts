@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { roomsWith } from '../../../../src/protocols/rooms/index.ts';
 import { correctRules } from '../../../../src/protocols/rooms/state/rules.ts';
-import { runSeeds, signatures, verdicts } from '../scenarios.ts';
+import { runSeeds, verdicts, violatedRules } from '../scenarios.ts';
 
 /** Connections come and go while all clients talk. */
 const scenario = `
@@ -17,5 +17,5 @@ it('clients that reuse request numbers notice it, and open a new session', () =>
   for (const { outcomes } of results) expect(outcomes.accepted + outcomes.refused).toBe(120);
 
   const nobodyLooks = roomsWith({ ...correctRules, sessionAfter: (former) => former, isSameDigest: () => true });
-  expect(signatures(runSeeds(nobodyLooks, scenario, 1))).toContain('persisted/accepted-before-durable');
+  expect(violatedRules(runSeeds(nobodyLooks, scenario, 1))).toContain('persisted/accepted-before-durable');
 });

@@ -3,7 +3,7 @@ import { reportPages } from '../../../../src/cli/pictures.ts';
 import type { Terminal } from '../../../../src/cli/terminal.ts';
 import { Deadline } from '../../../../src/harness/deadline.ts';
 import { runOptionsOf } from '../../../../src/harness/prepare.ts';
-import { run, signatureOf } from '../../../../src/run/index.ts';
+import { firstKeyOf, run } from '../../../../src/run/index.ts';
 import { scheduleOfSeed } from '../../../../src/simulator/random/index.ts';
 import { forgetfulServer, inlineScenario } from '../../../support/inline-scenario.ts';
 
@@ -13,7 +13,7 @@ it.each([
 ])('a report draws %s', (_, leftMs, count) => {
   const options = runOptionsOf(inlineScenario(forgetfulServer), scheduleOfSeed('1'));
   const result = run(options);
-  const found = { options, result, signature: signatureOf(result), folder: '.', command: 'tutti run' };
+  const found = { options, result, key: firstKeyOf(result), folder: '.', command: 'tutti run' };
   const terminal = { progress(_text: string) {} } as Terminal;
   const request = { folder: '.', terminal, deadline: new Deadline().within(leftMs) };
   const versions = [...reportPages([found, { ...found }], { batches: [], known: [], notes: [] }, request)];

@@ -74,7 +74,7 @@ it('the story of a failure is its timeline, also beyond the limit of rows', () =
   const story = diagram.story.map(({ row, text }) => ({ event: diagram.rows[row]?.event, text }));
   expect(story).not.toEqual([]);
   expect(result.timeline).toMatchObject(story);
-  expect(diagram.rows.at(-1)?.event).toBe(result.violations[0]?.event);
+  expect(diagram.rows.at(-1)?.event).toBe(result.findings[0]?.event);
 });
 
 it('in a crowd, each arrow has both ends, and a shared process has its own column', () => {

@@ -27,8 +27,7 @@ describe('a run whose quorum never returns', () => {
     const result = stuck(loss);
     expect(result).toMatchObject({
       verdict: 'held',
-      findings: [{ kind: 'stuck', waiver: { by: 'expect' } }],
-      violations: [{ property: 'liveness', check: 'probe-unaccepted' }],
+      findings: [{ kind: 'stuck', waiver: { by: 'expect' }, property: 'liveness', check: 'probe-unaccepted' }],
       outsideModel: [],
     });
     expect(reasonOf(result)).toMatch(
@@ -87,7 +86,7 @@ describe('a stuck run without any failure', () => {
       host.send(1, { ...operation, kind: 'say' });
       return true;
     });
-    expect(resultOf(silent as Protocol).violations).toMatchObject([
+    expect(resultOf(silent as Protocol).findings).toMatchObject([
       { check: 'unanswered', messageId: 'probe-general-c1', isAboutProbes: true },
     ]);
   });

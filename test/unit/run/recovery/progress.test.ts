@@ -20,12 +20,12 @@ it.each([
   const { scenario, protocol } = inlineScenario(`protocol: rooms, topology: { shards: 2, clients: 2, rooms: 1 },
     network: { latency: wan }, workload: { broadcasts: 100, every: 50ms, senders: [c1] },
     heal: { within: 3s }, deadlines: { response: 3s, delivery: 3s }, ${keys}`);
-  const { violations, questions, virtualUs } = run({
+  const { findings, questions, virtualUs } = run({
     scenario,
     system: protocolSystem(protocol),
     schedule: scheduleOfSeed('1'),
   });
-  expect({ violations, questions }).toEqual({ violations: [], questions: [] });
+  expect({ findings, questions }).toEqual({ findings: [], questions: [] });
   expect(virtualUs).toBeGreaterThan(10_000_000);
 });
 

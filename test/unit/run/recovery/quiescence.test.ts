@@ -17,7 +17,7 @@ function violationsWith(work: Work, declared: Partial<Protocol> = {}, keys = '')
   const { codec: _, heartbeats, heartbeatsNeedTimers, ...plain } = protocol;
   const busy: Protocol = { ...plain, ...declared, layout: (topology) => [...protocol.layout(topology), worker] };
   const result = run({ scenario, system: protocolSystem(busy), schedule: scheduleOfSeed('1') });
-  return reasonOf(result) ?? result.violations.map(({ check, description }) => `${check}: ${description}`).join('\n');
+  return reasonOf(result) ?? result.findings.map(({ check, description }) => `${check}: ${description}`).join('\n');
 }
 
 function every(gapUs: number, act: (host: Host<AnyPacket>, nth: number) => void): Work {
@@ -93,5 +93,5 @@ it('a client of rooms stops asking for the messages of a deleted room', () => {
     inlineScenario(`protocol: rooms, topology: { clients: 2, rooms: 1 }, settings: { page: 1, window: 1 },
     network: { latency: wan }, workload: { broadcasts: 60, every: 5ms, refused: 100% },
     operations: [{ at: 2s, node: gw1, command: delete, arguments: { room: general } }]`);
-  expect(run({ scenario, system: protocolSystem(protocol), schedule: scheduleOfSeed('1') }).violations).toEqual([]);
+  expect(run({ scenario, system: protocolSystem(protocol), schedule: scheduleOfSeed('1') }).findings).toEqual([]);
 });

@@ -24,13 +24,13 @@ function violationsWith(
     },
   };
   const scenario = { ...few, faults, limits: { ...few.limits, handlerMs } };
-  const { violations } = run({
+  const { findings } = run({
     scenario,
     system: protocolSystem(protocol),
     schedule: scheduleOfSeed('1'),
     keepGoing: true,
   });
-  return violations.map(({ property, check, description }) => `${property}/${check}: ${description}`);
+  return findings.map(({ property, check, description }) => `${property}/${check}: ${description}`);
 }
 
 function spoiled(reader: DiskReader, answers: Partial<DiskReader>): DiskReader {
@@ -123,8 +123,8 @@ describe('a disk reader', () => {
   });
 
   it('must return a slot for each message that it lists', () => {
-    const violations = violationsWith(() => ({ slotOf: () => undefined }));
-    expect(violations).toContainEqual(
+    const findings = violationsWith(() => ({ slotOf: () => undefined }));
+    expect(findings).toContainEqual(
       expect.stringMatching(/^contract\/misread: chat1 has a disk reader that lists .*, but has no slot for it$/),
     );
   });

@@ -1,0 +1,90 @@
+/** Puts keys into words. A phrase is for people: no code compares or parses it. */
+import type { ErrorOrigin, FindingKey } from '../contract/finding-key.ts';
+import type { ContractViolation, PropertyFactory } from '../contract/index.ts';
+import { invariants } from './invariants/index.ts';
+import type { MessageCheck } from './messages/checks.ts';
+
+const phrasesOfMessages: Readonly<Record<string, string>> = {
+  'total-order': 'clients get messages in different orders',
+  'sender-order': 'a client gets the messages of one sender in the wrong order',
+  'causal-order': 'a client gets a message before its cause',
+  'real-time': 'a message overtakes one that was already confirmed or delivered',
+  'delivered-twice': 'a client gets a message twice',
+  'never-broadcast': 'a client gets a message that nobody sent in its room',
+  'bytes-changed': 'a message arrives with an altered text',
+  lost: 'a client misses a delivered message',
+  undelivered: 'a client misses a message',
+  uniformity: 'only clients that crash get a message',
+  'delivered-to-non-member': 'a client gets a message of a room that it is not in',
+  'refused-yet-delivered': 'a refused message is delivered',
+  'accepted-and-refused': 'a message is both confirmed and refused',
+  stale: 'a read lacks a message from before its start',
+  late: 'a message arrives after its deadline',
+  overdue: 'a message waits although no fault is active',
+  unresolved: 'a sender never learns the outcome of a message',
+  'edit-missed': 'a client misses an edit',
+  'deletion-missed': 'a client keeps a deleted message',
+  'change-not-made': 'a client shows a change that has not taken effect',
+  'state-differs': 'two devices of a user end with different states',
+  'edit-reverted': 'a client goes back to an older text',
+  'deletion-reverted': 'a deleted message returns at a client',
+  'edit-lost': 'a new reader misses a confirmed edit',
+  'deletion-lost': 'a new reader gets a deleted message',
+  excluded: 'a removed member still gets messages',
+  stuck: 'a client can no longer send or receive',
+} satisfies Record<Exclude<MessageCheck, 'validity' | 'accepted-lost'> | 'lost' | 'stuck', string>;
+
+const verbsOfContract: Readonly<Record<ContractViolation['check'], string>> = {
+  threw: 'crashes',
+  asserted: 'fails an assertion',
+  'limit-exceeded': 'does not return in time',
+  flood: 'causes a flood of events',
+  'not-quiescent': 'does not become idle',
+  asynchronous: 'creates a promise',
+  banned: 'makes a banned call',
+  misused: 'misuses the API of tutti',
+  impure: 'changes or sends data that must be plain and constant',
+  misread: 'misreads its own format',
+};
+
+const verbsOfFailures: Readonly<Record<string, string>> = {
+  ...verbsOfContract,
+  'crash-loop': 'keeps crashing',
+  'not-ready': 'does not become ready',
+  'exit-at-startup': 'exits at its start',
+  'exit-after-fault': 'exits after a fault',
+};
+
+const subjects: Readonly<Record<NonNullable<FindingKey['at']>, string>> = {
+  sender: 'the sender',
+  'connected-client': 'a connected client',
+  'reconnected-client': 'a client that reconnects',
+  'new-reader': 'a new reader',
+  'one-copy': 'a reader of one copy',
+};
+
+const checksOfInvariants = new Map(invariants.flatMap(({ checks }) => Object.entries(checks)));
+
+/** All values of `check` in the keys of a system with these properties of its own. */
+export function checksOfKeys(properties: readonly PropertyFactory[]): readonly string[] {
+  const own = properties.flatMap(({ name, checks }) => Object.keys(checks).map((check) => `${name}/${check}`));
+  return [...Object.keys(phrasesOfMessages), ...Object.keys(verbsOfFailures), ...checksOfInvariants.keys(), ...own];
+}
+
+/** A key as a phrase for people: `a client that reconnects misses a message`, `api crashes in parse of log.js`. */
+export function describeKey(key: FindingKey): string {
+  const { check, at, confirmed, program = 'a node' } = key;
+  if (confirmed !== undefined) return `no client gets ${confirmed ? 'a confirmed' : 'an unconfirmed'} message`;
+  if (check === 'stuck' && at !== undefined) return 'a read of the history does not complete';
+  if (Object.hasOwn(verbsOfFailures, check)) return `${program} ${verbsOfFailures[check]}${describeOrigin(key)}`;
+  const phrase = Object.hasOwn(phrasesOfMessages, check) ? phrasesOfMessages[check] : undefined;
+  if (phrase !== undefined) return at === undefined ? phrase : phrase.replace(/^a (client|read)/, subjects[at]);
+  const property = checksOfInvariants.get(check)?.property;
+  return `a node violates ${property === undefined ? check : `${property}/${check}`}`;
+}
+
+function describeOrigin({ status, function: name, file }: ErrorOrigin): string {
+  if (file !== undefined) return name === undefined ? ` in ${file}` : ` in ${name} of ${file}`;
+  if (status === undefined) return '';
+  return typeof status === 'number' ? ` with exit code ${status}` : ` with ${status}`;
+}

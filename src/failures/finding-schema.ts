@@ -1,0 +1,63 @@
+/** A finding as JSON: in failure files, and in reports. */
+import { z } from 'zod';
+import { viewpoints } from '../contract/finding-key.ts';
+import { findingKinds } from '../contract/index.ts';
+import { faultClasses } from '../scenario/index.ts';
+
+const countSchema = z.int().nonnegative();
+
+export const findingKeySchema = z
+  .strictObject({
+    check: z.string(),
+    at: z.enum(viewpoints).optional(),
+    confirmed: z.boolean().optional(),
+    program: z.string().optional(),
+    status: z.union([z.int(), z.string()]).optional(),
+    function: z.string().optional(),
+    file: z.string().optional(),
+  })
+  .describe('the identity of a finding, as `known` names it');
+
+const waiverSchema = z.union([
+  z.strictObject({ by: z.enum(['expect', 'recorded']) }),
+  z.strictObject({ by: z.literal('known'), entry: countSchema.describe('index in `known`') }),
+]);
+
+const differenceSchema = z
+  .strictObject({
+    offset: countSchema,
+    sentLength: countSchema,
+    gotLength: countSchema,
+    sent: z.string(),
+    got: z.string(),
+  })
+  .describe('where an altered message first differs, in characters, with an excerpt of each text');
+
+/** Not strict, because the property of a protocol may report further fields. */
+export const findingSchema = z.object({
+  key: findingKeySchema,
+  kind: z.enum(findingKinds).exactOptional().describe('what happened to the message'),
+  property: z.string(),
+  check: z.string(),
+  description: z.string(),
+  situation: z.string().nullable(),
+  faults: z.array(z.enum(faultClasses)).readonly().describe('the classes of faults under which it has struck'),
+  waiver: waiverSchema.nullable(),
+  causedBy: z
+    .strictObject({ key: findingKeySchema, isCertain: z.boolean() })
+    .exactOptional()
+    .describe('set for a consequence'),
+  event: countSchema.describe('number of the violating event, from 1'),
+  atUs: countSchema.describe('virtual time'),
+  nodes: z.array(countSchema).readonly().describe('ids of the nodes concerned'),
+  missedBy: z.string().optional().describe('the client that lacks the message'),
+  room: z.string().exactOptional(),
+  position: countSchema.exactOptional().describe('the sequence number of the message in its room'),
+  messageId: z.string().exactOptional().describe('the message that the finding is about'),
+  related: z.string().exactOptional().describe('the message that overtook or replaced it'),
+  affectedMessageIds: z.array(z.string()).readonly().exactOptional().describe('all messages with the same violation'),
+  isAboutProbes: z.boolean().exactOptional().describe('its messages are probes, and none of the workload'),
+  difference: differenceSchema.exactOptional(),
+  where: z.string().exactOptional().describe('file:line:column in user code'),
+  error: z.string().exactOptional().describe('the exception or failed assertion of user code'),
+});

@@ -1,0 +1,54 @@
+/** Finds the situation that a violation belongs to. Only the history decides. */
+
+import type { MessageRecord } from '../../checker/index.ts';
+import type { Violation } from '../../contract/index.ts';
+import { classOfFault } from '../../scenario/fault-catalogue.ts';
+import type { Execution } from '../execution.ts';
+import { auditCrashName, type SituationResult } from '../result.ts';
+
+const never = Number.POSITIVE_INFINITY;
+
+/** These faults may damage files, and only a later restart shows that. */
+const storageClasses: readonly unknown[] = ['power-loss', 'posix-power-loss', 'disk-errors'];
+
+/**
+ * The situation in which its message was sent or destroyed, or else in which it showed. Null without situations, and
+ * before the first. A violation that only the audit's crash shows belongs to that crash, unless a disk had a fault:
+ *
+ * 1. In one situation the write of m1 fails, and the server keeps m1 in memory. In the next, the server gets m2.
+ * 2. The audit crashes the server, and a new reader gets neither message.
+ * 3. The loss of m1 belongs to the failed write. The loss of m2 belongs to the audit's crash.
+ */
+export function situationOf(
+  violation: Violation,
+  shownUs: number,
+  situations: readonly SituationResult[],
+  execution: Execution,
+): string | null {
+  const { checker, phases, simulator } = execution;
+  const message = checker.messages.messages.get(violation.messageId ?? '');
+  const atUs = (message && timeOfDamage(violation, message, execution)) ?? shownUs;
+  const own = situations.findLast(({ startUs }) => startUs <= atUs);
+  if (own === undefined) return null;
+  // The crash comes at the very time at which the read before it ends.
+  if (shownUs <= phases.audit.firstCrashUs) return own.name;
+  if (atUs > phases.audit.firstCrashUs) return auditCrashName;
+  const isAtNewReader = simulator.standbyNodes.some(({ id }) => id === violation.nodes[0]);
+  if (!isAtNewReader) return shownUs < membersEndUs(execution) ? auditCrashName : own.name;
+  const mayBeDamaged = [...own.faults.keys()].some((name) => storageClasses.includes(classOfFault(name)));
+  return mayBeDamaged ? own.name : auditCrashName;
+}
+
+/** A delivered message is fine until a replica overwrites it, or a restart takes it from the history. */
+function timeOfDamage({ check, kind, atUs }: Violation, message: Readonly<MessageRecord>, { checker }: Execution) {
+  if (check === 'overwritten') return atUs;
+  const isTaken = kind === 'lost' && message.firstReceiver !== undefined;
+  const takenSeq = checker.messages.historyLosses.takenSeqOf(message) ?? never;
+  return isTaken && takenSeq !== never ? checker.history.moments.of(takenSeq).atUs : message.sentUs;
+}
+
+/** Members get nothing after the audit's last crash. A later time only means that a wait has ended with the run. */
+function membersEndUs({ checker, simulator }: Execution): number {
+  const { auditCrashSeq } = checker.messages.faults;
+  return auditCrashSeq === never ? simulator.nowUs : checker.history.moments.of(auditCrashSeq).atUs;
+}
