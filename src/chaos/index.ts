@@ -1,7 +1,7 @@
 /** Generates scenarios for the key `chaos`: first a plan of situations, then random runs. */
 export { Chaos } from './chaos.ts';
 export type { GeneratedScenario } from './generator.ts';
-export { measureProfile, type TracedRun, withTrial } from './measure-profile.ts';
+export { measureProfile, withTrial } from './measure-profile.ts';
 export {
   isMeant,
   type Plan,

@@ -2,9 +2,10 @@
 
 import { itemAt } from '../base/lists.ts';
 import type { MessageId } from '../contract/index.ts';
-import type { Execution, RunResult } from '../run/index.ts';
+import type { RunResult } from '../run/index.ts';
+import { nodesOf, type RunDetails, type RunNode, traceOf } from '../run/index.ts';
 import { clientName, type Scenario } from '../scenario/index.ts';
-import type { SimNode, SimNodeSpec, TraceEntry } from '../simulator/index.ts';
+import type { TraceEntry } from '../simulator/index.ts';
 import { pageCostsUs, pageLimits } from './pages.ts';
 import { guessProfile, type Profile, type ProfiledNode, smallBytes } from './profile.ts';
 import { kindAt } from './situations/combine.ts';
@@ -32,37 +33,36 @@ const maxUsersOfList = 3;
 /** A page has one room, and shows a message without asking tutti. */
 const notForPages = ['join', 'leave', 'hold'];
 
-export interface TracedRun {
+interface TracedRun {
   readonly trace: Trace;
-  readonly execution: Execution;
+  readonly details: RunDetails;
 }
 
-/** `further` runs have the situations that the first has not reached. */
-export function measureProfile(first: TracedRun, further: readonly TracedRun[]): Profile {
-  const { simulator, phases, scenario, diagnosis } = first.execution;
+/** `further` runs have the situations that the first has not reached. All runs need `keepsTrace`. */
+export function measureProfile(first: RunDetails, further: readonly RunDetails[]): Profile {
+  const { times, scenario, events, systemCallCount, longestTimerUs } = first;
   const runs = [first, ...further].map(withoutFilesOfBrowsers);
   const trace = runs.flatMap((run) => run.trace);
   const tracesIn = (kind: string) => runs.flatMap((run) => tracesOf(kind, run));
   const isProfiled = profiledNodesOf(scenario);
-  const nodes = simulator.participantsAndUsers.filter((node) => isProfiled(node.spec) && !isFinishedJob(node));
+  const nodes = nodesOf(first).filter((node) => !node.isNewReader && isProfiled(node) && !isFinishedJob(node));
   const [messages = []] = tracesIn(singleMessages.name);
   const [restart = []] = tracesIn(allCrash);
   const path = pathOf(messages, -1);
   const catchUps = tracesIn(kindAt(reconnects, whenIdle)).map(catchUpOf);
   const recovery = recoveryOf(restart);
-  const bootEndUs = phases.setupStartUs ?? phases.workloadStartUs ?? 0;
+  const bootEndUs = times.setupStartUs ?? times.workloadStartUs ?? 0;
   const startup = itemAt(runs, 0).trace.filter(({ what, atUs }) => what === 'disk' && atUs < bootEndUs);
   const ownCostUs = scenario.programs === undefined ? costsUs.protocolEvent : costsUs.programEvent;
-  const eventCostUs =
-    ownCostUs + Math.floor((costsUs.systemCall * diagnosis.systemCallCount()) / (simulator.events || 1));
+  const eventCostUs = ownCostUs + Math.floor((costsUs.systemCall * systemCallCount) / (events || 1));
   const pages = nodes.filter(hasBrowser);
   const deliveredBytes = trace.reduce((max, entry) => Math.max(max, deliveredBytesOf(entry)), smallBytes);
-  const timersOf = ({ spec }: SimNode) => [...(spec.program?.timersUs ?? [simulator.longestTimerUs])];
-  const load = (node: SimNode) => path.filter((entry) => entry.node === node.id).length;
+  const timersOf = ({ program }: RunNode) => [...(program?.timersUs ?? [longestTimerUs])];
+  const load = (node: RunNode) => path.filter((entry) => entry.node === node.id).length;
   const links = linksOf(trace, nodes);
   const clients = new Set(nodes.filter(isClient).map(({ name }) => name));
   const linkedClients = links.filter((ends) => ends.every((name) => clients.has(name))).flat();
-  const isPeer = ({ name, spec }: SimNode) => isDeclaredPeer(spec) || linkedClients.includes(name);
+  const isPeer = (node: RunNode) => isDeclaredPeer(node) || linkedClients.includes(node.name);
   return {
     nodes: nodes
       .toSorted(
@@ -87,7 +87,7 @@ export function measureProfile(first: TracedRun, further: readonly TracedRun[]):
 
 function sampledStepsOf(
   { messages, catchUps, startup }: { messages: Trace; catchUps: readonly CatchUp[]; startup: Trace },
-  nodes: readonly SimNode[],
+  nodes: readonly RunNode[],
 ) {
   const ofMessage = messageStepsOf(pathOf(messages, -1), pathOf(messages, -2), nodes);
   const ofReconnects = catchUps.map(({ entries }) => reconnectStepsOf(entries, nodes));
@@ -124,7 +124,11 @@ function withTriedRooms(profile: Profile, trial: RunResult | undefined): Profile
 }
 
 /** All machines are profiled. Of further users, only the first senders and members are, since copies may be neither. */
-export function profiledNodesOf({ workload, topology, programs }: Scenario): (spec: SimNodeSpec) => boolean {
+export function profiledNodesOf({
+  workload,
+  topology,
+  programs,
+}: Scenario): (node: Pick<RunNode, 'name' | 'runsOn'>) => boolean {
   const senders = typeof workload.senders === 'string' ? [] : workload.senders;
   const lists = [senders, ...topology.rooms.map(({ members }) => members)];
   const names = new Set(
@@ -134,59 +138,61 @@ export function profiledNodesOf({ workload, topology, programs }: Scenario): (sp
 }
 
 /** A further user has no machine for a fault to hit. */
-export function isDeclaredPeer({ isPeer, runsOn }: SimNodeSpec): boolean {
+export function isDeclaredPeer({ isPeer, runsOn }: Pick<RunNode, 'isPeer' | 'runsOn'>): boolean {
   return isPeer === true && runsOn === undefined;
 }
 
-function isClient({ spec }: SimNode): boolean {
-  return spec.role === 'client';
+function isClient({ role }: RunNode): boolean {
+  return role === 'client';
 }
 
-function hasBrowser({ spec }: SimNode): boolean {
-  return spec.program?.handledRequests.has('tab') ?? false;
+function hasBrowser({ program }: RunNode): boolean {
+  return program?.handledRequests.has('tab') ?? false;
 }
 
 /** A browser keeps writing its caches and databases. These events are no steps, and get no numbers. */
-function withoutFilesOfBrowsers({ trace, execution }: TracedRun): TracedRun {
-  const pages = new Set(execution.simulator.participants.filter(hasBrowser).map(({ id }) => id));
-  if (pages.size === 0) return { trace, execution };
+function withoutFilesOfBrowsers(details: RunDetails): TracedRun {
+  const trace = traceOf(details).entries;
+  const machines = nodesOf(details).filter(({ isNewReader, runsOn }) => !isNewReader && runsOn === undefined);
+  const pages = new Set(machines.filter(hasBrowser).map(({ id }) => id));
+  if (pages.size === 0) return { trace, details };
   const kept: TraceEntry[] = [];
   let droppedCount = 0;
   for (const entry of trace) {
     if (entry.what === 'disk' && pages.has(entry.node)) droppedCount++;
     else kept.push({ ...entry, event: entry.event - droppedCount });
   }
-  return { trace: kept, execution };
+  return { trace: kept, details };
 }
 
 /** Success makes a job `isReady`. */
-function isFinishedJob({ spec: { role, program } }: SimNode): boolean {
-  return role === 'server' && program.isReady && !program.isRunning;
+function isFinishedJob({ role, program }: RunNode): boolean {
+  return role === 'server' && program?.isReady === true && !program.isRunning;
 }
 
 /** `messages` is the part of the trace with single messages. */
-function profileOfNode(node: SimNode, trace: Trace, messages: Trace): Omit<ProfiledNode, 'isPeer'> {
-  const { name, spec, id } = node;
+function profileOfNode(node: RunNode, trace: Trace, messages: Trace): Omit<ProfiledNode, 'isPeer'> {
+  const { id, name, program, isReliable = false } = node;
   const has = (what: string, kind: string, entries = trace) =>
     entries.some((entry) => entry.node === id && entry.what === what && entry.name === kind);
-  const requests = [...(spec.program?.handledRequests ?? (isClient(node) ? ['broadcast'] : []))].sort();
+  const requests = [...(program?.handledRequests ?? (isClient(node) ? ['broadcast'] : []))].sort();
   return {
     name,
-    program: programOf(spec),
+    program: programOf(node),
     isClient: isClient(node),
-    isReliable: spec.isReliable ?? false,
+    isReliable,
     requests: hasBrowser(node) ? requests.filter((kind) => !notForPages.includes(kind)) : requests,
     hasDelivered: has('observe', 'delivered'),
-    takesAnyRoom: !hasBrowser(node) && (spec.program?.isReceiver ?? true),
+    takesAnyRoom: !hasBrowser(node) && (program?.isReceiver ?? true),
     usesDisk: has('disk', 'write'),
     syncs: has('disk', 'sync', messages),
   };
 }
 
 /** The part of the trace for each situation of this kind. */
-function tracesOf(kind: string, { trace, execution }: TracedRun): readonly Trace[] {
-  const situations = execution.phases.situations.results();
-  const { recoveryEndUs = Number.POSITIVE_INFINITY } = execution.phases;
+function tracesOf(kind: string, { trace, details }: TracedRun): readonly Trace[] {
+  const { situations } = details;
+  const { recoveryEndUs = Number.POSITIVE_INFINITY } = details.times;
   return situations.flatMap(({ name, startUs }, index) => {
     const endUs = situations[index + 1]?.startUs ?? recoveryEndUs;
     return kindOf(name) === kind ? [trace.filter(({ atUs }) => atUs >= startUs && atUs < endUs)] : [];
@@ -280,7 +286,7 @@ function recoveryOf(situation: Trace): Trace {
   return boot < 0 ? [] : afterCrash.slice(boot, answer + 1);
 }
 
-function linksOf(trace: Trace, nodes: readonly SimNode[]): Profile['links'] {
+function linksOf(trace: Trace, nodes: readonly RunNode[]): Profile['links'] {
   const byId = new Map(nodes.map((node) => [node.id, node]));
   const links = new Map<string, readonly [string, string]>();
   for (const { what, node, other, detail } of trace) {

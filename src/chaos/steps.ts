@@ -6,7 +6,8 @@
 import { groupBy, itemAt, lastOf } from '../base/lists.ts';
 import type { NodeId } from '../contract/index.ts';
 import { diskOperationOf } from '../faults/match-event.ts';
-import type { SimNode, SimNodeSpec, TraceEntry } from '../simulator/index.ts';
+import type { RunNode } from '../run/index.ts';
+import type { TraceEntry } from '../simulator/index.ts';
 import { diskEventKinds } from '../values/targets.ts';
 import type { Step } from './profile.ts';
 import type { EventData } from './script.ts';
@@ -43,7 +44,7 @@ interface StepSample {
  * `path` has all events from the sending of a message until its arrival. `earlierPath` has those of another message, or
  * none. A step that the other message lacks is background traffic.
  */
-export function messageStepsOf(path: Trace, earlierPath: Trace, nodes: readonly SimNode[]): StepSample {
+export function messageStepsOf(path: Trace, earlierPath: Trace, nodes: readonly RunNode[]): StepSample {
   const earlierCounts = new Map(stepsOf(earlierPath, nodes).map(({ series, step }) => [series, step.nth]));
   const isCommon = ({ series, step }: TracedStep) => step.nth <= (earlierCounts.get(series) ?? 0);
   const steps = stepsOf(path, nodes).filter((each) => earlierCounts.size === 0 || isCommon(each));
@@ -62,12 +63,12 @@ export function messageStepsOf(path: Trace, earlierPath: Trace, nodes: readonly 
   return { steps: marked, total: steps.length };
 }
 
-export function reconnectStepsOf(entries: Trace, nodes: readonly SimNode[]): StepSample {
+export function reconnectStepsOf(entries: Trace, nodes: readonly RunNode[]): StepSample {
   const steps = stepsOf(entries, nodes).filter(({ step }) => !step.isInsideHandler);
   return { steps: outerSteps(steps).map(({ step }) => step), total: steps.length };
 }
 
-export function bootStepsOf(entries: Trace, nodes: readonly SimNode[]): StepSample {
+export function bootStepsOf(entries: Trace, nodes: readonly RunNode[]): StepSample {
   const steps = stepsOf(entries, nodes).map(({ step }) => step);
   const sample = groupBy(steps, ({ program }) => program).flatMap((own) => sampleOf(own, maxBootSteps));
   return { steps: sample, total: steps.length };
@@ -80,16 +81,16 @@ export function sampleOf(steps: readonly Step[], maxCount: number): readonly Ste
 }
 
 /** For a protocol, the role stands for the program. */
-export function programOf({ program, role }: SimNodeSpec): string {
+export function programOf({ program, role }: Pick<RunNode, 'program' | 'role'>): string {
   return program?.name ?? role;
 }
 
 /** Of programs, only datagrams and segments with data count. */
-export function hasPayload({ kind }: { readonly kind: string }, node: SimNode): boolean {
-  return node.spec.program === undefined || kind === 'data' || kind === 'udp';
+export function hasPayload({ kind }: { readonly kind: string }, node: RunNode): boolean {
+  return node.program === undefined || kind === 'data' || kind === 'udp';
 }
 
-function stepsOf(entries: Trace, nodes: readonly SimNode[]): readonly TracedStep[] {
+function stepsOf(entries: Trace, nodes: readonly RunNode[]): readonly TracedStep[] {
   const counts = new Map<string, number>();
   const counted = entries.flatMap((entry) => {
     const node = nodes.find(({ id }) => id === entry.node);
@@ -98,7 +99,7 @@ function stepsOf(entries: Trace, nodes: readonly SimNode[]): readonly TracedStep
     const series = JSON.stringify(effect.event);
     const nth = (counts.get(series) ?? 0) + 1;
     counts.set(series, nth);
-    const step = { label: `${effect.kind}-${nth}`, program: programOf(node.spec), event: effect.event, nth };
+    const step = { label: `${effect.kind}-${nth}`, program: programOf(node), event: effect.event, nth };
     // A packet to the node itself is no step, but the fault that waits for a step counts it.
     return entry.other === entry.node ? [] : { entry, series, step };
   });
@@ -109,9 +110,9 @@ function stepsOf(entries: Trace, nodes: readonly SimNode[]): readonly TracedStep
 }
 
 /** The event names all copies of a program, because the leader may be another one in a later run. */
-function effectOf(entry: TraceEntry, node: SimNode, nodes: readonly SimNode[]): Effect | undefined {
-  const copiesOf = ({ spec }: SimNode) =>
-    nodes.filter((each) => programOf(each.spec) === programOf(spec)).map(({ name }) => name);
+function effectOf(entry: TraceEntry, node: RunNode, nodes: readonly RunNode[]): Effect | undefined {
+  const copiesOf = (copy: RunNode) =>
+    nodes.filter((each) => programOf(each) === programOf(copy)).map(({ name }) => name);
   if (entry.what === 'disk') {
     const kind = diskEventKinds.find((each) => diskOperationOf[each] === entry.name);
     const hasFailed = entry.detail !== undefined;
@@ -123,17 +124,17 @@ function effectOf(entry: TraceEntry, node: SimNode, nodes: readonly SimNode[]): 
   const word = packet.replace(/\W+/g, '-');
   if (entry.what === 'receive') {
     const event = { received: packet, from: copiesOf(other), to: copiesOf(node) };
-    return { kind: `received-${word}-from-${programOf(other.spec)}`, event };
+    return { kind: `received-${word}-from-${programOf(other)}`, event };
   }
   const event = { sent: packet, from: copiesOf(node), to: copiesOf(other) };
-  return { kind: `sent-${word}-to-${programOf(other.spec)}`, event };
+  return { kind: `sent-${word}-to-${programOf(other)}`, event };
 }
 
 /** The sends of a program are its writes and datagrams, and not the segments of its kernel. */
-function packetKindOf({ what, name, detail }: TraceEntry, node: SimNode): string | undefined {
+function packetKindOf({ what, name, detail }: TraceEntry, node: RunNode): string | undefined {
   if (what === 'socket') return name === 'write' ? 'data' : undefined;
-  if (what === 'send') return node.spec.program === undefined || detail.kind === 'udp' ? detail.kind : undefined;
-  if (what === 'receive') return node.spec.role === 'client' && hasPayload(detail, node) ? detail.kind : undefined;
+  if (what === 'send') return node.program === undefined || detail.kind === 'udp' ? detail.kind : undefined;
+  if (what === 'receive') return node.role === 'client' && hasPayload(detail, node) ? detail.kind : undefined;
   return undefined;
 }
 
@@ -151,7 +152,7 @@ interface FanOut {
 }
 
 /** The widest ones come first. */
-function fanOutsOf(path: Trace, steps: readonly TracedStep[], nodes: readonly SimNode[]): readonly FanOut[] {
+function fanOutsOf(path: Trace, steps: readonly TracedStep[], nodes: readonly RunNode[]): readonly FanOut[] {
   const sends = new Map(steps.filter(({ step }) => 'sent' in step.event).map((each) => [each.entry, each]));
   const fanOuts = nodes.flatMap((node) => {
     const bursts: TracedStep[][] = [[]];

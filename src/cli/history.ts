@@ -3,7 +3,7 @@
 import type { HistoryEvent } from '../checker/index.ts';
 import { writeAtomically } from '../files/write.ts';
 import { exportHistory } from '../logs/export.ts';
-import { type RunOptions, runWithDetails } from '../run/index.ts';
+import { nodeNamerOf, type RunOptions, runWithDetails } from '../run/index.ts';
 import type { Terminal } from './terminal.ts';
 
 export function historyLines(options: RunOptions): Iterable<string> {
@@ -13,14 +13,14 @@ export function historyLines(options: RunOptions): Iterable<string> {
     events.length = event.seq;
     events.push(event);
   };
-  const { result, execution } = runWithDetails(options, { onHistoryEvent });
+  const { result, details } = runWithDetails(options, { onHistoryEvent });
   // Damage outside the model may keep messages in flight forever.
   const isBlockedByDamage = result.counts.excused.some(({ reason }) => reason === 'outside-model');
   return exportHistory({
     events,
-    scenario: execution.scenario,
-    isFinished: execution.phases.isFinished && !isBlockedByDamage,
-    nameOf: (node) => execution.simulator.node(node).name,
+    scenario: details.scenario,
+    isFinished: details.isFinished && !isBlockedByDamage,
+    nameOf: nodeNamerOf(details),
   });
 }
 

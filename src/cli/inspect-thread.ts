@@ -4,8 +4,8 @@ import { defined } from '../base/assert.ts';
 import { ignoreSandboxRejections } from '../harness/rejections.ts';
 import { inheritTrust } from '../harness/trust.ts';
 import { RunLink } from '../inspector/run-link.ts';
-import { executeOnce } from '../run/execution.ts';
 import { SetupError } from '../run/index.ts';
+import { runUnderDebugger } from '../run/run.ts';
 import { InputError } from '../scenario/errors.ts';
 import { installDebugHooks } from '../simulator/sandbox/debug-hooks.ts';
 import type { InspectThreadData } from './inspect.ts';
@@ -22,7 +22,7 @@ let digest: string | undefined;
 try {
   const { prepared, options } = openRun(file, request);
   if (prepared.scenario.programs === undefined) link.send(port, { type: 'protocol', threadId });
-  digest = executeOnce(options, {}).simulator.digest.hex();
+  digest = runUnderDebugger(options);
 } catch (error) {
   // The replay reports this error, with its line in the failure file.
   if (!(error instanceof SetupError || error instanceof InputError)) throw error;

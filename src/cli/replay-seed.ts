@@ -53,10 +53,10 @@ export async function replaySeed(
 }
 
 function execute({ options }: OpenedRun, request: ReplayRequest): RunResult {
-  const { result, execution } = withTrace(request, options, (tracer) =>
+  const { result, details } = withTrace(request, options, (tracer) =>
     runWithDetails(options, { tracer, keepsTrace: true }),
   );
-  const trace = traceOf(execution);
+  const trace = traceOf(details);
   const timeline = result.findings.length > 0 ? timelineOf(trace, result) : timelineOfFaults(trace);
   return { ...result, ...judgeRun(result, { kind: 'held' }), timeline };
 }

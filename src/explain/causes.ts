@@ -1,7 +1,8 @@
 /** Makes the timeline of any finding of an execution from its trace. */
 import { itemAt } from '../base/lists.ts';
 import type { NodeId, Violation } from '../contract/index.ts';
-import type { Execution, RunOptions } from '../run/execution.ts';
+import { type RunDetails, traceOf } from '../run/index.ts';
+import type { RunOptions } from '../run/options.ts';
 import type { RunResult, TimelineStep } from '../run/result.ts';
 import type { Trace } from '../run/trace.ts';
 import { copiesBeforeLossOf } from './copies-before-loss.ts';
@@ -62,20 +63,12 @@ function dropEventOf(trace: Trace, { kind, messageId = '', nodes: [victim = 0] }
 type Causes = Pick<RunResult, 'timeline' | 'copiesBeforeLoss'>;
 
 /** For a protocol with disk readers, `copiesBeforeLoss` takes one more execution. */
-export function causesIn(
-  trace: Trace,
-  { simulator, diskReaders }: Execution,
-  options: RunOptions,
-  result: RunResult,
-): Causes {
+export function causesIn(details: RunDetails, options: RunOptions, result: RunResult): Causes {
+  const trace = traceOf(details);
   const [violation] = result.findings;
   const timeline = timelineOf(trace, result);
-  if (
-    violation === undefined ||
-    violation.event > trace.lastEvent ||
-    diskReaders.every((reader) => reader === undefined)
-  )
+  if (violation === undefined || violation.event > trace.lastEvent || !details.hasDiskReaders)
     return { timeline, copiesBeforeLoss: null };
   const entries = trace.entries.filter(({ event }) => event <= violation.event);
-  return { timeline, copiesBeforeLoss: copiesBeforeLossOf(options, violation, entries, simulator.nodes) };
+  return { timeline, copiesBeforeLoss: copiesBeforeLossOf(options, violation, entries, details) };
 }

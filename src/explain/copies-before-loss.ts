@@ -1,9 +1,9 @@
 /** Finds out which replicas had a message on disk when it was lost. Needs the disk readers of the protocol. */
 import type { DiskReader, MessageId, NodeId, RoomId, Violation } from '../contract/index.ts';
-import { type Execution, execute, type RunOptions } from '../run/execution.ts';
+import { type LiveRun, nodeNamerOf, nodesOf, type RunDetails, type RunNode, runUnjudged } from '../run/index.ts';
+import type { RunOptions } from '../run/options.ts';
 import type { CopiesBeforeLoss, ReplicaCopy } from '../run/result.ts';
-import type { NameOf } from '../run/trace.ts';
-import { eventKinds, type SimNode, type Simulator, type TraceEntry } from '../simulator/index.ts';
+import { eventKinds, type SimNode, type TraceEntry } from '../simulator/index.ts';
 import { describeEvent } from './trace/describe.ts';
 import { mentions } from './trace/mentions.ts';
 
@@ -38,29 +38,29 @@ export function copiesBeforeLossOf(
   options: RunOptions,
   violation: Violation,
   entries: readonly TraceEntry[],
-  nodes: Simulator['nodes'],
+  details: RunDetails,
 ): CopiesBeforeLoss | null {
   const message = messageOfViolation(violation, entries);
   if (message === undefined) return null;
-  const replicas = nodes.flatMap((node) => (node?.spec.role === 'replica' ? [node] : []));
+  const replicas = nodesOf(details).filter(({ role }) => role === 'replica');
   const decisive = decisiveEventOf(message, violation, entries, replicas);
-  let execution: Pick<Execution, 'simulator' | 'diskReaders'> | undefined;
+  let live: LiveRun | undefined;
   let found: readonly ReplicaCopy[] | undefined;
   const record = ({ event }: TraceEntry) => {
-    if (event !== decisive.event || found !== undefined || execution === undefined) return;
-    const { simulator, diskReaders } = execution;
+    if (event !== decisive.event || found !== undefined || live === undefined) return;
+    const { simulator, diskReaders } = live;
     const crashedNodes = new Set(decisive.crashes.map(({ node }) => node));
     found = replicasConcerned(replicas, decisive.holders, crashedNodes).flatMap(({ id }) =>
       copyOn(message, simulator.node(id), diskReaders[id], decisive.holders.has(id)),
     );
     simulator.stop();
   };
-  const onStart = (made: typeof execution) => {
-    execution = made;
+  const onStart = (started: LiveRun) => {
+    live = started;
   };
-  execute({ ...options, keepGoing: false }, { tracer: { record }, onStart });
+  runUnjudged({ ...options, keepGoing: false }, { tracer: { record }, onStart });
   if (found === undefined || found.length === 0) return null;
-  const nameOf: NameOf = (id) => nodes[id]?.name ?? 'the environment';
+  const nameOf = nodeNamerOf(details);
   return {
     atUs: decisive.atUs,
     event: decisive.event,
@@ -93,9 +93,9 @@ function decisiveEventOf(
   message: ViolatedMessage,
   violation: Violation,
   entries: readonly TraceEntry[],
-  replicas: readonly SimNode[],
+  replicas: readonly RunNode[],
 ): DecisiveEvent {
-  const shards = new Map(replicas.map(({ id, spec }) => [id, spec.shard]));
+  const shards = new Map(replicas.map(({ id, shard }) => [id, shard]));
   const holders = new Set<NodeId>();
   const affectedShards = new Set<number | undefined>();
   let latest: { readonly crashes: TraceEntry[]; readonly holders: ReadonlySet<NodeId> } | undefined;
@@ -133,13 +133,13 @@ function showsMessage({ what, name, detail }: TraceEntry, { messageId, room, pos
 
 /** The replicas of all shards in which a node had the message or had a fault; all replicas if there are none. */
 function replicasConcerned(
-  replicas: readonly SimNode[],
+  replicas: readonly RunNode[],
   holders: ReadonlySet<NodeId>,
   crashedNodes: ReadonlySet<NodeId>,
-): readonly SimNode[] {
+): readonly RunNode[] {
   const affectedReplicas = replicas.filter(({ id }) => holders.has(id) || crashedNodes.has(id));
-  const shards = new Set(affectedReplicas.map(({ spec }) => spec.shard));
-  return shards.size === 0 ? replicas : replicas.filter(({ spec }) => shards.has(spec.shard));
+  const shards = new Set(affectedReplicas.map(({ shard }) => shard));
+  return shards.size === 0 ? replicas : replicas.filter(({ shard }) => shards.has(shard));
 }
 
 /** Empty for a replica without a disk reader. */

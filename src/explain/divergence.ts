@@ -1,13 +1,14 @@
 /** Finds the first event in which two executions of a run differ, and describes it. */
 import { getOrCreate } from '../base/maps.ts';
-import { type Execution, type ExecutionOptions, execute, type RunOptions } from '../run/execution.ts';
+import { nodeNamerOf, type RunDetails, runUnjudged } from '../run/index.ts';
 import type { DescribedEvent, FirstDifference } from '../run/non-determinism.ts';
+import type { ExecutionOptions, RunOptions } from '../run/options.ts';
 import { findDivergence, type TraceEntry } from '../simulator/index.ts';
 import { describeEvent } from './trace/describe.ts';
 
 export function findFirstDifference(options: RunOptions, isShared: boolean): FirstDifference | undefined {
   const executeWith = (isolateProcesses: boolean) => (executionOptions: ExecutionOptions) =>
-    execute(options, { ...executionOptions, isolateProcesses });
+    runUnjudged(options, { ...executionOptions, isolateProcesses });
   const view = firstDivergence(executeWith(false), executeWith(isShared));
   if (view === undefined) return undefined;
   const { event, first, second } = view;
@@ -26,7 +27,7 @@ function eventAt(index: number, events: readonly DescribedEvent[]): DescribedEve
 }
 
 /** Executes a run with these options. */
-export type Execute = (executionOptions: ExecutionOptions) => Execution;
+export type Execute = (executionOptions: ExecutionOptions) => RunDetails;
 
 /** The first event in which two runs differ. */
 export interface DivergenceView {
@@ -75,7 +76,7 @@ interface EventWindow {
 interface WindowTrace {
   readonly events: number;
   readonly digest: string;
-  readonly checkpoints: ReturnType<Execution['simulator']['digest']['checkpoints']>;
+  readonly checkpoints: RunDetails['checkpoints'];
   /** By event number. */
   readonly descriptions: ReadonlyMap<number, readonly DescribedEvent[]>;
 }
@@ -85,21 +86,17 @@ function traceWindow(run: Execute, { after, by }: EventWindow, described?: Event
   const record = (entry: TraceEntry) => {
     if (described !== undefined && entry.event > described.after && entry.event <= described.by) entries.push(entry);
   };
-  const { simulator } = run({ checkpoints: { every: 1, after, until: by }, tracer: described && { record } });
+  const details = run({ checkpoints: { every: 1, after, until: by }, tracer: described && { record } });
   const descriptions = new Map<number, DescribedEvent[]>();
   for (const entry of entries) {
     const description = {
       atUs: entry.atUs,
-      text: describeEvent(entry, (id) => simulator.nodes[id]?.name ?? 'the environment'),
+      text: describeEvent(entry, nodeNamerOf(details)),
     };
     getOrCreate(descriptions, entry.event, () => []).push(description);
   }
-  return {
-    events: simulator.events,
-    digest: simulator.digest.hex(),
-    checkpoints: simulator.digest.checkpoints(),
-    descriptions,
-  };
+  const { events, digest, checkpoints } = details;
+  return { events, digest, checkpoints, descriptions };
 }
 
 /** The first window in which the two differ: between two checkpoints, or after the last common one. */

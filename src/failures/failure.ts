@@ -10,17 +10,17 @@ import { fileHashes, folderListings } from '../harness/fingerprint.ts';
 import { type PreparedScenario, runOptionsOf, scenarioForSchedule } from '../harness/prepare.ts';
 import { acceptedFaultsOf, type Finding, keysOf, unwaivedKeys, type VariationCounts } from '../judge/index.ts';
 import {
-  type Execution,
   endsAtRealLimit,
   type FailureReport,
+  type FinishedRun,
+  type RunDetails,
   type RunOptions,
   type RunResult,
   runWithDetails,
 } from '../run/index.ts';
 import { withKeyFirst } from '../run/result.ts';
-import { pagesOf } from '../run/screens.ts';
 import type { AcceptedFaults } from '../scenario/index.ts';
-import { type Checkpoints, type DivergenceWindow, findDivergence, type Simulator } from '../simulator/index.ts';
+import { type Checkpoints, type DivergenceWindow, findDivergence } from '../simulator/index.ts';
 import type { Schedule } from '../simulator/random/index.ts';
 
 /** Incremented when the format changes. */
@@ -147,14 +147,14 @@ export function failureOfRun(
   prepared: PreparedScenario,
   schedule: Schedule,
   toolVersion: string,
-  { result, execution }: ReturnType<typeof runWithDetails>,
+  { result, details }: FinishedRun,
 ): Failure | undefined {
   const [violation] = result.findings;
   if (violation === undefined) return undefined;
   const { protocolSpecifier, mutant, fingerprint, data, folder, services, scenarioFile } = prepared;
-  const struckFaults = struckFaultsOf(execution);
+  const struckFaults = struckFaultsOf(details);
   const binaries = prepared.binaries();
-  const folders = folder === undefined ? {} : folderListings(execution.filesRead, folder);
+  const folders = folder === undefined ? {} : folderListings(details.filesRead, folder);
   const otherKeys = keysOf(result).filter((key) => !isSameKey(key, violation.key));
   const isTimeout = endsAtRealLimit(violation);
   return {
@@ -166,37 +166,31 @@ export function failureOfRun(
     ...(folder !== undefined && { folder: relativeToFolder(folder) || '.' }),
     ...(mutant !== undefined && { mutant }),
     fingerprint,
-    ...(folder !== undefined && { files: fileHashes(execution.filesRead, folder, services) }),
+    ...(folder !== undefined && { files: fileHashes(details.filesRead, folder, services) }),
     ...(Object.keys(folders).length > 0 && { folders }),
     ...(binaries.size > 0 && { binaries: Object.fromEntries(binaries) }),
     ...(prepared.scenario.programs?.some(({ run }) => run === undefined) && { architecture: process.arch }),
-    ...(pagesOf(execution.simulator).length > 0 && { hasPages: true }),
+    ...(details.pages.length > 0 && { hasPages: true }),
     ...(services?.secretFiles.length && { secretFiles: services.secretFiles }),
     schedule,
     violation: { ...violation, waiver: null },
     faults: acceptedFaultsOf(result.findings.filter(({ key }) => isSameKey(key, violation.key))),
     ...(otherKeys.length > 0 && { otherKeys }),
     ...(struckFaults.length > 0 && { struckFaults }),
-    cluster: nodeCountsOf(execution.simulator),
-    ...(execution.keepGoing && { keepGoing: true }),
+    cluster: details.nodeCounts,
+    ...(details.keepGoing && { keepGoing: true }),
     ...(result.events > violation.event && { events: result.events }),
     ...(!isTimeout && {
       digest: result.digest,
-      checkpoints: compressCheckpoints(execution.simulator.digest.checkpoints()),
+      checkpoints: compressCheckpoints(details.checkpoints),
     }),
   };
 }
 
-export function struckFaultsOf({ nemesis, scenario }: Execution): readonly string[] {
-  return nemesis.labels.filter(
-    (_, rule) => nemesis.faultCounts[rule] !== 0 && scenario.faults[rule]?.timing.kind !== 'every',
-  );
-}
-
-function nodeCountsOf({ participantsAndUsers }: Simulator): NodeCounts {
-  const counts: Partial<Record<Role, number>> = {};
-  for (const { spec } of participantsAndUsers) counts[spec.role] = (counts[spec.role] ?? 0) + 1;
-  return counts;
+export function struckFaultsOf({ faultRules, scenario }: RunDetails): readonly string[] {
+  return faultRules
+    .filter(({ count }, rule) => count !== 0 && scenario.faults[rule]?.timing.kind !== 'every')
+    .map(({ label }) => label);
 }
 
 /** Makes absolute paths relative, so that the file fits other machines. */

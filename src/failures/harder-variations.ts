@@ -9,7 +9,7 @@ import { dataWithMove, dataWithoutFault, dataWithScript } from '../chaos/transfo
 import { maxFactorOf, scale, scaleSizes, startOf } from '../chaos/transforms/scale.ts';
 import { type Trail, Trails } from '../explain/evidence/trails.ts';
 import { type ExecutedRun, type PreparedScenario, prepareWith } from '../harness/prepare.ts';
-import { type Execution, traceOf } from '../run/index.ts';
+import { nodesOf, type RunDetails, traceOf } from '../run/index.ts';
 import { ruleIdsOf } from '../run/nemesis/nemesis.ts';
 import type { PhaseStart } from '../run/script/script-run.ts';
 import type { FaultRule, Scenario } from '../scenario/index.ts';
@@ -55,7 +55,7 @@ export function* harderScenariosOf(
     const patient = dataWithScript(data, withPatience(scenario, rule.situation));
     // With the same seed, a run with the fault equals this one up to that fault.
     const withoutFault = prepareWith(prepared, dataWithoutFault(patient, index));
-    const message = withoutFault && tracedMessageOf(measure(withoutFault).execution, rule, failure);
+    const message = withoutFault && tracedMessageOf(measure(withoutFault).details, rule, failure);
     if (message === undefined) continue;
     for (const move of atEachStep(scenario, index, message))
       yield* ifValid(`${label} at a step of ${message.id}`, dataWithMove(patient, scenario, move));
@@ -81,17 +81,16 @@ function decidingRulesOf(failure: Failure, neededFaults: readonly string[], { fa
   return (needed.length > 0 ? needed : struck).filter(({ rule }) => rule.timing.kind !== 'every').slice(-maxMovedRules);
 }
 
-function tracedMessageOf(execution: Execution, rule: FaultRule, failure: Failure): TracedMessage | undefined {
-  const { workloadStartUs = 0, situations } = execution.phases;
-  const trails = Trails.of(traceOf(execution));
+function tracedMessageOf(details: RunDetails, rule: FaultRule, failure: Failure): TracedMessage | undefined {
+  const { workloadStartUs = 0, phaseStarts: starts } = details.times;
+  const trails = Trails.of(traceOf(details));
   const workload: PhaseStart = { place: {}, startUs: workloadStartUs };
-  const starts = situations.phaseStarts;
   const ofRule = starts.find(({ place }) => place.situation === rule.situation && place.phase === rule.phase);
   const trail = messageNear((ofRule ?? workload).startUs + startOf(rule), failure, trails);
   if (trail === undefined) return undefined;
   const atUs = trails.timeOf(trail.sentIndex);
   const { place, startUs } = starts.findLast((start) => start.startUs <= atUs) ?? workload;
-  const nodes = execution.simulator.participants;
+  const nodes = nodesOf(details).filter(({ isNewReader, runsOn }) => !isNewReader && runsOn === undefined);
   return { id: trail.message.id, place, sentUs: atUs - startUs, path: pathOf(trail, trails), nodes };
 }
 

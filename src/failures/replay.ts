@@ -22,17 +22,20 @@ import {
   type Verdict,
   withUnexplainedDifference,
 } from '../judge/index.ts';
-import { type Execution, execute, type RunOptions } from '../run/execution.ts';
 import {
   failureReportOf,
+  nodeNamerOf,
+  type RunDetails,
   type RunResult,
+  runUnjudged,
   runWithDetails,
   type TimelineStep,
   traceOf,
   withEachKeyFirst,
 } from '../run/index.ts';
+import type { RunOptions } from '../run/options.ts';
 import type { TraceEntry, Tracer } from '../simulator/index.ts';
-import { type Decisions, faultName, idOf, patternOf } from '../simulator/random/index.ts';
+import { faultName, idOf, patternOf } from '../simulator/random/index.ts';
 import { type Changes, changesSinceRecording, isCodeChanged } from './changes.ts';
 import {
   compressCheckpoints,
@@ -133,23 +136,23 @@ export function replay(
   // The number of checkpoints is limited, so their spacing (`every`) doubles as a run gets longer. `until` keeps a
   // longer replay from spacing them wider than the recorded run did.
   const checkpointOptions = { every: 1, until: lastEventOf(failure) };
-  const { result, execution } = runWithDetails(options, {
+  const { result, details } = runWithDetails(options, {
     tracer,
     keepsTrace: true,
     checkpoints: checkpointOptions,
     recordDecisions: failure.schedule.overrides.length > 0,
   });
-  const judged = asRecordedRun({ result, execution }, failure, prepared);
+  const judged = asRecordedRun({ result, details }, failure, prepared);
   const { key } = failure.violation;
   const reordered = withUnwaivedFirst(judged, key);
-  const trace = traceOf(execution);
+  const trace = traceOf(details);
   const { sets } = prepared;
   const [violation] = reordered.findings;
-  const checkpoints = compressCheckpoints(execution.simulator.digest.checkpoints());
+  const checkpoints = compressCheckpoints(details.checkpoints);
   const isSameRun =
     failure.digest === undefined ? isSameViolation(violation, failure.violation) : result.digest === failure.digest;
   // The place of the first difference matters only if the run was to be the same.
-  const changes = changesSinceRecording(failure, prepared, execution.filesRead);
+  const changes = changesSinceRecording(failure, prepared, details.filesRead);
   const divergenceRange =
     isSameRun || sets.length > 0 || changes.isOtherArchitecture
       ? undefined
@@ -170,14 +173,14 @@ export function replay(
     isKnown: prepared.scenario.known.some(({ finding }) => isSameKey(finding, key)),
     variations: undefined,
     failure,
-    result: { ...reordered, ...causesIn(trace, execution, options, reordered) },
+    result: { ...reordered, ...causesIn(details, options, reordered) },
     otherFindings: withEachKeyFirst(reordered)
       .slice(1)
       .map((other) => ({ ...other, timeline: timelineOf(trace, other) })),
     violation,
     divergence: divergenceRange && { ...divergenceRange, steps: stepsAt(options, divergenceRange, violation?.event) },
     ...changes,
-    unusedDecisions: unusedDecisionsIn(options, execution),
+    unusedDecisions: unusedDecisionsIn(options, details),
   };
 }
 
@@ -299,8 +302,8 @@ function divergenceRangeOf(
 
 /** The digest after this event. */
 function digestAt(options: RunOptions, event: number): string {
-  const { digest } = execute(options, { checkpoints: { every: event, until: event } }).simulator;
-  const [checkpoint] = digest.checkpoints().items;
+  const { checkpoints } = runUnjudged(options, { checkpoints: { every: event, until: event } });
+  const [checkpoint] = checkpoints.items;
   return [checkpoint?.a ?? 0, checkpoint?.b ?? 0].map((word) => (word >>> 0).toString(16).padStart(8, '0')).join('');
 }
 
@@ -314,27 +317,27 @@ function stepsAt(
   const record = (entry: TraceEntry) => {
     if (entry.event === by) entries.push(entry);
   };
-  const { nodes } = execute(options, { tracer: { record } }).simulator;
-  return entries.map((entry) => stepOf(entry, (id) => nodes[id]?.name ?? 'the environment', violatingEvent));
+  const nameOf = nodeNamerOf(runUnjudged(options, { tracer: { record } }));
+  return entries.map((entry) => stepOf(entry, nameOf, violatingEvent));
 }
 
 /**
  * Decisions of the schedule that made no difference in this run, and faults that were never injected. They show that
  * the code has changed since the failure was recorded. The execution must have recorded its decisions.
  */
-function unusedDecisionsIn(options: RunOptions, { simulator, nemesis }: Execution): readonly string[] {
+function unusedDecisionsIn(options: RunOptions, details: RunDetails): readonly string[] {
   const { schedule } = options;
   const { faults = [], base, overrides } = schedule;
-  const made = recordedDecisionIds(simulator.decisions);
+  const made = recordedDecisionIds(details);
   const unmatched = overrides.filter(({ decision }) => !made.has(idOf(decision)));
-  const injectedFaults = new Set(nemesis.injectedFaults.map(({ fault }) => faultName(fault)));
+  const injectedFaults = new Set(details.injectedFaults.map(({ fault }) => faultName(fault)));
   const unusedFaults = faults.map(({ fault }) => faultName(fault)).filter((fault) => !injectedFaults.has(fault));
   if (unmatched.length === 0 || base === 'defaults')
     return [...unmatched.map(({ decision }) => idOf(decision)), ...unusedFaults];
   // An override may restore the default where the seed draws something else. Only a run without it shows that.
   const scheduleWithout = { ...schedule, overrides: overrides.filter((override) => !unmatched.includes(override)) };
   const madeWithout = recordedDecisionIds(
-    execute({ ...options, schedule: scheduleWithout }, { recordDecisions: true }).simulator.decisions,
+    runUnjudged({ ...options, schedule: scheduleWithout }, { recordDecisions: true }),
   );
   return [
     ...unmatched.map(({ decision }) => idOf(decision)).filter((decision) => !madeWithout.has(decision)),
@@ -347,7 +350,8 @@ function unusedDecisionsIn(options: RunOptions, { simulator, nemesis }: Executio
  * ones were drawn or overridden; `determined` ones followed from the state of the run, such as which node "crash the
  * leader" hit.
  */
-function recordedDecisionIds({ recorded = [], determined = [] }: Decisions): ReadonlySet<string> {
+function recordedDecisionIds({ decisions }: RunDetails): ReadonlySet<string> {
+  const { recorded = [], determined = [] } = decisions ?? {};
   return new Set(
     [...recorded, ...determined].flatMap(({ decision, decisionId }) => [decisionId, idOf(patternOf(decision))]),
   );

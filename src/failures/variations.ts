@@ -29,22 +29,22 @@ export const variationCount = 8;
  * varies.
  */
 export function asRecordedRun(
-  { result, execution }: Pick<ExecutedRun, 'result' | 'execution'>,
+  { result, details }: Pick<ExecutedRun, 'result' | 'details'>,
   failure: Failure,
   { scenario }: PreparedScenario,
   varied?: Failure,
 ): RunResult {
   const { schedule, violation, struckFaults = [], otherKeys = [] } = varied ?? failure;
-  const { faultCounts, labels } = execution.nemesis;
+  const { faultRules } = details;
   const isShrunk = seedOf(schedule) === undefined;
   const hasMessages = schedule.operations?.some(({ operation }) => operation.kind === 'broadcast') !== false;
   const ofShrunk = hasMessages ? 'shrunk' : 'shrunk to probes';
-  const plannedFaults = schedule.faults?.length ?? (isShrunk ? 0 : faultCounts.length);
+  const plannedFaults = schedule.faults?.length ?? (isShrunk ? 0 : faultRules.length);
   const judgement = judgeRecordedRun(result, {
     schedule: isShrunk ? ofShrunk : 'seed',
-    lacksFaults: plannedFaults > 0 && faultCounts.every((count) => count === 0),
-    missedFault: labels.find((label, rule) => struckFaults.includes(label) && faultCounts[rule] === 0),
-    isMessageUntested: isMessageUntested(violation, { result, execution }),
+    lacksFaults: plannedFaults > 0 && faultRules.every(({ count }) => count === 0),
+    missedFault: faultRules.find(({ label, count }) => struckFaults.includes(label) && count === 0)?.label,
+    isMessageUntested: isMessageUntested(violation, { result, details }),
     isVariation: varied !== undefined,
     key: failure.violation.key,
     situation: violation.situation,
@@ -57,11 +57,11 @@ export function asRecordedRun(
 
 function isMessageUntested(
   { kind, messageId }: Finding,
-  { result, execution }: Pick<ExecutedRun, 'result' | 'execution'>,
+  { result, details }: Pick<ExecutedRun, 'result' | 'details'>,
 ): boolean {
   if (messageId === undefined) return false;
   const isUnread = kind === 'lost' && result.audit?.isHistoryUnchecked === true;
-  return isUnread || !execution.checker.messages.hasArrived(messageId);
+  return isUnread || !details.arrivedMessages.includes(messageId);
 }
 
 /** The other keys that the code with the bug has shown: in the recorded run, as found, and in variations. */

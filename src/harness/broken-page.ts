@@ -2,16 +2,15 @@
  * A step of a page needs seconds to show that it does not work, and a fault may come first. A control run without that
  * fault then tells a wrong definition from a broken system.
  */
-import { type Execution, type RunOptions, run, runWithDetails, SetupError } from '../run/index.ts';
-import { pagesOf, screensAt } from '../run/screens.ts';
+import { type RunDetails, type RunOptions, run, runWithDetails, SetupError } from '../run/index.ts';
+import { screensAt } from '../run/screens.ts';
 import type { ParsedScenario } from '../scenario/index.ts';
-import type { SimNode, SystemUnderTest } from '../simulator/index.ts';
+import type { SystemUnderTest } from '../simulator/index.ts';
 import { scheduleOfSeed } from '../simulator/random/index.ts';
 
 /** @throws SetupError if a step has never worked, and fails without the written faults too. */
-export function rejectBrokenSteps(options: RunOptions, { simulator, scenario, diagnosis }: Execution): void {
-  const hasPage = pagesOf(simulator).length > 0;
-  if (!hasPage || scenario.faults.length === 0 || diagnosis.findBrokenClient() === undefined) return;
+export function rejectBrokenSteps(options: RunOptions, { pages, scenario, hasBrokenClient }: RunDetails): void {
+  if (pages.length === 0 || scenario.faults.length === 0 || !hasBrokenClient) return;
   run({ ...options, scenario: { ...scenario, faults: [] }, schedule: scheduleOfSeed(scenario.seed) });
 }
 
@@ -25,11 +24,12 @@ const provenPrograms = new WeakMap<SystemUnderTest, ReadonlySet<string>>();
  * @throws SetupError
  */
 export function rejectBrokenOpen(
-  { simulator, system }: Execution,
+  system: SystemUnderTest,
+  { pages }: RunDetails,
   optionsWith: (script: ParsedScenario['data']) => RunOptions | undefined,
 ): void {
   const proven = provenPrograms.get(system) ?? new Set();
-  const page = simulator.participants.find((node) => failureOfOpen(node) && !proven.has(programOf(node)));
+  const page = pages.find(({ failureOfOpen, program }) => failureOfOpen && !proven.has(program));
   if (page === undefined) return;
   const options = optionsWith({
     faults: [{ at: '0s', reload: page.name }],
@@ -37,10 +37,10 @@ export function rejectBrokenOpen(
     heal: { within: '1m' },
   });
   if (options === undefined) return;
-  const { result, execution } = runWithDetails(options, {});
-  const failure = failureOfOpen(execution.simulator.node(page.id));
+  const { result, details } = runWithDetails(options, {});
+  const failure = details.pages.find(({ name }) => name === page.name)?.failureOfOpen;
   if (failure === undefined || result.stuck === null) {
-    provenPrograms.set(system, new Set([...proven, programOf(page)]));
+    provenPrograms.set(system, new Set([...proven, page.program]));
     return;
   }
   const screen = screensAt(options, { event: failure.event }).pages.find(({ name }) => name === page.name);
@@ -48,13 +48,5 @@ export function rejectBrokenOpen(
     `${page.name} cannot open its page after a reload, even without another fault: ${failure.error}`,
     '`open` must also work for a user who is still logged in',
   ];
-  throw new SetupError(message.join('\n'), ['programs', programOf(page)], undefined, screen?.png);
-}
-
-function failureOfOpen({ spec }: SimNode) {
-  return spec.program?.persistentFailures.get('open');
-}
-
-function programOf({ name, spec }: SimNode): string {
-  return spec.program?.name ?? name;
+  throw new SetupError(message.join('\n'), ['programs', page.program], undefined, screen?.png);
 }

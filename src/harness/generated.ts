@@ -11,11 +11,9 @@ import {
   type Profile,
   randomStage,
   stages,
-  type TracedRun,
   withTrial,
 } from '../chaos/index.ts';
-import { execute } from '../run/execution.ts';
-import { knownNamesOf, type RunOptions, traceOf } from '../run/index.ts';
+import { knownNamesOf, type RunDetails, type RunOptions, runUnjudged } from '../run/index.ts';
 import { runWithDetails } from '../run/run.ts';
 import { errorAt, InputError, type ScenarioError } from '../scenario/errors.ts';
 import { type ParsedScenario, parseScenario } from '../scenario/index.ts';
@@ -99,8 +97,8 @@ export function profileOf(prepared: Source, { onProgress, onNotice, onMilestone 
   const ofFirstJob = chaos.plan(measured, []);
   let profile = measured;
   for (const names of ofFirstJob.profilingGroups.slice(1)) {
-    const { result, execution } = runWithDetails(optionsOf(ofFirstJob, names), { keepsTrace: true });
-    const own = measureProfile({ trace: traceOf(execution).entries, execution }, []);
+    const { result, details } = runWithDetails(optionsOf(ofFirstJob, names), { keepsTrace: true });
+    const own = measureProfile(details, []);
     profile = withTrial(profile, names, { result, profile: own });
   }
   profiles.set(prepared.data, profile);
@@ -111,25 +109,23 @@ export function profileOf(prepared: Source, { onProgress, onNotice, onMilestone 
  * A finding ends the first run early, and may be waived. It must not shrink the plan, so further runs measure the
  * situations that have not begun. Nobody judges those runs, because the search tries their situations again.
  */
-export function completeProfile(first: TracedRun, options: RunOptions): Profile {
+export function completeProfile(first: RunDetails, options: RunOptions): Profile {
   const { scenario } = options;
-  const begunIn = ({ execution }: TracedRun) => execution.phases.situations.results().length;
-  const hasWorked = first.execution.checker.messages.deliveryCount > 0;
-  const further: TracedRun[] = [];
-  let rest = scenario.situations.slice(begunIn(first));
+  const hasWorked = first.deliveries > 0;
+  const further: RunDetails[] = [];
+  let rest = scenario.situations.slice(first.situations.length);
   while (hasWorked && rest.length > 0) {
     const situations = rest;
     const operations = scenario.operations.filter(({ situation }) => !situation || situations.includes(situation));
     const run = tracedRun({ ...options, scenario: { ...scenario, situations, operations, audit: { crash: false } } });
     further.push(run);
-    rest = rest.slice(Math.max(1, begunIn(run)));
+    rest = rest.slice(Math.max(1, run.situations.length));
   }
   return measureProfile(first, further);
 }
 
-function tracedRun(options: RunOptions): TracedRun {
-  const execution = execute(options, { keepsTrace: true });
-  return { trace: traceOf(execution).entries, execution };
+function tracedRun(options: RunOptions): RunDetails {
+  return runUnjudged(options, { keepsTrace: true });
 }
 
 /** @throws SetupError if the scenario does not fit its system. */

@@ -10,18 +10,16 @@ import { timelineOf } from '../explain/causes.ts';
 import { kindOf } from '../files/read.ts';
 import { ProgramError, programSystem } from '../programs/index.ts';
 import {
-  type Execution,
+  type FinishedRun,
   firstKeyOf,
   knownNamesOf,
   protocolSystem,
   type RunOptions,
   type RunResult,
-  rejectMisuse,
   runWithDetails,
   type SetupError,
   type TimelineStep,
   type Trace,
-  traceOf,
 } from '../run/index.ts';
 import type { ComposeReader } from '../scenario/compose/merge.ts';
 import { errorAt, InputError } from '../scenario/errors.ts';
@@ -343,12 +341,11 @@ export interface ExtraRunOptions
   readonly keepsTrace?: boolean | undefined;
 }
 
-export interface ExecutedRun {
+export interface ExecutedRun extends FinishedRun {
   /** With `chaos`, the generated scenario. */
   readonly prepared: PreparedScenario;
   /** Has no timeline. */
   readonly result: RunResult;
-  readonly execution: Execution;
   /** The timeline of the first finding in `result`, or in a reordered copy. Without a trace, repeats the run once. */
   timelineOf(result: RunResult): readonly TimelineStep[];
   /** Only for the first run of a plan, which must keep its trace. */
@@ -370,18 +367,18 @@ export function executePrepared(given: PreparedScenario, schedule: Schedule, ext
   const { ignored, system } = prepared;
   const options = { ...runOptionsOf(prepared, schedule), keepGoing, onProgress };
   const startedMs = performance.now();
-  const { result, execution } = runWithDetails(
+  const finished = runWithDetails(
     { ...options, onNotice, onMilestone },
-    { tracer, keepsTrace, checkpoints: { every: 1 } },
+    { tracer, keepsTrace, checkpoints: { every: 1 }, rejectsMisuse: true },
   );
-  rejectMisuse(result, execution);
+  const { result, details } = finished;
   // The first run of a plan has no faults.
-  if (!prepared.isGenerated) rejectBrokenSteps(options, execution);
-  if (result.verdict !== 'held') rejectBrokenOpen(execution, (script) => controlOptionsOf(prepared, script));
-  let { trace } = execution;
+  if (!prepared.isGenerated) rejectBrokenSteps(options, details);
+  if (result.verdict !== 'held') rejectBrokenOpen(system, details, (script) => controlOptionsOf(prepared, script));
+  let { trace } = details;
   return {
+    ...finished,
     prepared,
-    execution,
     result: {
       ...result,
       generatedScenario: prepared.isGenerated ? prepared.data : null,
@@ -389,7 +386,7 @@ export function executePrepared(given: PreparedScenario, schedule: Schedule, ext
       warnings: [...result.warnings, ...(prepared.services?.warnings ?? [])],
       wallMs: performance.now() - startedMs,
     },
-    profile: () => completeProfile({ trace: traceOf(execution).entries, execution }, options),
+    profile: () => completeProfile(details, options),
     timelineOf(failed) {
       if (firstKeyOf(failed) === undefined) return [];
       trace ??= traceOfRepetition(options, result);
@@ -400,8 +397,8 @@ export function executePrepared(given: PreparedScenario, schedule: Schedule, ext
 
 /** Undefined if the run now ends in another way. */
 function traceOfRepetition(options: RunOptions, original: RunResult): Trace | undefined {
-  const { result, execution } = runWithDetails(options, { keepsTrace: true });
-  return isSameKey(firstKeyOf(result), firstKeyOf(original)) ? execution.trace : undefined;
+  const { result, details } = runWithDetails(options, { keepsTrace: true });
+  return isSameKey(firstKeyOf(result), firstKeyOf(original)) ? details.trace : undefined;
 }
 
 /** The result of a schedule, with the timeline of its first finding. */

@@ -5,8 +5,9 @@
  */
 import type { Violation } from '../contract/index.ts';
 import { findFirstDifference } from '../explain/divergence.ts';
-import { execute, type RunOptions } from '../run/execution.ts';
+import { runUnjudged } from '../run/index.ts';
 import type { SelfCheck } from '../run/non-determinism.ts';
+import type { RunOptions } from '../run/options.ts';
 import type { RunResult } from '../run/result.ts';
 
 export type CheckedResult = Pick<RunResult, 'seed' | 'digest' | 'findings' | 'limit' | 'endedEarly'>;
@@ -33,8 +34,8 @@ export function checkDeterminism(
 
 /** Undefined if a limit of real time or memory has ended the run, which a busy machine can cause. */
 function digestOf(options: RunOptions, isolateProcesses: boolean): string | undefined {
-  const { end, simulator } = execute(options, { isolateProcesses });
-  return end === 'resources' || end === 'event-timeout' ? undefined : simulator.digest.hex();
+  const { end, digest } = runUnjudged(options, { isolateProcesses });
+  return end === 'resources' || end === 'event-timeout' ? undefined : digest;
 }
 
 function exceedsLimit({ property, check }: Violation): boolean {

@@ -1,9 +1,9 @@
 /** Runs a scenario, and has the judge decide the verdict of a run or a batch. */
 
 export { type Batch, batchOf } from './batch.ts';
-export { type Execution, type Progress, type RunOptions, traceOf } from './execution.ts';
-export { materializeExecution } from './materialize.ts';
+export { decisionsOf, nodeNamerOf, nodesOf, type RunDetails, type RunNode, traceOf } from './details.ts';
 export type { SelfCheck } from './non-determinism.ts';
+export type { LiveRun, Progress, RunOptions } from './options.ts';
 export {
   auditCrashName,
   type Backlog,
@@ -27,7 +27,7 @@ export {
   type TimelineStep,
   withEachKeyFirst,
 } from './result.ts';
-export { rejectMisuse, run, runWithDetails } from './run.ts';
+export { type FinishedRun, run, runUnjudged, runWithDetails } from './run.ts';
 export { knownNamesOf, machineNameOf, nodeNamesOf } from './setup/known-names.ts';
 export { buildNodeLayout, ScheduleError, SetupError } from './setup/layout.ts';
 export { protocolSystem } from './setup/protocol-system.ts';

@@ -1,7 +1,8 @@
 /** Repeats a run up to a moment, for a look into its machines. */
 import type { NodeId } from '../contract/index.ts';
-import type { ExecEnd, ExecRequest, SimNode, Simulator, TraceEntry } from '../simulator/index.ts';
-import { type Execution, execute, type RunOptions } from './execution.ts';
+import type { EndReason, ExecEnd, ExecRequest, SimNode, Simulator, TraceEntry } from '../simulator/index.ts';
+import { execute } from './execution.ts';
+import type { LiveRun, RunOptions } from './options.ts';
 
 /** The end of an event, or of all events up to a time. Events that one fault causes at once are not separated. */
 export type Moment = { readonly event: number } | { readonly atUs: number };
@@ -12,19 +13,19 @@ export function executeUntil(
   moment: Moment,
   epilogue?: (simulator: Simulator) => void,
   onEntry?: (entry: TraceEntry) => void,
-): Execution {
+): { readonly simulator: Simulator; readonly end: EndReason } {
   let stop: () => void;
   const record = (entry: TraceEntry) => {
     if ('event' in moment && entry.event === moment.event) stop();
     onEntry?.(entry);
   };
-  const onStart = ({ simulator, nemesis }: Pick<Execution, 'simulator' | 'nemesis'>) => {
+  const onStart = ({ simulator, freezeFaults }: LiveRun) => {
     let hasStopped = false;
     stop = () => {
       if (!hasStopped) simulator.stop();
       hasStopped = true;
       // A fault that waits for this event would strike before the event is handled.
-      nemesis.freeze();
+      freezeFaults();
     };
     // As the first callback of the run, it precedes all events of its microsecond.
     if ('atUs' in moment) simulator.schedule(moment.atUs + 1, stop);
@@ -34,7 +35,8 @@ export function executeUntil(
       else epilogue(simulator);
     });
   };
-  return execute(options, { tracer: { record }, onStart });
+  const { simulator, end } = execute(options, { tracer: { record }, onStart });
+  return { simulator, end };
 }
 
 export type ExecOutcome =
@@ -43,7 +45,7 @@ export type ExecOutcome =
   | { readonly type: 'unavailable'; readonly state: 'down' | 'paused'; readonly event: number }
   /** The end of the program has ended the command. */
   | { readonly type: 'program-ended'; readonly reason: string }
-  | { readonly type: 'limit'; readonly execution: Execution };
+  | { readonly type: 'limit'; readonly reason: string };
 
 /**
  * Runs a command on a node at a moment. Its disk has no latency, so a command that waits for no timer and no other
@@ -79,8 +81,9 @@ export function execAt(
     if (what === 'exit-reason') end?.({ type: 'program-ended', reason: detail });
     if (what === 'crash') end?.({ type: 'program-ended', reason: 'SIGKILL' });
   };
-  const execution = executeUntil(options, moment, epilogue, onEntry);
-  return outcome ?? { type: 'limit', execution };
+  const stopped = executeUntil(options, moment, epilogue, onEntry);
+  const reason = stopped.simulator.exhaustedResource ?? `the run reaches its limit (${stopped.end})`;
+  return outcome ?? { type: 'limit', reason };
 }
 
 /** The node of a program that has exited without a supervisor stays `up`. */

@@ -9,11 +9,13 @@ import { classOfFault } from '../scenario/fault-catalogue.ts';
 import { clientNumber, formatDuration } from '../scenario/index.ts';
 import type { SimNode } from '../simulator/index.ts';
 import { describeSeed } from '../simulator/random/index.ts';
-import { type Execution, type ExecutionOptions, execute, isEarlyEnd, type RunOptions } from './execution.ts';
+import { detailsOf, lacksSecondReceiver, type RunDetails } from './details.ts';
+import { type Execution, execute, executeOnce, isEarlyEnd } from './execution.ts';
 import { auditOf } from './facts/audit.ts';
 import { boundsOf } from './facts/bounds.ts';
 import { allowedExitsOf, findingsOf } from './facts/findings.ts';
 import { type RunCounts, skippedFaultWarnings, smallClusterWarnings, unmetExpectations } from './facts/unmet.ts';
+import type { ExecutionOptions, RunOptions } from './options.ts';
 import { type Histogram, type Percentiles, type RunResult, withKeyFirst } from './result.ts';
 import { SetupError } from './setup/layout.ts';
 
@@ -24,21 +26,61 @@ import { SetupError } from './setup/layout.ts';
  * @throws SetupError when protocol and scenario do not fit each other, or a program misuses `tutti/user`.
  */
 export function run(options: RunOptions): RunResult {
-  const { result, execution } = runWithDetails(options, { tracer: options.tracer });
+  const execution = execute(options, { tracer: options.tracer });
+  const result = resultOf(options, execution, allowedExitsOf(execution));
   rejectMisuse(result, execution);
   return result;
 }
 
-/** The result, and the execution itself. */
-export function runWithDetails(
-  options: RunOptions,
-  executionOptions: ExecutionOptions,
-): { readonly result: RunResult; readonly execution: Execution } {
-  const execution = execute(options, executionOptions);
-  return { result: resultOf(options, execution), execution };
+/** A run that has ended and was judged, as plain data. */
+export interface FinishedRun {
+  readonly result: RunResult;
+  readonly details: RunDetails;
+  /** The exits of programs that fail no run. */
+  readonly allowedExits: readonly Finding[];
 }
 
-function resultOf(options: RunOptions, execution: Execution): RunResult {
+/** @throws SetupError as `run` does, but for a misuse only with `rejectsMisuse`. */
+export function runWithDetails(
+  options: RunOptions,
+  executionOptions: ExecutionOptions & { readonly rejectsMisuse?: boolean },
+): FinishedRun {
+  const execution = execute(options, executionOptions);
+  const allowedExits = allowedExitsOf(execution);
+  const result = resultOf(options, execution, allowedExits);
+  if (executionOptions.rejectsMisuse) rejectMisuse(result, execution);
+  return { result, details: detailsOf(execution, executionOptions), allowedExits };
+}
+
+/** For a run that only measures or repeats something. It saves the checker's pass over the history. */
+export function runUnjudged(options: RunOptions, executionOptions: ExecutionOptions): RunDetails {
+  return detailsOf(execute(options, executionOptions), executionOptions);
+}
+
+/** Returns the digest. A debugger must see each event once, so there is no retry and no control run. */
+export function runUnderDebugger(options: RunOptions): string {
+  return executeOnce(options, {}).simulator.digest.hex();
+}
+
+export interface BranchOutcome extends Pick<RunDetails, 'end' | 'events' | 'virtualUs'> {
+  readonly hasViolation: boolean;
+  /** The first one. Undefined for an abandoned run. */
+  readonly finding: Finding | undefined;
+}
+
+/** For an exhaustive search, which abandons most of its runs halfway and needs little of each. */
+export function runBranch(
+  options: RunOptions,
+  executionOptions: ExecutionOptions,
+  isAbandoned: () => boolean,
+): BranchOutcome {
+  const execution = execute(options, executionOptions);
+  const { end, simulator, checker } = execution;
+  const finding = isAbandoned() ? undefined : findingsOf(execution).findings[0];
+  return { end, events: simulator.events, virtualUs: simulator.nowUs, hasViolation: checker.hasViolation, finding };
+}
+
+function resultOf(options: RunOptions, execution: Execution, allowedExits: readonly Finding[]): RunResult {
   const { schedule, mutant } = options;
   const { end, simulator, checker, phases, statistics, reconnectTimes, replicas, system, scenario } = execution;
   const { broadcasts, outcomes, latenciesUs, sometimesCounts } = statistics;
@@ -49,7 +91,6 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
   const audit = auditOf(execution);
   // A delivery after a restart does not show that the claimed history has survived.
   const persistence = found.persistence === 'tested' && audit?.isHistoryUnchecked ? 'untestable' : found.persistence;
-  const allowedExits = allowedExitsOf(execution);
   const findings = [...found.findings, ...allowedExits.filter(({ key }) => isSameKey(key, options.leadingKey))];
   // A finding, or an unread history, says more than that persistence was not tested.
   const isExplained = findings.length > 0 || audit?.isHistoryUnchecked === true;
@@ -126,14 +167,6 @@ function unmetOf(execution: Execution, gaps: Pick<RunCounts, 'isSilent' | 'isPer
   });
 }
 
-/** One client can test a server, and the consumers of a queue need not agree. Peers have only each other. */
-function needsTwoReceivers({ scenario: { guarantees, model }, simulator }: Execution): boolean {
-  if (guarantees.to === 'one') return false;
-  const clients = simulator.participants.filter(({ spec }) => spec.role === 'client');
-  const hasLostClients = model.failures === 'crash-stop' && clients.some(({ retired }) => retired);
-  return hasLostClients || clients.some(({ spec }) => spec.isPeer);
-}
-
 function diagnosisOf({ diagnosis, scenario, nemesis, simulator }: Execution, isFlawless: boolean) {
   const { warnings: ofPrograms, crashes, uncheckedEntries } = diagnosis.remarks();
   const warnings = [
@@ -161,7 +194,7 @@ function withMissedBy(violation: Finding, { scenario, simulator }: Execution): F
  * @throws SetupError if a misuse of tutti's API is a mistake in the scenario. After a fault or another violation it
  * stays a violation: it may follow from a bug in the system.
  */
-export function rejectMisuse(result: RunResult, execution: Execution): void {
+function rejectMisuse(result: RunResult, execution: Execution): void {
   const { findings } = result;
   const { simulator, scenario, diagnosis } = execution;
   rejectTabsWithoutPage(execution);
@@ -228,8 +261,4 @@ function limitReached({ end, simulator, scenario: { limits } }: Execution): Reac
     return { key: 'virtual', description: `${reached} after ${events} events` };
   }
   return null;
-}
-
-export function lacksSecondReceiver(execution: Execution): boolean {
-  return needsTwoReceivers(execution) && !execution.checker.messages.hasTwoCorrectReceivers;
 }

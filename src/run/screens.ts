@@ -14,8 +14,9 @@ import {
   type TraceEntry,
   type WantedMessage,
 } from '../simulator/index.ts';
-import type { Execution, RunOptions } from './execution.ts';
+import { pagesOf } from './details.ts';
 import { executeUntil, type Moment, stateOf } from './moment.ts';
+import type { LiveRun, RunOptions } from './options.ts';
 import type { RunResult } from './result.ts';
 import { runWithDetails } from './run.ts';
 
@@ -33,11 +34,6 @@ export interface PageScreen extends Screen {
   readonly isNewReader: boolean;
   /** Of the marked messages, those that it was asked to send. */
   readonly sent: readonly MessageId[];
-}
-
-/** The nodes that have called `definePage` so far. */
-export function pagesOf({ nodes }: Simulator): readonly SimNode[] {
-  return nodes.flatMap((node) => (node?.spec.program?.isPage && node.runsOn === node ? node : []));
 }
 
 /** A message may be skipped before its sender shows it as sent. The timeline then ends after the finding's event. */
@@ -146,7 +142,7 @@ export function tracePages(options: RunOptions, from: Moment = { atUs: 0 }): Tra
   const gaps: string[] = [];
   const recording = new Set<SimNode>();
   let onEntry: (entry: TraceEntry) => void;
-  const onStart = ({ simulator }: Pick<Execution, 'simulator'>) => {
+  const onStart = ({ simulator }: LiveRun) => {
     let hasBegun = false;
     const start = (node: SimNode) => {
       if (node.spec.role !== 'client' || node.state === 'down' || recording.has(node)) return;

@@ -6,7 +6,7 @@
 import { getOrCreate } from '../base/maps.ts';
 import { idOfKey } from '../contract/finding-key.ts';
 import { findingsToReport } from '../judge/index.ts';
-import { isAllowedExit } from '../run/facts/allowed-exits.ts';
+import { isAllowedExit } from '../run/allowed-exits.ts';
 import type { RunResult } from '../run/index.ts';
 import type { RecordedFailure } from './results.ts';
 

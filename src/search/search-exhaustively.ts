@@ -19,9 +19,7 @@ import { elementOf, elementOfFault } from '../failures/shrink/elements.ts';
 import { recordRun } from '../failures/shrink/trials.ts';
 import type { Deadline } from '../harness/deadline.ts';
 import { executePrepared, type PreparedScenario, runOptionsOf } from '../harness/prepare.ts';
-import { execute } from '../run/execution.ts';
-import { firstKeyOf } from '../run/index.ts';
-import { lacksSecondReceiver } from '../run/run.ts';
+import { firstKeyOf, runUnjudged } from '../run/index.ts';
 import { formatDuration } from '../scenario/index.ts';
 import type { TraceEntry } from '../simulator/index.ts';
 import {
@@ -307,8 +305,8 @@ const effects: ReadonlySet<string | undefined> = new Set([
 /** @throws SetupError if scenario and protocol do not fit each other. */
 export function defaultOrder(prepared: PreparedScenario): DefaultOrder {
   const options = runOptionsOf(prepared, { base: 'defaults', overrides: [] });
-  const { operations, phases } = execute({ ...options, keepGoing: false }, {});
-  const { workloadStartUs = 0 } = phases;
+  const { operations, times } = runUnjudged({ ...options, keepGoing: false }, {});
+  const { workloadStartUs = 0 } = times;
   const lastUs = operations.at(-1)?.atUs ?? 0;
   let lastEffectUs = lastUs;
   let isHealed = false;
@@ -317,13 +315,12 @@ export function defaultOrder(prepared: PreparedScenario): DefaultOrder {
     else if (!isHealed && effects.has(name)) lastEffectUs = Math.max(lastEffectUs, atUs - workloadStartUs);
   };
   const schedule = { base: 'defaults', overrides: [], healAtUs: lastUs + afterLastOperationUs } as const;
-  const execution = execute({ ...options, schedule, keepGoing: false }, { tracer: { record } });
-  const { simulator, checker } = execution;
+  const details = runUnjudged({ ...options, schedule, keepGoing: false }, { tracer: { record } });
   return {
-    nodes: simulator.participants.map(({ name }) => name),
+    nodes: details.nodeNames.filter((name) => name !== undefined),
     workloadStartUs,
     lastEffectUs: lastEffectUs + 1,
-    deliversNothing: checker.messages.deliveryCount === 0,
-    isAgreementUntested: lacksSecondReceiver(execution),
+    deliversNothing: details.deliveries === 0,
+    isAgreementUntested: details.isAgreementUntested,
   };
 }

@@ -20,8 +20,8 @@ function optionsWith(changes: object): RunOptions {
 }
 
 function run(options: RunOptions) {
-  const { result, execution } = runWithDetails(options, { keepsTrace: true });
-  const timeOf = (kind: string) => traceOf(execution).entries.find(({ what }) => what === kind)?.atUs ?? 0;
+  const { result, details } = runWithDetails(options, { keepsTrace: true });
+  const timeOf = (kind: string) => traceOf(details).entries.find(({ what }) => what === kind)?.atUs ?? 0;
   return { ...result, pausedUs: timeOf('heal') - timeOf('pause') };
 }
 

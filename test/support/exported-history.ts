@@ -7,6 +7,7 @@ import { historyLines } from '../../src/cli/history.ts';
 import type { Violation, ViolationDetails } from '../../src/contract/index.ts';
 import { checkHistory } from '../../src/logs/check.ts';
 import { Recording } from '../../src/logs/recording.ts';
+import { execute } from '../../src/run/execution.ts';
 import { type RunOptions, runWithDetails } from '../../src/run/index.ts';
 
 const essence = ({ kind, messageId, affectedMessageIds }: Omit<ViolationDetails, 'nodes'>) => ({
@@ -21,22 +22,21 @@ const needPositions = ['read-without-no-op', 'fresh-by-empty-log', 'fetch-before
 const isAboutDeliveries = ({ check, kind }: Violation) => check in messageChecks && kind !== 'late' && kind !== 'stuck';
 
 function runAndJudge(options: RunOptions) {
-  const { result, execution } = runWithDetails(options, {});
+  const { result } = runWithDetails(options, {});
   const recording = new Recording();
   recording.read('run.jsonl', historyLines(options));
   expect(recording.errors).toEqual([]);
   return {
     result,
-    execution,
     isFinished: recording.options?.unfinished === false,
     judgement: checkHistory(recording, {}),
   };
 }
 
 export function expectSameFindings(options: RunOptions): void {
-  const { result, execution, isFinished, judgement } = runAndJudge(options);
+  const { result, isFinished, judgement } = runAndJudge(options);
   const logged = judgement.findings.map(essence);
-  const direct = execution.checker.messages.findings(isFinished);
+  const direct = execute(options, {}).checker.messages.findings(isFinished);
   // A log does not show when clients were connected, so it excuses no delay for that reason.
   const withoutDelays = (counts: typeof direct.counts) => ({
     ...counts,

@@ -1,6 +1,7 @@
 /** Runs a scenario, and returns the decisions of the run. */
-import { execute, type RunOptions } from '../../src/run/execution.ts';
-import { materializeExecution } from '../../src/run/index.ts';
+import { execute } from '../../src/run/execution.ts';
+import { materializeExecution } from '../../src/run/materialize.ts';
+import type { RunOptions } from '../../src/run/options.ts';
 import type { RecordedDecision, Schedule } from '../../src/simulator/random/index.ts';
 
 /** A schedule for the same run that needs no seed. */

@@ -4,7 +4,8 @@
  */
 import { defined } from '../../base/assert.ts';
 import type { MessageId, NodeId, Role } from '../../contract/index.ts';
-import { execute, type RunOptions } from '../../run/execution.ts';
+import { runUnjudged } from '../../run/index.ts';
+import type { RunOptions } from '../../run/options.ts';
 import type { FaultRule, Scenario } from '../../scenario/index.ts';
 import type { SimNodeSpec, Simulator, SystemUnderTest, TraceEntry } from '../../simulator/index.ts';
 import { scheduleOfSeed } from '../../simulator/random/index.ts';
@@ -79,11 +80,12 @@ export function measureProfile(options: Omit<RunOptions, 'schedule'>): Profile {
     if (profiling.failoverUs !== undefined) running?.stop();
   };
   // The seed is fixed, and its name has no meaning.
-  const { simulator } = execute(
+  const { events, virtualUs, longestTimerUs } = runUnjudged(
     { ...options, scenario: profilingScenarioOf(scenario, downUs), schedule: scheduleOfSeed('calm'), keepGoing: true },
-    { tracer: { record }, onStart: (execution) => (running = execution.simulator) },
+    { tracer: { record }, onStart: ({ simulator }) => (running = simulator) },
   );
-  const guessUs = profiling.hasCrashed ? broadcastGapUs : Math.min(simulator.longestTimerUs, maxTimerUs);
+  const simulator = defined(running, 'the simulator of the profiling run');
+  const guessUs = profiling.hasCrashed ? broadcastGapUs : Math.min(longestTimerUs, maxTimerUs);
   const { broadcastUs = broadcastGapUs, failoverUs = guessUs, usesDisks } = profiling;
   return {
     protocol,
@@ -94,7 +96,7 @@ export function measureProfile(options: Omit<RunOptions, 'schedule'>): Profile {
     failoverUs: Math.max(failoverUs > downUs ? failoverUs - downUs : failoverUs, 3 * broadcastUs, minFailoverUs),
     routes: routesOf(profiling, simulator),
     hasRecovered: (profiling.hasCrashed ? profiling.failoverUs : profiling.broadcastUs) !== undefined,
-    eventGapUs: Math.ceil(simulator.nowUs / Math.max(1, simulator.events)),
+    eventGapUs: Math.ceil(virtualUs / Math.max(1, events)),
   };
 }
 

@@ -1,8 +1,9 @@
 /** Moves a fault of a scenario to each step of a message. The steps are those that the plan would choose. */
 import { itemAt } from '../../base/lists.ts';
+import type { RunNode } from '../../run/index.ts';
 import type { FaultRule, Scenario } from '../../scenario/index.ts';
 import { targetsOf } from '../../scenario/rule-targets.ts';
-import type { SimNode, TraceEntry } from '../../simulator/index.ts';
+import type { TraceEntry } from '../../simulator/index.ts';
 import type { Target } from '../../values/targets.ts';
 import type { ScriptPlace } from '../../values/timing.ts';
 import type { Trigger } from '../script.ts';
@@ -23,7 +24,7 @@ export interface TracedMessage {
   readonly sentUs: number;
   /** All events from its sending until its arrival. */
   readonly path: readonly TraceEntry[];
-  readonly nodes: readonly SimNode[];
+  readonly nodes: readonly RunNode[];
 }
 
 /** The new timing of the scenario's fault number `index`. */
@@ -41,7 +42,7 @@ export function atEachStep(scenario: Scenario, index: number, message: TracedMes
   const { place, sentUs, path, nodes } = message;
   const rule = itemAt(scenario.faults, index);
   const victims = victimsOf(rule);
-  const programs = nodes.filter(({ name }) => victims?.includes(name) ?? true).map(({ spec }) => programOf(spec));
+  const programs = nodes.filter(({ name }) => victims?.includes(name) ?? true).map(programOf);
   const steps = messageStepsOf(path, [], nodes).steps.filter(({ program }) => programs.includes(program));
   const lengthUs = (path.at(-1)?.atUs ?? 0) - (path[0]?.atUs ?? 0);
   const window = { fromUs: sentUs, untilUs: sentUs + lengthUs + slackUs };

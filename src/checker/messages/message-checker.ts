@@ -182,12 +182,15 @@ export class MessageChecker {
     return differenceOfStates(this.stateOf(node, room), this.stateOf(peer, room)) === undefined;
   }
 
-  /** Whether the message has come through the system, and no receiver that is stuck lacks it. */
-  hasArrived(id: MessageId): boolean {
-    const message = this.#messages.get(id);
-    if (message?.firstReceiver === undefined) return false;
-    if (this.#options.guarantees.to === 'one') return true;
-    return message.room.receivers.every(({ state, deliveries }) => state !== 'stuck' || deliveries.has(message));
+  /** The messages that a client got, and that no stuck client lacks. */
+  arrivedMessages(): readonly MessageId[] {
+    const isQueue = this.#options.guarantees.to === 'one';
+    return [...this.#rooms.values()].flatMap(({ messages, receivers }) => {
+      const stuck = isQueue ? [] : receivers.filter(({ state }) => state === 'stuck');
+      const hasArrived = (message: MessageRecord) =>
+        message.firstReceiver !== undefined && stuck.every(({ deliveries }) => deliveries.has(message));
+      return messages.filter(hasArrived).map(({ id }) => id);
+    });
   }
 
   /** A message must be `sent`, and a client `joined`, before other events name them. */

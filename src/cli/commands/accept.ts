@@ -10,7 +10,7 @@ import { requireWritable, writeAtomically } from '../../files/write.ts';
 import { isProtocolModule } from '../../harness/own-protocol.ts';
 import { isUsersFile, trustProjectAround } from '../../harness/trust.ts';
 import { ExitCode } from '../../judge/exit-codes.ts';
-import { isAllowedExit } from '../../run/facts/allowed-exits.ts';
+import { isAllowedExit } from '../../run/allowed-exits.ts';
 import { InputError } from '../../scenario/errors.ts';
 import { type AddedKnown, addKnown, entryLines } from '../add-known.ts';
 import { defineCommand, type OptionValues } from '../options.ts';

@@ -69,11 +69,8 @@ function errorOf(outcome: Exclude<ExecOutcome, { type: 'exited' }>, visit: Visit
       const message = `the program of ${name} has ended before the command: ${outcome.reason}`;
       return InputError.of(flag, message, `choose another moment with --until; ${copyRemedy(name)}`);
     }
-    case 'limit': {
-      const { simulator, end } = outcome.execution;
-      const reason = simulator.exhaustedResource ?? `the run reaches its limit (${end})`;
-      return InputError.of(flag, `the command was cut short: ${reason}`, copyRemedy(name));
-    }
+    case 'limit':
+      return InputError.of(flag, `the command was cut short: ${outcome.reason}`, copyRemedy(name));
   }
 }
 

@@ -47,8 +47,8 @@ export function writeScreens(
   requireWritable(file);
   markOutputFile(file, prepared.system.projects ?? []);
   terminal.progress(`${given}  replaying`);
-  const { result, execution, moment } = planMoment(opened, until, terminal);
-  const report = failureReportOf({ ...result, timeline: timelineOf(traceOf(execution), result) });
+  const { result, details, moment } = planMoment(opened, until, terminal);
+  const report = failureReportOf({ ...result, timeline: timelineOf(traceOf(details), result) });
   terminal.progress(`${given}  taking the screens`);
   const isOfFinding = until === undefined && result.findings.length > 0;
   const picture = drawScreens(options, report, isOfFinding ? undefined : moment);

@@ -3,11 +3,12 @@
  * execution, because changed code may move the violation and the end of the run.
  */
 import { InputError } from '../../api/inputs.ts';
+import { defined } from '../../base/assert.ts';
 import { compressCheckpoints, eventCount, type Failure, firstDifference } from '../../failures/failure.ts';
 import { formatTimestamp } from '../../report/format.ts';
-import type { ExecutionOptions } from '../../run/execution.ts';
-import { type Execution, type RunOptions, runWithDetails } from '../../run/index.ts';
+import { type FinishedRun, type LiveRun, type RunDetails, type RunOptions, runWithDetails } from '../../run/index.ts';
 import type { Moment } from '../../run/moment.ts';
+import type { ExecutionOptions } from '../../run/options.ts';
 import { eventKinds, type SimNode, type Simulator, type TraceEntry } from '../../simulator/index.ts';
 import { didYouMean } from '../../values/wording.ts';
 import { differenceText, listNames, type OpenedRun, openRun, type RunChoice } from '../open-run.ts';
@@ -31,7 +32,7 @@ export type MachineRequest = OptionValues<typeof machineOptions> & RunChoice;
 
 export interface Visit {
   readonly options: RunOptions;
-  readonly node: SimNode;
+  readonly node: Pick<SimNode, 'id' | 'name'>;
   readonly moment: Moment;
   /** The moment in words: `at 1.500000s`. */
   readonly when: string;
@@ -58,13 +59,15 @@ export function planVisit(given: string, request: MachineRequest, target: Target
     const { what } = entry;
     if (eventKinds[what].endsProcess || ['boot', 'exit-reason', 'pause', 'resume'].includes(what)) history.push(entry);
   };
-  const onStart = ({ simulator }: Pick<Execution, 'simulator'>) => {
+  let found: Visit['node'] | undefined;
+  const onStart = ({ simulator }: LiveRun) => {
     const node = findNode(simulator, target);
+    found = { id: node.id, name: node.name };
     target.checkNode?.(node);
   };
-  const { execution, moment } = planMoment(opened, target.until, terminal, { onEntry, onStart });
+  const { moment } = planMoment(opened, target.until, terminal, { onEntry, onStart });
   const when = 'atUs' in moment ? `at ${formatTimestamp(moment.atUs)}` : `at event ${moment.event}`;
-  const node = findNode(execution.simulator, target);
+  const node = defined(found, 'the node of the visit');
   return { options: opened.options, node, moment, when, history: history.filter((entry) => entry.node === node.id) };
 }
 
@@ -74,25 +77,25 @@ export function planMoment(
   until: Moment | undefined,
   terminal: Terminal,
   { onEntry, onStart }: Pick<ExecutionOptions, 'onStart'> & { readonly onEntry?: (entry: TraceEntry) => void } = {},
-): ReturnType<typeof runWithDetails> & { readonly moment: Moment } {
+): FinishedRun & { readonly moment: Moment } {
   let eventsUntil = 0;
   const record = (entry: TraceEntry) => {
     onEntry?.(entry);
     if (until && 'atUs' in until && entry.atUs <= until.atUs) eventsUntil = entry.event;
   };
-  const { result, execution } = withErrors(() =>
+  const finished = withErrors(() =>
     runWithDetails(options, { tracer: { record }, checkpoints: { every: 1 }, onStart }),
   );
-  const { simulator } = execution;
+  const { result, details } = finished;
   const [violation] = result.findings;
   const moment = until ?? { event: violation?.event ?? result.events };
-  if (until !== undefined) requireWithinRun(moment, simulator);
+  if (until !== undefined) requireWithinRun(moment, details);
   const isEnd = until === undefined && violation === undefined;
-  if (failure && equalEvents(failure, simulator) < ('event' in moment ? moment.event : eventsUntil)) {
+  if (failure && equalEvents(failure, details) < ('event' in moment ? moment.event : eventsUntil)) {
     const ending = isEnd ? '; it has no violation, so this is its end' : '';
     terminal.log(`${differenceText(failure, prepared)}${ending}`);
   }
-  return { result, execution, moment };
+  return { ...finished, moment };
 }
 
 /** A program with one copy stands for its node, and a user for its machine. */
@@ -109,17 +112,17 @@ function findNode({ nodes, participants }: Simulator, { flag, name }: Target): S
   throw InputError.of(flag, message, `its nodes are ${listNames(names)}`);
 }
 
-function requireWithinRun(moment: Moment, { events, nowUs }: Simulator): void {
+function requireWithinRun(moment: Moment, { events, virtualUs }: RunDetails): void {
   if ('event' in moment && moment.event === 0) throw InputError.of('--until', 'events count from 1');
-  if ('event' in moment ? moment.event <= events : moment.atUs <= nowUs) return;
-  const message = `the run ends before that, at ${formatTimestamp(nowUs)} and event ${events}`;
+  if ('event' in moment ? moment.event <= events : moment.atUs <= virtualUs) return;
+  const message = `the run ends before that, at ${formatTimestamp(virtualUs)} and event ${events}`;
   throw InputError.of('--until', message, 'give an earlier moment, or leave the option out');
 }
 
 /** The number of events for which the run is known to be the recorded one. */
-function equalEvents({ digest, checkpoints: recorded }: Failure, simulator: Simulator): number {
-  if (digest === undefined || digest === simulator.digest.hex()) return Number.POSITIVE_INFINITY;
+function equalEvents({ digest, checkpoints: recorded }: Failure, details: RunDetails): number {
+  if (digest === undefined || digest === details.digest) return Number.POSITIVE_INFINITY;
   if (recorded === undefined) return 0;
-  const replayed = compressCheckpoints(simulator.digest.checkpoints());
+  const replayed = compressCheckpoints(details.checkpoints);
   return firstDifference(recorded, replayed)?.after ?? Math.min(eventCount(recorded), eventCount(replayed));
 }

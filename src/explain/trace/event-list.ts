@@ -1,7 +1,8 @@
 /** Lists the events of a run in words. */
 import type { NodeId } from '../../contract/index.ts';
-import { execute, type RunOptions } from '../../run/execution.ts';
+import { runUnjudged } from '../../run/index.ts';
 import type { Moment } from '../../run/moment.ts';
+import type { RunOptions } from '../../run/options.ts';
 import type { TimelineStep } from '../../run/result.ts';
 import type { NameOf } from '../../run/trace.ts';
 import { eventKinds, isFault, sidesOf, type TraceEntry } from '../../simulator/index.ts';
@@ -57,8 +58,8 @@ export function eventListOf(
     entries.push(entry);
     if (entries.length >= 2 * keptEntries) entries = entries.slice(keptEntries);
   };
-  const { simulator } = execute(options, { tracer: { record } });
-  const nodes = simulator.nodes.flatMap((node) => (node === undefined ? [] : [node.name]));
+  const { nodeNames } = runUnjudged(options, { tracer: { record } });
+  const nodes = nodeNames.filter((name) => name !== undefined);
   const isFollowed = follow === undefined ? () => true : followFilter(follow, nodes, entries);
   const nameOf = (id: NodeId) => nodes[id - 1] ?? 'the environment';
   const steps = entries

@@ -6,7 +6,7 @@
 import { printable } from '../../base/escape.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId } from '../../contract/index.ts';
-import type { RunOptions } from '../../run/execution.ts';
+import type { RunOptions } from '../../run/options.ts';
 import { eventKinds, isFault, isObservation, type TraceEntry, type Tracer } from '../../simulator/index.ts';
 
 export interface LogEntry {

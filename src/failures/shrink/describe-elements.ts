@@ -3,6 +3,7 @@
 import { describeEvent } from '../../explain/trace/describe.ts';
 import { summaryOf } from '../../explain/trace/traffic/summary.ts';
 import type { NameOf } from '../../run/index.ts';
+import { nodeNamerOf } from '../../run/index.ts';
 import { formatDuration } from '../../scenario/index.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
 import { isTcpPacket } from '../../simulator/network/tcp-packet.ts';
@@ -21,13 +22,13 @@ import type { RecordedRun } from './trials.ts';
 /** Returns a function that says what an element does in this run. */
 export function describeElements({
   schedule,
-  execution,
+  details,
   trace: { entries },
 }: RecordedRun): (element: ScheduleElement) => string {
-  const nodeName = (id: number) => execution.simulator.nodes[id]?.name ?? 'the environment';
-  const { workloadStartUs = 0 } = execution.phases;
+  const nodeName = nodeNamerOf(details);
+  const { workloadStartUs = 0 } = details.times;
   const descriptions = new Map<string, string>();
-  for (const { fault, atUs, after, until } of execution.nemesis.injectedFaults) {
+  for (const { fault, atUs, after, until } of details.injectedFaults) {
     const faultEntries = entries.filter(
       ({ event, what, other }) =>
         event > after &&

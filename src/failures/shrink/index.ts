@@ -62,8 +62,8 @@ export function shrinkAndExplain(
 ): ExplainedFailure | undefined {
   const shrunk = shrinkRun(given, failure, settings);
   if (shrunk === undefined) return undefined;
-  const { prepared, schedule, result, execution, trace } = shrunk.run;
-  const causes = causesIn(trace, execution, runOptionsOf(prepared, schedule), result);
+  const { prepared, schedule, result, details } = shrunk.run;
+  const causes = causesIn(details, runOptionsOf(prepared, schedule), result);
   return { failure: shrunk.failure, report: failureReportOf({ ...result, ...causes }) };
 }
 

@@ -5,7 +5,7 @@
 
 import { defined } from '../../base/assert.ts';
 import { getOrCreate } from '../../base/maps.ts';
-import { leadsWithStuck } from '../../run/index.ts';
+import { leadsWithStuck, nodeNamerOf } from '../../run/index.ts';
 import { isObservation } from '../../simulator/index.ts';
 import { type Decision, faultName, idOf, isPattern, patternOf } from '../../simulator/random/index.ts';
 import { type Edit, hasTrigger, needsEventNode, type Pass } from './edit.ts';
@@ -99,13 +99,14 @@ function findingUsOf({ violation, workloadStartUs }: FailingRun): number {
 
 /** The times of the named messages and of the finding. A stuck run is noticed late, so its last delivery counts. */
 function focusOf(run: FailingRun): readonly number[] {
-  const { messageIds, timesUs, result, trace, execution, workloadStartUs } = run;
+  const { messageIds, timesUs, result, trace, details, workloadStartUs } = run;
   const namedUs = [...messageIds].flatMap(([name, id]) =>
     run.namedMessages.includes(id) ? (timesUs.get(name) ?? []) : [],
   );
   if (!leadsWithStuck(result)) return [...namedUs, findingUsOf(run)];
   const deliveries = trace.entries.filter((entry) => isObservation(entry, 'delivered'));
-  const toStuck = deliveries.filter(({ node }) => result.stuck?.nodes.includes(execution.simulator.node(node).name));
+  const nameOf = nodeNamerOf(details);
+  const toStuck = deliveries.filter(({ node }) => result.stuck?.nodes.includes(nameOf(node)));
   return [...namedUs, ((toStuck.at(-1) ?? deliveries.at(-1))?.atUs ?? 0) - workloadStartUs];
 }
 

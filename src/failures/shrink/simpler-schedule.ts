@@ -3,6 +3,7 @@
 import { defined } from '../../base/assert.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import { makeMessage } from '../../contract/index.ts';
+import { nodeNamerOf } from '../../run/index.ts';
 import type { InjectedFault } from '../../run/nemesis/nemesis.ts';
 import { EventNames } from '../../run/nemesis/triggers.ts';
 import {
@@ -27,7 +28,7 @@ export const simplifyDetails: Pass = (run) => [
   ...changedOperations(run, 'empty messages', withEmptyMessage),
   ...changedOperations(run, 'round times', (timed) => ({ ...timed, atUs: Math.floor(timed.atUs / 1_000) * 1_000 })),
   ...healAfterLastElement(run),
-  ...run.execution.nemesis.injectedFaults.flatMap((fault) => faultAfterEvent(run, fault)),
+  ...run.details.injectedFaults.flatMap((fault) => faultAfterEvent(run, fault)),
 ];
 
 function detail(name: string, change: (schedule: Schedule) => Partial<Schedule>): Edit {
@@ -95,12 +96,12 @@ function healAfterLastElement({ schedule, timesUs }: FailingRun): readonly Edit[
  * Schedules a fault after the last event on its node, instead of at a fixed time. The failure then survives code
  * changes that shift times.
  */
-function faultAfterEvent({ trace: { entries }, execution }: FailingRun, injected: InjectedFault): readonly Edit[] {
+function faultAfterEvent({ trace: { entries }, details }: FailingRun, injected: InjectedFault): readonly Edit[] {
   const { fault, when, atUs, after, until } = injected;
   const nodes = new Set(entries.flatMap(({ event, node }) => (event > after && event <= until ? node : [])));
   const cause = entries.findLastIndex(({ event, node }) => event <= after && node !== 0 && nodes.has(node));
   if ('after' in when || cause < 0) return [];
-  const names = new EventNames((node) => execution.simulator.node(node).name);
+  const names = new EventNames(nodeNamerOf(details));
   for (const entry of entries.slice(0, cause + 1)) names.onEvent(entry);
   const delayUs = atUs - defined(entries[cause], 'the event before a fault').atUs;
   const relative = { fault, when: { after: names.latest, delayUs } };

@@ -6,6 +6,7 @@
 import { defined } from '../../base/assert.ts';
 import type { RoomSpec } from '../../contract/index.ts';
 import { type PreparedScenario, prepareWith } from '../../harness/prepare.ts';
+import { nodesOf } from '../../run/index.ts';
 import { ruleIdsOf } from '../../run/nemesis/nemesis.ts';
 import { type FaultId, ruleName, scheduleOfSeed } from '../../simulator/random/index.ts';
 import { type Draft, type Edit, type Pass, type ScenarioData, sectionOf, withKeys, withRooms } from './edit.ts';
@@ -35,22 +36,21 @@ function edit(name: string, prior: number, change: (draft: Draft) => Partial<Dra
  * Keeps the clients and rooms of the operations, and the room of the finding. A client that remains stays a member: a
  * program subscribes whatever the topology says.
  */
-function fewerClientsAndRooms({ prepared, schedule: { operations = [] }, violation, execution }: FailingRun) {
+function fewerClientsAndRooms({ prepared, schedule: { operations = [] }, violation, details }: FailingRun) {
   const { rooms, clients } = prepared.scenario.topology;
   const changeRooms = (draft: Draft, change: (room: RoomSpec) => RoomSpec | []) => ({
     rooms: (draft.rooms ?? rooms).flatMap(change),
   });
   const withMembers = (draft: Draft, isKept: (client: number) => boolean) =>
     changeRooms(draft, ({ name, members }) => ({ name, members: members.filter(isKept) }));
-  const names = execution.simulator.participantsAndUsers.flatMap(({ name, spec }) =>
-    spec.role === 'client' ? name : [],
-  );
+  const nodes = nodesOf(details).filter(({ isNewReader }) => !isNewReader);
+  const names = nodes.flatMap(({ name, role }) => (role === 'client' ? name : []));
   const active = new Set(operations.map(({ node }) => names.indexOf(node) + 1));
   const usedRooms = new Set([
     violation.room,
     ...operations.map(({ operation }) => 'room' in operation && operation.room),
   ]);
-  const hasPeers = execution.simulator.participants.some(({ spec }) => spec.isPeer);
+  const hasPeers = nodes.some(({ isPeer }) => isPeer);
   const fewest = hasPeers && needsWholeCluster(prepared) ? clients : Math.max(1, ...active);
   const counts = Array.from({ length: Math.min(clients - fewest, maxClientCounts) }, (_, more) => fewest + more);
   return [

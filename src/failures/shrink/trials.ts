@@ -12,8 +12,8 @@ import { type Deadline, unlessAborted } from '../../harness/deadline.ts';
 import { type PreparedScenario, runOptionsOf } from '../../harness/prepare.ts';
 import { type Finding, hasKey, judgeTrial, keysOf, unwaivedKeys } from '../../judge/index.ts';
 import {
-  type Execution,
-  materializeExecution,
+  decisionsOf,
+  type FinishedRun,
   type RunOptions,
   type RunResult,
   runWithDetails,
@@ -36,9 +36,7 @@ export interface Candidate {
 }
 
 /** Its schedule needs no seed and no alignment, and has only the decisions that the run used. */
-export interface RecordedRun extends Omit<Candidate, 'alignedTo'> {
-  readonly result: RunResult;
-  readonly execution: Execution;
+export interface RecordedRun extends Omit<Candidate, 'alignedTo'>, FinishedRun {
   readonly trace: Trace;
   readonly occurrences: Occurrences;
 }
@@ -125,7 +123,11 @@ export class Trials {
         this.#verdicts.set(hash, typeof run === 'string' ? run : this.#endOf(run.result));
         return undefined;
       }
-      this.#original ??= { prepared: run.prepared, damage: lastingDamageOf(run.execution), where: violation.where };
+      this.#original ??= {
+        prepared: run.prepared,
+        damage: lastingDamageOf(run.details, run.prepared.system),
+        where: violation.where,
+      };
       this.#maxEvents = 2 * run.result.events + extraEvents;
       return failingRunOf(run, violation);
     });
@@ -148,15 +150,15 @@ export class Trials {
   }
 
   /** Whether the run shows the bug that was found. `violation` is its first, so the one with the key if any. */
-  #isSameFailure({ prepared, execution }: RecordedRun, violation: Finding): boolean {
+  #isSameFailure({ prepared, result, details }: RecordedRun, violation: Finding): boolean {
     const { key, isAboutProbes } = this.#found;
     if (!isSameKey(violation.key, key)) return false;
     if (this.#original === undefined) return true;
     const { prepared: original, damage, where } = this.#original;
     // A key has no line, because it must survive edits. All trials run the same code.
     if (violation.where !== where) return false;
-    const hasNewDamage = lastingDamageOf(execution).some((each) => !damage.includes(each));
-    if (hasNewDamage && execution.phases.stuck !== undefined) return false;
+    const hasNewDamage = lastingDamageOf(details, prepared.system).some((each) => !damage.includes(each));
+    if (hasNewDamage && result.stuck !== null) return false;
     // The candidate may fail on a probe where the original failed on a message of the workload. That is the same bug
     // only if the original scenario also fails this way with probes alone.
     const hasMovedToProbes = violation.isAboutProbes === true && !isAboutProbes;
@@ -184,7 +186,7 @@ export class Trials {
       const run = recordRun(candidate, { keepGoing: this.keepGoing, onProgress }, this.#maxEvents);
       this.runs++;
       this.events += run.result.events;
-      const isCutShort = run.execution.end === 'events' && this.#maxEvents < candidate.prepared.scenario.limits.events;
+      const isCutShort = run.details.end === 'events' && this.#maxEvents < candidate.prepared.scenario.limits.events;
       return isCutShort ? 'runs too long' : run;
     } catch (error) {
       if (error instanceof SetupError) return 'cannot be run';
@@ -208,18 +210,18 @@ export function recordRun(
     const aligned = alignment.translateAt(id, series, atUs);
     return watch.takeEventName() ?? aligned;
   };
-  const { result, execution } = runWithDetails(
+  const finished = runWithDetails(
     { ...options, scenario, keepGoing, onProgress },
     { recordDecisions: true, translateAt, tracer: watch, keepsTrace: true, checkpoints: { every: 1 } },
   );
-  const trace = traceOf(execution);
+  const trace = traceOf(finished.details);
   const { occurrences } = alignment;
-  return { prepared, schedule: materializeExecution(execution), result, execution, trace, occurrences };
+  return { ...finished, prepared, schedule: decisionsOf(finished.details).schedule, trace, occurrences };
 }
 
 function failingRunOf(run: RecordedRun, violation: Finding): FailingRun {
-  const { simulator, nemesis, phases } = run.execution;
-  const { workloadStartUs = 0 } = phases;
+  const { times, injectedFaults } = run.details;
+  const { workloadStartUs = 0 } = times;
   const departures = departuresOf(run.trace.entries, workloadStartUs);
   const timesUs = new Map<string, number>();
   const messageIds = new Map<string, MessageId>();
@@ -229,8 +231,8 @@ function failingRunOf(run: RecordedRun, violation: Finding): FailingRun {
     if (operation.kind === 'broadcast') messageIds.set(name, operation.message.id);
     timesUs.set(name, departures.get(messageIds.get(name) ?? '')?.atUs ?? atUs);
   }
-  for (const { fault, atUs } of nemesis.injectedFaults) timesUs.set(faultName(fault), atUs - workloadStartUs);
-  for (const { decision, pattern = decision, atUs } of simulator.decisions.recorded ?? []) {
+  for (const { fault, atUs } of injectedFaults) timesUs.set(faultName(fault), atUs - workloadStartUs);
+  for (const { decision, pattern = decision, atUs } of decisionsOf(run.details).recorded) {
     const { name } = elementOf(pattern);
     if (!timesUs.has(name)) timesUs.set(name, atUs - workloadStartUs);
   }

@@ -8,6 +8,8 @@ import { causesIn, givenOf, timelineOfFaults } from '../../explain/causes.ts';
 import { printableLines, RunLog } from '../../explain/trace/run-log.ts';
 import {
   firstKeyOf,
+  nodesOf,
+  type RunDetails,
   type RunOptions,
   type RunResult,
   runWithDetails,
@@ -16,8 +18,7 @@ import {
   traceOf,
   withEachKeyFirst,
 } from '../../run/index.ts';
-import { pagesOf } from '../../run/screens.ts';
-import { eventKinds, isObservation, type Simulator, type TraceEntry } from '../../simulator/index.ts';
+import { eventKinds, isObservation, type TraceEntry } from '../../simulator/index.ts';
 import { formatCount, pluralize } from '../format.ts';
 import { type DiagramData, levels, type Row, type Span } from './diagram-data.ts';
 import { payloadOf } from './payloads.ts';
@@ -42,14 +43,14 @@ export function recordDiagram(
   limits: DiagramLimits,
   key?: FindingKey,
 ): { readonly diagram: DiagramData; readonly result: RunResult; readonly hasPages: boolean } {
-  const { result: whole, execution } = runWithDetails(options, { keepsTrace: true });
-  const trace = traceOf(execution);
+  const { result: whole, details } = runWithDetails(options, { keepsTrace: true });
+  const trace = traceOf(details);
   const found = withEachKeyFirst(whole).find((each) => isSameKey(firstKeyOf(each), key)) ?? whole;
-  const causes = found.findings.length > 0 ? causesIn(trace, execution, options, found) : undefined;
+  const causes = found.findings.length > 0 ? causesIn(details, options, found) : undefined;
   const result = { ...found, ...(causes ?? { timeline: timelineOfFaults(trace) }) };
-  const nodes = shownNodes(execution.simulator, result, limits.nodes);
+  const nodes = shownNodes(details, result, limits.nodes);
   const diagram = diagramOf({ trace, result, nodes, log: new RunLog(options) }, limits);
-  return { diagram, result, hasPages: pagesOf(execution.simulator).length > 0 };
+  return { diagram, result, hasPages: details.pages.length > 0 };
 }
 
 function involvedNodes({ timeline, findings }: RunResult): ReadonlySet<NodeId> {
@@ -57,11 +58,12 @@ function involvedNodes({ timeline, findings }: RunResult): ReadonlySet<NodeId> {
 }
 
 /** The nodes of the timeline, and the first ones of each role. */
-function shownNodes(simulator: Simulator, result: RunResult, maxCount: number): readonly NodeId[] {
+function shownNodes(details: RunDetails, result: RunResult, maxCount: number): readonly NodeId[] {
   const involved = involvedNodes(result);
   const counts = { client: 0, gateway: 0, replica: 0, server: 0 };
-  return [...simulator.participantsAndUsers, ...simulator.standbyNodes]
-    .map(({ id, spec }) => ({ id, rank: involved.has(id) ? 0 : ++counts[spec.role] }))
+  return nodesOf(details)
+    .toSorted((one, other) => Number(one.isNewReader) - Number(other.isNewReader))
+    .map(({ id, role }) => ({ id, rank: involved.has(id) ? 0 : ++counts[role] }))
     .sort((one, other) => one.rank - other.rank)
     .slice(0, maxCount)
     .map(({ id }) => id)

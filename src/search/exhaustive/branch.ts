@@ -7,8 +7,8 @@ import type { FindingKey } from '../../contract/finding-key.ts';
 import type { NodeId } from '../../contract/index.ts';
 import { isEvent } from '../../explain/trace/event-list.ts';
 import { type PreparedScenario, runOptionsOf } from '../../harness/prepare.ts';
-import { type Execution, execute } from '../../run/execution.ts';
-import { findingsOf } from '../../run/facts/findings.ts';
+import type { LiveRun } from '../../run/index.ts';
+import { type BranchOutcome, runBranch } from '../../run/run.ts';
 import type { Simulator, TraceEntry, Tracer } from '../../simulator/index.ts';
 import { mix32 } from '../../simulator/random/index.ts';
 import { retryOnSpuriousTimeout, runWithSharedTimeLimit } from '../../simulator/sandbox/time-limit.ts';
@@ -136,14 +136,14 @@ function executeOne(
     return true;
   };
   const tracer = new StateTracer({ afterEvent }, deviations.at(-1)?.position ?? startOfRun);
-  const execution = executeDeviations(prepared, deviations, healAtUs, tracer);
-  if (tracer.isAbandoned && execution.checker.hasViolation) {
+  const { end, events, hasViolation, finding } = executeDeviations(prepared, deviations, healAtUs, tracer);
+  if (tracer.isAbandoned && hasViolation) {
     // The run has a violation, whose kind is known only at the end. Repeat the run, and do not abandon it.
     return executeOne(prepared, deviations, states, { ...options, knownStates: undefined });
   }
-  const key = tracer.isAbandoned ? undefined : keyOfExecution(execution);
-  const isAtLimit = execution.end === 'events' || execution.end === 'virtual-time';
-  return { key, until, newStates, events: execution.simulator.events, isAtLimit };
+  const key = finding?.key;
+  const isAtLimit = end === 'events' || end === 'virtual-time';
+  return { key, until, newStates, events, isAtLimit };
 }
 
 /** Every possible deviation in the run of a branch. */
@@ -169,7 +169,7 @@ function possibleDeviationsOf(
       return true;
     },
   };
-  executeDeviations(prepared, deviations, healAtUs, new StateTracer(inspector, startOfRun));
+  executeDeviations(prepared, deviations, healAtUs, new StateTracer(inspector, startOfRun), () => true);
   return possible?.all ?? [];
 }
 
@@ -178,14 +178,11 @@ export function executeDeviations(
   deviations: readonly Deviation[],
   healAtUs: number,
   tracer: StateTracer,
-): Execution {
+  isAbandoned = () => tracer.isAbandoned,
+): BranchOutcome {
   const options = { ...runOptionsOf(prepared, scheduleOf(deviations, healAtUs)), keepGoing: false };
-  return execute(options, { tracer, hashesStates: true, onStart: ({ simulator }) => tracer.started(simulator) });
-}
-
-/** Undefined if the run did not fail. */
-export function keyOfExecution(execution: Execution): FindingKey | undefined {
-  return findingsOf(execution).findings[0]?.key;
+  const onStart = ({ simulator }: LiveRun) => tracer.started(simulator);
+  return runBranch(options, { tracer, hashesStates: true, onStart }, isAbandoned);
 }
 
 /** Inspects a run after each event, until faults end. */

@@ -22,7 +22,7 @@ import {
 import type { CheckedResult } from '../../harness/self-check.ts';
 import { checkDeterminism } from '../../harness/self-check.ts';
 import { isUnwaived } from '../../judge/index.ts';
-import { resultsOfAllowedExits } from '../../run/facts/allowed-exits.ts';
+import { resultsOfAllowedExits } from '../../run/allowed-exits.ts';
 import {
   failureReportOf,
   firstKeyOf,
@@ -146,9 +146,9 @@ function run(task: RunTask, testCase: LoadedTestCase, hooks: TaskHooks): SeedRep
   // The full report of a finding waits for the other runs of the first job.
   const finding = result.findings.find(isUnwaived);
   if (finding !== undefined) onMilestone?.(findingMilestone(finding.description));
-  const { filesRead } = ran.execution;
+  const { filesRead } = ran.details;
   if (recording === undefined) return { kind: 'ran', result, failures: [], filesRead };
-  const toRecord = [...resultsToReport(result), ...resultsOfAllowedExits(result, ran.execution)];
+  const toRecord = [...resultsToReport(result), ...resultsOfAllowedExits({ ...ran, result })];
   const isNew = (failed: RunResult) => !includesKey(recording.seenKeys, firstKeyOf(failed));
   const failures = toRecord.filter(isNew).map((failed) => {
     const failure = failureOfRun(ran.prepared, schedule, recording.toolVersion, { ...ran, result: failed });
@@ -174,10 +174,10 @@ function runRegression(
     });
     return { ...ran, result: asRecordedRun(ran, failure, prepared) };
   };
-  const { result, timelineOf, execution } = nth === 0 ? runRecorded() : runVariation(failure, prepared, nth, hooks);
+  const { result, timelineOf, details } = nth === 0 ? runRecorded() : runVariation(failure, prepared, nth, hooks);
   const [failed = result] = resultsToReport(result);
   const timeline = result.verdict === 'violated' ? timelineOf(failed) : [];
-  return { kind: 'ran', result: { ...failed, scenario: name, timeline }, failures: [], filesRead: execution.filesRead };
+  return { kind: 'ran', result: { ...failed, scenario: name, timeline }, failures: [], filesRead: details.filesRead };
 }
 
 function selfCheck(task: SelfCheckTask, prepared: PreparedScenario, { onProgress }: TaskHooks): SeedReply {

@@ -3,7 +3,8 @@ import { describe, expect, it } from 'vitest';
 import { simulate } from '../../../src/api/index.ts';
 import { prepareScenario } from '../../../src/api/inputs.ts';
 import { planOf, profileOf, situationsMeant, withGenerated } from '../../../src/harness/generated.ts';
-import { executePrepared, scenarioForSchedule } from '../../../src/harness/prepare.ts';
+import { executePrepared, runOptionsOf, scenarioForSchedule } from '../../../src/harness/prepare.ts';
+import { execute } from '../../../src/run/execution.ts';
 import { classOfFault } from '../../../src/scenario/fault-catalogue.ts';
 import type { Scenario } from '../../../src/scenario/index.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
@@ -111,7 +112,8 @@ it('only a stated sender probes a room in which nobody has sent', () => {
   const keys = { chaos: undefined, topology: { rooms: 2 }, workload: { broadcasts: 0, senders: ['c2'] } };
   const operations = [{ at: '0s', client: 'c2', broadcast: 'general' }];
   const prepared = prepareScenario(join(chaosChat('plain', { ...keys, operations }), 'chat.yaml'), {});
-  const { messages } = executePrepared(prepared, scheduleOfSeed('1')).execution.checker.messages;
+  const schedule = scheduleOfSeed('1');
+  const { messages } = execute(runOptionsOf(scenarioForSchedule(prepared, schedule), schedule), {}).checker.messages;
   expect([...messages.keys()].find((id) => id.startsWith('probe-random'))).toBe('probe-random-c2');
 });
 

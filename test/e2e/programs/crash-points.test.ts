@@ -49,7 +49,7 @@ function testGuest(main: object, seeds: readonly number[]): void {
     const { lines, result, runOptions } = runWith({ after: { 'crash-point': 'main' }, nth: 4, 'power-loss': 'it' });
     expect(lines).toEqual(['between', 'got ab', 'got c', 'got d']);
     const replayed = runWithDetails({ ...runOptions, schedule: materialize(runOptions) }, { keepsTrace: true });
-    const powerLoss = traceOf(replayed.execution).entries.find(({ what }) => what === 'power-loss');
+    const powerLoss = traceOf(replayed.details).entries.find(({ what }) => what === 'power-loss');
     expect(powerLoss).toMatchObject({ interruption: { before: 'disk call' } });
     expect(replayed.result.digest).toBe(result.digest);
   });

@@ -3,7 +3,8 @@
 import { resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { prepareScenario } from '../../../src/api/inputs.ts';
-import { executePrepared } from '../../../src/harness/prepare.ts';
+import { runOptionsOf } from '../../../src/harness/prepare.ts';
+import { execute } from '../../../src/run/execution.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { causesOf } from '../../support/results.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
@@ -21,8 +22,7 @@ function factsOf(server: object, keys: object = {}) {
     ...keys,
   };
   const file = resolve(temporaryFolder({ 'feed.yaml': JSON.stringify(scenario) }), 'feed.yaml');
-  const { execution } = executePrepared(prepareScenario(file, {}), scheduleOfSeed('1'));
-  const { checker, phases } = execution;
+  const { checker, phases } = execute(runOptionsOf(prepareScenario(file, {}), scheduleOfSeed('1')), {});
   const { violations, counts } = checker.findings(phases.isFinished);
   return {
     ...counts,

@@ -13,8 +13,8 @@ function failure(files: Record<string, string>, keys: object, seed = 1) {
   };
   const scenario = { programs, topology: { rooms: ['general'] }, heal: { within: '2s' }, ...keys };
   const { runOptions } = runAlone(temporaryFolder(files), '', { scenario, seed });
-  const { result, execution } = runWithDetails(runOptions, { keepsTrace: true });
-  const trace = traceOf(execution);
+  const { result, details } = runWithDetails(runOptions, { keepsTrace: true });
+  const trace = traceOf(details);
   const text = timelineOf(trace, result)
     .map((step) => step.text)
     .join('\n');

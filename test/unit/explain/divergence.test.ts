@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { type Execute, firstDivergence } from '../../../src/explain/divergence.ts';
-import { execute, type RunOptions } from '../../../src/run/execution.ts';
-import { protocolSystem } from '../../../src/run/index.ts';
+import { protocolSystem, runUnjudged } from '../../../src/run/index.ts';
+import type { RunOptions } from '../../../src/run/options.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
 
@@ -13,13 +13,13 @@ const options: RunOptions = { scenario, system, schedule: scheduleOfSeed('1') };
 
 /** When each event happens. */
 const times = new Map<number, number>();
-execute(options, { tracer: { record: ({ event, atUs }) => times.set(event, atUs) } });
+runUnjudged(options, { tracer: { record: ({ event, atUs }) => times.set(event, atUs) } });
 const timeOf = (event: number) => times.get(event) ?? 0;
 
 const executed =
   (changed: Partial<RunOptions> = {}): Execute =>
   (wanted) =>
-    execute({ ...options, ...changed }, wanted);
+    runUnjudged({ ...options, ...changed }, wanted);
 
 /** The same run until its clock shows that time; then its first node does one thing more. */
 const laterTimer = (atUs: number): Partial<RunOptions> => ({
@@ -72,7 +72,7 @@ describe('two runs', () => {
   it('have no difference if it does not show again', () => {
     let times = 0;
     const once: Execute = (wanted) =>
-      execute(times++ === 0 ? { ...options, schedule: scheduleOfSeed('2') } : options, wanted);
+      runUnjudged(times++ === 0 ? { ...options, schedule: scheduleOfSeed('2') } : options, wanted);
     expect(firstDivergence(executed(), once)).toBeUndefined();
   });
 
@@ -80,7 +80,7 @@ describe('two runs', () => {
     let times = 0;
     const moving: Execute = (wanted) => {
       const changed = times++ === 0 ? { schedule: scheduleOfSeed('2') } : laterTimer(timeOf(4500));
-      return execute({ ...options, ...changed }, wanted);
+      return runUnjudged({ ...options, ...changed }, wanted);
     };
     expect(firstDivergence(executed(), moving)).toBeUndefined();
   });

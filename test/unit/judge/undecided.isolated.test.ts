@@ -19,9 +19,10 @@ vi.mock('../../../src/run/run.ts', async (original) => {
   const { judgeRun } = await import('../../../src/judge/index.ts');
   const { undecidedFor } = await import('../../support/results.ts');
   const runWithDetails: typeof actual.runWithDetails = (...options) => {
-    const { result, execution } = actual.runWithDetails(...options);
+    const finished = actual.runWithDetails(...options);
+    const { result, details } = finished;
     const facts = { ...result, ...(['2', 'defaults'].includes(result.seed) && undecidedFor()) };
-    return { execution, result: { ...facts, ...judgeRun(facts, execution.scenario.expect) } };
+    return { ...finished, result: { ...facts, ...judgeRun(facts, details.scenario.expect) } };
   };
   return { ...actual, runWithDetails };
 });

@@ -3,7 +3,7 @@ import { idOfKey } from '../../../src/contract/finding-key.ts';
 import { replay } from '../../../src/failures/replay.ts';
 import { Deadline } from '../../../src/harness/deadline.ts';
 import { type PreparedScenario, prepare } from '../../../src/harness/prepare.ts';
-import { executeDeviations, expandBranch, keyOfExecution, StateTracer } from '../../../src/search/exhaustive/branch.ts';
+import { executeDeviations, expandBranch, StateTracer } from '../../../src/search/exhaustive/branch.ts';
 import { endOfRun, withOutageFaults } from '../../../src/search/exhaustive/deviations.ts';
 import {
   defaultOrder,
@@ -74,10 +74,10 @@ describe('an exhaustive search', () => {
       const states: number[] = [];
       const afterEvent = () => states.push(watch.state) > 0;
       const watch = new StateTracer({ afterEvent }, deviations.at(-1)?.position ?? endOfRun);
-      const execution = executeDeviations(withFaults, deviations, healAtUs, watch);
+      const { finding, virtualUs } = executeDeviations(withFaults, deviations, healAtUs, watch);
       // The same state is seen once for each event of a microsecond.
       const distinct = states.filter((state, nth) => state !== states[nth - 1]);
-      const end = `${JSON.stringify(keyOfExecution(execution))} at ${execution.simulator.nowUs}`;
+      const end = `${JSON.stringify(finding?.key)} at ${virtualUs}`;
       for (const [nth, state] of distinct.entries()) {
         const next = String(distinct[nth + 1] ?? end);
         expect(following.get(state) ?? next).toBe(next);

@@ -4,7 +4,8 @@ import { prepareScenario } from '../../../../src/api/inputs.ts';
 import type { AnyPacket, Host, Protocol } from '../../../../src/contract/index.ts';
 import { describeEvent } from '../../../../src/explain/trace/describe.ts';
 import { runOptionsOf } from '../../../../src/harness/prepare.ts';
-import { execute, traceOf } from '../../../../src/run/execution.ts';
+import { traceOf } from '../../../../src/run/details.ts';
+import { execute } from '../../../../src/run/execution.ts';
 import { materializeExecution } from '../../../../src/run/materialize.ts';
 import { type Schedule, scheduleOfSeed } from '../../../../src/simulator/random/index.ts';
 

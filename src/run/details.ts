@@ -1,0 +1,194 @@
+/**
+ * The facts that tools need about an ended run, besides its result. They are plain data, so they keep no simulator
+ * alive. They share their lists with the execution; a record for each node is made only on request.
+ */
+import { defined } from '../base/assert.ts';
+import { itemAt } from '../base/lists.ts';
+import type { MessageId, NodeId, Role } from '../contract/index.ts';
+import type { Scenario } from '../scenario/index.ts';
+import type { Checkpoints, EndReason, ProgramStatus, SimNode, SimNodeSpec, Simulator } from '../simulator/index.ts';
+import type { RecordedDecision, Schedule, TimedOperation } from '../simulator/random/index.ts';
+import type { Execution } from './execution.ts';
+import { materializeExecution } from './materialize.ts';
+import type { InjectedFault } from './nemesis/nemesis.ts';
+import type { ExecutionOptions } from './options.ts';
+import type { RunResult } from './result.ts';
+import type { PhaseStart } from './script/script-run.ts';
+import type { NameOf, Trace } from './trace.ts';
+
+export interface RunDetails extends Pick<RunResult, 'digest' | 'events' | 'virtualUs' | 'deliveries' | 'situations'> {
+  readonly scenario: Scenario;
+  readonly end: EndReason;
+  /** Whether a violation would not have ended the run. */
+  readonly keepGoing: boolean;
+  /** Whether all pending deliveries and answers have arrived or timed out. */
+  readonly isFinished: boolean;
+  readonly checkpoints: Checkpoints;
+  readonly times: RunTimes;
+  /** By node id. */
+  readonly nodeNames: readonly (string | undefined)[];
+  /** Without the new readers of the audit. */
+  readonly nodeCounts: Readonly<Partial<Record<Role, number>>>;
+  readonly pages: readonly PageNode[];
+  /** All planned operations, whether or not the run got to them. Of situations, only the performed ones. */
+  readonly operations: readonly TimedOperation[];
+  /** For each rule in `scenario.faults`: its name in decisions, and the number of its faults. */
+  readonly faultRules: readonly { readonly label: string; readonly count: number }[];
+  readonly injectedFaults: readonly InjectedFault[];
+  /** The messages that a client got, and that no stuck client lacks. */
+  readonly arrivedMessages: readonly MessageId[];
+  /** The real paths of the user's files that programs have read. */
+  readonly filesRead: ReadonlySet<string>;
+  /** Whether more replicas or disks are damaged at the end than the model allows. */
+  readonly endsOutsideModel: boolean;
+  readonly hasDiskReaders: boolean;
+  /** Whether a step of a client has failed repeatedly, and has never worked. */
+  readonly hasBrokenClient: boolean;
+  readonly isAgreementUntested: boolean;
+  readonly systemCallCount: number;
+  readonly longestTimerUs: number;
+  /** Undefined unless the system or `keepsTrace` asks for it. */
+  readonly trace: Trace | undefined;
+  /** In the order of their ids. Undefined without `keepsTrace`. */
+  readonly nodes: readonly RunNode[] | undefined;
+  /** Undefined without `recordDecisions`. */
+  readonly decisions: RunDecisions | undefined;
+}
+
+/** A time is undefined if the run has not reached it. */
+interface RunTimes {
+  readonly setupStartUs: number | undefined;
+  readonly workloadStartUs: number | undefined;
+  readonly phaseStarts: readonly PhaseStart[];
+  readonly recoveryEndUs: number | undefined;
+}
+
+/** A node that has called `definePage`. */
+interface PageNode {
+  readonly name: string;
+  readonly program: string;
+  /** Set if `open` has kept failing for a member. */
+  readonly failureOfOpen: { readonly event: number; readonly error: string } | undefined;
+}
+
+/** A node at the end of the run. */
+export interface RunNode {
+  readonly id: NodeId;
+  readonly name: string;
+  readonly role: SimNodeSpec['role'];
+  readonly shard?: number | undefined;
+  readonly isPeer?: boolean | undefined;
+  readonly isReliable?: boolean | undefined;
+  /** Set for a user in the process of another client. */
+  readonly runsOn?: NodeId | undefined;
+  /** It starts in the audit, and reads the history. */
+  readonly isNewReader: boolean;
+  readonly program?: ProgramFacts | undefined;
+}
+
+type ProgramFacts = Pick<
+  ProgramStatus,
+  'name' | 'handledRequests' | 'timersUs' | 'isReady' | 'isRunning' | 'isReceiver'
+>;
+
+interface RunDecisions {
+  /** The decisions that were drawn or overridden, and differ from their defaults. */
+  readonly recorded: readonly RecordedDecision[];
+  /** The choices that followed from the state of the run, such as which node "crash the leader" hit. */
+  readonly determined: readonly RecordedDecision[];
+  /** Repeats the run without a seed. */
+  readonly schedule: Schedule;
+}
+
+export function traceOf({ trace }: Pick<RunDetails, 'trace'>): Trace {
+  return defined(trace, 'the trace of a run with `keepsTrace`');
+}
+
+export function nodesOf({ nodes }: RunDetails): readonly RunNode[] {
+  return defined(nodes, 'the nodes of a run with `keepsTrace`');
+}
+
+export function decisionsOf({ decisions }: RunDetails): RunDecisions {
+  return defined(decisions, 'the decisions of a run with `recordDecisions`');
+}
+
+export function nodeNamerOf({ nodeNames }: RunDetails): NameOf {
+  return (id) => nodeNames[id] ?? 'the environment';
+}
+
+export function detailsOf(execution: Execution, { keepsTrace }: ExecutionOptions): RunDetails {
+  const { simulator, checker, phases, nemesis, diagnosis } = execution;
+  const { setupStartUs, workloadStartUs, recoveryEndUs, situations } = phases;
+  const { recorded, determined = [] } = simulator.decisions;
+  return {
+    scenario: execution.scenario,
+    end: execution.end,
+    keepGoing: execution.keepGoing,
+    isFinished: phases.isFinished,
+    digest: simulator.digest.hex(),
+    checkpoints: simulator.digest.checkpoints(),
+    events: simulator.events,
+    virtualUs: simulator.nowUs,
+    deliveries: checker.messages.deliveryCount,
+    situations: situations.results(),
+    times: { setupStartUs, workloadStartUs, phaseStarts: situations.phaseStarts, recoveryEndUs },
+    nodeNames: simulator.nodes.map((node) => node?.name),
+    nodeCounts: nodeCountsOf(simulator),
+    pages: pagesOf(simulator).map((node) => describePage(node, simulator)),
+    operations: execution.operations,
+    faultRules: nemesis.labels.map((label, rule) => ({ label, count: itemAt(nemesis.faultCounts, rule) })),
+    injectedFaults: nemesis.injectedFaults,
+    arrivedMessages: checker.messages.arrivedMessages(),
+    filesRead: execution.filesRead,
+    endsOutsideModel: execution.replicas?.damage.isExceeded ?? false,
+    hasDiskReaders: execution.diskReaders.some((reader) => reader !== undefined),
+    hasBrokenClient: diagnosis.findBrokenClient() !== undefined,
+    isAgreementUntested: lacksSecondReceiver(execution),
+    systemCallCount: diagnosis.systemCallCount(),
+    longestTimerUs: simulator.longestTimerUs,
+    trace: execution.trace,
+    nodes: keepsTrace ? simulator.nodes.flatMap((node) => (node ? describeNode(node, simulator) : [])) : undefined,
+    decisions: recorded && { recorded, determined, schedule: materializeExecution(execution) },
+  };
+}
+
+function nodeCountsOf({ participantsAndUsers }: Simulator): RunDetails['nodeCounts'] {
+  const counts: Partial<Record<Role, number>> = {};
+  for (const { spec } of participantsAndUsers) counts[spec.role] = (counts[spec.role] ?? 0) + 1;
+  return counts;
+}
+
+function describePage(node: SimNode, { standbyNodes }: Simulator): PageNode {
+  const program = defined(node.spec.program, 'the program of a page');
+  const failureOfOpen = standbyNodes.includes(node) ? undefined : program.persistentFailures.get('open');
+  return { name: node.name, program: program.name, failureOfOpen };
+}
+
+function describeNode(node: SimNode, { standbyNodes }: Simulator): RunNode {
+  const { name, role, shard, isPeer, isReliable, runsOn } = node.spec;
+  const program = node.spec.program && describeProgram(node.spec.program);
+  const isNewReader = standbyNodes.includes(node);
+  return { id: node.id, name, role, shard, isPeer, isReliable, runsOn, isNewReader, program };
+}
+
+function describeProgram(status: ProgramStatus): ProgramFacts {
+  const { name, handledRequests, timersUs, isReady, isRunning, isReceiver } = status;
+  return { name, handledRequests, timersUs, isReady, isRunning, isReceiver };
+}
+
+/** The nodes that have called `definePage` so far. */
+export function pagesOf({ nodes }: Simulator): readonly SimNode[] {
+  return nodes.filter((node): node is SimNode => node?.spec.program?.isPage === true && node.runsOn === node);
+}
+
+export function lacksSecondReceiver(execution: Execution): boolean {
+  return needsTwoReceivers(execution) && !execution.checker.messages.hasTwoCorrectReceivers;
+}
+
+/** One client can test a server, and the consumers of a queue need not agree. Peers have only each other. */
+function needsTwoReceivers({ scenario: { guarantees, model }, simulator }: Execution): boolean {
+  if (guarantees.to === 'one') return false;
+  const clients = simulator.participants.filter(({ spec }) => spec.role === 'client');
+  const hasLostClients = model.failures === 'crash-stop' && clients.some(({ retired }) => retired);
+  return hasLostClients || clients.some(({ spec }) => spec.isPeer);
+}
