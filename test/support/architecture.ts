@@ -54,15 +54,42 @@ export function upwardImports(layers: Layers): string[] {
 /** The other folders that each folder really imports, types included. */
 export function importsByFolder(files: readonly SourceFile[]): Map<string, Set<string>> {
   const imports = new Map<string, Set<string>>();
-  for (const { path, text } of files) {
-    const place = posix.relative('src', path);
-    const imported = getOrCreate(imports, folderOf(place), () => new Set<string>());
-    for (const { name } of importsOf(parseSync(path, text).program)) {
-      if (name?.startsWith('.')) imported.add(folderOf(posix.join(posix.dirname(place), name)));
-    }
-    imported.delete(folderOf(place));
+  for (const file of files) {
+    const folder = folderOf(posix.relative('src', file.path));
+    const imported = getOrCreate(imports, folder, () => new Set<string>());
+    for (const { to } of localImportsOf(file)) imported.add(folderOf(to));
+    imported.delete(folder);
   }
   return imports;
+}
+
+/**
+ * The imports that lie on a cycle among the parts of a top-level folder, types included. A part is a subfolder with all
+ * below it, or one of the folder's own files. So one file may serve the subfolders while another joins them.
+ */
+export function cyclicImports(files: readonly SourceFile[]): string[] {
+  const partOf = (place: string) => place.split('/', 2).join('/');
+  const crossings = files
+    .flatMap(localImportsOf)
+    .filter(({ from, to }) => folderOf(from) === folderOf(to) && partOf(from) !== partOf(to));
+  const importedParts = new Map<string, Set<string>>();
+  for (const { from, to } of crossings) getOrCreate(importedParts, partOf(from), () => new Set()).add(partOf(to));
+  const reachedFrom = (start: string) => {
+    const reached = new Set([start]);
+    for (const part of reached) for (const next of importedParts.get(part) ?? []) reached.add(next);
+    return reached;
+  };
+  return crossings
+    .filter(({ from, to }) => reachedFrom(partOf(to)).has(partOf(from)))
+    .map(({ from, to }) => `${from} imports ${to}`);
+}
+
+/** Both paths start in `src`. */
+function localImportsOf({ path, text }: SourceFile): { from: string; to: string }[] {
+  const from = posix.relative('src', path);
+  return importsOf(parseSync(path, text).program).flatMap(({ name }) =>
+    name?.startsWith('.') ? { from, to: posix.join(posix.dirname(from), name) } : [],
+  );
 }
 
 /** Package → where it may be imported: folders, or single files. */
@@ -307,6 +334,10 @@ function mayImport(place: string, target: string, layers: Layers): boolean {
   if (place.startsWith('protocols/') && target.startsWith('protocols/'))
     return protocolOf(place) === protocolOf(target);
   const folder = folderOf(target);
+  // An `Execution` has the live simulator and checker. The index of `run` must not pass it on.
+  if (target === 'run/execution.ts') return folderOf(place) === 'run' && place !== 'run/index.ts';
+  // No guess about bytes may reach a verdict, whatever the table says.
+  if (folder === 'explain' && ['run', 'checker', 'judge'].includes(folderOf(place))) return false;
   if (folder === folderOf(place)) return true;
   return layers.get(folderOf(place))?.includes(folder) ?? false;
 }

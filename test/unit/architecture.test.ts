@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import {
+  cyclicImports,
   type Exemption,
   importsByFolder,
   inspect,
@@ -106,6 +107,10 @@ describe('the architecture', () => {
     expect(upwardImports(new Map(layers).set('scenario', ['run']))).toEqual(['scenario imports run']);
   });
 
+  it('has no cycle among the subfolders and files of a folder', () => {
+    expect(cyclicImports(files)).toEqual([]);
+  });
+
   it('exempts nothing that needs no exemption', () => {
     expect(idle).toEqual([]);
   });
@@ -132,6 +137,26 @@ function said(path: string, text: string): string[] {
 }
 
 describe('the checker sees', () => {
+  it('a cycle of subfolders, although no file reaches itself', () => {
+    const files = [
+      { path: 'src/run/index.ts', text: `import './a/one.ts';` },
+      { path: 'src/run/a/one.ts', text: `import type { B } from '../b/deep/one.ts'; import '../result.ts';` },
+      { path: 'src/run/b/two.ts', text: `import '../own.ts';` },
+    ];
+    expect(cyclicImports(files)).toEqual([]);
+    expect(cyclicImports([...files, { path: 'src/run/own.ts', text: `import './a/two.ts';` }])).toEqual([
+      'run/a/one.ts imports run/b/deep/one.ts',
+      'run/b/two.ts imports run/own.ts',
+      'run/own.ts imports run/a/two.ts',
+    ]);
+  });
+
+  it.each(['run', 'checker', 'judge'])('that %s imports explain, even if the table allows it', (folder) => {
+    const planted = { path: `src/${folder}/x.ts`, text: `import type { Y } from '../explain/y.ts';` };
+    const { breaches } = inspect([planted], new Map(layers).set(folder, ['explain']));
+    expect(breaches.map(({ what }) => what)).toEqual(['imports explain/y.ts']);
+  });
+
   it.each([
     [
       'src/protocols/rooms/client.ts',
@@ -149,6 +174,8 @@ describe('the checker sees', () => {
     ['src/checker/x.ts', `export { type Y } from '../simulator/x.ts';`, '1 imports: imports simulator/x.ts'],
     ['src/faults/kinds/x.ts', `import type { Y } from '../../scenario/y.ts';`, '1 imports: imports scenario/y.ts'],
     ['src/run/x.ts', `type X = import('../search/y.ts').Y;`, '1 imports: imports search/y.ts'],
+    ['src/cli/x.ts', `import type { Execution } from '../run/execution.ts';`, '1 imports: imports run/execution.ts'],
+    ['src/run/index.ts', `export * from './execution.ts';`, '1 imports: imports run/execution.ts'],
     ['src/run/x.ts', `import '../index.ts';`, '1 imports: imports index.ts'],
     ['src/search/x.ts', `const y = import('../cli/y.ts');`, '1 imports: imports cli/y.ts'],
     ['src/simulator/x.ts', 'const y = (name: string) => import(name);', '1 imports: import of a computed name'],
