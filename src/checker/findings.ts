@@ -58,7 +58,7 @@ export class ViolationLog {
       if (causedBy !== undefined) return violation;
       const isStall = kind === 'stuck' || kind === 'late';
       const halt = isStall ? fatal.find((each) => byMoment(each, violation) <= 0) : undefined;
-      if (halt !== undefined) return asConsequence(violation, halt, true);
+      if (halt !== undefined) return asConsequence(violation, halt, halt.property === 'contract');
       const isSameMessage = affectedMessageIds?.every((id) => rootMessages.has(id)) === true;
       const follows = root !== undefined && (isSameMessage || explains(root, violation));
       return follows ? asConsequence(violation, root, isSameMessage && root.kind === kind) : violation;

@@ -1,4 +1,4 @@
-/** Records the trace of an execution, for the keys and the timelines of its findings. */
+/** Records the trace of an execution, for the headlines and the timelines of its findings. */
 import type { NodeId } from '../contract/index.ts';
 import type { SimNode, Simulator, TraceEntry, Tracer } from '../simulator/index.ts';
 

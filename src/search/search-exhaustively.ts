@@ -213,7 +213,7 @@ function failureOfDeviations(
     return firstKeyOf(executePrepared(searched, scheduleOf(others, healAtUs)).result);
   });
   const elements = deviations.map(({ outage, overrides: [first] }, nth): CounterexampleElement => {
-    const keyWithout = itemAt(keysWithout, nth);
+    const keyWithout = keysWithout[nth];
     const resultWithout = keyWithout === undefined ? 'held' : describeKey(keyWithout);
     const description = describe(
       outage === undefined

@@ -130,9 +130,10 @@ export class Anomalies {
     return inOrder.map(([anomaly, violation]) => {
       const cause = this.#causeOf(anomaly);
       if (cause === undefined) return violation;
-      // A second copy or an altered text is only the likely reason why a change goes wrong.
-      const isCertain = !['duplicated', 'altered'].includes(messageChecks[cause.check].kind);
-      return { ...violation, causedBy: { key: defined(violations.get(cause), 'the cause').key, isCertain } };
+      const { key, kind, nodes } = defined(violations.get(cause), 'the cause');
+      // A loss concerns all clients. Any other violation implies nothing about another client.
+      const isCertain = kind === 'lost' || kind === 'lost-update' || nodes[0] === violation.nodes[0];
+      return { ...violation, causedBy: { key, isCertain } };
     });
   }
 

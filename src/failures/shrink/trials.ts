@@ -154,6 +154,7 @@ export class Trials {
     const { key, isAboutProbes } = this.#found;
     if (!isSameKey(violation.key, key)) return false;
     if (this.#original === undefined) return true;
+    if (violation.causedBy !== undefined && this.#found.causedBy === undefined) return false;
     const { prepared: original, damage, where } = this.#original;
     // A key has no line, because it must survive edits. All trials run the same code.
     if (violation.where !== where) return false;

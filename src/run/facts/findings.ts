@@ -89,7 +89,7 @@ function stallOf({ reason, rule, details }: StuckReason, { simulator, checker }:
   // After a broken invariant or a fatal error, a system owes no progress.
   const { breakage } = checker;
   if (breakage === undefined || breakage.atUs > stall.atUs) return stall;
-  return asConsequence(stall, breakage, breakage.kind === undefined || breakage.kind === 'stuck');
+  return asConsequence(stall, breakage, breakage.property === 'contract' || breakage.kind === 'stuck');
 }
 
 /** A whole crowd may be stuck. */

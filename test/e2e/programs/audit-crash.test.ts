@@ -22,7 +22,7 @@ function run(mistake: string, operations: readonly object[], faults: readonly ob
 }
 
 const findingsOf = ({ findings }: RunResult) =>
-  findings.map(({ situation, kind, faults }) => [`${situation}:`, kind, ...faults].join(' '));
+  causesOf(findings).map(({ situation, kind, faults }) => [`${situation}:`, kind, ...faults].join(' '));
 
 const message = { in: 'a', at: '1s', client: 'c1', broadcast: 'general' };
 const kick = { in: 'a', at: '2s', client: 'c1', kick: 'c3', room: 'general' };

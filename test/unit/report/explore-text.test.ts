@@ -62,9 +62,9 @@ describe('an exploration as text', () => {
   it('has a line for each scenario, each failure with its counterexample and command, and the coverage', () => {
     expect(text(strange)).toBe(
       `
-#1 exactly-once/twice
+#1 a node violates exactly-once/twice
   ✗ exactly-once/twice  c7 delivered general#41 twice   leader-crash, seed 2
-  repeat      npx tutti replay failures/leader-crash-rooms-exactly-once-baf676.json
+  repeat      npx tutti replay failures/leader-crash-rooms-exactly-once-426d40.json
 
 ✗  violated  leader-crash  rooms  2 seeds    162,468 events    9,600 deliveries   280ms
    checked for atomic broadcast; model: fair-loss links, crash-recovery of any number of nodes; ledger of 1,600 possible deliveries: 1,592 delivered, 8 not owed
@@ -85,15 +85,15 @@ describe('an exploration as text', () => {
 2 scenarios: 1 violated, 1 unknown, 3 runs, 2s
 
 Findings, worst first. To live with one: npx tutti accept FILE --reason TEXT
-  #1  exactly-once/twice   leader-crash
+  #1  a node violates exactly-once/twice   leader-crash
       in 1 run, and needs no fault
       exactly-once/twice needs: crash-leader #1 happens
-      failures/leader-crash-rooms-exactly-once-baf676.json`.slice(1),
+      failures/leader-crash-rooms-exactly-once-426d40.json`.slice(1),
     );
   });
 
   it('gives another command if no file could be written', () => {
-    expect(text(strange, ['leader-crash-rooms-exactly-once-baf676.json'])).toContain(
+    expect(text(strange, ['leader-crash-rooms-exactly-once-426d40.json'])).toContain(
       'repeat      npx tutti run scenarios/leader-crash.yaml --seed 2\n',
     );
   });
@@ -117,7 +117,7 @@ describe('an exploration as JSON', () => {
       {
         seed: '2',
         seeds: ['2'],
-        file: 'f/leader-crash-rooms-exactly-once-baf676.json',
+        file: 'f/leader-crash-rooms-exactly-once-426d40.json',
         counterexample: { isMinimal: true },
       },
     ]);
@@ -139,13 +139,13 @@ describe('an exploration for JUnit', () => {
   <testsuite name="tutti" tests="1" failures="1" errors="0" skipped="0" time="2.000">
     <testcase name="leader-crash" classname="rooms" time="0.140">
       <failure message="violated: a &lt; b &amp; &quot;c&quot; \uFFFD\uFFFD" type="ordered/gap">ordered/gap: a &lt; b &amp; &quot;c&quot; \uFFFD\uFFFD
-#1 ordered/gap
+#1 a node violates ordered/gap
 in 1 run, and needs no fault
 
 messages    400 sent, 398 confirmed: 0 lost, 0 duplicated, 0 out of order
             ledger of 800 possible deliveries: 796 delivered, 4 not owed
 checked     atomic broadcast: exactly-once, all four orders, to all members, persisted
-npx tutti replay f/leader-crash-rooms-ordered-a824de.json</failure>
+npx tutti replay f/leader-crash-rooms-ordered-a3da5b.json</failure>
     </testcase>
   </testsuite>
 </testsuites>
@@ -172,11 +172,11 @@ describe('an exploration for GitHub', () => {
     expect(wrong).toBe('::error file=a%2Cb%3Ac.yaml,line=3,col=7,title=tutti::100%25%0Awrong');
     expect(failure).toBe(
       '::error file=scenarios/leader-crash.yaml,title=leader-crash%3A exactly-once/twice::c7 delivered general#41 twice' +
-        '%0A#1 exactly-once/twice%0Ain 1 run, and needs no fault%0A%0Amessages    400 sent, 398 confirmed: 0 lost, 0 duplicated, 0 out of order' +
+        '%0A#1 a node violates exactly-once/twice%0Ain 1 run, and needs no fault%0A%0Amessages    400 sent, 398 confirmed: 0 lost, 0 duplicated, 0 out of order' +
         '%0A            ledger of 800 possible deliveries: 796 delivered, 4 not owed' +
         '%0Achecked     atomic broadcast: exactly-once, all four orders, to all members, persisted' +
         '%0Ashrunk      from 120 elements to 1, and each one is needed' +
-        '%0A            crash-leader #1 happens (without this: held)%0Anpx tutti replay f/leader-crash-rooms-exactly-once-baf676.json',
+        '%0A            crash-leader #1 happens (without this: held)%0Anpx tutti replay f/leader-crash-rooms-exactly-once-426d40.json',
     );
     expect(lost).toContain('title=steady%3A unknown::seed 2 has no result: out of memory');
     expect(annotations(fine, [], 'f')).toEqual([]);
@@ -186,7 +186,7 @@ describe('an exploration for GitHub', () => {
     const summary = jobSummary(strange, errors, 'f');
     expect(summary).toContain('| ❌ | leader-crash | rooms | violated | 2 seeds |');
     expect(summary).toContain('### leader-crash, rooms: exactly-once/twice\n\nc7 delivered general\\#41 twice\n');
-    expect(summary).toContain('```text\n#1 exactly-once/twice\nin 1 run, and needs no fault\n\nmessages    400 sent');
+    expect(summary).toContain('```text\n#1 a node violates exactly-once/twice\nin 1 run, and needs no fault\n\nmessages    400 sent');
     expect(summary).toContain('- a,b:c.yaml: 100% wrong');
   });
 });

@@ -222,10 +222,10 @@ describe('the list of findings', () => {
     const random = [lostUnder('network', 'crashes'), lostUnder('crashes'), lostUnder('deploys', 'power-loss')];
     const lines = textOf(states, random).split('\n').slice(-6);
     expect(lines.map((line) => line.trim().replace(/^f\/.*json$/, 'FILE'))).toEqual([
-      '#2  lost/y',
+      '#2  a node violates lost/y',
       'in 3 random runs, under crashes, power-loss',
       'FILE',
-      '#1  duplicated/x',
+      '#1  a node violates duplicated/x',
       'in 2 situations (restarts/client, is-paused/db), and needs no fault',
       'FILE',
     ]);
@@ -238,7 +238,7 @@ describe('the list of findings', () => {
       keysAlone: [{ check: 'another bug' }],
     }));
     expect(textOf(states, [], { recorded })).toMatch(
-      /alone does not show it.*\n.*also shows: another bug\n.*tutti run chat.yaml --situation is-paused\/db/,
+      /alone does not show it.*\n.*also shows: a node violates another bug\n.*tutti run chat.yaml --situation is-paused\/db/,
     );
   });
 
@@ -251,7 +251,7 @@ describe('the list of findings', () => {
   it('calls a known entry stale only after a whole search', () => {
     const known = [{ finding: { check: 'gone' }, faults: 'any', reason: 'old' }] as const;
     const testCases = [testCaseWith({ name: 'chat', file: 'chat.yaml', hasChaos: true, known })];
-    expect(textOf(calm, [], { testCases })).toMatch(/k1 {2}gone\n +warning: stale/);
+    expect(textOf(calm, [], { testCases })).toMatch(/k1 {2}a node violates gone\n +warning: stale/);
     expect(textOf({ ...calm, 'is-paused/db': 'not run' }, [], { testCases })).not.toContain('stale');
   });
 
