@@ -4,6 +4,7 @@
  */
 
 import { timelineOf, timelineOfFaults } from '../explain/causes.ts';
+import { withHeadlines } from '../explain/headline.ts';
 import type { EventFilter } from '../explain/trace/event-list.ts';
 import { markOutputFile } from '../files/output-marker.ts';
 import { type ExitCode, exitCodeOf } from '../judge/exit-codes.ts';
@@ -54,7 +55,7 @@ export async function replaySeed(
 
 function execute({ options }: OpenedRun, request: ReplayRequest): RunResult {
   const { result, details } = withTrace(request, options, (tracer) =>
-    runWithDetails(options, { tracer, keepsTrace: true }),
+    withHeadlines(runWithDetails(options, { tracer, keepsTrace: true })),
   );
   const trace = traceOf(details);
   const timeline = result.findings.length > 0 ? timelineOf(trace, result) : timelineOfFaults(trace);

@@ -6,6 +6,7 @@
 import { isAbsolute, relative } from 'node:path';
 import { type FindingKey, isSameKey } from '../contract/finding-key.ts';
 import type { Role } from '../contract/index.ts';
+import { withHeadlines } from '../explain/headline.ts';
 import { fileHashes, folderListings } from '../harness/fingerprint.ts';
 import { type PreparedScenario, runOptionsOf, scenarioForSchedule } from '../harness/prepare.ts';
 import { acceptedFaultsOf, type Finding, keysOf, unwaivedKeys, type VariationCounts } from '../judge/index.ts';
@@ -120,7 +121,7 @@ export function runToFailure(
 ): { readonly result: RunResult; readonly failure: Failure | undefined } {
   const prepared = scenarioForSchedule(given, schedule);
   const options: RunOptions = { ...runOptionsOf(prepared, schedule), keepGoing: prepared.scenario.known.length > 0 };
-  const ran = runWithDetails(options, { checkpoints: { every: 1 } });
+  const ran = withHeadlines(runWithDetails(options, { checkpoints: { every: 1 } }));
   const result = withUnwaivedFirst(ran.result);
   return { result, failure: failureOfRun(prepared, schedule, toolVersion, { ...ran, result }) };
 }

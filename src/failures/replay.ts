@@ -6,6 +6,7 @@
 import { defined } from '../base/assert.ts';
 import { isSameKey } from '../contract/finding-key.ts';
 import { causesIn, timelineOf } from '../explain/causes.ts';
+import { withHeadlines } from '../explain/headline.ts';
 import { stepOf } from '../explain/trace/event-list.ts';
 import { type PreparedScenario, runOptionsOf, withLeadingKey } from '../harness/prepare.ts';
 import {
@@ -136,12 +137,14 @@ export function replay(
   // The number of checkpoints is limited, so their spacing (`every`) doubles as a run gets longer. `until` keeps a
   // longer replay from spacing them wider than the recorded run did.
   const checkpointOptions = { every: 1, until: lastEventOf(failure) };
-  const { result, details } = runWithDetails(options, {
-    tracer,
-    keepsTrace: true,
-    checkpoints: checkpointOptions,
-    recordDecisions: failure.schedule.overrides.length > 0,
-  });
+  const { result, details } = withHeadlines(
+    runWithDetails(options, {
+      tracer,
+      keepsTrace: true,
+      checkpoints: checkpointOptions,
+      recordDecisions: failure.schedule.overrides.length > 0,
+    }),
+  );
   const judged = asRecordedRun({ result, details }, failure, prepared);
   const { key } = failure.violation;
   const reordered = withUnwaivedFirst(judged, key);
@@ -226,15 +229,15 @@ export function* tryVariations(
 
 function triedVariationOf(ran: VariationRun, failure: Failure, toolVersion: string): TriedVariation {
   const { change } = ran;
-  const result = judgementOf(ran.result);
-  if (result.verdict !== 'violated') return { result, change, found: undefined };
-  const failed = withUnwaivedFirst(ran.result, failure.violation.key);
+  if (ran.result.verdict !== 'violated') return { result: judgementOf(ran.result), change, found: undefined };
+  const { result } = withHeadlines(ran);
+  const failed = withUnwaivedFirst(result, failure.violation.key);
   const found = defined(
     failureOfRun(ran.prepared, ran.schedule, toolVersion, { ...ran, result: failed }),
     'the failure of a variation',
   );
   const report = failureReportOf({ ...failed, timeline: ran.timelineOf(failed) });
-  return { result, change, found: { failure: found, report } };
+  return { result: judgementOf(result), change, found: { failure: found, report } };
 }
 
 /** Decides the replay. */

@@ -7,6 +7,7 @@ import type { Profile } from '../chaos/index.ts';
 import { type FindingKey, isSameKey } from '../contract/finding-key.ts';
 import type { ContractViolation, Protocol } from '../contract/index.ts';
 import { timelineOf } from '../explain/causes.ts';
+import { withHeadlines } from '../explain/headline.ts';
 import { kindOf } from '../files/read.ts';
 import { ProgramError, programSystem } from '../programs/index.ts';
 import {
@@ -344,7 +345,7 @@ export interface ExtraRunOptions
 export interface ExecutedRun extends FinishedRun {
   /** With `chaos`, the generated scenario. */
   readonly prepared: PreparedScenario;
-  /** Has no timeline. */
+  /** Has no timeline, and no headlines: `withHeadlines` adds them. */
   readonly result: RunResult;
   /** The timeline of the first finding in `result`, or in a reordered copy. Without a trace, repeats the run once. */
   timelineOf(result: RunResult): readonly TimelineStep[];
@@ -401,8 +402,8 @@ function traceOfRepetition(options: RunOptions, original: RunResult): Trace | un
   return isSameKey(firstKeyOf(result), firstKeyOf(original)) ? details.trace : undefined;
 }
 
-/** The result of a schedule, with the timeline of its first finding. */
+/** The result of a schedule, with headlines, and the timeline of its first finding. */
 export function runPrepared(given: PreparedScenario, schedule: Schedule, extra: ExtraRunOptions = {}): RunResult {
-  const ran = executePrepared(given, schedule, extra);
+  const ran = withHeadlines(executePrepared(given, schedule, extra));
   return { ...ran.result, timeline: ran.timelineOf(ran.result) };
 }

@@ -6,6 +6,7 @@ import { defined } from '../base/assert.ts';
 import { itemAt } from '../base/lists.ts';
 import type { MessageId, NodeId, Role } from '../contract/index.ts';
 import type { Scenario } from '../scenario/index.ts';
+import type { PlainFile } from '../simulator/disk/sparse-bytes.ts';
 import type { Checkpoints, EndReason, ProgramStatus, SimNode, SimNodeSpec, Simulator } from '../simulator/index.ts';
 import type { RecordedDecision, Schedule, TimedOperation } from '../simulator/random/index.ts';
 import type { Execution } from './execution.ts';
@@ -100,6 +101,12 @@ interface RunDecisions {
   readonly schedule: Schedule;
 }
 
+export interface ServerFile {
+  readonly node: NodeId;
+  readonly file: string;
+  readonly content: PlainFile;
+}
+
 export function traceOf({ trace }: Pick<RunDetails, 'trace'>): Trace {
   return defined(trace, 'the trace of a run with `keepsTrace`');
 }
@@ -150,6 +157,13 @@ export function detailsOf(execution: Execution, { keepsTrace }: ExecutionOptions
     nodes: keepsTrace ? simulator.nodes.flatMap((node) => (node ? describeNode(node, simulator) : [])) : undefined,
     decisions: recorded && { recorded, determined, schedule: materializeExecution(execution) },
   };
+}
+
+export function serverFilesOf({ participants }: Simulator): readonly ServerFile[] {
+  const servers = participants.filter(({ spec, retired }) => spec.role !== 'client' && !retired);
+  return servers.flatMap(({ id, disk }) =>
+    Array.from(disk.cached(), ([file, content]) => ({ node: id, file, content })),
+  );
 }
 
 function nodeCountsOf({ participantsAndUsers }: Simulator): RunDetails['nodeCounts'] {

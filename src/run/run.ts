@@ -9,7 +9,7 @@ import { classOfFault } from '../scenario/fault-catalogue.ts';
 import { clientNumber, formatDuration } from '../scenario/index.ts';
 import type { SimNode } from '../simulator/index.ts';
 import { describeSeed } from '../simulator/random/index.ts';
-import { detailsOf, lacksSecondReceiver, type RunDetails } from './details.ts';
+import { detailsOf, lacksSecondReceiver, type RunDetails, type ServerFile, serverFilesOf } from './details.ts';
 import { type Execution, execute, executeOnce, isEarlyEnd } from './execution.ts';
 import { auditOf } from './facts/audit.ts';
 import { boundsOf } from './facts/bounds.ts';
@@ -21,7 +21,7 @@ import { SetupError } from './setup/layout.ts';
 
 /**
  * Executes one run, from scenario and schedule to its verdict. Synchronous, and a pure function of code, scenario and
- * schedule. The result has no timeline.
+ * schedule. The result has no headlines and no timeline.
  *
  * @throws SetupError when protocol and scenario do not fit each other, or a program misuses `tutti/user`.
  */
@@ -38,6 +38,8 @@ export interface FinishedRun {
   readonly details: RunDetails;
   /** The exits of programs that fail no run. */
   readonly allowedExits: readonly Finding[];
+  /** The files at the end, for headlines. Only with a finding or an exit, and if all runs of the system keep a trace. */
+  readonly serverFiles: readonly ServerFile[] | undefined;
 }
 
 /** @throws SetupError as `run` does, but for a misuse only with `rejectsMisuse`. */
@@ -49,7 +51,9 @@ export function runWithDetails(
   const allowedExits = allowedExitsOf(execution);
   const result = resultOf(options, execution, allowedExits);
   if (executionOptions.rejectsMisuse) rejectMisuse(result, execution);
-  return { result, details: detailsOf(execution, executionOptions), allowedExits };
+  const keepsFiles = execution.system.cost.keepsTrace && result.findings.length + allowedExits.length > 0;
+  const serverFiles = keepsFiles ? serverFilesOf(execution.simulator) : undefined;
+  return { result, details: detailsOf(execution, executionOptions), allowedExits, serverFiles };
 }
 
 /** For a run that only measures or repeats something. It saves the checker's pass over the history. */

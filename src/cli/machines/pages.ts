@@ -3,6 +3,7 @@
 import { InputError } from '../../api/inputs.ts';
 import { type FindingKey, isSameKey } from '../../contract/finding-key.ts';
 import { timelineOf } from '../../explain/causes.ts';
+import { withHeadlines } from '../../explain/headline.ts';
 import { markOutputFile } from '../../files/output-marker.ts';
 import { requireWritable, writeAtomically } from '../../files/write.ts';
 import { ExitCode } from '../../judge/exit-codes.ts';
@@ -47,7 +48,7 @@ export function writeScreens(
   requireWritable(file);
   markOutputFile(file, prepared.system.projects ?? []);
   terminal.progress(`${given}  replaying`);
-  const { result, details, moment } = planMoment(opened, until, terminal);
+  const { result, details, moment } = withHeadlines(planMoment(opened, until, terminal));
   const report = failureReportOf({ ...result, timeline: timelineOf(traceOf(details), result) });
   terminal.progress(`${given}  taking the screens`);
   const isOfFinding = until === undefined && result.findings.length > 0;

@@ -1,3 +1,5 @@
+/** Describes events in words. */
+
 import { printable } from '../../base/escape.ts';
 import { type AnyPacket, type Message, type NodeId, type Operation, observations } from '../../contract/index.ts';
 import type { NameOf } from '../../run/trace.ts';

@@ -5,6 +5,7 @@
 
 import { defined } from '../../base/assert.ts';
 import { causesIn } from '../../explain/causes.ts';
+import { withHeadlines } from '../../explain/headline.ts';
 import {
   type PreparedScenario,
   runOptionsOf,
@@ -62,7 +63,7 @@ export function shrinkAndExplain(
 ): ExplainedFailure | undefined {
   const shrunk = shrinkRun(given, failure, settings);
   if (shrunk === undefined) return undefined;
-  const { prepared, schedule, result, details } = shrunk.run;
+  const { prepared, schedule, result, details } = withHeadlines(shrunk.run);
   const causes = causesIn(details, runOptionsOf(prepared, schedule), result);
   return { failure: shrunk.failure, report: failureReportOf({ ...result, ...causes }) };
 }
@@ -164,7 +165,7 @@ function shrunkFailureOf(run: FailingRun, original: Failure, { verdictWithout, .
   });
   const size = counted.length;
   const counterexample = { elements, ...(size !== elements.length && { size }), ...effort, isMinimal };
-  const failure = failureOfRun(run.prepared, run.schedule, original.toolVersion, run);
+  const failure = failureOfRun(run.prepared, run.schedule, original.toolVersion, withHeadlines(run));
   // `checkpoints` stay the last key of the failure file.
   const { checkpoints, ...fields } = defined(failure, 'the failure of a failing run');
   // The original run may have read more files, so its hashes stay. They are stale if the code has changed since.

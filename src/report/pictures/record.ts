@@ -5,6 +5,7 @@
 import { type FindingKey, isSameKey } from '../../contract/finding-key.ts';
 import type { NodeId } from '../../contract/index.ts';
 import { causesIn, givenOf, timelineOfFaults } from '../../explain/causes.ts';
+import { withHeadlines } from '../../explain/headline.ts';
 import { printableLines, RunLog } from '../../explain/trace/run-log.ts';
 import {
   firstKeyOf,
@@ -43,7 +44,7 @@ export function recordDiagram(
   limits: DiagramLimits,
   key?: FindingKey,
 ): { readonly diagram: DiagramData; readonly result: RunResult; readonly hasPages: boolean } {
-  const { result: whole, details } = runWithDetails(options, { keepsTrace: true });
+  const { result: whole, details } = withHeadlines(runWithDetails(options, { keepsTrace: true }));
   const trace = traceOf(details);
   const found = withEachKeyFirst(whole).find((each) => isSameKey(firstKeyOf(each), key)) ?? whole;
   const causes = found.findings.length > 0 ? causesIn(details, options, found) : undefined;

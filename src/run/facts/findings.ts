@@ -9,7 +9,6 @@ import { isSameKey } from '../../contract/finding-key.ts';
 import type { Violation } from '../../contract/index.ts';
 import type { Finding } from '../../judge/index.ts';
 import type { Execution } from '../execution.ts';
-import { headlineOfFinding } from '../signature.ts';
 import type { StuckReason } from '../stuck.ts';
 import { Circumstances } from './circumstances.ts';
 import { situationOf } from './situation.ts';
@@ -34,17 +33,13 @@ export function findingsOf(execution: Execution): ExecutionFindings {
   const stalls = phases.stuckReasons.map((reason) => identify(stallOf(reason, execution), reason.noticed));
   const linked = [ofChecker, exits].map((some) => some.map((finding) => linkedToStall(finding, stalls)));
   const findings = [...linked, stalls].flatMap((some) => mergeViolations(some)).sort(consequencesLast);
-  return { ...facts, findings: findings.map((finding) => withHeadline(finding, execution)) };
+  return { ...facts, findings };
 }
 
 /** The exits that fail no run, in the form of findings. */
 export function allowedExitsOf(execution: Execution): readonly Finding[] {
   const identify = identifierOf(execution);
-  return exitsOf(execution, 'allowed').map((exit) => withHeadline(identify(exit), execution));
-}
-
-function withHeadline(finding: Finding, execution: Execution): Finding {
-  return { ...finding, description: headlineOfFinding(finding, execution) };
+  return exitsOf(execution, 'allowed').map((exit) => identify(exit));
 }
 
 /** The function adds the situation and the fault classes. `shown` is the moment at which the run noticed the violation. */

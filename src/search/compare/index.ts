@@ -9,6 +9,7 @@ import { defined } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
 import { machinesOf } from '../../chaos/model.ts';
 import { idOfKey } from '../../contract/finding-key.ts';
+import { withHeadlines } from '../../explain/headline.ts';
 import { type Failure, failureOfRun } from '../../failures/failure.ts';
 import { mayAnyFail } from '../../faults/faulty-nodes.ts';
 import { executePrepared, type PreparedScenario, prepareWith } from '../../harness/prepare.ts';
@@ -179,7 +180,7 @@ class Trial {
     const schedule = scheduleOfSeed(run.seed);
     for (const guarantees of [guaranteesOf([claim]), data.guarantees]) {
       const prepared = defined(prepareWith(this.scenario.prepared, { ...data, guarantees }), 'a valid scenario');
-      const ran = executePrepared(prepared, schedule);
+      const ran = withHeadlines(executePrepared(prepared, schedule));
       const finding = findingAgainst(claim, ran.result);
       if (finding === undefined) continue;
       const findings = withKeyFirst(ran.result.findings, finding.key);

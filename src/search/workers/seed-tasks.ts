@@ -6,6 +6,7 @@
 import { assert } from '../../base/assert.ts';
 import type { Profile } from '../../chaos/index.ts';
 import { type FindingKey, includesKey } from '../../contract/finding-key.ts';
+import { withHeadlines } from '../../explain/headline.ts';
 import { type ExplainedFailure, failureOfRun } from '../../failures/failure.ts';
 import type { Regression } from '../../failures/regressions.ts';
 import { asRecordedRun, keepsGoing, runVariation } from '../../failures/variations.ts';
@@ -137,11 +138,13 @@ function run(task: RunTask, testCase: LoadedTestCase, hooks: TaskHooks): SeedRep
   if ('failureFile' in testCase) return runRegression(testCase, task.jobIndex, hooks);
   const schedule = scheduleOfSeed(seed);
   const onMilestone = task.reportsMilestones && hooks.onNotice ? firstRunReporter(hooks.onNotice) : undefined;
-  const ran = executePrepared(testCase.prepared, schedule, {
-    ...hooks,
-    onMilestone,
-    keepsTrace: buildsTimeline || measuresProfile,
-  });
+  const ran = withHeadlines(
+    executePrepared(testCase.prepared, schedule, {
+      ...hooks,
+      onMilestone,
+      keepsTrace: buildsTimeline || measuresProfile,
+    }),
+  );
   const result = { ...ran.result, planned, timeline: buildsTimeline ? ran.timelineOf(ran.result) : [] };
   // The full report of a finding waits for the other runs of the first job.
   const finding = result.findings.find(isUnwaived);
@@ -174,7 +177,8 @@ function runRegression(
     });
     return { ...ran, result: asRecordedRun(ran, failure, prepared) };
   };
-  const { result, timelineOf, details } = nth === 0 ? runRecorded() : runVariation(failure, prepared, nth, hooks);
+  const finished = nth === 0 ? runRecorded() : runVariation(failure, prepared, nth, hooks);
+  const { result, timelineOf, details } = withHeadlines(finished);
   const [failed = result] = resultsToReport(result);
   const timeline = result.verdict === 'violated' ? timelineOf(failed) : [];
   return { kind: 'ran', result: { ...failed, scenario: name, timeline }, failures: [], filesRead: details.filesRead };

@@ -21,6 +21,7 @@ import {
   type PlannedFailure,
 } from './operations.ts';
 import { type DiskCaller, ProcessDisk } from './process-disk.ts';
+import type { PlainFile } from './sparse-bytes.ts';
 import type { Device, FileTree, Volume } from './volume.ts';
 
 export interface DiskModel {
@@ -141,8 +142,8 @@ export class SimDisk {
   }
 
   /** All files as a process would read them, by name. */
-  *cached(): Iterable<readonly [string, Uint8Array]> {
-    for (const [name, file] of this.#volume?.cached() ?? []) yield [name, file.read(0, file.size)];
+  *cached(): Iterable<readonly [string, PlainFile]> {
+    for (const [name, file] of this.#volume?.cached() ?? []) yield [name, file.plainCache()];
   }
 
   /** A file of a protocol, synced or not. All files lie in one directory, `.` or `/`. */

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { makeMessage, type Violation } from '../../../src/contract/index.ts';
 import { Evidence } from '../../../src/explain/evidence/explanation.ts';
-import { explainFinding } from '../../../src/run/signature.ts';
+import { explainFinding } from '../../../src/explain/headline.ts';
 import { originOf } from '../../../src/simulator/sandbox/stack-trace.ts';
 import {
   asked,

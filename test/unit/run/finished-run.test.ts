@@ -1,0 +1,63 @@
+import { describe, expect, it } from 'vitest';
+import { withHeadlines } from '../../../src/explain/headline.ts';
+import { type FinishedRun, runWithDetails } from '../../../src/run/index.ts';
+import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
+import { inlineScenario } from '../../support/inline-scenario.ts';
+import { runAlone } from '../../support/single-program.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
+
+const everything = { keepsTrace: true, recordDecisions: true, checkpoints: { every: 1 } };
+
+/** A function cannot be cloned, and an instance of a class loses its type. */
+function expectPlain(finished: FinishedRun): void {
+  expect(structuredClone(finished)).toStrictEqual(finished);
+}
+
+describe('a finished run of a protocol', () => {
+  const forgetful = inlineScenario(
+    `protocol: chat-server, mutant: ack-before-sync, topology: { clients: 2 }, workload: { broadcasts: 4 },
+    faults: [{ after: { sent: ack }, nth: 3, power-loss: it, restart: 50ms }]`,
+  );
+  const options = { ...forgetful, schedule: scheduleOfSeed('1') };
+
+  it('is plain data', () => {
+    expectPlain(runWithDetails(options, everything));
+  });
+
+  it('has no record of each node or event unless it is asked for one', () => {
+    expect(runWithDetails(options, {}).details).toMatchObject({ nodes: undefined, trace: undefined });
+  });
+});
+
+describe('a finished run of programs', () => {
+  const files = {
+    'client.cjs': `const { user } = require('tutti/user');
+      const socket = require('net').connect(3000, 'server');
+      user.on('broadcast', ({ text }) => {
+        socket.write(text + '\\n');
+        user.accepted(text);
+      });
+      require('readline').createInterface({ input: socket }).on('line', (text) => user.delivered('general', text));`,
+    'server.cjs': `require('net').createServer((socket) => {
+        require('readline').createInterface({ input: socket }).on('line', (line) => {
+          require('fs').appendFileSync('log', ' '.repeat(5000) + line);
+          if (!line.startsWith('c1-s1')) socket.write(line + '\\n');
+        });
+      }).listen(3000);`,
+  };
+  const scenario = {
+    programs: { server: { run: './server.cjs' }, client: { run: './client.cjs', role: 'client', after: ['server'] } },
+    topology: { rooms: ['general'] },
+    guarantees: { persisted: false },
+    operations: [{ at: '1s', client: 'c1', broadcast: 'general', count: 2, every: '10ms' }],
+    heal: { within: '2s' },
+  };
+
+  it('is plain data, from which a headline gets its facts', () => {
+    const finished = runWithDetails(runAlone(temporaryFolder(files), '', { scenario }).runOptions, everything);
+    expectPlain(finished);
+    const fact = /the file \S*log of server still has it/;
+    expect(finished.result.findings[0]?.description).not.toMatch(fact);
+    expect(withHeadlines(structuredClone(finished)).result.findings[0]?.description).toMatch(fact);
+  });
+});
