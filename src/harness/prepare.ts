@@ -360,12 +360,17 @@ function controlOptionsOf(prepared: PreparedScenario, script: PreparedScenario['
   return control && runOptionsOf(control, scheduleOfSeed(control.scenario.seed));
 }
 
-/** Executes a schedule once. The result's notes name settings of the scenario that the protocol ignores. */
+function notesOf({ ignored, system, isGenerated }: PreparedScenario, { phases }: Execution): readonly string[] {
+  // The plan sets a patience only where both outcomes count as tested.
+  const ofPhases = isGenerated ? [] : phases.situations.patienceNotes;
+  return [...ignored.map((name) => `${system.name} ignores ${name}`), ...ofPhases];
+}
+
+/** Executes a schedule once. */
 export function executePrepared(given: PreparedScenario, schedule: Schedule, extra: ExtraRunOptions = {}): ExecutedRun {
   const { keepsTrace, tracer, keepGoing, onProgress, onNotice, onMilestone } = extra;
   // Generating a scenario takes a profiling run, which may be long.
   const prepared = scenarioForSchedule(given, schedule, onProgress, onNotice);
-  const { ignored, system } = prepared;
   const options = { ...runOptionsOf(prepared, schedule), keepGoing, onProgress };
   const startedMs = performance.now();
   const finished = runWithDetails(
@@ -383,7 +388,7 @@ export function executePrepared(given: PreparedScenario, schedule: Schedule, ext
     result: {
       ...result,
       generatedScenario: prepared.isGenerated ? prepared.data : null,
-      notes: ignored.map((name) => `${system.name} ignores ${name}`),
+      notes: notesOf(prepared, execution),
       warnings: [...result.warnings, ...(prepared.services?.warnings ?? [])],
       wallMs: performance.now() - startedMs,
     },

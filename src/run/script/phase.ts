@@ -17,6 +17,8 @@ const maxRepeats = 3;
 
 export type PhaseState =
   | { readonly name: 'ended' }
+  /** Its event has not come, and the script goes on. */
+  | { readonly name: 'out-of-patience' }
   | { readonly name: 'waiting'; readonly nextPollUs: number }
   | { readonly name: 'timed-out'; readonly waitedFor: string };
 
@@ -71,8 +73,9 @@ export class Phase {
     const isHopeless = this.traffic.isExhausted;
     const mayGoOn = this.#plan.patienceUs !== undefined && (isHopeless || stalledUs >= this.#patienceUs);
     const ofFault = this.#faults.map((fault) => fault.awaitedIn(this.#plan.number)).find(Boolean);
-    const awaited = ofFault ?? (mayGoOn ? undefined : this.#awaitedEvent);
+    const awaited = ofFault ?? this.#awaitedEvent;
     if (awaited === undefined) return !mayGoOn && this.#awaitsDeliveries ? this.#waiting() : { name: 'ended' };
+    if (mayGoOn && ofFault === undefined) return { name: 'out-of-patience' };
     // The last third of the run's time is kept for its end.
     const isLate = nowUs * 3 > scenario.limits.virtualUs * 2;
     if (isLate) return timedOut(`${awaited}, within \`limits.virtual\``);

@@ -14,6 +14,8 @@ export interface PhaseStart {
 
 export class ScriptRun {
   readonly phaseStarts: PhaseStart[] = [];
+  /** The numbers of the phases that have ended without their event. */
+  readonly phasesOutOfPatience: number[] = [];
   /** What a phase has waited for in vain. The later phases have not run. */
   #timeout: string | undefined;
   readonly #context: ScriptContext;
@@ -92,9 +94,10 @@ export class ScriptRun {
       if (this.#current !== current || current.nextPollUs !== atUs) return;
       current.nextPollUs = Number.POSITIVE_INFINITY;
       const state = current.phase.poll();
+      if (state.name === 'out-of-patience') this.phasesOutOfPatience.push(this.#phases.length);
       if (state.name === 'waiting') this.#pollBy(state.nextPollUs);
-      else if (state.name === 'ended') this.#endPhase(current.phase);
-      else this.#timeOut(state.waitedFor);
+      else if (state.name === 'timed-out') this.#timeOut(state.waitedFor);
+      else this.#endPhase(current.phase);
     });
   }
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { ScenarioData } from '../../../src/api/index.ts';
 import { prepareScenario } from '../../../src/api/inputs.ts';
-import { runOptionsOf } from '../../../src/harness/prepare.ts';
+import { executePrepared, runOptionsOf } from '../../../src/harness/prepare.ts';
 import { execute } from '../../../src/run/execution.ts';
 import { materializeExecution } from '../../../src/run/materialize.ts';
 import { runWithDetails } from '../../../src/run/run.ts';
@@ -15,7 +15,7 @@ interface Script {
 }
 
 /** A first phase delivers one message. Entries are in the second by default, and operations are messages of c1. */
-function optionsOf({ phases, operations = [], faults = [], ...keys }: Script) {
+function prepare({ phases, operations = [], faults = [], ...keys }: Script) {
   const place = { in: 'test', phase: 2 };
   const message = { ...place, at: '0s', client: 'c1', broadcast: 'general' };
   const data: object = {
@@ -27,7 +27,11 @@ function optionsOf({ phases, operations = [], faults = [], ...keys }: Script) {
     faults: faults.map((fault) => ({ ...place, ...fault })),
     ...keys,
   };
-  return runOptionsOf(prepareScenario(data as ScenarioData, {}), scheduleOfSeed('1'));
+  return prepareScenario(data as ScenarioData, {});
+}
+
+function optionsOf(script: Script) {
+  return runOptionsOf(prepare(script), scheduleOfSeed('1'));
 }
 
 function run(script: Script) {
@@ -125,6 +129,17 @@ describe('a phase', () => {
     const verdictOf = (keys: object) =>
       run({ phases: [{ until: 'confirmed', ...keys }], operations: [{}], faults }).verdict;
     expect([verdictOf({ patience: '1s' }), verdictOf({})]).toEqual(['held', 'unknown']);
+  });
+
+  it.each([
+    { paused: 'server', isGenerated: false, notes: ['phase 2 of test ran out of `patience` before its event'] },
+    { paused: 'server', isGenerated: true, notes: [] },
+    { paused: 'c2', isGenerated: false, notes: [] },
+  ])('gets a note if it is written and runs out of patience: %j', ({ paused, isGenerated, notes }) => {
+    const faults = [{ at: '0s', pause: paused, for: '1ms', through: 2 }];
+    const prepared = prepare({ phases: [{ until: 'confirmed', patience: '1s' }], operations: [{}], faults });
+    const { result } = executePrepared(isGenerated ? { ...prepared, isGenerated } : prepared, scheduleOfSeed('1'));
+    expect(result.notes).toEqual(notes);
   });
 
   it.each(['healed', { reconnected: ['c2'] }])('waits until %j', (until) => {
