@@ -32,15 +32,17 @@ class HeldPool implements Pool {
 const deadline = new Deadline();
 const testCases = [testCaseWith()];
 
+const options = {
+  buildsTimelines: false,
+  toolVersion: 't',
+  selfCheckPpm: 0,
+  stopOnFirst: false,
+  deadline,
+  listener: {},
+};
+
 function loopOn(pool: Pool, stopOnFirst: boolean, listener: SeedListener = {}): SeedLoop {
-  return new SeedLoop(testCases, pool, {
-    buildsTimelines: false,
-    toolVersion: 't',
-    selfCheckPpm: 0,
-    stopOnFirst,
-    deadline,
-    listener,
-  });
+  return new SeedLoop(testCases, pool, { ...options, stopOnFirst, listener });
 }
 
 function* seedJobs(count: number): Generator<Job> {
@@ -76,6 +78,24 @@ async function loopWithFailuresAt(events: readonly number[], pool: HeldPool): Pr
 }
 
 describe('a seed loop', () => {
+  it.each([
+    { situations: 0, expectedMs: 1_000 },
+    { situations: 7, expectedMs: 1_000 },
+    { situations: 8, expectedMs: 2_000 },
+    { situations: 15, expectedMs: 3_000 },
+    { situations: 15, statedMs: 500, expectedMs: 500 },
+  ])('scales only the default timeout by the situations of a run: %j', async ({ situations, statedMs, expectedMs }) => {
+    const pool = new HeldPool();
+    const testCase = testCaseWith({ cost: { ...testCaseWith().cost, timeoutMs: 1_000 } });
+    const loop = new SeedLoop([testCase], pool, { ...options, timeoutMs: statedMs });
+    const planned = Array.from({ length: situations }, (_, nth) => `situation-${nth}`);
+    const request = { testCase: 0, jobIndex: 0, seed: '1', deadline, planned };
+    const done = loop.run([{ ...request, run: (runner: JobRunner) => runner.attempt(request) }].values());
+    expect(pool.open).toMatchObject([{ task: { timeoutMs: expectedMs } }]);
+    await pool.answer(0, replyTo);
+    await done;
+  });
+
   it('orders runs by seed, not by completion', async () => {
     const pool = new HeldPool();
     const loop = loopOn(pool, false);
