@@ -104,6 +104,8 @@ export type StuckCause =
   | 'not-resubscribed'
   | 'cannot-receive'
   | 'cannot-send'
+  // A client's messages are delivered, but no longer confirmed.
+  | 'not-confirmed'
   // A message waits until a later one is sent, as after a lost wake-up.
   | 'stranded'
   // A room accepts no probe.

@@ -4,7 +4,7 @@
  */
 import { defined } from '../../base/assert.ts';
 import type { MessageRecord, Receiver, Room } from '../../checker/index.ts';
-import { type MessageId, makeMessage, type NodeId } from '../../contract/index.ts';
+import { allowsMissedMessages, type MessageId, makeMessage, type NodeId } from '../../contract/index.ts';
 import type { Scenario } from '../../scenario/index.ts';
 import type { StuckCause } from '../result.ts';
 import type { Symptom } from '../stuck.ts';
@@ -41,6 +41,8 @@ interface Waiting {
   readonly probers: readonly Receiver[];
   readonly cannotSend: readonly Receiver[];
   readonly cannotReceive: readonly Receiver[];
+  /** Their probes get through, but they also need a confirmation. */
+  readonly unconfirmed: readonly Receiver[];
 }
 
 /** The probes of programs have the usual size. A service that takes only shorter messages has not recovered. */
@@ -48,16 +50,30 @@ export function probeTextOf({ programs, workload }: Scenario): string {
   return programs === undefined ? 'still there?' : messageBody(0, Math.min(usualBodyBytes, workload.sizeBytes.max));
 }
 
+/** The latest probes that were delivered and have no outcome, of senders that have had a confirmation before. */
+export function unansweredProbes({ checker, guarantees }: ProbeContext): readonly MessageRecord[] {
+  // Such guarantees promise no outcome for any message.
+  if (allowsMissedMessages(guarantees)) return [];
+  const hadConfirmation = ({ room, sender }: MessageRecord) =>
+    room.messages.some((message) => message.sender === sender && message.outcome === 'accepted');
+  return [...checker.messages.rooms.values()]
+    .flatMap((room) => [...room.lastSent.values()].filter(({ isProbe }) => isProbe))
+    .filter(({ committedSeq, outcome }) => committedSeq !== never && outcome === undefined)
+    .filter(hadConfirmation);
+}
+
 export class Probes {
   readonly #context: ProbeContext;
   readonly #label: string;
+  readonly #unanswered: readonly MessageRecord[];
   #rooms: readonly ProbedRoom[];
   readonly #retries = new Set<MessageId>();
   #round = 0;
   #nextRoundUs = 0;
 
-  /** `label` begins the id of each probe. */
-  constructor(context: ProbeContext, label = 'probe') {
+  /** `label` begins the id of each probe. A delivery is not enough for the senders of the earlier probes `unanswered`. */
+  constructor(context: ProbeContext, label: string, unanswered: readonly MessageRecord[] = []) {
+    this.#unanswered = unanswered;
     this.#label = label;
     this.#context = context;
     this.#rooms = Array.from(context.checker.messages.rooms.values(), (room) => this.#plan(room));
@@ -65,7 +81,7 @@ export class Probes {
 
   /** How many members have yet to show that they can send, or that they can receive. */
   get waitingCount(): number {
-    return this.#waiting().reduce((sum, each) => sum + each.cannotSend.length + each.cannotReceive.length, 0);
+    return this.#waiting().reduce((sum, each) => sum + countOf(each), 0);
   }
 
   /** Whether the message is a probe of a later round than the first. */
@@ -83,8 +99,9 @@ export class Probes {
     const round = ++this.#round;
     this.#nextRoundUs = simulator.nowUs + Math.min(firstBackoffUs * 2 ** (round - 1), Math.floor(limitUs / 8));
     if (round === 1) for (const probed of this.#rooms) this.#tryBlockedSenders(probed);
-    for (const { probed, probers, cannotSend, cannotReceive } of this.#waiting()) {
-      for (const [index, { node }] of (cannotReceive.length > 0 ? probers : cannotSend).entries()) {
+    for (const { probed, probers, cannotSend, cannotReceive, unconfirmed } of this.#waiting()) {
+      const senders = cannotReceive.length > 0 ? probers : [...cannotSend, ...unconfirmed];
+      for (const [index, { node }] of senders.entries()) {
         simulator.schedule(simulator.nowUs + (index + 1) * probeGapUs, () => this.#sendIfDue(probed, node, round));
       }
     }
@@ -181,7 +198,15 @@ export class Probes {
     );
     const working = probers.filter((prober) => !cannotSend.includes(prober));
     const cannotReceive = probers.length === 0 ? [] : this.#findCannotReceive(probed, working).filter(mustWork);
-    return cannotSend.length + cannotReceive.length === 0 ? undefined : { probed, probers, cannotSend, cannotReceive };
+    const unconfirmed = working.filter((prober) => this.#awaitsConfirmation(probed, prober));
+    const waiting = { probed, probers, cannotSend, cannotReceive, unconfirmed };
+    return countOf(waiting) === 0 ? undefined : waiting;
+  }
+
+  #awaitsConfirmation({ room, probes }: ProbedRoom, { node }: Receiver): boolean {
+    const earlier = this.#unanswered.find((probe) => probe.room === room && probe.sender === node);
+    if (earlier === undefined) return false;
+    return ![earlier, ...probes].some(({ sender, outcome }) => sender === node && outcome === 'accepted');
   }
 
   /** `working` are the probers that have got a probe through. */
@@ -221,7 +246,7 @@ export class Probes {
   }
 
   #symptomOf(waiting: Waiting): Symptom {
-    const { probed, cannotSend, cannotReceive } = waiting;
+    const { probed, cannotSend, cannotReceive, unconfirmed } = waiting;
     const room = probed.room.name;
     const symptom = (cause: StuckCause, members: readonly Receiver[], text: string): Symptom => {
       const nodes = members.map(({ node }) => node);
@@ -241,8 +266,13 @@ export class Probes {
     const consumers = cannotReceive.filter((member) => !isQueue || this.#isReceiver(member) || !this.#canSend(member));
     const silent = consumers.length > 0 ? consumers : cannotReceive;
     if (silent.length > 0) return symptom('cannot-receive', silent, `received no new message of ${room}`);
-    return symptom('cannot-send', cannotSend, `could not send to ${room}`);
+    if (cannotSend.length > 0) return symptom('cannot-send', cannotSend, `could not send to ${room}`);
+    return symptom('not-confirmed', unconfirmed, `got no confirmation for a delivered message of ${room}`);
   }
+}
+
+function countOf({ cannotSend, cannotReceive, unconfirmed }: Waiting): number {
+  return cannotSend.length + cannotReceive.length + unconfirmed.length;
 }
 
 function acceptsNothing({ probers, cannotSend }: Waiting): boolean {
