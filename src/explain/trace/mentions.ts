@@ -2,6 +2,7 @@
  * Finds a message by its id in packets, files, and observations. In bytes, the id may be escaped as in a form, a URL or
  * JSON, encoded in base64, or masked in a WebSocket frame. A message in compressed or encrypted bytes is not found.
  */
+import { assert } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
 import type { AnyPacket, Message, MessageId } from '../../contract/index.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
@@ -19,6 +20,12 @@ const alignments = [
   { bytes: 1, characters: 2 },
   { bytes: 2, characters: 3 },
 ];
+
+/**
+ * The id of a garbled message is its first word, of any length. Ids outside these bounds are never found in bytes: the
+ * pattern of a shorter one matches at every offset, and that of a far longer one is too large for V8.
+ */
+const idLength = { min: 2, max: 1_000 };
 
 const noise = /(\ufffd[^\0-\cC]{0,4}){4}/;
 
@@ -56,7 +63,7 @@ export function messageFinder(entries: readonly TraceEntry[]): (bytes: Uint8Arra
 
 /** Returns a function that lists which of these ids occur in the strings and bytes of a value, in order. */
 export function idFinder(ids: Iterable<MessageId>): (value: unknown) => readonly MessageId[] {
-  const all = [...ids];
+  const all = [...ids].filter(isSearchable);
   if (all.length === 0) return () => [];
   const search = new IdSearch(all);
   const idsIn = (value: unknown): readonly MessageId[] => {
@@ -73,8 +80,13 @@ let latest: { readonly id: MessageId; readonly search: IdSearch } | undefined;
 
 /** -1 if the bytes lack the id. */
 export function indexOfId(bytes: Uint8Array, id: MessageId): number {
+  if (!isSearchable(id)) return -1;
   if (latest?.id !== id) latest = { id, search: new IdSearch([id]) };
   return latest.search.inBytes(bytes)[0]?.offset ?? -1;
+}
+
+function isSearchable({ length }: MessageId): boolean {
+  return idLength.min <= length && length <= idLength.max;
 }
 
 /** `c1-12` and `c1-1.2` do not contain `c1-1`. Any byte may precede an id, such as its length in a binary format. */
@@ -88,6 +100,7 @@ class IdSearch {
   readonly #windowCharacters: number;
 
   constructor(ids: readonly MessageId[]) {
+    assert(ids.length > 0 && ids.every(isSearchable), 'no match is empty, so each search advances');
     const escaped = ids.map((id) => id.replace(/[^\w-]/g, '\\$&'));
     this.#anyId = new RegExp(`(?:${escaped.join('|')})(?!${restOfId})`, 'g');
     this.#characters = new Set(`${ids.join('')}+/=`);
