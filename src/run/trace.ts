@@ -25,20 +25,20 @@ interface TracedNode {
 /** Keeping a longer trace takes more time than the run itself. */
 const maxEvents = 250_000;
 
-/** The trace holds these bytes twice: as writes, and as TCP segments. */
-const maxWrittenBytes = 256 * 2 ** 20;
+/** Few events can hold much data, for example if a client downloads its backlog again and again. */
+const maxPayloadBytes = 2 ** 30;
 
-/** Keeps the events until there are too many, or programs have written too much. */
+/** Keeps the events until there are too many, or their payloads are too large. */
 export class TraceRecorder implements Tracer {
   lastEvent = maxEvents;
   readonly #entries: TraceEntry[] = [];
-  #writtenBytes = 0;
+  #payloadBytes = 0;
 
   record(entry: TraceEntry): void {
     if (entry.event > this.lastEvent) return;
     this.#entries.push(entry);
-    if (entry.what === 'socket' && entry.name === 'write') this.#writtenBytes += entry.detail.bytes.length;
-    if (this.#writtenBytes > maxWrittenBytes) this.lastEvent = entry.event;
+    this.#payloadBytes += payloadBytesOf(entry);
+    if (this.#payloadBytes > maxPayloadBytes) this.lastEvent = entry.event;
   }
 
   traceOf(simulator: Simulator): Trace {
@@ -53,6 +53,29 @@ export class TraceRecorder implements Tracer {
     const nodes = simulator.nodes.map((node) => node && describe(node));
     return { entries: this.#entries, lastEvent: this.lastEvent, nodes };
   }
+}
+
+/** An estimate of the memory that the entry keeps alive. */
+function payloadBytesOf(entry: TraceEntry): number {
+  switch (entry.what) {
+    case 'socket':
+      // The bytes are a view of a send buffer, which grows by doubling.
+      return entry.name === 'write' ? 2 * entry.detail.bytes.length : 0;
+    case 'send':
+      return 'bytes' in entry.detail ? byteLengthOf(entry.detail.bytes) : 0;
+    case 'disk':
+      return byteLengthOf(entry.diskArguments.at(-1));
+    case 'output':
+      return entry.detail.length;
+    case 'observe':
+      return entry.name === 'delivered' ? entry.detail[2].bytes.length : 0;
+    default:
+      return 0;
+  }
+}
+
+function byteLengthOf(value: unknown): number {
+  return value instanceof Uint8Array ? value.length : 0;
 }
 
 /** Names a node. Node 0 stands for no node, in events that concern no single one. */
