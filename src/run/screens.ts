@@ -18,7 +18,7 @@ import { pagesOf } from './details.ts';
 import { executeUntil, type Moment, stateOf } from './moment.ts';
 import type { LiveRun, RunOptions } from './options.ts';
 import type { RunResult } from './result.ts';
-import { runWithDetails } from './run.ts';
+import { type FinishedRun, runWithDetails } from './run.ts';
 
 export interface Screens {
   readonly atUs: number;
@@ -127,7 +127,7 @@ class MessageOrder {
   }
 }
 
-export interface TracedPages {
+export interface TracedPages extends FinishedRun {
   /** Of the traced run, which differs from the untraced one. */
   readonly result: RunResult;
   /** By the name of a page: one zip for each of its browsers, in order. */
@@ -172,6 +172,6 @@ export function tracePages(options: RunOptions, from: Moment = { atUs: 0 }): Tra
       );
     });
   };
-  const { result } = runWithDetails(options, { tracer: { record: (entry) => onEntry(entry) }, onStart });
-  return { result, zips, gaps };
+  const finished = runWithDetails(options, { tracer: { record: (entry) => onEntry(entry) }, onStart });
+  return { ...finished, zips, gaps };
 }

@@ -73,7 +73,7 @@ export function writeTraces(
   };
   const output = new OutputFolder(request.playwright ?? '', fail, prepared.system.projects);
   terminal.progress(`${given}  tracing`);
-  const { result, zips, gaps } = withErrors(() => tracePages(options, from));
+  const { result, zips, gaps } = withErrors(() => withHeadlines(tracePages(options, from)));
   for (const gap of gaps) terminal.log(gap);
   if (zips.size === 0) {
     const remedy = from === undefined ? noPageRemedy : `${noPageRemedy}; the run has ${result.events} events`;
