@@ -107,6 +107,7 @@ export function asConsequence<Found extends Violation>(
  */
 export function mergeViolations<Found extends Violation & { readonly situation?: string | null }>(
   violations: readonly Found[],
+  firstOf = (group: readonly Found[]) => itemAt(group, 0),
 ): readonly Found[] {
   const groups = new Map<string, Found[]>();
   for (const violation of violations) {
@@ -115,7 +116,7 @@ export function mergeViolations<Found extends Violation & { readonly situation?:
     getOrCreate(groups, `${idOfKey(key)} ${kind} ${cause} ${situation}`, () => []).push(violation);
   }
   const merged = Array.from(groups.values(), (group) => {
-    const first = itemAt(group, 0);
+    const first = firstOf(group);
     const ids = group.flatMap(({ messageId, affectedMessageIds }) => affectedMessageIds ?? messageId ?? []);
     return ids.length === 0 ? first : { ...first, affectedMessageIds: [...new Set(ids)] };
   });

@@ -1,19 +1,15 @@
 /**
- * Adds a known finding to the text of a scenario file. It inserts text at the source ranges of the parsed document,
- * because printing the document again would change its formatting.
+ * Adds a known finding to the text of a scenario file. `yaml` keeps comments, but changes the layout. So it prints only
+ * the section `known` again, and the other sections keep their bytes.
  */
-
 import { isDeepStrictEqual } from 'node:util';
-import { isMap, isNode, isScalar, isSeq, type Node, stringify, type YAMLMap, type YAMLSeq } from 'yaml';
-import { assert, defined } from '../base/assert.ts';
-import { itemAt } from '../base/lists.ts';
+import { Document, isMap, isNode, isScalar, isSeq, parseDocument, visit, YAMLSeq } from 'yaml';
+import { assert } from '../base/assert.ts';
 import { isSameKey } from '../contract/finding-key.ts';
-import { errorAt, InputError } from '../scenario/errors.ts';
-import { faultClasses } from '../scenario/index.ts';
+import { InputError } from '../scenario/errors.ts';
 import { type AcceptedFaults, joinFaults, type KnownFinding } from '../scenario/known.ts';
 import { readSections } from '../scenario/parse.ts';
 import { sections } from '../scenario/schema.ts';
-import { readSource, SourceDocument } from '../scenario/source.ts';
 
 export interface AddedKnown {
   readonly text: string;
@@ -27,27 +23,22 @@ export interface AddedKnown {
 export function addKnown(content: string, file: string, wanted: KnownFinding): AddedKnown {
   const data = dataOf(content, file);
   const known = (data.known ?? []) as readonly KnownFinding[];
-  const index = known.findIndex(({ finding }) => isSameKey(finding, wanted.finding));
-  const existing = known[index];
-  const missing = missingFaults(known, wanted);
+  const entries = known.filter(({ finding }) => isSameKey(finding, wanted.finding));
+  const [existing] = entries;
+  const missing = missingFaults(entries, wanted.faults);
   if (existing !== undefined && missing.length === 0) return { text: content, change: 'none', entry: existing };
 
+  const index = existing === undefined ? known.length : known.indexOf(existing);
   const entry = existing === undefined ? wanted : { ...existing, faults: joinFaults(existing.faults, missing) };
-  // The offsets of the document do not count a byte order mark.
-  const mark = content.startsWith('\uFEFF') ? '\uFEFF' : '';
-  const text = content.slice(mark.length);
-  const source = readSource(text, file);
-  assert(source instanceof SourceDocument, 'a scenario with data has no syntax error');
-  const edited = existing === undefined ? withEntry(text, source, entry) : withFaults(text, source, index, missing);
-
+  const expected = { ...data, known: known.toSpliced(index, 1, entry) };
+  const edit = (document: Document) => (existing ? addFaults(document, index, missing) : addEntry(document, entry));
+  const text = withSameEncoding(content, (plain) => withEditedSection(plain, edit));
   // An anchor may carry the edit to another place.
-  const expected = { ...data, known: existing === undefined ? [...known, entry] : known.with(index, entry) };
-  const read = readSections(edited, file, []);
+  const read = readSections(text, file, []);
   if ('data' in read && isDeepStrictEqual(read.data, expected))
-    return { text: mark + edited, change: existing === undefined ? 'added' : 'widened', entry };
-  const location = source.locationOf(['known']);
+    return { text, change: existing === undefined ? 'added' : 'widened', entry };
   const message = 'tutti cannot edit `known` without changing other values of this file';
-  throw new InputError([errorAt(location, message, `write the entry by hand: ${flowEntry(entry)}`)]);
+  throw InputError.of(file, message, `write the entry by hand: ${JSON.stringify(entry)}`);
 }
 
 function dataOf(text: string, file: string): Readonly<Record<string, unknown>> {
@@ -60,139 +51,100 @@ function dataOf(text: string, file: string): Readonly<Record<string, unknown>> {
   return read.data;
 }
 
-/** The faults of `wanted` that no entry for its key accepts yet. */
-function missingFaults(known: readonly KnownFinding[], wanted: KnownFinding): AcceptedFaults {
-  const accepted = known.filter(({ finding }) => isSameKey(finding, wanted.finding)).flatMap(({ faults }) => faults);
+function missingFaults(entries: readonly KnownFinding[], wanted: AcceptedFaults): AcceptedFaults {
+  const accepted = entries.flatMap(({ faults }) => faults);
   if (accepted.includes('any')) return [];
-  if (wanted.faults === 'any') return 'any';
-  return faultClasses.filter((name) => wanted.faults.includes(name) && !accepted.includes(name));
+  return wanted === 'any' ? 'any' : wanted.filter((name) => !accepted.includes(name));
 }
 
 /** The lines of an entry in a block list, without the dash. */
-export function entryLines({ finding, faults, reason }: KnownFinding): readonly string[] {
-  const classes = faults === 'any' ? faults : `[${faults.join(', ')}]`;
-  return [
-    `finding: ${stringify(finding, { collectionStyle: 'flow', lineWidth: 0 }).trimEnd()}`,
-    `faults: ${classes}`,
-    `reason: ${blockScalar(reason)}`,
-  ];
+export function entryLines(entry: KnownFinding): readonly string[] {
+  return print(new Document(nodeOf(entry))).split('\n');
 }
 
-/** A JSON string is a YAML scalar on one line. */
-function blockScalar(value: string): string {
-  const isPlain = stringify(value, { lineWidth: 0 }) === `${value}\n`;
-  return isPlain ? value : JSON.stringify(value);
+function nodeOf({ finding, faults, reason }: KnownFinding) {
+  const document = new Document();
+  const onOneLine = (value: unknown) => document.createNode(value, { flow: true });
+  return document.createNode({ finding: onOneLine(finding), faults: onOneLine(faults), reason });
 }
 
-/** Valid JSON, because a scenario may be a JSON file. */
-function flowEntry({ finding, faults, reason }: KnownFinding): string {
-  const members = Object.entries({ finding, faults, reason });
-  return `{ ${members.map(([key, value]) => `"${key}": ${JSON.stringify(value)}`).join(', ')} }`;
-}
-
-function withEntry(text: string, source: SourceDocument, entry: KnownFinding): string {
-  const root = source.document.contents;
-  assert(isMap(root), 'a scenario is a mapping');
-  const list: unknown = root.get('known', true);
-  const indent = ' '.repeat(columnAt(text, rangeOf(root).from));
-  const item = blockItem(entryLines(entry), `${indent}  `);
-  if (!root.has('known')) {
-    if (root.flow) return withFlowItem(text, root, `"known": [${flowEntry(entry)}]`);
-    return withLinesAfter(text, endOfDocument(text), [`${indent}known:`, ...item]);
+function addEntry(document: Document, entry: KnownFinding): void {
+  const list = document.get('known', true);
+  if (isSeq(list) && list.items.length > 0) {
+    list.add(nodeOf(entry));
+    return;
   }
-  // The check of the result rejects `? known`, which has no value.
-  if (!isNode(list)) return text;
-  const { from, to } = rangeOf(list);
-  const isPlaceholder = isScalar(list) || /^\[ *\]$/.test(text.slice(from, to));
-  if (isScalar(list) && root.flow) return replaced(text, from, to, ` [${flowEntry(entry)}]`);
-  if (isPlaceholder && !root.flow) {
-    const start = from === to ? from : text.slice(0, from).replace(/ +$/, '').length;
-    return withLinesAfter(replaced(text, start, to, ''), start, item);
-  }
-  if (!isSeq(list)) return text;
-  return list.flow ? withFlowItem(text, list, flowEntry(entry)) : withBlockItem(text, list, entryLines(entry));
+  const commentBefore = commentsIn(list).join('\n');
+  document.set('known', Object.assign(document.createNode([nodeOf(entry)]), { commentBefore }));
 }
 
-function withFaults(text: string, source: SourceDocument, index: number, missing: AcceptedFaults): string {
+function addFaults(document: Document, index: number, missing: AcceptedFaults): void {
   const path = ['known', index, 'faults'];
-  const list = defined(source.nodeAt(path), 'the faults of an entry');
-  const { from } = rangeOf(list);
-  const isQuoted = /^\[\s*"/.test(text.slice(from));
-  const word = (name: string) => (isQuoted ? `"${name}"` : name);
-  if (missing === 'any') {
-    // A block list may start in the column of its key, and a scalar may not.
-    const indent = isSeq(list) && !list.flow ? '  ' : '';
-    return replaced(text, from, endOf(text, list), indent + word('any'));
+  const list = document.getIn(path, true);
+  // An alias stays as it is, and fails the check of the result.
+  if (!isSeq(list)) return;
+  if (missing !== 'any') list.items.push(...missing);
+  else document.setIn(path, Object.assign(document.createNode(missing), { comment: commentsIn(list).join('\n') }));
+}
+
+function commentsIn(node: unknown): readonly string[] {
+  if (!isNode(node)) return [];
+  const inner = isSeq(node) ? node.items.flatMap(commentsIn) : [];
+  return [node.commentBefore ?? [], inner, node.comment ?? []].flat();
+}
+
+/** `change` gets the text without a byte order mark and carriage returns. */
+function withSameEncoding(content: string, change: (plain: string) => string): string {
+  const mark = content.startsWith('\uFEFF') ? '\uFEFF' : '';
+  const changed = change(content.slice(mark.length).replaceAll('\r\n', '\n'));
+  return mark + (content.includes('\r\n') ? changed.replaceAll('\n', '\r\n') : changed);
+}
+
+function withEditedSection(text: string, edit: (document: Document) => void): string {
+  const whole = parseDocument(text);
+  const root = whole.contents;
+  assert(isMap(root), 'a scenario is a mapping');
+  if (root.flow) {
+    edit(whole);
+    return `${isJson(text) ? JSON.stringify(whole, undefined, 2) : print(whole)}\n`;
   }
-  assert(isSeq(list), 'an entry that lacks a class has a list of classes');
-  if (list.flow) return withFlowItem(text, list, missing.map(word).join(', '));
-  // Each item goes after the last one that was parsed.
-  return missing.reduceRight((edited, name) => withBlockItem(edited, list, [name]), text);
+  const startOfLine = (offset: number) => text.slice(0, offset).lastIndexOf('\n') + 1;
+  const indent = ' '.repeat(root.range[0] - startOfLine(root.range[0]));
+  const pair = root.items.find(({ key }) => isScalar(key) && key.value === 'known');
+  // The document ends before the marker `...`.
+  const documentEnd = /^\.\.\.(\s|$)/m.exec(text)?.index ?? text.length;
+  const from = pair === undefined ? documentEnd : startOfLine(pair.key.range[0]);
+  const to = pair === undefined ? documentEnd : (pair.value ?? pair.key).range[2];
+  const old = text.slice(from, to).trimEnd();
+  const section = parseDocument(old);
+  edit(section);
+  const printed = print(section).replace(/^(?=.)/gm, indent);
+  const before = text.slice(0, from).replace(/[^\n]$/, '$&\n');
+  return `${before}${printed}\n${text.slice(from + old.length).replace(/^ *\n/, '')}`;
 }
 
-function withBlockItem(text: string, list: YAMLSeq, lines: readonly string[]): string {
-  const indent = ' '.repeat(columnAt(text, rangeOf(list).from));
-  return withLinesAfter(text, endOf(text, list), blockItem(lines, indent));
+function isJson(text: string): boolean {
+  try {
+    JSON.parse(text);
+    return true;
+  } catch {
+    return false;
+  }
 }
 
-function blockItem(lines: readonly string[], indent: string): readonly string[] {
-  return lines.map((line, index) => `${indent}${index === 0 ? '-' : ' '} ${line}`);
+/** Prints `[a, b]` beside `{ a: b }`. The options of `yaml` pad either both or none. */
+class UnpaddedList extends YAMLSeq {
+  override toString(...[context, ...callbacks]: Parameters<YAMLSeq['toString']>): string {
+    return super.toString(context && { ...context, flowCollectionPadding: '' }, ...callbacks);
+  }
 }
 
-/** The item gets its own line if the last one has that. */
-function withFlowItem(text: string, collection: YAMLSeq | YAMLMap, item: string): string {
-  const { from } = rangeOf(collection);
-  if (collection.items.length === 0) return replaced(text, from + 1, from + 1, item);
-  const last = isMap(collection) ? itemAt(collection.items, collection.items.length - 1) : undefined;
-  const start = rangeOf(last === undefined ? collection.items.at(-1) : last.key).from;
-  const end = rangeOf(last === undefined ? collection.items.at(-1) : (last.value ?? last.key)).to;
-  const indent = text.slice(start - columnAt(text, start), start);
-  const rest = text.slice(end, endOfLine(text, end));
-  const hasOwnLine = indent.trim() === '' && /^\s*,?\s*(#.*)?$/.test(rest);
-  if (!hasOwnLine) return replaced(text, end, end, `, ${item}`);
-  const hasTrailingComma = rest.trimStart().startsWith(',');
-  if (hasTrailingComma) return withLinesAfter(text, end, [`${indent}${item},`]);
-  return withLinesAfter(replaced(text, end, end, ','), end, [indent + item]);
-}
-
-/** Inserts lines below the line of `offset`, with the line ends of the text. */
-function withLinesAfter(text: string, offset: number, lines: readonly string[]): string {
-  const lineEnd = text.includes('\r\n') ? '\r\n' : '\n';
-  const end = endOfLine(text, offset);
-  return replaced(text, end, end, lines.map((line) => lineEnd + line).join(''));
-}
-
-function replaced(text: string, from: number, to: number, replacement: string): string {
-  return text.slice(0, from) + replacement + text.slice(to);
-}
-
-function rangeOf(node: unknown): { readonly from: number; readonly to: number } {
-  assert(isNode(node), 'a parsed value is a node');
-  const [from, to] = defined(node.range ?? undefined, 'the range of a parsed node');
-  return { from, to };
-}
-
-/** The end of the last value in a node. The range of a block also has the comments and line ends after that. */
-function endOf(text: string, node: Node): number {
-  const isBlock = (isSeq(node) || isMap(node)) && !node.flow;
-  const last = isBlock && (isMap(node) ? node.items.at(-1)?.value : node.items.at(-1));
-  return isNode(last) ? endOf(text, last) : withoutLineEnd(text.slice(0, rangeOf(node).to)).length;
-}
-
-/** On the last line before the marker `...`, or of the text. */
-function endOfDocument(text: string): number {
-  const marker = /^\.\.\.(?=\s|$)/m.exec(text);
-  return withoutLineEnd(text.slice(0, marker?.index)).length;
-}
-
-function withoutLineEnd(text: string): string {
-  return text.replace(/\r?\n$/, '');
-}
-
-function endOfLine(text: string, offset: number): number {
-  return offset + text.slice(offset).search(/\r?\n|$/);
-}
-
-function columnAt(text: string, offset: number): number {
-  return offset - (text.slice(0, offset).lastIndexOf('\n') + 1);
+/** Without the last line end. An alias may have its anchor in another section. */
+function print(document: Document): string {
+  visit(document, {
+    Seq(_, list) {
+      if (list.flow && !list.items.some(isMap)) Object.setPrototypeOf(list, UnpaddedList.prototype);
+    },
+  });
+  return document.toString({ lineWidth: 0, verifyAliasOrder: false }).trimEnd();
 }

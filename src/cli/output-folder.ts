@@ -6,7 +6,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { InputError } from '../api/inputs.ts';
-import type { Failure } from '../failures/failure.ts';
+import { type Failure, withFaults } from '../failures/failure.ts';
 import { failureText, readFailure } from '../failures/file.ts';
 import { availableFileName, isSameRunAsFound } from '../failures/file-names.ts';
 import { FileError } from '../files/file-error.ts';
@@ -15,7 +15,6 @@ import { readText } from '../files/read.ts';
 import { appendText, createFolder, removeIfPossible, requireWritableFolder, writeAtomically } from '../files/write.ts';
 import { pathInFolder } from '../report/index.ts';
 import type { ScenarioError } from '../scenario/index.ts';
-import { joinFaults } from '../scenario/known.ts';
 import { fileProblem, usageError } from './errors.ts';
 
 /** File names are relative to the folder. */
@@ -149,7 +148,7 @@ export function saveFailure(output: OutputFolder, preferredName: string, failure
   const name = availableFileName(output.path, preferredName, failure);
   const existing = readExisting(join(output.path, name));
   const hasSmaller = existing !== undefined && isSmaller(existing, failure);
-  const saved = hasSmaller ? { ...existing, faults: joinFaults(failure.faults, existing.faults) } : failure;
+  const saved = hasSmaller ? withFaults(existing, failure.faults) : failure;
   if (!hasSmaller || !isDeepStrictEqual(saved, existing)) output.write(name, failureText(saved));
   return name;
 }

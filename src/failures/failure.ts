@@ -7,9 +7,10 @@ import { isAbsolute, relative } from 'node:path';
 import { type FindingKey, isSameKey } from '../contract/finding-key.ts';
 import type { Role } from '../contract/index.ts';
 import { withHeadlines } from '../explain/headline.ts';
+import { controlsOf, withKnownWaivers } from '../harness/controls.ts';
 import { fileHashes, folderListings } from '../harness/fingerprint.ts';
 import { type PreparedScenario, runOptionsOf, scenarioForSchedule } from '../harness/prepare.ts';
-import { acceptedFaultsOf, type Finding, keysOf, unwaivedKeys, type VariationCounts } from '../judge/index.ts';
+import { type Finding, findingsToReport, keysOf, type VariationCounts } from '../judge/index.ts';
 import {
   endsAtRealLimit,
   type FailureReport,
@@ -58,8 +59,8 @@ export interface Failure {
   readonly schedule: Schedule;
   /** The recorded finding. */
   readonly violation: Finding;
-  /** The classes of faults under which the finding has struck. `any` if it needs no fault. */
-  readonly faults: AcceptedFaults;
+  /** The fault classes that control runs have shown it to need; `any` if it needs none. Undefined if not tested. */
+  readonly faults?: AcceptedFaults;
   /** Number of nodes of each role. Undefined if the file does not have it. */
   readonly cluster?: NodeCounts;
   /** The keys of the run's other findings, if it has any. */
@@ -122,15 +123,28 @@ export function runToFailure(
   const prepared = scenarioForSchedule(given, schedule);
   const options: RunOptions = { ...runOptionsOf(prepared, schedule), keepGoing: prepared.scenario.known.length > 0 };
   const ran = withHeadlines(runWithDetails(options, { checkpoints: { every: 1 } }));
-  const result = withUnwaivedFirst(ran.result);
+  const result = withUnwaivedFirst(withKnownWaivers(ran.result, prepared.scenario, controlsOf(options, ran)));
   return { result, failure: failureOfRun(prepared, schedule, toolVersion, { ...ran, result }) };
 }
 
 /** Moves the finding with the `preferred` key to the front, or else the first one without a waiver. */
 export function withUnwaivedFirst(result: RunResult, preferred?: FindingKey): RunResult {
-  const unwaived = unwaivedKeys(result);
-  const leading = unwaived.find((key) => isSameKey(key, preferred)) ?? unwaived[0];
-  return { ...result, findings: withKeyFirst(result.findings, leading) };
+  const unwaived = findingsToReport(result);
+  const leading = unwaived.find(({ key }) => isSameKey(key, preferred)) ?? unwaived[0];
+  return { ...result, findings: withKeyFirst(result.findings, leading?.key, leading) };
+}
+
+/** Adds the tested classes, unless the failure's own run shows that it needs no fault. */
+export function withFaults(failure: Failure, faults: AcceptedFaults | undefined): Failure {
+  if (faults === undefined || failure.faults === 'any') return failure;
+  // `checkpoints` stay the last key of the failure file.
+  const { checkpoints, ...fields } = failure;
+  return { ...fields, faults, ...(checkpoints && { checkpoints }) };
+}
+
+/** A smaller run that has only other fault classes shows another bug with this key, perhaps a known one. */
+export function hasOtherCause({ faults }: Finding, needed: Failure['faults']): boolean {
+  return typeof needed === 'object' && faults.length > 0 && !faults.some((faultClass) => needed.includes(faultClass));
 }
 
 /** Undefined if the run has no violation. */
@@ -175,7 +189,7 @@ export function failureOfRun(
     ...(services?.secretFiles.length && { secretFiles: services.secretFiles }),
     schedule,
     violation: { ...violation, waiver: null },
-    faults: acceptedFaultsOf(result.findings.filter(({ key }) => isSameKey(key, violation.key))),
+    ...(violation.faults.length === 0 && { faults: 'any' }),
     ...(otherKeys.length > 0 && { otherKeys }),
     ...(struckFaults.length > 0 && { struckFaults }),
     cluster: details.nodeCounts,

@@ -145,7 +145,8 @@ export const failureSchema = z.strictObject({
   violation: findingSchema,
   faults: z
     .union([z.literal('any'), z.array(z.enum(faultClasses)).min(1)])
-    .describe('the classes of faults under which the finding has struck; any if it needs no fault'),
+    .optional()
+    .describe('the fault classes that the finding was tested to need; any if it needs no fault'),
   otherKeys: otherKeysSchema.optional(),
   struckFaults: struckFaultsSchema.optional(),
   cluster: clusterSchema.optional(),

@@ -41,7 +41,7 @@ export const findingSchema = z.object({
   check: z.string(),
   description: z.string(),
   situation: z.string().nullable(),
-  faults: z.array(z.enum(faultClasses)).readonly().describe('the classes of faults under which it has struck'),
+  faults: z.array(z.enum(faultClasses)).readonly().describe('the fault classes that have struck before it'),
   waiver: waiverSchema.nullable(),
   causedBy: z
     .strictObject({ key: findingKeySchema, isCertain: z.boolean() })

@@ -4,11 +4,13 @@
  */
 
 import { defined } from '../base/assert.ts';
-import { isSameKey } from '../contract/finding-key.ts';
+import { type FindingKey, isSameKey } from '../contract/finding-key.ts';
 import { causesIn, timelineOf } from '../explain/causes.ts';
 import { withHeadlines } from '../explain/headline.ts';
 import { stepOf } from '../explain/trace/event-list.ts';
+import { controlsOf } from '../harness/controls.ts';
 import { type PreparedScenario, runOptionsOf, withLeadingKey } from '../harness/prepare.ts';
+import type { ControlRuns } from '../judge/control-runs.ts';
 import {
   awaitsVariations,
   countsOfVariations,
@@ -23,6 +25,7 @@ import {
   type Verdict,
   withUnexplainedDifference,
 } from '../judge/index.ts';
+import { knownWaiver } from '../judge/known.ts';
 import {
   failureReportOf,
   nodeNamerOf,
@@ -35,6 +38,7 @@ import {
   withEachKeyFirst,
 } from '../run/index.ts';
 import type { RunOptions } from '../run/options.ts';
+import type { KnownFinding } from '../scenario/index.ts';
 import type { TraceEntry, Tracer } from '../simulator/index.ts';
 import { faultName, idOf, patternOf } from '../simulator/random/index.ts';
 import { type Changes, changesSinceRecording, isCodeChanged } from './changes.ts';
@@ -65,7 +69,7 @@ export interface Replay extends Changes, Judgement {
   readonly isReproduced: boolean;
   /** Whether neither the run nor a variation has the recorded finding. */
   readonly isOtherFinding: boolean;
-  /** Whether the scenario's `known` has an entry for the recorded finding. That is no waiver here. */
+  /** Whether the scenario's `known` accepts the recorded finding, or has its key if it is gone. That is no waiver here. */
   readonly isKnown: boolean;
   readonly failure: Failure;
   /** The result of the new run. The recorded finding comes first, or else one without a waiver. */
@@ -145,7 +149,8 @@ export function replay(
       recordDecisions: failure.schedule.overrides.length > 0,
     }),
   );
-  const judged = asRecordedRun({ result, details }, failure, prepared);
+  const controls = controlsOf(options, { result, details });
+  const judged = asRecordedRun({ result, details, controls }, failure, prepared);
   const { key } = failure.violation;
   const reordered = withUnwaivedFirst(judged, key);
   const trace = traceOf(details);
@@ -173,7 +178,7 @@ export function replay(
     hasRecordedFinding: hasFinding,
     isReproduced,
     isOtherFinding: !hasFinding,
-    isKnown: prepared.scenario.known.some(({ finding }) => isSameKey(finding, key)),
+    isKnown: isKnown(prepared.scenario.known, key, result, controls),
     variations: undefined,
     failure,
     result: { ...reordered, ...causesIn(details, options, reordered) },
@@ -185,6 +190,12 @@ export function replay(
     ...changes,
     unusedDecisions: unusedDecisionsIn(options, details),
   };
+}
+
+function isKnown(known: readonly KnownFinding[], key: FindingKey, { findings }: RunResult, controls: ControlRuns) {
+  const recorded = findings.find((finding) => isSameKey(finding.key, key));
+  if (recorded !== undefined) return knownWaiver(known, recorded, controls) !== null;
+  return known.some(({ finding }) => isSameKey(finding, key));
 }
 
 /** Whether the recorded run has lost its finding after a change, so that variations must decide. */

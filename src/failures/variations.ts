@@ -29,7 +29,7 @@ export const variationCount = 8;
  * varies.
  */
 export function asRecordedRun(
-  { result, details }: Pick<ExecutedRun, 'result' | 'details'>,
+  { result, details, controls }: Pick<ExecutedRun, 'result' | 'details' | 'controls'>,
   failure: Failure,
   { scenario }: PreparedScenario,
   varied?: Failure,
@@ -51,6 +51,7 @@ export function asRecordedRun(
     otherKeys,
     shownBefore: failure.expect === 'held' ? [] : keysShownBefore(failure),
     known: scenario.known,
+    controls,
   });
   return { ...result, ...judgement };
 }
@@ -100,7 +101,7 @@ export function runVariation(
     base: { seed: variationSeed(failure, nth) },
     overrides: varied.schedule.overrides.filter(({ decision }) => isOfFault(decision)),
   };
-  const options = { ...extra, keepGoing: keepsGoing(varied, own) };
+  const options = { ...extra, keepGoing: keepsGoing(varied, own), defersControls: true };
   const ran = executePrepared(withLeadingKey(own, varied.violation), schedule, options);
   const result = asRecordedRun(ran, failure, own, varied);
   return { ...ran, result, schedule };
@@ -114,7 +115,7 @@ export function* harderRuns(
 ): Generator<VariationRun, void> {
   const [varied, own] = toVary(failure, prepared);
   const { schedule } = varied;
-  const options = { ...extra, keepGoing: keepsGoing(varied, own) };
+  const options = { ...extra, keepGoing: keepsGoing(varied, own), defersControls: true };
   const measure = (changed: PreparedScenario) => executePrepared(changed, schedule, { ...options, keepsTrace: true });
   // A finding that the old code had only in these runs excuses none in the others.
   const judged = {

@@ -48,6 +48,8 @@ export type FaultRule = FaultAction &
     readonly through?: number;
     /** Minimum number of these faults; below it the run is unknown. */
     readonly atLeast: AtLeast | undefined;
+    /** A control run injects none of these faults, and no phase waits for them. */
+    readonly isSkipped?: boolean;
   };
 
 export const faultKinds: readonly FaultKind<FaultAction>[] = records;

@@ -9,6 +9,7 @@ import type { ContractViolation, Protocol } from '../contract/index.ts';
 import { timelineOf } from '../explain/causes.ts';
 import { withHeadlines } from '../explain/headline.ts';
 import { kindOf } from '../files/read.ts';
+import type { ControlRuns } from '../judge/control-runs.ts';
 import { ProgramError, programSystem } from '../programs/index.ts';
 import {
   type FinishedRun,
@@ -22,6 +23,7 @@ import {
   type TimelineStep,
   type Trace,
 } from '../run/index.ts';
+import type { FindingPlace } from '../run/result.ts';
 import type { ComposeReader } from '../scenario/compose/merge.ts';
 import { errorAt, InputError } from '../scenario/errors.ts';
 import {
@@ -39,6 +41,7 @@ import { didYouMean } from '../values/wording.ts';
 import { rejectBrokenOpen, rejectBrokenSteps } from './broken-page.ts';
 import { registry } from './built-in-protocols.ts';
 import { readCompose } from './compose.ts';
+import { controlsOf, withKnownWaivers } from './controls.ts';
 import { binaryBuilds, builtInProtocolFingerprint, programsFingerprint } from './fingerprint.ts';
 import { chaosOf, completeProfile, profileOf, withGenerated } from './generated.ts';
 import { loadProtocol } from './load-protocol.ts';
@@ -96,6 +99,7 @@ export interface PreparedScenario extends ParsedScenario {
   readonly handlerMs?: number;
   /** The key of the finding to report first, if a run has several. */
   readonly leadingKey?: FindingKey | undefined;
+  readonly leadingPlace?: FindingPlace;
   /** Whether `chaos` generated this scenario. */
   readonly isGenerated?: true;
 }
@@ -257,9 +261,9 @@ export function scenarioForSchedule(
 /** Makes runs report the finding with this key first. A run may have several; a saved failure names one. */
 export function withLeadingKey(
   prepared: PreparedScenario,
-  finding: { readonly key?: FindingKey } = {},
+  { key, ...leadingPlace }: { readonly key?: FindingKey } & FindingPlace = {},
 ): PreparedScenario {
-  return { ...prepared, leadingKey: finding.key };
+  return { ...prepared, leadingKey: key, leadingPlace };
 }
 
 /** The short time limit of a handler. Every run with a handler that never returns takes this long. */
@@ -282,6 +286,7 @@ export function runOptionsOf(given: PreparedScenario, schedule: Schedule): RunOp
     mutant,
     schedule,
     leadingKey: prepared.leadingKey,
+    leadingPlace: prepared.leadingPlace,
   };
 }
 
@@ -340,6 +345,10 @@ export interface ExtraRunOptions
   extends Pick<RunOptions, 'tracer' | 'keepGoing' | 'onProgress' | 'onNotice' | 'onMilestone'> {
   /** Keeps the trace even if the system's runs do not. */
   readonly keepsTrace?: boolean | undefined;
+  /** Leaves out the waivers that need control runs. `knownWaiver` can add them later, with the run's `controls`. */
+  readonly defersControls?: boolean | undefined;
+  /** Called before each control run. */
+  readonly onControlRun?: (() => void) | undefined;
 }
 
 export interface ExecutedRun extends FinishedRun {
@@ -347,6 +356,8 @@ export interface ExecutedRun extends FinishedRun {
   readonly prepared: PreparedScenario;
   /** Has no timeline, and no headlines: `withHeadlines` adds them. */
   readonly result: RunResult;
+  /** Makes control runs on demand, with the same `onProgress`. */
+  readonly controls: ControlRuns;
   /** The timeline of the first finding in `result`, or in a reordered copy. Without a trace, repeats the run once. */
   timelineOf(result: RunResult): readonly TimelineStep[];
   /** Only for the first run of a plan, which must keep its trace. */
@@ -381,16 +392,19 @@ export function executePrepared(given: PreparedScenario, schedule: Schedule, ext
   // The first run of a plan has no faults.
   if (!prepared.isGenerated) rejectBrokenSteps(options, details);
   if (result.verdict !== 'held') rejectBrokenOpen(system, details, (script) => controlOptionsOf(prepared, script));
+  const wallMs = performance.now() - startedMs;
+  const controls = controlsOf(options, finished, extra.onControlRun);
   let { trace } = details;
   return {
     ...finished,
     prepared,
+    controls,
     result: {
-      ...result,
+      ...(extra.defersControls ? result : withKnownWaivers(result, prepared.scenario, controls)),
       generatedScenario: prepared.isGenerated ? prepared.data : null,
       notes: notesOf(prepared, execution),
       warnings: [...result.warnings, ...(prepared.services?.warnings ?? [])],
-      wallMs: performance.now() - startedMs,
+      wallMs,
     },
     profile: () => completeProfile(details, options),
     timelineOf(failed) {

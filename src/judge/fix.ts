@@ -4,8 +4,10 @@
  */
 import { type FindingKey, includesKey, isSameKey } from '../contract/finding-key.ts';
 import type { KnownFinding } from '../scenario/index.ts';
+import type { ControlRuns } from './control-runs.ts';
 import { allRunsPpm, questionOfUnmet, type UnmetExpectation, unmet } from './expectations.ts';
-import { doubtsOf, isHalted, judgeRun, knownWaiver, type RunFacts } from './run.ts';
+import { knownWaiver } from './known.ts';
+import { doubtsOf, isHalted, judgeRun, type RunFacts } from './run.ts';
 import { questionsOfScript } from './situation.ts';
 import { hasBecomeFrequent, type VariationCounts } from './variation-counts.ts';
 import {
@@ -38,6 +40,8 @@ export interface Recording {
   /** The keys that the code with the bug showed in any run of the file. Empty for a regression. */
   readonly shownBefore: readonly FindingKey[];
   readonly known: readonly KnownFinding[];
+  /** Without them, only an entry with `any` waives. */
+  readonly controls?: ControlRuns;
 }
 
 /** `held` means that the run shows that the recorded finding is absent, and has no new one. */
@@ -50,9 +54,9 @@ export function judgeRecordedRun(run: RunFacts, recording: Recording): Judgement
 }
 
 /** The recorded finding gets no waiver, even if it is known. */
-function waiverOf(finding: Finding, { key, known, shownBefore }: Recording): Waiver | null {
+function waiverOf(finding: Finding, { key, known, controls, shownBefore }: Recording): Waiver | null {
   if (isSameKey(finding.key, key)) return null;
-  return knownWaiver(known, finding) ?? (includesKey(shownBefore, finding.key) ? { by: 'recorded' } : null);
+  return knownWaiver(known, finding, controls) ?? (includesKey(shownBefore, finding.key) ? { by: 'recorded' } : null);
 }
 
 /**

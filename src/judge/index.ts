@@ -11,7 +11,6 @@ export {
   withUnexplainedDifference,
 } from './fix.ts';
 export {
-  acceptedFaultsOf,
   isCutShort,
   isHalted,
   judgeLog,

@@ -1,8 +1,7 @@
 /** Judges one run, and one recorded log. */
 
 import { excuses, type LedgerEntry, type MessageCounts, type Unchecked } from '../checker/index.ts';
-import { isSameKey } from '../contract/finding-key.ts';
-import { type AcceptedFaults, type Expectation, faultClasses, type KnownFinding } from '../scenario/index.ts';
+import type { Expectation, KnownFinding } from '../scenario/index.ts';
 import {
   allRunsPpm,
   missingFinding,
@@ -11,6 +10,7 @@ import {
   questionOfUnmet,
   type UnmetExpectation,
 } from './expectations.ts';
+import { knownWaiver } from './known.ts';
 import { questionsOfScript, type SituationFacts } from './situation.ts';
 import { type Finding, type Judgement, merge, type OpenQuestion, type Waiver, waive } from './verdict.ts';
 
@@ -45,7 +45,7 @@ export function nameOfKind(kind: string): string {
   return kind === 'contract/threw' ? 'crashed' : kind.replace(/^.*\//, '');
 }
 
-/** `expect` and `known` are the scenario's waivers. */
+/** `expect` and `known` are the scenario's waivers. An entry with fault classes needs control runs, which follow. */
 export function judgeRun(run: RunFacts, expect: Expectation, known: readonly KnownFinding[] = []): Judgement {
   const expected = expect.kind === 'violated' ? expect.names : [];
   const findings = run.findings.map((finding) => ({ ...finding, waiver: null }));
@@ -65,30 +65,6 @@ export function judgeRun(run: RunFacts, expect: Expectation, known: readonly Kno
 /** `expected` names kinds of findings, such as `lost`, and properties, such as `persisted`. */
 function expectedWaiver(expected: readonly string[], { kind, property }: Finding): Waiver | null {
   return expected.some((name) => name === kind || name === property) ? { by: 'expect' } : null;
-}
-
-/** An entry accepts a finding with its key, if the finding has struck under one of its classes of faults. */
-export function knownWaiver(known: readonly KnownFinding[], { key, faults }: Finding): Waiver | null {
-  const acceptsFaults = ({ faults: accepted }: KnownFinding) =>
-    accepted === 'any' || faults.some((faultClass) => accepted.includes(faultClass));
-  const entry = known.findIndex((each) => isSameKey(each.finding, key) && acceptsFaults(each));
-  return entry < 0 ? null : { by: 'known', entry };
-}
-
-const classesFromMildest = ['clocks', ...faultClasses.filter((faultClass) => faultClass !== 'clocks')] as const;
-
-/**
- * The `faults` of an entry that accepts all these findings. A finding under several classes adds a class only if no
- * other finding has one of them, and then the harshest.
- */
-export function acceptedFaultsOf(findings: readonly Pick<Finding, 'faults'>[]): AcceptedFaults {
-  const accepted = new Set<string>();
-  for (const { faults } of findings.toSorted((one, other) => one.faults.length - other.faults.length)) {
-    const harshest = classesFromMildest.findLast((faultClass) => faults.includes(faultClass));
-    if (harshest === undefined) return 'any';
-    if (!faults.some((faultClass) => accepted.has(faultClass))) accepted.add(harshest);
-  }
-  return faultClasses.filter((faultClass) => accepted.has(faultClass));
 }
 
 /** The questions that may hide a finding. A waiver answers none of them. */

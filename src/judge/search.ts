@@ -99,6 +99,8 @@ export const incomplete: OpenQuestion = {
 };
 
 export interface ExhaustiveFacts {
+  /** The findings that `known` accepts. */
+  readonly waived?: Judgement['findings'];
   /** The run of each failure. */
   readonly failures: readonly Judgement[];
   readonly expect: Expectation;
@@ -120,5 +122,5 @@ export function judgeExhaustiveSearch(search: ExhaustiveFacts): Judgement {
   if (failures.length === 0 && search.isAgreementUntested) questions.push(untestedAgreement);
   if (failures.length === 0 && expect.kind === 'violated') questions.push(missingFinding(expect.names));
   // These runs have only their deviations, and none of the faults that the scenario expects.
-  return merge({ findings: failures.flatMap(({ findings }) => findings), questions });
+  return merge({ findings: [...failures.flatMap(({ findings }) => findings), ...(search.waived ?? [])], questions });
 }

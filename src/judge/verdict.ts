@@ -18,7 +18,10 @@ export type Waiver = { readonly by: 'expect' | 'recorded' } | { readonly by: 'kn
 export interface Finding extends Violation {
   /** The situation that it belongs to. Null outside of situations. */
   readonly situation: string | null;
-  /** The classes of faults under which it has struck. Empty only if no fault came before it. */
+  /**
+   * The fault classes that could be its cause: all that struck before the last of its messages showed it. Empty if it
+   * showed before any fault.
+   */
   readonly faults: readonly FaultClass[];
   /** For the kind `not-delivered`: the name of the client that lacks the message. */
   readonly missedBy?: string | undefined;

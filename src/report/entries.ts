@@ -95,8 +95,18 @@ function detailLines(found: FoundFailure, known: readonly KnownEntry[], options:
     ...(counterexample === undefined ? [] : neededLines(failureTitle(found.report), counterexample)),
     ...onlyAloneLines(found),
     ...(unwritten.has(name) ? [] : [fileLine]),
+    ...furtherFileLines(found, options),
     ...screensLines(found, options).map((line) => `screens: ${line}`),
   ];
+}
+
+function furtherFileLines({ furtherFiles }: FoundFailure, { out, unwritten }: EntryOptions): string[] {
+  return furtherFiles
+    .filter(({ name }) => !unwritten.has(name))
+    .map(({ name, causeKey, needs = [] }) => {
+      const faults = needs === 'any' ? 'without a fault' : `under ${needs.join(' with ')}`;
+      return `${causeKey ? 'a likely consequence' : faults}: ${pathInFolder(out, name)}`;
+    });
 }
 
 function onlyAloneLines({ onlyAlone, testCase, planned, seed }: FoundFailure): string[] {
@@ -111,6 +121,7 @@ function onlyAloneLines({ onlyAlone, testCase, planned, seed }: FoundFailure): s
 /** `in 12 situations and 3 random runs, under crashes, power-loss` */
 export function struckText(found: FoundFailure): string {
   const { faults } = found;
+  if (faults === null) return extentText(found, found.testCase);
   const cause = faults === 'any' ? 'and needs no fault' : `under ${faults.join(', ')}`;
   return `${extentText(found, found.testCase)}, ${cause}`;
 }

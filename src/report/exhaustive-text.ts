@@ -75,7 +75,7 @@ export function exhaustiveJson(
         ...testCase,
         number: index + 1,
         key,
-        faults: failure.faults,
+        faults: failure.faults ?? null,
         description,
         // The run has no seed: every random choice has its default value, except the deviations.
         seed: 'defaults',
@@ -85,6 +85,7 @@ export function exhaustiveJson(
         needsOthers: false,
         onlyAlone: [],
         file,
+        furtherFiles: [],
         counterexample: counterexampleJson(failure.counterexample),
       };
     }),

@@ -73,7 +73,7 @@ const failureSchema = z.strictObject({
   ...scenarioFields,
   number: countSchema.describe('from 1 in each scenario; 0 for an allowed exit'),
   key: findingKeySchema,
-  faults: acceptedFaultsSchema.describe('the classes under which it has struck; any if it needs no fault'),
+  faults: acceptedFaultsSchema.nullable().describe('the fault classes that it needs; any if none; null if not tested'),
   description: z.string(),
   seed: z.string().describe('the seed of the failure file'),
   planned: plannedSchema,
@@ -81,6 +81,7 @@ const failureSchema = z.strictObject({
   needsOthers: z.boolean().describe('its situation does not show it if it runs alone'),
   onlyAlone: z.array(findingKeySchema).readonly().describe('keys that only that run has shown'),
   file: z.string().nullable().describe('failure file; null if the seed did not fail again'),
+  furtherFiles: z.array(z.string()).describe('failure files for further fault classes, and for likely consequences'),
   counterexample: z
     .strictObject({
       elements: z.array(

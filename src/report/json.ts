@@ -178,6 +178,7 @@ function failureJson(
     needsOthers,
     onlyAlone,
     file,
+    furtherFiles,
   }: FoundFailure,
   { out, unwritten }: ReportContext,
 ): NonNullable<Report['failures']>[number] {
@@ -196,6 +197,7 @@ function failureJson(
     needsOthers,
     onlyAlone,
     file: unwritten?.has(file.name) ? null : pathInFolder(out, file.name),
+    furtherFiles: furtherFiles.flatMap(({ name }) => (unwritten?.has(name) ? [] : pathInFolder(out, name))),
     counterexample: counterexampleJson(file.recorded.failure.counterexample),
   };
 }

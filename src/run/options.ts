@@ -6,7 +6,7 @@ import type { Scenario } from '../scenario/index.ts';
 import type { CheckpointOptions, Diagnosis, Simulator, SystemUnderTest, Tracer } from '../simulator/index.ts';
 import type { Schedule } from '../simulator/random/index.ts';
 import type { Milestone } from './milestones.ts';
-import type { Stuck } from './result.ts';
+import type { FindingPlace, Stuck } from './result.ts';
 
 /** How far a run has come. */
 export interface Progress {
@@ -37,6 +37,8 @@ export interface RunOptions {
   readonly onMilestone?: ((milestone: Milestone) => void) | undefined;
   /** A finding with this key comes first. An allowed exit with this key counts as a finding. */
   readonly leadingKey?: FindingKey | undefined;
+  /** Chooses among several findings with that key. */
+  readonly leadingPlace?: FindingPlace | undefined;
   /** False makes the checker store each delivery by itself. The result is the same. */
   readonly compressesDeliveries?: boolean;
 }

@@ -69,9 +69,17 @@ export type FailureReport = Pick<
   | 'faults'
 >;
 
-/** Moves the first finding with this key to the front. */
-export function withKeyFirst(findings: readonly Finding[], key: FindingKey | undefined): readonly Finding[] {
-  const leading = findings.find((finding) => isSameKey(finding.key, key) && !finding.causedBy?.isCertain);
+export type FindingPlace = Partial<Pick<Finding, 'situation' | 'event'>>;
+
+/** Moves a finding with this key to the front: the one at `place`, or else the first. */
+export function withKeyFirst(
+  findings: readonly Finding[],
+  key: FindingKey | undefined,
+  place: FindingPlace = {},
+): readonly Finding[] {
+  const own = findings.filter((finding) => isSameKey(finding.key, key) && !finding.causedBy?.isCertain);
+  const inSituation = own.filter(({ situation }) => situation === place.situation);
+  const leading = inSituation.find(({ event }) => event === place.event) ?? inSituation[0] ?? own[0];
   return leading === undefined ? findings : [leading, ...findings.filter((other) => other !== leading)];
 }
 

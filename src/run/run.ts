@@ -103,7 +103,9 @@ function resultOf(options: RunOptions, execution: Execution, allowedExits: reado
     isPersistenceUntestable: persistence === 'untestable' && !isExplained,
   });
   const facts = {
-    findings: withKeyFirst(findings, options.leadingKey).map((each) => withMissedBy(each, execution)),
+    findings: withKeyFirst(findings, options.leadingKey, options.leadingPlace).map((each) =>
+      withMissedBy(each, execution),
+    ),
     counts,
     audit,
     limit: limitReached(execution),

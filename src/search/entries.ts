@@ -1,10 +1,9 @@
 /** The entries of a report: one for each key without a waiver, and one for each entry of `known`. */
 import { type FindingKey, includesKey, isSameKey } from '../contract/finding-key.ts';
-import type { Failure } from '../failures/failure.ts';
-import { acceptedFaultsOf, type Finding, isUnwaived, type Judgement } from '../judge/index.ts';
+import { type Finding, isUnwaived, type Judgement } from '../judge/index.ts';
 import { auditCrashName, type FailureReport, labelOfRun } from '../run/index.ts';
 import type { AcceptedFaults, KnownFinding } from '../scenario/index.ts';
-import type { ExplorationResults, RecordedFailure, TestCase } from './results.ts';
+import type { ExplorationResults, FilePurpose, RecordedFailure, TestCase } from './results.ts';
 
 /** Where the findings of an entry have struck. */
 export interface Extent {
@@ -20,8 +19,8 @@ export interface FoundFailure extends Extent {
   /** From 1 in each test case, in the order of the search. 0 for an allowed exit. */
   readonly number: number;
   readonly key: FindingKey;
-  /** The classes under which it has struck. `any` if it needs no fault. */
-  readonly faults: AcceptedFaults;
+  /** The fault classes that its findings need. `any` if one needs no fault. Null if none was tested. */
+  readonly faults: AcceptedFaults | null;
   /** Of the finding in the file. */
   readonly description: string;
   /** With its timeline; after shrinking, that of the shrunk run. */
@@ -33,6 +32,8 @@ export interface FoundFailure extends Extent {
   /** Keys that only that run has shown. They have no entries, because the run is no part of the results. */
   readonly onlyAlone: readonly FindingKey[];
   readonly file: { readonly name: string; readonly recorded: RecordedFailure };
+  /** For further fault classes, and for likely consequences. They are not shrunk. */
+  readonly furtherFiles: readonly (FilePurpose & { readonly name: string })[];
 }
 
 export interface KnownEntry extends KnownFinding, Extent {
@@ -78,15 +79,6 @@ export function factsOfRunAlone(
 
 export function isNewWith(key: FindingKey): (finding: Finding) => boolean {
   return (finding) => isSameKey(finding.key, key) && isUnwaived(finding) && !finding.causedBy?.isCertain;
-}
-
-/** The failure with the classes of faults of all runs. Its own run, alone or shrunk, may show that it needs none. */
-export function withFaultsOfSearch({ failure, testCase }: RecordedFailure, { runs }: Searched): Failure {
-  const findings = runs
-    .filter((ran) => ran.testCase === testCase)
-    .flatMap(({ result }) => result.findings.filter(isNewWith(failure.violation.key)));
-  const keepsOwn = failure.faults === 'any' || findings.length === 0;
-  return keepsOwn ? failure : { ...failure, faults: acceptedFaultsOf(findings) };
 }
 
 export function knownEntriesOf(results: ExplorationResults, testCase: TestCase): readonly KnownEntry[] {

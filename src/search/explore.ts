@@ -53,6 +53,7 @@ export const defaultOptions = {
   shard: undefined,
   selfCheckPpm: 20_000,
   stopOnFirst: false,
+  testsFaults: true,
   buildsTimelines: false,
   shrinkRuns: 2_000,
   workers: 0,

@@ -8,6 +8,7 @@ import type { PreparedScenario } from '../harness/prepare.ts';
 import type { Judgement } from '../judge/index.ts';
 import type { RunIdentity, RunResult, RunUsage, SelfCheck, Stuck } from '../run/index.ts';
 import type { Expectation, KnownFinding, ScenarioError } from '../scenario/index.ts';
+import type { AcceptedFaults } from '../scenario/known.ts';
 import type { RunCost } from '../simulator/index.ts';
 import type { TestedCode } from './tested-code.ts';
 
@@ -117,8 +118,18 @@ export interface PlanResults {
   readonly jobCount: number | undefined;
 }
 
+/** What a failure file stands for. Shrinking does not change it, so that all shards keep the same files. */
+export interface FilePurpose {
+  readonly key: FindingKey;
+  /** The fault classes that the finding needs. Undefined if they were not tested. */
+  readonly needs?: AcceptedFaults;
+  /** For a likely consequence: the key of the entry that lists its file. */
+  readonly causeKey?: FindingKey;
+}
+
 /** A failure with its report, which has a timeline. Shrinking replaces the failure, and at its end the report. */
 export interface RecordedFailure extends ExplainedFailure, JobId {
+  readonly purpose: FilePurpose;
   readonly seed: string;
   /** The situations of the plan in its run. The one that has failed comes first. */
   readonly planned: readonly string[];
@@ -154,7 +165,7 @@ export interface ExplorationResults {
   readonly runsCutOff: readonly RunWithoutResult[];
   /** The number of jobs that `--seeds` asks for, and that `--for` left no time to start. */
   readonly runsNotStarted: number;
-  /** The first failure of each key, in order of test case and seed index. */
+  /** The failures that have files, in order of test case and seed index. */
   readonly recorded: readonly RecordedFailure[];
   readonly errors: readonly ScenarioError[];
   /** The indexes of the test cases whose runs one of the `errors` has ended. */

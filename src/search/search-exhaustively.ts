@@ -10,7 +10,7 @@
  */
 
 import { defined } from '../base/assert.ts';
-import { itemAt } from '../base/lists.ts';
+import { getOrCreate } from '../base/maps.ts';
 import { describeKey } from '../checker/index.ts';
 import { idOfKey, isSameKey } from '../contract/finding-key.ts';
 import { type CounterexampleElement, type Failure, failureOf } from '../failures/failure.ts';
@@ -19,6 +19,7 @@ import { elementOf, elementOfFault } from '../failures/shrink/elements.ts';
 import { recordRun } from '../failures/shrink/trials.ts';
 import type { Deadline } from '../harness/deadline.ts';
 import { executePrepared, type PreparedScenario, runOptionsOf } from '../harness/prepare.ts';
+import type { Finding } from '../judge/index.ts';
 import { firstKeyOf, runUnjudged } from '../run/index.ts';
 import { formatDuration } from '../scenario/index.ts';
 import type { TraceEntry } from '../simulator/index.ts';
@@ -77,6 +78,8 @@ export interface SearchResult {
   readonly isAgreementUntested: boolean;
   /** For each key, a failure with the fewest deviations, and its scenario. */
   readonly found: readonly { readonly failure: Failure; readonly prepared: PreparedScenario }[];
+  /** For each key that `known` accepts, its first finding. */
+  readonly waived: readonly Finding[];
   /** For each branch whose worker died, the reason. */
   readonly workerDeaths: readonly string[];
 }
@@ -147,6 +150,7 @@ export async function searchExhaustively(prepared: PreparedScenario, options: Se
     deliversNothing,
     isAgreementUntested,
     found,
+    waived: [...counts.waived.values()],
     workerDeaths,
   };
 }
@@ -158,6 +162,7 @@ class SearchCounts {
   runsAtLimit = 0;
   /** By key, the deviations of the first run that failed. */
   readonly failing = new Map<string, readonly Deviation[]>();
+  readonly waived = new Map<string, Finding>();
   /** Why workers died. */
   readonly workerDeaths: string[] = [];
   readonly #states = new Set<number>();
@@ -173,11 +178,12 @@ class SearchCounts {
   }
 
   /** An expansion is the result of all runs that extend one branch. */
-  add({ runs, events, runsAtLimit, states, failing }: Expansion): void {
+  add({ runs, events, runsAtLimit, states, failing, waived }: Expansion): void {
     this.runs.push((this.runs.pop() ?? 0) + runs);
     this.events += events;
     this.runsAtLimit += runsAtLimit;
     for (const state of states) if (this.#states.size < maxStates) this.#states.add(state);
+    for (const finding of waived) getOrCreate(this.waived, idOfKey(finding.key), () => finding);
     for (const { key, deviations } of failing) {
       if (!this.failing.has(idOfKey(key))) this.failing.set(idOfKey(key), deviations);
     }

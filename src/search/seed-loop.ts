@@ -7,14 +7,22 @@
 import { defined } from '../base/assert.ts';
 import { getOrCreate } from '../base/maps.ts';
 import type { Profile } from '../chaos/index.ts';
-import type { FindingKey } from '../contract/finding-key.ts';
-import type { ExplainedFailure } from '../failures/failure.ts';
+import { hasOtherCause, withFaults } from '../failures/failure.ts';
 import type { Deadline } from '../harness/deadline.ts';
 import { unwaivedKeys } from '../judge/index.ts';
 import type { RunResult } from '../run/index.ts';
 import { formatDuration, type ScenarioError } from '../scenario/index.ts';
+import { failuresToKeep } from './fault-files.ts';
 import { firstFailures, isFinding, keyOfFailure, numberOf } from './first-failures.ts';
-import type { JobId, PlannedRun, RecordedFailure, RunRecord, RunWithoutResult, TestCase } from './results.ts';
+import type {
+  FilePurpose,
+  JobId,
+  PlannedRun,
+  RecordedFailure,
+  RunRecord,
+  RunWithoutResult,
+  TestCase,
+} from './results.ts';
 import type { Pool } from './workers/pool.ts';
 import type { RanReply, RunRequest, SeedReply } from './workers/seed-tasks.ts';
 import type { TaskResult } from './workers/tasks.ts';
@@ -44,6 +52,8 @@ export interface SeedLoopOptions {
   /** The fraction of runs to repeat and compare, in parts per million. Any fraction above 0 includes the first run. */
   readonly selfCheckPpm: number;
   readonly stopOnFirst: boolean;
+  /** Whether control runs test which fault classes each new finding needs. */
+  readonly testsFaults: boolean;
   /** Whether every run keeps its trace, and every failed result gets its timeline. Regressions always do. */
   readonly buildsTimelines: boolean;
   /** The longest real time for one run. Default: that of the system under test. */
@@ -99,7 +109,7 @@ export class SeedLoop {
   readonly #setupErrorJobs = new Map<number, number>();
   /** The first result of each test case. */
   readonly #firstResults = new Map<number, RunResult>();
-  /** The first failure of each key so far. */
+  /** The failures so far that get files. */
   #recorded: readonly RecordedFailure[] = [];
   /** The place of the latest shown failure in the order of jobs. */
   #lastShown = -1;
@@ -146,7 +156,7 @@ export class SeedLoop {
   }
 
   get shown(): readonly RecordedFailure[] {
-    return this.recorded.filter(isFinding);
+    return firstFailures(this.recorded).filter(isFinding);
   }
 
   /** Leaves out the jobs after the first failure if that ended the loop. */
@@ -172,9 +182,9 @@ export class SeedLoop {
     });
   }
 
-  /** Replaces the failure of the same key with a smaller one. */
+  /** Replaces the failure of the same purpose with a smaller one. */
   replace(smaller: RecordedFailure): void {
-    this.#recorded = this.#recorded.map((known) => (keyOfFailure(known) === keyOfFailure(smaller) ? smaller : known));
+    this.#recorded = this.#recorded.map((known) => (known.purpose === smaller.purpose ? smaller : known));
     this.#options.listener.onFailure?.(smaller, this.#testCaseAt(smaller.testCase));
   }
 
@@ -215,10 +225,10 @@ export class SeedLoop {
     };
   }
 
-  async #perform(worker: number, request: RunRequest, seenKeys: readonly FindingKey[]) {
+  async #perform(worker: number, request: RunRequest, seen: readonly FilePurpose[], testsFaults: boolean) {
     const explored = this.#testCaseAt(request.testCase);
     const { toolVersion, buildsTimelines: buildsTimeline, listener } = this.#options;
-    const recording = { toolVersion, seenKeys };
+    const recording = { toolVersion, seen, testsFaults };
     const timeoutMs = this.#timeoutMsOf(request);
     const reportsMilestones = explored.hasPrograms && this.#isFirstRun(request);
     listener.onRunStart?.(request, explored);
@@ -250,7 +260,8 @@ export class SeedLoop {
     const reply = await this.#perform(
       worker,
       request,
-      earlier.map(({ failure }) => failure.violation.key),
+      earlier.map(({ purpose }) => purpose),
+      this.#options.testsFaults,
     );
     const withoutResult = this.#runsWithoutResult.length;
     if (reply.kind === 'ran') return this.#addRun(job, request, reply);
@@ -285,10 +296,10 @@ export class SeedLoop {
     return { request, result, profile: reply.profile };
   }
 
-  /** Ignores the failure if an earlier job has one with its key. */
+  /** Ignores the failure if an earlier job has one for its purpose. */
   #addFailure(job: Job, found: RecordedFailure): void {
-    this.#recorded = firstFailures([...this.#recorded, found]);
-    if (!this.#recorded.includes(found)) return;
+    this.#recorded = failuresToKeep([...this.#recorded, found]);
+    if (!firstFailures(this.#recorded).includes(found)) return;
     this.#jobsOfFailures.set(found, job);
     this.#options.listener.onFailure?.(found, this.#testCaseAt(found.testCase));
   }
@@ -329,13 +340,17 @@ export class SeedLoop {
     if (ofJob === undefined || ofJob.deadline.hasPassed) return found;
     const request = { ...ofJob, seed: found.seed };
     const key = `${found.testCase} ${situation}`;
-    const reply = replies.get(key) ?? (await this.#perform(worker, request, []));
+    const reply = replies.get(key) ?? (await this.#perform(worker, request, [], false));
     replies.set(key, reply);
     if (reply.kind === 'bug') this.bug = reply;
     if (reply.kind !== 'ran') return found;
     const alone = reply.failures.map((each) => recordOf(each, request));
-    const smaller = alone.find((each) => keyOfFailure(each) === keyOfFailure(found)) ?? found;
-    return { ...smaller, keysAlone: unwaivedKeys(reply.result) };
+    const smaller = alone.find((each) => keyOfFailure(each) === keyOfFailure(found));
+    const keysAlone = unwaivedKeys(reply.result);
+    const { purpose } = found;
+    if (smaller === undefined || hasOtherCause(smaller.failure.violation, purpose.needs))
+      return { ...found, keysAlone };
+    return { ...smaller, failure: withFaults(smaller.failure, purpose.needs), purpose, keysAlone };
   }
 
   async #selfCheck(worker: number, ran: RunRecord, deadline: Deadline): Promise<void> {
@@ -391,7 +406,7 @@ export class SeedLoop {
   }
 }
 
-function recordOf(found: ExplainedFailure, request: RunRequest): RecordedFailure {
+function recordOf(found: RanReply['failures'][number], request: RunRequest): RecordedFailure {
   const { testCase, jobIndex, seed, planned = [] } = request;
   const situation = found.report.findings[0]?.situation;
   const failedFirst = planned.toSorted((one, other) => Number(other === situation) - Number(one === situation));

@@ -12,7 +12,7 @@ import { failureText, readFailure } from '../failures/file.ts';
 import { FileError } from '../files/file-error.ts';
 import { errorAt, InputError } from '../scenario/errors.ts';
 import type { ScenarioError } from '../scenario/index.ts';
-import { firstFailures } from './first-failures.ts';
+import { failuresToKeep } from './fault-files.ts';
 import type {
   ExplorationResults,
   JobId,
@@ -114,7 +114,7 @@ function joinResults(
     runsWithoutResult: onceEach(all.map(({ runsWithoutResult }) => runsWithoutResult)).sort(byTestCaseAndSeed),
     runsCutOff: all.flatMap(({ runsCutOff }) => runsCutOff).sort(byTestCaseAndSeed),
     runsNotStarted: all.reduce((total, { runsNotStarted }) => total + runsNotStarted, 0),
-    recorded: firstFailures(all.flatMap(({ recorded }) => recorded)),
+    recorded: failuresToKeep(all.flatMap(({ recorded }) => recorded)),
     errors: [...errors.values()],
     testCasesEndedByError: [...new Set(all.flatMap(({ testCasesEndedByError }) => testCasesEndedByError))],
     bug: all.find(({ bug }) => bug !== undefined)?.bug,
@@ -239,6 +239,9 @@ function frameSchema(testCases: number) {
   const job = z.object({ testCase, jobIndex: count });
   const named = z.object({ name: z.string() });
   const timeline = z.array(z.object({ atUs: z.number(), text: z.string() }));
+  const key = z.object({ check: z.string() });
+  const needs = z.union([z.literal('any'), z.array(z.string())]);
+  const purpose = z.object({ key, needs: needs.optional(), causeKey: key.optional() });
   const texts = z.record(z.string(), z.string());
   const code = z.object({ fingerprint: z.string(), binaries: texts, files: texts, folders: texts });
   const shard = z.object({ index: count.min(1), of: count.max(maxShards) }).refine(({ index, of }) => index <= of);
@@ -255,7 +258,7 @@ function frameSchema(testCases: number) {
       runsWithoutResult: z.array(job),
       runsCutOff: z.array(job),
       runsNotStarted: count,
-      recorded: z.array(job.extend({ failure: z.object({}), report: z.object({ timeline }) })),
+      recorded: z.array(job.extend({ failure: z.object({}), purpose, report: z.object({ timeline }) })),
       errors: z.array(z.object({ file: z.string(), message: z.string(), screenshot: z.never().optional() })),
       testCasesEndedByError: z.array(testCase),
       bug: z.object({ message: z.string(), stack: z.string() }).optional(),

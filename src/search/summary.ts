@@ -24,19 +24,15 @@ import {
   withQuestions,
 } from '../judge/index.ts';
 import { type Batch, batchOf, labelOfRun, nameOfRun } from '../run/index.ts';
-import {
-  extentOf,
-  type FoundFailure,
-  factsOfRunAlone,
-  isNewWith,
-  type KnownEntry,
-  knownEntriesOf,
-  withFaultsOfSearch,
-} from './entries.ts';
-import { isFinding, keyOfFailure, numberOf } from './first-failures.ts';
+import { distinctClasses } from '../scenario/control.ts';
+import { joinFaults } from '../scenario/known.ts';
+import { extentOf, type FoundFailure, factsOfRunAlone, isNewWith, type KnownEntry, knownEntriesOf } from './entries.ts';
+import { furtherFailuresOf } from './fault-files.ts';
+import { firstFailures, isFinding, keyOfFailure, numberOf } from './first-failures.ts';
 import { type PlanTable, planTableOf } from './plan-table.ts';
 import type {
   ExplorationResults,
+  FilePurpose,
   PlanResults,
   RecordedFailure,
   RunRecord,
@@ -129,7 +125,7 @@ function selectedResultsOf({ entries, outcomes, selection }: PlanResults, { runs
 /** Each finding of each run has a waiver, or else fails the search and has a failure file of its key. */
 function assertEachFindingIsReported({ testCases, runs, recorded }: ExplorationResults, search: Judgement): void {
   const reported = distinctKeys(search.findings.filter(isUnwaived));
-  const files = new Set(recorded.map(keyOfFailure));
+  const files = new Set(firstFailures(recorded).map(keyOfFailure));
   for (const ran of runs) {
     const { testCase, result } = ran;
     // A regression is a failure file itself, and the findings of a mutant share one.
@@ -178,7 +174,9 @@ function batchOfRecords(testCase: TestCase, records: readonly RunRecord[], isPar
 }
 
 export function savedFileNames({ failures, allowedExits }: ExplorationSummary): readonly string[] {
-  return [...failures, ...allowedExits].map(({ file }) => file.name);
+  return [...failures, ...allowedExits]
+    .flatMap(({ file, furtherFiles }) => [file, ...furtherFiles])
+    .map(({ name }) => name);
 }
 
 /** The name of the failure file. */
@@ -189,16 +187,33 @@ export function recordedFileName(
   return failureFileName(failure, { protocol, inputHash });
 }
 
+function furtherFileName({ failure, purpose }: RecordedFailure, { protocol, inputHash }: TestCase): string {
+  const { causeKey, needs = [] } = purpose;
+  const words = [...(causeKey ? ['consequence'] : []), ...(needs === 'any' ? ['no-fault'] : needs)];
+  return failureFileName(failure, { protocol, inputHash, run: words.join('-') });
+}
+
+function faultsOfEntry({ faults = [] }: Failure, further: readonly FilePurpose[]): FoundFailure['faults'] {
+  const own = further.filter(({ causeKey }) => causeKey === undefined);
+  const all = own.map(({ needs = [] }) => needs).reduce(joinFaults, faults);
+  if (all === 'any') return all;
+  return all.length === 0 ? null : distinctClasses(all);
+}
+
 function failuresOf(results: ExplorationResults, save: SaveFailure): readonly FoundFailure[] {
-  return results.recorded.map((first) => {
-    const recorded = { ...first, failure: withFaultsOfSearch(first, results) };
-    const { failure, report, seed, planned } = recorded;
+  return firstFailures(results.recorded).map((first) => {
+    const { failure, report, seed, planned } = first;
     const { key, description } = failure.violation;
     const testCase = defined(results.testCases[first.testCase], 'the test case of a failure');
     const extent = { ...extentOf(results, first.testCase, isNewWith(key)), ...factsOfRunAlone(first, results) };
-    const file = { name: save(recordedFileName(recorded, testCase), failure), recorded };
+    const file = { name: save(recordedFileName(first, testCase), failure), recorded: first };
+    const furtherFiles = furtherFailuresOf(first, results.recorded).map((further) => ({
+      ...further.purpose,
+      name: save(furtherFileName(further, testCase), further.failure),
+    }));
+    const faults = faultsOfEntry(failure, furtherFiles);
     const number = numberOf(first, results.recorded);
-    return { testCase, number, key, faults: failure.faults, ...extent, description, report, seed, planned, file };
+    return { testCase, number, key, faults, ...extent, description, report, seed, planned, file, furtherFiles };
   });
 }
 

@@ -4,8 +4,14 @@ import { resolve } from 'node:path';
 import { type RunResult, type ScenarioData, simulate } from '../../src/api/index.ts';
 import { prepareScenario } from '../../src/api/inputs.ts';
 import { Deadline } from '../../src/harness/deadline.ts';
+import { withGenerated } from '../../src/harness/generated.ts';
+import { executePrepared, type PreparedScenario } from '../../src/harness/prepare.ts';
+import type { ControlRuns } from '../../src/judge/control-runs.ts';
+import type { Finding } from '../../src/judge/index.ts';
+import { neededFaults } from '../../src/judge/known.ts';
 import { nameOfRun } from '../../src/run/index.ts';
 import { defaultOptions, explore } from '../../src/search/explore.ts';
+import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import type { Bug } from './catalogue.ts';
 
 export interface Find {
@@ -39,7 +45,7 @@ export async function search(bug: Bug, firstSeed: number, maxSeconds: number): P
   const examine = (run: RunResult) => {
     const seconds = usedSeconds() - startSeconds;
     if (find !== undefined || seconds > maxSeconds || kindsOf(run).length === 0) return;
-    const found = findingsOf(bug, run);
+    const found = findingsOf(bug, run, prepared);
     startSeconds = usedSeconds() - seconds;
     if (found.length === 0) return log(`${nameOfRun(run)} is ${kindsOf(run).join(', ')}, with another cause`);
     log(`${found.join(', ')} after ${seconds.toFixed(1)} s, in ${nameOfRun(run)}`);
@@ -58,6 +64,7 @@ export async function search(bug: Bug, firstSeed: number, maxSeconds: number): P
     seeds: undefined,
     firstSeed,
     shrinkRuns: 0,
+    testsFaults: false,
     selfCheckPpm: 0,
     deadline,
     listener,
@@ -72,14 +79,23 @@ export async function search(bug: Bug, firstSeed: number, maxSeconds: number): P
 }
 
 /** The findings that the bug can cause, and that go away with its fix. */
-function findingsOf(bug: Bug, run: RunResult): readonly string[] {
+function findingsOf(bug: Bug, run: RunResult, prepared: PreparedScenario): readonly string[] {
   const { kinds, only, needs, fixed } = bug;
-  const fitsFaults = ({ faults }: RunResult['findings'][number]) => {
+  let controls: ControlRuns | undefined;
+  const fitsFaults = (finding: Finding) => {
+    if (only === undefined && needs === undefined) return true;
+    controls ??= executePrepared(
+      withGenerated(prepared, { data: run.generatedScenario! }),
+      scheduleOfSeed(run.seed),
+    ).controls;
+    const needed = neededFaults(finding, controls);
+    if (needed === undefined) return false;
+    const faults = needed === 'any' ? [] : needed;
     const hasOnlyThose = only === undefined || faults.every((name) => only.includes(name));
     return hasOnlyThose && (needs === undefined || faults.some((name) => needs.includes(name)));
   };
-  const fitting = kindsOf({ findings: run.findings.filter(fitsFaults) });
-  const possible = fitting.filter((kind) => kinds?.some((each) => each === kind) ?? true);
+  const ofKinds = run.findings.filter(({ kind }) => kinds?.some((each) => each === kind) ?? true);
+  const possible = kindsOf({ findings: ofKinds.filter(fitsFaults) });
   if (fixed === undefined || possible.length === 0) return possible;
   const remaining = kindsWith(folderOf(bug), fixed, run.generatedScenario!, run.seed);
   return possible.filter((kind) => !remaining.includes(kind));

@@ -100,6 +100,7 @@ export function recordedAt(ran: RunRecord, acts?: readonly string[]): RecordedFa
     seed: result.seed,
     planned: result.planned,
     report: result,
+    purpose: { key, needs: faults.length === 0 ? 'any' : faults },
     failure: {
       format: 5,
       toolVersion: 'tutti 0.1.0',

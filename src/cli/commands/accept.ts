@@ -5,6 +5,7 @@ import { escapeControls } from '../../base/escape.ts';
 import { itemAt } from '../../base/lists.ts';
 import type { Failure } from '../../failures/failure.ts';
 import { findScenarioFile, readFailure } from '../../failures/file.ts';
+import { withLocks } from '../../files/lock.ts';
 import { readText } from '../../files/read.ts';
 import { requireWritable, writeAtomically } from '../../files/write.ts';
 import { isProtocolModule } from '../../harness/own-protocol.ts';
@@ -12,52 +13,71 @@ import { isUsersFile, trustProjectAround } from '../../harness/trust.ts';
 import { ExitCode } from '../../judge/exit-codes.ts';
 import { isAllowedExit } from '../../run/allowed-exits.ts';
 import { InputError } from '../../scenario/errors.ts';
+import type { KnownFinding } from '../../scenario/index.ts';
+import { faultsToAccept } from '../accepted-faults.ts';
 import { type AddedKnown, addKnown, entryLines } from '../add-known.ts';
-import { defineCommand, type OptionValues } from '../options.ts';
+import { defineCommand, type OptionValues, setOption } from '../options.ts';
 import type { Terminal } from '../terminal.ts';
 
 const acceptOptions = {
   reason: { value: 'text', help: 'why the findings are acceptable, or their ticket (required)' },
+  set: { ...setOption, help: 'the --set of the search, if the findings need it (repeatable)' },
 } as const;
 
 export const acceptCommand = defineCommand({
   arguments: [{ syntax: '<files...>', help: 'failure files of bugs that you live with' }],
   options: acceptOptions,
   example: "tutti accept failures/FILE.json --reason 'ticket 123'",
-  details: `Adds each finding to \`known\` in its scenario, with the classes of faults under which it struck. The rest of
-the file stays as it is. A finding that has an entry only gets the further classes. After an error, nothing is written.
+  details: `Replays each failure, and adds its finding to \`known\` in its scenario, with the fault classes that it needs.
+Comments stay. A finding that has an entry only gets the further classes. After an error, nothing is written.
 
 Exit codes:
   0   the findings are known
-  2   wrong options, or a finding that cannot be known
+  2   wrong options, or a finding that is gone or cannot be known
   70  a bug in tutti`,
   action: acceptFailures,
 });
 
 function acceptFailures(
   files: readonly string[],
-  { reason = '' }: OptionValues<typeof acceptOptions>,
+  { reason = '', set = [] }: OptionValues<typeof acceptOptions>,
   terminal: Terminal,
 ): ExitCode {
   if (!isOneLine(reason)) {
     const message = 'expected one line that says why the finding is acceptable';
     throw InputError.of('--reason', message, "for example: --reason 'ticket 123'");
   }
-  /** By real path. */
+  const failures = withoutAllowedExits(files.map((file) => ({ file, failure: readAcceptable(file) })));
+  const additions = failures.map(({ file, failure }): Addition => {
+    const scenarioFile = writableScenarioOf(failure, file);
+    terminal.progress(`${file}  replaying`);
+    const entry = { finding: failure.violation.key, faults: faultsToAccept(file, set), reason: reason.trim() };
+    return { scenarioFile, path: realpathSync(scenarioFile), entry };
+  });
+  const paths = new Set(additions.map(({ path }) => path));
+  terminal.print(withLocks([...paths], () => writeEntries(additions)).join('\n'));
+  return ExitCode.ok;
+}
+
+interface Addition {
+  readonly scenarioFile: string;
+  /** The real path of that file. */
+  readonly path: string;
+  readonly entry: KnownFinding;
+}
+
+/** Returns the lines that report the changes. */
+function writeEntries(additions: readonly Addition[]): readonly string[] {
   const editedTexts = new Map<string, string>();
   const lines: string[] = [];
-  for (const { file, failure } of withoutAllowedExits(files.map((file) => ({ file, failure: readAcceptable(file) })))) {
-    const scenarioFile = writableScenarioOf(failure, file);
-    const path = realpathSync(scenarioFile);
-    const entry = { finding: failure.violation.key, faults: failure.faults, reason: reason.trim() };
+  for (const { scenarioFile, path, entry } of additions) {
     const added = addKnown(editedTexts.get(path) ?? readScenario(scenarioFile), scenarioFile, entry);
     if (added.change !== 'none') editedTexts.set(path, added.text);
     lines.push(...changeLines(added, scenarioFile));
   }
   for (const path of editedTexts.keys()) requireWritable(path);
   for (const [path, text] of editedTexts) writeAtomically(path, [text]);
-  terminal.print(lines.join('\n'));
-  return ExitCode.ok;
+  return lines;
 }
 
 function isOneLine(text: string): boolean {

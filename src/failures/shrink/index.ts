@@ -22,6 +22,7 @@ import {
   type FailureAsFound,
   failureOfRun,
   lastEventOf,
+  withFaults,
 } from '../failure.ts';
 import { describeElements } from './describe-elements.ts';
 import { isChoice, type ScheduleElement } from './elements.ts';
@@ -167,7 +168,7 @@ function shrunkFailureOf(run: FailingRun, original: Failure, { verdictWithout, .
   const counterexample = { elements, ...(size !== elements.length && { size }), ...effort, isMinimal };
   const failure = failureOfRun(run.prepared, run.schedule, original.toolVersion, withHeadlines(run));
   // `checkpoints` stay the last key of the failure file.
-  const { checkpoints, ...fields } = defined(failure, 'the failure of a failing run');
+  const { checkpoints, ...fields } = withFaults(defined(failure, 'the failure of a failing run'), original.faults);
   // The original run may have read more files, so its hashes stay. They are stale if the code has changed since.
   const isSameCode = !isCodeChanged(original, run.prepared);
   const files = isSameCode && original.files ? { ...original.files, ...fields.files } : fields.files;
@@ -176,8 +177,6 @@ function shrunkFailureOf(run: FailingRun, original: Failure, { verdictWithout, .
   const harderKeys = isSameCode ? original.harderKeys : undefined;
   return {
     ...fields,
-    // The search may have seen the finding under further classes.
-    faults: fields.faults === 'any' ? 'any' : original.faults,
     ...(files && { files }),
     ...(folders && { folders }),
     ...(variations && { variations }),

@@ -22,7 +22,7 @@ import {
   traceOf,
 } from '../../run/index.ts';
 import { faultName, idOf, type Schedule } from '../../simulator/random/index.ts';
-import { type Failure, lastEventOf } from '../failure.ts';
+import { type Failure, hasOtherCause, lastEventOf } from '../failure.ts';
 import { Alignment, type Occurrences } from './alignment.ts';
 import { type Departures, DepartureWatch, departuresOf } from './departures.ts';
 import { elementOf, elementsOf, operationName, type ScheduleElement } from './elements.ts';
@@ -89,6 +89,7 @@ export class Trials {
   keepGoing = false;
   readonly #limits: TrialLimits;
   readonly #found: Finding;
+  readonly #neededFaults: Failure['faults'];
   readonly #otherKeys: readonly FindingKey[];
   readonly #maxTotalEvents: number;
   #maxEvents: number;
@@ -102,6 +103,7 @@ export class Trials {
   constructor(failure: Failure, limits: TrialLimits) {
     this.#limits = limits;
     this.#found = failure.violation;
+    this.#neededFaults = failure.faults;
     this.#otherKeys = failure.otherKeys ?? [];
     this.#maxEvents = 2 * lastEventOf(failure) + extraEvents;
     this.#maxTotalEvents = fullRuns * this.#maxEvents;
@@ -155,6 +157,7 @@ export class Trials {
     if (!isSameKey(violation.key, key)) return false;
     if (this.#original === undefined) return true;
     if (violation.causedBy !== undefined && this.#found.causedBy === undefined) return false;
+    if (hasOtherCause(violation, this.#neededFaults)) return false;
     const { prepared: original, damage, where } = this.#original;
     // A key has no line, because it must survive edits. All trials run the same code.
     if (violation.where !== where) return false;

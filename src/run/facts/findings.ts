@@ -8,9 +8,10 @@ import { asConsequence, consequencesLast, mergeViolations, type RunFindings } fr
 import { isSameKey } from '../../contract/finding-key.ts';
 import type { Violation } from '../../contract/index.ts';
 import type { Finding } from '../../judge/index.ts';
+import { distinctClasses } from '../../scenario/control.ts';
 import type { Execution } from '../execution.ts';
 import type { StuckReason } from '../stuck.ts';
-import { Circumstances } from './circumstances.ts';
+import { earlierFaultsOf } from './earlier-faults.ts';
 import { situationOf } from './situation.ts';
 
 interface ExecutionFindings extends Omit<RunFindings, 'violations'> {
@@ -32,8 +33,14 @@ export function findingsOf(execution: Execution): ExecutionFindings {
   );
   const stalls = phases.stuckReasons.map((reason) => identify(stallOf(reason, execution), reason.noticed));
   const linked = [ofChecker, exits].map((some) => some.map((finding) => linkedToStall(finding, stalls)));
-  const findings = [...linked, stalls].flatMap((some) => mergeViolations(some)).sort(consequencesLast);
+  const findings = [...linked, stalls].flatMap((some) => mergeViolations(some, withFaultsOfAll)).sort(consequencesLast);
   return { ...facts, findings };
+}
+
+/** A later message of a finding may have a later cause. But no class must hide that the first one had none. */
+function withFaultsOfAll(group: readonly Finding[]): Finding {
+  const needsNoFault = group.some(({ faults }) => faults.length === 0);
+  return { ...itemAt(group, 0), faults: needsNoFault ? [] : distinctClasses(group.flatMap(({ faults }) => faults)) };
 }
 
 /** The exits that fail no run, in the form of findings. */
@@ -45,10 +52,10 @@ export function allowedExitsOf(execution: Execution): readonly Finding[] {
 /** The function adds the situation and the fault classes. `shown` is the moment at which the run noticed the violation. */
 function identifierOf(execution: Execution) {
   const situations = execution.phases.situations.results();
-  const circumstances = new Circumstances(execution);
+  const faultsBefore = earlierFaultsOf(execution);
   return (violation: Violation, shown: Pick<Violation, 'event' | 'atUs'> = violation): Finding => {
     const situation = situationOf(violation, shown.atUs, situations, execution);
-    return { ...violation, situation, faults: circumstances.faultsOf(violation, situation, shown), waiver: null };
+    return { ...violation, situation, faults: faultsBefore(shown), waiver: null };
   };
 }
 

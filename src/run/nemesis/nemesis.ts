@@ -306,7 +306,7 @@ export class Nemesis {
   }
 
   #endsProcessOf(node: NodeId, rule: number, injection: Injection): boolean {
-    if (this.#state !== 'injecting') return false;
+    if (!this.#mayInject(rule)) return false;
     const faultRule = itemAt(this.#rules, rule);
     const victims = kindOf(faultRule).victims?.(faultRule, injection) ?? [];
     return victims.some(({ id }) => id === node) && this.#context.admitsFailure(victims);
@@ -329,7 +329,7 @@ export class Nemesis {
     when: FaultTime,
     injection = this.#injectionOf(this.#decisionsOf(rule, nth)),
   ): void {
-    if (this.#state !== 'injecting') return;
+    if (!this.#mayInject(rule)) return;
     const eventCountBefore = this.#simulator.events;
     const faultRule = this.#rules[rule] as FaultRule;
     const refusalCountBefore = this.#context.refusalCount;
@@ -349,6 +349,10 @@ export class Nemesis {
       until: this.#simulator.events,
     });
     this.onChange();
+  }
+
+  #mayInject(rule: number): boolean {
+    return this.#state === 'injecting' && !itemAt(this.#rules, rule).isSkipped;
   }
 
   #happens(rule: number, nth: number): boolean {

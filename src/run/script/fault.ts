@@ -72,7 +72,7 @@ export class ScriptFault {
   }
 
   get #isRequired(): boolean {
-    return this.#rule.atLeast?.count !== 0;
+    return this.#rule.atLeast?.count !== 0 && !this.#rule.isSkipped;
   }
 
   get #isInjected(): boolean {

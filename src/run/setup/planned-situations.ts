@@ -28,7 +28,8 @@ export interface PlannedPhase extends Pick<PhasePlan, 'until' | 'patienceUs'> {
 }
 
 export function plannedSituationsOf(scenario: Scenario): readonly PlannedSituation[] {
-  return scenario.situations.map((name) => {
+  const names = scenario.situations.filter((name) => !scenario.skippedSituations?.includes(name));
+  return names.map((name) => {
     const stated = scenario.phases.filter(({ situation }) => situation === name);
     const phases = stated.map((phase, index) => statedPhaseOf(phase, index + 1, scenario));
     return { name, phases: phases.length > 0 ? phases : [timetablePhaseOf(name, scenario)] };

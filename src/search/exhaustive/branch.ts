@@ -6,7 +6,8 @@
 import type { FindingKey } from '../../contract/finding-key.ts';
 import type { NodeId } from '../../contract/index.ts';
 import { isEvent } from '../../explain/trace/event-list.ts';
-import { type PreparedScenario, runOptionsOf } from '../../harness/prepare.ts';
+import { executePrepared, type PreparedScenario, runOptionsOf } from '../../harness/prepare.ts';
+import type { Finding } from '../../judge/index.ts';
 import type { LiveRun } from '../../run/index.ts';
 import { type BranchOutcome, runBranch } from '../../run/run.ts';
 import type { Simulator, TraceEntry, Tracer } from '../../simulator/index.ts';
@@ -56,6 +57,8 @@ export interface Expansion {
   readonly branches: readonly Branch[];
   /** At most one, unless the search continues after failures. */
   readonly failing: readonly FailingRun[];
+  /** The findings that `known` accepts. */
+  readonly waived: readonly Finding[];
 }
 
 /** Number of runs that share one wall-clock timeout: setting a timeout for each would cost too much. */
@@ -80,6 +83,7 @@ export function executeAll(
   const states = new Set<number>();
   const branches: Branch[] = [];
   const failing: FailingRun[] = [];
+  const waived: Finding[] = [];
   let events = 0;
   let runsAtLimit = 0;
   const executeNext = () => {
@@ -88,6 +92,7 @@ export function executeAll(
       executeOne(prepared, deviations, states, options),
     );
     events += tried.events;
+    waived.push(...tried.waived);
     if (tried.isAtLimit) runsAtLimit++;
     for (const state of newStates) states.add(state);
     if (key !== undefined) failing.push({ deviations, key });
@@ -103,12 +108,13 @@ export function executeAll(
     // The run that exceeded the shared limit runs again with a limit of its own.
     if (!runWithSharedTimeLimit(executeBatch, handlerMs)) executeNext();
   }
-  return { runs: branches.length, events, runsAtLimit, states: Float64Array.from(states), branches, failing };
+  return { runs: branches.length, events, runsAtLimit, states: Float64Array.from(states), branches, failing, waived };
 }
 
 interface DeviatedRun {
   /** Undefined if the run did not fail. */
   readonly key: FindingKey | undefined;
+  readonly waived: readonly Finding[];
   /** The point at which the run reached a known state. */
   readonly until: RunPosition;
   readonly newStates: readonly number[];
@@ -141,9 +147,18 @@ function executeOne(
     // The run has a violation, whose kind is known only at the end. Repeat the run, and do not abandon it.
     return executeOne(prepared, deviations, states, { ...options, knownStates: undefined });
   }
-  const key = finding?.key;
   const isAtLimit = end === 'events' || end === 'virtual-time';
-  return { key, until, newStates, events, isAtLimit };
+  const run = { key: finding?.key, waived: [], until, newStates, events, isAtLimit };
+  if (finding === undefined || prepared.scenario.known.length === 0) return run;
+  // A known finding must hide no other, so this run goes on after it.
+  const { result } = executePrepared(prepared, scheduleOf(deviations, healAtUs), { keepGoing: true });
+  const isKnown = ({ waiver }: Finding) => waiver?.by === 'known';
+  return {
+    ...run,
+    key: result.findings.find((each) => !isKnown(each))?.key,
+    waived: result.findings.filter(isKnown),
+    isAtLimit: result.limit !== null,
+  };
 }
 
 /** Every possible deviation in the run of a branch. */

@@ -4,10 +4,11 @@
  */
 
 import { assert } from '../../base/assert.ts';
+import { itemAt } from '../../base/lists.ts';
 import type { Profile } from '../../chaos/index.ts';
-import { type FindingKey, includesKey } from '../../contract/finding-key.ts';
+import { isSameKey } from '../../contract/finding-key.ts';
 import { withHeadlines } from '../../explain/headline.ts';
-import { type ExplainedFailure, failureOfRun } from '../../failures/failure.ts';
+import { type ExplainedFailure, failureOfRun, withFaults, withUnwaivedFirst } from '../../failures/failure.ts';
 import type { Regression } from '../../failures/regressions.ts';
 import { asRecordedRun, keepsGoing, runVariation } from '../../failures/variations.ts';
 import { type Deadline, nowMs, unlessAborted } from '../../harness/deadline.ts';
@@ -22,21 +23,14 @@ import {
 } from '../../harness/prepare.ts';
 import type { CheckedResult } from '../../harness/self-check.ts';
 import { checkDeterminism } from '../../harness/self-check.ts';
-import { isUnwaived } from '../../judge/index.ts';
+import { type Finding, isUnwaived } from '../../judge/index.ts';
 import { resultsOfAllowedExits } from '../../run/allowed-exits.ts';
-import {
-  failureReportOf,
-  firstKeyOf,
-  type Progress,
-  type RunResult,
-  type SelfCheck,
-  type Stuck,
-} from '../../run/index.ts';
+import { failureReportOf, type Progress, type RunResult, type SelfCheck, type Stuck } from '../../run/index.ts';
 import { findingMilestone, firstRunReporter } from '../../run/milestones.ts';
 import type { ScenarioError } from '../../scenario/index.ts';
 import { scheduleOfSeed } from '../../simulator/random/index.ts';
-import { resultsToReport } from '../first-failures.ts';
-import type { JobId, PlannedRun } from '../results.ts';
+import { findingsToRecord } from '../fault-files.ts';
+import type { FilePurpose, JobId, PlannedRun } from '../results.ts';
 
 /** A regression ignores the seed. Its first job is the recorded run, and the others are its variations. */
 export interface RunRequest extends PlannedRun, JobId {
@@ -45,7 +39,7 @@ export interface RunRequest extends PlannedRun, JobId {
   /** It is the first run of a plan. */
   readonly beginsPlan?: boolean;
   readonly deadline: Deadline;
-  /** Shortens the deadline. Counts from the start of the run, so that starting a worker does not use it up. */
+  /** Shortens the deadline. Counts from the start of the run, and again from that of each control run. */
   readonly timeoutMs?: number | undefined;
   /**
    * After the heal, only `timeoutMs` and an interrupt abort the run. A run that waits for a lost message is the slowest
@@ -60,8 +54,12 @@ interface RunTask extends RunRequest {
   readonly buildsTimeline?: boolean;
   /** Asks for a notice at each milestone of the run. */
   readonly reportsMilestones?: boolean;
-  /** Asks for the failures of the run, except those whose keys have one already. */
-  readonly recording?: { readonly toolVersion: string; readonly seenKeys: readonly FindingKey[] };
+  /** Asks for the failures of the run, except those that `seen` covers. */
+  readonly recording?: {
+    readonly toolVersion: string;
+    readonly seen: readonly FilePurpose[];
+    readonly testsFaults: boolean;
+  };
 }
 
 interface SelfCheckTask extends RunRequest, CheckedResult {
@@ -76,7 +74,7 @@ type Reached = Pick<RunResult, 'virtualUs' | 'events' | 'usage'> & { readonly ou
 export interface RanReply {
   readonly kind: 'ran';
   readonly result: RunResult;
-  readonly failures: readonly ExplainedFailure[];
+  readonly failures: readonly (ExplainedFailure & { readonly purpose: FilePurpose })[];
   readonly profile?: Profile | undefined;
   /** The real paths of the user's files and folders that the run has read. */
   readonly filesRead: ReadonlySet<string>;
@@ -102,30 +100,51 @@ interface TaskHooks extends Pick<ExtraRunOptions, 'tracer' | 'onNotice'> {
   onProgress(progress: Progress): void;
 }
 
+interface RunHooks extends TaskHooks {
+  onControlRun(): void;
+  /** For runs that change no verdict. They get no time beyond the task's deadline. */
+  withinDeadline<Value>(action: () => Value): Value;
+}
+
 /** Performs a task with hooks of its own. Only for the main thread. */
 export type TaskWrapper = (task: SeedTask, perform: (hooks: TaskHooks) => SeedReply) => SeedReply;
 
 /** @throws SetupError if scenario and protocol do not fit each other. */
 export function runSeedTask(task: SeedTask, loaded: LoadedTestCase, hooks: TaskHooks): SeedReply {
-  const startedMs = nowMs();
-  const timeout = task.deadline.endingIn(task.timeoutMs ?? Number.POSITIVE_INFINITY);
-  let deadline = task.deadline.within(task.timeoutMs);
+  let startedMs = nowMs();
+  // The end of the task. `timeoutMs` limits each of its runs.
+  let end = task.deadline;
+  let mayFinish = task.finishesIfHealed;
   const testCase = task.generated === undefined ? loaded : { prepared: scenarioOfRun(loaded.prepared, task) };
   let reached: Reached = { virtualUs: 0, events: 0, usage: undefined, output: [] };
   const onProgress = (progress: Progress) => {
     hooks.onProgress(progress);
-    if (task.finishesIfHealed && progress.isHealed) deadline = timeout;
+    if (mayFinish && progress.isHealed) end = end.endingIn(Number.POSITIVE_INFINITY);
+    const deadline = end.within(startedMs + (task.timeoutMs ?? Number.POSITIVE_INFINITY) - nowMs());
     if (!deadline.hasPassed) return;
     const { virtualUs, events, usage, lastOutput } = progress;
     reached = { virtualUs, events, usage: usage?.(), output: lastOutput?.() ?? [] };
     deadline.abortIfPassed();
   };
-  const limited = { ...hooks, onProgress };
+  const onControlRun = () => {
+    startedMs = nowMs();
+    end.abortIfPassed();
+  };
+  const withinDeadline = <Value>(action: () => Value) => {
+    const before = end;
+    mayFinish = false;
+    end = task.deadline;
+    const value = action();
+    end = before;
+    startedMs = nowMs();
+    return value;
+  };
+  const limited = { ...hooks, onProgress, onControlRun, withinDeadline };
   const reply = unlessAborted(() =>
     task.kind === 'run' ? run(task, testCase, limited) : selfCheck(task, testCase.prepared, limited),
   );
   if (reply !== undefined) return reply;
-  return deadline.isInterrupted ? { kind: 'given-up' } : { kind: 'timed-out', wallMs: nowMs() - startedMs, ...reached };
+  return end.isInterrupted ? { kind: 'given-up' } : { kind: 'timed-out', wallMs: nowMs() - startedMs, ...reached };
 }
 
 /** The scenario of one run, as `chaos` has generated it. */
@@ -133,7 +152,7 @@ export function scenarioOfRun(prepared: PreparedScenario, { seed, generated }: P
   return generated ? withGenerated(prepared, generated) : scenarioForSchedule(prepared, scheduleOfSeed(seed));
 }
 
-function run(task: RunTask, testCase: LoadedTestCase, hooks: TaskHooks): SeedReply {
+function run(task: RunTask, testCase: LoadedTestCase, hooks: RunHooks): SeedReply {
   const { seed, planned = [], buildsTimeline, measuresProfile, recording } = task;
   if ('failureFile' in testCase) return runRegression(testCase, task.jobIndex, hooks);
   const schedule = scheduleOfSeed(seed);
@@ -151,16 +170,26 @@ function run(task: RunTask, testCase: LoadedTestCase, hooks: TaskHooks): SeedRep
   if (finding !== undefined) onMilestone?.(findingMilestone(finding.description));
   const { filesRead } = ran.details;
   if (recording === undefined) return { kind: 'ran', result, failures: [], filesRead };
-  const toRecord = [...resultsToReport(result), ...resultsOfAllowedExits({ ...ran, result })];
-  const isNew = (failed: RunResult) => !includesKey(recording.seenKeys, firstKeyOf(failed));
-  const failures = toRecord.filter(isNew).map((failed) => {
+  const profile = measuresProfile ? ran.profile() : undefined;
+  const { seen, testsFaults } = recording;
+  const ofFindings = hooks
+    .withinDeadline(() => findingsToRecord(result, seen, testsFaults ? ran.controls : undefined))
+    .map(({ finding, purpose }) => ({ failed: withFindingFirst(result, finding), purpose }));
+  const ofExits: typeof ofFindings = resultsOfAllowedExits({ ...ran, result })
+    .map((failed) => ({ failed, purpose: { key: itemAt(failed.findings, 0).key } }))
+    .filter(({ purpose }) => !seen.some(({ key }) => isSameKey(key, purpose.key)));
+  const failures = [...ofFindings, ...ofExits].map(({ failed, purpose }) => {
     const failure = failureOfRun(ran.prepared, schedule, recording.toolVersion, { ...ran, result: failed });
     assert(failure !== undefined, 'a result with a finding has a failure');
     const hasTimeline = buildsTimeline && failed.findings[0] === result.findings[0];
     const timeline = hasTimeline ? result.timeline : ran.timelineOf(failed);
-    return { failure, report: failureReportOf({ ...failed, timeline }) };
+    return { purpose, failure: withFaults(failure, purpose.needs), report: failureReportOf({ ...failed, timeline }) };
   });
-  return { kind: 'ran', result, failures, filesRead, profile: measuresProfile ? ran.profile() : undefined };
+  return { kind: 'ran', result, failures, filesRead, profile };
+}
+
+function withFindingFirst(result: RunResult, first: Finding): RunResult {
+  return { ...result, findings: [first, ...result.findings.filter((other) => other !== first)] };
 }
 
 /** `nth` is 0 for the recorded run. */
@@ -174,12 +203,13 @@ function runRegression(
     const ran = executePrepared(withLeadingKey(prepared, failure.violation), failure.schedule, {
       ...hooks,
       keepGoing,
+      defersControls: true,
     });
     return { ...ran, result: asRecordedRun(ran, failure, prepared) };
   };
   const finished = nth === 0 ? runRecorded() : runVariation(failure, prepared, nth, hooks);
   const { result, timelineOf, details } = withHeadlines(finished);
-  const [failed = result] = resultsToReport(result);
+  const failed = withUnwaivedFirst(result);
   const timeline = result.verdict === 'violated' ? timelineOf(failed) : [];
   return { kind: 'ran', result: { ...failed, scenario: name, timeline }, failures: [], filesRead: details.filesRead };
 }

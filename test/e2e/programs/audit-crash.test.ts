@@ -1,8 +1,9 @@
 /** The audit's crash owns the findings that no other fault explains, and a removal must last through it. */
 import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
-import { type RunResult, simulate } from '../../../src/api/index.ts';
+import { simulate } from '../../../src/api/index.ts';
 import { tutti } from '../../support/command.ts';
+import { type Simulated, withNeededFaults } from '../../support/needed-faults.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const source = (name: string) => resolve(`test/witnesses/editable-chat/${name}.mjs`);
@@ -16,13 +17,15 @@ function folderOf(MISTAKE: string, keys: object): string {
   return temporaryFolder({ 'tutti.yaml': JSON.stringify(scenario) });
 }
 
-function run(mistake: string, operations: readonly object[], faults: readonly object[] = []): RunResult {
+function run(mistake: string, operations: readonly object[], faults: readonly object[] = []): Simulated {
   const keys = { situations: ['a'], operations, faults, audit: { crash: true } };
   return simulate(resolve(folderOf(mistake, keys), 'tutti.yaml'));
 }
 
-const findingsOf = ({ findings }: RunResult) =>
-  causesOf(findings).map(({ situation, kind, faults }) => [`${situation}:`, kind, ...faults].join(' '));
+const findingsOf = (result: Simulated) =>
+  withNeededFaults(result)
+    .filter(({ causedBy }) => causedBy === undefined)
+    .map(({ situation, kind, faults }) => [`${situation}:`, kind, ...faults].join(' '));
 
 const message = { in: 'a', at: '1s', client: 'c1', broadcast: 'general' };
 const kick = { in: 'a', at: '2s', client: 'c1', kick: 'c3', room: 'general' };

@@ -31,14 +31,15 @@ async function explore(folder: string, ...words: readonly string[]): Promise<Rep
 }
 
 const digestsOf = ({ runs }: Report) => runs.map(({ digest }) => digest);
-const filesOf = ({ failures = [] }: Report) => failures.flatMap(({ file }) => file ?? []);
+const filesOf = ({ failures = [] }: Report) =>
+  failures.flatMap(({ file, furtherFiles }) => [file ?? [], furtherFiles].flat());
 
-it('a bug has one entry and one file, costs no further run of the plan, and once accepted hides no other', async () => {
+it('a bug has one entry and a file for each class, costs no further run of the plan, and once accepted hides no other', async () => {
   const folder = projectWith('repeats-after-restart');
   const first = await explore(folder, ...search, '--workers', '1');
   expect(first.failures).toMatchObject([{ number: 1, faults: ['deploys', 'crashes'] }]);
   expect(first.failures?.[0]?.situations.length).toBeGreaterThan(2);
-  expect(readdirSync(join(folder, 'failures'))).toHaveLength(1);
+  expect(readdirSync(join(folder, 'failures'))).toHaveLength(2);
   expect(first.runs.flatMap(({ planned }) => planned)).toEqual(first.plans?.[0]?.situations.map(({ name }) => name));
 
   expect((await tutti(folder, ['accept', ...filesOf(first), '--reason', 'Ticket 7.'])).code).toBe(0);
@@ -52,13 +53,16 @@ it('a bug has one entry and one file, costs no further run of the plan, and once
   expect(third.failures?.flatMap((failure) => failure.situations)).toContain('is-away-with-a-backlog/client');
 
   const scenario = join(folder, 'tutti.yaml');
-  writeFileSync(scenario, readFileSync(scenario, 'utf8').replace('[deploys, crashes]', '[crashes]'));
+  writeFileSync(
+    scenario,
+    readFileSync(scenario, 'utf8').replace(/\[(deploys, crashes|crashes, deploys)\]/, '[crashes]'),
+  );
   const { code, out } = await tutti(folder, ['explore', 'tutti.yaml', ...search, '--workers', '1']);
   expect([code, out]).toEqual([1, expect.stringContaining('under deploys; k1 accepts it only under other faults')]);
   expect(out).toMatch(/crashes +k1\n/);
 });
 
-it('a known finding holds in random runs, without a control run', async () => {
+it('a known finding holds in random runs', async () => {
   const folder = projectWith('repeats-after-restart');
   const run = async () => {
     const { out } = await tutti(folder, ['run', '--seed', '2', '--seeds', '2', '--json']);

@@ -1,14 +1,15 @@
 /** A run goes on after a finding, and has one finding for each situation and key. */
 import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { type RunResult, simulate } from '../../../src/api/index.ts';
+import { simulate } from '../../../src/api/index.ts';
+import { type Simulated, withNeededFaults } from '../../support/needed-faults.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const fixture = (name: string) => resolve(`test/fixtures/programs/${name}.mjs`);
 const situations = ['a', 'b', 'c'];
 
 /** c1 sends three messages in each situation: c1-s1-1-1 to c1-s1-1-3 in `a`, and c1-s3-1-1 to c1-s3-1-3 in `c`. */
-function run(programs: object, keys: object = {}): RunResult {
+function run(programs: object, keys: object = {}): Simulated {
   const operations = situations.flatMap((name) =>
     ['1s', '3s', '5s'].map((at) => ({ in: name, at, client: 'c1', broadcast: 'general', text: 'hi' })),
   );
@@ -16,7 +17,7 @@ function run(programs: object, keys: object = {}): RunResult {
   return simulate(resolve(temporaryFolder({ 'tutti.yaml': JSON.stringify({ ...scenario, ...keys }) }), 'tutti.yaml'));
 }
 
-function runFeed(mistakes: object, keys: object = {}, env: object = {}): RunResult {
+function runFeed(mistakes: object, keys: object = {}, env: object = {}): Simulated {
   const server = {
     run: fixture('feed/mistakes'),
     restart: '100ms',
@@ -26,23 +27,23 @@ function runFeed(mistakes: object, keys: object = {}, env: object = {}): RunResu
   return run({ server, client }, { guarantees: { to: 'connected' }, ...keys });
 }
 
-function runChat(bugs: string, faults: readonly object[], keys: object = {}): RunResult {
+function runChat(bugs: string, faults: readonly object[], keys: object = {}): Simulated {
   const server = { run: fixture('sabotage/server'), restart: '1s', files: { '/data/': '' }, env: { BUGS: bugs } };
   const client = { run: fixture('sabotage/client'), role: 'client', count: 3, after: ['server'] };
   return run({ server, client }, { faults, ...keys });
 }
 
-function runPlanted(variant: string, faults: readonly object[]): RunResult {
+function runPlanted(variant: string, faults: readonly object[]): Simulated {
   const planted = (name: string) => ({ run: resolve(`test/bugs/planted/${name}.mjs`), env: { VARIANT: variant } });
   const server = { ...planted('server'), restart: '300ms', files: { '/data/': '' } };
   return run({ server, client: { ...planted('client'), role: 'client', count: 2 } }, { faults });
 }
 
-const findingsOf = ({ findings }: RunResult) =>
-  findings
+const findingsOf = (result: Simulated) =>
+  withNeededFaults(result)
     .filter(({ causedBy }) => causedBy === undefined)
     .map(({ situation, kind = 'exit', faults }) => [`${situation}:`, kind, ...faults].join(' '));
-const recovered = (result: RunResult) => result.situations.filter((each) => each.hasRecovered).map(({ name }) => name);
+const recovered = (result: Simulated) => result.situations.filter((each) => each.hasRecovered).map(({ name }) => name);
 
 describe('a run goes on', () => {
   it.each([
@@ -99,12 +100,12 @@ describe('a later situation', () => {
     expect(result.findings[0]?.key).toEqual({ check: 'undelivered', at: 'reconnected-client' });
   });
 
-  it('adds its class to a duplicate that shows in it', () => {
+  it('has the cause of a duplicate that shows in it', () => {
     const result = runChat('repeats-after-restart', [
       { in: 'a', at: '2s', disconnect: 'c2', for: '2s' },
       { in: 'b', at: '0s', deploy: 'server' },
     ]);
-    expect(findingsOf(result)).toEqual(['a: duplicated disconnects deploys']);
+    expect(findingsOf(result)).toEqual(['a: duplicated deploys']);
   });
 
   it('owns the messages that its restart takes from the history, and hides no earlier miss of them', () => {
@@ -116,11 +117,11 @@ describe('a later situation', () => {
   });
 });
 
-it("the audit's crash gives a finding its class only if no other fault has one", () => {
+it("the audit's crash is a possible cause of the findings after it", () => {
   const keys = { situations: [], operations: [], workload: { broadcasts: 2 }, audit: { crash: true } };
   const classesWith = (faults: readonly object[]) => runChat('stores-upper-case', faults, keys).findings[0]?.faults;
   expect(classesWith([])).toEqual(['crashes']);
-  expect(classesWith([{ at: '0s', disconnect: 'c2', for: '1s' }])).toEqual(['disconnects']);
+  expect(classesWith([{ at: '0s', disconnect: 'c2', for: '1s' }])).toEqual(['disconnects', 'crashes']);
 });
 
 it("the audit's crash is no class of a finding that the read before it shows", () => {
@@ -169,13 +170,13 @@ it('a message without a sync belongs to the power loss that took it, and not to 
   expect(findingsOf(runPlanted('no-fsync', faults))).toEqual(['b: lost power-loss']);
 });
 
-it('a situation without faults gets the classes of the earlier ones', () => {
+it('a finding has the classes of all earlier faults, and of no later one', () => {
   const faults = [
     { in: 'a', at: '2s', pause: 'c2', for: '100ms' },
     { in: 'c', at: '0s', disconnect: 'c2', for: '100ms' },
   ];
   const result = runFeed({ '^c1-s[123]-1-3 ': 'repeats' }, { faults });
-  expect(findingsOf(result)).toEqual(['a: duplicated clocks', 'b: duplicated clocks', 'c: duplicated disconnects']);
+  expect(result.findings.map((each) => each.faults.join())).toEqual(['clocks', 'clocks', 'disconnects,clocks']);
 });
 
 it('each situation has its own exit', () => {

@@ -1,10 +1,11 @@
 import { describe, expect, it } from 'vitest';
+import { parse } from 'yaml';
 import { addKnown } from '../../../src/cli/add-known.ts';
 import type { KnownFinding } from '../../../src/scenario/index.ts';
 
 const entry: KnownFinding = { finding: { check: 'lost' }, faults: ['crashes'], reason: 'ticket 1' };
 const start = 'protocol:   newsfeed # ours\n';
-const flow = '{ "finding": {"check":"lost"}, "faults": ["crashes"], "reason": "ticket 1" }';
+const flow = '{ finding: { check: lost }, faults: [crashes], reason: ticket 1 }';
 const block = (indent: string) =>
   `${indent}- finding: { check: lost }\n${indent}  faults: [crashes]\n${indent}  reason: ticket 1\n`;
 const other = '{ finding: { check: x }, faults: any, reason: y }';
@@ -16,7 +17,6 @@ function expectEdit(marked: string, added = entry): void {
   const variants = [
     (text: string) => text,
     (text: string) => text.replaceAll('\n', '\r\n'),
-    (text: string) => text.replace(/\n$/, ''),
     (text: string) => `\uFEFF${text}`,
   ];
   const before = marked.replace(/«[^»]*»|[‹›]/g, '');
@@ -27,30 +27,27 @@ function expectEdit(marked: string, added = entry): void {
   }
 }
 
-describe('a new entry changes no other byte', () => {
+describe('a new entry keeps all comments, and the bytes of other sections', () => {
   it.each([
     ['no section', `# top\n${start}\n# end\n«known:\n${block('  ')}»`],
     ['an indented document with markers', `---\n  ${start}«  known:\n${block('    ')}»...\n`],
-    ['an empty section', `known: # none\n«${block('  ')}»${start}`],
+    ['no last line end', `# top\nprotocol: newsfeed«\nknown:\n${block('  ')}»`],
+    ['an empty section', `known:«\n » # none\n«${block('  ')}»${start}`],
     ['an empty section at the end', `${start}known:\n«${block('  ')}»`],
-    ['an empty list', `known:‹ []› # none\n«${block('  ')}»${start}`],
+    ['an empty list', `known:‹ []›«\n » # none\n«${block('  ')}»${start}`],
     ['null', `${start}known:‹ ~›\n«${block('  ')}»`],
-    ['a block list', `known:\n    - ${other} # old\n«${block('    ')}»\n# next\n${start}`],
-    [
-      'a list that is not indented',
-      `${start}known:\n- finding: { check: x }\n  faults: any\n  reason: y # z\n«${block('')}»`,
-    ],
+    ['a block list', `# above\nknown:\n  # first\n  - ${other} # old\n«${block('  ')}»\n# next\n${start}`],
+    ['a list that is not indented', `${start}known:\n«  »- ${other} # z\n«${block('  ')}»`],
     [
       'a block scalar',
-      `known:\n- finding: { check: x }\n  faults: any\n  reason: >\n    y\n    z\n«${block('')}»\n${start}`,
+      `known:\n  - finding: { check: x }\n    faults: any\n    reason: |\n      y\n      z\n«${block('  ')}»\n${start}`,
     ],
-    ['a flow list', `${start}known: [${other}«, ${flow}»] # old\n`],
-    ['a flow list with a comment', `${start}known: [«${flow}» # none\n  ]\n`],
-    ['a flow list of lines', `${start}known: [\n  ${other}«,» # old\n«  ${flow}\n»  ]\n`],
-    ['a trailing comma', `${start}known: [\n  ${other},\n«  ${flow},\n»  ]\n`],
-    ['JSON', `{\n  "protocol": "newsfeed"«,»\n«  "known": [${flow}]\n»}\n`],
-    ['JSON with an empty list', `{"protocol":"newsfeed","known":[«${flow}»]}\n`],
+    ['a flow list', `${start}known: [ ${other}«, ${flow}» ] # old\n`],
   ])('with %s', (_, marked) => expectEdit(marked));
+});
+
+it('a JSON file stays JSON', () => {
+  expect(JSON.parse(textWith('{"protocol":"newsfeed"}'))).toEqual({ protocol: 'newsfeed', known: [entry] });
 });
 
 describe('an entry for the same key gets the further classes', () => {
@@ -58,13 +55,12 @@ describe('an entry for the same key gets the further classes', () => {
     `${start}known:\n  - finding: { check: lost }\n    faults:${faults}\n    reason: old\n`;
   const wider: KnownFinding = { ...entry, faults: ['network', 'deploys', 'crashes'] };
 
-  it.each([
-    ' [deploys«, network, crashes»] # why',
-    ' ["deploys"«, "network", "crashes"»]',
-    '\n    - deploys # why«\n    - network\n    - crashes»',
-  ])('in %j', (faults) => expectEdit(known(faults), wider));
+  it.each([' [deploys«, network, crashes»] # why', '\n      - deploys # why«\n      - network\n      - crashes»'])(
+    'in %j',
+    (faults) => expectEdit(known(faults), wider),
+  );
 
-  it.each([' ‹[deploys]›«any» # why', '\n    ‹- deploys›«  any»'])('or any in place of %j', (faults) =>
+  it.each([' ‹[deploys]›«any» # why', '‹\n    - deploys›« any» # why'])('or any in place of %j', (faults) =>
     expectEdit(known(faults), { ...entry, faults: 'any' }),
   );
 
@@ -76,7 +72,7 @@ describe('an entry for the same key gets the further classes', () => {
 
 it.each(['a: b', 'a # b', '- a', '*a', '12', 'null', '"a" }, { b', 'a\nprograms: {}'])('quotes %j', (reason) => {
   for (const text of [start, `${start}known: [${other}]`])
-    expect(textWith(text, { ...entry, reason })).toContain(JSON.stringify(reason));
+    expect(parse(textWith(text, { ...entry, reason })).known.at(-1).reason).toBe(reason);
 });
 
 it('refuses an edit that an anchor carries to another entry', () => {

@@ -1,14 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { exitCodeOf } from '../../../src/judge/exit-codes.ts';
-import {
-  acceptedFaultsOf,
-  type Finding,
-  type Judgement,
-  merge,
-  questionKinds,
-  waive,
-} from '../../../src/judge/index.ts';
+import { type Finding, type Judgement, merge, questionKinds, waive } from '../../../src/judge/index.ts';
 import { batchOf, type RunResult } from '../../../src/run/index.ts';
 import { expectSchema } from '../../../src/scenario/expect.ts';
 import {
@@ -129,12 +122,6 @@ it.each<[string, unknown, Partial<RunResult>, number]>([
   const result = resultWith(facts, expectSchema.parse(written));
   expect(exitCodeOf(result)).toBe(exitCode);
   for (const { reason, remedy } of result.questions) expect(reason && remedy).not.toBe('');
-});
-
-it('accepts the harshest class of a finding, unless another finding has one of its classes alone', () => {
-  expect(acceptedFaultsOf([{ faults: ['power-loss', 'clocks'] }])).toEqual(['power-loss']);
-  expect(acceptedFaultsOf([{ faults: ['network', 'crashes'] }, { faults: ['network'] }])).toEqual(['network']);
-  expect(acceptedFaultsOf([{ faults: ['network'] }, { faults: [] }])).toBe('any');
 });
 
 it('a known finding that halts each run is no pass', () => {

@@ -15,7 +15,7 @@ import {
   reportSchema,
 } from '../../../src/report/index.ts';
 import type { FaultClass } from '../../../src/scenario/index.ts';
-import { firstFailures, resultsToReport } from '../../../src/search/first-failures.ts';
+import { failuresToKeep, findingsToRecord } from '../../../src/search/fault-files.ts';
 import type { ExplorationResults, PlanResults } from '../../../src/search/results.ts';
 import { summarize } from '../../../src/search/summary.ts';
 import { explorationWith, ranAt, recordedAt, testCaseWith } from '../../support/exploration-results.ts';
@@ -90,8 +90,13 @@ function summaryOf(
     ...planned,
     ...random.map((run, nth) => ranAt(100 + nth, { seed: `${nth + 1}`, sometimes: new Map(), ...run })),
   ];
-  const failed = runs.flatMap((ran) => resultsToReport(ran.result).map((result) => ({ ...ran, result })));
-  const recorded = firstFailures(failed.map((ran) => recordedAt(ran)));
+  const failed = runs.flatMap((ran) =>
+    findingsToRecord(ran.result, [], undefined).map(({ finding }) => ({
+      ...ran,
+      result: { ...ran.result, findings: [finding] },
+    })),
+  );
+  const recorded = failuresToKeep(failed.map((ran) => recordedAt(ran)));
   const testCases = [testCaseWith({ name: 'chat', file: 'chat.yaml', hasChaos: true })];
   return summarize(explorationWith({ testCases, plans: [plan], runs, recorded, ...given }));
 }
@@ -219,12 +224,13 @@ describe('the list of findings', () => {
 
   it('ends the report, with the worst first, and says where each has struck', () => {
     const states = { 'restarts/client': 'duplicated', 'is-paused/db': 'duplicated' } as const;
-    const random = [lostUnder('network', 'crashes'), lostUnder('crashes'), lostUnder('deploys', 'power-loss')];
-    const lines = textOf(states, random).split('\n').slice(-6);
-    expect(lines.map((line) => line.trim().replace(/^f\/.*json$/, 'FILE'))).toEqual([
+    const random = [lostUnder('crashes'), lostUnder('crashes'), lostUnder('deploys', 'power-loss')];
+    const lines = textOf(states, random).split('\n').slice(-7);
+    expect(lines.map((line) => line.trim().replace(/f\/.*json$/, 'FILE'))).toEqual([
       '#2  a node violates lost/y',
-      'in 3 random runs, under crashes, power-loss',
+      'in 3 random runs, under deploys, crashes, power-loss',
       'FILE',
+      'under deploys with power-loss: FILE',
       '#1  a node violates duplicated/x',
       'in 2 situations (restarts/client, is-paused/db), and needs no fault',
       'FILE',

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
-import { firstKeyOf } from '../../../src/run/index.ts';
-import { firstFailures, numberOf, resultsToReport } from '../../../src/search/first-failures.ts';
+import type { RunResult } from '../../../src/run/index.ts';
+import { failuresToKeep, findingsToRecord } from '../../../src/search/fault-files.ts';
+import { firstFailures, numberOf } from '../../../src/search/first-failures.ts';
 import { failingAt, recordedAt } from '../../support/exploration-results.ts';
 import { resultWith, violationOf } from '../../support/results.ts';
 
@@ -15,24 +16,25 @@ const duplicated = {
   key: { check: 'twice' },
 };
 
+const recordedChecks = (result: RunResult) =>
+  findingsToRecord(result, [], undefined).map(({ purpose }) => purpose.key.check);
+
 it('a run has a failure for each key, also of one kind', () => {
   const result = resultWith({ findings: [lostAs('a'), duplicated, lostAs('b'), lostAs('a')] });
-  expect(resultsToReport(result).map((each) => firstKeyOf(each)?.check)).toEqual(['a', 'twice', 'b']);
+  expect(recordedChecks(result)).toEqual(['a', 'twice', 'b']);
 });
 
 it('expected findings and the consequences of a mutant are no failures', () => {
   const findings = [lostAs('a'), duplicated];
   const expected = resultWith({ findings }, { kind: 'violated', names: ['lost'] });
-  expect(resultsToReport(expected).map((each) => firstKeyOf(each)?.check)).toEqual(['twice']);
-  expect(resultsToReport(resultWith({ findings, mutant: 'forgets' })).map((each) => firstKeyOf(each)?.check)).toEqual([
-    'a',
-  ]);
+  expect(recordedChecks(expected)).toEqual(['twice']);
+  expect(recordedChecks(resultWith({ findings, mutant: 'forgets' }))).toEqual(['a']);
 });
 
 it('the first failure of each key is kept and numbered, in the order of jobs', () => {
   const rules = { 5: 'persisted/a', 4: 'persisted/b', 2: 'persisted/a', 6: 'persisted/b' };
   const found = Object.entries(rules).map(([job, rule]) => recordedAt(failingAt(Number(job), rule, 9)));
-  const firsts = firstFailures(found.toReversed());
+  const firsts = firstFailures(failuresToKeep(found.toReversed()));
   expect(firsts.map((each) => [each.jobIndex, numberOf(each, firsts)])).toEqual([
     [2, 1],
     [4, 2],

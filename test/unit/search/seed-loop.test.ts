@@ -34,6 +34,7 @@ const testCases = [testCaseWith()];
 
 const options = {
   buildsTimelines: false,
+  testsFaults: true,
   toolVersion: 't',
   selfCheckPpm: 0,
   stopOnFirst: false,

@@ -1,6 +1,7 @@
 import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { expect, it } from 'vitest';
+import { stringify } from 'yaml';
 import type { Failure } from '../../../../src/failures/failure.ts';
 import { failureText } from '../../../../src/failures/file.ts';
 import { allowedExitProperty } from '../../../../src/simulator/diagnosis.ts';
@@ -29,22 +30,15 @@ function project(...changes: readonly Partial<Failure>[]) {
   };
 }
 
-it('writes one entry for each key, prints it, and changes nothing the second time', async () => {
-  const { accept, text } = project(
-    { ...withKey('one'), faults: ['crashes'] },
-    { ...withKey('two'), faults: 'any' },
-    { ...withKey('one'), faults: ['deploys'] },
-  );
+it('writes the tested classes of all files, prints them, and changes nothing the second time', async () => {
+  // The first file has no classes, so `accept` tests them.
+  const { accept, text } = project({}, { faults: ['deploys'] });
   const first = await accept();
-  expect(first.out).toContain(
-    'chat.yaml has a new known finding:\n  finding: { check: two }\n  faults: any\n  reason: ticket 1',
-  );
+  const key = stringify(found.violation.key, { collectionStyle: 'flow' }).trim();
+  expect(first.out).toContain(`chat.yaml has a new known finding:\n  finding: ${key}\n  faults: [power-loss]\n`);
   const written = `${scenario}known:
-  - finding: { check: one }
-    faults: [crashes, deploys]
-    reason: ticket 1
-  - finding: { check: two }
-    faults: any
+  - finding: ${key}
+    faults: [power-loss, deploys]
     reason: ticket 1
 `;
   expect([first.code, text()]).toEqual([0, written]);
@@ -57,6 +51,7 @@ it.each([' ', 'a\nb', 'a\u001b[2J'])('rejects the reason %j', async (reason) => 
 });
 
 it.each<[string, Partial<Failure>]>([
+  ['its finding is gone', withKey('twice')],
   ['is a regression', { expect: 'held' }],
   ['is not one line', withKey('a\nprograms: {}')],
   ['is not one line', withKey('a\u202eb')],

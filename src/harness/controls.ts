@@ -1,0 +1,76 @@
+/** Makes the control runs that the judge asks for. Nothing runs until it asks. */
+import { type Control, type ControlResult, ControlRuns } from '../judge/control-runs.ts';
+import { waive } from '../judge/index.ts';
+import { knownWaiver } from '../judge/known.ts';
+import { type FinishedRun, type RunOptions, type RunResult, runWithDetails } from '../run/index.ts';
+import { classOfOperation, controlScenarioOf, distinctClasses, isKept, plannedClassesOf } from '../scenario/control.ts';
+import type { FaultClass, Scenario } from '../scenario/index.ts';
+import { type Decision, describeSeed, isOfFault, type Schedule } from '../simulator/random/index.ts';
+
+type JudgedRun = Pick<FinishedRun, 'result' | 'details'>;
+
+/** `options` are those of the finished run. `onControlRun` is called before each control run. */
+export function controlsOf(options: RunOptions, ran: JudgedRun, onControlRun?: () => void): ControlRuns {
+  const { system, mutant, scenario, schedule, onProgress } = options;
+  const { keepGoing } = ran.details;
+  const classes = distinctClasses([
+    ...plannedClassesOf(scenario),
+    ...schedule.overrides.map(({ decision }) => classOfDecision(decision)),
+    ...(schedule.operations ?? []).map(({ operation }) => classOfOperation(operation)),
+  ]);
+  const situations = scenario.situations.map((name, index) => ({
+    name,
+    startUs: ran.result.situations[index]?.startUs ?? Number.POSITIVE_INFINITY,
+    classes: plannedClassesOf(scenario, name),
+  }));
+  return new ControlRuns({ ...controlResultOf(ran), classes, situations }, (control) => {
+    onControlRun?.();
+    const changed = {
+      scenario: controlScenarioOf(scenario, control.classes, control.skippedSituations),
+      schedule: controlScheduleOf(schedule, control),
+    };
+    return controlResultOf(runWithDetails({ system, mutant, keepGoing, onProgress, ...changed }, {}));
+  });
+}
+
+/** Adds the waivers of `known` that need control runs. */
+export function withKnownWaivers(result: RunResult, { known }: Scenario, controls: ControlRuns): RunResult {
+  return known.length === 0 ? result : waive(result, (finding) => knownWaiver(known, finding, controls));
+}
+
+function controlResultOf({ result, details }: JudgedRun): ControlResult {
+  const { workloadStartUs = 0 } = details.times;
+  const operations = result.findings.length === 0 ? [] : details.operations;
+  const sent = operations.flatMap(({ atUs, operation }) =>
+    operation.kind === 'broadcast' ? [[operation.message.id, workloadStartUs + atUs] as const] : [],
+  );
+  return { findings: result.findings, sentUs: new Map(sent), isCutOff: result.limit !== null };
+}
+
+function controlScheduleOf(schedule: Schedule, { classes, variation }: Control): Schedule {
+  const operations = schedule.operations?.filter(({ operation }) => isKept(classOfOperation(operation), classes));
+  const overrides = schedule.overrides.filter(({ decision }) => isKept(classOfDecision(decision), classes));
+  const control = { ...schedule, overrides, ...(operations && { operations }) };
+  if (variation === 0) return control;
+  return {
+    ...control,
+    base: { seed: `${describeSeed(schedule)}-c${variation}` },
+    overrides: overrides.filter(({ decision }) => isOfFault(decision) || classOfDecision(decision) !== undefined),
+  };
+}
+
+const packetFaults = ['loss', 'duplicate', 'reorder', 'straggle', 'corrupt', 'copy 2 reorder', 'copy 2 corrupt'];
+
+/** An override injects a random fault even if the scenario's rate is 0. */
+function classOfDecision(decision: Decision): FaultClass | undefined {
+  switch (decision.about) {
+    case 'packet':
+      return packetFaults.includes(decision.what) ? 'network' : undefined;
+    case 'disk':
+      return decision.what === 'failure' || decision.what === 'lie' ? 'disk-errors' : undefined;
+    case 'clock':
+      return 'clocks';
+    default:
+      return undefined;
+  }
+}

@@ -1,0 +1,180 @@
+/**
+ * Tests whether a finding recurs in a control run: its own run, with only the faults of some classes. This file chooses
+ * the runs and reads their results. The caller makes them, each at most once, so the findings of a run share them.
+ */
+import { getOrCreate } from '../base/maps.ts';
+import { isSameKey } from '../contract/finding-key.ts';
+import type { MessageId } from '../contract/index.ts';
+import { distinctClasses } from '../scenario/control.ts';
+import type { FaultClass } from '../scenario/index.ts';
+import { isMoreFrequent } from './samples.ts';
+import type { Finding } from './verdict.ts';
+
+export type Classes = readonly FaultClass[];
+
+export interface Control {
+  readonly classes: Classes;
+  readonly skippedSituations: readonly string[];
+  /** 0 has the random decisions of the original run. Each other number stands for another seed. */
+  readonly variation: number;
+}
+
+export interface ControlResult {
+  readonly findings: readonly Finding[];
+  /** The time at which each message was sent. May be empty without findings. */
+  readonly sentUs: ReadonlyMap<MessageId, number>;
+  /** A limit has ended the run, so it proves nothing. */
+  readonly isCutOff: boolean;
+}
+
+export interface OriginalRun extends ControlResult {
+  /** The classes that it plans outside of situations. */
+  readonly classes: Classes;
+  /** With the classes that each plans. `startUs` is infinite for a situation that has not begun. */
+  readonly situations: readonly { readonly name: string; readonly startUs: number; readonly classes: Classes }[];
+}
+
+/** `related` runs only the situations with a kept fault, and those of their findings. */
+type Scope = 'related' | 'all';
+
+const variationCount = 8;
+
+export function isSubset(some: Classes, all: Classes): boolean {
+  return some.every((faultClass) => all.includes(faultClass));
+}
+
+export class ControlRuns {
+  readonly #original: OriginalRun;
+  readonly #execute: (control: Control) => ControlResult;
+  readonly #results = new Map<string, ControlResult>();
+
+  constructor(original: OriginalRun, execute: (control: Control) => ControlResult) {
+    this.#original = original;
+    this.#execute = execute;
+  }
+
+  /** The classes that are planned in the finding's situation, and those of the situation in which it showed. */
+  nearbyClassesOf({ situation, atUs, faults }: Finding): readonly Classes[] {
+    const names = new Set([situation, this.#situationAt(atUs)]);
+    return [...names].map((name) => this.#classesIn([name]).filter((faultClass) => faults.includes(faultClass)));
+  }
+
+  /** The findings of the control run with the same key, and the same situation or a common message. */
+  similarTo(finding: Finding, classes: Classes): readonly Finding[] | 'cut-off' {
+    const control = this.#run(classes, [], 0);
+    return control.isCutOff ? 'cut-off' : similarIn(control, finding);
+  }
+
+  /**
+   * Whether the finding recurs for the same messages. One finding may have messages of two bugs:
+   *
+   * 1. A power loss takes m1.
+   * 2. A deploy takes m2.
+   * 3. The control run without the deploy loses m1. That does not explain m2.
+   *
+   * So each message must recur. In a situation that has kept all its faults, one of its messages is enough.
+   */
+  recurs(finding: Finding, classes: Classes, scope: Scope): boolean {
+    const control = this.#run(classes, scope === 'all' ? [] : this.#unrelatedTo(finding, classes), 0);
+    const similar = similarIn(control, finding);
+    if (control.isCutOff || similar.length === 0) return false;
+    const again = new Set(similar.flatMap(messagesOf));
+    return [...this.#messagesBySituation(finding)].every(([situation, messages]) => {
+      if (!messages.some((id) => again.has(id))) return false;
+      const hasAllFaults = situation !== null && isSubset(this.#classesIn([situation, finding.situation]), classes);
+      return hasAllFaults || messages.every((id) => again.has(id) || !control.sentUs.has(id));
+    });
+  }
+
+  /**
+   * Removing a fault shifts the timing, so a race may miss its message. Each variation runs with these classes, and with
+   * all. The finding must recur, and the runs with all classes must not be worse clearly more often than better.
+   */
+  recursAboutAsOften(finding: Finding, classes: Classes): boolean {
+    const skipped = this.#unrelatedTo(finding, classes);
+    const allClasses = this.#classesWithout(skipped);
+    const variations = Array.from({ length: variationCount }, (_, index) => index + 1);
+    const harmIn = (result: ControlResult) =>
+      similarIn(result, finding).reduce((sum, similar) => sum + Math.max(1, messagesOf(similar).length), 0);
+    const hasFinding = (result: ControlResult) => !result.isCutOff && harmIn(result) > 0;
+    if (!variations.some((nth) => hasFinding(this.#run(classes, skipped, nth)))) return false;
+    if (isSubset(allClasses, classes)) return true;
+    let worse = 0;
+    let better = 0;
+    for (const nth of variations) {
+      const control = this.#run(classes, skipped, nth);
+      const withAll = this.#run(allClasses, skipped, nth);
+      if (control.isCutOff || withAll.isCutOff) return false;
+      if (harmIn(withAll) > harmIn(control)) worse++;
+      if (harmIn(withAll) < harmIn(control)) better++;
+      // Ends once the remaining variations cannot change the answer.
+      const remaining = variationCount - nth;
+      if (isClearlyMore(worse, better + remaining)) return false;
+      if (!isClearlyMore(worse + remaining, better)) break;
+    }
+    return true;
+  }
+
+  #run(kept: Classes, skippedSituations: readonly string[], variation: number): ControlResult {
+    const planned = this.#classesWithout(skippedSituations);
+    const isUnchanged = isSubset(planned, kept) && skippedSituations.length === 0;
+    if (isUnchanged && variation === 0) return this.#original;
+    const control = { classes: planned.filter((each) => kept.includes(each)), skippedSituations, variation };
+    return getOrCreate(this.#results, JSON.stringify(control), () => this.#execute(control));
+  }
+
+  /** The first situation always runs, because it connects the clients. */
+  #unrelatedTo(finding: Finding, kept: Classes): readonly string[] {
+    const { situations, findings } = this.#original;
+    const withFault = situations.filter(({ classes }) => classes.some((each) => kept.includes(each)));
+    const names = new Set<string | null>(withFault.map(({ name }) => name));
+    const ofFindings = findings.map((each) => this.#situationsOf(each));
+    const shared = ofFindings.filter((own) => own.some((name) => names.has(name))).flat();
+    const related = new Set([situations[0]?.name, ...names, ...shared, ...this.#situationsOf(finding)]);
+    return situations.map(({ name }) => name).filter((name) => !related.has(name));
+  }
+
+  #situationsOf(finding: Finding): readonly (string | null)[] {
+    return [finding.situation, ...this.#messagesBySituation(finding).keys()];
+  }
+
+  #messagesBySituation(finding: Finding): ReadonlyMap<string | null, readonly MessageId[]> {
+    const groups = new Map<string | null, MessageId[]>();
+    for (const id of messagesOf(finding)) {
+      const situation = this.#situationAt(this.#original.sentUs.get(id) ?? finding.atUs);
+      getOrCreate(groups, situation, () => []).push(id);
+    }
+    return groups;
+  }
+
+  #situationAt(atUs: number): string | null {
+    return this.#original.situations.findLast(({ startUs }) => startUs <= atUs)?.name ?? null;
+  }
+
+  #classesWithout(skipped: readonly string[]): Classes {
+    return this.#classesIn(this.#original.situations.map(({ name }) => name).filter((name) => !skipped.includes(name)));
+  }
+
+  #classesIn(names: readonly (string | null)[]): Classes {
+    const situations = this.#original.situations.filter(({ name }) => names.includes(name));
+    return distinctClasses([this.#original, ...situations].flatMap(({ classes }) => classes));
+  }
+}
+
+function similarIn({ findings }: ControlResult, finding: Finding): readonly Finding[] {
+  const messages = new Set(messagesOf(finding));
+  return findings.filter((other) => {
+    if (!isSameKey(other.key, finding.key)) return false;
+    // A class that struck only after the finding cannot explain it.
+    if (!isSubset(other.faults, finding.faults)) return false;
+    return other.situation === finding.situation || messagesOf(other).some((id) => messages.has(id));
+  });
+}
+
+function messagesOf({ affectedMessageIds, messageId }: Finding): readonly MessageId[] {
+  return affectedMessageIds ?? (messageId === undefined ? [] : [messageId]);
+}
+
+function isClearlyMore(hits: number, otherHits: number): boolean {
+  return isMoreFrequent({ hits, runs: variationCount }, { hits: otherHits, runs: variationCount });
+}

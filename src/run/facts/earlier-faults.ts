@@ -1,0 +1,25 @@
+/** Lists the fault classes that have struck before a moment. Only control runs tell which of them a finding needs. */
+import { getOrCreate } from '../../base/maps.ts';
+import type { Violation } from '../../contract/index.ts';
+import { classOfOperation, distinctClasses, hasWrongClocks } from '../../scenario/control.ts';
+import { classOfFault } from '../../scenario/fault-catalogue.ts';
+import type { FaultClass } from '../../scenario/index.ts';
+import type { Execution } from '../execution.ts';
+
+type Moment = Pick<Violation, 'event' | 'atUs'>;
+
+export function earlierFaultsOf({ simulator, phases, scenario }: Execution): (moment: Moment) => readonly FaultClass[] {
+  const counted = Array.from(simulator.counters.firstEvents, ([name, event]) => [classOfFault(name), event] as const);
+  // No counter has the operations that are faults.
+  const firstOperationsUs = new Map<FaultClass | undefined, number>();
+  for (const { atUs, operation } of phases.performedOperations)
+    getOrCreate(firstOperationsUs, classOfOperation(operation), () => atUs);
+  return (moment) =>
+    distinctClasses([
+      ...counted.filter(([, event]) => event <= moment.event).map(([faultClass]) => faultClass),
+      ...[...firstOperationsUs].filter(([, atUs]) => atUs <= moment.atUs).map(([faultClass]) => faultClass),
+      hasWrongClocks(scenario) ? 'clocks' : undefined,
+      // The crash comes at the very time at which the read before it ends.
+      phases.audit.firstCrashUs < moment.atUs ? 'crashes' : undefined,
+    ]);
+}

@@ -1,0 +1,90 @@
+/**
+ * The scenario of a control run, which has only the faults of some classes. Rules and situations stay in their lists,
+ * and the run skips them. So the others keep their names, their random decisions and the ids of their messages.
+ */
+import { type FaultClass, type FaultRule, faultClasses } from '../faults/index.ts';
+import { startupSituation } from '../values/timing.ts';
+import { classOfFault, randomFaultRates } from './fault-catalogue.ts';
+import type { LinkPlan, PhasePlan, Scenario } from './types.ts';
+
+function classOfRule(rule: FaultRule): FaultClass | undefined {
+  const isPosix = 'file-system' in rule && rule['file-system'] === 'posix';
+  return classOfFault(isPosix ? 'posix-power-loss' : rule.verb);
+}
+
+/** Undefined for an operation that is no fault. An operator's command counts as a deploy. */
+export function classOfOperation({ kind }: { readonly kind: string }): FaultClass | undefined {
+  if (kind === 'disconnect' || kind === 'connect') return 'disconnects';
+  return kind === 'command' ? 'deploys' : undefined;
+}
+
+/** Each class once, in the order of `faultClasses`. */
+export function distinctClasses(classes: readonly (FaultClass | undefined)[]): readonly FaultClass[] {
+  return faultClasses.filter((faultClass) => classes.includes(faultClass));
+}
+
+export function hasWrongClocks({ clocks }: Scenario): boolean {
+  return clocks.skewUs > 0 || clocks.driftPpm > 0;
+}
+
+/** The classes that the scenario plans for one situation. Without one: those that can strike at any time. */
+export function plannedClassesOf(scenario: Scenario, situation?: string): readonly FaultClass[] {
+  const rules = scenario.faults.filter((rule) => situationOfRule(rule, scenario) === situation);
+  const operations = scenario.operations.filter((planned) => planned.situation === situation);
+  const listed = [...rules.map(classOfRule), ...operations.map(({ operation }) => classOfOperation(operation))];
+  if (situation !== undefined) return distinctClasses(listed);
+  return distinctClasses([
+    ...listed,
+    ...randomFaultRates(scenario).map(([name, ppm]) => (ppm > 0 ? classOfFault(name) : undefined)),
+    hasWrongClocks(scenario) ? 'clocks' : undefined,
+    scenario.heal.mode === 'quorum' ? 'crashes' : undefined,
+  ]);
+}
+
+function situationOfRule({ situation }: FaultRule, { situations }: Scenario): string | undefined {
+  return situation === startupSituation ? situations[0] : situation;
+}
+
+export function isKept(faultClass: FaultClass | undefined, kept: readonly FaultClass[]): boolean {
+  return faultClass === undefined || kept.includes(faultClass);
+}
+
+/** The audit's crash stays, because only the read after it shows the damage of other faults. */
+export function controlScenarioOf(
+  scenario: Scenario,
+  kept: readonly FaultClass[],
+  skippedSituations: readonly string[],
+): Scenario {
+  const { network, disk, heal } = scenario;
+  const faults = scenario.faults.map((rule) => (isKept(classOfRule(rule), kept) ? rule : { ...rule, isSkipped: true }));
+  const soundLinks = {
+    'client-server': soundLinkOf(network['client-server']),
+    'gateway-replica': soundLinkOf(network['gateway-replica']),
+    'server-server': soundLinkOf(network['server-server']),
+  };
+  return {
+    ...scenario,
+    skippedSituations,
+    faults,
+    operations: scenario.operations.filter(({ operation }) => isKept(classOfOperation(operation), kept)),
+    phases: scenario.phases.map((phase) => controlPhaseOf(phase, scenario, kept)),
+    network: kept.includes('network') ? network : { ...network, ...soundLinks },
+    disk: kept.includes('disk-errors') ? disk : { ...disk, failReadPpm: 0, failWritePpm: 0, failSyncPpm: 0, liePpm: 0 },
+    clocks: kept.includes('clocks') ? scenario.clocks : { skewUs: 0, driftPpm: 0 },
+    heal: kept.includes('crashes') ? heal : { ...heal, mode: 'all' },
+  };
+}
+
+function soundLinkOf({ latency }: LinkPlan): LinkPlan {
+  return { latency, lossPpm: 0, duplicatePpm: 0, reorderPpm: 0, stragglePpm: 0, corruptPpm: 0, bandwidth: undefined };
+}
+
+/** A phase may wait for a reconnect that only a skipped fault would cause. The script must go on without it. */
+function controlPhaseOf(phase: PhasePlan, scenario: Scenario, kept: readonly FaultClass[]): PhasePlan {
+  if (typeof phase.until !== 'object') return phase;
+  const planned = [...plannedClassesOf(scenario), ...plannedClassesOf(scenario, phase.situation)];
+  const remaining = planned.filter((faultClass) => kept.includes(faultClass));
+  if (remaining.length === planned.length) return phase;
+  if (remaining.length === 0) return { ...phase, until: undefined };
+  return { ...phase, patienceUs: phase.patienceUs ?? scenario.heal.withinUs };
+}

@@ -1,0 +1,78 @@
+/**
+ * Chooses the findings that get a failure file. Beside the first of each key, these are the first that needs each
+ * further fault class, and likely consequences, which the waiver of their cause does not cover. So a search passes once
+ * all its files are accepted.
+ */
+import { itemAt } from '../base/lists.ts';
+import { type FindingKey, isSameKey } from '../contract/finding-key.ts';
+import { unlessAborted } from '../harness/deadline.ts';
+import { type ControlRuns, isSubset } from '../judge/control-runs.ts';
+import { type Finding, findingsToReport, isUnwaived } from '../judge/index.ts';
+import { faultsOfBaseline, neededFaults } from '../judge/known.ts';
+import type { RunResult } from '../run/index.ts';
+import { type AcceptedFaults, joinFaults } from '../scenario/known.ts';
+import type { FilePurpose, RecordedFailure } from './results.ts';
+
+/** `seen` has the files of earlier runs. Without `controls`, only the first finding of each key gets a file. */
+export function findingsToRecord(
+  result: RunResult,
+  seen: readonly FilePurpose[],
+  controls: ControlRuns | undefined,
+): readonly { readonly finding: Finding; readonly purpose: FilePurpose }[] {
+  const reported = findingsToReport(result);
+  const consequences = result.findings.filter(
+    (finding) => isUnwaived(finding) && !finding.causedBy?.isCertain && !reported.includes(finding),
+  );
+  // The run of a mutant goes on after its one bug, and all later findings follow from that.
+  const isMutant = result.mutant !== null;
+  const candidates = isMutant ? reported.slice(0, 1) : [...reported, ...(controls ? consequences : [])];
+  const purposes = [...seen];
+  return candidates.flatMap((finding) => {
+    const cause = reported.find(({ key }) => isSameKey(key, finding.causedBy?.key)) ?? itemAt(reported, 0);
+    const subject = { key: finding.key, ...(!reported.includes(finding) && { causeKey: cause.key }) };
+    const covered = coveredFaults(subject, purposes);
+    if (covered === 'any' || (isMutant && covered !== undefined)) return [];
+    const needs = controls && unlessAborted(() => testUnlessCovered(finding, covered ?? [], controls));
+    const purpose = { ...subject, ...(needs && { needs }) };
+    if (!needsFile(purpose, purposes)) return [];
+    purposes.push(purpose);
+    return { finding, purpose };
+  });
+}
+
+/** If all its classes have a file, a finding can only add that it needs none of them. */
+function testUnlessCovered(finding: Finding, covered: Finding['faults'], controls: ControlRuns) {
+  return isSubset(finding.faults, covered) ? faultsOfBaseline(finding, controls) : neededFaults(finding, controls);
+}
+
+/** In order of test case and job, whichever worker is faster. */
+export function failuresToKeep(found: readonly RecordedFailure[]): readonly RecordedFailure[] {
+  const inOrder = found.toSorted((one, other) => one.testCase - other.testCase || one.jobIndex - other.jobIndex);
+  return inOrder.filter(({ testCase, purpose }, index) => {
+    const earlier = inOrder.slice(0, index).flatMap((each) => (each.testCase === testCase ? each.purpose : []));
+    return needsFile(purpose, earlier);
+  });
+}
+
+function needsFile(purpose: FilePurpose, earlier: readonly FilePurpose[]): boolean {
+  const { needs = [] } = purpose;
+  const covered = coveredFaults(purpose, earlier);
+  if (covered === undefined) return true;
+  return covered !== 'any' && (needs === 'any' || !isSubset(needs, covered));
+}
+
+/** Undefined if the key has no file yet. The file of a consequence does not replace an entry for its key. */
+function coveredFaults({ key, causeKey }: FilePurpose, earlier: readonly FilePurpose[]): AcceptedFaults | undefined {
+  const own = earlier.filter((each) => isSameKey(each.key, key) && (causeKey !== undefined || !each.causeKey));
+  return own.length === 0 ? undefined : own.map(({ needs = [] }) => needs).reduce(joinFaults);
+}
+
+/** The other failures of the entry that `first` leads. */
+export function furtherFailuresOf(first: RecordedFailure, all: readonly RecordedFailure[]): readonly RecordedFailure[] {
+  const isOfEntry = (key: FindingKey | undefined) => isSameKey(key, first.purpose.key);
+  // Shrinking may have shown that the finding needs no fault.
+  const needsFault = first.failure.faults !== 'any';
+  return all
+    .filter((each) => each !== first && each.testCase === first.testCase)
+    .filter(({ purpose: { key, causeKey } }) => (causeKey ? isOfEntry(causeKey) : needsFault && isOfEntry(key)));
+}

@@ -1,0 +1,45 @@
+import { expect, it } from 'vitest';
+import { executePrepared, runOptionsOf } from '../../../src/harness/prepare.ts';
+import { neededFaults } from '../../../src/judge/known.ts';
+import { run } from '../../../src/run/run.ts';
+import { controlScenarioOf } from '../../../src/scenario/control.ts';
+import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
+import { prepareText } from '../../support/failures.ts';
+
+const schedule = scheduleOfSeed('1');
+const prepare = (data: object) => prepareText({ file: 'a.yaml', text: JSON.stringify(data) }).prepared;
+const send = (at: string) => ({ at, client: 'c1', broadcast: 'general' });
+const feed = { protocol: 'newsfeed', guarantees: { order: 'none' }, topology: { clients: 3, rooms: ['general'] } };
+
+it('a control run has no random faults of other classes', () => {
+  const network = { loss: '5%', duplicate: '5%', reorder: '5%' };
+  const options = runOptionsOf(prepare({ protocol: 'chat-server', network, disk: { 'fail-sync': '20%' } }), schedule);
+  const faultsWith = (...kept: readonly 'network'[]) =>
+    [...run({ ...options, scenario: controlScenarioOf(options.scenario, kept, []) }).faults.keys()].sort();
+  expect(faultsWith()).toEqual([]);
+  expect(faultsWith('network')).toEqual(['drop', 'duplicate', 'reorder']);
+});
+
+it('a disconnect among the operations is a fault, and wrong clocks that change nothing are not needed', () => {
+  const operations = [send('1s'), { at: '2s', disconnect: 'c2' }, send('3s'), { at: '9s', connect: 'c2' }];
+  const { result, controls } = executePrepared(prepare({ ...feed, operations, clocks: { skew: '1s' } }), schedule);
+  expect(result.findings).toMatchObject([{ faults: ['disconnects', 'clocks'] }]);
+  expect(neededFaults(result.findings[0]!, controls)).toEqual(['disconnects']);
+});
+
+it('the findings of a run share their control runs, and a run without findings makes none', () => {
+  const situations = ['a', 'b', 'c', 'd'];
+  const operations = situations.map((name) => ({ in: name, ...send('2s') }));
+  const pause = { in: 'b', at: '0s', pause: 'c3', for: '1ms' };
+  const faults = [pause, ...['c', 'd'].map((name) => ({ in: name, at: '1s', disconnect: 'c2', for: '8s' }))];
+  const scenario = { ...feed, situations, operations, faults };
+  const { findings } = executePrepared(prepare(scenario), schedule).result;
+  const known = [{ finding: findings[0]!.key, faults: ['disconnects'], reason: 'x' }];
+  const outcomeOf = (data: object) => {
+    let runs = 0;
+    const { result } = executePrepared(prepare(data), schedule, { onControlRun: () => runs++ });
+    return [result.verdict, result.findings.length, runs];
+  };
+  expect(outcomeOf({ ...scenario, known })).toEqual(['held', 2, 2]);
+  expect(outcomeOf({ ...scenario, known, faults: [pause] })).toEqual(['held', 0, 0]);
+});
