@@ -117,9 +117,10 @@ describeLinux('init with a compose file', ['docker-compose'], () => {
     expect(await tutti(root, ['init', '--client', 'go'])).toMatchObject({ code: 2 });
     expect(await tutti(root, ['init', '--ci', 'github'])).toMatchObject({ code: 0 });
     expect(read('tutti/client.go')).toBe('mine');
-    const { defaults, steps } = parse(read('.github/workflows/tutti.yml')).jobs.explore;
+    const { defaults, env, jobs } = parse(read('.github/workflows/tutti.yml'));
     expect(defaults.run['working-directory']).toBe('tutti');
-    expect(JSON.stringify(steps)).toMatch(/apparmor_restrict_unprivileged_userns=0.*bubblewrap.*go build.*explore/);
+    expect(env).toEqual({ PACKAGES: 'bubblewrap', BUILD: 'npm ci\ngo build\n' });
+    expect(JSON.stringify(jobs['pull-request'])).toMatch(/apparmor_restrict_unprivileged_userns=0.*--situation core/);
   });
 
   it('writes a page that reaches the published ports, and a workflow that installs its browser', async () => {

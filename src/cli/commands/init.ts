@@ -1,9 +1,10 @@
 import { dirname, join, relative } from 'node:path';
-import { exists } from '../../files/read.ts';
+import { exists, readText } from '../../files/read.ts';
 import { createFolder, removeIfPossible, writeAtomically } from '../../files/write.ts';
 import { ExitCode } from '../../judge/exit-codes.ts';
 import { optionFlag, shellQuoted } from '../../report/command.ts';
 import { InputError } from '../../scenario/errors.ts';
+import { readSource, SourceDocument } from '../../scenario/source.ts';
 import { pickOne, usageError } from '../errors.ts';
 import { installBrowser, skeletons } from '../init/clients.ts';
 import { composeFilesFor } from '../init/compose-files.ts';
@@ -173,12 +174,18 @@ export const initCommand = defineCommand({
       else if (isPage) start = pageStart(folder);
       else start = (program ? programStart : protocolStart)(folder);
     }
-    const workflow = ci === undefined ? [] : [githubWorkflow(folder, preparationOf(client, folder))];
+    const workflow = ci === undefined ? [] : [githubWorkflow(folder, preparationOf(client, folder), hasChaos(start, folder))];
     writeTemplates([...start.templates, ...workflow], terminal);
     terminal.print(`\n${start.next}`);
     return ExitCode.ok;
   },
 });
+
+function hasChaos({ templates }: Start, folder: string): boolean {
+  const file = join(folder, 'tutti.yaml');
+  const source = readSource(templates.find(({ path }) => path === file)?.text ?? readText(file), file);
+  return source instanceof SourceDocument && source.has(['chaos']);
+}
 
 /** The command that the client needs in CI. An earlier `init` may have written the client. */
 function preparationOf(client: string | undefined, folder: string): string | undefined {
