@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { describeKey } from '../checker/index.ts';
 import type { Failure } from '../failures/failure.ts';
-import { failureText, findProgramsFolder, readFailure } from '../failures/file.ts';
+import { failureText, findProgramsFolder, readFailure, withRenameHint } from '../failures/file.ts';
 import { availableFileName } from '../failures/file-names.ts';
 import { withCurrentScenario } from '../failures/regressions.ts';
 import { needsVariations, type Replay, replay as replayOf, tryVariations, withVariations } from '../failures/replay.ts';
@@ -110,7 +110,7 @@ function prepareFailure(failure: Failure, { protocol }: FailureOptions): Prepare
     { ...input, scenarioFile: failure.scenarioFile, mutant: failure.mutant, folder: failure.folder },
     protocolFor(protocol ?? failure.protocol),
   );
-  if ('errors' in prepared) throw new InputError(prepared.errors);
+  if ('errors' in prepared) throw new InputError(prepared.errors.map(withRenameHint));
   return prepared;
 }
 

@@ -21,6 +21,8 @@ import {
   runWithDetails,
 } from '../run/index.ts';
 import { withKeyFirst } from '../run/result.ts';
+import { replicasOf } from '../scenario/compose/project.ts';
+import type { Translation } from '../scenario/compose/translate.ts';
 import type { AcceptedFaults } from '../scenario/index.ts';
 import { type Checkpoints, type DivergenceWindow, findDivergence } from '../simulator/index.ts';
 import type { Schedule } from '../simulator/random/index.ts';
@@ -55,6 +57,8 @@ export interface Failure {
   readonly hasPages?: true;
   /** The secrets and environment files that a replay reads. Their paths start in `folder`. */
   readonly secretFiles?: readonly string[];
+  /** The number of copies of each service of the compose file, to recognize a renamed service. */
+  readonly services?: Readonly<Record<string, number>>;
   /** The seed, or the explicit faults, operations and random values of the run. */
   readonly schedule: Schedule;
   /** The recorded finding. */
@@ -187,6 +191,7 @@ export function failureOfRun(
     ...(prepared.scenario.programs?.some(({ run }) => run === undefined) && { architecture: process.arch }),
     ...(details.pages.length > 0 && { hasPages: true }),
     ...(services?.secretFiles.length && { secretFiles: services.secretFiles }),
+    ...(services && { services: serviceCountsOf(services) }),
     schedule,
     violation: { ...violation, waiver: null },
     ...(violation.faults.length === 0 && { faults: 'any' }),
@@ -206,6 +211,10 @@ export function struckFaultsOf({ faultRules, scenario }: RunDetails): readonly s
   return faultRules
     .filter(({ count }, rule) => count !== 0 && scenario.faults[rule]?.timing.kind !== 'every')
     .map(({ label }) => label);
+}
+
+export function serviceCountsOf({ programs }: Translation): Record<string, number> {
+  return Object.fromEntries(programs.map(({ name, definition }) => [name, replicasOf(definition)]));
 }
 
 /** Makes absolute paths relative, so that the file fits other machines. */

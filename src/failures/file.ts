@@ -141,6 +141,10 @@ export const failureSchema = z.strictObject({
     .array(z.string())
     .optional()
     .describe('paths of the secrets and environment files that a replay reads'),
+  services: z
+    .record(z.string(), countSchema)
+    .optional()
+    .describe('number of copies of each service of the compose file'),
   schedule: scheduleSchema.describe('the faults, operations and random decisions of the run'),
   violation: findingSchema,
   faults: z
@@ -367,7 +371,7 @@ export function prepareFailure(
     const input = { file, text: blankAllButValue(text, 'scenario').trimEnd(), mutant: failure.mutant, folder, set };
     const prepared = prepare({ ...input, scenarioFile: findScenarioFile(failure, file), isUntrusted: true }, chosen);
     return 'errors' in prepared
-      ? { errors: prepared.errors.map((error) => errorInFailureFile(error, failureFile)) }
+      ? { errors: prepared.errors.map((error) => withRenameHint(errorInFailureFile(error, failureFile))) }
       : prepared;
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
@@ -488,6 +492,13 @@ function findBaseFolder(file: string, path: string): string | undefined {
 function errorInFailureFile(error: ScenarioError, { file, text }: FailureFile): ScenarioError {
   const path: JsonPath | undefined = { '--protocol': ['protocol'], '--mutant': ['mutant'] }[error.file];
   return path === undefined ? error : errorAt(locationOfValue(text, file, path), error.message, error.remedy);
+}
+
+/** For the renames that tutti cannot follow, such as those of two servers at once. */
+export function withRenameHint(error: ScenarioError): ScenarioError {
+  if (!/^there is no (program|server|client|file|folder) /.test(error.message)) return error;
+  const hint = 'after a rename, replace the old name in this file, everywhere';
+  return { ...error, remedy: error.remedy === undefined ? hint : `${error.remedy}; ${hint}` };
 }
 
 /** Distinguishes failure files from scenarios in JSON. */

@@ -3,7 +3,7 @@
  * own faults and messages, but takes the programs, their claims and the known findings from the scenario as it is now.
  */
 
-import { basename, join, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { kindOf, readFolder, readText } from '../files/read.ts';
 import { scenarioTextOf } from '../harness/own-protocol.ts';
@@ -25,6 +25,7 @@ import {
   readFailure,
   regressionFoldersOf,
 } from './file.ts';
+import { filesOfError, withCurrentNames, withoutKnownSuccessors } from './renames.ts';
 
 export interface Regression {
   /** The name of its file without `.json`. */
@@ -114,8 +115,8 @@ export function prepareRegression(failureFile: FailureFile): Regression | Invali
 }
 
 /**
- * Updates a failure with `known` and the limits of variations from its current scenario file. A regression also gets the
- * `systemSections` and the protocol's path.
+ * Updates a failure with `known`, new names and the limits of variations from its current scenario file. A regression
+ * also gets the `systemSections` and the protocol's path.
  *
  * `set` applies to the scenario file. If that file is gone, the failure stays as it is.
  *
@@ -132,8 +133,11 @@ export function withCurrentScenario(failureFile: FailureFile, set: readonly stri
     if (isRegression) throw new InputError(read.errors);
     return failureFile;
   }
-  const current = read.data;
-  const hasPrograms = failure.folder !== undefined && ('programs' in current || 'compose' in current);
+  const folder = dirname(scenarioFile);
+  const hasPrograms = failure.folder !== undefined && ('programs' in read.data || 'compose' in read.data);
+  const renamed = hasPrograms ? withCurrentNames(failure, read.data, folder) : failure;
+  const paths = filesOfError(failure).map(([path]) => resolve(folder, path));
+  const current = withoutKnownSuccessors(read.data, renamed.violation.key, paths);
   const takesPrograms = hasPrograms && isRegression;
   const { protocol } = current;
   const takesProtocol =
@@ -146,10 +150,10 @@ export function withCurrentScenario(failureFile: FailureFile, set: readonly stri
       ...Object.entries(currentLimitsOf(scenario, current)),
     ]);
   const updated: Failure = {
-    ...failure,
-    scenario: update(failure.scenario),
+    ...renamed,
+    scenario: update(renamed.scenario),
     ...(takesProtocol && { protocol }),
-    ...(failure.found && { found: { ...failure.found, scenario: update(failure.found.scenario) } }),
+    ...(renamed.found && { found: { ...renamed.found, scenario: update(renamed.found.scenario) } }),
   };
   // Errors give line numbers, so an unchanged failure keeps its original text.
   return isDeepStrictEqual(updated, failure) ? failureFile : { file, text: failureText(updated), failure: updated };
@@ -181,5 +185,7 @@ export function asRegression(given: Failure): Failure {
   const { files, folders, binaries, architecture, checkpoints, ...failure } = given.counterexample?.isMinimal
     ? given
     : asFound(given);
-  return { ...failure, expect: 'held' };
+  // These paths show whether the function of the error still exists.
+  const kept = filesOfError(given);
+  return { ...failure, ...(kept.length > 0 && { files: Object.fromEntries(kept) }), expect: 'held' };
 }

@@ -132,6 +132,7 @@ export function readSections(
   if (!(source instanceof SourceDocument)) return { errors: sortErrors(source) };
   const overrideErrors = applyOverrides(source, set);
   if (overrideErrors.length > 0) return { errors: overrideErrors };
+  keepTexts(source);
   removeEmptySections(source);
   completePrograms(source);
   const plain = toPlainData(source);

@@ -17,7 +17,7 @@ export interface Renames {
   readonly nodes: ReadonlyMap<string, string>;
 }
 
-type ProgramPair = readonly [from: ProgramPlan, to: ProgramPlan];
+export type ProgramPair = readonly [from: ProgramPlan, to: ProgramPlan];
 
 /** Pairs programs by name. Among the servers, and among the clients, one leftover on each side is a rename. */
 export function matchPrograms(from: readonly ProgramPlan[], to: readonly ProgramPlan[]): readonly ProgramPair[] {

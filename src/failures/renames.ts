@@ -1,0 +1,213 @@
+/**
+ * Brings a failure up to date after a program or an entry file got another name. The script, the schedule and the keys
+ * change together, because a stale name would drop a fault or a finding, and the rename would look like a fix.
+ */
+import { existsSync } from 'node:fs';
+import { basename, resolve } from 'node:path';
+import { itemAt } from '../base/lists.ts';
+import { type FindingKey, isSameKey } from '../contract/finding-key.ts';
+import { kindOf, readText } from '../files/read.ts';
+import { readCompose } from '../harness/compose.ts';
+import { changedFiles } from '../harness/fingerprint.ts';
+import { isTrustedPath } from '../harness/trust.ts';
+import { ruleIdsOf } from '../run/nemesis/nemesis.ts';
+import type { ProgramPlan } from '../scenario/index.ts';
+import { matchPrograms, type ProgramPair, renameInScript, renamesOf } from '../scenario/renames.ts';
+import { sections } from '../scenario/schema.ts';
+import { type Decision, type FaultId, type RuleId, ruleName, type Schedule } from '../simulator/random/index.ts';
+import { isMapping } from '../values/fields.ts';
+import { type Failure, type FailureAsFound, serviceCountsOf } from './failure.ts';
+
+type Data = Failure['scenario'];
+
+/** `current` is the data of the scenario file, which lies in `folder`. Invalid programs leave the failure as it is. */
+export function withCurrentNames(failure: Failure, current: Data, folder: string): Failure {
+  const isRegression = failure.expect === 'held';
+  const services = servicesOf(current, folder);
+  const programs = programsOf(current, services);
+  const pairs = matchPrograms(programsOf((failure.found ?? failure).scenario, failure.services), programs);
+  const oldNames = [...renamesOf(pairs).programs.keys()];
+  const goneFiles = Object.keys(failure.files ?? {}).filter((path) => !existsSync(resolve(folder, path)));
+  if (!isRegression && goneFiles.length === 0 && !needsNewNames(failure, oldNames, folder)) return failure;
+
+  const staleWords = [...oldNames, ...goneFiles.map((path) => basename(path))];
+  const renameKey = (key: FindingKey) => currentKeyOf(key, pairs, folder);
+  const update = <Run extends FailureAsFound>(run: Run): Run => {
+    const before = programsOf(run.scenario, failure.services);
+    if (isRegression) return renameInRun(run, before, programs, renameKey);
+    // Unlike a regression, a failure keeps its own settings and counts, which may come from `--set` or from shrinking.
+    const scenario = { ...run.scenario, programs: updatedPrograms(run.scenario, current, pairs, staleWords) };
+    return renameInRun({ ...run, scenario }, before, programsOf(scenario, services), renameKey);
+  };
+  const { found, variations, harderKeys } = failure;
+  const others = variations?.others.map(({ key, count }) => ({ key: renameKey(key), count })) ?? [];
+  return {
+    ...update(failure),
+    ...(services && { services }),
+    ...(found && { found: update(found) }),
+    ...(variations && { variations: { ...variations, others } }),
+    ...(harderKeys && { harderKeys: harderKeys.map(renameKey) }),
+  };
+}
+
+/** With the old names, unchanged code repeats the run exactly. Changed code may connect to the new ones. */
+function needsNewNames({ services = {}, files = {} }: Failure, oldNames: readonly string[], folder: string): boolean {
+  if (oldNames.some((name) => Object.hasOwn(services, name))) return true;
+  return oldNames.length > 0 && changedFiles(files, folder, isTrustedPath).length > 0;
+}
+
+function servicesOf(data: Data, folder: string): Failure['services'] {
+  const compose = sections.compose.safeParse(data.compose).data;
+  if (!compose?.length) return undefined;
+  const translation = readCompose({ compose, counts: new Map() }, folder);
+  return 'problem' in translation ? undefined : serviceCountsOf(translation);
+}
+
+/** Only the names of a service's nodes matter here, so any image serves. Empty if the data is invalid. */
+function programsOf(data: Data, services: Failure['services'] = {}): readonly ProgramPlan[] {
+  const programs = { ...mappingOf(data.programs) };
+  for (const [name, count] of Object.entries(data.compose === undefined ? {} : services))
+    programs[name] = { image: name, count, ...mappingOf(programs[name]) };
+  return sections.programs.safeParse(programs).data ?? [];
+}
+
+function mappingOf(value: unknown): Data {
+  return isMapping(value) ? { ...value } : {};
+}
+
+/** The stored programs under their new names. Each value that mentions a stale word comes from the current scenario. */
+function updatedPrograms(stored: Data, current: Data, pairs: readonly ProgramPair[], staleWords: readonly string[]) {
+  const isStale = (value: unknown) => {
+    const words = JSON.stringify(value).split(/[^\w.-]+/);
+    // A reference to the variable of a service is `${db.PASSWORD}`.
+    return staleWords.some((stale) => words.some((word) => word === stale || word.startsWith(`${stale}.`)));
+  };
+  const updated = (value: unknown, now: unknown): unknown => {
+    if (now === undefined || !isStale(value)) return value;
+    if (!isMapping(value) || isStale(Object.keys(value))) return now;
+    return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, updated(inner, mappingOf(now)[key])]));
+  };
+  const renames = renamesOf(pairs).programs;
+  const entries = Object.entries(mappingOf(stored.programs)).map(([oldName, program]) => {
+    const name = renames.get(oldName) ?? oldName;
+    return [name, updated(program, mappingOf(current.programs)[name])];
+  });
+  return Object.fromEntries(entries);
+}
+
+/** A file that is gone from the command of a program is the file that now stands in its place. */
+function currentKeyOf(key: FindingKey, pairs: readonly ProgramPair[], folder: string): FindingKey {
+  const pair = pairs.find(([{ name }]) => name === key.program);
+  if (pair === undefined) return key;
+  const [before, now] = pair;
+  const pathsOf = ({ run, exec, args, cwd = '.' }: ProgramPlan) =>
+    run === undefined ? [...(exec ?? []), ...args].map((word) => resolve(folder, cwd, word)) : [resolve(folder, run)];
+  const index = pathsOf(before).findIndex((path) => basename(path) === key.file && !existsSync(path));
+  const file = pathsOf(now)[index];
+  return { ...key, program: now.name, ...(file !== undefined && existsSync(file) && { file: basename(file) }) };
+}
+
+function renameInRun<Run extends FailureAsFound>(
+  run: Run,
+  before: readonly ProgramPlan[],
+  now: readonly ProgramPlan[],
+  renameKey: (key: FindingKey) => FindingKey,
+): Run {
+  const { violation, otherKeys, struckFaults } = run;
+  const pairs = matchPrograms(before, now);
+  const { nodes } = renamesOf(pairs);
+  const scenario = renameInScript(run.scenario, pairs);
+  const idsOf = ({ faults }: Data) => ruleIdsOf(sections.faults.safeParse(faults).data ?? []);
+  const oldIds = idsOf(run.scenario);
+  const rules = new Map(idsOf(scenario).map((id, index) => [ruleName(itemAt(oldIds, index)), id]));
+  const renameLabel = (label: string) => {
+    const rule = rules.get(label);
+    return rule === undefined ? label : ruleName(rule);
+  };
+  return {
+    ...run,
+    scenario,
+    schedule: renameInSchedule(run.schedule, { nodes, nodeIds: newNodeIds(before, now, nodes), rules }),
+    violation: { ...violation, key: renameKey(violation.key) },
+    ...(otherKeys && { otherKeys: otherKeys.map(renameKey) }),
+    ...(struckFaults && { struckFaults: struckFaults.map(renameLabel) }),
+  };
+}
+
+/** Servers get their ids before clients, each in the order of their names. So a rename can change the ids of others. */
+function newNodeIds(before: readonly ProgramPlan[], now: readonly ProgramPlan[], renames: ReadonlyMap<string, string>) {
+  const nodesOf = (programs: readonly ProgramPlan[]) =>
+    ['server', 'client'].flatMap((role) => programs.flatMap((each) => (each.role === role ? each.nodes : [])));
+  const ids = new Map<string, string>();
+  const newNodes = nodesOf(now);
+  for (const [oldIndex, name] of nodesOf(before).entries()) {
+    const index = newNodes.indexOf(renames.get(name) ?? name);
+    if (index >= 0) ids.set(`${oldIndex + 1}`, `${index + 1}`);
+  }
+  return ids;
+}
+
+/** The name of a TCP connection, such as `3.1`, begins with the id of the node that has opened it. */
+const nodeIdOfConnection = /\b\d+(?=\.\d+$)/;
+
+/** The nodes in the name of an event, such as `web receives data from c1 #7`. */
+const nodesOfEvent = /^\S+|(?<= (?:from|to|with) )\S+/g;
+
+interface NewNames {
+  readonly nodes: ReadonlyMap<string, string>;
+  readonly nodeIds: ReadonlyMap<string, string>;
+  /** By the old name of each fault rule. */
+  readonly rules: ReadonlyMap<string, RuleId>;
+}
+
+function renameInSchedule(schedule: Schedule, { nodes, nodeIds, rules }: NewNames): Schedule {
+  const renameConnection = (name: string) => name.replace(nodeIdOfConnection, (id) => nodeIds.get(id) ?? id);
+  const renameNode = (name: string) => nodes.get(name) ?? name;
+  const renameFault = (fault: FaultId) => ({ ...(rules.get(ruleName(fault)) ?? fault), nth: fault.nth });
+  const renameDecision = (decision: Decision): Decision => {
+    if ('fault' in decision) return { ...decision, fault: renameFault(decision.fault) };
+    if (decision.about === 'packet') {
+      const { from, to, key } = decision;
+      return { ...decision, from: renameNode(from), to: renameNode(to), ...(key && { key: renameConnection(key) }) };
+    }
+    if ('incarnation' in decision) {
+      // The name of a TCP timer ends with its connection.
+      const renamed = { ...decision, node: renameNode(decision.node), name: renameConnection(decision.name) };
+      return decision.connection ? { ...renamed, connection: renameConnection(decision.connection) } : renamed;
+    }
+    return 'node' in decision ? { ...decision, node: renameNode(decision.node) } : decision;
+  };
+  const overrides = schedule.overrides.map(({ decision, value }) => ({
+    decision: renameDecision(decision),
+    value: typeof value === 'string' ? renameNode(value) : value,
+  }));
+  const operations = schedule.operations?.map((each) => ({ ...each, node: renameNode(each.node) }));
+  const faults = schedule.faults?.map(({ fault, when }) => ({
+    fault: renameFault(fault),
+    when: 'after' in when ? { ...when, after: when.after.replace(nodesOfEvent, renameNode) } : when,
+  }));
+  return { ...schedule, overrides, ...(operations && { operations }), ...(faults && { faults }) };
+}
+
+/** The entries of `files` that may have the function of the recorded error. */
+export function filesOfError({ files = {}, violation }: Failure): readonly (readonly [path: string, hash: string])[] {
+  return Object.entries(files).filter(([path]) => basename(path) === violation.key.file);
+}
+
+/**
+ * If the function or the file of the recorded error is gone, the same error in another place may be the same bug. Its
+ * entry in `known` is then left out, because `known` never waives a failure's own finding. `paths` are those of
+ * `filesOfError`, made absolute.
+ */
+export function withoutKnownSuccessors(current: Data, key: FindingKey, paths: readonly string[]): Data {
+  const name = key.function?.split(/[. ]/).at(-1);
+  const hasFunction = (path: string) =>
+    name === undefined ||
+    readText(path)
+      .split(/[^\w$#]+/)
+      .includes(name);
+  const isInPlace = paths.some((path) => isTrustedPath(path) && kindOf(path) === 'file' && hasFunction(path));
+  if (paths.length === 0 || isInPlace || current.known === undefined) return current;
+  const maySucceed = (other: FindingKey) => isSameKey(key, { ...other, function: key.function, file: key.file });
+  return { ...current, known: sections.known.parse(current.known).filter(({ finding }) => !maySucceed(finding)) };
+}
