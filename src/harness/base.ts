@@ -38,6 +38,8 @@ const systemKeys = ['compose', 'programs', 'protocol', 'mutant', 'settings'];
 const clusterKeys = ['shards', 'replicas', 'gateways'];
 /** They judge the change, and may use names that the base lacks. */
 const verdictKeys = ['known', 'expect', 'sometimes'];
+/** Without its script, a system would get the default workload, which needs clients. */
+const noWorkload = 'workload.broadcasts=0';
 
 /**
  * `dir` is a built checkout. Builds its images, but makes no run.
@@ -71,7 +73,7 @@ function loadSystem(dir: string, change: PreparedScenario): PreparedScenario {
     if (!isOneCheckout) set.push(...(stated.scenario.programs ?? []).flatMap((each) => ownImages(each, change)));
     const data = { ...systemOf(stated.data), ...only(change.data, ['name', 'seed', 'chaos', 'guarantees']) };
     const { file, chosen } = stated;
-    const system = valid(prepare({ file, text: sourceOfData(data, file), set }, chosen));
+    const system = valid(prepare({ file, text: sourceOfData(data, file), set: [...set, noWorkload] }, chosen));
     checkDiffers(system, change, isOneCheckout);
     return { ...system, sets: [] };
   } catch (error) {
@@ -115,7 +117,7 @@ function loadAsStated(change: PreparedScenario, checkouts: Checkouts, option: st
   const protocol = replacement ?? protocolIn(source, file);
   const chosen = protocol === undefined ? undefined : protocolOfBase(protocol, change);
   if (chosen !== undefined && option === undefined) source.document.set('protocol', chosen.protocol.name);
-  return valid(prepare({ file, text: source }, chosen));
+  return valid(prepare({ file, text: source, set: [noWorkload] }, chosen));
 }
 
 /** A scenario that is new in the change describes both sides, but `--set` applies only to the change. */

@@ -10,7 +10,11 @@ function callsOf(job: string, baseFiles: string, hasChaos = true): readonly stri
   const root = temporaryFolder({ 'change/chat/tutti.yaml': '', 'change/README.md': '', variables: '' });
   const shell = (script: string, folder = '.', variables = {}) => {
     const env = { PATH: process.env.PATH, RUNNER_TEMP: root, GITHUB_ENV: `${root}/variables`, ...variables };
-    return execFileSync('bash', ['-ec', script], { cwd: `${root}/change/${folder}`, env, stdio: 'pipe' }).toString();
+    return execFileSync('bash', ['--norc', '-ec', script], {
+      cwd: `${root}/change/${folder}`,
+      env,
+      stdio: 'pipe',
+    }).toString();
   };
   const commit = 'git -c user.name=a -c user.email=a@example.com commit -m a';
   shell(`git init; git add ${baseFiles}; ${commit}; git add .; ${commit}`);
