@@ -23,6 +23,8 @@ import { currentTimeLimit, timeToExploreMs } from './time-limit.ts';
 export interface ExploreOptions extends LoadOptions {
   /** The name of a mutant of the protocol. */
   readonly mutant?: string | undefined;
+  /** A built checkout of the old code, like `--base`. Only new and worse findings then fail. Each has a `comparison`. */
+  readonly base?: string | undefined;
   /** The number of runs for each scenario, like `--seeds`. A list gives exactly these seeds, and no plan. Default: as for the command. */
   readonly seeds?: number | readonly (string | number)[] | undefined;
   /** Of the plan, only its first run and these situations, like `--situation`. */
@@ -38,6 +40,7 @@ export interface ExploreOptions extends LoadOptions {
 }
 
 const optionNames: Readonly<Record<keyof ExploreOptions, true>> = {
+  base: true,
   mutant: true,
   protocol: true,
   seeds: true,
@@ -104,7 +107,8 @@ export async function explore(
     const forMs = timeLimit && timeToExploreMs(timeLimit);
     // vitest would end the test without a report. An aborted run sets `isInterrupted`, so it hides no failure.
     const settings = { ...driver.defaultOptions, seeds, situations, workers, forMs, deadline, finishesIfHealed: false };
-    const results = await driver.explore({ regressions, scenarios: planned }, settings);
+    const plan = driver.withBase({ regressions, scenarios: planned }, options.base);
+    const results = await driver.explore(plan, settings);
     if (results.errors.length > 0) throw new InputError(results.errors);
     if (results.bug !== undefined) throw Object.assign(new Error(results.bug.message), results.bug);
     return explorationOf(summarize(results));

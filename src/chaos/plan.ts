@@ -191,6 +191,18 @@ export class Plan {
     return generator.scenarioOf(scripts);
   }
 
+  /**
+   * The situations that inject the same fault into the same nodes, each at one step. `name` may come from the plan of
+   * other code, with other steps.
+   */
+  stepsLike(name: string): readonly string[] {
+    const isAtStep = (situation: Situation) => this.#generator.scriptOf(situation).faults.some(({ trigger }) => trigger);
+    const alike = [...this.#situations.values()].filter(
+      (each) => !each.name.includes('#') && withoutVariant(each.name) === withoutVariant(name),
+    );
+    return namesOf(alike.filter(isAtStep));
+  }
+
   isInStartup(name: string): boolean {
     return this.#generator.scriptOf(this.#situation(name)).faults.some(({ trigger }) => trigger?.isInStartup);
   }
@@ -227,6 +239,11 @@ export function isMeant({ name, stage }: Pick<PlanEntry, 'name' | 'stage'>, give
   const givenParts = given.split('+');
   const begins = (part: string, index: number) => `${part}/`.startsWith(`${givenParts[index]}/`);
   return given === stage || (parts.length === givenParts.length && parts.every(begins));
+}
+
+/** A name has the form `kind/subject/variant`, perhaps with `+changes` or the number of a further seed. */
+function withoutVariant(name: string): string {
+  return name.replace(/#\d+/, '').replace(/^([^/+]+\/[^+]+)\/[^/+]+/, '$1/');
 }
 
 type Group = readonly Situation[];

@@ -198,7 +198,7 @@ function htmlPages(
       planTables.filter((one) => one.testCase === testCase).map((one) => [batch, resultTable(one, out)] as const),
     ),
   );
-  const overview = { batches: batches.map(({ batch }) => batch), notes, tables, known };
+  const overview = { batches: batches.map(({ batch }) => batch), notes, tables, known, results };
   // A shard may name any folder.
   const folder = dirname(results.testCases.at(-1)?.file ?? '.');
   return reportPages([...runs, ...otherRuns], overview, {

@@ -1,7 +1,9 @@
 /** A finding as JSON: in failure files, and in reports. */
+
 import { z } from 'zod';
 import { viewpoints } from '../contract/finding-key.ts';
 import { findingKinds } from '../contract/index.ts';
+import { comparisonResults } from '../judge/comparison.ts';
 import { faultClasses } from '../scenario/index.ts';
 
 const countSchema = z.int().nonnegative();
@@ -19,9 +21,19 @@ export const findingKeySchema = z
   .describe('the identity of a finding, as `known` names it');
 
 const waiverSchema = z.union([
-  z.strictObject({ by: z.enum(['expect', 'recorded']) }),
+  z.strictObject({ by: z.enum(['expect', 'base', 'recorded']) }),
   z.strictObject({ by: z.literal('known'), entry: countSchema.describe('index in `known`') }),
 ]);
+
+const sideSchema = z.strictObject({
+  runs: countSchema,
+  hits: countSchema.describe('the runs with the finding'),
+  messages: countSchema.describe('the most affected messages in one run'),
+});
+
+export const comparisonSchema = z
+  .strictObject({ result: z.enum(comparisonResults), change: sideSchema, base: sideSchema })
+  .describe('with --base: the counts of both sides in one situation');
 
 const differenceSchema = z
   .strictObject({
@@ -43,6 +55,7 @@ export const findingSchema = z.object({
   situation: z.string().nullable(),
   faults: z.array(z.enum(faultClasses)).readonly().describe('the fault classes that have struck before it'),
   waiver: waiverSchema.nullable(),
+  comparison: comparisonSchema.exactOptional(),
   causedBy: z
     .strictObject({ key: findingKeySchema, isCertain: z.boolean() })
     .exactOptional()

@@ -19,6 +19,8 @@ import { type ChosenProtocol, chooseProtocol, isProtocolFile, type PreparedScena
 type Data = PreparedScenario['data'];
 
 export interface Base {
+  /** The checkout, as the user has named it. */
+  readonly dir: string;
   /**
    * The change's scenario on the base's programs or protocol, without `known`. If the written script does not fit the
    * base, this has only `chaos` and the guarantees. So use it for the plan, and `scenarioOf` for runs.
@@ -57,7 +59,7 @@ export function loadBase(dir: string, change: PreparedScenario): Base {
     return { ...system, ...parsed, scenario: { ...parsed.scenario, isDrawn: true }, isGenerated };
   };
   const whole = scenarioOf(change.data);
-  return { prepared: 'reason' in whole ? system : whole, renames: renamesOf(pairs).programs, scenarioOf };
+  return { dir, prepared: 'reason' in whole ? system : whole, renames: renamesOf(pairs).programs, scenarioOf };
 }
 
 /** The base without a script. */

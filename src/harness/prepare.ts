@@ -371,9 +371,9 @@ function controlOptionsOf(prepared: PreparedScenario, script: PreparedScenario['
   return control && runOptionsOf(control, scheduleOfSeed(control.scenario.seed));
 }
 
-function notesOf({ ignored, system, isGenerated }: PreparedScenario, { phases }: Execution): readonly string[] {
+function notesOf({ ignored, system, isGenerated }: PreparedScenario, { details }: FinishedRun): readonly string[] {
   // The plan sets a patience only where both outcomes count as tested.
-  const ofPhases = isGenerated ? [] : phases.situations.patienceNotes;
+  const ofPhases = isGenerated ? [] : details.patienceNotes;
   return [...ignored.map((name) => `${system.name} ignores ${name}`), ...ofPhases];
 }
 
@@ -391,7 +391,8 @@ export function executePrepared(given: PreparedScenario, schedule: Schedule, ext
   const { result, details } = finished;
   // The first run of a plan has no faults.
   if (!prepared.isGenerated) rejectBrokenSteps(options, details);
-  if (result.verdict !== 'held') rejectBrokenOpen(system, details, (script) => controlOptionsOf(prepared, script));
+  if (result.verdict !== 'held')
+    rejectBrokenOpen(prepared.system, details, (script) => controlOptionsOf(prepared, script));
   const wallMs = performance.now() - startedMs;
   const controls = controlsOf(options, finished, extra.onControlRun);
   let { trace } = details;
@@ -402,7 +403,7 @@ export function executePrepared(given: PreparedScenario, schedule: Schedule, ext
     result: {
       ...(extra.defersControls ? result : withKnownWaivers(result, prepared.scenario, controls)),
       generatedScenario: prepared.isGenerated ? prepared.data : null,
-      notes: notesOf(prepared, execution),
+      notes: notesOf(prepared, finished),
       warnings: [...result.warnings, ...(prepared.services?.warnings ?? [])],
       wallMs,
     },

@@ -76,7 +76,7 @@ function doubtsOf(runs: readonly BatchRun[], nameRuns: NameRuns): readonly OpenQ
 function coverageGapsOf(all: readonly BatchRun[], { unit }: BatchOptions): readonly OpenQuestion[] {
   // A run that was halted might have met each expectation later.
   const runs = all.filter((run) => !isCutShort(run));
-  const isKnown = ({ waiver }: Finding) => waiver?.by === 'known';
+  const isKnown = ({ waiver }: Finding) => waiver?.by === 'known' || waiver?.by === 'base';
   if (runs.length === 0 && all.every(({ findings }) => findings.some(isKnown))) return [alwaysHalted];
   const keyOf = ({ kind, name, wanted, ofPpm }: UnmetExpectation) =>
     kind === 'at-least' ? `${kind} ${name} ${wanted} ${ofPpm}` : `${kind} ${name}`;
@@ -98,7 +98,7 @@ function confirms({ confirmedChanges }: BatchRun, kind: string): boolean {
 
 const alwaysHalted: OpenQuestion = {
   kind: 'no-effect',
-  reason: 'a known finding has ended each run before its audit',
+  reason: 'a known or existing finding has ended each run before its audit',
   remedy: 'fix that finding, or leave out the faults that cause it',
 };
 

@@ -3,6 +3,7 @@
 import { distinctKeys, type FindingKey, isSameKey } from '../contract/finding-key.ts';
 import type { Violation } from '../contract/index.ts';
 import type { FaultClass } from '../scenario/index.ts';
+import type { BaseComparison } from './comparison.ts';
 
 /** `violated`: a finding has no waiver. `unknown`: else, a question is open. `held`: else. */
 export type Verdict = 'held' | 'violated' | 'unknown';
@@ -10,9 +11,10 @@ export type Verdict = 'held' | 'violated' | 'unknown';
 /**
  * - `expect`: the scenario's `expect` names the finding.
  * - `known`: this entry of the scenario's `known` accepts it. Entries count from 0.
+ * - `base`: the comparison with the base has not shown that it is new or worse.
  * - `recorded`: a replay tests the fix of another finding, and the code with that bug had this one too.
  */
-export type Waiver = { readonly by: 'expect' | 'recorded' } | { readonly by: 'known'; readonly entry: number };
+export type Waiver = { readonly by: 'expect' | 'base' | 'recorded' } | { readonly by: 'known'; readonly entry: number };
 
 /** A violation in its run, as plain data. Results, failure files and JSON reports all have this form. */
 export interface Finding extends Violation {
@@ -27,6 +29,8 @@ export interface Finding extends Violation {
   readonly missedBy?: string | undefined;
   /** Null if the finding fails its run. */
   readonly waiver: Waiver | null;
+  /** Only in a search with a base. The findings of one kind in one situation share it. */
+  readonly comparison?: BaseComparison;
 }
 
 export const questionKinds = [
@@ -40,6 +44,8 @@ export const questionKinds = [
   'no-result',
   // A whole search has ended before its core.
   'no-core',
+  // The base cannot run the situation of a finding.
+  'base',
   // Two executions of one run differ.
   'diverged',
   // The last four are gaps in coverage: the run shows nothing wrong, but has tested too little.

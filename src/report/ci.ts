@@ -3,14 +3,13 @@
  * one test case, with a batch of runs, and so is each situation of a plan.
  */
 
-import { describeKey } from '../checker/index.ts';
 import { findingsToReport, type OpenQuestion, outOfTime, withoutCoverageGaps } from '../judge/index.ts';
 import { type FoundFailure, worstFirst } from '../search/entries.ts';
 import { entriesOf, type PlanTable, type TriedSituation } from '../search/plan-table.ts';
 import type { TestCase } from '../search/results.ts';
 import { type ExplorationSummary, isOutOfTime, questionOfUnfinished } from '../search/summary.ts';
 import { commandLine, pathInFolder } from './command.ts';
-import { entryLabel, struckText } from './entries.ts';
+import { entryLabel, entryLines, entryTitle, existingLines, sidesLines, struckText } from './entries.ts';
 import { colorsAt, pluralize } from './format.ts';
 import type { ErrorJson } from './json-schema.ts';
 import { protocolLabel } from './run-text.ts';
@@ -62,15 +61,28 @@ export function jobSummary(exploration: ExplorationSummary, errors: readonly Err
   return [
     title,
     '',
+    ...differenceMarkdown(exploration, out),
     '| | scenario | protocol | verdict | | checked |',
     '|---|---|---|---|---|---|',
     ...rows,
     '',
-    ...exploration.tables.flatMap((table) => tableMarkdown(resultTable(table, out))),
+    ...exploration.tables.flatMap((table) =>
+      tableMarkdown({ ...resultTable(table, out), ...(table.testCase.hasBase && { entries: [] }) }),
+    ),
     ...errors.map(({ file, message }) => `- ${escapeMarkdown(`${file}: ${message}`)}`),
     ...problems.flatMap(problemMarkdown),
     '',
   ].join('\n');
+}
+
+/** Empty without a base, or without findings. */
+function differenceMarkdown({ failures, batches, results }: ExplorationSummary, out: string): string[] {
+  const compared = failures.filter(({ testCase }) => testCase.hasBase);
+  const lines = [
+    ...entryLines(compared, [], batches.length > 1, { colors: noColors, out, unwritten: new Set() }),
+    ...existingLines(results, noColors),
+  ];
+  return lines.length === 0 ? [] : ['```text', ...lines.map(escapeFence), '```', ''];
 }
 
 const cellMarks = { good: '✅', warn: '⚠️', bad: '❌', faint: '' };
@@ -169,7 +181,7 @@ export function junitText(exploration: ExplorationSummary, errors: readonly Erro
     const problem = { kind: 'error', title: 'unknown', description: message, details: [] } as const;
     cases.push({ name: file, classname: 'tutti', wallMs: 0, problems: [problem] });
   }
-  return documentOf(cases, gapLines(exploration), results.timing.wallMs);
+  return documentOf(cases, [...existingLines(results, noColors), ...gapLines(exploration)], results.timing.wallMs);
 }
 
 /** The gaps in coverage that have no test case. */
@@ -192,7 +204,8 @@ function situationCases(table: PlanTable, isShard: boolean, out: string): readon
     if (verdict === 'unknown') return { ...own, skipped: `unknown: ${questions.map(questionText).join('. ')}` };
     if (verdict === 'held') return findings.length === 0 ? own : { ...own, skipped: title };
     const details = entriesOf(table, situation).flatMap((found) => [
-      entryTitle(found),
+      numberedTitle(found),
+      ...sidesLines(found),
       replayLine(pathInFolder(out, found.file.name)),
     ]);
     return { ...own, problems: [{ kind: 'failure', title, description: `${name} fails: ${title}`, details }] };
@@ -271,8 +284,8 @@ function problemOfQuestion({ reason, remedy }: OpenQuestion): Problem {
 
 const noColors = colorsAt(0);
 
-function entryTitle({ number, key }: FoundFailure): string {
-  return `${entryLabel(number)} ${describeKey(key)}`;
+function numberedTitle(found: FoundFailure): string {
+  return `${entryLabel(found.number)} ${entryTitle(found)}`;
 }
 
 function replayLine(file: string): string {
@@ -296,7 +309,7 @@ function problemsOf(exploration: ExplorationSummary, out: string): readonly Test
         kind: 'failure',
         title: failureTitle(report),
         description,
-        details: [entryTitle(found), struckText(found), ...reportLines, ...replayLines],
+        details: [numberedTitle(found), ...sidesLines(found), struckText(found), ...reportLines, ...replayLines],
       });
     }
     const replayLines = testCase.isRegression ? [replayLine(testCase.file)] : [];

@@ -3,8 +3,9 @@
 import { escapeLineBreaks } from '../base/escape.ts';
 import { describeKey } from '../checker/index.ts';
 import { isSameKey } from '../contract/finding-key.ts';
-import { type Extent, type FoundFailure, type KnownEntry, worstFirst } from '../search/entries.ts';
-import type { TestCase } from '../search/results.ts';
+import { type Extent, existingEntriesOf, type FoundFailure, type KnownEntry, worstFirst } from '../search/entries.ts';
+import type { ExplorationResults, TestCase } from '../search/results.ts';
+import { resultInWords, sidesText } from './base.ts';
 import { commandLine, pathInFolder, repeatCall } from './command.ts';
 import { type Colors, pluralize } from './format.ts';
 import { failureTitle, neededLines } from './violation.ts';
@@ -63,17 +64,41 @@ export function entryLines(
     return block(knownLabel(entry.number), colors.warn, [title, knownText(entry, colors)]);
   });
   const ofFailures = worstFirst(failures).flatMap((found) => {
-    const title = colors.strong(escapeLineBreaks(describeKey(found.key))) + scenarioOf(found.testCase);
+    const title = colors.strong(escapeLineBreaks(entryTitle(found))) + scenarioOf(found.testCase);
     return block(entryLabel(found.number), colors.bad, [title, ...detailLines(found, known, options)]);
   });
   const accept = `${commandLine({ command: 'accept', file: 'FILE' })} --reason TEXT`;
+  const hasBase = failures.some(({ testCase }) => testCase.hasBase);
+  const heading = hasBase ? 'New or worse than in the base:' : `Findings, worst first. To live with one: ${accept}`;
   return [
     ...(known.length === 0 ? [] : ['Known findings:', ...ofKnown]),
-    ...(failures.length === 0 ? [] : [`Findings, worst first. To live with one: ${accept}`, ...ofFailures]),
+    ...(failures.length === 0 ? [] : [heading, ...ofFailures]),
   ];
 }
 
 const labelWidth = 4;
+
+/** `a client gets a message twice`. With a base, `worse: a client gets a message twice`. */
+export function entryTitle({ key, comparison }: Pick<FoundFailure, 'key' | 'comparison'>): string {
+  return comparison === undefined ? describeKey(key) : `${resultInWords(comparison)}: ${describeKey(key)}`;
+}
+
+/** Empty without a base. */
+export function sidesLines({ comparison }: FoundFailure): string[] {
+  return comparison === undefined ? [] : [sidesText(comparison)];
+}
+
+/** A line for each key that the base has waived, under a heading. Empty if there is none. */
+export function existingLines(results: ExplorationResults, colors: Colors): string[] {
+  const namesScenarios = results.testCases.filter(({ hasBase }) => hasBase).length > 1;
+  const lines = existingEntriesOf(results).map((entry) => {
+    const { testCase, comparison } = entry;
+    const scenario = namesScenarios ? ` of ${testCase.name}` : '';
+    const text = `  ${escapeLineBreaks(entryTitle(entry))}, ${extentText(entry, testCase)}${scenario}`;
+    return comparison.result === 'existing' ? text : colors.warn(`${text}; ${sidesText(comparison)}`);
+  });
+  return lines.length === 0 ? [] : ['Not attributed to this change:', ...lines];
+}
 
 function detailLines(found: FoundFailure, known: readonly KnownEntry[], options: EntryOptions): string[] {
   const { out, unwritten } = options;
@@ -91,6 +116,7 @@ function detailLines(found: FoundFailure, known: readonly KnownEntry[], options:
   const isPartlyShrunk = counterexample?.isMinimal === false;
   const fileLine = isPartlyShrunk ? `to shrink further: ${commandLine({ command: 'shrink', file })}` : file;
   return [
+    ...sidesLines(found),
     remarks.join('; '),
     ...(counterexample === undefined ? [] : neededLines(failureTitle(found.report), counterexample)),
     ...onlyAloneLines(found),

@@ -11,7 +11,7 @@ import type { FoundFailure } from '../search/entries.ts';
 import type { RecordedFailure, RunWithoutResult, TestCase } from '../search/results.ts';
 import { type ExplorationSummary, questionOfUnfinished } from '../search/summary.ts';
 import { type CommandCall, commandLine, pathInFolder, repeatCall, scenarioOptionsOf } from './command.ts';
-import { type EntryOptions, entryLabel, entryLines } from './entries.ts';
+import { type EntryOptions, entryLabel, entryLines, existingLines } from './entries.ts';
 import { type Colors, pluralize } from './format.ts';
 import { batchesSummary, batchText, batchWidths } from './run-text.ts';
 import { faultsSection, formatCounts, section, slowestLines, sumCounts, wrapItems } from './sections.ts';
@@ -59,6 +59,7 @@ export function explorationText(exploration: ExplorationSummary, options: EntryO
     allowedExitsSection(exploration.allowedExits, options),
     batches.length === 1 ? [] : [batchesSummary(batches, results.timing.wallMs, colors)],
     entryLines(failures, known, batches.length > 1, options),
+    existingLines(results, colors),
   ];
   return paragraphs.flatMap((lines) => (lines.length === 0 ? [] : lines.join('\n'))).join('\n\n');
 }

@@ -7,7 +7,7 @@ import { z } from 'zod';
 import { excuseReasons } from '../checker/index.ts';
 import { changeKinds, findingKinds, guaranteeValues } from '../contract/index.ts';
 import { modelValues } from '../contract/model.ts';
-import { findingKeySchema, findingSchema } from '../failures/finding-schema.ts';
+import { comparisonSchema, findingKeySchema, findingSchema } from '../failures/finding-schema.ts';
 import { questionKinds } from '../judge/index.ts';
 import { faultClasses } from '../scenario/index.ts';
 import { stages } from '../search/plan-table.ts';
@@ -78,6 +78,7 @@ const failureSchema = z.strictObject({
   seed: z.string().describe('the seed of the failure file'),
   planned: plannedSchema,
   ...extentFields,
+  comparison: comparisonSchema.optional(),
   needsOthers: z.boolean().describe('its situation does not show it if it runs alone'),
   onlyAlone: z.array(findingKeySchema).readonly().describe('keys that only that run has shown'),
   file: z.string().nullable().describe('failure file; null if the seed did not fail again'),

@@ -142,9 +142,10 @@ function cellOfFindings(cell: Judgement, table: PlanTable, out: string): TableCe
     // The later findings of a mutant have no entries.
     return otherCellOf(entries.map(({ number }) => entryLabel(number)).join(' ') || 'violated', 'bad', files);
   }
-  const labels = cell.findings.map(({ waiver }) =>
-    waiver?.by === 'known' ? knownLabel(waiver.entry + 1) : 'expected',
-  );
+  const labels = cell.findings.flatMap(({ waiver, comparison }) => {
+    if (waiver?.by === 'base') return comparison?.result ?? [];
+    return waiver?.by === 'known' ? knownLabel(waiver.entry + 1) : 'expected';
+  });
   return labels.length === 0 ? undefined : otherCellOf([...new Set(labels)].sort().join(' '), 'warn');
 }
 

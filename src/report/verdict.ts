@@ -40,7 +40,7 @@ export function questionText({ reason, remedy }: OpenQuestion): string {
   return `${reason}; ${remedy}`;
 }
 
-const waiverWords = { expect: 'expected', known: 'known', recorded: 'as recorded' } as const;
+const waiverWords = { expect: 'expected', known: 'known', base: 'existing', recorded: 'as recorded' } as const;
 
 /** `not delivered`, or with a waiver `known: not delivered`. */
 export function findingLabel(finding: Finding): string {

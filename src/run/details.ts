@@ -25,6 +25,8 @@ export interface RunDetails extends Pick<RunResult, 'digest' | 'events' | 'virtu
   /** Whether all pending deliveries and answers have arrived or timed out. */
   readonly isFinished: boolean;
   readonly checkpoints: Checkpoints;
+  /** One for each phase that has gone on without its event. */
+  readonly patienceNotes: readonly string[];
   readonly times: RunTimes;
   /** By node id. */
   readonly nodeNames: readonly (string | undefined)[];
@@ -138,6 +140,7 @@ export function detailsOf(execution: Execution, { keepsTrace }: ExecutionOptions
     virtualUs: simulator.nowUs,
     deliveries: checker.messages.deliveryCount,
     situations: situations.results(),
+    patienceNotes: situations.patienceNotes,
     times: { setupStartUs, workloadStartUs, phaseStarts: situations.phaseStarts, recoveryEndUs },
     nodeNames: simulator.nodes.map((node) => node?.name),
     nodeCounts: nodeCountsOf(simulator),

@@ -11,7 +11,8 @@ type Data = Readonly<Record<string, unknown>>;
 export function onlySituations(data: Data, names: readonly string[]): Data {
   const listOf = (key: string): readonly unknown[] => (Array.isArray(data[key]) ? data[key] : []);
   const dropped = listOf('situations').filter((situation) => names.every((name) => name !== situation));
-  const keptOf = (key: string) => listOf(key).filter((entry) => !(isMapping(entry) && dropped.includes(entry.in)));
+  const keptOf = (key: string) =>
+    listOf(key).filter((entry) => !(isMapping(entry) && 'in' in entry && dropped.includes(entry.in)));
   return {
     ...data,
     situations: listOf('situations').filter((situation) => !dropped.includes(situation)),

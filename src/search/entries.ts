@@ -1,5 +1,7 @@
 /** The entries of a report: one for each key without a waiver, and one for each entry of `known`. */
-import { type FindingKey, includesKey, isSameKey } from '../contract/finding-key.ts';
+
+import { distinctKeys, type FindingKey, includesKey, isSameKey } from '../contract/finding-key.ts';
+import { type BaseComparison, comparisonResults } from '../judge/comparison.ts';
 import { type Finding, isUnwaived, type Judgement } from '../judge/index.ts';
 import { auditCrashName, type FailureReport, labelOfRun } from '../run/index.ts';
 import type { AcceptedFaults, KnownFinding } from '../scenario/index.ts';
@@ -21,6 +23,8 @@ export interface FoundFailure extends Extent {
   readonly key: FindingKey;
   /** The fault classes that its findings need. `any` if one needs no fault. Null if none was tested. */
   readonly faults: AcceptedFaults | null;
+  /** With a base: the worst result among its findings. */
+  readonly comparison?: BaseComparison | undefined;
   /** Of the finding in the file. */
   readonly description: string;
   /** With its timeline; after shrinking, that of the shrunk run. */
@@ -42,6 +46,14 @@ export interface KnownEntry extends KnownFinding, Extent {
   readonly number: number;
   /** The whole search has run, and has not needed it. */
   readonly isStale: boolean;
+}
+
+/** The findings of one key that the comparison with the base has waived. */
+export interface ExistingEntry extends Extent {
+  readonly testCase: TestCase;
+  readonly key: FindingKey;
+  /** The worst result among them. */
+  readonly comparison: BaseComparison;
 }
 
 type Searched = Pick<ExplorationResults, 'runs' | 'plans'>;
@@ -81,9 +93,39 @@ export function isNewWith(key: FindingKey): (finding: Finding) => boolean {
   return (finding) => isSameKey(finding.key, key) && isUnwaived(finding) && !finding.causedBy?.isCertain;
 }
 
+function findingsOf({ runs }: Searched, testCase: number): readonly Finding[] {
+  return runs.flatMap((ran) => (ran.testCase === testCase ? ran.result.findings : []));
+}
+
+/** Undefined without a base. */
+export function worstComparisonOf(
+  results: Searched,
+  testCase: number,
+  isOfEntry: (finding: Finding) => boolean,
+): BaseComparison | undefined {
+  const comparisons = findingsOf(results, testCase)
+    .filter(isOfEntry)
+    .flatMap(({ comparison }) => comparison ?? []);
+  const rankOf = ({ result }: BaseComparison) => comparisonResults.indexOf(result);
+  return comparisons.sort((one, other) => rankOf(one) - rankOf(other))[0];
+}
+
+export function existingEntriesOf(results: ExplorationResults): readonly ExistingEntry[] {
+  const isExisting = ({ waiver, comparison }: Finding) => waiver !== null && comparison !== undefined;
+  return results.testCases.flatMap((testCase, index) =>
+    distinctKeys(findingsOf(results, index).filter(isExisting)).flatMap((key) => {
+      const isOfEntry = (finding: Finding) => isExisting(finding) && isSameKey(finding.key, key);
+      const comparison = worstComparisonOf(results, index, isOfEntry);
+      return comparison === undefined ? [] : { testCase, key, comparison, ...extentOf(results, index, isOfEntry) };
+    }),
+  );
+}
+
 export function knownEntriesOf(results: ExplorationResults, testCase: TestCase): readonly KnownEntry[] {
   // A regression has only one run of its scenario, and no say about the scenario's entries.
   if (testCase.isRegression) return [];
+  // The base has judged the findings instead.
+  if (testCase.hasBase) return [];
   const index = results.testCases.indexOf(testCase);
   const isComplete = isSearchComplete(results, index);
   return testCase.known.map((known, entry) => {

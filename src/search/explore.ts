@@ -9,6 +9,7 @@
 import type { Failure } from '../failures/failure.ts';
 import { type Regression, regressionExpectation } from '../failures/regressions.ts';
 import { variationCount } from '../failures/variations.ts';
+import { type Base, loadBase } from '../harness/base.ts';
 import { type Deadline, nowMs } from '../harness/deadline.ts';
 import { fingerprintOf } from '../harness/fingerprint.ts';
 import type { PreparedScenario, ScenarioInput } from '../harness/prepare.ts';
@@ -24,11 +25,18 @@ import type { TestCaseSource } from './workers/tasks.ts';
 export interface ExploredScenario {
   readonly input: ScenarioInput;
   readonly prepared: PreparedScenario;
+  readonly base?: Base;
 }
 
 export interface ExplorePlan {
   readonly regressions: readonly Regression[];
   readonly scenarios: readonly ExploredScenario[];
+}
+
+/** Only new and worse findings then fail the scenarios. Regressions have no base. @throws InputError for a broken base. */
+export function withBase(plan: ExplorePlan, dir: string | undefined): ExplorePlan {
+  if (dir === undefined) return plan;
+  return { ...plan, scenarios: plan.scenarios.map((each) => ({ ...each, base: loadBase(dir, each.prepared) })) };
 }
 
 export interface ExplorationOptions extends PoolOptions, SeedLoopOptions, JobOptions {
@@ -86,7 +94,8 @@ export async function explore(plan: ExplorePlan, given: ExplorationOptions): Pro
   // `forMs` ends no regression.
   const untimed = given.deadline;
   const searches = plan.scenarios.map(
-    ({ prepared }, nth) => new Jobs(plan.regressions.length + nth, prepared, options),
+    ({ prepared, base }, nth) =>
+      new Jobs(plan.regressions.length + nth, prepared, { ...options, hasBase: base !== undefined }),
   );
   try {
     const regressions = plan.regressions.flatMap((_, testCase) => regressionJobs(testCase, untimed));
@@ -142,8 +151,8 @@ function regressionJobs(testCase: number, deadline: Deadline): readonly Job[] {
 
 /** In the order of the test cases. Worker threads get only text. */
 function sourcesOf({ regressions, scenarios }: ExplorePlan, workers: number): readonly TestCaseSource[] {
-  const toLoad = ({ input, prepared }: ExploredScenario): TestCaseSource => {
-    return { kind: 'scenario', input, protocol: workers === 0 ? prepared.chosen : prepared.protocolSpecifier };
+  const toLoad = ({ input, prepared, base }: ExploredScenario): TestCaseSource => {
+    return { kind: 'scenario', input, protocol: prepared.protocolSpecifier, baseDir: base?.dir };
   };
   if (workers === 0) return [...regressions, ...scenarios].map((testCase) => ({ kind: 'loaded', testCase }) as const);
   return [
@@ -193,6 +202,7 @@ function explorationFingerprint({ regressions, scenarios }: ExplorePlan, options
   const texts = [
     ...regressions.map(({ failureFile }) => failureFile.text),
     ...scenarios.map(({ input, prepared }) => [input.text, input.set, prepared.mutant, prepared.protocolSpecifier]),
+    ...scenarios.flatMap(({ base }) => base?.prepared.fingerprint ?? []),
   ];
   return fingerprintOf([['', optionsText], ...texts.map((text, index) => [`${index}`, JSON.stringify(text)] as const)]);
 }
@@ -208,7 +218,7 @@ function testCasesOf({ regressions, scenarios }: ExplorePlan): readonly TestCase
         ...regressionExpectation,
       };
     }),
-    ...scenarios.map(({ prepared }) => testCaseOf(prepared)),
+    ...scenarios.map(({ prepared, base }) => ({ ...testCaseOf(prepared), ...(base && { hasBase: true as const }) })),
   ];
 }
 

@@ -34,3 +34,8 @@ function firstOfEach<Item>(items: readonly Item[], keyOf: (item: Item) => string
   for (const item of items) getOrCreate(first, keyOf(item), () => item);
   return [...first.values()];
 }
+
+/** A smaller run with the same key might show only the bug that the base has too. */
+export function isWorseThanBase({ failure }: RecordedFailure): boolean {
+  return failure.violation.comparison?.result === 'worse';
+}

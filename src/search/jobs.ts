@@ -22,6 +22,7 @@ export type JobBudget = number | readonly PlannedRun[] | 'default' | undefined;
 export const defaultSeeds = 100;
 
 export interface JobOptions {
+  readonly hasBase?: boolean;
   readonly seeds: JobBudget;
   /** Default: 1 for seeds, and the scenario's own seed for the plan. */
   readonly firstSeed?: number | undefined;
@@ -150,7 +151,7 @@ export class Jobs {
         ...id,
         seed,
         planned,
-        generated: plan.scenarioOf(planned),
+        ...this.#scenariosOf(planned, plan),
         measuresProfile: true,
         beginsPlan: index === 0,
       });
@@ -196,7 +197,13 @@ export class Jobs {
   }
 
   #requestOf(planned: readonly string[], request: RunRequest): RunRequest {
-    return { ...request, planned, generated: defined(this.#plan, 'the plan').scenarioOf(planned) };
+    return { ...request, planned, ...this.#scenariosOf(planned, defined(this.#plan, 'the plan')) };
+  }
+
+  #scenariosOf(planned: readonly string[], plan: Plan): Pick<RunRequest, 'generated' | 'scenariosAlone'> {
+    const generated = plan.scenarioOf(planned);
+    if (!this.#options.hasBase) return { generated };
+    return { generated, scenariosAlone: new Map(planned.map((name) => [name, plan.scenarioOf([name])])) };
   }
 
   #contextOf(runner: JobRunner, id: RunRequest): GroupContext {

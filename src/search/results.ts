@@ -34,6 +34,8 @@ export interface TestCase {
   /** All coverage points that the protocol can report. */
   readonly reachable: readonly string[];
   readonly hasChaos: boolean;
+  /** Set if its findings are compared with a base. */
+  readonly hasBase?: true;
   readonly known: readonly KnownFinding[];
   readonly hasPrograms: boolean;
   readonly cost: RunCost;

@@ -7,13 +7,14 @@
 import { defined } from '../base/assert.ts';
 import { getOrCreate } from '../base/maps.ts';
 import type { Profile } from '../chaos/index.ts';
+import { isSameKey } from '../contract/finding-key.ts';
 import { hasOtherCause, withFaults } from '../failures/failure.ts';
 import type { Deadline } from '../harness/deadline.ts';
 import { unwaivedKeys } from '../judge/index.ts';
 import type { RunResult } from '../run/index.ts';
 import { formatDuration, type ScenarioError } from '../scenario/index.ts';
 import { failuresToKeep } from './fault-files.ts';
-import { firstFailures, isFinding, keyOfFailure, numberOf } from './first-failures.ts';
+import { firstFailures, isFinding, isWorseThanBase, keyOfFailure, numberOf } from './first-failures.ts';
 import type {
   FilePurpose,
   JobId,
@@ -225,15 +226,18 @@ export class SeedLoop {
     };
   }
 
-  async #perform(worker: number, request: RunRequest, seen: readonly FilePurpose[], testsFaults: boolean) {
+  /** `isJudged` is false for a run that is no part of the results. */
+  async #perform(worker: number, request: RunRequest, seen: readonly FilePurpose[], isJudged: boolean) {
     const explored = this.#testCaseAt(request.testCase);
     const { toolVersion, buildsTimelines: buildsTimeline, listener } = this.#options;
+    const asksBase = isJudged && explored.hasBase === true;
+    const testsFaults = isJudged && !asksBase && this.#options.testsFaults;
     const recording = { toolVersion, seen, testsFaults };
     const timeoutMs = this.#timeoutMsOf(request);
     const reportsMilestones = explored.hasPrograms && this.#isFirstRun(request);
     listener.onRunStart?.(request, explored);
     const reply = await this.#pool.run(
-      { kind: 'run', ...request, buildsTimeline, timeoutMs, recording, reportsMilestones },
+      { kind: 'run', ...request, buildsTimeline, timeoutMs, recording, reportsMilestones, asksBase },
       worker,
       (status) => {
         if (status.kind === 'notice') this.#notify(status.text, explored);
@@ -261,7 +265,7 @@ export class SeedLoop {
       worker,
       request,
       earlier.map(({ purpose }) => purpose),
-      this.#options.testsFaults,
+      true,
     );
     const withoutResult = this.#runsWithoutResult.length;
     if (reply.kind === 'ran') return this.#addRun(job, request, reply);
@@ -334,6 +338,7 @@ export class SeedLoop {
    * run is no part of the results: which failures are first differs between shards.
    */
   async #tryAlone(worker: number, found: RecordedFailure, replies: Map<string, TaskResult>): Promise<RecordedFailure> {
+    if (isWorseThanBase(found)) return found;
     const [situation, ...others] = found.planned;
     if (situation === undefined || others.length === 0) return found;
     const ofJob = this.#jobsOfFailures.get(found)?.requestAlone?.(situation);
@@ -346,7 +351,9 @@ export class SeedLoop {
     if (reply.kind !== 'ran') return found;
     const alone = reply.failures.map((each) => recordOf(each, request));
     const smaller = alone.find((each) => keyOfFailure(each) === keyOfFailure(found));
-    const keysAlone = unwaivedKeys(reply.result);
+    // The base has not judged this run, so its other findings may be existing ones.
+    const { hasBase } = this.#testCaseAt(found.testCase);
+    const keysAlone = unwaivedKeys(reply.result).filter((each) => !hasBase || isSameKey(each, found.purpose.key));
     const { purpose } = found;
     if (smaller === undefined || hasOtherCause(smaller.failure.violation, purpose.needs))
       return { ...found, keysAlone };

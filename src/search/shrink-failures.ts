@@ -1,6 +1,7 @@
 /** Shrinks the failures that an exploration has shown, and counts their variations, on its workers. */
 
 import type { Deadline } from '../harness/deadline.ts';
+import { isWorseThanBase } from './first-failures.ts';
 import type { RecordedFailure } from './results.ts';
 import { onEachWorker, type SeedLoop } from './seed-loop.ts';
 import type { Pool } from './workers/pool.ts';
@@ -26,7 +27,8 @@ const fewElements = 5;
  * is needed. So that work begins only when every failure has had its turn.
  */
 export async function shrinkFailures(loop: SeedLoop, pool: Pool, limits: ShrinkLimits): Promise<void> {
-  await shrinkEach(loop.shown, fewElements, loop, pool, limits);
+  const shrinkable = loop.shown.filter((found) => !isWorseThanBase(found));
+  await shrinkEach(shrinkable, fewElements, loop, pool, limits);
   const unfinished = loop.shown.filter(({ failure }) => failure.counterexample?.isMinimal === false);
   await shrinkEach(unfinished, undefined, loop, pool, limits);
 }

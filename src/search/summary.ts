@@ -26,7 +26,15 @@ import {
 import { type Batch, batchOf, labelOfRun, nameOfRun } from '../run/index.ts';
 import { distinctClasses } from '../scenario/control.ts';
 import { joinFaults } from '../scenario/known.ts';
-import { extentOf, type FoundFailure, factsOfRunAlone, isNewWith, type KnownEntry, knownEntriesOf } from './entries.ts';
+import {
+  extentOf,
+  type FoundFailure,
+  factsOfRunAlone,
+  isNewWith,
+  type KnownEntry,
+  knownEntriesOf,
+  worstComparisonOf,
+} from './entries.ts';
 import { furtherFailuresOf } from './fault-files.ts';
 import { firstFailures, isFinding, keyOfFailure, numberOf } from './first-failures.ts';
 import { type PlanTable, planTableOf } from './plan-table.ts';
@@ -212,8 +220,22 @@ function failuresOf(results: ExplorationResults, save: SaveFailure): readonly Fo
       name: save(furtherFileName(further, testCase), further.failure),
     }));
     const faults = faultsOfEntry(failure, furtherFiles);
+    const comparison = worstComparisonOf(results, first.testCase, isNewWith(key));
     const number = numberOf(first, results.recorded);
-    return { testCase, number, key, faults, ...extent, description, report, seed, planned, file, furtherFiles };
+    return {
+      testCase,
+      number,
+      key,
+      faults,
+      comparison,
+      ...extent,
+      description,
+      report,
+      seed,
+      planned,
+      file,
+      furtherFiles,
+    };
   });
 }
 

@@ -10,7 +10,7 @@ import { ExplorationProgress, runLine } from '../../report/index.ts';
 import type { Markup } from '../../report/pictures/markup.ts';
 import { nameOfRun } from '../../run/index.ts';
 import { formatError } from '../../scenario/index.ts';
-import { defaultOptions, type ExplorationOptions, explore } from '../../search/explore.ts';
+import { defaultOptions, type ExplorationOptions, explore, withBase } from '../../search/explore.ts';
 import { defaultSeeds } from '../../search/jobs.ts';
 import { isInShard, type TestCase, unsharded } from '../../search/results.ts';
 import type { ExplorationSummary } from '../../search/summary.ts';
@@ -64,6 +64,9 @@ const exploreOptions = {
     selfCheck: { value: 'fraction', help: 'fraction of the runs to repeat and compare (default: 2%)' },
     shrink: { isNegated: true, help: 'do not shrink failures' },
   }),
+  ...optionGroup('Pull requests:', {
+    base: { value: 'dir', help: 'fail only for findings that are new or worse than in this built checkout' },
+  }),
   ...optionGroup('Output:', { reporter: reporterOption }),
   ...optionGroup('Workers:', {
     workers: workersOption,
@@ -109,6 +112,7 @@ export async function exploreScenarios(
   const plan = planScenarios(withOwnRegressions(given), request);
   if (request.situation !== undefined) for (const { prepared } of plan.scenarios) requireChaos(prepared, '--situation');
   if (plan.skippedNote !== undefined) terminal.log(plan.skippedNote);
+  const compared = withBase(plan, request.base);
   const { json = false, out = defaultFolder } = request;
   logShard(shardOption, environment, terminal);
 
@@ -130,7 +134,7 @@ export async function exploreScenarios(
   // A single run may take minutes.
   const progressTimer = setInterval(show, 1_000);
   try {
-    const results = await explore(plan, {
+    const results = await explore(compared, {
       ...settings,
       shard: shardOption?.shard,
       deadline: interrupts.deadline,

@@ -4,7 +4,7 @@ import type { Counterexample } from '../../failures/failure.ts';
 import { type FailureReport, nameOfRun, type RunResult } from '../../run/index.ts';
 import type { FoundFailure } from '../../search/entries.ts';
 import { commandLine } from '../command.ts';
-import { entryLabel, struckText } from '../entries.ts';
+import { entryLabel, entryTitle, sidesLines, struckText } from '../entries.ts';
 import { findingTitle } from '../finding.ts';
 import { runTitle } from '../run-text.ts';
 import { counterexampleSection, detailLines, neededLines, timelineLines } from '../violation.ts';
@@ -53,7 +53,7 @@ function headlineOf({ result, entry }: PageRun): Markup {
   if (finding === undefined) return verdictOf(result);
   if (entry === undefined && result.verdict !== 'violated')
     return markup`${verdictOf({ verdict: result.verdict })}, with a known or expected finding: ${describeKey(finding.key)}`;
-  return markup`${entry && markup`<span class="bad">${entryLabel(entry.number)}</span> `}${describeKey(finding.key)}`;
+  return markup`${entry && markup`<span class="bad">${entryLabel(entry.number)}</span> `}${entryTitle(entry ?? finding)}`;
 }
 
 function summaryOf({ result, warning }: PageRun): Markup {
@@ -67,10 +67,10 @@ function factsOf({ result, entry, counterexample, command, file }: PageRun): Mar
   const isPlanned = result.planned.length > 0;
   const title = runTitle({ ...result, seed: isPlanned ? undefined : result.seed });
   const needs = finding && counterexample && neededLines(findingTitle(finding), counterexample).join(' ');
-  const accept = finding && file && `${commandLine({ command: 'accept', file })} --reason TEXT`;
+  const accept = finding && file && !entry?.comparison && `${commandLine({ command: 'accept', file })} --reason TEXT`;
   return markup`<dl>
 <dt>run<dd>${title}${isPlanned && `, ${nameOfRun(result)}`}
-${entry && markup`<dt>struck<dd>${struckOf(entry)}`}
+${entry && markup`${sidesLines(entry).map((line) => markup`<dt>counts<dd>${line}`)}<dt>struck<dd>${struckOf(entry)}`}
 ${needs && markup`<dt>shrunk<dd>${needs}`}
 <dt>replay<dd><code class="command">${command}</code>
 ${accept && markup`<dt>accept<dd><code class="command">${accept}</code>`}

@@ -2,7 +2,8 @@
 
 import type { Batch } from '../../run/index.ts';
 import type { KnownEntry } from '../../search/entries.ts';
-import { entryLines } from '../entries.ts';
+import type { ExplorationResults } from '../../search/results.ts';
+import { entryLines, existingLines } from '../entries.ts';
 import { pluralize } from '../format.ts';
 import { protocolLabel, verdictCounts } from '../run-text.ts';
 import { exercisedSections, section } from '../sections.ts';
@@ -17,6 +18,8 @@ export interface Overview {
   /** Only a scenario with a plan has a table. */
   readonly tables?: ReadonlyMap<Batch, ResultTable>;
   readonly known: readonly KnownEntry[];
+  /** Of a search, for the findings that its base has too. */
+  readonly results?: ExplorationResults;
   /** Problems that belong to no scenario. */
   readonly notes: readonly string[];
 }
@@ -39,7 +42,7 @@ ${[...notes, ...questions].map((note) => markup`<p class="warn">${note}</p>`)}
 }
 
 /** The known findings, and the table, the bounds and the advice of each scenario. */
-export function coverageOf({ batches, tables, known }: Overview, linkTo: LinkTo): Markup {
+export function coverageOf({ batches, tables, known, results }: Overview, linkTo: LinkTo): Markup {
   const held = batches.filter(({ verdict }) => verdict === 'held');
   const others = batches.filter(({ verdict }) => verdict !== 'held');
   const parts = [...others, ...held].map((batch) => {
@@ -53,7 +56,8 @@ export function coverageOf({ batches, tables, known }: Overview, linkTo: LinkTo)
 <summary>${verdictOf(batch)} <b>${batch.scenario}</b> <span class="faint">${runs}</span></summary>${bounds}</details>`;
   });
   const knownLines = entryLines([], known, batches.length > 1, { colors, out: '.', unwritten: new Set() });
-  return markup`${terminalText(knownLines)}${parts.length > 0 && markup`<h2>Coverage</h2>`}${parts}`;
+  const waivedLines = [...knownLines, ...(results ? existingLines(results, colors) : [])];
+  return markup`${terminalText(waivedLines)}${parts.length > 0 && markup`<h2>Coverage</h2>`}${parts}`;
 }
 
 export function verdictOf({

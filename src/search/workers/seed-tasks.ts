@@ -5,12 +5,13 @@
 
 import { assert } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
-import type { Profile } from '../../chaos/index.ts';
+import type { GeneratedScenario, Profile } from '../../chaos/index.ts';
 import { isSameKey } from '../../contract/finding-key.ts';
 import { withHeadlines } from '../../explain/headline.ts';
 import { type ExplainedFailure, failureOfRun, withFaults, withUnwaivedFirst } from '../../failures/failure.ts';
 import type { Regression } from '../../failures/regressions.ts';
 import { asRecordedRun, keepsGoing, runVariation } from '../../failures/variations.ts';
+import type { Base } from '../../harness/base.ts';
 import { type Deadline, nowMs, unlessAborted } from '../../harness/deadline.ts';
 import { withGenerated } from '../../harness/generated.ts';
 import {
@@ -29,6 +30,7 @@ import { failureReportOf, type Progress, type RunResult, type SelfCheck, type St
 import { findingMilestone, firstRunReporter } from '../../run/milestones.ts';
 import type { ScenarioError } from '../../scenario/index.ts';
 import { scheduleOfSeed } from '../../simulator/random/index.ts';
+import { askBase } from '../base/ask-base.ts';
 import { findingsToRecord } from '../fault-files.ts';
 import type { FilePurpose, JobId, PlannedRun } from '../results.ts';
 
@@ -38,6 +40,8 @@ export interface RunRequest extends PlannedRun, JobId {
   readonly measuresProfile?: boolean;
   /** It is the first run of a plan. */
   readonly beginsPlan?: boolean;
+  /** For a run of the plan in a search with a base: the scenario of each situation by itself. */
+  readonly scenariosAlone?: ReadonlyMap<string, GeneratedScenario>;
   readonly deadline: Deadline;
   /** Shortens the deadline. Counts from the start of the run, and again from that of each control run. */
   readonly timeoutMs?: number | undefined;
@@ -52,6 +56,8 @@ interface RunTask extends RunRequest {
   readonly kind: 'run';
   /** Whether the run keeps its trace, and a failed result gets its timeline. */
   readonly buildsTimeline?: boolean;
+  /** Whether the base of the test case judges the findings. */
+  readonly asksBase?: boolean;
   /** Asks for a notice at each milestone of the run. */
   readonly reportsMilestones?: boolean;
   /** Asks for the failures of the run, except those that `seen` covers. */
@@ -94,7 +100,9 @@ export type SeedReply =
   | { readonly kind: 'bug'; readonly message: string; readonly stack: string };
 
 /** A loaded scenario or regression. */
-export type LoadedTestCase = Regression | { readonly prepared: PreparedScenario };
+export type LoadedTestCase = (Regression | { readonly prepared: PreparedScenario }) & {
+  readonly base?: Base | undefined;
+};
 
 interface TaskHooks extends Pick<ExtraRunOptions, 'tracer' | 'onNotice'> {
   onProgress(progress: Progress): void;
@@ -115,7 +123,8 @@ export function runSeedTask(task: SeedTask, loaded: LoadedTestCase, hooks: TaskH
   // The end of the task. `timeoutMs` limits each of its runs.
   let end = task.deadline;
   let mayFinish = task.finishesIfHealed;
-  const testCase = task.generated === undefined ? loaded : { prepared: scenarioOfRun(loaded.prepared, task) };
+  const testCase =
+    task.generated === undefined ? loaded : { ...loaded, prepared: scenarioOfRun(loaded.prepared, task) };
   let reached: Reached = { virtualUs: 0, events: 0, usage: undefined, output: [] };
   const onProgress = (progress: Progress) => {
     hooks.onProgress(progress);
@@ -141,7 +150,7 @@ export function runSeedTask(task: SeedTask, loaded: LoadedTestCase, hooks: TaskH
   };
   const limited = { ...hooks, onProgress, onControlRun, withinDeadline };
   const reply = unlessAborted(() =>
-    task.kind === 'run' ? run(task, testCase, limited) : selfCheck(task, testCase.prepared, limited),
+    task.kind === 'run' ? run(task, testCase, limited) : selfCheck(task, testCase, limited),
   );
   if (reply !== undefined) return reply;
   return end.isInterrupted ? { kind: 'given-up' } : { kind: 'timed-out', wallMs: nowMs() - startedMs, ...reached };
@@ -155,6 +164,7 @@ export function scenarioOfRun(prepared: PreparedScenario, { seed, generated }: P
 function run(task: RunTask, testCase: LoadedTestCase, hooks: RunHooks): SeedReply {
   const { seed, planned = [], buildsTimeline, measuresProfile, recording } = task;
   if ('failureFile' in testCase) return runRegression(testCase, task.jobIndex, hooks);
+  const { base } = testCase;
   const schedule = scheduleOfSeed(seed);
   const onMilestone = task.reportsMilestones && hooks.onNotice ? firstRunReporter(hooks.onNotice) : undefined;
   const ran = withHeadlines(
@@ -162,9 +172,13 @@ function run(task: RunTask, testCase: LoadedTestCase, hooks: RunHooks): SeedRepl
       ...hooks,
       onMilestone,
       keepsTrace: buildsTimeline || measuresProfile,
+      keepGoing: keepsGoingForBase(testCase),
+      defersControls: base !== undefined,
     }),
   );
-  const result = { ...ran.result, planned, timeline: buildsTimeline ? ran.timelineOf(ran.result) : [] };
+  const judged =
+    base && task.asksBase ? askBase({ ...hooks, base, ran, scenariosAlone: task.scenariosAlone }) : ran.result;
+  const result = { ...judged, planned, timeline: buildsTimeline ? ran.timelineOf(ran.result) : [] };
   // The full report of a finding waits for the other runs of the first job.
   const finding = result.findings.find(isUnwaived);
   if (finding !== undefined) onMilestone?.(findingMilestone(finding.description));
@@ -214,8 +228,15 @@ function runRegression(
   return { kind: 'ran', result: { ...failed, scenario: name, timeline }, failures: [], filesRead: details.filesRead };
 }
 
-function selfCheck(task: SelfCheckTask, prepared: PreparedScenario, { onProgress }: TaskHooks): SeedReply {
+/** An existing finding must not end the run before a new one. Programs go on by themselves, unless they are dead. */
+function keepsGoingForBase({ base, prepared }: LoadedTestCase): true | undefined {
+  return base !== undefined && prepared.scenario.programs === undefined ? true : undefined;
+}
+
+function selfCheck(task: SelfCheckTask, testCase: LoadedTestCase, { onProgress }: TaskHooks): SeedReply {
+  const { prepared } = testCase;
+  const keepGoing = keepsGoingForBase(testCase);
   const schedule = scheduleOfSeed(task.seed);
   const options = runOptionsOf(scenarioForSchedule(prepared, schedule, onProgress), schedule);
-  return { kind: 'checked', selfCheck: checkDeterminism({ ...options, onProgress }, task) };
+  return { kind: 'checked', selfCheck: checkDeterminism({ ...options, keepGoing, onProgress }, task) };
 }

@@ -10,6 +10,7 @@ import { setupErrorIn } from '../../failures/file.ts';
 import { prepareRegression, type Regression, readRegression } from '../../failures/regressions.ts';
 import { shrinkAndSave } from '../../failures/shrink-and-save.ts';
 import { withVariationCounts } from '../../failures/variations.ts';
+import { loadBase } from '../../harness/base.ts';
 import type { Deadline } from '../../harness/deadline.ts';
 import {
   asScenarioError,
@@ -27,7 +28,12 @@ import { type LoadedTestCase, runSeedTask, type SeedReply, type SeedTask, type T
 /** Only the main thread takes a test case or a protocol that is already loaded. */
 export type TestCaseSource =
   | { readonly kind: 'loaded'; readonly testCase: LoadedTestCase }
-  | { readonly kind: 'scenario'; readonly input: ScenarioInput; readonly protocol: string | ChosenProtocol | undefined }
+  | {
+      readonly kind: 'scenario';
+      readonly input: ScenarioInput;
+      readonly protocol: string | ChosenProtocol | undefined;
+      readonly baseDir?: string | undefined;
+    }
   | { readonly kind: 'regression'; readonly file: string; readonly text: string };
 
 /** Makes every run that adds one deviation to the run of `branch`. */
@@ -86,10 +92,13 @@ export function openTaskRunner(sources: readonly TestCaseSource[], wrapTask?: Ta
       const regression = openRegression(source);
       return () => regression;
     }
-    const { input, protocol } = source;
+    const { input, protocol, baseDir } = source;
     const chosen =
       typeof protocol === 'string' ? getOrCreate(protocols, protocol, () => chooseProtocol(protocol)) : protocol;
-    return lazy(() => ({ prepared: requirePrepared(prepare(input, chosen)) }));
+    return lazy(() => {
+      const prepared = requirePrepared(prepare(input, chosen));
+      return { prepared, base: baseDir === undefined ? undefined : loadBase(baseDir, prepared) };
+    });
   });
   return {
     run(task, report) {

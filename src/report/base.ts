@@ -1,0 +1,26 @@
+/** The comparison with a base, in words. */
+import type { BaseComparison, SideCounts } from '../judge/comparison.ts';
+import { formatCount, pluralize } from './format.ts';
+
+const resultWords: Readonly<Record<BaseComparison['result'], string>> = {
+  new: 'new',
+  worse: 'worse',
+  'maybe-new': 'new, but may be older',
+  unknown: 'not compared',
+  rare: 'rare and known',
+  existing: 'existing',
+};
+
+export function resultInWords({ result }: BaseComparison): string {
+  return resultWords[result];
+}
+
+/** `change: 9 of 9 runs, up to 20 messages; base: 0 of 9 runs` */
+export function sidesText({ change, base }: BaseComparison): string {
+  const namesMessages = Math.max(change.messages, base.messages) > 1;
+  const textOf = ({ hits, runs, messages }: SideCounts) => {
+    const extent = namesMessages && hits > 0 ? `, up to ${pluralize(messages, 'message')}` : '';
+    return runs === 0 ? 'cannot run it' : `${formatCount(hits)} of ${pluralize(runs, 'run')}${extent}`;
+  };
+  return `change: ${textOf(change)}; base: ${textOf(base)}`;
+}

@@ -1,0 +1,79 @@
+/**
+ * Judges the findings of one run by the base. The worker of the run does this, and uses nothing from other runs, so
+ * workers and shards agree.
+ */
+import { itemAt } from '../../base/lists.ts';
+import { getOrCreate } from '../../base/maps.ts';
+import { type FindingKey, includesKey } from '../../contract/finding-key.ts';
+import { unlessAborted } from '../../harness/deadline.ts';
+import {
+  compareWithBase,
+  comparisonOf,
+  failsBuild,
+  needsVariations,
+  notCompared,
+} from '../../judge/base.ts';
+import { type Finding, kindOfFinding, type OpenQuestion, waive, withQuestions } from '../../judge/index.ts';
+import type { BaseComparison } from '../../judge/comparison.ts';
+import { knownWaiver } from '../../judge/known.ts';
+import type { RunResult } from '../../run/index.ts';
+import { BaseRuns, type BaseRunsOptions, countIn } from './base-runs.ts';
+
+/**
+ * The result of the run, in which the comparison has replaced the waivers of `known`. A timeout or an interrupt leaves
+ * the remaining comparisons `unknown`.
+ *
+ * @throws SetupError if the base does not work even without a fault.
+ */
+export function askBase(options: BaseRunsOptions): RunResult {
+  const { result, prepared, controls } = options.ran;
+  const runs = new BaseRuns(options);
+  const isKnown = (finding: Finding) => knownWaiver(prepared.scenario.known, finding, controls) !== null;
+  const comparisons = new Map<Finding, BaseComparison>();
+  const questions: OpenQuestion[] = [];
+  const failingKeys: FindingKey[] = [];
+  let hasAborted = false;
+
+  const compare = (group: readonly Finding[]) => {
+    const experiments = runs.experimentsFor(itemAt(group, 0));
+    // The entries of these keys fail the build already, so variations would change nothing.
+    const isDecided = group.every(({ key }) => includesKey(failingKeys, key));
+    if (isDecided && needsVariations(experiments.first)) return 'skipped';
+    return compareWithBase({ ...experiments, isKnown: () => group.every(isKnown) });
+  };
+
+  for (const group of groupsOf(result.findings)) {
+    const first = itemAt(group, 0);
+    const answer: ReturnType<typeof compare> | undefined = hasAborted ? undefined : unlessAborted(() => compare(group));
+    if (answer === 'skipped') continue;
+    hasAborted = answer === undefined;
+    const comparison = answer ?? comparisonOf('unknown', { change: countIn(result, first), base: null });
+    for (const finding of group) comparisons.set(finding, comparison);
+    if (comparison.result === 'new' || comparison.result === 'worse') failingKeys.push(...group.map(({ key }) => key));
+    if (comparison.result === 'unknown') questions.push(notCompared(first, hasAborted ? aborted : runs.lastObstacle));
+  }
+  return withQuestions(withComparisons(result, comparisons), questions);
+}
+
+const aborted = 'a timeout or an interrupt has ended the comparison';
+
+/** By situation and kind. A certain consequence gets the waiver of its cause. */
+function groupsOf(findings: readonly Finding[]): Iterable<readonly Finding[]> {
+  const groups = new Map<string, Finding[]>();
+  for (const finding of findings) {
+    if (finding.waiver?.by === 'expect' || finding.causedBy?.isCertain) continue;
+    getOrCreate(groups, `${kindOfFinding(finding)} ${finding.situation}`, () => []).push(finding);
+  }
+  return groups.values();
+}
+
+function withComparisons(result: RunResult, comparisons: ReadonlyMap<Finding, BaseComparison>): RunResult {
+  const findings = result.findings.map((finding): Finding => {
+    const comparison = comparisons.get(finding);
+    const waiver = finding.waiver?.by === 'expect' ? finding.waiver : null;
+    return { ...finding, waiver, ...(comparison && { comparison }) };
+  });
+  return waive({ ...result, findings }, ({ comparison }) =>
+    comparison === undefined || failsBuild(comparison) ? null : { by: 'base' },
+  );
+}

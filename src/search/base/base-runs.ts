@@ -1,0 +1,197 @@
+/** Makes the runs that compare one run of a change with the base. Its findings share them, so each is made once. */
+import { getOrCreate } from '../../base/maps.ts';
+import type { GeneratedScenario, Plan } from '../../chaos/index.ts';
+import type { Base } from '../../harness/base.ts';
+import { planOf, withGenerated } from '../../harness/generated.ts';
+import { type ExecutedRun, type PreparedScenario, prepareWith, runOptionsOf } from '../../harness/prepare.ts';
+import type { Experiment, Experiments, Observed } from '../../judge/base.ts';
+import { type Finding, isCutShort, kindOfFinding } from '../../judge/index.ts';
+import { auditCrashName, type RunOptions, type RunResult, runWithDetails, SetupError } from '../../run/index.ts';
+import { onlySituations } from '../../scenario/only-situations.ts';
+import { scheduleOfSeed } from '../../simulator/random/index.ts';
+
+export interface BaseRunsOptions extends Pick<RunOptions, 'onProgress'> {
+  readonly base: Base;
+  readonly ran: ExecutedRun;
+  /** For a run of the plan: the scenario of each situation by itself. */
+  readonly scenariosAlone?: ReadonlyMap<string, GeneratedScenario> | undefined;
+  /** Called before each run. */
+  onControlRun(): void;
+}
+
+type Subject = Pick<Finding, 'kind' | 'property' | 'check' | 'situation'>;
+
+/** Why a script cannot run. */
+interface Obstacle {
+  readonly reason: string;
+}
+
+/** Gives the run of a variation. 0 has the seed of the original run. */
+type Variations = (nth: number) => RunResult | Obstacle;
+
+interface Sides {
+  readonly change: Variations;
+  readonly base: Variations;
+}
+
+const plansOfBases = new WeakMap<Base, Plan>();
+
+export class BaseRuns {
+  /** Why the latest run of the base without an answer has none. */
+  lastObstacle = 'the base has no result';
+  readonly #options: BaseRunsOptions;
+  /** By situation. Null stands for the whole run. */
+  readonly #sides = new Map<string | null, Sides>();
+  /** By the situation's name in the base's plan. */
+  readonly #steps = new Map<string, Variations>();
+
+  constructor(options: BaseRunsOptions) {
+    this.#options = options;
+  }
+
+  /** Repeats the run on the base. @throws SetupError if the base does not work even without a fault. */
+  experimentsFor(subject: Subject): Omit<Experiments, 'isKnown'> {
+    const { result, prepared } = this.#options.ran;
+    const { situations } = prepared.scenario;
+    rejectBroken(this.#sidesOf(null).base(0));
+    const whole = this.#experimentOf(this.#sidesOf(null), subject);
+    // The boot and the audit are part of every run.
+    const situation = situations.find((name) => name === subject.situation) ?? situations[0];
+    const hasOthers = situation !== undefined && situations.length > 1;
+    const alone = hasOthers ? this.#experimentOf(this.#sidesOf(situation), subject) : whole;
+    return {
+      first: { change: countIn(result, subject), base: whole.onBase(0) },
+      alone,
+      whole: hasOthers ? whole : undefined,
+      atOwnStep: () => this.#atOwnStep(subject, alone),
+    };
+  }
+
+  #experimentOf({ change, base }: Sides, subject: Subject): Experiment {
+    return {
+      onChange: (nth) => {
+        const observed = this.#observe(change(nth), subject);
+        return typeof observed === 'number' ? observed : null;
+      },
+      onBase: (nth) => this.#observeBase(base(nth), subject),
+    };
+  }
+
+  #sidesOf(situation: string | null): Sides {
+    return getOrCreate(this.#sides, situation, () => {
+      const { ran, base } = this.#options;
+      const change = situation === null ? ran.prepared : this.#scenarioAlone(situation);
+      return { change: this.#variationsOf(change), base: this.#variationsOf(base.scenarioOf(change.data)) };
+    });
+  }
+
+  /** A written situation may need another one, as when it edits an earlier message. It then keeps the whole script. */
+  #scenarioAlone(situation: string): PreparedScenario {
+    const { prepared } = this.#options.ran;
+    const generated = this.#options.scenariosAlone?.get(situation);
+    if (generated !== undefined) return withGenerated(prepared, generated);
+    return prepareWith(prepared, onlySituations(prepared.data, [situation])) ?? prepared;
+  }
+
+  /** One more query moves a bug from the second send of a server to its third. */
+  #atOwnStep(subject: Subject, alone: Experiment): Experiment | undefined {
+    const steps = this.#stepsLike(subject.situation).flatMap(([situation, variations]) => {
+      const onBase = (nth: number) => this.#observeBase(variations(nth), { ...subject, situation });
+      const count = onBase(1);
+      return count === null ? [] : { onBase, count };
+    });
+    const [worst] = steps.sort((one, other) => other.count - one.count);
+    if (worst === undefined) return undefined;
+    const atSameStep = alone.onBase(1);
+    return atSameStep === null || worst.count > atSameStep ? { ...alone, onBase: worst.onBase } : undefined;
+  }
+
+  #stepsLike(situation: string | null): readonly (readonly [string, Variations])[] {
+    const { base, ran, scenariosAlone, onProgress, onControlRun } = this.#options;
+    const isTriggered = ran.prepared.scenario.faults.some(
+      (rule) => rule.situation === situation && rule.timing.kind === 'after',
+    );
+    if (situation === null || !isTriggered || scenariosAlone === undefined) return [];
+    onControlRun();
+    const plan = getOrCreate(plansOfBases, base, () => planOf(base.prepared, { onProgress }));
+    return plan.stepsLike(withRenames(situation, base.renames)).map((name) => {
+      const create = () => this.#variationsOf(withGenerated(base.prepared, plan.scenarioOf([name])));
+      return [name, getOrCreate(this.#steps, name, create)];
+    });
+  }
+
+  #variationsOf(script: PreparedScenario | Obstacle): Variations {
+    if ('reason' in script) return () => script;
+    const runs = new Map<number, RunResult | Obstacle>();
+    return (nth) => getOrCreate(runs, nth, () => this.#run(script, nth));
+  }
+
+  #run(script: PreparedScenario, nth: number): RunResult | Obstacle {
+    const { ran, onProgress, onControlRun } = this.#options;
+    const { seed } = ran.result;
+    const options = runOptionsOf(script, scheduleOfSeed(nth === 0 ? seed : `${seed}-v${nth}`));
+    onControlRun();
+    try {
+      return runWithDetails({ ...options, keepGoing: ran.details.keepGoing, onProgress }, {}).result;
+    } catch (error) {
+      if (error instanceof SetupError) return { reason: error.message };
+      throw error;
+    }
+  }
+
+  #observeBase(run: RunResult | Obstacle, subject: Subject): Observed {
+    const observed = this.#observe(run, subject);
+    if (typeof observed === 'number') return observed;
+    this.lastObstacle = observed.reason;
+    return null;
+  }
+
+  /** A run without the finding counts only if it has come as far as the original run. */
+  #observe(run: RunResult | Obstacle, subject: Subject): number | Obstacle {
+    if ('reason' in run) return run;
+    const original = this.#options.ran.result;
+    if (run.deliveries === 0 && original.deliveries > 0) return { reason: `it delivers nothing${causeOf(run)}` };
+    const count = countIn(run, subject);
+    if (count > 0) return count;
+    const endsEarlier = isCutShort(run) && (run.limit !== null || !isCutShort(original));
+    if (endsEarlier || !hasReached(run, subject)) return { reason: `its run ends early${causeOf(run)}` };
+    const waitedFor = run.situations.find(({ name }) => name === subject.situation)?.waitedFor;
+    return waitedFor ? { reason: `it waits in vain for ${waitedFor}` } : 0;
+  }
+}
+
+/** The messages with this kind of finding in this situation. A finding without a message counts as one. */
+export function countIn({ findings }: RunResult, subject: Subject): number {
+  const alike = findings.filter(
+    (finding) => finding.situation === subject.situation && kindOfFinding(finding) === kindOfFinding(subject),
+  );
+  const messages = new Set(alike.flatMap(({ affectedMessageIds = [] }) => affectedMessageIds));
+  return alike.length === 0 ? 0 : Math.max(1, messages.size);
+}
+
+function hasReached({ situations, audit }: RunResult, { situation }: Subject): boolean {
+  if (situation === auditCrashName) return audit?.hasCrashedServers === true;
+  return situation === null || situations.some(({ name }) => name === situation);
+}
+
+function causeOf({ limit, findings }: RunResult): string {
+  const cause = limit ?? findings.at(-1);
+  return cause === undefined ? '' : `: ${cause.description}`;
+}
+
+/** A base that never works would excuse a change that is stuck, or loses messages. */
+function rejectBroken(run: RunResult | Obstacle): void {
+  if ('reason' in run || run.deliveries > 0 || run.findings.length === 0) return;
+  if (run.findings.every(({ faults }) => faults.length > 0)) return;
+  const remedy = 'Install and build the checkout that --base names, or search without that option';
+  throw new SetupError(`the base delivers nothing, even without a fault${causeOf(run)}. ${remedy}`, []);
+}
+
+/** A part of a situation's name may be a program, or one of its copies. */
+function withRenames(situation: string, renames: Base['renames']): string {
+  const renamed = (part: string) => {
+    const [, program = part, copy = ''] = /^(.+?)(\d*)$/.exec(part) ?? [];
+    return renames.get(part) ?? (renames.get(program) ?? program) + copy;
+  };
+  return situation.split('/').map(renamed).join('/');
+}
