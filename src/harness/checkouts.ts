@@ -4,7 +4,6 @@
  */
 import { type Dirent, existsSync, readdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
-import { parse } from 'jsonc-parser';
 import { ancestorsOf, contains, nearestWith, repositoryOf } from '../files/folders.ts';
 import { kindOf, readText } from '../files/read.ts';
 import { locate, mountsOf, pathsOfImage } from '../programs/index.ts';
@@ -132,12 +131,21 @@ function entriesOf(folder: string): readonly Dirent[] {
   }
 }
 
+function dependenciesIn(manifest: string): readonly string[] {
+  const text = readText(manifest).trim();
+  try {
+    return Object.keys(JSON.parse(text).dependencies ?? {});
+  } catch {
+    throw InputError.of(manifest, 'this file of the base is no JSON object', checkoutRemedy);
+  }
+}
+
 function checkInstalled(file: string): void {
   const root = nearestWith('package.json', ancestorsOf(file));
   if (root === undefined || packageFolderOf(file) !== undefined) return;
   const manifest = join(root, 'package.json');
   // tutti provides its own modules.
-  const missing = Object.keys(parse(readText(manifest))?.dependencies ?? {}).find((name) => name !== 'tutti');
+  const missing = dependenciesIn(manifest).find((name) => name !== 'tutti');
   if (missing !== undefined)
     throw InputError.of(manifest, `the base needs ${missing}, but has no node_modules`, `run npm ci in ${root}`);
 }
