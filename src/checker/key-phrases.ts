@@ -63,12 +63,11 @@ const subjects: Readonly<Record<NonNullable<FindingKey['at']>, string>> = {
   'one-copy': 'a reader of one copy',
 };
 
-const checksOfInvariants = new Map(invariants.flatMap(({ checks }) => Object.entries(checks)));
-
 /** All values of `check` in the keys of a system with these properties of its own. */
 export function checksOfKeys(properties: readonly PropertyFactory[]): readonly string[] {
   const own = properties.flatMap(({ name, checks }) => Object.keys(checks).map((check) => `${name}/${check}`));
-  return [...Object.keys(phrasesOfMessages), ...Object.keys(verbsOfFailures), ...checksOfInvariants.keys(), ...own];
+  const tables = [phrasesOfMessages, verbsOfFailures, ...invariants.map(({ checks }) => checks)];
+  return [...tables.flatMap((table) => Object.keys(table)), ...own];
 }
 
 /** A key as a phrase for people: `a client that reconnects misses a message`, `api crashes in parse of log.js`. */
@@ -79,7 +78,7 @@ export function describeKey(key: FindingKey): string {
   if (Object.hasOwn(verbsOfFailures, check)) return `${program} ${verbsOfFailures[check]}${describeOrigin(key)}`;
   const phrase = Object.hasOwn(phrasesOfMessages, check) ? phrasesOfMessages[check] : undefined;
   if (phrase !== undefined) return at === undefined ? phrase : phrase.replace(/^a (client|read)/, subjects[at]);
-  const property = checksOfInvariants.get(check)?.property;
+  const property = invariants.find(({ checks }) => Object.hasOwn(checks, check))?.checks[check]?.property;
   return `a node violates ${property === undefined ? check : `${property}/${check}`}`;
 }
 

@@ -114,5 +114,7 @@ function kindsWith(folder: string, set: readonly string[], generated: ScenarioDa
 }
 
 function kindsOf({ findings }: Pick<RunResult, 'findings'>): readonly string[] {
-  return [...new Set(findings.map(({ kind, property }) => kind ?? property))];
+  return [
+    ...new Set(findings.filter(({ causedBy }) => causedBy === undefined).map(({ kind, property }) => kind ?? property)),
+  ];
 }

@@ -8,7 +8,7 @@ import { knownNamesOf, protocolSystem, run } from '../../src/run/index.ts';
 import { parseScenario } from '../../src/scenario/index.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import { chat, type Laziness } from '../fixtures/lazy/chat.ts';
-import { reasonOf } from '../support/results.ts';
+import { causesOf, reasonOf } from '../support/results.ts';
 
 /** One client is frozen for a while; nothing else happens, and a chat without ambition holds. */
 const scenario = `
@@ -38,7 +38,7 @@ function outcomeOf(laziness: Laziness) {
 /** The checks that object. */
 function checksOf(laziness: Laziness): readonly string[] {
   const { findings } = outcomeOf(laziness);
-  return [...new Set(findings.map(({ property, check }) => `${property}/${check}`))].sort();
+  return [...new Set(causesOf(findings).map(({ property, check }) => `${property}/${check}`))].sort();
 }
 
 describe('a chat that', () => {
@@ -56,21 +56,22 @@ describe('a chat that', () => {
   });
 
   it('answers nothing is caught by liveness', () => {
-    expect(outcomeOf({ answersNothing: true }).findings).toMatchObject([{ property: 'liveness', kind: 'stuck' }]);
+    expect(causesOf(outcomeOf({ answersNothing: true }).findings)).toMatchObject([
+      { property: 'liveness', kind: 'stuck' },
+    ]);
   });
 
   it('disconnects slow clients for good is caught by all-or-nothing', () => {
-    expect(outcomeOf({ patience: 5 }).findings).toMatchObject([
+    expect(causesOf(outcomeOf({ patience: 5 }).findings)).toMatchObject([
       { kind: 'not-delivered', missedBy: 'c5' },
       { kind: 'stuck', check: 'cannot-receive' },
     ]);
   });
 
   it('never reports new members is caught by liveness and by all-or-nothing', () => {
-    expect(outcomeOf({ reportsNoMembers: true }).findings[0]).toMatchObject({
-      check: 'delivered-to-non-member',
-      consequences: expect.arrayContaining(['liveness']),
-    });
+    const { findings } = outcomeOf({ reportsNoMembers: true });
+    expect(findings[0]?.check).toBe('delivered-to-non-member');
+    expect(findings.map(({ property }) => property)).toContain('liveness');
   });
 
   it('serves old reads is caught by no-stale-reads', () => {

@@ -6,6 +6,7 @@ import { type Claim, claimsRefutedBy } from '../../src/judge/claims.ts';
 import { packetsPerBroadcast } from '../../src/run/index.ts';
 import { defaultOptions, explore } from '../../src/search/explore.ts';
 import { summarize } from '../../src/search/summary.ts';
+import { causesOf } from '../support/results.ts';
 import { counterexamples, textbookProtocols, theorems } from '../support/textbook.ts';
 
 /** The first jobs of the default search, without shrinking. It ends when a run refutes `wanted`. */
@@ -22,7 +23,7 @@ async function search(protocol: string, set: string, jobs: number, wanted?: Clai
       deadline,
       listener: {
         onRun({ result }) {
-          for (const claim of result.findings.flatMap(claimsRefutedBy)) refuted.add(claim);
+          for (const claim of causesOf(result.findings).flatMap(claimsRefutedBy)) refuted.add(claim);
           if (refuted.has(wanted)) deadline.interrupt();
         },
       },

@@ -1,4 +1,5 @@
 /** Inputs on which a verdict or a count was once wrong. */
+
 import { describe, expect, it } from 'vitest';
 import { simulate } from '../../src/api/index.ts';
 import { checkHistory } from '../../src/logs/check.ts';
@@ -6,6 +7,7 @@ import { Recording } from '../../src/logs/recording.ts';
 import { runText } from '../../src/report/index.ts';
 import { lateCrash, oneSender, outcomeOf, runChat } from '../support/fixture-chat.ts';
 import { checkLogs } from '../support/history-shorthand.ts';
+import { causesOf } from '../support/results.ts';
 
 describe('a protocol', () => {
   it.each([500, 501])('has each anomaly counted with %i clients', (clients) => {
@@ -113,7 +115,7 @@ describe('a run is unknown', () => {
   it('not if a subscriber lacks what senders have echoed, and the report does not deny those deliveries', () => {
     const run = runChat('silent echo', { ...oneSender, guarantees: { to: 'connected', order: 'none' } });
     expect(run.deliveries).toBeGreaterThan(0);
-    expect(run.findings.map(({ kind }) => kind)).toEqual(['not-delivered', 'stuck']);
+    expect(causesOf(run.findings).map(({ kind }) => kind)).toEqual(['not-delivered', 'stuck']);
     expect(runText(run)).not.toContain('nothing was delivered');
   });
 });

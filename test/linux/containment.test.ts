@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { libc } from '../../src/programs/linux/tracer/libc.ts';
 import { injection } from '../../src/programs/linux/tracer/shared-pages.ts';
-import { reasonOf } from '../support/results.ts';
+import { causesOf, reasonOf } from '../support/results.ts';
 import { runAlone } from '../support/single-program.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 import { compile, describeLinux } from './compare.ts';
@@ -40,7 +40,7 @@ describeLinux('a Linux guest', ['gcc'], () => {
 
   it('fails the run if it crashes', () => {
     const { result } = misbehave(compile('misbehave.c'), 'crash');
-    expect(result.findings).toMatchObject([{ description: expect.stringContaining('SIGSEGV') }]);
+    expect(causesOf(result.findings)).toMatchObject([{ description: expect.stringContaining('SIGSEGV') }]);
   });
 
   it('goes on after unsupported calls, which fail with a warning', () => {

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { simulate } from '../../src/api/index.ts';
+import { causesOf } from '../support/results.ts';
 import { describeLinux } from './compare.ts';
 
 const scenario = 'test/fixtures/pages/virtualized/virtualized.yaml';
@@ -12,7 +13,7 @@ describeLinux('a virtualized list with markup', ['chromium'], () => {
 
   it('shows a hole in an older page', () => {
     const { findings } = simulate(scenario, { set: ['programs.server.env.BUG=hole'] });
-    expect(findings).toMatchObject([{ kind: 'lost', description: expect.stringMatching(/^c1-s3 /) }]);
+    expect(causesOf(findings)).toMatchObject([{ kind: 'lost', description: expect.stringMatching(/^c1-s3 /) }]);
   });
 
   it('shares its room with a plain client', () => {
@@ -30,7 +31,9 @@ describeLinux('a page that only one tab may use', ['chromium'], () => {
   });
 
   it('shows a history that is lost behind a full box', () => {
-    expect(runWith('forgets').findings).toMatchObject([{ description: expect.stringMatching(/^c1-s1 has vanished/) }]);
+    expect(causesOf(runWith('forgets').findings)).toMatchObject([
+      { description: expect.stringMatching(/^c1-s1 has vanished/) },
+    ]);
   });
 
   it('is not reloaded after it has gone blank', () => {

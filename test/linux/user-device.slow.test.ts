@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { replay, simulate } from '../../src/api/index.ts';
+import { causesOf } from '../support/results.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 import { describeLinux } from './compare.ts';
 
@@ -30,7 +31,7 @@ describeLinux('/dev/tutti', ['node'], () => {
         user.delivered(room, text, id);
       });`;
     const { findings } = runClient('node client.mjs', { 'client.mjs': source });
-    expect(findings).toMatchObject([{ kind: 'duplicated', messageId: 'c1-1' }]);
+    expect(causesOf(findings)).toMatchObject([{ kind: 'duplicated', messageId: 'c1-1' }]);
   });
 
   it('takes a report in parts, just before the process dies', () => {

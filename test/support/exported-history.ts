@@ -9,6 +9,7 @@ import { checkHistory } from '../../src/logs/check.ts';
 import { Recording } from '../../src/logs/recording.ts';
 import { execute } from '../../src/run/execution.ts';
 import { type RunOptions, runWithDetails } from '../../src/run/index.ts';
+import { causesOf } from './results.ts';
 
 const essence = ({ kind, messageId, affectedMessageIds }: Omit<ViolationDetails, 'nodes'>) => ({
   kind,
@@ -49,7 +50,7 @@ export function expectSameFindings(options: RunOptions): void {
   // A bug of the checker looks like an exception of the protocol, and would skip the comparison below.
   expect(result.findings.map(({ description }) => description).join()).not.toContain('TypeError');
   // A log does not show replicas, their disks, or the deadlines of a run.
-  if (!result.findings.every(isAboutDeliveries)) return;
+  if (!causesOf(result.findings).every(isAboutDeliveries)) return;
   if (needPositions.includes(options.mutant ?? '')) return;
-  expect(logged).toEqual(result.findings.map(essence));
+  expect(causesOf(judgement.findings).map(essence)).toEqual(causesOf(result.findings).map(essence));
 }

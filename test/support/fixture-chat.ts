@@ -1,7 +1,9 @@
 /** Scenarios for `test/fixtures/programs/chat`. Its traits select guarantees and planted bugs. */
+
 import { join, resolve } from 'node:path';
 import { simulate } from '../../src/api/index.ts';
 import type { RunResult } from '../../src/run/result.ts';
+import { causesOf } from './results.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 
 export function chatProgram(name: string, traits: string) {
@@ -38,7 +40,7 @@ export function runChat(traits: string, keys: object = {}): RunResult {
 
 /** The kinds of findings, or else the verdict. */
 export function outcomeOf({ findings, verdict }: RunResult): string {
-  return [...new Set(findings.map(({ kind, description }) => kind ?? description))].join(', ') || verdict;
+  return [...new Set(causesOf(findings).map(({ kind, description }) => kind ?? description))].join(', ') || verdict;
 }
 
 export const offline = { faults: [{ at: '450ms', disconnect: 'c2', for: '400ms' }] };

@@ -4,6 +4,7 @@
  */
 
 import { describe, expect, it } from 'vitest';
+import { mergeViolations } from '../../src/checker/index.ts';
 import { messageChecks } from '../../src/checker/messages/checks.ts';
 import type { FindingKind, Violation } from '../../src/contract/index.ts';
 import { checkScript, type HistoryOptions } from './history-script.ts';
@@ -18,7 +19,9 @@ interface Example {
 
 /** The findings of a run that ends after this history. Unless the history has `overdue`, the run is cut short. */
 export function findingsOf(history: string, options?: HistoryOptions): readonly Violation[] {
-  return causesOf(checkScript(`${history}; ended`, options).findings(history.includes('overdue')).violations);
+  return causesOf(
+    mergeViolations(checkScript(`${history}; ended`, options).findings(history.includes('overdue')).violations),
+  );
 }
 
 export function rejects(

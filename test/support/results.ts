@@ -121,9 +121,9 @@ export function identityOf(check: string): Pick<Finding, 'key' | 'situation' | '
   return { key: { check }, situation: null, faults: [], waiver: null };
 }
 
-/** One for each key and situation, without consequences. */
+/** Leaves out the consequences. */
 export function causesOf<Found extends Violation>(violations: readonly Found[]): readonly Found[] {
-  return mergeViolations(violations).filter(({ causedBy }) => causedBy === undefined);
+  return violations.filter(({ causedBy }) => causedBy === undefined);
 }
 
 /** A scenario with the fields that the evaluation of a batch reads. */
@@ -187,5 +187,5 @@ const link = { latency: 'zone', ...chances, bandwidth: undefined };
 
 /** The result of the message checker, with the `causesOf` its violations. */
 export function withCauses({ violations, ...rest }: MessageFindings) {
-  return { ...rest, findings: causesOf(violations()) };
+  return { ...rest, findings: causesOf(mergeViolations(violations())) };
 }

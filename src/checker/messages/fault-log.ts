@@ -127,6 +127,11 @@ export class FaultLog {
     return this.#listsOf([node]).slice(1).flat();
   }
 
+  /** The faults of servers that the traffic of this client has never reached. */
+  unrelatedTo(client: NodeId): readonly Fault[] {
+    return this.#shared.filter((fault) => !this.#isReached(fault, [client]));
+  }
+
   /** Whether the fault hit this node itself, or the machine of this user. */
   hits(fault: Fault, node: NodeId | undefined): boolean {
     if (fault.hitsAllUsers && node !== undefined) return fault.node === this.#machineOf(node);

@@ -44,8 +44,12 @@ export function checkStates(
   anomalies: Anomalies,
 ): void {
   if (difference === undefined) return;
-  if (!guarantees.persisted && faults.mayHaveCrashed(0)) anomalies.excuse('diverged', subject, 'not-persisted');
-  else if (allowsMissedMessages(guarantees) && (faults.count > 0 || !listsAllFaults))
+  const unrelated = faults.unrelatedTo(node);
+  const hasCrashed = faults.crashes.some(
+    (crash) => crash.startSeq < faults.auditCrashSeq && !unrelated.includes(crash),
+  );
+  if (!guarantees.persisted && (hasCrashed || !listsAllFaults)) anomalies.excuse('diverged', subject, 'not-persisted');
+  else if (allowsMissedMessages(guarantees) && (faults.count > unrelated.length || !listsAllFaults))
     anomalies.excuse('diverged', subject, guarantees.to === 'connected' ? 'not-connected' : 'at-most-once');
   else {
     const { path, one, other } = difference;

@@ -1,9 +1,11 @@
 /** A program's `capacity`. `examples.slow.test.ts` runs both shipped storms as they are. */
+
 import { resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { simulate } from '../../../src/api/index.ts';
 import { runLine, runText } from '../../../src/report/index.ts';
 import { outcomeOf } from '../../support/fixture-chat.ts';
+import { causesOf } from '../../support/results.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const program = (path: string) => ({ run: resolve(`scenarios/${path}.mjs`) });
@@ -73,7 +75,7 @@ describe('after the crash of a server', () => {
 
   it('a crowd that returns too slowly misses the deadline, but is not overloaded for good', () => {
     const run = crash('storm-ends', 'heal.within=4s', 'workload.broadcasts=2');
-    expect(run.findings.map(({ check }) => check)).toEqual(['overdue']);
+    expect(causesOf(run.findings).map(({ check }) => check)).toEqual(['overdue']);
     expect(run.counts.ledger.undecided).toBe(0);
   });
 

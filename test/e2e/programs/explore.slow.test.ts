@@ -38,7 +38,11 @@ it('a run with two kinds of findings has two shrunk failures that replay', async
   const { out } = await tutti(folder, ['explore', 'chat.yaml', '--situation', 'single-messages', '--json']);
   const { plans, failures = [] } = reportSchema.parse(JSON.parse(out));
   const { findings = [] } = plans?.[0]?.situations[0] ?? {};
-  expect(findings.map(({ kind }) => kind).toSorted()).toEqual(['duplicated', 'not-delivered']);
+  expect(
+    causesOf(findings)
+      .map(({ kind }) => kind)
+      .toSorted(),
+  ).toEqual(['duplicated', 'not-delivered']);
   for (const failure of failures) expect(failure.counterexample?.elements.length).toBeLessThan(10);
   for (const { kind = '', key } of causesOf(findings)) {
     const file = failures.find((failure) => isSameKey(failure.key, key))?.file ?? '';

@@ -1,4 +1,5 @@
 /** The audit's reads: from each copy of the servers, and after a crash of all servers. */
+
 import { readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -6,6 +7,7 @@ import { simulate } from '../../../src/api/index.ts';
 import { checkedLines } from '../../../src/report/sections.ts';
 import { tutti } from '../../support/command.ts';
 import { outcomeOf } from '../../support/fixture-chat.ts';
+import { causesOf } from '../../support/results.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 function program(name: string, traits: string) {
@@ -37,7 +39,7 @@ describe('a reader for each copy', () => {
     ['a list, and handle `read`', 'from-list read', {}],
   ])('finds a copy that no member uses, if clients pick by %s', (_, traits, keys) => {
     const { findings, audit } = run(programsOf(`differs ${traits}`, { ...three, ...keys }));
-    expect(findings).toMatchObject([
+    expect(causesOf(findings)).toMatchObject([
       { kind: 'lost', description: expect.stringMatching(/^chat3 differs: it lacks c\d-\d, .* chat[12] has$/) },
     ]);
     expect(audit?.copiesRead).toEqual(all);
@@ -53,7 +55,7 @@ describe('a reader for each copy', () => {
         { in: 'power', at: '1s', 'power-loss': 'chat3', restart: '200ms' },
       ],
     });
-    expect(findings).toMatchObject([{ kind: 'lost', situation: 'power', faults: ['power-loss'] }]);
+    expect(causesOf(findings)).toMatchObject([{ kind: 'lost', situation: 'power', faults: ['power-loss'] }]);
   });
 
   it('takes programs with the same code and port for copies', () => {
@@ -64,7 +66,7 @@ describe('a reader for each copy', () => {
   });
 
   it('says that a copy lags, but only after heal.within', () => {
-    expect(run(programsOf('lags from-list', three)).findings).toMatchObject([
+    expect(causesOf(run(programsOf('lags from-list', three)).findings)).toMatchObject([
       { kind: 'not-delivered', description: expect.stringMatching(/^chat3 lags/) },
     ]);
     const patient = run(programsOf('lags-briefly from-list', three), { heal: { within: '1m' } });
@@ -72,7 +74,7 @@ describe('a reader for each copy', () => {
   });
 
   it('finds a copy that answers with an empty history', () => {
-    expect(run(programsOf('is-empty from-list read', three)).findings).toMatchObject([
+    expect(causesOf(run(programsOf('is-empty from-list read', three)).findings)).toMatchObject([
       { kind: 'not-delivered', description: expect.stringMatching(/^chat3 lags/) },
     ]);
   });
@@ -111,7 +113,7 @@ describe('the crash of all servers', () => {
   });
 
   it.each(['memory', 'memory read', 'memory short-list'])('makes an empty history a lost one: %s', (traits) => {
-    expect(run(programsOf(traits), crash).findings).toMatchObject([
+    expect(causesOf(run(programsOf(traits), crash).findings)).toMatchObject([
       { kind: 'lost', description: expect.stringMatching(/lacks it after the audit crashed all servers/) },
     ]);
   });
@@ -121,7 +123,7 @@ describe('the crash of all servers', () => {
     ['fails-after-restart', /c4 got no message of general within 5s after the audit .*; its receive failed/],
   ])('is no pass for a server that %s', (traits, reason) => {
     const { findings, audit } = run(programsOf(traits), crash);
-    expect(findings).toMatchObject([{ kind: 'stuck', description: expect.stringMatching(reason) }]);
+    expect(causesOf(findings)).toMatchObject([{ kind: 'stuck', description: expect.stringMatching(reason) }]);
     expect(audit?.isHistoryUnchecked).toBe(true);
   });
 

@@ -3,6 +3,7 @@
 import { resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { prepareScenario } from '../../../src/api/inputs.ts';
+import { mergeViolations } from '../../../src/checker/index.ts';
 import { runOptionsOf } from '../../../src/harness/prepare.ts';
 import { execute } from '../../../src/run/execution.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
@@ -26,7 +27,7 @@ function factsOf(server: object, keys: object = {}) {
   const { violations, counts } = checker.findings(phases.isFinished);
   return {
     ...counts,
-    kinds: causesOf(violations)
+    kinds: causesOf(mergeViolations(violations))
       .map(({ kind }) => kind)
       .sort(),
     stuck: phases.stuck?.details.cause,

@@ -1,9 +1,11 @@
 /** Timelines of real programs: the trace must show what each program did, whatever the kernel did meanwhile. */
+
 import { describe, expect, it } from 'vitest';
 import { timelineOf } from '../../../src/explain/causes.ts';
 import { withHeadlines } from '../../../src/explain/headline.ts';
 import { runWithDetails, traceOf } from '../../../src/run/index.ts';
 import { isTcpPacket } from '../../../src/simulator/network/tcp-packet.ts';
+import { causesOf } from '../../support/results.ts';
 import { runAlone } from '../../support/single-program.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
@@ -57,7 +59,7 @@ describe('a client that writes its messages in the wrong order', () => {
   });
 
   it('is named in the headline', () => {
-    expect(failure(files, keys).result.findings).toMatchObject([
+    expect(causesOf(failure(files, keys).result.findings)).toMatchObject([
       {
         key: { check: 'sender-order' },
         description: expect.stringMatching(/c1 was asked for c1-s1 first, and wrote it after c1-s2$/),

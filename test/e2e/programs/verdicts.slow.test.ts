@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { batchOf } from '../../../src/run/batch.ts';
 import { ruleOf } from '../../../src/run/result.ts';
 import { chatProgram, lateCrash, offline, oneSender, outcomeOf, runChat } from '../../support/fixture-chat.ts';
-import { reasonOf } from '../../support/results.ts';
+import { causesOf, reasonOf } from '../../support/results.ts';
 
 describe('reports of clients', () => {
   it('may have ids with holes, as strings', () => {
@@ -22,7 +22,7 @@ describe('reports of clients', () => {
   });
 
   it('are checked after the first outcome', () => {
-    expect(runChat('second-outcome').findings).toMatchObject([{ check: 'accepted-and-refused' }]);
+    expect(causesOf(runChat('second-outcome').findings)).toMatchObject([{ check: 'accepted-and-refused' }]);
   });
 
   it('give one finding for one duplicate', () => {
@@ -135,9 +135,9 @@ describe('persistence', () => {
     expect(questions).toMatchObject([{ kind: 'history', remedy: expect.stringContaining('history: none') }]);
   });
 
-  it('does not call a message lost that is on a disk', () => {
-    expect(runChat('silent').findings).toMatchObject([
-      { kind: 'not-delivered', description: expect.stringContaining('on the disk of server') },
+  it('names the disk that still has a message that nobody got', () => {
+    expect(causesOf(runChat('silent').findings)).toMatchObject([
+      { kind: 'lost', description: expect.stringContaining('of server still has it') },
       { kind: 'stuck' },
     ]);
   });
@@ -172,7 +172,7 @@ describe('a work queue', () => {
 
   it('blames no producer for a job that is stored and never done', () => {
     const run = runChat('queue roles drop', queue);
-    expect(run.findings).toMatchObject([
+    expect(causesOf(run.findings)).toMatchObject([
       {
         description: expect.stringMatching(/^c1-3 is stored .* no consumer ever got it; .* 10s \(heal.within\);/),
         missedBy: 'any consumer',
@@ -185,7 +185,7 @@ describe('a work queue', () => {
 describe('a program that exits by itself', () => {
   it('is a finding if it throws without a fault, although `restart` hides that from clients', () => {
     const run = runChat('throw-once', oneSender);
-    expect(run.findings).toMatchObject([
+    expect(causesOf(run.findings)).toMatchObject([
       { check: 'threw', description: expect.stringMatching(/^server crashes with TypeError/) },
     ]);
     expect(run.findings[0]?.where).toMatch(/server.cjs:\d+/);

@@ -4,6 +4,7 @@ import { simulate } from '../../../src/api/index.ts';
 import { exploreScenarios } from '../../../src/cli/commands/explore.ts';
 import { fakeTerminal } from '../../support/fake-terminal.ts';
 import { chatProgram, lateCrash, runChat } from '../../support/fixture-chat.ts';
+import { causesOf } from '../../support/results.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 /** The fixture sends as `producer1`, and consumes under any other name. */
@@ -61,7 +62,7 @@ describe('a client that adds its listener once it is connected', () => {
 
 describe('a wrong use of tutti/user', () => {
   it('is a finding after a fault', () => {
-    expect(runChat('misuse-offline', lateCrash).findings).toMatchObject([{ check: 'misused' }]);
+    expect(causesOf(runChat('misuse-offline', lateCrash).findings)).toMatchObject([{ check: 'misused' }]);
   });
 
   it('is an error before the first fault, also if the run goes on', () => {

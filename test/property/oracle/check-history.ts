@@ -1,6 +1,6 @@
 /** Checks histories with the checker, and prints them as sentences. */
 
-import { Checker } from '../../../src/checker/index.ts';
+import { Checker, mergeViolations } from '../../../src/checker/index.ts';
 import {
   completeGuarantees,
   type Message,
@@ -49,7 +49,7 @@ export function checkHistory({ setup, facts }: History): readonly Violation[] {
   }
   for (const page of checker.history.finalReads.values()) checker.history.add(page);
   checker.ended();
-  return causesOf(checker.findings(true).violations);
+  return causesOf(mergeViolations(checker.findings(true).violations));
 }
 
 function disksOf({ nodes, voters, stores }: HistorySetup): ReadonlyMap<NodeId, FakeDiskReader> {

@@ -106,6 +106,11 @@ describe('a message that a client misses', () => {
     );
   });
 
+  it('names a reconnect just before the sending', () => {
+    const { facts } = missed(reconnect, passed('c1-0', second), uploaded('c1-2'), passed('c1-3', second));
+    expect(facts).toContain('c2 reconnected at that time');
+  });
+
   it('does not take the first connection for a reconnect', () => {
     const late = socket(c3, server);
     const steps = [uploaded('c1-2'), late.connect, uploaded('c1-3'), late.answers(text('c1-3')), delivers(c3, 'c1-3')];

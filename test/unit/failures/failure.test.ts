@@ -76,7 +76,7 @@ describe('an invalid failure file', () => {
     ['breaks off', text.slice(0, 400), 'the file is incomplete'],
     ['is something else', '{ "a": 1 }', 'is not a failure file'],
     ['is no JSON', 'name: x', 'is not JSON'],
-    ['is newer', changed({ format: 5 }), 'is of format 5, but this version of tutti reads format 4'],
+    ['is newer', changed({ format: 6 }), 'is of format 6, but this version of tutti reads format 5'],
     ['was edited: a schedule', changed({ schedule: { base: 'plian', overrides: [] } }), 'schedule.base: Invalid input'],
     ['was edited: an unknown key', changed({ more: 1 }), 'unknown key "more"'],
     ['was edited: a misspelt key', text.replace('"overrides"', '"overides"'), '"overides"; did you mean "overrides"?'],

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { UnmetExpectation } from '../../../src/judge/index.ts';
+import { kindOfFinding, type UnmetExpectation } from '../../../src/judge/index.ts';
 import { batchOf, type RunResult, run } from '../../../src/run/index.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
@@ -23,7 +23,7 @@ function judge(scenario: typeof held, runs: readonly Partial<RunResult>[], optio
   const { verdict, findings, questions } = batchOf(scenario, results, options);
   return [
     verdict,
-    ...findings.map(({ kind, description, waiver }) => `${waiver ? 'waived ' : ''}${kind} ${description}`),
+    ...findings.map((each) => `${each.waiver ? 'waived ' : ''}${kindOfFinding(each)} ${each.description}`),
     ...questions.map(({ reason }) => reason),
   ];
 }

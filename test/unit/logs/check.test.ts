@@ -140,7 +140,7 @@ describe('a recorded history', () => {
       shown('b', 1, 2, 3),
       's broadcast 1\ns broadcast 2\ns broadcast 3',
     ];
-    expect(checkLogs(logs).findings.map(({ nodes }) => nodes)).toEqual([['x'], ['a', 'x']]);
+    expect(checkLogs(logs).findings.map(({ nodeNames }) => nodeNames)).toEqual([['x'], ['a', 'x']]);
   });
 
   it('names the lines that show a violation: of the node, and of another one', () => {

@@ -1,7 +1,9 @@
 /** The rules for edits, deletions, removals and `state`, through recorded logs. */
+
 import { describe, expect, it } from 'vitest';
 import { type CheckOptions, checkHistory } from '../../../../src/logs/check.ts';
 import { Recording } from '../../../../src/logs/recording.ts';
+import { causesOf } from '../../../support/results.ts';
 
 type Line = Readonly<Record<string, unknown>>;
 
@@ -55,7 +57,7 @@ function record(lines: readonly (Line | Line[])[]): Recording {
 function findingsOf(lines: readonly (Line | Line[])[], guarantees: CheckOptions['guarantees'] = {}): readonly string[] {
   const recording = record(lines);
   expect(recording.errors).toEqual([]);
-  return checkHistory(recording, { isComplete: true, guarantees }).findings.map(
+  return causesOf(checkHistory(recording, { isComplete: true, guarantees }).findings).map(
     ({ check, description }) => `${check}: ${description}`,
   );
 }

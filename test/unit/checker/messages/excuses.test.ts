@@ -1,9 +1,11 @@
 /** Each excuse with a history that it covers, and with the nearest histories that it must not cover. */
+
 import { describe, expect, it } from 'vitest';
 import { LedgerBuilder } from '../../../../src/checker/messages/ledger.ts';
 import { type CheckOptions, checkHistory } from '../../../../src/logs/check.ts';
 import { Recording } from '../../../../src/logs/recording.ts';
 import { logLine } from '../../../support/history-shorthand.ts';
+import { causesOf } from '../../../support/results.ts';
 
 type Line = Readonly<Record<string, unknown>> & { readonly time: number };
 
@@ -224,11 +226,24 @@ describe('a subscription that ends instead of bringing the message', () => {
     ['unknown connection-ended', at(101, 'b unsubscribed')],
     ['not-delivered', at(110, 'b unsubscribed')],
     ['held not-connected', [...fault(90, 91, { scope: 'client', node: 'b' }), ...at(110, 'b unsubscribed')]],
+    ['not-delivered', [...fault(109, 111, { scope: 'client', node: 'b' }), ...at(110, 'b unsubscribed')]],
     ['held left', at(101, 'b joining in other; b unsubscribed')],
     ['held not-subscribed', at(99, 'b unsubscribed')],
   ])('is %s', (expected, lines) => {
     expect(outcome(connected, missed, lines)).toBe(expected);
   });
+});
+
+it.each([
+  [90, 'connected-client'],
+  [99.5, 'reconnected-client'],
+  [101, 'reconnected-client'],
+  [103, 'connected-client'],
+])('a client that subscribes again at %d s misses a message of 100 s as a %s', (seconds, viewpoint) => {
+  const skipped = [...confirmed(100), ...at(100.1, 'a delivered m'), ...works(102, 'next')];
+  expect(check({}, skipped, at(seconds, 'b unsubscribed; b subscribed')).findings).toMatchObject([
+    { key: { at: viewpoint } },
+  ]);
 });
 
 describe('a complete log is no pass', () => {
@@ -387,7 +402,7 @@ describe('among peers', () => {
 
   it('no fault excuses the loss of the message of a correct sender', () => {
     const { findings } = check({}, peers, at(100, 'a broadcast m'), outageOf('b'));
-    expect(findings).toMatchObject([
+    expect(causesOf(findings)).toMatchObject([
       { check: 'validity', description: 'm was sent by a, which has not crashed since, and no client ever got it' },
     ]);
   });

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { mergeViolations } from '../../../../src/checker/index.ts';
 import { checkScript } from '../../../support/history-script.ts';
 import { accepts, checksOfKinds, describeHistories, rejects } from '../../../support/history-suite.ts';
 import { causesOf } from '../../../support/results.ts';
@@ -79,7 +80,7 @@ describeHistories('order', checksOfKinds('out-of-order'), [
 it('gives each violated claim its own finding', () => {
   const history =
     'c1 broadcasts a b; c2 broadcasts x; c1 delivers a x b at 1; c2 delivers x a b at 1; c3 delivers b a at 1';
-  const findings = causesOf(checkScript(history, { observes: [] }).findings(false).violations);
+  const findings = causesOf(mergeViolations(checkScript(history, { observes: [] }).findings(false).violations));
   const ofOrder = findings.filter(({ kind }) => kind === 'out-of-order');
   expect(ofOrder.map(({ check }) => check)).toEqual(['total-order', 'sender-order']);
 });

@@ -319,8 +319,8 @@ describe('tutti replay', () => {
     ['is no JSON', 'name: x', /^F:1:\d: is not JSON$/],
     [
       'is newer',
-      edited('"format": 4', '"format": 5'),
-      /^F:1:1: is of format 5, but this version of tutti reads format 4$/,
+      edited('"format": 5', '"format": 6'),
+      /^F:1:1: is of format 6, but this version of tutti reads format 5$/,
     ],
     ['is a scenario', '{ "name": "x" }', /^F:1:1: is not a failure file$/],
     ['has another key', edited('"toolVersion"', '"more": 1, "toolVersion"'), /^F:3:11: unknown key "more"$/],
