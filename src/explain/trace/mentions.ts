@@ -180,12 +180,6 @@ export function hasText(bytes: Uint8Array, text: Uint8Array): boolean {
   return [bytes, ...maskedPayloads(bytes)].some((each) => forms.some((form) => bufferOf(each).includes(form)));
 }
 
-/** Whether the bytes have this number in decimal digits, as a word of its own. */
-export function hasNumber(bytes: Uint8Array, number: number): boolean {
-  const word = new RegExp(String.raw`(?<![\w.-])${number}(?![\w.])`);
-  return [bytes, ...maskedPayloads(bytes)].some((each) => word.test(bufferOf(each).toString('latin1')));
-}
-
 function bufferOf({ buffer, byteOffset, length }: Uint8Array): Buffer {
   return Buffer.from(buffer, byteOffset, length);
 }
