@@ -34,7 +34,7 @@ export interface ExplorePlan {
 }
 
 /** Only new and worse findings then fail the scenarios. Regressions have no base. @throws InputError for a broken base. */
-export function withBase(plan: ExplorePlan, dir: string | undefined): ExplorePlan {
+export function withBase<Plan extends ExplorePlan>(plan: Plan, dir: string | undefined): Plan {
   if (dir === undefined) return plan;
   return { ...plan, scenarios: plan.scenarios.map((each) => ({ ...each, base: loadBase(dir, each.prepared) })) };
 }

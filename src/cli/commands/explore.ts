@@ -109,10 +109,9 @@ export async function exploreScenarios(
   requireMode(request, 'exhaustive', ['deviations']);
   const { shardOption, ...settings } = readExploreOptions(request, environment);
   const reporters = reportersOf(request.reporter ?? [], environment);
-  const plan = planScenarios(withOwnRegressions(given), request);
+  const plan = withBase(planScenarios(withOwnRegressions(given), request), request.base);
   if (request.situation !== undefined) for (const { prepared } of plan.scenarios) requireChaos(prepared, '--situation');
   if (plan.skippedNote !== undefined) terminal.log(plan.skippedNote);
-  const compared = withBase(plan, request.base);
   const { json = false, out = defaultFolder } = request;
   logShard(shardOption, environment, terminal);
 
@@ -134,7 +133,7 @@ export async function exploreScenarios(
   // A single run may take minutes.
   const progressTimer = setInterval(show, 1_000);
   try {
-    const results = await explore(compared, {
+    const results = await explore(plan, {
       ...settings,
       shard: shardOption?.shard,
       deadline: interrupts.deadline,

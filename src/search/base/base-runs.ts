@@ -174,8 +174,9 @@ function hasReached({ situations, audit }: RunResult, { situation }: Subject): b
   return situation === null || situations.some(({ name }) => name === situation);
 }
 
+/** A crash says more than that the run is stuck, which is its last finding. */
 function causeOf({ limit, findings }: RunResult): string {
-  const cause = limit ?? findings.at(-1);
+  const cause = limit ?? findings.find(({ kind }) => kind === undefined) ?? findings.at(-1);
   return cause === undefined ? '' : `: ${cause.description}`;
 }
 
