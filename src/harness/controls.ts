@@ -29,7 +29,9 @@ export function controlsOf(options: RunOptions, ran: JudgedRun, onControlRun?: (
       scenario: controlScenarioOf(scenario, control.classes, control.skippedSituations),
       schedule: controlScheduleOf(schedule, control),
     };
-    return controlResultOf(runWithDetails({ system, mutant, keepGoing, onProgress, ...changed }, {}));
+    return controlResultOf(
+      runWithDetails({ system, mutant, keepGoing, onProgress, ...changed }, { isControlRun: true }),
+    );
   });
 }
 

@@ -48,6 +48,8 @@ export interface ExecutionOptions {
   readonly tracer?: Tracer | undefined;
   /** Keeps the trace even if the system's runs do not (`RunCost.keepsTrace`), and a record of each node. */
   readonly keepsTrace?: boolean | undefined;
+  /** Nobody reads the trace of a control run, and that of its original is still in memory. */
+  readonly isControlRun?: boolean;
   /** The checkpoints that the digest keeps. */
   readonly checkpoints?: CheckpointOptions | undefined;
   /** Records the decisions that differ from their defaults, and the events that faults waited for. */

@@ -51,7 +51,8 @@ export function runWithDetails(
   const allowedExits = allowedExitsOf(execution);
   const result = resultOf(options, execution, allowedExits);
   if (executionOptions.rejectsMisuse) rejectMisuse(result, execution);
-  const keepsFiles = execution.system.cost.keepsTrace && result.findings.length + allowedExits.length > 0;
+  const isExplained = execution.system.cost.keepsTrace && !executionOptions.isControlRun;
+  const keepsFiles = isExplained && result.findings.length + allowedExits.length > 0;
   const serverFiles = keepsFiles ? serverFilesOf(execution.simulator) : undefined;
   return { result, details: detailsOf(execution, executionOptions), allowedExits, serverFiles };
 }
