@@ -44,7 +44,9 @@ function controlResultOf({ result, details }: JudgedRun): ControlResult {
   const { workloadStartUs = 0 } = details.times;
   const operations = result.findings.length === 0 ? [] : details.operations;
   const sent = operations.flatMap(({ atUs, operation }) =>
-    operation.kind === 'broadcast' ? [[operation.message.id, workloadStartUs + atUs] as const] : [],
+    operation.kind === 'broadcast' && !operation.isProbe
+      ? [[operation.message.id, workloadStartUs + atUs] as const]
+      : [],
   );
   return { findings: result.findings, sentUs: new Map(sent), isCutOff: result.limit !== null };
 }

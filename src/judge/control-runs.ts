@@ -21,7 +21,7 @@ export interface Control {
 
 export interface ControlResult {
   readonly findings: readonly Finding[];
-  /** The time at which each message was sent. May be empty without findings. */
+  /** The time at which each message was sent, except for probes. May be empty without findings. */
   readonly sentUs: ReadonlyMap<MessageId, number>;
   /** A limit has ended the run, so it proves nothing. */
   readonly isCutOff: boolean;
@@ -72,13 +72,16 @@ export class ControlRuns {
    * 2. A deploy takes m2.
    * 3. The control run without the deploy loses m1. That does not explain m2.
    *
-   * So each message must recur. In a situation that has kept all its faults, one of its messages is enough.
+   * So each message must recur. In a situation that has kept all its faults, one of its messages is enough. Any
+   * probe stands for any other, because the timing decides which probes a run sends.
    */
   recurs(finding: Finding, classes: Classes, scope: Scope): boolean {
     const control = this.#run(classes, scope === 'all' ? [] : this.#unrelatedTo(finding, classes), 0);
     const similar = similarIn(control, finding);
     if (control.isCutOff || similar.length === 0) return false;
     const again = new Set(similar.flatMap(messagesOf));
+    const hasProbe = (ids: readonly MessageId[], { sentUs }: ControlResult) => ids.some((id) => !sentUs.has(id));
+    if (hasProbe(messagesOf(finding), this.#original) && !hasProbe([...again], control)) return false;
     return [...this.#messagesBySituation(finding)].every(([situation, messages]) => {
       if (!messages.some((id) => again.has(id))) return false;
       const hasAllFaults = situation !== null && isSubset(this.#classesIn([situation, finding.situation]), classes);
@@ -141,8 +144,8 @@ export class ControlRuns {
   #messagesBySituation(finding: Finding): ReadonlyMap<string | null, readonly MessageId[]> {
     const groups = new Map<string | null, MessageId[]>();
     for (const id of messagesOf(finding)) {
-      const situation = this.#situationAt(this.#original.sentUs.get(id) ?? finding.atUs);
-      getOrCreate(groups, situation, () => []).push(id);
+      const sentUs = this.#original.sentUs.get(id);
+      if (sentUs !== undefined) getOrCreate(groups, this.#situationAt(sentUs), () => []).push(id);
     }
     return groups;
   }

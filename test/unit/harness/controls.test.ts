@@ -1,8 +1,12 @@
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { Deadline } from '../../../src/harness/deadline.ts';
 import { executePrepared, runOptionsOf } from '../../../src/harness/prepare.ts';
 import { neededFaults } from '../../../src/judge/known.ts';
 import { run } from '../../../src/run/run.ts';
 import { controlScenarioOf } from '../../../src/scenario/control.ts';
+import { defaultOptions } from '../../../src/search/explore.ts';
+import { searchExhaustively } from '../../../src/search/search-exhaustively.ts';
+import { runSeedTask } from '../../../src/search/workers/seed-tasks.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { prepareText } from '../../support/failures.ts';
 
@@ -42,4 +46,39 @@ it('the findings of a run share their control runs, and a run without findings m
   };
   expect(outcomeOf({ ...scenario, known })).toEqual(['held', 2, 2]);
   expect(outcomeOf({ ...scenario, known, faults: [pause] })).toEqual(['held', 0, 0]);
+});
+
+it('the timeout is for each run, and a control run that exceeds it leaves no result', () => {
+  const known = [{ finding: { check: 'undelivered', at: 'reconnected-client' }, faults: ['disconnects'], reason: 'x' }];
+  const faults = [{ at: '1s', disconnect: 'c2', for: '8s' }];
+  const prepared = prepare({ ...feed, operations: [send('2s')], faults, known });
+  let seconds = 0;
+  const uptime = vi.spyOn(process, 'uptime').mockImplementation(() => seconds);
+  onTestFinished(() => uptime.mockRestore());
+  const replyIfRunsTake = (...lengths: number[]) => {
+    const instantiate: typeof prepared.system.instantiate = (options) => {
+      seconds += lengths.shift()!;
+      return prepared.system.instantiate(options);
+    };
+    const task = { testCase: 0, jobIndex: 0, seed: '1', deadline: new Deadline(), timeoutMs: 3_000 };
+    const slow = { ...prepared, system: { ...prepared.system, instantiate } };
+    return runSeedTask({ kind: 'run', ...task }, { prepared: slow }, { onProgress() {} });
+  };
+  expect(replyIfRunsTake(2, 2)).toMatchObject({ result: { verdict: 'held', findings: [{ waiver: { by: 'known' } }] } });
+  expect(replyIfRunsTake(2, 4).kind).toBe('timed-out');
+});
+
+it('an exhaustive search waives a finding only under its own class', async () => {
+  const scenario = {
+    protocol: 'chat-server',
+    mutant: 'ack-before-sync',
+    topology: { clients: 1, rooms: ['general'] },
+    operations: [send('0s')],
+  };
+  const options = { ...defaultOptions, deviations: 1, deadline: new Deadline(), onProgress() {} };
+  const search = (known: readonly object[]) => searchExhaustively(prepare({ ...scenario, known }), options);
+  const { key } = (await search([])).found[0]!.failure.violation;
+  const waivedUnder = async (name: string) => (await search([{ finding: key, faults: [name], reason: 'x' }])).waived;
+  expect(await waivedUnder('power-loss')).toContainEqual(expect.objectContaining({ key }));
+  expect(await waivedUnder('network')).toEqual([]);
 });
