@@ -515,8 +515,23 @@ export interface ScenarioKeys {
       )[];
   /** Accepted findings: { finding, faults, reason }. They fail no run. tutti accept writes them. */
   readonly known?: readonly {
-    /** The key of the finding, as the report prints it. */
-    readonly finding: string;
+    /** The key of the finding, as `tutti accept` writes it. All fields must be equal. */
+    readonly finding: {
+      /** The check that fails, such as undelivered, lost or threw. */
+      readonly check: string;
+      /** The client that shows the violation. */
+      readonly at?: 'sender' | 'connected-client' | 'reconnected-client' | 'new-reader' | 'one-copy';
+      /** For a message that no client got: whether it was confirmed. */
+      readonly confirmed?: boolean;
+      /** The program that fails. */
+      readonly program?: string;
+      /** The exit code of the program, or the signal that ends it. */
+      readonly status?: number | string;
+      /** The innermost function on the stack of the error. */
+      readonly function?: string;
+      /** The file of that function, without its folder. */
+      readonly file?: string;
+    };
     /** The classes of faults under which the finding is accepted, or any. */
     readonly faults:
       | 'any'

@@ -68,7 +68,7 @@ it.each(chosen)('the bug %s keeps its keys and its exit code', async (BUG, key) 
   const law = fc.asyncProperty(changes, async ({ faults, isKnown, ...env }) => {
     expect(await outcomeOf({ BUG, ...env }, faults, isKnown ? known : [])).toEqual({ code: isKnown ? 0 : 1, keys });
   });
-  const faults = [{ at: '150ms', 'power-loss': 'bystander', restart: '100ms' }];
+  const faults = [{ at: '150ms', 'power-loss': 'bystander', restart: '100ms' as const }];
   const allAtOnce = { WIRE: 'deflate', TICK_MS: '50', LOG: 'yes', faults, isKnown: true } as const;
   await fc.assert(law, { numRuns: runs(3, 2), seed: BUG.length, examples: [[allAtOnce]], endOnFailure: true });
 });

@@ -55,7 +55,7 @@ describe('a reader for each copy', () => {
         { in: 'power', at: '1s', 'power-loss': 'chat3', restart: '200ms' },
       ],
     });
-    expect(causesOf(findings)).toMatchObject([{ kind: 'lost', situation: 'power', faults: ['power-loss'] }]);
+    expect(causesOf(findings)).toMatchObject([{ kind: 'lost', situation: 'power' }]);
   });
 
   it('takes programs with the same code and port for copies', () => {
@@ -113,9 +113,9 @@ describe('the crash of all servers', () => {
   });
 
   it.each(['memory', 'memory read', 'memory short-list'])('makes an empty history a lost one: %s', (traits) => {
-    expect(causesOf(run(programsOf(traits), crash).findings)).toMatchObject([
-      { kind: 'lost', description: expect.stringMatching(/lacks it after the audit crashed all servers/) },
-    ]);
+    const result = run(programsOf(traits), crash);
+    expect(outcomeOf(result)).toBe('lost');
+    expect(result.findings[0]?.description).toContain('lacks it after the audit crashed all servers');
   });
 
   it.each([

@@ -135,9 +135,9 @@ describe('persistence', () => {
     expect(questions).toMatchObject([{ kind: 'history', remedy: expect.stringContaining('history: none') }]);
   });
 
-  it('names the disk that still has a message that nobody got', () => {
+  it('does not call a message lost that a reader gets', () => {
     expect(causesOf(runChat('silent').findings)).toMatchObject([
-      { kind: 'lost', description: expect.stringContaining('of server still has it') },
+      { kind: 'not-delivered', description: expect.stringContaining("in the room's history") },
       { kind: 'stuck' },
     ]);
   });
