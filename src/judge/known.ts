@@ -30,8 +30,9 @@ function isCausedBy(accepted: Classes, finding: Finding, controls: ControlRuns):
   const ofAudit = faultsOfBaseline(finding, controls);
   if (ofAudit === undefined || ofAudit === 'any' || !isSubset(ofAudit, accepted)) return false;
   if (isSubset(finding.faults, accepted) || controls.recurs(finding, [], 'all')) return true;
-  if (controls.recurs(finding, accepted, 'related') || controls.recurs(finding, accepted, 'all')) return true;
-  return isSubset(fewestClasses(finding, controls), accepted) || controls.recursAboutAsOften(finding, accepted);
+  if (controls.recurs(finding, accepted, 'related') || isSubset(fewestClasses(finding, controls), accepted))
+    return true;
+  return controls.recurs(finding, accepted, 'all') || controls.recursAboutAsOften(finding, accepted);
 }
 
 /**
