@@ -190,7 +190,10 @@ export function failureText(failure: Failure): string {
   const json = {
     ...failure,
     schedule: scheduleToJson(failure.schedule),
-    ...(found && { found: { ...found, schedule: scheduleToJson(found.schedule) } }),
+    violation: findingToJson(failure.violation),
+    ...(found && {
+      found: { ...found, schedule: scheduleToJson(found.schedule), violation: findingToJson(found.violation) },
+    }),
   };
   return `${jsonText(JSON.parse(JSON.stringify(json)), '')}\n`;
 }
@@ -204,6 +207,11 @@ function jsonText(value: unknown, indent: string, isOneLine = false): string {
   });
   const inside = isOneLine ? ` ${members.join(', ')} ` : `\n${indent}  ${members.join(`,\n${indent}  `)}\n${indent}`;
   return Array.isArray(value) ? `[${inside}]` : `{${inside}}`;
+}
+
+/** The schema orders the fields, so a failure has the same text before and after it is read. */
+function findingToJson(finding: Failure['violation']): object {
+  return findingSchema.safeParse(JSON.parse(JSON.stringify(finding))).data ?? finding;
 }
 
 function scheduleToJson({ operations, ...rest }: Schedule): object {

@@ -56,7 +56,16 @@ export function judgeRecordedRun(run: RunFacts, recording: Recording): Judgement
 /** The recorded finding gets no waiver, even if it is known. */
 function waiverOf(finding: Finding, { key, known, controls, shownBefore }: Recording): Waiver | null {
   if (isSameKey(finding.key, key)) return null;
-  return knownWaiver(known, finding, controls) ?? (includesKey(shownBefore, finding.key) ? { by: 'recorded' } : null);
+  const isOtherBug = !isSameKey(atAnyMember(finding.key), atAnyMember(key));
+  const wasShown = isOtherBug
+    ? includesKey(shownBefore.map(atAnyMember), atAnyMember(finding.key))
+    : includesKey(shownBefore, finding.key);
+  return knownWaiver(known, finding, controls) ?? (wasShown ? { by: 'recorded' } : null);
+}
+
+/** Timing decides whether the one client that a bug hits is the sender of the message. */
+function atAnyMember(key: FindingKey): FindingKey {
+  return key.at === 'sender' ? { ...key, at: 'connected-client' } : key;
 }
 
 /**

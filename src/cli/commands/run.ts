@@ -251,6 +251,8 @@ function runScenario(
     ...defaultOptions,
     seeds: runs,
     shrinkRuns: 0,
+    // The finding of a single run waits for no control run. `tutti accept` tests the faults itself.
+    testsFaults: runs.length > 1,
     buildsTimelines: true,
     // The smallest fraction repeats only the first run.
     selfCheckPpm: runs.length > 1 ? 1 : 0,

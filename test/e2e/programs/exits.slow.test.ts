@@ -99,6 +99,6 @@ it.each([['run'], ['explore', '--seeds', '1', '--workers', '1']])(
     const { code, out } = await tutti(folder, [command, 'chat.yaml', ...options]);
     expect(code).toBe(0);
     const replay = await tutti(folder, ['replay', /replay (\S+)/.exec(out)![1]!]);
-    expect(replay.out).toMatch(/reproduced.*allowed-exit\/client.*server crashes.*lost the server/s);
+    expect(replay.out).toMatch(/reproduced.*allowed-exit\/exit-after-fault.*server crashes.*lost the server/s);
   },
 );

@@ -91,7 +91,7 @@ const withKnown = (entry: string) =>
 it('a stale entry only warns', async () => {
   const folder = withKnown('finding: { check: late }, faults: any, reason: old');
   const { code, out } = await tutti(folder, ['explore', '--workers', '0']);
-  expect([code, out]).toEqual([0, expect.stringMatching(/k1 {2}an old bug\n +warning: stale/)]);
+  expect([code, out]).toEqual([0, expect.stringMatching(/k1 {2}.* deadline\n +warning: stale/)]);
 });
 
 it.each([

@@ -11,7 +11,7 @@ import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const client = readFileSync('test/fixtures/programs/polling-client.mjs', 'utf8');
 
-/** Each bug hits one message. `drops` and `hides` both lose theirs, but only `hides` leaves it on the disk. */
+/** Each bug hits one message. */
 const server = `
 import { appendFileSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -22,7 +22,7 @@ const append = (file, text) => appendFileSync('/data/' + file, text, { flush: tr
 
 function store(message) {
   if (hits('throws', 'c1-1', message)) throw new Error('cannot store');
-  if (!hits('drops', 'c1-2', message)) append(hits('hides', 'c1-3', message) ? 'spam' : 'log', message + '\\n');
+  if (!hits('drops', 'c1-2', message)) append('log', message + (hits('alters', 'c1-3', message) ? '!' : '') + '\\n');
 }
 
 createServer(async (request, response) => {
@@ -71,8 +71,8 @@ async function projectWith(bugs: string) {
 const replayWith = (file: string, bugs: string) =>
   tuttiHere('replay', file, '--set', `programs.server.env.BUGS=${bugs}`);
 
-it('each of two losses has one file for all seeds, and shrinks to its own message', async () => {
-  const { run, failureFiles, fileOf } = await projectWith('drops hides');
+it('each of two bugs has one file for all seeds, and shrinks to its own message', async () => {
+  const { run, failureFiles, fileOf } = await projectWith('drops alters');
   await run('2');
   expect(failureFiles()).toHaveLength(2);
   const found = loadFailure(fileOf('c1-3'));
@@ -85,26 +85,26 @@ it('each of two losses has one file for all seeds, and shrinks to its own messag
   expect(small.variations?.others).toEqual([{ key: found.otherKeys?.[0], count: 8 }]);
 });
 
-it('a fix of one loss is proved beside the other, and kept once the other is known', async () => {
-  const { folder, fileOf, setBugs } = await projectWith('drops hides');
+it('a fix of one bug is proved beside the other, and kept once the other is known', async () => {
+  const { folder, fileOf, setBugs } = await projectWith('drops alters');
   const dropped = fileOf('c1-2');
-  const hidden = fileOf('c1-3');
-  expect((await replayWith(hidden, 'hides')).code).toBe(1);
-  expect(await replayWith(dropped, 'hides')).toMatchObject({
+  const altered = fileOf('c1-3');
+  expect((await replayWith(altered, 'alters')).code).toBe(1);
+  expect(await replayWith(dropped, 'alters')).toMatchObject({
     code: 0,
-    out: expect.stringContaining(`as before: ${describeKey(loadFailure(hidden).violation.key)}`),
+    out: expect.stringContaining(`as before: ${describeKey(loadFailure(altered).violation.key)}`),
   });
 
   await tuttiHere('accept', dropped, '--reason', 'ticket 1');
   expect(await tuttiHere('replay', dropped)).toMatchObject({ code: 1, out: expect.stringContaining('is known') });
-  setBugs('hides');
+  setBugs('alters');
   expect(await tuttiHere('keep', dropped)).toMatchObject({ code: 4, out: expect.stringContaining('not known: ') });
   expect(existsSync(join(folder, 'regressions'))).toBe(false);
 
-  await tuttiHere('accept', hidden, '--reason', 'ticket 2');
+  await tuttiHere('accept', altered, '--reason', 'ticket 2');
   expect(await tuttiHere('keep', dropped)).toMatchObject({ code: 0, out: expect.stringContaining('can go') });
   const regression = join(folder, 'regressions', readdirSync(join(folder, 'regressions'))[0]!);
-  setBugs('drops hides');
+  setBugs('drops alters');
   expect((await tuttiHere('replay', regression)).code).toBe(1);
 });
 
@@ -127,22 +127,22 @@ it('swallowing an error fixes nothing', async () => {
 });
 
 it('a finding that only variations have is old if they were recorded, and else tutti says that it cannot tell', async () => {
-  const { fileOf } = await projectWith('drops hides');
+  const { fileOf } = await projectWith('drops alters');
   const file = fileOf('c1-2');
   const small = shrink(loadFailure(file));
   // The run as it was found has missed the other bug, as a race may.
   const { otherKeys: _, ...found } = small.found!;
   const { variations, ...uncounted } = { ...small, found, folder: loadFailure(file).folder! };
   writeFileSync(file, failureText(uncounted));
-  expect(await replayWith(file, 'hides')).toMatchObject({
+  expect(await replayWith(file, 'alters')).toMatchObject({
     code: 4,
     out: expect.stringMatching(/new or old: .*tutti cannot tell.*tutti shrink /s),
   });
   writeFileSync(file, failureText({ ...uncounted, variations: variations! }));
-  expect((await replayWith(file, 'hides')).code).toBe(0);
+  expect((await replayWith(file, 'alters')).code).toBe(0);
   const rare = variations!.others.map((other) => ({ ...other, count: 1 }));
   writeFileSync(file, failureText({ ...uncounted, variations: { ...variations!, others: rare } }));
-  expect(await replayWith(file, 'hides')).toMatchObject({
+  expect(await replayWith(file, 'alters')).toMatchObject({
     code: 4,
     out: expect.stringMatching(/more often: .* \(in 1 of 8 variations before, 8 of 8 now\)/),
   });

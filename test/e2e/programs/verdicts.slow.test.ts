@@ -174,8 +174,8 @@ describe('a work queue', () => {
     const run = runChat('queue roles drop', queue);
     expect(causesOf(run.findings)).toMatchObject([
       {
-        description: expect.stringMatching(/^c1-3 is stored .* no consumer ever got it; .* 10s \(heal.within\);/),
-        missedBy: 'any consumer',
+        description: expect.stringMatching(/^c1-3 .* no client ever got it; .* 10s \(heal.within\); .* still has it/),
+        key: { check: 'lost', confirmed: true },
       },
     ]);
     expect(run.timeline.at(-1)?.text).toBe('no client has got c1-3');

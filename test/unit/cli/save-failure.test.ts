@@ -37,9 +37,9 @@ describe('a failure file of the same name', () => {
     for (const other of others) expect(keptOf(other, fresh)).toBe(failureText(other));
   });
 
-  it('gets the further classes of faults of a later search, and stays shrunk', () => {
+  it('gets the fault classes that a later search has tested, and stays shrunk', () => {
     const kept = JSON.parse(keptOf({ ...shrunk, faults: ['crashes'] }, { ...fresh, faults: ['deploys'] }));
-    expect(kept).toMatchObject({ faults: ['deploys', 'crashes'], counterexample: shrunk.counterexample });
+    expect(kept).toMatchObject({ faults: ['deploys'], counterexample: shrunk.counterexample });
   });
 
   it('of a regression is replaced only by the same regression', () => {

@@ -131,7 +131,7 @@ describe('a banned call by module code', () => {
           check: 'banned',
           description: 'calls Date.now()',
           where: `${fixture('date-at-load')}:4:31`,
-          origin: 'in date-at-load.ts',
+          origin: { file: 'date-at-load.ts' },
         },
       ],
     });

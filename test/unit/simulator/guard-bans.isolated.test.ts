@@ -172,7 +172,7 @@ describe('a watching guard', () => {
       {
         check: 'banned',
         description,
-        origin: expect.stringContaining('guard-bans.isolated.test.ts'),
+        origin: expect.objectContaining({ file: 'guard-bans.isolated.test.ts' }),
         where: expect.stringMatching(/^test\/unit\/simulator\/guard-bans\.isolated\.test\.ts:\d+:\d+$/),
       },
     ]);

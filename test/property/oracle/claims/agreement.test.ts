@@ -72,9 +72,9 @@ function checksOf(files: readonly (readonly object[])[], guarantees: Guarantees)
       lines.map((line) => JSON.stringify(line)),
     );
   expect(recording.errors).toEqual([]);
-  return checkHistory(recording, { guarantees, isComplete: true })
-    .findings.map(({ check }) => check)
-    .sort();
+  const { findings } = checkHistory(recording, { guarantees, isComplete: true });
+  const causes = findings.filter(({ causedBy }) => causedBy === undefined);
+  return [...new Set(causes.map(({ check }) => check))].sort();
 }
 
 const textOf = (steps: readonly Step[]) =>

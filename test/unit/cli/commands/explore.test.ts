@@ -85,7 +85,7 @@ describe('tutti explore', () => {
     const { code, printed } = await explored(small, given);
     expect(code).toBe(4);
     expect(reasonsIn(printed)).toEqual([expect.stringMatching(/^seed \d+ gives two different runs: /)]);
-    expect(JSON.parse(printed[0] ?? '').scenarios).toMatchObject([{ findings: [{ kind: 'contract/threw' }] }]);
+    expect(JSON.parse(printed[0] ?? '').scenarios).toMatchObject([{ findings: [{ check: 'threw' }] }]);
   });
 
   it('reports no failure that the scenario expects', async () => {

@@ -17,7 +17,7 @@ const violation = {
   check: 'asynchronous',
   description: 'n1 begins a promise; handlers are synchronous',
   where: here,
-  origin: expect.stringContaining('promises.test.ts'),
+  origin: expect.objectContaining({ file: 'promises.test.ts' }),
 };
 
 /** Everything that was left for later has happened. */
