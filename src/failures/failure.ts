@@ -10,7 +10,7 @@ import { withHeadlines } from '../explain/headline.ts';
 import { controlsOf, withKnownWaivers } from '../harness/controls.ts';
 import { fileHashes, folderListings } from '../harness/fingerprint.ts';
 import { type PreparedScenario, runOptionsOf, scenarioForSchedule } from '../harness/prepare.ts';
-import { type Finding, findingsToReport, keysOf, type VariationCounts } from '../judge/index.ts';
+import { type Finding, findingsToReport, otherKeysOf, type VariationCounts } from '../judge/index.ts';
 import {
   endsAtRealLimit,
   type FailureReport,
@@ -174,7 +174,7 @@ export function failureOfRun(
   const struckFaults = struckFaultsOf(details);
   const binaries = prepared.binaries();
   const folders = folder === undefined ? {} : folderListings(details.filesRead, folder);
-  const otherKeys = keysOf(result).filter((key) => !isSameKey(key, violation.key));
+  const otherKeys = otherKeysOf(result, violation.key);
   const isTimeout = endsAtRealLimit(violation);
   return {
     format: failureFormat,

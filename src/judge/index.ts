@@ -51,6 +51,7 @@ export {
   kindOfFinding,
   merge,
   type OpenQuestion,
+  otherKeysOf,
   questionKinds,
   unwaivedKeys,
   unwaivedKinds,

@@ -1,7 +1,7 @@
 /** Counts the findings of a failure's variations, and compares the counts before and after a change of the code. */
 import { type FindingKey, includesKey, isSameKey } from '../contract/finding-key.ts';
 import { isMoreFrequent } from './samples.ts';
-import { type Judgement, keysOf } from './verdict.ts';
+import { type Judgement, keysOf, otherKeysOf } from './verdict.ts';
 
 export interface VariationCounts {
   readonly tried: number;
@@ -25,8 +25,7 @@ export function isCounted(variation: Judgement, recorded: FindingKey): boolean {
 /** `recorded` is the key of the failure. */
 export function countsOfVariations(variations: readonly Judgement[], recorded: FindingKey): VariationCounts {
   const countOf = (key: FindingKey) => variations.filter((each) => hasKey(each, key)).length;
-  const all = keysOf({ findings: variations.flatMap(({ findings }) => findings) });
-  const others = all.filter((key) => !isSameKey(key, recorded));
+  const others = otherKeysOf({ findings: variations.flatMap(({ findings }) => findings) }, recorded);
   return {
     tried: variations.length,
     counted: variations.filter((variation) => isCounted(variation, recorded)).length,

@@ -118,6 +118,18 @@ export function keysOf({ findings }: Pick<Judgement, 'findings'>): readonly Find
 }
 
 /**
+ * The keys of other bugs than the `recorded` one. Its likely consequences do not count either:
+ *
+ * 1. A replica overwrites an entry, and so a client misses its message.
+ * 2. A change only keeps the invariant from noticing that.
+ * 3. The missed message must not pass as another bug, which the old code had too.
+ */
+export function otherKeysOf({ findings }: Pick<Judgement, 'findings'>, recorded: FindingKey): readonly FindingKey[] {
+  const isOfRecorded = ({ key, causedBy }: Finding) => isSameKey(key, recorded) || isSameKey(causedBy?.key, recorded);
+  return keysOf({ findings: findings.filter((finding) => !isOfRecorded(finding)) });
+}
+
+/**
  * Asks for the waiver of each finding that has none, and passes waivers on to consequences. Other findings, and all
  * questions, stay as they are.
  */

@@ -3,14 +3,14 @@ import { describeKey } from '../checker/index.ts';
 import { type FindingKey, includesKey, isSameKey } from '../contract/finding-key.ts';
 import type { Replay } from '../failures/replay.ts';
 import { hasBaseline, keysShownBefore } from '../failures/variations.ts';
-import { countOfOther, hasKey, keysOf } from '../judge/index.ts';
+import { countOfOther, hasKey, otherKeysOf } from '../judge/index.ts';
 import { commandLine } from './command.ts';
 
 type Status = 'known' | 'not known' | 'as before' | 'more often' | 'new' | 'new or old';
 
 /** One line for each key, and then advice. */
 export function otherFindingLines(replay: Replay, file: string): string[] {
-  const keys = keysOf(replay).filter((key) => !isSameKey(key, replay.failure.violation.key));
+  const keys = otherKeysOf(replay, replay.failure.violation.key);
   const others = keys.map((key) => ({ key, status: statusOf(key, replay) }));
   const lines = others.map(({ key, status }) => `${status}: ${describeKey(key)}${countsOf(key, replay)}`);
   // The recorded bug is the one to fix first.
