@@ -18,6 +18,10 @@ const catchUpUs = 1_000_000;
 /** Like a crash, these faults end the connections of a node, or make it give them up. */
 const breakingFaults = ['disconnect', 'reset', 'broken-connection', 'link-outage'];
 
+function surelyDisconnects({ scope, name }: Fault): boolean {
+  return scope === 'crash' || name === 'disconnect';
+}
+
 interface Absence {
   readonly startSeq: number;
   /** The first event that shows that the client is back. */
@@ -62,7 +66,10 @@ export class Reconnects {
     ];
     // A durable subscription outlasts its connections.
     const reportsConnections = subscriptions.length > 0 && this.#facts.guarantees.to !== 'subscribed';
-    const faults = reportsConnections ? [] : this.#faultsOfConnections(latest, itemAt(room.messages, 0));
+    // A page reports that it has opened the room, and nothing about the connections behind it.
+    const reportsReturns = reportsConnections && reportedSeqs.length > 0;
+    const possible = reportsReturns ? [] : this.#faultsOfConnections(latest, itemAt(room.messages, 0));
+    const faults = reportsConnections ? possible.filter(surelyDisconnects) : possible;
     return [...reportedSeqs.map((seq) => ({ startSeq: seq, endSeq: seq })), ...faults].map(({ startSeq, endSeq }) => ({
       startSeq,
       backSeq: returnSeqs.find((seq) => seq >= endSeq) ?? never,

@@ -37,6 +37,13 @@ it.each<[string, string, Partial<Recording>, string]>([
   expect(judged(losses(key), changes).verdict).toBe(verdict);
 });
 
+it('a likely consequence of the recorded finding is no other bug of the old code', () => {
+  const findings = losses('recorded', 'effect', 'other').findings!;
+  const effect = { ...findings[1]!, causedBy: { key: recording.key, isCertain: false } };
+  const { others } = countsOfVariations([judged({ findings: findings.with(1, effect) })], recording.key);
+  expect(others).toEqual([{ key: { check: 'other' }, count: 1 }]);
+});
+
 describe('a known finding that halts the run', () => {
   const stuck = stuckFor('the room is dead');
   const { key } = stuck.findings![0]!;
