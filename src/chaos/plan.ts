@@ -196,7 +196,8 @@ export class Plan {
    * other code, with other steps.
    */
   stepsLike(name: string): readonly string[] {
-    const isAtStep = (situation: Situation) => this.#generator.scriptOf(situation).faults.some(({ trigger }) => trigger);
+    const isAtStep = (situation: Situation) =>
+      this.#generator.scriptOf(situation).faults.some(({ trigger }) => trigger);
     const alike = [...this.#situations.values()].filter(
       (each) => !each.name.includes('#') && withoutVariant(each.name) === withoutVariant(name),
     );

@@ -23,4 +23,3 @@ export interface BaseComparison {
   readonly change: SideCounts;
   readonly base: SideCounts;
 }
-

@@ -115,7 +115,7 @@ describe('a run is unknown', () => {
   it('not if a subscriber lacks what senders have echoed, and the report does not deny those deliveries', () => {
     const run = runChat('silent echo', { ...oneSender, guarantees: { to: 'connected', order: 'none' } });
     expect(run.deliveries).toBeGreaterThan(0);
-    expect(causesOf(run.findings).map(({ kind }) => kind)).toEqual(['not-delivered', 'stuck']);
+    expect(causesOf(run.findings).map(({ kind }) => kind)).toEqual(['lost', 'stuck']);
     expect(runText(run)).not.toContain('nothing was delivered');
   });
 });

@@ -174,7 +174,8 @@ export const initCommand = defineCommand({
       else if (isPage) start = pageStart(folder);
       else start = (program ? programStart : protocolStart)(folder);
     }
-    const workflow = ci === undefined ? [] : [githubWorkflow(folder, preparationOf(client, folder), hasChaos(start, folder))];
+    const workflow =
+      ci === undefined ? [] : [githubWorkflow(folder, preparationOf(client, folder), hasChaos(start, folder))];
     writeTemplates([...start.templates, ...workflow], terminal);
     terminal.print(`\n${start.next}`);
     return ExitCode.ok;

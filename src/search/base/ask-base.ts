@@ -6,15 +6,9 @@ import { itemAt } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import { type FindingKey, includesKey } from '../../contract/finding-key.ts';
 import { unlessAborted } from '../../harness/deadline.ts';
-import {
-  compareWithBase,
-  comparisonOf,
-  failsBuild,
-  needsVariations,
-  notCompared,
-} from '../../judge/base.ts';
-import { type Finding, kindOfFinding, type OpenQuestion, waive, withQuestions } from '../../judge/index.ts';
+import { compareWithBase, comparisonOf, failsBuild, needsVariations, notCompared } from '../../judge/base.ts';
 import type { BaseComparison } from '../../judge/comparison.ts';
+import { type Finding, kindOfFinding, type OpenQuestion, waive, withQuestions } from '../../judge/index.ts';
 import { knownWaiver } from '../../judge/known.ts';
 import type { RunResult } from '../../run/index.ts';
 import { BaseRuns, type BaseRunsOptions, countIn } from './base-runs.ts';

@@ -1,6 +1,12 @@
 import seedrandom from 'seedrandom';
 import { describe, expect, it } from 'vitest';
-import { compareWithBase, type Experiment, type Experiments, failsBuild, type Observed } from '../../../src/judge/base.ts';
+import {
+  compareWithBase,
+  type Experiment,
+  type Experiments,
+  failsBuild,
+  type Observed,
+} from '../../../src/judge/base.ts';
 
 /** The last value of each list repeats. */
 function experiment(change: readonly Observed[], base: readonly Observed[]): Experiment {
@@ -32,7 +38,11 @@ describe('a finding of the change', () => {
     ['new', 'only the change has it, although it is known', { alone: always, isKnown }],
     ['new', 'only the change has it, beside other situations', { alone: never, whole: always }],
     ['new', 'it needs a step that the base lacks', { alone: experiment([1], [null]), atOwnStep: () => always }],
-    ['worse', 'it affects far more messages', { first: { change: 20, base: 1 }, alone: experiment([20], [1]), isKnown }],
+    [
+      'worse',
+      'it affects far more messages',
+      { first: { change: 20, base: 1 }, alone: experiment([20], [1]), isKnown },
+    ],
     ['worse', 'it is far more frequent', { alone: experiment([1], [0, 1, 0]) }],
     ['worse', 'it is frequent, and very rare in the base', { alone: experiment([1, 1, 1, 1, 1, 1, 0], lateHit) }],
     ['maybe-new', 'neither side repeats it', { alone: never }],
@@ -55,7 +65,8 @@ describe('the error rates in the manual', () => {
   function redPercent(baseRate: number, changeRate: number): number {
     const random = seedrandom('1');
     const alone = { onChange: () => Number(random() < changeRate), onBase: () => Number(random() < baseRate) };
-    const isRed = () => alone.onChange() > 0 && failsBuild(compare({ first: { change: 1, base: alone.onBase() }, alone }));
+    const isRed = () =>
+      alone.onChange() > 0 && failsBuild(compare({ first: { change: 1, base: alone.onBase() }, alone }));
     return Array.from({ length: 10_000 }).filter(isRed).length / 100;
   }
 

@@ -186,7 +186,9 @@ describe('an exploration for GitHub', () => {
     const summary = jobSummary(strange, errors, 'f');
     expect(summary).toContain('| ❌ | leader-crash | rooms | violated | 2 seeds |');
     expect(summary).toContain('### leader-crash, rooms: exactly-once/twice\n\nc7 delivered general\\#41 twice\n');
-    expect(summary).toContain('```text\n#1 a node violates exactly-once/twice\nin 1 run, and needs no fault\n\nmessages    400 sent');
+    expect(summary).toContain(
+      '```text\n#1 a node violates exactly-once/twice\nin 1 run, and needs no fault\n\nmessages    400 sent',
+    );
     expect(summary).toContain('- a,b:c.yaml: 100% wrong');
   });
 });
