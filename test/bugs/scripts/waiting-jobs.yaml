@@ -16,4 +16,4 @@ faults:
   - { at: 1s, crash: c2, restart: 3s }
   - { at: 3s, crash: server, restart: 100ms }
 operations: [{ at: 2s, client: c1, broadcast: general, count: 3 }]
-expect: not-delivered
+expect: lost

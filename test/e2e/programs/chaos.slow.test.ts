@@ -79,7 +79,7 @@ describe('the plan of a measured system', () => {
       'is-deployed/server',
     ]);
     // This queue forgets its waiting jobs in a crash.
-    expect(resultsOf('is-away+crashes/server')[0]?.findings.map(({ kind }) => kind)).toContain('not-delivered');
+    expect(resultsOf('is-away+crashes/server')[0]?.findings.map(({ kind }) => kind)).toContain('lost');
   });
 
   it('asks no client to send that does not listen for it', () => {
