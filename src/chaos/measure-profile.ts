@@ -3,7 +3,7 @@
 import { itemAt } from '../base/lists.ts';
 import type { MessageId } from '../contract/index.ts';
 import type { RunResult } from '../run/index.ts';
-import { nodesOf, type RunDetails, type RunNode, traceOf } from '../run/index.ts';
+import { nodesOf, participantsOf, type RunDetails, type RunNode, traceOf } from '../run/index.ts';
 import { clientName, type Scenario } from '../scenario/index.ts';
 import type { TraceEntry } from '../simulator/index.ts';
 import { pageCostsUs, pageLimits } from './pages.ts';
@@ -153,7 +153,7 @@ function hasBrowser({ program }: RunNode): boolean {
 /** A browser keeps writing its caches and databases. These events are no steps, and get no numbers. */
 function withoutFilesOfBrowsers(details: RunDetails): TracedRun {
   const trace = traceOf(details).entries;
-  const machines = nodesOf(details).filter(({ isNewReader, runsOn }) => !isNewReader && runsOn === undefined);
+  const machines = participantsOf(details);
   const pages = new Set(machines.filter(hasBrowser).map(({ id }) => id));
   if (pages.size === 0) return { trace, details };
   const kept: TraceEntry[] = [];

@@ -9,7 +9,7 @@ import { dataWithMove, dataWithoutFault, dataWithScript } from '../chaos/transfo
 import { maxFactorOf, scale, scaleSizes, startOf } from '../chaos/transforms/scale.ts';
 import { type Trail, Trails } from '../explain/evidence/trails.ts';
 import { type ExecutedRun, type PreparedScenario, prepareWith } from '../harness/prepare.ts';
-import { nodesOf, type RunDetails, traceOf } from '../run/index.ts';
+import { participantsOf, type RunDetails, traceOf } from '../run/index.ts';
 import { ruleIdsOf } from '../run/nemesis/nemesis.ts';
 import type { PhaseStart } from '../run/script/script-run.ts';
 import type { FaultRule, Scenario } from '../scenario/index.ts';
@@ -90,7 +90,7 @@ function tracedMessageOf(details: RunDetails, rule: FaultRule, failure: Failure)
   if (trail === undefined) return undefined;
   const atUs = trails.timeOf(trail.sentIndex);
   const { place, startUs } = starts.findLast((start) => start.startUs <= atUs) ?? workload;
-  const nodes = nodesOf(details).filter(({ isNewReader, runsOn }) => !isNewReader && runsOn === undefined);
+  const nodes = participantsOf(details);
   return { id: trail.message.id, place, sentUs: atUs - startUs, path: pathOf(trail, trails), nodes };
 }
 

@@ -113,6 +113,11 @@ export function traceOf({ trace }: Pick<RunDetails, 'trace'>): Trace {
   return defined(trace, 'the trace of a run with `keepsTrace`');
 }
 
+/** The nodes with a machine of their own, without new readers. */
+export function participantsOf(details: RunDetails): readonly RunNode[] {
+  return nodesOf(details).filter(({ isNewReader, runsOn }) => !isNewReader && runsOn === undefined);
+}
+
 export function nodesOf({ nodes }: RunDetails): readonly RunNode[] {
   return defined(nodes, 'the nodes of a run with `keepsTrace`');
 }

@@ -1,7 +1,15 @@
 /** Runs a scenario, and has the judge decide the verdict of a run or a batch. */
 
 export { type Batch, batchOf } from './batch.ts';
-export { decisionsOf, nodeNamerOf, nodesOf, type RunDetails, type RunNode, traceOf } from './details.ts';
+export {
+  decisionsOf,
+  nodeNamerOf,
+  nodesOf,
+  participantsOf,
+  type RunDetails,
+  type RunNode,
+  traceOf,
+} from './details.ts';
 export type { SelfCheck } from './non-determinism.ts';
 export type { LiveRun, Progress, RunOptions } from './options.ts';
 export {

@@ -20,7 +20,7 @@ import { recordRun } from '../failures/shrink/trials.ts';
 import type { Deadline } from '../harness/deadline.ts';
 import { executePrepared, type PreparedScenario, runOptionsOf } from '../harness/prepare.ts';
 import type { Finding } from '../judge/index.ts';
-import { firstKeyOf, runUnjudged } from '../run/index.ts';
+import { firstKeyOf, participantsOf, runUnjudged } from '../run/index.ts';
 import { formatDuration } from '../scenario/index.ts';
 import type { TraceEntry } from '../simulator/index.ts';
 import {
@@ -321,9 +321,9 @@ export function defaultOrder(prepared: PreparedScenario): DefaultOrder {
     else if (!isHealed && effects.has(name)) lastEffectUs = Math.max(lastEffectUs, atUs - workloadStartUs);
   };
   const schedule = { base: 'defaults', overrides: [], healAtUs: lastUs + afterLastOperationUs } as const;
-  const details = runUnjudged({ ...options, schedule, keepGoing: false }, { tracer: { record } });
+  const details = runUnjudged({ ...options, schedule, keepGoing: false }, { tracer: { record }, keepsTrace: true });
   return {
-    nodes: details.nodeNames.filter((name) => name !== undefined),
+    nodes: participantsOf(details).map(({ name }) => name),
     workloadStartUs,
     lastEffectUs: lastEffectUs + 1,
     deliversNothing: details.deliveries === 0,
