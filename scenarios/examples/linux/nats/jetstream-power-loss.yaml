@@ -15,4 +15,5 @@ heal: { within: 15s }
 faults:
   # With `crash: nats`, nothing is lost.
   - { at: 7s, power-loss: [nats1, nats2, nats3], restart: 1s }
-expect: lost
+# After the loss, a client resumes from a position that new messages reuse, and skips them.
+expect: { violated: [lost, not-delivered] }

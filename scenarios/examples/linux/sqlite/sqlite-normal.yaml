@@ -10,4 +10,5 @@ workload: { broadcasts: 20, every: 100ms }
 heal: { within: 15s }
 faults:
   - { at: 1500ms, power-loss: server, restart: 300ms }
-expect: lost
+# After the loss, a client resumes from a position that new messages reuse, and skips them.
+expect: { violated: [lost, not-delivered] }
