@@ -76,7 +76,7 @@ describe('the error rates in the manual', () => {
     [0.1, 0.5],
     [0.25, 0.1],
     [0.5, 0.1],
-  ])('an unchanged rate of %d is red in less than %d%%', (rate, percent) => {
+  ])('an unchanged rate of %d is red in less than %d percent', (rate, percent) => {
     expect(redPercent(rate, rate)).toBeLessThan(percent);
   });
 
@@ -86,7 +86,7 @@ describe('the error rates in the manual', () => {
     [0.1, 1, 85],
     [0.25, 1, 40],
     [0.5, 1, 3],
-  ])('a rate that grows from %d to %d is red in about %d%%', (baseRate, changeRate, percent) => {
+  ])('a rate that grows from %d to %d is red in about %d percent', (baseRate, changeRate, percent) => {
     expect(Math.abs(redPercent(baseRate, changeRate) - percent)).toBeLessThan(2.5);
   });
 });
