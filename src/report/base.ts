@@ -20,7 +20,7 @@ export function sidesText({ change, base }: BaseComparison): string {
   const namesMessages = Math.max(change.messages, base.messages) > 1;
   const textOf = ({ hits, runs, messages }: SideCounts) => {
     const extent = namesMessages && hits > 0 ? `, up to ${pluralize(messages, 'message')}` : '';
-    return runs === 0 ? 'cannot run it' : `${formatCount(hits)} of ${pluralize(runs, 'run')}${extent}`;
+    return runs === 0 ? 'no answer' : `${formatCount(hits)} of ${pluralize(runs, 'run')}${extent}`;
   };
   return `change: ${textOf(change)}; base: ${textOf(base)}`;
 }
