@@ -34,6 +34,8 @@ const pythonTraceback = 'Traceback (most recent call last):';
 /** The frames of Node, Java and Go. There are too many to keep as last lines. */
 const stackFrame = /^\s+at |^\t|^created by |^(panic|\S+\.\S+)\(.*\)$/;
 const goroutineHeader = /^goroutine \d+ .*:$/;
+/** With these lines, Go, Java and Node say that an error ends the process. */
+const fatalNotice = /^(panic: |fatal error: |Exception in thread "main" |Node\.js v\d)/;
 
 /** Stands for lines that are left out. */
 const omission = '…';
@@ -44,12 +46,20 @@ interface Line {
   readonly atUs: number;
 }
 
+interface PrintedError {
+  readonly text: string;
+  readonly lines: Line[];
+  frame: StackFrame | undefined;
+  /** `logged`: other output has followed its stack, so the program has gone on. */
+  role: 'latest' | 'fatal' | 'logged';
+}
+
 export class LastWords {
   #lineCount = 0;
   #latestUs = Number.NEGATIVE_INFINITY;
   #lastLines: readonly Line[] = [];
   #firstOfBurst: Line | undefined;
-  #error: { readonly text: string; readonly lines: Line[]; frame: StackFrame | undefined } | undefined;
+  #error: PrintedError | undefined;
   /** Of a traceback whose error is still to come. */
   #pendingFrame: StackFrame | undefined;
   #previousText = '';
@@ -78,9 +88,9 @@ export class LastWords {
 
   /** The error that was printed just before this time. It has no prefix, such as a time or a pid that runs differ in. */
   errorBefore(atUs: number): string | undefined {
-    return this.#error && isRecent(defined(this.#error.lines[0], 'the first line'), atUs)
-      ? this.#error.text
-      : undefined;
+    const error = this.#error;
+    if (error === undefined || error.role === 'logged') return undefined;
+    return isRecent(defined(error.lines[0], 'the first line'), atUs) ? error.text : undefined;
   }
 
   /** The innermost frame of that error, if possible in the user's code. */
@@ -102,12 +112,21 @@ export class LastWords {
     const endsTraceback = this.#isInTraceback && !isIndented;
     const errorAt = endsTraceback ? 0 : text.search(errorStart);
     if (!isIndented) this.#isInTraceback = text.endsWith(pythonTraceback);
-    if (errorAt >= 0) this.#error = { text: text.slice(errorAt), lines: [line], frame: this.#pendingFrame };
+    if (errorAt >= 0)
+      this.#error = { text: text.slice(errorAt), lines: [line], frame: this.#pendingFrame, role: 'latest' };
     else if (this.#error && this.#error.lines.length <= maxLinesAfterError) this.#error.lines.push(line);
     if (errorAt >= 0) this.#pendingFrame = undefined;
     this.#addFrame(text);
     if (errorAt < 0 && stackFrame.test(text)) return;
+    if (!isIndented) this.#updateRole(line);
     this.#lastLines = [...this.#lastLines.filter((other) => other.text !== text), line].slice(-maxLastLines);
+  }
+
+  #updateRole(line: Line): void {
+    const error = this.#error;
+    if (error?.role !== 'latest') return;
+    if (fatalNotice.test(line.text)) error.role = 'fatal';
+    else if (error.frame !== undefined && line !== error.lines[0]) error.role = 'logged';
   }
 
   #addFrame(text: string): void {

@@ -56,3 +56,15 @@ it.each([
   lastWords.add(`${python.replaceAll('server', 'earlier')}\n${output}`, 0);
   expect(lastWords.frameBefore(0)).toMatchObject(frame);
 });
+
+it.each([
+  ['Node has only logged it', node, false],
+  ['Python has only logged it', python, false],
+  ['Node has ended with it', `${node}\n\nNode.js v22.1.0`, true],
+  ['Go has ended with it', go, true],
+])('a stack that other output follows explains an exit only if it was fatal: %s', (_, output, isCause) => {
+  const lastWords = new LastWords();
+  lastWords.add(`${output}\nshutting down`, 0);
+  expect(lastWords.frameBefore(0) !== undefined).toBe(isCause);
+  expect(lastWords.errorBefore(0) !== undefined).toBe(isCause);
+});
