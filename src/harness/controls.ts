@@ -1,11 +1,14 @@
 /** Makes the control runs that the judge asks for. Nothing runs until it asks. */
+
+import { isSameKey } from '../contract/finding-key.ts';
 import { type Control, type ControlResult, ControlRuns } from '../judge/control-runs.ts';
-import { waive } from '../judge/index.ts';
-import { knownWaiver } from '../judge/known.ts';
+import { type OpenQuestion, waive, withQuestions } from '../judge/index.ts';
+import { knownWaiver, untestedWaiver } from '../judge/known.ts';
 import { type FinishedRun, type RunOptions, type RunResult, runWithDetails } from '../run/index.ts';
 import { classOfOperation, controlScenarioOf, distinctClasses, isKept, plannedClassesOf } from '../scenario/control.ts';
 import type { FaultClass, Scenario } from '../scenario/index.ts';
 import { type Decision, describeSeed, isOfFault, type Schedule } from '../simulator/random/index.ts';
+import { unlessAborted } from './deadline.ts';
 
 type JudgedRun = Pick<FinishedRun, 'result' | 'details'>;
 
@@ -38,6 +41,18 @@ export function controlsOf(options: RunOptions, ran: JudgedRun, onControlRun?: (
 /** Adds the waivers of `known` that need control runs. */
 export function withKnownWaivers(result: RunResult, { known }: Scenario, controls: ControlRuns): RunResult {
   return known.length === 0 ? result : waive(result, (finding) => knownWaiver(known, finding, controls));
+}
+
+/** The same, for a run whose findings must survive an abort of its control runs. An untested waiver leaves a question. */
+export function withWaiversUntilAbort(result: RunResult, { known }: Scenario, controls: ControlRuns): RunResult {
+  const questions: OpenQuestion[] = [];
+  const waived = waive(result, (finding) => {
+    const waiver = unlessAborted(() => knownWaiver(known, finding, controls));
+    if (waiver !== undefined) return waiver;
+    questions.push(untestedWaiver(finding));
+    return { by: 'known', entry: known.findIndex((entry) => isSameKey(entry.finding, finding.key)) };
+  });
+  return withQuestions(waived, questions);
 }
 
 function controlResultOf({ result, details }: JudgedRun): ControlResult {

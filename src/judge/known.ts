@@ -7,7 +7,7 @@ import { isSameKey } from '../contract/finding-key.ts';
 import { distinctClasses } from '../scenario/control.ts';
 import type { AcceptedFaults, KnownFinding } from '../scenario/index.ts';
 import { type Classes, type ControlRuns, isSubset } from './control-runs.ts';
-import type { Finding, Waiver } from './verdict.ts';
+import type { Finding, OpenQuestion, Waiver } from './verdict.ts';
 
 /** The entries of one key accept their classes together. Without `controls`, only an entry with `any` waives. */
 export function knownWaiver(known: readonly KnownFinding[], finding: Finding, controls?: ControlRuns): Waiver | null {
@@ -23,6 +23,16 @@ export function knownWaiver(known: readonly KnownFinding[], finding: Finding, co
   if (!isCausedBy(accepted, finding, controls)) return null;
   const needed = entries.length > 1 ? neededFaults(finding, controls) : undefined;
   return waiverBy(typeof needed === 'object' ? (entryWithOneOf(needed) ?? first) : first);
+}
+
+/** The question that is left if the control runs of `knownWaiver` do not finish. */
+export function untestedWaiver({ description, situation }: Finding): OpenQuestion {
+  return {
+    kind: 'no-result',
+    reason: `${description}; this may be a known finding, but a timeout or an interrupt has ended its control runs`,
+    remedy: 'search again, if necessary with a longer --timeout',
+    ...(situation !== null && { situation }),
+  };
 }
 
 /** The cheapest tests come first. */

@@ -13,13 +13,18 @@ import { knownWaiver } from '../../judge/known.ts';
 import type { RunResult } from '../../run/index.ts';
 import { BaseRuns, type BaseRunsOptions, countIn } from './base-runs.ts';
 
+interface AskOptions extends BaseRunsOptions {
+  /** The base repeats this run even if it has no finding, so that a broken base never goes unnoticed. */
+  readonly provesBase: boolean;
+}
+
 /**
  * The result of the run, in which the comparison has replaced the waivers of `known`. A timeout or an interrupt leaves
  * the remaining comparisons `unknown`.
  *
  * @throws SetupError if the base does not work even without a fault.
  */
-export function askBase(options: BaseRunsOptions): RunResult {
+export function askBase(options: AskOptions): RunResult {
   const { result, prepared, controls } = options.ran;
   const runs = new BaseRuns(options);
   const isKnown = (finding: Finding) => knownWaiver(prepared.scenario.known, finding, controls) !== null;
@@ -27,6 +32,7 @@ export function askBase(options: BaseRunsOptions): RunResult {
   const questions: OpenQuestion[] = [];
   const failingKeys: FindingKey[] = [];
   let hasAborted = false;
+  if (options.provesBase) unlessAborted(() => runs.rejectBrokenBase());
 
   const compare = (group: readonly Finding[]) => {
     const experiments = runs.experimentsFor(itemAt(group, 0));

@@ -50,10 +50,15 @@ export class BaseRuns {
   }
 
   /** Repeats the run on the base. @throws SetupError if the base does not work even without a fault. */
+  rejectBrokenBase(): void {
+    rejectBroken(this.#sidesOf(null).base(0));
+  }
+
+  /** @throws SetupError as `rejectBrokenBase` does. */
   experimentsFor(subject: Subject): Omit<Experiments, 'isKnown'> {
     const { result, prepared } = this.#options.ran;
     const { situations } = prepared.scenario;
-    rejectBroken(this.#sidesOf(null).base(0));
+    this.rejectBrokenBase();
     const whole = this.#experimentOf(this.#sidesOf(null), subject);
     // The boot and the audit are part of every run.
     const situation = situations.find((name) => name === subject.situation) ?? situations[0];

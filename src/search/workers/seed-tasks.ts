@@ -12,9 +12,11 @@ import { type ExplainedFailure, failureOfRun, withFaults, withUnwaivedFirst } fr
 import type { Regression } from '../../failures/regressions.ts';
 import { asRecordedRun, keepsGoing, runVariation } from '../../failures/variations.ts';
 import type { Base } from '../../harness/base.ts';
+import { withWaiversUntilAbort } from '../../harness/controls.ts';
 import { type Deadline, nowMs, unlessAborted } from '../../harness/deadline.ts';
 import { withGenerated } from '../../harness/generated.ts';
 import {
+  type ExecutedRun,
   type ExtraRunOptions,
   executePrepared,
   type PreparedScenario,
@@ -110,6 +112,8 @@ interface TaskHooks extends Pick<ExtraRunOptions, 'tracer' | 'onNotice'> {
 
 interface RunHooks extends TaskHooks {
   onControlRun(): void;
+  /** Ignores an interrupt and the timeout of a single run. */
+  abortIfTimeIsOver(): void;
   /** For runs that change no verdict. They get no time beyond the task's deadline. */
   withinDeadline<Value>(action: () => Value): Value;
 }
@@ -139,6 +143,9 @@ export function runSeedTask(task: SeedTask, loaded: LoadedTestCase, hooks: TaskH
     startedMs = nowMs();
     end.abortIfPassed();
   };
+  const abortIfTimeIsOver = () => {
+    if (!end.isInterrupted) end.abortIfPassed();
+  };
   const withinDeadline = <Value>(action: () => Value) => {
     const before = end;
     mayFinish = false;
@@ -148,7 +155,7 @@ export function runSeedTask(task: SeedTask, loaded: LoadedTestCase, hooks: TaskH
     startedMs = nowMs();
     return value;
   };
-  const limited = { ...hooks, onProgress, onControlRun, withinDeadline };
+  const limited = { ...hooks, onProgress, onControlRun, abortIfTimeIsOver, withinDeadline };
   const reply = unlessAborted(() =>
     task.kind === 'run' ? run(task, testCase, limited) : selfCheck(task, testCase, limited),
   );
@@ -164,7 +171,6 @@ export function scenarioOfRun(prepared: PreparedScenario, { seed, generated }: P
 function run(task: RunTask, testCase: LoadedTestCase, hooks: RunHooks): SeedReply {
   const { seed, planned = [], buildsTimeline, measuresProfile, recording } = task;
   if ('failureFile' in testCase) return runRegression(testCase, task.jobIndex, hooks);
-  const { base } = testCase;
   const schedule = scheduleOfSeed(seed);
   const onMilestone = task.reportsMilestones && hooks.onNotice ? firstRunReporter(hooks.onNotice) : undefined;
   const ran = withHeadlines(
@@ -173,11 +179,10 @@ function run(task: RunTask, testCase: LoadedTestCase, hooks: RunHooks): SeedRepl
       onMilestone,
       keepsTrace: buildsTimeline || measuresProfile,
       keepGoing: keepsGoingForBase(testCase),
-      defersControls: base !== undefined,
+      defersControls: true,
     }),
   );
-  const judged =
-    base && task.asksBase ? askBase({ ...hooks, base, ran, scenariosAlone: task.scenariosAlone }) : ran.result;
+  const judged = judgeFindings(task, testCase, ran, hooks);
   const result = { ...judged, planned, timeline: buildsTimeline ? ran.timelineOf(ran.result) : [] };
   // The full report of a finding waits for the other runs of the first job.
   const finding = result.findings.find(isUnwaived);
@@ -200,6 +205,19 @@ function run(task: RunTask, testCase: LoadedTestCase, hooks: RunHooks): SeedRepl
     return { purpose, failure: withFaults(failure, purpose.needs), report: failureReportOf({ ...failed, timeline }) };
   });
   return { kind: 'ran', result, failures, filesRead, profile };
+}
+
+/** Makes the further runs that the base or `known` needs. */
+function judgeFindings(task: RunTask, { base }: LoadedTestCase, ran: ExecutedRun, hooks: RunHooks): RunResult {
+  const { result, prepared, controls } = ran;
+  if (base !== undefined && !task.asksBase) return result;
+  const provesBase = task.measuresProfile ? task.beginsPlan === true : task.jobIndex === 0;
+  const judged = base
+    ? askBase({ ...hooks, base, ran, scenariosAlone: task.scenariosAlone, provesBase })
+    : withWaiversUntilAbort(result, prepared.scenario, controls);
+  // The end of the search's time leaves no question: the run counts as not made.
+  if (result.verdict === 'violated' && judged.verdict === 'unknown') hooks.abortIfTimeIsOver();
+  return judged;
 }
 
 function withFindingFirst(result: RunResult, first: Finding): RunResult {

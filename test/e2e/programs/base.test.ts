@@ -67,6 +67,12 @@ describe('a change of programs', () => {
     expect(code).toBe(3);
   });
 
+  it('does not pass against a broken base, even without a finding', async () => {
+    const { code, err } = await gate(checkout({ bugs: '' }), checkout({ code: "throw new Error('not built');" }));
+    expect(err).toMatch(/the base delivers nothing.*not built/);
+    expect(code).toBe(2);
+  });
+
   it('gets no excuse from a base that never starts', async () => {
     const broken = { code: "throw new Error('not built');" };
     const { code, err } = await gate(checkout(broken), checkout(broken));

@@ -48,11 +48,12 @@ it('the findings of a run share their control runs, and a run without findings m
   expect(outcomeOf({ ...scenario, known, faults: [pause] })).toEqual(['held', 0, 0]);
 });
 
-it('the timeout is for each run, and a control run that exceeds it leaves no result', () => {
+it('the timeout is for each run, and a control run that exceeds it leaves the finding in doubt', () => {
   const known = [{ finding: { check: 'undelivered', at: 'reconnected-client' }, faults: ['disconnects'], reason: 'x' }];
   const faults = [{ at: '1s', disconnect: 'c2', for: '8s' }];
   const prepared = prepare({ ...feed, operations: [send('2s')], faults, known });
   let seconds = 0;
+  let searchMs = Number.POSITIVE_INFINITY;
   const uptime = vi.spyOn(process, 'uptime').mockImplementation(() => seconds);
   onTestFinished(() => uptime.mockRestore());
   const replyIfRunsTake = (...lengths: number[]) => {
@@ -60,12 +61,15 @@ it('the timeout is for each run, and a control run that exceeds it leaves no res
       seconds += lengths.shift()!;
       return prepared.system.instantiate(options);
     };
-    const task = { testCase: 0, jobIndex: 0, seed: '1', deadline: new Deadline(), timeoutMs: 3_000 };
+    const task = { testCase: 0, jobIndex: 0, seed: '1', deadline: new Deadline().within(searchMs), timeoutMs: 3_000 };
     const slow = { ...prepared, system: { ...prepared.system, instantiate } };
     return runSeedTask({ kind: 'run', ...task }, { prepared: slow }, { onProgress() {} });
   };
   expect(replyIfRunsTake(2, 2)).toMatchObject({ result: { verdict: 'held', findings: [{ waiver: { by: 'known' } }] } });
-  expect(replyIfRunsTake(2, 4).kind).toBe('timed-out');
+  const doubtful = { verdict: 'unknown', findings: [{ key: known[0]!.finding }], questions: [{ kind: 'no-result' }] };
+  expect(replyIfRunsTake(2, 4)).toMatchObject({ result: doubtful });
+  searchMs = 2_500;
+  expect(replyIfRunsTake(2, 2).kind).toBe('timed-out');
 });
 
 it('an exhaustive search waives a finding only under its own class', async () => {
