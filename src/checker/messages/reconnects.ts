@@ -18,10 +18,6 @@ const catchUpUs = 1_000_000;
 /** Like a crash, these faults end the connections of a node, or make it give them up. */
 const breakingFaults = ['disconnect', 'reset', 'broken-connection', 'link-outage'];
 
-function surelyDisconnects({ scope, name }: Fault): boolean {
-  return scope === 'crash' || name === 'disconnect';
-}
-
 interface Absence {
   readonly startSeq: number;
   /** The first event that shows that the client is back. */
@@ -68,8 +64,11 @@ export class Reconnects {
     const reportsConnections = subscriptions.length > 0 && this.#facts.guarantees.to !== 'subscribed';
     // A page reports that it has opened the room, and nothing about the connections behind it.
     const reportsReturns = reportsConnections && reportedSeqs.length > 0;
-    const possible = reportsReturns ? [] : this.#faultsOfConnections(latest, itemAt(room.messages, 0));
-    const faults = reportsConnections ? possible.filter(surelyDisconnects) : possible;
+    const faults = this.#faultsOfConnections(latest, itemAt(room.messages, 0)).filter(({ scope, name }) => {
+      // An SDK that reconnects by itself does not report that, even if it has reported a leave or a restart.
+      if (name === 'disconnect' || !reportsConnections) return true;
+      return scope === 'crash' && !reportsReturns;
+    });
     return [...reportedSeqs.map((seq) => ({ startSeq: seq, endSeq: seq })), ...faults].map(({ startSeq, endSeq }) => ({
       startSeq,
       backSeq: returnSeqs.find((seq) => seq >= endSeq) ?? never,

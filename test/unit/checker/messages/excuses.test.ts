@@ -246,6 +246,14 @@ it.each([
   ]);
 });
 
+it('a disconnect that the client does not report counts, whatever it has reported before', () => {
+  const skipped = [...confirmed(100), ...at(100.1, 'a delivered m'), ...works(102, 'next')];
+  const offline = fault(99, 101, { scope: 'client', node: 'b', name: 'disconnect' });
+  expect(check({}, at(10, 'b unsubscribed; b subscribed'), offline, skipped).findings).toMatchObject([
+    { key: { at: 'reconnected-client' } },
+  ]);
+});
+
 describe('a complete log is no pass', () => {
   it('if a member joins again instead of getting a message', () => {
     expect(outcome({}, confirmed(100), at(101, 'a delivered m; b joined'))).toBe('unknown rejoined');
