@@ -1,7 +1,7 @@
 /**
  * Judges a finding of a change against its base, as CIFuzz does. Both sides run the same script, and the judge compares
- * how many messages have this kind of finding in this situation. Keys are not compared, because timing can move one bug
- * between keys.
+ * how many messages have this kind of finding in this situation. Another key does not make a finding new, because timing
+ * can move one bug between keys.
  *
  * The judge asks for each run when it needs it, and stops when further runs cannot change the result.
  * `scenarios/manual/pull-requests.md` gives the error rates of these thresholds.
@@ -18,6 +18,12 @@ const minWorseVariations = 8;
 
 /** A rare bug of the base would otherwise count as new. */
 const maxBaseVariations = 30;
+
+/**
+ * An old bug may reach one of many situations by rare luck. If the base has its key elsewhere, the finding fails the build
+ * only if more runs of the change have it than this, the original one included.
+ */
+const maxRareHits = 2;
 
 /** A search makes dozens of comparisons, and a single wrong one fails the build. */
 const errorPercent = 0.1;
@@ -42,6 +48,8 @@ export interface Experiments {
   atOwnStep(): Experiment | undefined;
   /** Whether `known` accepts the finding. */
   isKnown(): boolean;
+  /** Whether the runs of the base so far have the keys of the finding, in any situation. */
+  hasBaseItsKeys(): boolean;
 }
 
 export function failsBuild({ result }: BaseComparison): boolean {
@@ -61,7 +69,11 @@ export function compareWithBase(experiments: Experiments): BaseComparison {
   if (counts.base.hits > 0) return deciding.isClearlyWorse ? { ...counts, result: 'worse' } : counts;
   if (deciding.isClearlyWorse) return { ...counts, result: 'new' };
   if (experiments.isKnown()) return { ...counts, result: 'rare' };
-  return { ...counts, result: counts.base.runs === 0 ? 'unknown' : 'maybe-new' };
+  if (counts.base.runs === 0) return { ...counts, result: 'unknown' };
+  if (!experiments.hasBaseItsKeys()) return { ...counts, result: 'maybe-new' };
+  deciding.completeChange();
+  const all = comparisonOf('rare', first, series);
+  return all.change.hits <= maxRareHits ? all : { ...all, result: 'maybe-new' };
 }
 
 /** Goes from the cheapest experiment to the most expensive one, until one has a clear result. */
@@ -113,6 +125,11 @@ class Series {
     if (countsOf(this.base).runs === 0) return;
     while (!this.hasBaseHit && this.base.length < maxCount)
       this.base.push(this.#experiment.onBase(this.base.length + 1));
+  }
+
+  /** Runs the variations of the change that an early stop has left out. */
+  completeChange(): void {
+    while (this.change.length < variationCount) this.change.push(this.#experiment.onChange(this.change.length + 1));
   }
 
   #addPair(): void {

@@ -7,7 +7,7 @@ const resultWords: Readonly<Record<BaseComparison['result'], string>> = {
   worse: 'worse',
   'maybe-new': 'new, but may be older',
   unknown: 'not compared',
-  rare: 'rare and known',
+  rare: 'rare',
   existing: 'existing',
 };
 

@@ -39,7 +39,11 @@ export function askBase(options: AskOptions): RunResult {
     // The entries of these keys fail the build already, so variations would change nothing.
     const isDecided = group.every(({ key }) => includesKey(failingKeys, key));
     if (isDecided && needsVariations(experiments.first)) return 'skipped';
-    return compareWithBase({ ...experiments, isKnown: () => group.every(isKnown) });
+    return compareWithBase({
+      ...experiments,
+      isKnown: () => group.every(isKnown),
+      hasBaseItsKeys: () => group.every(({ key }) => runs.hasBaseShown(key)),
+    });
   };
 
   for (const group of groupsOf(result.findings)) {

@@ -1,11 +1,12 @@
 /** Makes the runs that compare one run of a change with the base. Its findings share them, so each is made once. */
 import { getOrCreate } from '../../base/maps.ts';
 import type { GeneratedScenario, Plan } from '../../chaos/index.ts';
+import { type FindingKey, includesKey } from '../../contract/finding-key.ts';
 import type { Base } from '../../harness/base.ts';
 import { planOf, withGenerated } from '../../harness/generated.ts';
 import { type ExecutedRun, type PreparedScenario, prepareWith, runOptionsOf } from '../../harness/prepare.ts';
 import type { Experiment, Experiments, Observed } from '../../judge/base.ts';
-import { type Finding, isCutShort, kindOfFinding } from '../../judge/index.ts';
+import { type Finding, isCutShort, keysOf, kindOfFinding } from '../../judge/index.ts';
 import { auditCrashName, type RunOptions, type RunResult, runWithDetails, SetupError } from '../../run/index.ts';
 import { onlySituations } from '../../scenario/only-situations.ts';
 import { scheduleOfSeed } from '../../simulator/random/index.ts';
@@ -40,6 +41,7 @@ export class BaseRuns {
   /** Why the latest run of the base without an answer has none. */
   lastObstacle = 'the base has no result';
   readonly #options: BaseRunsOptions;
+  readonly #runsOfBase = new Set<RunResult>();
   /** By situation. Null stands for the whole run. */
   readonly #sides = new Map<string | null, Sides>();
   /** By the situation's name in the base's plan. */
@@ -55,7 +57,7 @@ export class BaseRuns {
   }
 
   /** @throws SetupError as `rejectBrokenBase` does. */
-  experimentsFor(subject: Subject): Omit<Experiments, 'isKnown'> {
+  experimentsFor(subject: Subject): Omit<Experiments, 'isKnown' | 'hasBaseItsKeys'> {
     const { result, prepared } = this.#options.ran;
     const { situations } = prepared.scenario;
     this.rejectBrokenBase();
@@ -70,6 +72,11 @@ export class BaseRuns {
       whole: hasOthers ? whole : undefined,
       atOwnStep: () => this.#atOwnStep(subject, alone),
     };
+  }
+
+  /** Whether a run of the base has shown this key so far. */
+  hasBaseShown(key: FindingKey): boolean {
+    return [...this.#runsOfBase].some((run) => includesKey(keysOf(run), key));
   }
 
   #experimentOf({ change, base }: Sides, subject: Subject): Experiment {
@@ -145,6 +152,7 @@ export class BaseRuns {
   }
 
   #observeBase(run: RunResult | Obstacle, subject: Subject): Observed {
+    if (!('reason' in run)) this.#runsOfBase.add(run);
     const observed = this.#observe(run, subject);
     if (typeof observed === 'number') return observed;
     this.lastObstacle = observed.reason;

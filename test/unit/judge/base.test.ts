@@ -18,10 +18,17 @@ const unneeded: Experiment = { onChange: () => expect.unreachable(), onBase: () 
 
 function compare(given: Partial<Experiments>) {
   const defaults = { first: { change: 1, base: 0 }, alone: unneeded, whole: undefined };
-  return compareWithBase({ ...defaults, atOwnStep: () => undefined, isKnown: () => false, ...given });
+  return compareWithBase({
+    ...defaults,
+    atOwnStep: () => undefined,
+    isKnown: () => false,
+    hasBaseItsKeys: () => false,
+    ...given,
+  });
 }
 
 const isKnown = () => true;
+const hasBaseItsKeys = () => true;
 const never = experiment([0], [0]);
 const always = experiment([1], [0]);
 const lateHit = [...Array<number>(25).fill(0), 1];
@@ -47,7 +54,21 @@ describe('a finding of the change', () => {
     ['worse', 'it is frequent, and very rare in the base', { alone: experiment([1, 1, 1, 1, 1, 1, 0], lateHit) }],
     ['maybe-new', 'neither side repeats it', { alone: never }],
     ['rare', 'neither side repeats it, and it is known', { alone: never, isKnown }],
-    ['unknown', 'the base cannot run it', { first: { change: 1, base: null }, alone: experiment([1], [null]) }],
+    [
+      'rare',
+      'the change repeats it once, and the base has its key',
+      { alone: experiment([1, 0], [0]), hasBaseItsKeys },
+    ],
+    [
+      'maybe-new',
+      'late variations repeat it, although the base has its key',
+      { alone: experiment([0, 0, 0, 0, 1, 1, 0], [0]), hasBaseItsKeys },
+    ],
+    [
+      'unknown',
+      'the base cannot run it',
+      { first: { change: 1, base: null }, alone: experiment([1], [null]), hasBaseItsKeys },
+    ],
   ])('is %s if %s', (result, _, given) => {
     expect(compare(given).result).toBe(result);
   });
@@ -62,11 +83,11 @@ describe('a finding of the change', () => {
 
 describe('the error rates in the manual', () => {
   /** How often one situation fails the build, if its runs have the finding with these probabilities. */
-  function redPercent(baseRate: number, changeRate: number): number {
+  function redPercent(baseRate: number, changeRate: number, given: Partial<Experiments> = {}): number {
     const random = seedrandom('1');
     const alone = { onChange: () => Number(random() < changeRate), onBase: () => Number(random() < baseRate) };
     const isRed = () =>
-      alone.onChange() > 0 && failsBuild(compare({ first: { change: 1, base: alone.onBase() }, alone }));
+      alone.onChange() > 0 && failsBuild(compare({ first: { change: 1, base: alone.onBase() }, alone, ...given }));
     return Array.from({ length: 10_000 }).filter(isRed).length / 100;
   }
 
@@ -78,6 +99,7 @@ describe('the error rates in the manual', () => {
     [0.5, 0.1],
   ])('an unchanged rate of %d is red in less than %d percent', (rate, percent) => {
     expect(redPercent(rate, rate)).toBeLessThan(percent);
+    expect(redPercent(rate, rate, { hasBaseItsKeys })).toBeLessThan(0.2);
   });
 
   it.each([
@@ -88,5 +110,13 @@ describe('the error rates in the manual', () => {
     [0.5, 1, 3],
   ])('a rate that grows from %d to %d is red in about %d percent', (baseRate, changeRate, percent) => {
     expect(Math.abs(redPercent(baseRate, changeRate) - percent)).toBeLessThan(2.5);
+  });
+
+  it.each([
+    [0.5, 50],
+    [0.25, 19],
+    [0.1, 3],
+  ])('a new rate of %d with an old key is red in about %d percent', (rate, percent) => {
+    expect(Math.abs(redPercent(0, rate, { hasBaseItsKeys }) - percent)).toBeLessThan(1.5);
   });
 });
