@@ -5,13 +5,20 @@
 import { basename, dirname, join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { FileError } from '../files/file-error.ts';
-import { kindOf, readFolder, readText } from '../files/read.ts';
+import { kindOf, readText } from '../files/read.ts';
 import { imageOfBase } from '../programs/index.ts';
 import { InputError } from '../scenario/errors.ts';
 import type { InvalidScenario, ProgramPlan } from '../scenario/index.ts';
 import { matchPrograms, renameInScript, renamesOf } from '../scenario/renames.ts';
 import { readSource, SourceDocument, sourceOfData } from '../scenario/source.ts';
-import { type Checkouts, checkIsolation, checkoutRemedy, findCheckouts, inBase } from './checkouts.ts';
+import {
+  type Checkouts,
+  checkIsolation,
+  checkoutRemedy,
+  findCheckouts,
+  inBase,
+  removedYamlFiles,
+} from './checkouts.ts';
 import { parseChanged } from './generated.ts';
 import { scenarioTextOf } from './own-protocol.ts';
 import { type ChosenProtocol, chooseProtocol, isProtocolFile, type PreparedScenario, prepare } from './prepare.ts';
@@ -106,7 +113,8 @@ function protocolIn(source: SourceDocument, file: string): string | undefined {
 
 /** Reads only the keys of the system, because the base's script or `known` may be those of an older tutti. */
 function loadAsStated(change: PreparedScenario, checkouts: Checkouts, option: string | undefined): PreparedScenario {
-  const file = inBase(fileOf(change), checkouts);
+  const file =
+    (change.scenarioFile && formerFileOf(change.scenarioFile, checkouts)) ?? inBase(fileOf(change), checkouts);
   const source = sourceOfBase(change, file);
   const hasPrograms = source.has(['programs']) || source.has(['compose']);
   if (hasPrograms !== (change.scenario.programs !== undefined))
@@ -124,8 +132,7 @@ function loadAsStated(change: PreparedScenario, checkouts: Checkouts, option: st
 
 /** A scenario that is new in the change describes both sides, but `--set` applies only to the change. */
 function sourceOfBase({ scenarioFile, data, sets }: PreparedScenario, file: string): SourceDocument {
-  if (scenarioFile !== undefined)
-    return sourceOf(kindOf(file) === 'file' ? file : (formerFileOf(scenarioFile, dirname(file)) ?? scenarioFile));
+  if (scenarioFile !== undefined) return sourceOf(kindOf(file) === 'file' ? file : scenarioFile);
   const keys = [...systemKeys, ...clusterKeys.map((key) => `topology.${key}`)];
   const setting = sets.find((each) => keys.some((key) => each.startsWith(key)));
   if (setting === undefined) return sourceOfData(data, file);
@@ -133,21 +140,19 @@ function sourceOfBase({ scenarioFile, data, sets }: PreparedScenario, file: stri
   throw InputError.of('--base', message, 'write the scenario into a file');
 }
 
-/** The scenario that only the base has. A wrong guess would compare other settings, so several are an error. */
-function formerFileOf(scenarioFile: string, baseFolder: string): string | undefined {
-  const leftovers = (folder: string, other: string) =>
-    readFolder(folder)
-      .filter(({ name }) => /\.ya?ml$/.test(name) && kindOf(join(other, name)) === 'missing')
-      .map(({ name }) => join(folder, name))
-      .filter(isScenario);
-  const removed = leftovers(baseFolder, dirname(scenarioFile));
-  const added = leftovers(dirname(scenarioFile), baseFolder);
+/** The base's file of a renamed or moved scenario. A wrong guess would compare other settings, so a doubt is an error. */
+function formerFileOf(scenarioFile: string, checkouts: Checkouts): string | undefined {
+  const expected = inBase(scenarioFile, checkouts);
+  if (kindOf(expected) === 'file') return undefined;
+  const removed = removedYamlFiles(checkouts).filter(isScenario);
+  const added = removedYamlFiles({ base: checkouts.change, change: checkouts.base }).filter(isScenario);
   if (removed.length === 0 || added.length === 0) return undefined;
-  if (removed.length === 1 && added.length === 1) return removed[0];
+  const isNear = (file: string) => dirname(file) === dirname(expected) || basename(file) === basename(expected);
+  if (removed.length === 1 && added.length === 1 && removed.every(isNear)) return removed[0];
   throw InputError.of(
     '--base',
     `the base has no ${basename(scenarioFile)}, which may be new or a rename of ${removed.join(' or ')}`,
-    `copy the scenario that describes the base to ${join(baseFolder, basename(scenarioFile))}`,
+    `copy the scenario that describes the base to ${expected}`,
   );
 }
 

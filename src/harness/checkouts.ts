@@ -80,7 +80,10 @@ export function checkIsolation(base: PreparedScenario, checkouts: Checkouts): vo
   );
   const packageFolders = [...new Set(modules.flatMap((file) => packageFolderOf(file) ?? []))];
   const projects = programs.flatMap((program) => (program.image ? [] : locate(program, folder).sourceRoot));
-  reject([...packageFolders, ...projects], `install the base's own packages in ${checkouts.base}, as with npm ci`);
+  reject(
+    [...packageFolders, ...modules.flatMap(resolvedPackagesOf), ...projects],
+    `install the base's own packages in ${checkouts.base}, as with npm ci`,
+  );
   reject(
     [checkouts.base, ...packageFolders].flatMap((each) => linksIn(each, checkouts)),
     "replace the link with the base's own files",
@@ -131,10 +134,36 @@ function entriesOf(folder: string): readonly Dirent[] {
   }
 }
 
-function dependenciesIn(manifest: string): readonly string[] {
+/** Where Node finds the packages of the file's project. It also looks in the folders around the checkout. */
+function resolvedPackagesOf(file: string): readonly string[] {
+  const root = nearestWith('package.json', ancestorsOf(file));
+  if (root === undefined) return [];
+  return ['dependencies', 'devDependencies']
+    .flatMap((section) => dependenciesIn(join(root, 'package.json'), section))
+    .filter((name) => name !== 'tutti')
+    .flatMap(
+      (name) =>
+        ancestorsOf(file)
+          .map((folder) => join(folder, 'node_modules', name))
+          .find(existsSync) ?? [],
+    );
+}
+
+/** The YAML files of the base that the change lacks, except in packages and hidden folders. */
+export function removedYamlFiles(checkouts: Checkouts, folder = checkouts.base): readonly string[] {
+  return entriesOf(folder).flatMap((entry) => {
+    const path = join(folder, entry.name);
+    if (entry.name.startsWith('.') || entry.name === 'node_modules' || path === checkouts.change) return [];
+    if (entry.isDirectory()) return removedYamlFiles(checkouts, path);
+    const isYaml = entry.isFile() && /\.ya?ml$/.test(entry.name);
+    return isYaml && !existsSync(join(checkouts.change, relative(checkouts.base, path))) ? path : [];
+  });
+}
+
+function dependenciesIn(manifest: string, section = 'dependencies'): readonly string[] {
   const text = readText(manifest).trim();
   try {
-    return Object.keys(JSON.parse(text).dependencies ?? {});
+    return Object.keys(JSON.parse(text)[section] ?? {});
   } catch {
     throw InputError.of(manifest, 'this file of the base is no JSON object', checkoutRemedy);
   }

@@ -76,6 +76,16 @@ faults: [{ after: { sent: data, from: ${copy} }, partition: { between: [[${copy}
     expect(loadBase(base, open(temporaryFolder(app))).prepared.system.projects).toEqual([base, base]);
   });
 
+  it('finds a scenario that has moved to another folder', () => {
+    const base = temporaryFolder({
+      '.git': '',
+      ...withScenario('old: { run: ./server.mjs }'),
+      ...inFolder('test', code),
+    });
+    const change = temporaryFolder({ '.git': '', ...inFolder('test', app) });
+    expect(loadBase(base, open(join(change, 'test'))).renames.get('web')).toBe('old');
+  });
+
   it('takes the root of a repository for a scenario in a subfolder', () => {
     const files = { '.git': '', ...app, ...inFolder('chat', app) };
     const base = temporaryFolder(files);
@@ -117,6 +127,8 @@ faults: [{ after: { sent: data, from: ${copy} }, partition: { between: [[${copy}
     expect(() => loadBase(base, open(change))).toThrow("install the base's own packages");
     mkdirSync(join(base, 'node_modules'));
     expect(loadBase(base, open(change)).prepared.folder).toBe(base);
+    writeFileSync(join(base, 'package.json'), '{ "dependencies": { "ws": "8" } }');
+    expect(() => loadBase(base, open(change))).toThrow('node_modules/ws of the change');
   });
 });
 
