@@ -21,6 +21,7 @@ import {
   findProtocolFolder,
   findScenarioFile,
   isFailureText,
+  isInRegressionFolder,
   prepareFailure,
   readFailure,
   regressionFoldersOf,
@@ -120,14 +121,17 @@ export function prepareRegression(failureFile: FailureFile): Regression | Invali
  *
  * `set` applies to the scenario file. If that file is gone, the failure stays as it is.
  *
- * @throws FileError; InputError if the scenario of a regression cannot be read.
+ * @throws FileError; InputError if the scenario of a regression cannot be read, or had programs and is gone.
  */
 export function withCurrentScenario(failureFile: FailureFile, set: readonly string[] = []): FailureFile {
   const { file, failure } = failureFile;
   trustProjectAround(file);
   const scenarioFile = findScenarioFile(failure, file);
-  if (scenarioFile === undefined) return failureFile;
   const isRegression = failure.expect === 'held';
+  if (scenarioFile === undefined) {
+    if (isRegression && isInRegressionFolder(file)) rejectLostPrograms(failureFile);
+    return failureFile;
+  }
   const read = readSections(scenarioTextOf(scenarioFile, readText(scenarioFile)), scenarioFile, set);
   if ('errors' in read) {
     if (isRegression) throw new InputError(read.errors);
@@ -157,6 +161,13 @@ export function withCurrentScenario(failureFile: FailureFile, set: readonly stri
   };
   // Errors give line numbers, so an unchanged failure keeps its original text.
   return isDeepStrictEqual(updated, failure) ? failureFile : { file, text: failureText(updated), failure: updated };
+}
+
+/** With its stored settings, a regression would pass even if the current ones bring its bug back. */
+function rejectLostPrograms({ file, failure: { scenarioFile, folder } }: FailureFile): void {
+  if (scenarioFile === undefined || folder === undefined) return;
+  const message = `its programs come from ${basename(scenarioFile)}, which is gone`;
+  throw InputError.of(file, message, 'write the new name of that scenario as `scenarioFile` in this file');
 }
 
 /**

@@ -14,8 +14,8 @@ import { ExitCode } from '../../judge/exit-codes.ts';
 import { isAllowedExit } from '../../run/allowed-exits.ts';
 import { InputError } from '../../scenario/errors.ts';
 import type { KnownFinding } from '../../scenario/index.ts';
-import { faultsToAccept } from '../accepted-faults.ts';
 import { type AddedKnown, addKnown, entryLines } from '../add-known.ts';
+import { entryToAccept } from '../entry-to-accept.ts';
 import { defineCommand, type OptionValues, setOption } from '../options.ts';
 import type { Terminal } from '../terminal.ts';
 
@@ -51,7 +51,7 @@ function acceptFailures(
   const additions = failures.map(({ file, failure }): Addition => {
     const scenarioFile = writableScenarioOf(failure, file);
     terminal.progress(`${file}  replaying`);
-    const entry = { finding: failure.violation.key, faults: faultsToAccept(file, set), reason: reason.trim() };
+    const entry = { ...entryToAccept(file, set), reason: reason.trim() };
     return { scenarioFile, path: realpathSync(scenarioFile), entry };
   });
   const paths = new Set(additions.map(({ path }) => path));

@@ -1,11 +1,12 @@
 /** A failure file and a regression still find their bug after a program, its file or a function got another name. */
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { loadFailure, replay, simulate } from '../../../src/api/index.ts';
 import type { Failure } from '../../../src/failures/failure.ts';
 import { failureText } from '../../../src/failures/file.ts';
 import { asRegression } from '../../../src/failures/regressions.ts';
+import { tutti } from '../../support/command.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const server = `
@@ -49,7 +50,7 @@ function project(change = (failure: Failure) => failure) {
     writeFileSync(join(folder, 'new.cjs'), text);
     edit('old.cjs', 'new.cjs');
   };
-  return { file, edit, moveFile };
+  return { folder, yaml, file, edit, moveFile };
 }
 
 it('a failure follows its program and its entry file, and keeps its own settings', () => {
@@ -87,4 +88,22 @@ it('a renamed function is no fix, even if its error is known', () => {
   expect(loadFailure(file).scenario.known).toHaveLength(1);
   moveFile(server.replaceAll('recover', 'restore'));
   expect(replay(file)).toMatchObject({ verdict: 'violated', violation: { key: finding } });
+});
+
+it('`accept` writes the new names', async () => {
+  const { folder, yaml, file, edit, moveFile } = project();
+  edit('web', 'edge');
+  edit("BUG: ''", 'BUG: 1');
+  moveFile();
+  expect((await tutti(folder, ['accept', file, '--reason', 'later'])).code).toBe(0);
+  expect(readFileSync(yaml, 'utf8')).toMatch(/known:.*program: edge.*file: new.cjs/s);
+});
+
+it('a regression does not fall back on its old settings if its scenario is renamed', () => {
+  const { folder, yaml, file } = project(asRegression);
+  const kept = join(folder, 'regressions/locked.json');
+  mkdirSync(join(folder, 'regressions'));
+  renameSync(file, kept);
+  renameSync(yaml, join(folder, 'chat.yaml'));
+  expect(() => replay(kept)).toThrow('`scenarioFile`');
 });

@@ -1,4 +1,4 @@
-/** Replays a failure for `tutti accept`, and finds the fault classes of its entry. */
+/** Replays a failure for `tutti accept`, and finds the key and the fault classes of its entry. */
 import { isSameKey } from '../contract/finding-key.ts';
 import { changesSinceRecording } from '../failures/changes.ts';
 import { asFound } from '../failures/failure.ts';
@@ -8,11 +8,11 @@ import { controlsOf } from '../harness/controls.ts';
 import { neededFaults } from '../judge/known.ts';
 import { runWithDetails } from '../run/index.ts';
 import { InputError } from '../scenario/errors.ts';
-import type { AcceptedFaults } from '../scenario/index.ts';
+import type { KnownFinding } from '../scenario/index.ts';
 import { openFailure, type PreparedFailure, withErrorsInFile } from './inputs.ts';
 
 /** `set` changes the current scenario. @throws InputError if the finding is gone, or its faults cannot be tested. */
-export function faultsToAccept(file: string, set: readonly string[]): AcceptedFaults {
+export function entryToAccept(file: string, set: readonly string[]): Pick<KnownFinding, 'finding' | 'faults'> {
   const opened = openFailure(file, {});
   const { failure, prepared } = opened;
   // After an edit, a shrunk run may miss a bug that is still there.
@@ -20,13 +20,14 @@ export function faultsToAccept(file: string, set: readonly string[]): AcceptedFa
   if (shown === undefined)
     throw InputError.of(file, 'its finding is gone', 'delete the file if the bug is fixed, or else explore again');
   const { changedScenario } = changesSinceRecording(failure, prepared);
-  if (changedScenario && !showFinding(openFailure(file, { set }, (stored) => asRegression(asFound(stored))))) {
+  const current = changedScenario ? openFailure(file, { set }, (stored) => asRegression(asFound(stored))) : opened;
+  if (changedScenario && !showFinding(current)) {
     const message = `its finding is gone with the current ${changedScenario.sections.join(', ')} of its scenario`;
     throw InputError.of(file, message, 'delete the file if the bug is fixed, or else repeat the --set of the search');
   }
   // The search has tested the whole run, which may need more classes than its shrunk form.
   const faults = (shown.isRecordedRun ? failure.faults : undefined) ?? shown.testFaults();
-  if (faults !== undefined) return faults;
+  if (faults !== undefined) return { finding: current.failure.violation.key, faults };
   throw InputError.of(file, 'its control run without faults reaches a limit', 'raise `limits`, and explore again');
 }
 
