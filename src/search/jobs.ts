@@ -180,20 +180,25 @@ export class Jobs {
       profile = withTrial(profile, names, trial);
     }
     this.#isHopeless = first.result?.situations.length === 0;
-    this.#adopt(profile, runner, chaos);
+    const whole = this.#adopt(profile, chaos);
+    // If the search has ended before a trial, the plan lacks the situations that depend on that trial.
+    const isComplete = !this.#isHopeless && attempts.length === ofFirstJob.profilingGroups.length;
+    const { situations } = this.#options;
+    const error = situations && unknownSituationError(situations, whole);
+    if (error !== undefined && isComplete) runner.reject(error);
     return attempts;
   }
 
-  #adopt(profile: Profile, runner: JobRunner, chaos: Chaos): void {
+  /** Returns the plan without a selection. */
+  #adopt(profile: Profile, chaos: Chaos): Plan {
     const { situations } = this.#options;
     const whole = chaos.plan(profile);
     this.#profile = profile;
     this.#plan = situations ? chaos.plan(profile, situations) : whole;
     this.#totals = totalsOf(whole);
     this.#omissions = this.#isHopeless ? [] : whole.omissions;
-    const error = situations && unknownSituationError(situations, whole);
-    if (error !== undefined && !this.#isHopeless) runner.reject(error);
     this.#report();
+    return whole;
   }
 
   #requestOf(planned: readonly string[], request: RunRequest): RunRequest {
