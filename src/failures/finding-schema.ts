@@ -68,6 +68,7 @@ export const findingSchema = z.object({
   position: countSchema.exactOptional().describe('the sequence number of the message in its room'),
   messageId: z.string().exactOptional().describe('the message that the finding is about'),
   related: z.string().exactOptional().describe('the message that overtook or replaced it'),
+  exitCount: countSchema.exactOptional().describe('how often the program has exited so, if more than once'),
   affectedMessageIds: z.array(z.string()).readonly().exactOptional().describe('all messages with the same violation'),
   isAboutProbes: z.boolean().exactOptional().describe('its messages are probes, and none of the workload'),
   difference: differenceSchema.exactOptional(),

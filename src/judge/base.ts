@@ -1,7 +1,6 @@
 /**
  * Judges a finding of a change against its base, as CIFuzz does. Both sides run the same script, and the judge compares
- * how many messages have this kind of finding in this situation. Another key does not make a finding new, because timing
- * can move one bug between keys.
+ * how much of its symptom each has (`symptom.ts`).
  *
  * The judge asks for each run when it needs it, and stops when further runs cannot change the result.
  * `scenarios/manual/pull-requests.md` gives the error rates of these thresholds.
@@ -11,7 +10,7 @@ import { isMoreFrequent } from './samples.ts';
 import type { Finding, OpenQuestion } from './verdict.ts';
 
 /** A run of the change is worse if it has more than so many times the affected messages of the base's run. */
-const worseFactor = 2;
+export const worseFactor = 2;
 
 const variationCount = 10;
 const minWorseVariations = 8;
@@ -28,7 +27,7 @@ const maxRareHits = 2;
 /** A search makes dozens of comparisons, and a single wrong one fails the build. */
 const errorPercent = 0.1;
 
-/** The affected messages of one run. A finding without a message counts as one. Null if the run could not show it. */
+/** The count of the symptom in one run. Null if the run could not show it. */
 export type Observed = number | null;
 
 /** One script for each side. `nth` is the number of the variation, from 1. */
@@ -80,15 +79,16 @@ export function compareWithBase(experiments: Experiments): BaseComparison {
 function vary(experiments: Experiments): { readonly series: readonly Series[]; readonly deciding: Series } {
   const decidedBy = (deciding: Series) => ({ series: [deciding], deciding });
   const alone = new Series(experiments.alone);
-  if (alone.hasBaseHit && !alone.isClearlyWorse) return decidedBy(alone);
+  // If the base never comes near the damage of the original run, the other situations may be a part of the cause.
+  const excuses = ({ base }: Series) => !isWorse(experiments.first.change, countsOf(base).messages);
+  if (excuses(alone) && !alone.isClearlyWorse) return decidedBy(alone);
   const atOwnStep = experiments.atOwnStep();
-  if (atOwnStep !== undefined) {
-    const ofStep = new Series(atOwnStep);
-    if (ofStep.isConclusive) return decidedBy(ofStep);
-  }
-  if (alone.isClearlyWorse) return decidedBy(alone);
+  const ofStep = atOwnStep && new Series(atOwnStep);
+  const nearest = ofStep?.isConclusive ? ofStep : alone;
+  if (nearest.isClearlyWorse || excuses(nearest)) return decidedBy(nearest);
   const whole = experiments.whole && new Series(experiments.whole);
   if (whole?.isConclusive) return decidedBy(whole);
+  if (nearest.hasBaseHit) return decidedBy(nearest);
   if (!experiments.first.base) alone.searchBase(maxBaseVariations);
   return { series: whole === undefined ? [alone] : [alone, whole], deciding: alone };
 }

@@ -1,6 +1,6 @@
 /** The result of comparing a finding with the base, as plain data. `base.ts` decides it. */
 
-/** `hits` of the `runs` had the finding. `messages` is the most in one run. */
+/** `hits` of the `runs` had the finding. `messages` is the most in one run; for an exit, it counts exits. */
 export interface SideCounts {
   readonly hits: number;
   readonly runs: number;

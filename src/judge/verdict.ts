@@ -27,9 +27,11 @@ export interface Finding extends Violation {
   readonly faults: readonly FaultClass[];
   /** For the kind `not-delivered`: the name of the client that lacks the message. */
   readonly missedBy?: string | undefined;
+  /** For an exit that has occurred several times in its situation. */
+  readonly exitCount?: number;
   /** Null if the finding fails its run. */
   readonly waiver: Waiver | null;
-  /** Only in a search with a base. The findings of one kind in one situation share it. */
+  /** Only in a search with a base. The findings of one symptom share it. */
   readonly comparison?: BaseComparison;
 }
 

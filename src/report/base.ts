@@ -1,4 +1,5 @@
 /** The comparison with a base, in words. */
+import type { FindingKey } from '../contract/finding-key.ts';
 import type { BaseComparison, SideCounts } from '../judge/comparison.ts';
 import { formatCount, pluralize } from './format.ts';
 
@@ -16,10 +17,11 @@ export function resultInWords({ result }: BaseComparison): string {
 }
 
 /** `change: 9 of 9 runs, up to 20 messages; base: 0 of 9 runs` */
-export function sidesText({ change, base }: BaseComparison): string {
+export function sidesText({ change, base }: BaseComparison, { check }: FindingKey): string {
+  const unit = check === 'threw' ? 'exit' : 'message';
   const namesMessages = Math.max(change.messages, base.messages) > 1;
   const textOf = ({ hits, runs, messages }: SideCounts) => {
-    const extent = namesMessages && hits > 0 ? `, up to ${pluralize(messages, 'message')}` : '';
+    const extent = namesMessages && hits > 0 ? `, up to ${pluralize(messages, unit)}` : '';
     return runs === 0 ? 'no answer' : `${formatCount(hits)} of ${pluralize(runs, 'run')}${extent}`;
   };
   return `change: ${textOf(change)}; base: ${textOf(base)}`;

@@ -84,8 +84,8 @@ export function entryTitle({ key, comparison }: Pick<FoundFailure, 'key' | 'comp
 }
 
 /** Empty without a base. */
-export function sidesLines({ comparison }: FoundFailure): string[] {
-  return comparison === undefined ? [] : [sidesText(comparison)];
+export function sidesLines({ comparison, key }: FoundFailure): string[] {
+  return comparison === undefined ? [] : [sidesText(comparison, key)];
 }
 
 /** A line for each key that the base has waived, under a heading. Empty if there is none. */
@@ -95,7 +95,7 @@ export function existingLines(results: ExplorationResults, colors: Colors): stri
     const { testCase, comparison } = entry;
     const scenario = namesScenarios ? ` of ${testCase.name}` : '';
     const text = `  ${escapeLineBreaks(entryTitle(entry))}, ${extentText(entry, testCase)}${scenario}`;
-    return comparison.result === 'existing' ? text : colors.warn(`${text}; ${sidesText(comparison)}`);
+    return comparison.result === 'existing' ? text : colors.warn(`${text}; ${sidesText(comparison, entry.key)}`);
   });
   return lines.length === 0 ? [] : ['Not attributed to this change:', ...lines];
 }

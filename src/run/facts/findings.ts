@@ -33,14 +33,19 @@ export function findingsOf(execution: Execution): ExecutionFindings {
   );
   const stalls = phases.stuckReasons.map((reason) => identify(stallOf(reason, execution), reason.noticed));
   const linked = [ofChecker, exits].map((some) => some.map((finding) => linkedToStall(finding, stalls)));
-  const findings = [...linked, stalls].flatMap((some) => mergeViolations(some, withFaultsOfAll)).sort(consequencesLast);
+  const findings = [...linked, stalls].flatMap((some) => mergeViolations(some, asOneFinding)).sort(consequencesLast);
   return { ...facts, findings };
 }
 
 /** A later message of a finding may have a later cause. But no class must hide that the first one had none. */
-function withFaultsOfAll(group: readonly Finding[]): Finding {
+function asOneFinding(group: readonly Finding[]): Finding {
   const needsNoFault = group.some(({ faults }) => faults.length === 0);
-  return { ...itemAt(group, 0), faults: needsNoFault ? [] : distinctClasses(group.flatMap(({ faults }) => faults)) };
+  const first = itemAt(group, 0);
+  return {
+    ...first,
+    faults: needsNoFault ? [] : distinctClasses(group.flatMap(({ faults }) => faults)),
+    ...(first.check === 'threw' && group.length > 1 && { exitCount: group.length }),
+  };
 }
 
 /** The exits that fail no run, in the form of findings. */

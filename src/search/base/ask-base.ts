@@ -8,10 +8,11 @@ import { type FindingKey, includesKey } from '../../contract/finding-key.ts';
 import { unlessAborted } from '../../harness/deadline.ts';
 import { compareWithBase, comparisonOf, failsBuild, needsVariations, notCompared } from '../../judge/base.ts';
 import type { BaseComparison } from '../../judge/comparison.ts';
-import { type Finding, kindOfFinding, type OpenQuestion, waive, withQuestions } from '../../judge/index.ts';
+import { type Finding, type OpenQuestion, waive, withQuestions } from '../../judge/index.ts';
 import { knownWaiver } from '../../judge/known.ts';
+import { countIn, symptomIdOf, symptomOf } from '../../judge/symptom.ts';
 import type { RunResult } from '../../run/index.ts';
-import { BaseRuns, type BaseRunsOptions, countIn } from './base-runs.ts';
+import { BaseRuns, type BaseRunsOptions } from './base-runs.ts';
 
 interface AskOptions extends BaseRunsOptions {
   /** The base repeats this run even if it has no finding, so that a broken base never goes unnoticed. */
@@ -31,11 +32,13 @@ export function askBase(options: AskOptions): RunResult {
   const comparisons = new Map<Finding, BaseComparison>();
   const questions: OpenQuestion[] = [];
   const failingKeys: FindingKey[] = [];
+  const groups = groupsOf(result.findings);
+  const symptomOfGroup = (group: readonly Finding[]) => symptomOf(group, result, options.base.renames);
   let hasAborted = false;
-  if (options.provesBase) unlessAborted(() => runs.rejectBrokenBase());
+  if (options.provesBase || groups.length > 0) unlessAborted(() => runs.rejectBrokenBase());
 
   const compare = (group: readonly Finding[]) => {
-    const experiments = runs.experimentsFor(itemAt(group, 0));
+    const experiments = runs.experimentsFor(symptomOfGroup(group));
     // The entries of these keys fail the build already, so variations would change nothing.
     const isDecided = group.every(({ key }) => includesKey(failingKeys, key));
     if (isDecided && needsVariations(experiments.first)) return 'skipped';
@@ -46,12 +49,13 @@ export function askBase(options: AskOptions): RunResult {
     });
   };
 
-  for (const group of groupsOf(result.findings)) {
+  for (const group of groups) {
     const first = itemAt(group, 0);
     const answer: ReturnType<typeof compare> | undefined = hasAborted ? undefined : unlessAborted(() => compare(group));
     if (answer === 'skipped') continue;
     hasAborted = answer === undefined;
-    const comparison = answer ?? comparisonOf('unknown', { change: countIn(result, first), base: null });
+    const comparison =
+      answer ?? comparisonOf('unknown', { change: countIn(result, symptomOfGroup(group)), base: null });
     for (const finding of group) comparisons.set(finding, comparison);
     if (comparison.result === 'new' || comparison.result === 'worse') failingKeys.push(...group.map(({ key }) => key));
     if (comparison.result === 'unknown') questions.push(notCompared(first, hasAborted ? aborted : runs.lastObstacle));
@@ -61,14 +65,14 @@ export function askBase(options: AskOptions): RunResult {
 
 const aborted = 'a timeout or an interrupt has ended the comparison';
 
-/** By situation and kind. A certain consequence gets the waiver of its cause. */
-function groupsOf(findings: readonly Finding[]): Iterable<readonly Finding[]> {
+/** By symptom. A certain consequence gets the waiver of its cause. */
+function groupsOf(findings: readonly Finding[]): readonly (readonly Finding[])[] {
   const groups = new Map<string, Finding[]>();
   for (const finding of findings) {
     if (finding.waiver?.by === 'expect' || finding.causedBy?.isCertain) continue;
-    getOrCreate(groups, `${kindOfFinding(finding)} ${finding.situation}`, () => []).push(finding);
+    getOrCreate(groups, symptomIdOf(finding), () => []).push(finding);
   }
-  return groups.values();
+  return [...groups.values()];
 }
 
 function withComparisons(result: RunResult, comparisons: ReadonlyMap<Finding, BaseComparison>): RunResult {

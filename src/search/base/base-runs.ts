@@ -6,7 +6,8 @@ import type { Base } from '../../harness/base.ts';
 import { planOf, withGenerated } from '../../harness/generated.ts';
 import { type ExecutedRun, type PreparedScenario, prepareWith, runOptionsOf } from '../../harness/prepare.ts';
 import type { Experiment, Experiments, Observed } from '../../judge/base.ts';
-import { type Finding, isCutShort, keysOf, kindOfFinding } from '../../judge/index.ts';
+import { isCutShort, keysOf } from '../../judge/index.ts';
+import { countIn, type Symptom } from '../../judge/symptom.ts';
 import { auditCrashName, type RunOptions, type RunResult, runWithDetails, SetupError } from '../../run/index.ts';
 import { onlySituations } from '../../scenario/only-situations.ts';
 import { scheduleOfSeed } from '../../simulator/random/index.ts';
@@ -19,8 +20,6 @@ export interface BaseRunsOptions extends Pick<RunOptions, 'onProgress'> {
   /** Called before each run. */
   onControlRun(): void;
 }
-
-type Subject = Pick<Finding, 'kind' | 'property' | 'check' | 'situation'>;
 
 /** Why a script cannot run. */
 interface Obstacle {
@@ -53,24 +52,38 @@ export class BaseRuns {
 
   /** Repeats the run on the base. @throws SetupError if the base does not work even without a fault. */
   rejectBrokenBase(): void {
-    rejectBroken(this.#sidesOf(null).base(0));
+    const repeated = this.#sidesOf(null).base(0);
+    if (!('reason' in repeated)) {
+      rejectBroken(repeated);
+      return;
+    }
+    // Only a script that fits each base tells a broken base from one that lacks a program.
+    const { data, scenario } = this.#options.ran.prepared;
+    const rooms = scenario.topology.rooms.map(({ name }) => name);
+    const script = this.#options.base.scenarioOf({
+      guarantees: data.guarantees,
+      topology: { rooms },
+      workload: { broadcasts: 2 },
+    });
+    if ('reason' in script) return;
+    const run = this.#run(script, 0);
+    if ('reason' in run) throw brokenBase(`cannot run: ${run.reason}`);
+    rejectBroken(run);
   }
 
-  /** @throws SetupError as `rejectBrokenBase` does. */
-  experimentsFor(subject: Subject): Omit<Experiments, 'isKnown' | 'hasBaseItsKeys'> {
+  experimentsFor(symptom: Symptom): Omit<Experiments, 'isKnown' | 'hasBaseItsKeys'> {
     const { result, prepared } = this.#options.ran;
     const { situations } = prepared.scenario;
-    this.rejectBrokenBase();
-    const whole = this.#experimentOf(this.#sidesOf(null), subject);
+    const whole = this.#experimentOf(this.#sidesOf(null), symptom);
     // The boot and the audit are part of every run.
-    const situation = situations.find((name) => name === subject.situation) ?? situations[0];
+    const situation = situations.find((name) => name === symptom.situation) ?? situations[0];
     const hasOthers = situation !== undefined && situations.length > 1;
-    const alone = hasOthers ? this.#experimentOf(this.#sidesOf(situation), subject) : whole;
+    const alone = hasOthers ? this.#experimentOf(this.#sidesOf(situation), symptom) : whole;
     return {
-      first: { change: countIn(result, subject), base: whole.onBase(0) },
+      first: { change: countIn(result, symptom), base: whole.onBase(0) },
       alone,
       whole: hasOthers ? whole : undefined,
-      atOwnStep: () => this.#atOwnStep(subject, alone),
+      atOwnStep: () => this.#atOwnStep(symptom, alone),
     };
   }
 
@@ -79,13 +92,13 @@ export class BaseRuns {
     return [...this.#runsOfBase].some((run) => includesKey(keysOf(run), key));
   }
 
-  #experimentOf({ change, base }: Sides, subject: Subject): Experiment {
+  #experimentOf({ change, base }: Sides, symptom: Symptom): Experiment {
     return {
       onChange: (nth) => {
-        const observed = this.#observe(change(nth), subject);
+        const observed = this.#observe(change(nth), symptom);
         return typeof observed === 'number' ? observed : null;
       },
-      onBase: (nth) => this.#observeBase(base(nth), subject),
+      onBase: (nth) => this.#observeBase(base(nth), symptom),
     };
   }
 
@@ -106,9 +119,9 @@ export class BaseRuns {
   }
 
   /** One more query moves a bug from the second send of a server to its third. */
-  #atOwnStep(subject: Subject, alone: Experiment): Experiment | undefined {
-    const steps = this.#stepsLike(subject.situation).flatMap(([situation, variations]) => {
-      const onBase = (nth: number) => this.#observeBase(variations(nth), { ...subject, situation });
+  #atOwnStep(symptom: Symptom, alone: Experiment): Experiment | undefined {
+    const steps = this.#stepsLike(symptom.situation).flatMap(([situation, variations]) => {
+      const onBase = (nth: number) => this.#observeBase(variations(nth), { ...symptom, situation });
       const count = onBase(1);
       return count === null ? [] : { onBase, count };
     });
@@ -151,38 +164,38 @@ export class BaseRuns {
     }
   }
 
-  #observeBase(run: RunResult | Obstacle, subject: Subject): Observed {
+  #observeBase(run: RunResult | Obstacle, symptom: Symptom): Observed {
     if (!('reason' in run)) this.#runsOfBase.add(run);
-    const observed = this.#observe(run, subject);
+    const observed = this.#observe(run, symptom);
     if (typeof observed === 'number') return observed;
     this.lastObstacle = observed.reason;
     return null;
   }
 
   /** A run without the finding counts only if it has come as far as the original run. */
-  #observe(run: RunResult | Obstacle, subject: Subject): number | Obstacle {
+  #observe(run: RunResult | Obstacle, symptom: Symptom): number | Obstacle {
     if ('reason' in run) return run;
     const original = this.#options.ran.result;
     if (run.deliveries === 0 && original.deliveries > 0) return { reason: `it delivers nothing${causeOf(run)}` };
-    const count = countIn(run, subject);
+    const count = countIn(run, symptom);
     if (count > 0) return count;
-    const endsEarlier = isCutShort(run) && (run.limit !== null || !isCutShort(original));
-    if (endsEarlier || !hasReached(run, subject)) return { reason: `its run ends early${causeOf(run)}` };
-    const waitedFor = run.situations.find(({ name }) => name === subject.situation)?.waitedFor;
+    if (endsEarlier(run, original) || !hasReached(run, symptom)) return { reason: `its run ends early${causeOf(run)}` };
+    const waitedFor = run.situations.find(({ name }) => name === symptom.situation)?.waitedFor;
     return waitedFor ? { reason: `it waits in vain for ${waitedFor}` } : 0;
   }
 }
 
-/** The messages with this kind of finding in this situation. A finding without a message counts as one. */
-export function countIn({ findings }: RunResult, subject: Subject): number {
-  const alike = findings.filter(
-    (finding) => finding.situation === subject.situation && kindOfFinding(finding) === kindOfFinding(subject),
-  );
-  const messages = new Set(alike.flatMap(({ affectedMessageIds = [] }) => affectedMessageIds));
-  return alike.length === 0 ? 0 : Math.max(1, messages.size);
+/** Whether the run was cut short before the point at which the original ends. */
+function endsEarlier(run: RunResult, original: RunResult): boolean {
+  if (!isCutShort(run)) return false;
+  if (run.limit !== null || !isCutShort(original)) return true;
+  const last = run.situations.at(-1)?.name;
+  if (original.situations.slice(0, -1).some(({ name }) => name === last)) return true;
+  const hasSameSituations = run.situations.length === original.situations.length;
+  return hasSameSituations && run.counts.ledger.delivered < original.counts.ledger.delivered;
 }
 
-function hasReached({ situations, audit }: RunResult, { situation }: Subject): boolean {
+function hasReached({ situations, audit }: RunResult, { situation }: Symptom): boolean {
   if (situation === auditCrashName) return audit?.hasCrashedServers === true;
   return situation === null || situations.some(({ name }) => name === situation);
 }
@@ -194,11 +207,15 @@ function causeOf({ limit, findings }: RunResult): string {
 }
 
 /** A base that never works would excuse a change that is stuck, or loses messages. */
-function rejectBroken(run: RunResult | Obstacle): void {
-  if ('reason' in run || run.deliveries > 0 || run.findings.length === 0) return;
+function rejectBroken(run: RunResult): void {
+  if (run.deliveries > 0 || run.findings.length === 0) return;
   if (run.findings.every(({ faults }) => faults.length > 0)) return;
+  throw brokenBase(`delivers nothing, even without a fault${causeOf(run)}`);
+}
+
+function brokenBase(problem: string): SetupError {
   const remedy = 'Install and build the checkout that --base names, or search without that option';
-  throw new SetupError(`the base delivers nothing, even without a fault${causeOf(run)}. ${remedy}`, []);
+  return new SetupError(`the base ${problem}. ${remedy}`, []);
 }
 
 /** A part of a situation's name may be a program, or one of its copies. */

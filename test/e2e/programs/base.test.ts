@@ -67,10 +67,28 @@ describe('a change of programs', () => {
     expect(code).toBe(3);
   });
 
-  it('does not pass against a broken base, even without a finding', async () => {
-    const { code, err } = await gate(checkout({ bugs: '' }), checkout({ code: "throw new Error('not built');" }));
+  it.each([
+    ['without a finding', {}],
+    ['if the script does not fit it', { mobile: { run: './client.mjs', role: 'client', after: ['server'] } }],
+  ])('does not pass against a broken base, even %s', async (_, programs) => {
+    const { code, err } = await gate(
+      checkout({ bugs: '', programs }),
+      checkout({ code: "throw new Error('not built');" }),
+    );
     expect(err).toMatch(/the base delivers nothing.*not built/);
     expect(code).toBe(2);
+  });
+
+  it('is not blamed for a bug that the base halts too early to show', async () => {
+    const later = server.replace("if (has('repeats-for-c1'))", 'isDeadlocked ||= index === 7; if (index === 5)');
+    const keys = {
+      workload: { broadcasts: 8, senders: ['c1'], every: '1s' },
+      faults: [{ at: '1500ms', crash: 'server', restart: '100ms' }],
+    };
+    const sideWith = (bugs: string) => checkout({ code: later, bugs, keys });
+    const { code, out } = await gate(sideWith(''), sideWith('hangs-after-restart'));
+    expect(out).toMatch(/not compared: .*twice/);
+    expect(code).toBe(3);
   });
 
   it('gets no excuse from a base that never starts', async () => {

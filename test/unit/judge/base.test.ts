@@ -50,6 +50,11 @@ describe('a finding of the change', () => {
       'it affects far more messages',
       { first: { change: 20, base: 1 }, alone: experiment([20], [1]), isKnown },
     ],
+    [
+      'worse',
+      'it affects far more messages only beside other situations',
+      { first: { change: 12, base: 1 }, alone: experiment([1], [1]), whole: experiment([12], [1]) },
+    ],
     ['worse', 'it is far more frequent', { alone: experiment([1], [0, 1, 0]) }],
     ['worse', 'it is frequent, and very rare in the base', { alone: experiment([1, 1, 1, 1, 1, 1, 0], lateHit) }],
     ['maybe-new', 'neither side repeats it', { alone: never }],

@@ -1,0 +1,82 @@
+/**
+ * What a comparison looks for on both sides, and how much of it a run has. A symptom is coarser than a key, because
+ * timing can move one bug between keys, and a refactoring renames the function of an error.
+ */
+import { itemAt } from '../base/lists.ts';
+import type { MessageId } from '../contract/index.ts';
+import { worseFactor } from './base.ts';
+import { type Finding, kindOfFinding } from './verdict.ts';
+
+interface ComparedRun {
+  readonly findings: readonly Finding[];
+  readonly deliveries: number;
+}
+
+export interface Symptom {
+  readonly situation: string | null;
+  readonly kind: string;
+  /** For an exit: the names of its program on both sides, and its status. */
+  readonly exit: { readonly programs: readonly (string | undefined)[]; readonly status: unknown } | undefined;
+  /** For a system that has stopped working: the deliveries of its run. */
+  readonly haltsAfter: number | undefined;
+  /** In the run that has found it. */
+  readonly messageIds: ReadonlySet<MessageId>;
+}
+
+/** The findings of one run with the same id have one symptom. */
+export function symptomIdOf(finding: Finding): string {
+  const { situation, key } = finding;
+  const ofExit = isExit(finding) ? [key.program, key.status] : [];
+  return JSON.stringify([situation, kindOfFinding(finding), isHalt(finding), ...ofExit]);
+}
+
+/** `renames` leads from the change's name of a program to the base's. */
+export function symptomOf(group: readonly Finding[], run: ComparedRun, renames: ReadonlyMap<string, string>): Symptom {
+  const first = itemAt(group, 0);
+  const { program, status } = first.key;
+  const nameInBase = program && (renames.get(program) ?? program);
+  return {
+    situation: first.situation,
+    kind: kindOfFinding(first),
+    exit: isExit(first) ? { programs: [program, nameInBase], status } : undefined,
+    haltsAfter: isHalt(first) ? run.deliveries : undefined,
+    messageIds: new Set(group.flatMap(({ affectedMessageIds = [] }) => affectedMessageIds)),
+  };
+}
+
+/** The affected messages, or the exits. Any other finding counts as one. */
+export function countIn(run: ComparedRun, symptom: Symptom): number {
+  const alike = run.findings.filter((finding) => isAlike(finding, run, symptom));
+  if (symptom.exit !== undefined) return alike.reduce((sum, { exitCount = 1 }) => sum + exitCount, 0);
+  const messages = new Set(alike.flatMap((finding) => countedMessagesOf(finding, symptom)));
+  const hasOther = alike.some(({ affectedMessageIds }) => affectedMessageIds === undefined);
+  return Math.max(messages.size, Number(hasOther));
+}
+
+function isAlike(finding: Finding, run: ComparedRun, { situation, kind, exit, haltsAfter }: Symptom): boolean {
+  if (finding.situation !== situation || kindOfFinding(finding) !== kind) return false;
+  if (exit !== undefined) return exit.programs.includes(finding.key.program) && exit.status === finding.key.status;
+  // Neither a delayed message nor a much later halt excuses a halt.
+  return haltsAfter === undefined || (isHalt(finding) && run.deliveries <= worseFactor * haltsAfter);
+}
+
+/**
+ * A certain consequence counts only for the messages of the symptom:
+ *
+ * 1. The base loses m1, and so c2 misses it.
+ * 2. One change stores m1, but c2 still misses it. That is no new bug.
+ * 3. With another change, c2 also misses m2. The loss of m1 does not excuse that.
+ */
+function countedMessagesOf({ affectedMessageIds = [], causedBy }: Finding, { messageIds }: Symptom) {
+  return causedBy?.isCertain ? affectedMessageIds.filter((id) => messageIds.has(id)) : affectedMessageIds;
+}
+
+function isExit({ check }: Finding): boolean {
+  return check === 'threw';
+}
+
+const checksOfOneMessage = ['overdue', 'unresolved'];
+
+function isHalt({ kind, key }: Finding): boolean {
+  return kind === 'stuck' && !checksOfOneMessage.includes(key.check);
+}
