@@ -94,7 +94,7 @@ function describeOutcome(replay: Replay): string {
   const range = divergence === undefined ? '' : ` ${describeRange(divergence)}`;
   if (verdict === 'held') return isRegression ? 'still fixed' : describeFix(replay);
   if (variations?.sameFinding !== undefined) return 'not fixed: the recorded run holds, but a variation fails';
-  if (variations?.newFinding !== undefined) return 'the recorded finding is gone, but a variation has a new one';
+  if (variations?.newFinding !== undefined) return 'the recorded finding is gone, but a variation has another one';
   if (verdict === 'unknown' && !hasDiverged(replay)) return '';
   if (variations !== undefined) return 'not fixed: another finding has become more frequent';
   if (isRegression) return replay.hasRecordedFinding ? 'fails again' : 'fails with another finding';
@@ -178,7 +178,7 @@ function weakLines({ variations, failure, verdict }: Replay): string[] {
 function knownLines({ isKnown, verdict }: Replay): string[] {
   if (!isKnown) return [];
   if (verdict === 'held') return ['its entry in `known` can go once a whole search calls it stale'];
-  return ['the recorded finding is known, so it fails no search; a replay still reports it'];
+  return ['the recorded finding is known, so it fails no search without --base; a replay still reports it'];
 }
 
 function nextStepLines(replay: Replay, file: string): string[] {

@@ -1,4 +1,5 @@
 /** The judge's answer as text. */
+
 import {
   type Finding,
   type Judgement,
@@ -7,6 +8,7 @@ import {
   type OpenQuestion,
   type Verdict,
 } from '../judge/index.ts';
+import { resultInWords } from './base.ts';
 import { kindInWords } from './finding.ts';
 import type { Colors } from './format.ts';
 
@@ -44,8 +46,9 @@ const waiverWords = { expect: 'expected', known: 'known', base: 'existing', reco
 
 /** `not delivered`, or with a waiver `known: not delivered`. */
 export function findingLabel(finding: Finding): string {
-  const { waiver } = finding;
+  const { waiver, comparison } = finding;
   const name = kindInWords(nameOfKind(kindOfFinding(finding)));
+  if (comparison !== undefined) return `${resultInWords(comparison)}: ${name}`;
   return waiver === null ? name : `${waiverWords[waiver.by]}: ${name}`;
 }
 

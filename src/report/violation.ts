@@ -9,6 +9,7 @@ import type { Counterexample, Failure, NodeCounts } from '../failures/failure.ts
 import { type Finding, findingsToReport } from '../judge/index.ts';
 import { type CopiesBeforeLoss, type FailureReport, leadsWithStuck } from '../run/index.ts';
 import { backlogLines } from './backlogs.ts';
+import { resultInWords } from './base.ts';
 import { type CommandCall, commandLine } from './command.ts';
 import { countsLines, findingHeadline, findingTitle, guaranteesText } from './finding.ts';
 import { type Colors, formatCount, formatTimestamp, pluralize } from './format.ts';
@@ -209,7 +210,8 @@ function otherFindingLines(run: FailureReport): string[] {
   return [...byKey.values()].slice(1).map((findings) => {
     const first = itemAt(findings, 0);
     const others = findings.length === 1 ? '' : ` (and in ${pluralize(findings.length - 1, 'more situation')})`;
-    return `${findingTitle(first)}: ${first.description}${others}`;
+    const result = first.comparison === undefined ? '' : `${resultInWords(first.comparison)}: `;
+    return `${result}${findingTitle(first)}: ${first.description}${others}`;
   });
 }
 

@@ -25,6 +25,13 @@ export function firstRunReporter(onLine: (text: string) => void): (milestone: Mi
   };
 }
 
+/** For a run whose findings may get a waiver from outside its scenario. */
+export function withoutFindings(report: (milestone: Milestone) => void): (milestone: Milestone) => void {
+  return (milestone) => {
+    if (milestone.kind !== 'finding') report(milestone);
+  };
+}
+
 export function findingMilestone(description: string): Milestone {
   return { kind: 'finding', text: `violated: ${description}` };
 }

@@ -357,7 +357,8 @@ export class SeedLoop {
     const { purpose } = found;
     if (smaller === undefined || hasOtherCause(smaller.failure.violation, purpose.needs))
       return { ...found, keysAlone };
-    return { ...smaller, failure: withFaults(smaller.failure, purpose.needs), purpose, keysAlone };
+    const report = hasBase ? { ...smaller.report, findings: smaller.report.findings.slice(0, 1) } : smaller.report;
+    return { ...smaller, report, failure: withFaults(smaller.failure, purpose.needs), purpose, keysAlone };
   }
 
   async #selfCheck(worker: number, ran: RunRecord, deadline: Deadline): Promise<void> {

@@ -198,7 +198,7 @@ function preparationOf(client: string | undefined, folder: string): string | und
 function writeTemplates(files: readonly Template[], { colors, print }: Terminal): void {
   const existing = files.filter(({ path }) => exists(path));
   if (existing.length > 0) {
-    const remedy = 'delete it, or repeat the command with the name of a new folder at its end';
+    const remedy = 'delete it; or, for a new scenario, repeat the command with the name of a new folder at its end';
     throw new InputError(
       existing.map(({ path }) =>
         usageError(path, 'this file exists already, and init does not overwrite files', remedy),

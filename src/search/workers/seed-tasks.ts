@@ -29,7 +29,7 @@ import { checkDeterminism } from '../../harness/self-check.ts';
 import { type Finding, isUnwaived } from '../../judge/index.ts';
 import { resultsOfAllowedExits } from '../../run/allowed-exits.ts';
 import { failureReportOf, type Progress, type RunResult, type SelfCheck, type Stuck } from '../../run/index.ts';
-import { findingMilestone, firstRunReporter } from '../../run/milestones.ts';
+import { findingMilestone, firstRunReporter, withoutFindings } from '../../run/milestones.ts';
 import type { ScenarioError } from '../../scenario/index.ts';
 import { scheduleOfSeed } from '../../simulator/random/index.ts';
 import { askBase } from '../base/ask-base.ts';
@@ -176,7 +176,7 @@ function run(task: RunTask, testCase: LoadedTestCase, hooks: RunHooks): SeedRepl
   const ran = withHeadlines(
     executePrepared(testCase.prepared, schedule, {
       ...hooks,
-      onMilestone,
+      onMilestone: onMilestone && (testCase.base ? withoutFindings(onMilestone) : onMilestone),
       keepsTrace: buildsTimeline || measuresProfile,
       keepGoing: keepsGoingForBase(testCase),
       defersControls: true,

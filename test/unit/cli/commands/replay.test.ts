@@ -238,7 +238,7 @@ describe('tutti replay', () => {
       schedule,
     } as Failure);
     expect(code).toBe(4);
-    expect(printed).toMatch(/a variation has a new one .*✗ lost /s);
+    expect(printed).toMatch(/a variation has another one .*✗ lost /s);
   });
 
   it('counts no variation that lacks a fault of the recorded run', async () => {
