@@ -49,10 +49,16 @@ export interface Experiments {
   isKnown(): boolean;
   /** Whether the runs of the base so far have the keys of the finding, in any situation. */
   hasBaseItsKeys(): boolean;
+  /** Another finding of the run fails the build, so this one gets only the cheap variations of its own situation. */
+  readonly failsAnyway: boolean;
 }
 
 export function failsBuild({ result }: BaseComparison): boolean {
   return result === 'new' || result === 'worse' || result === 'maybe-new';
+}
+
+export function failsClearly({ result }: BaseComparison): boolean {
+  return result === 'new' || result === 'worse';
 }
 
 /** Whether the first runs differ so much that variations must decide. */
@@ -69,7 +75,7 @@ export function compareWithBase(experiments: Experiments): BaseComparison {
   if (deciding.isClearlyWorse) return { ...counts, result: 'new' };
   if (experiments.isKnown()) return { ...counts, result: 'rare' };
   if (counts.base.runs === 0) return { ...counts, result: 'unknown' };
-  if (!experiments.hasBaseItsKeys()) return { ...counts, result: 'maybe-new' };
+  if (experiments.failsAnyway || !experiments.hasBaseItsKeys()) return { ...counts, result: 'maybe-new' };
   deciding.completeChange();
   const all = comparisonOf('rare', first, series);
   return all.change.hits <= maxRareHits ? all : { ...all, result: 'maybe-new' };
@@ -85,7 +91,7 @@ function vary(experiments: Experiments): { readonly series: readonly Series[]; r
   const atOwnStep = experiments.atOwnStep();
   const ofStep = atOwnStep && new Series(atOwnStep);
   const nearest = ofStep?.isConclusive ? ofStep : alone;
-  if (nearest.isClearlyWorse || excuses(nearest)) return decidedBy(nearest);
+  if (nearest.isClearlyWorse || excuses(nearest) || experiments.failsAnyway) return decidedBy(nearest);
   const whole = experiments.whole && new Series(experiments.whole);
   if (whole?.isConclusive) return decidedBy(whole);
   if (nearest.hasBaseHit) return decidedBy(nearest);

@@ -6,7 +6,14 @@ import { itemAt } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import { type FindingKey, includesKey } from '../../contract/finding-key.ts';
 import { unlessAborted } from '../../harness/deadline.ts';
-import { compareWithBase, comparisonOf, failsBuild, needsVariations, notCompared } from '../../judge/base.ts';
+import {
+  compareWithBase,
+  comparisonOf,
+  failsBuild,
+  failsClearly,
+  needsVariations,
+  notCompared,
+} from '../../judge/base.ts';
 import type { BaseComparison } from '../../judge/comparison.ts';
 import { type Finding, type OpenQuestion, waive, withQuestions } from '../../judge/index.ts';
 import { knownWaiver } from '../../judge/known.ts';
@@ -37,27 +44,38 @@ export function askBase(options: AskOptions): RunResult {
   let hasAborted = false;
   if (options.provesBase || groups.length > 0) unlessAborted(() => runs.rejectBrokenBase());
 
-  const compare = (group: readonly Finding[]) => {
+  const compare = (group: readonly Finding[], failsAnyway: boolean) => {
     const experiments = runs.experimentsFor(symptomOfGroup(group));
     // The entries of these keys fail the build already, so variations would change nothing.
     const isDecided = group.every(({ key }) => includesKey(failingKeys, key));
     if (isDecided && needsVariations(experiments.first)) return 'skipped';
     return compareWithBase({
       ...experiments,
+      failsAnyway,
       isKnown: () => group.every(isKnown),
       hasBaseItsKeys: () => group.every(({ key }) => runs.hasBaseShown(key)),
     });
   };
 
+  // One new bug often causes many later findings, which only variations of the whole run would repeat.
+  const failsCheaply = (group: readonly Finding[]) => {
+    const answer = compare(group, true);
+    return answer !== 'skipped' && failsClearly(answer);
+  };
+  let hasFailed = unlessAborted(() => groups.some(failsCheaply)) ?? false;
+
   for (const group of groups) {
     const first = itemAt(group, 0);
-    const answer: ReturnType<typeof compare> | undefined = hasAborted ? undefined : unlessAborted(() => compare(group));
+    const answer: ReturnType<typeof compare> | undefined = hasAborted
+      ? undefined
+      : unlessAborted(() => compare(group, hasFailed));
     if (answer === 'skipped') continue;
     hasAborted = answer === undefined;
     const comparison =
       answer ?? comparisonOf('unknown', { change: countIn(result, symptomOfGroup(group)), base: null });
     for (const finding of group) comparisons.set(finding, comparison);
-    if (comparison.result === 'new' || comparison.result === 'worse') failingKeys.push(...group.map(({ key }) => key));
+    hasFailed ||= failsBuild(comparison);
+    if (failsClearly(comparison)) failingKeys.push(...group.map(({ key }) => key));
     if (comparison.result === 'unknown') questions.push(notCompared(first, hasAborted ? aborted : runs.lastObstacle));
   }
   return withQuestions(withComparisons(result, comparisons), questions);

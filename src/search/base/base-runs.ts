@@ -71,7 +71,7 @@ export class BaseRuns {
     rejectBroken(run);
   }
 
-  experimentsFor(symptom: Symptom): Omit<Experiments, 'isKnown' | 'hasBaseItsKeys'> {
+  experimentsFor(symptom: Symptom): Pick<Experiments, 'first' | 'alone' | 'whole' | 'atOwnStep'> {
     const { result, prepared } = this.#options.ran;
     const { situations } = prepared.scenario;
     const whole = this.#experimentOf(this.#sidesOf(null), symptom);

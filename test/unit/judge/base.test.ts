@@ -17,7 +17,7 @@ function experiment(change: readonly Observed[], base: readonly Observed[]): Exp
 const unneeded: Experiment = { onChange: () => expect.unreachable(), onBase: () => expect.unreachable() };
 
 function compare(given: Partial<Experiments>) {
-  const defaults = { first: { change: 1, base: 0 }, alone: unneeded, whole: undefined };
+  const defaults = { first: { change: 1, base: 0 }, alone: unneeded, whole: undefined, failsAnyway: false };
   return compareWithBase({
     ...defaults,
     atOwnStep: () => undefined,
@@ -57,6 +57,11 @@ describe('a finding of the change', () => {
     ],
     ['worse', 'it is far more frequent', { alone: experiment([1], [0, 1, 0]) }],
     ['worse', 'it is frequent, and very rare in the base', { alone: experiment([1, 1, 1, 1, 1, 1, 0], lateHit) }],
+    [
+      'maybe-new',
+      'it is unclear alone, and its run fails anyway',
+      { alone: never, whole: unneeded, failsAnyway: true },
+    ],
     ['maybe-new', 'neither side repeats it', { alone: never }],
     ['rare', 'neither side repeats it, and it is known', { alone: never, isKnown }],
     [
