@@ -97,7 +97,7 @@ export function resultTable(table: PlanTable, out: string): ResultTable {
       { label: 'crashed', lines: crashLines(runs) },
       { label: 'checked', lines: checkedLines(runs) },
       { label: 'waits', lines: [...slowestLines(runs), ...slowestWithoutFaults(situations)] },
-      { label: 'tried', lines: triedLines(runs) },
+      { label: 'tried', lines: triedLines(runs.filter(({ verdict }) => verdict === 'held')) },
       { label: 'reduced', lines: table.omissions },
     ],
     advice: adviceOf(table).slice(0, maxAdvice),
