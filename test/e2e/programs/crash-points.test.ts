@@ -32,7 +32,8 @@ const files = {
     }, 2000);`,
 };
 
-function testGuest(main: object, seeds: readonly number[]): void {
+/** A preemption ends a step early, and where it falls depends on the machine's binaries. */
+function testGuest(main: object, ifPreempted: readonly string[] = []): void {
   const runWith = (fault: object, seed = 1) => {
     const programs = { sink: { run: './sink.cjs' }, main: { ...main, after: ['sink'] } };
     const faults = [{ ...fault, from: '1s', restart: '100ms' }];
@@ -41,8 +42,10 @@ function testGuest(main: object, seeds: readonly number[]): void {
   };
 
   // The seed decides whether the kernel holds the segments until the step has ended.
-  it.each(seeds)('comes before the next write, with seed %i', (seed) => {
-    expect(runWith({ after: { sent: 'data' }, crash: 'it' }, seed).lines).toEqual(['between', 'got ab']);
+  it('comes before the next write', () => {
+    const outputs = [1, 2, 3].map((seed) => runWith({ after: { sent: 'data' }, crash: 'it' }, seed).lines.join());
+    expect(outputs).toContain('between,got ab');
+    for (const output of outputs) expect(['between,got ab', ...ifPreempted]).toContain(output);
   });
 
   it('comes before a disk call, also in a replay', () => {
@@ -55,6 +58,6 @@ function testGuest(main: object, seeds: readonly number[]): void {
   });
 }
 
-describe('a crash under run', () => testGuest({ run: './main.cjs' }, [1, 2, 3]));
+describe('a crash under run', () => testGuest({ run: './main.cjs' }));
 
-describeLinux('a crash under exec', ['node'], () => testGuest({ exec: 'node main.cjs' }, [1]));
+describeLinux('a crash under exec', ['node'], () => testGuest({ exec: 'node main.cjs' }, ['got ab']));
