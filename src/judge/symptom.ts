@@ -3,6 +3,7 @@
  * timing can move one bug between keys, and a refactoring renames the function of an error.
  */
 import { itemAt } from '../base/lists.ts';
+import type { FindingKey } from '../contract/finding-key.ts';
 import type { MessageId } from '../contract/index.ts';
 import { worseFactor } from './base.ts';
 import { type Finding, kindOfFinding } from './verdict.ts';
@@ -15,8 +16,10 @@ interface ComparedRun {
 export interface Symptom {
   readonly situation: string | null;
   readonly kind: string;
-  /** For an exit: the names of its program on both sides, and its status. */
-  readonly exit: { readonly programs: readonly (string | undefined)[]; readonly status: unknown } | undefined;
+  /** For the failure of a program, such as an exit or a crash loop: its names on both sides. Else empty. */
+  readonly programs: readonly string[];
+  /** Of an exit. */
+  readonly status: FindingKey['status'];
   /** For a system that has stopped working: the deliveries of its run. */
   readonly haltsAfter: number | undefined;
   /** In the run that has found it. */
@@ -26,19 +29,18 @@ export interface Symptom {
 /** The findings of one run with the same id have one symptom. */
 export function symptomIdOf(finding: Finding): string {
   const { situation, key } = finding;
-  const ofExit = isExit(finding) ? [key.program, key.status] : [];
-  return JSON.stringify([situation, kindOfFinding(finding), isHalt(finding), ...ofExit]);
+  return JSON.stringify([situation, kindOfFinding(finding), isHalt(finding), key.program, key.status]);
 }
 
 /** `renames` leads from the change's name of a program to the base's. */
 export function symptomOf(group: readonly Finding[], run: ComparedRun, renames: ReadonlyMap<string, string>): Symptom {
   const first = itemAt(group, 0);
   const { program, status } = first.key;
-  const nameInBase = program && (renames.get(program) ?? program);
   return {
     situation: first.situation,
     kind: kindOfFinding(first),
-    exit: isExit(first) ? { programs: [program, nameInBase], status } : undefined,
+    programs: program === undefined ? [] : [program, renames.get(program) ?? program],
+    status,
     haltsAfter: isHalt(first) ? run.deliveries : undefined,
     messageIds: new Set(group.flatMap(({ affectedMessageIds = [] }) => affectedMessageIds)),
   };
@@ -47,15 +49,17 @@ export function symptomOf(group: readonly Finding[], run: ComparedRun, renames: 
 /** The affected messages, or the exits. Any other finding counts as one. */
 export function countIn(run: ComparedRun, symptom: Symptom): number {
   const alike = run.findings.filter((finding) => isAlike(finding, run, symptom));
-  if (symptom.exit !== undefined) return alike.reduce((sum, { exitCount = 1 }) => sum + exitCount, 0);
+  if (symptom.kind === 'contract/threw') return alike.reduce((sum, { exitCount = 1 }) => sum + exitCount, 0);
   const messages = new Set(alike.flatMap((finding) => countedMessagesOf(finding, symptom)));
   const hasOther = alike.some(({ affectedMessageIds }) => affectedMessageIds === undefined);
   return Math.max(messages.size, Number(hasOther));
 }
 
-function isAlike(finding: Finding, run: ComparedRun, { situation, kind, exit, haltsAfter }: Symptom): boolean {
+function isAlike(finding: Finding, run: ComparedRun, symptom: Symptom): boolean {
+  const { situation, kind, programs, status, haltsAfter } = symptom;
   if (finding.situation !== situation || kindOfFinding(finding) !== kind) return false;
-  if (exit !== undefined) return exit.programs.includes(finding.key.program) && exit.status === finding.key.status;
+  const isSameFailure = programs.some((name) => name === finding.key.program) && status === finding.key.status;
+  if (programs.length > 0 && !isSameFailure) return false;
   // Neither a delayed message nor a much later halt excuses a halt.
   return haltsAfter === undefined || (isHalt(finding) && run.deliveries <= worseFactor * haltsAfter);
 }
@@ -69,10 +73,6 @@ function isAlike(finding: Finding, run: ComparedRun, { situation, kind, exit, ha
  */
 function countedMessagesOf({ affectedMessageIds = [], causedBy }: Finding, { messageIds }: Symptom) {
   return causedBy?.isCertain ? affectedMessageIds.filter((id) => messageIds.has(id)) : affectedMessageIds;
-}
-
-function isExit({ check }: Finding): boolean {
-  return check === 'threw';
 }
 
 const checksOfOneMessage = ['overdue', 'unresolved'];

@@ -38,3 +38,9 @@ it('counts the misses of a lost message only for that message', () => {
   expect(countInBase(miss('m2'), [ofLoss])).toBe(0);
   expect(countInBase(miss('m2'), [miss('m1')])).toBe(1);
 });
+
+it('does not match the crash loop of a server with a stuck client', () => {
+  const loop = (program: string) => finding({ check: 'crash-loop', program, status: 1 }, { kind: 'stuck' });
+  expect(countInBase(loop('api'), [finding({ check: 'stuck' }, { kind: 'stuck' })])).toBe(0);
+  expect(countInBase(loop('api'), [loop('web')])).toBe(1);
+});
