@@ -43,7 +43,7 @@ export const regressionExpectation: { readonly expect: Expectation; readonly see
 
 /**
  * The files of the regressions of a scenario. If the scenario of a regression has been renamed, every scenario of that
- * folder runs it, so that it is never skipped. A file that cannot be read is listed too, and gives its error later.
+ * folder lists it, so that it is never skipped. A file that cannot be read is listed too, and gives its error later.
  *
  * @throws FileError
  */

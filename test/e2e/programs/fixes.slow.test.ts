@@ -95,12 +95,13 @@ it('a regression is kept with one command, and runs with the current programs wh
   renameSync(join(checkout, 'other.yaml'), join(checkout, 'tutti.yaml'));
   expect(await explore('tutti.yaml')).toMatchObject({ code: 1, out: expect.stringContaining('replay regressions/') });
 
-  // A regression without its scenario runs with any other, and never takes one from a folder above.
+  // A regression without its scenario is an error, and never takes one from a folder above.
   renameSync(join(checkout, 'tutti.yaml'), join(checkout, 'renamed.yaml'));
   writeFileSync(join(checkout, '..', 'tutti.yaml'), programs('on'));
-  expect((await explore('renamed.yaml')).out).toContain(' 9 runs ');
+  expect(await explore('renamed.yaml')).toMatchObject({ code: 2, err: expect.stringContaining('`scenarioFile`') });
+  renameSync(join(checkout, 'renamed.yaml'), join(checkout, 'tutti.yaml'));
   writeFileSync(join(checkout, 'regressions', 'empty.json'), '');
-  expect((await explore('renamed.yaml')).code).toBe(2);
+  expect((await explore('tutti.yaml')).code).toBe(2);
 });
 
 it('a failure is replayed with its own project, also from a folder that has files of the same names', async () => {
