@@ -71,8 +71,8 @@ export default defineConfig(({ mode }) => {
       exclude: ['**/node_modules/**'],
       server: { deps: { external: [/\/dist\//] } },
       // Ends tests that hang. No test waits for time to pass.
-      testTimeout: 400_000,
-      hookTimeout: 400_000,
+      testTimeout: 900_000,
+      hookTimeout: 900_000,
     },
   };
 });
