@@ -36,6 +36,8 @@ const stackFrame = /^\s+at |^\t|^created by |^(panic|\S+\.\S+)\(.*\)$/;
 const goroutineHeader = /^goroutine \d+ .*:$/;
 /** With these lines, Go, Java and Node say that an error ends the process. */
 const fatalNotice = /^(panic: |fatal error: |Exception in thread "main" |Node\.js v\d)/;
+/** A traceback of Python begins at the frame that has caught the error. That of an uncaught one begins at the top. */
+const topOfPython = /, in (<module>|_run_module_as_main)$/;
 
 /** Stands for lines that are left out. */
 const omission = '…';
@@ -63,7 +65,8 @@ export class LastWords {
   /** Of a traceback whose error is still to come. */
   #pendingFrame: StackFrame | undefined;
   #previousText = '';
-  #isInTraceback = false;
+  /** The traceback of Python that is being printed. */
+  #traceback: 'caught' | 'uncaught' | undefined;
 
   add(output: string, atUs: number): void {
     for (const line of output.split('\n')) {
@@ -109,11 +112,13 @@ export class LastWords {
     if (atUs - this.#latestUs > maxPauseUs) this.#firstOfBurst = line;
     this.#latestUs = atUs;
     const isIndented = /^\s/.test(text);
-    const endsTraceback = this.#isInTraceback && !isIndented;
+    const endsTraceback = this.#traceback !== undefined && !isIndented;
+    const role = this.#traceback === 'uncaught' ? 'fatal' : 'latest';
     const errorAt = endsTraceback ? 0 : text.search(errorStart);
-    if (!isIndented) this.#isInTraceback = text.endsWith(pythonTraceback);
+    if (!isIndented) this.#traceback = text.endsWith(pythonTraceback) ? 'caught' : undefined;
+    else if (this.#previousText === pythonTraceback && topOfPython.test(text)) this.#traceback = 'uncaught';
     if (errorAt >= 0)
-      this.#error = { text: text.slice(errorAt), lines: [line], frame: this.#pendingFrame, role: 'latest' };
+      this.#error = { text: text.slice(errorAt), lines: [line], frame: this.#pendingFrame, role };
     else if (this.#error && this.#error.lines.length <= maxLinesAfterError) this.#error.lines.push(line);
     if (errorAt >= 0) this.#pendingFrame = undefined;
     this.#addFrame(text);

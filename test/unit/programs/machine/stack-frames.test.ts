@@ -59,7 +59,8 @@ it.each([
 
 it.each([
   ['Node has only logged it', node, false],
-  ['Python has only logged it', python, false],
+  ['Python has only logged it', python.replace('<module>', 'handle'), false],
+  ['Python has ended with it', python, true],
   ['Node has ended with it', `${node}\n\nNode.js v22.1.0`, true],
   ['Go has ended with it', go, true],
 ])('a stack that other output follows explains an exit only if it was fatal: %s', (_, output, isCause) => {
