@@ -33,6 +33,28 @@ export interface Finding extends Violation {
   readonly waiver: Waiver | null;
   /** Only in a search with a base. The findings of one symptom share it. */
   readonly comparison?: BaseComparison;
+  /** Added after the judge, for people. It affects no key, no waiver and no verdict. */
+  readonly explanation?: Explanation;
+}
+
+/** What the trace shows about a finding. `description` says what the user saw. */
+export interface Explanation {
+  /** One sentence, without a full stop: `server1 read c1-3 from bus, and did not send it to c2`. */
+  readonly text: string;
+  /** The message that the sentence and the timeline follow. */
+  readonly messageId?: string | undefined;
+  /** Undefined if the trace does not show it, as with encrypted traffic. */
+  readonly difference?: FirstDifference | undefined;
+}
+
+/** The step at which a message leaves the path of a healthy one. It names no message and no copy, so runs can share it. */
+export interface FirstDifference {
+  /** Such as `not-sent`, `not-read` or `not-delivered`. `src/explain/README.md` has the list. */
+  readonly step: string;
+  /** The program of that step. For a protocol, the role of the node. */
+  readonly program: string;
+  /** A line that the program printed there, without numbers and ids. */
+  readonly output?: string | undefined;
 }
 
 export const questionKinds = [
