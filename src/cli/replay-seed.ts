@@ -11,7 +11,7 @@ import { type ExitCode, exitCodeOf } from '../judge/exit-codes.ts';
 import { judgementOf, judgeRun } from '../judge/index.ts';
 import { commandLine } from '../report/index.ts';
 import { seedReplayText } from '../report/seed-replay-text.ts';
-import { firstKeyOf, type RunResult, runWithDetails, traceOf } from '../run/index.ts';
+import { firstKeyOf, type RunResult, runWithDetails, traceOf, withStates } from '../run/index.ts';
 import { inspectIfAsked, type inspectOptions } from './inspect.ts';
 import { listEvents, stepsJson } from './list-events.ts';
 import { type OpenedRun, openRun, type RunChoice } from './open-run.ts';
@@ -57,7 +57,7 @@ function execute({ options }: OpenedRun, request: ReplayRequest): RunResult {
   const { result, details } = withTrace(request, options, (tracer) =>
     withHeadlines(runWithDetails(options, { tracer, keepsTrace: true })),
   );
-  const trace = traceOf(details);
+  const trace = traceOf(result.findings.length > 0 ? withStates(options, details) : details);
   const timeline = result.findings.length > 0 ? timelineOf(trace, result) : timelineOfFaults(trace);
   return { ...result, ...judgeRun(result, { kind: 'held' }), timeline };
 }

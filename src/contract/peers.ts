@@ -24,6 +24,8 @@ export interface Peer<Packet extends AnyPacket> {
   /** The application asks for this message to be delivered at all peers, this one included. */
   broadcast(message: Message): void;
   receive(from: NodeId, packet: Packet): void;
+  /** The variables that reports show, such as `{ clock, pending }`. The rules of `Process.state` apply. */
+  state?(): unknown;
 }
 
 /** A protocol whose nodes all run the same code. `topology.clients` is their number, and their names are c1, c2, … */
@@ -86,7 +88,13 @@ function bootNode<Packet extends AnyPacket>(
     const roomHost = onlyRoom === undefined ? hostForRoom(host, room.name) : host;
     peersByRoom.set(room.name, startPeer(roomHost, room, settings, start));
   }
+  const hasState = [...peersByRoom.values()].some((peer) => 'state' in peer);
+  const state = () =>
+    onlyRoom === undefined
+      ? new Map(Array.from(peersByRoom, ([room, peer]) => [room, peer.state?.()]))
+      : peersByRoom.get(onlyRoom)?.state?.();
   return {
+    ...(hasState && { state }),
     receive: (from, packet: Packet & { readonly room?: RoomId }) =>
       peersByRoom.get(onlyRoom ?? packet.room)?.receive(from, packet),
     perform(operation) {
@@ -118,6 +126,7 @@ function startPeer<Packet extends AnyPacket>(
     },
   });
   return {
+    ...(typeof peer.state === 'function' && { state: () => peer.state?.() }),
     receive: (from, packet) => peer.receive(from, packet),
     broadcast(message) {
       unconfirmed.add(message.id);

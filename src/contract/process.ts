@@ -28,6 +28,13 @@ export interface Process<Packet extends AnyPacket> {
    * operation. A real server then exits, and the simulator restarts the process when all faults have ended.
    */
   failure?(): string | undefined;
+  /**
+   * The variables that explain this process, such as `{ role, term, log }`. Only reports see them: tutti repeats the run
+   * of a report, and calls this after the boot and after each handler. It must change nothing, and cannot use the host.
+   *
+   * Return plain data, maps and sets; tutti copies them. A `Message` shows as its id, and a long list as its last items.
+   */
+  state?(): unknown;
 }
 
 /**

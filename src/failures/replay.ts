@@ -36,6 +36,7 @@ import {
   type TimelineStep,
   traceOf,
   withEachKeyFirst,
+  withStates,
 } from '../run/index.ts';
 import type { RunOptions } from '../run/options.ts';
 import type { KnownFinding } from '../scenario/index.ts';
@@ -153,7 +154,8 @@ export function replay(
   const judged = asRecordedRun({ result, details, controls }, failure, prepared);
   const { key } = failure.violation;
   const reordered = withUnwaivedFirst(judged, key);
-  const trace = traceOf(details);
+  const shown = reordered.findings.length > 0 ? withStates(options, details) : details;
+  const trace = traceOf(shown);
   const { sets } = prepared;
   const [violation] = reordered.findings;
   const checkpoints = compressCheckpoints(details.checkpoints);
@@ -181,7 +183,7 @@ export function replay(
     isKnown: isKnown(prepared.scenario.known, key, result, controls),
     variations: undefined,
     failure,
-    result: { ...reordered, ...causesIn(details, options, reordered) },
+    result: { ...reordered, ...causesIn(shown, options, reordered) },
     otherFindings: withEachKeyFirst(reordered)
       .slice(1)
       .map((other) => ({ ...other, timeline: timelineOf(trace, other) })),

@@ -22,6 +22,7 @@ import {
   type SetupError,
   type TimelineStep,
   type Trace,
+  withStates,
 } from '../run/index.ts';
 import type { FindingPlace } from '../run/result.ts';
 import type { ComposeReader } from '../scenario/compose/merge.ts';
@@ -358,7 +359,7 @@ export interface ExecutedRun extends FinishedRun {
   readonly result: RunResult;
   /** Makes control runs on demand, with the same `onProgress`. */
   readonly controls: ControlRuns;
-  /** The timeline of the first finding in `result`, or in a reordered copy. Without a trace, repeats the run once. */
+  /** The timeline of the first finding in `result`, or in a reordered copy. May repeat the run for its trace. */
   timelineOf(result: RunResult): readonly TimelineStep[];
   /** Only for the first run of a plan, which must keep its trace. */
   profile(): Profile;
@@ -395,7 +396,7 @@ export function executePrepared(given: PreparedScenario, schedule: Schedule, ext
     rejectBrokenOpen(prepared.system, details, (script) => controlOptionsOf(prepared, script));
   const wallMs = performance.now() - startedMs;
   const controls = controlsOf(options, finished, extra.onControlRun);
-  let { trace } = details;
+  let trace: Trace | undefined;
   return {
     ...finished,
     prepared,
@@ -410,7 +411,7 @@ export function executePrepared(given: PreparedScenario, schedule: Schedule, ext
     profile: () => completeProfile(details, options),
     timelineOf(failed) {
       if (firstKeyOf(failed) === undefined) return [];
-      trace ??= traceOfRepetition(options, result);
+      trace ??= withStates(options, details).trace ?? traceOfRepetition(options, result);
       return trace === undefined ? [] : timelineOf(trace, failed);
     },
   };

@@ -50,6 +50,8 @@ export interface RunDetails extends Pick<RunResult, 'digest' | 'events' | 'virtu
   readonly isAgreementUntested: boolean;
   readonly systemCallCount: number;
   readonly longestTimerUs: number;
+  /** Whether any process had a `state()`. */
+  readonly hasStates: boolean;
   /** Undefined unless the system or `keepsTrace` asks for it. */
   readonly trace: Trace | undefined;
   /** In the order of their ids. Undefined without `keepsTrace`. */
@@ -161,6 +163,7 @@ export function detailsOf(execution: Execution, { keepsTrace }: ExecutionOptions
     isAgreementUntested: lacksSecondReceiver(execution),
     systemCallCount: diagnosis.systemCallCount(),
     longestTimerUs: simulator.longestTimerUs,
+    hasStates: simulator.nodeControl.hasStates,
     trace: execution.trace,
     nodes: keepsTrace ? simulator.nodes.flatMap((node) => (node ? describeNode(node, simulator) : [])) : undefined,
     decisions: recorded && { recorded, determined, schedule: materializeExecution(execution) },

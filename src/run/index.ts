@@ -12,6 +12,7 @@ export {
 } from './details.ts';
 export type { SelfCheck } from './non-determinism.ts';
 export type { LiveRun, Progress, RunOptions } from './options.ts';
+export { withStates } from './process-states.ts';
 export {
   auditCrashName,
   type Backlog,

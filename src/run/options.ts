@@ -48,6 +48,8 @@ export interface ExecutionOptions {
   readonly tracer?: Tracer | undefined;
   /** Keeps the trace even if the system's runs do not (`RunCost.keepsTrace`), and a record of each node. */
   readonly keepsTrace?: boolean | undefined;
+  /** Adds each `state()` to the kept trace. Only for `withStates`, because a faulty `state()` does change events. */
+  readonly recordsStates?: boolean;
   /** Nobody reads the trace of a control run, and that of its original is still in memory. */
   readonly isControlRun?: boolean;
   /** The checkpoints that the digest keeps. */

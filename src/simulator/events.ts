@@ -78,6 +78,8 @@ export const eventKinds = byName({
   observe: duringEvent('observe'),
   /** Output that the digest ignores, unlike the observation `printed`. */
   output: duringEvent('output'),
+  /** A new value of a process's `state()`. Only the trace of `withStates` has these. */
+  state: duringEvent('state'),
   socket: duringEvent('socket'),
   /** No fault: a healthy machine preempts threads too. */
   preemption: duringEvent('preemption'),

@@ -33,6 +33,7 @@ import { ObservationValidator } from './nodes/observations.ts';
 import type { PageControl } from './nodes/page.ts';
 import { usersReachedBy } from './nodes/shared-network.ts';
 import type { SimNodeSpec } from './nodes/spec.ts';
+import { StateRecorder } from './nodes/state-recorder.ts';
 import { Timers } from './nodes/timers.ts';
 import type { Decision, Decisions } from './random/index.ts';
 import { watchBuiltins } from './sandbox/builtins.ts';
@@ -76,13 +77,13 @@ export class Simulator {
     installNondeterminismGuard();
     // A fresh buffer for byte arrays, so that their offsets do not depend on earlier runs.
     newArena();
-    const { layout, decisions, codec, limits } = options;
+    const { layout, decisions, codec, limits, stateTracer } = options;
     const histories =
       options.hashesStates === true ? new ProcessHistories(layout.length, options.checkpoints) : undefined;
     const digest = histories ?? new RunDigest(options.checkpoints);
     const queue = new EventQueue(decisions, options.order === 'random');
     const log = new EventLog(queue, { observer: options.observer, tracer: options.tracer, digest });
-    const runner = new HandlerRunner(queue, log);
+    const runner = new HandlerRunner(queue, log, stateTracer && new StateRecorder(queue, log, stateTracer));
     const timers = new Timers(queue, log);
     const completions = new DiskCompletions(queue, log);
     const { durableChangeListener, onDiskDamage } = options;
@@ -399,6 +400,8 @@ export interface SimulatorOptions {
   readonly durableChangeListener?: DiskContext['durableChangeListener'];
   readonly onDiskDamage?: DiskContext['onDamage'];
   readonly tracer?: Tracer | undefined;
+  /** Gets the `state` entries. Without it, no `state()` is called. */
+  readonly stateTracer?: Tracer | undefined;
   /** Called between batches of events. Must not change the run. */
   readonly betweenEventBatches?: (() => void) | undefined;
   /** The events after which the digest is saved, to find where two runs diverge. */

@@ -126,7 +126,7 @@ describe.skipIf(chromiumPath === undefined)('in a browser (skipped if Chromium i
     await pane('Story').press('End');
     expect(await page.locator('.sequence .exact.violation').count()).toBe(1);
     await page.keyboard.type('/LOSES POWER\n');
-    expect(await page.textContent('mark')).toBe('loses power');
+    expect(await page.textContent('.event mark')).toBe('loses power');
     expect(await page.textContent('output')).toBe('1 of 1');
     for (const key of ['Tab', 'ArrowDown']) await page.keyboard.press(key);
     expect(await event()).not.toContain('loses power');
@@ -177,6 +177,7 @@ describe.skipIf(chromiumPath === undefined)('in a browser (skipped if Chromium i
     const literal = JSON.stringify(`${hostile}\u0001`);
     const protocol = protocolTemplate
       .replace("kind: 'say', position", `kind: ${literal}, position`)
+      .replace('unconfirmed: mine', `[${literal}]: ${literal}`)
       .replace('heads.set(room, position);', `throw new Error(${literal});`);
     writeFileSync(join(folder, 'hostile.ts'), protocol);
     await tutti(folder, ['run', './hostile.ts', '--seed', hostile, '--html', 'hostile.html', '--svg', 'hostile.svg']);
@@ -184,6 +185,7 @@ describe.skipIf(chromiumPath === undefined)('in a browser (skipped if Chromium i
     expect(await page.textContent('.summary')).toContain(hostile);
     await pane('Diagram').locator('.sent').first().click();
     expect(await event()).toContain('<img src=x onerror=alert(1)>');
+    expect(await page.textContent('.states')).toContain(hostile);
     expect(await page.locator('img').count()).toBe(0);
     const svg = (await open('hostile.svg')).page;
     expect(await svg.evaluate('document.querySelectorAll("img, parsererror").length')).toBe(0);

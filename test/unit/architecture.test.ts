@@ -44,6 +44,9 @@ const exemptions: readonly Exemption[] = [
     'sums over the properties of a packet, which gives the same in any order',
   ),
   exempt('src/simulator/digest/seal.ts', 'Object.keys', 'sums over the properties of a packet, as above'),
+  ...['simulator/nodes/state-snapshot', 'explain/trace/state-changes'].map((name) =>
+    exempt(`src/${name}.ts`, 'Object.entries', 'shows a state in the order in which its author wrote it'),
+  ),
   exempt('src/simulator/network/transport.ts', 'for…in', 'sums the sizes of properties, as above'),
   exempt('src/run/counters/packet-counter.ts', 'Object.values', 'looks for bytes in a packet, in any order'),
   exempt('src/programs/node/thread/process.ts', 'prints or exits: process.exitCode', 'is the process of a program'),

@@ -57,6 +57,7 @@ function client(host: Host<Packet>): Process<Packet> {
       host.observe.delivered(room, position, message);
       if (mine.delete(message.id)) host.observe.outcome(room, message.id, 'accepted');
     },
+    state: () => ({ unconfirmed: mine }), // only reports see this
   };
 }
 const server = (clients: number) => (host: Host<Packet>): Process<Packet> => {
@@ -67,6 +68,7 @@ const server = (clients: number) => (host: Host<Packet>): Process<Packet> => {
       heads.set(room, position);
       for (let nth = 1; nth <= clients; nth++) host.send(1 + nth, { kind: 'said', room, message, position });
     },
+    state: () => ({ heads }),
   };
 };
 const echoRoom: Protocol<Packet> = {

@@ -14,6 +14,7 @@ import type {
   TabAction,
   TraceEntry,
 } from '../../simulator/index.ts';
+import { describeStateChanges, stateChanges } from './state-changes.ts';
 import { summaryOf } from './traffic/summary.ts';
 
 const tabPhrases: Readonly<Record<TabAction, string>> = {
@@ -24,6 +25,13 @@ const tabPhrases: Readonly<Record<TabAction, string>> = {
   show: 'returns to its tab',
   quit: 'quits its browser',
   launch: 'starts its browser again',
+};
+
+const linkPhrases = {
+  cut: 'links are cut',
+  'link-restored': 'a link fault ends',
+  clog: 'links are clogged',
+  grey: 'links are slow and lossy',
 };
 
 /** Describes one trace entry, without its time. `other` is the node at the other end of a packet. */
@@ -64,6 +72,8 @@ export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
       return `${node} ${firstLine(`ends with ${entry.detail}`)}${entry.frame === undefined ? '' : ` (${entry.frame})`}`;
     case 'output':
       return `${entry.name === undefined ? node : `${entry.name} on ${node}`} prints: ${firstLine(entry.detail)}`;
+    case 'state':
+      return `${node}: ${describeStateChanges(stateChanges(undefined, entry.detail))}`;
     case 'preemption':
       return `${node}: ${printable(entry.detail)}`;
     case 'signal':
@@ -88,17 +98,14 @@ export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
     case 'clock':
       return describeClockChange(entry.detail, node);
     case 'cut':
-      return `links are cut: ${describeLinks(entry.detail, nameOf)}`;
+    case 'clog':
+    case 'grey':
     case 'link-restored':
-      return `a link fault ends: ${describeLinks(entry.detail, nameOf)}`;
+      return `${linkPhrases[entry.what]}: ${describeLinks(entry.detail, nameOf)}`;
     case 'reset':
       return `the network resets ${node}'s end of a connection to ${nameOf(entry.detail.peer)}`;
     case 'disk-fault':
       return describeDiskFault(entry, node);
-    case 'clog':
-      return `links are clogged: ${describeLinks(entry.detail, nameOf)}`;
-    case 'grey':
-      return `links are slow and lossy: ${describeLinks(entry.detail, nameOf)}`;
     case 'heal':
       return 'everything is healed, except retired nodes';
     case 'violation':

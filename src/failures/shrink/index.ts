@@ -13,7 +13,7 @@ import {
   withLeadingKey,
   withShortTimeLimit,
 } from '../../harness/prepare.ts';
-import { endsAtRealLimit, failureReportOf } from '../../run/index.ts';
+import { endsAtRealLimit, failureReportOf, withStates } from '../../run/index.ts';
 import { isCodeChanged } from '../changes.ts';
 import {
   type CounterexampleElement,
@@ -65,7 +65,8 @@ export function shrinkAndExplain(
   const shrunk = shrinkRun(given, failure, settings);
   if (shrunk === undefined) return undefined;
   const { prepared, schedule, result, details } = withHeadlines(shrunk.run);
-  const causes = causesIn(details, runOptionsOf(prepared, schedule), result);
+  const options = runOptionsOf(prepared, schedule);
+  const causes = causesIn(withStates(options, details), options, result);
   return { failure: shrunk.failure, report: failureReportOf({ ...result, ...causes }) };
 }
 

@@ -4,7 +4,7 @@
  */
 import { messageIdOf, messageOf } from '../../contract/bytes/index.ts';
 import type { Host, NodeId, Operation, Process, RoomId } from '../../contract/index.ts';
-import type { Change, Changes, Cursor, Fetch, Packet } from './packets.ts';
+import { type Change, type Changes, type Cursor, type Fetch, idOfChange, type Packet } from './packets.ts';
 
 const heartbeatUs = 200_000;
 const retryUs = 300_000;
@@ -39,6 +39,14 @@ export class Client implements Process<Packet> {
     this.#server = server;
     this.#nonce = `${host.id}.${Math.floor(host.random('nonce') * 2 ** 32)}`;
     this.#connect();
+  }
+
+  state() {
+    return {
+      connected: this.#serverBootId !== undefined,
+      unconfirmed: this.#changes.map(idOfChange),
+      cursors: new Map(Array.from(this.#cursors, ([room, { cursor }]) => [room, cursor])),
+    };
   }
 
   perform(operation: Operation): void {

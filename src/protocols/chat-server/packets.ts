@@ -1,4 +1,5 @@
 /** The packets between clients and the server, and their binary format. */
+
 import {
   byteString,
   framed,
@@ -21,6 +22,10 @@ const change = variants({
   leave: { room: text, request: text },
 });
 export type Change = ValueOf<typeof change>;
+
+export function idOfChange(change: Change): string {
+  return change.kind === 'message' ? messageIdOf(change.bytes) : change.request;
+}
 
 /** A client that joined `room` after position `since` has every message up to `cursor`. */
 const cursor = record({ room: text, since: u53, cursor: u53 });

@@ -6,7 +6,7 @@
 import { messageOf } from '../../contract/bytes/index.ts';
 import type { Host, NodeId, Process, RoomId } from '../../contract/index.ts';
 import { encodeBatch, type LogEntry, logFile, readBatches } from './log.ts';
-import type { Change, Cursor, Packet } from './packets.ts';
+import { type Change, type Cursor, idOfChange, type Packet } from './packets.ts';
 
 /** The most messages in one packet. */
 const packetMessages = 50;
@@ -85,6 +85,15 @@ export class Server implements Process<Packet> {
         this.#sendMissing(from, packet.cursors);
         break;
     }
+  }
+
+  state() {
+    return {
+      recovered: this.#isRecovered,
+      saving: this.#isSaving,
+      waiting: this.#waiting.flatMap(({ request }) => request.changes.map(idOfChange)),
+      heads: new Map(Array.from(this.#rooms, ([room, { messages }]) => [room, messages.length])),
+    };
   }
 
   /** Saves all queued requests in one write. One write at a time, so that the file has no holes. */

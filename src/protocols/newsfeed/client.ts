@@ -55,6 +55,8 @@ export function client(gateway: NodeId, initialRooms: readonly RoomId[]): Boot<P
         feed.add(message.id);
         host.observe.delivered(room, 0, message);
       },
+
+      state: () => ({ online, follows, shown }),
     };
   };
 }

@@ -31,6 +31,7 @@ export function gateway(
           else followers.get(packet.room)?.delete(from);
         }
       },
+      state: () => ({ followers }),
     };
   };
 }

@@ -489,5 +489,10 @@ function hostWith(host: Host<Packet>, parts: Partial<Host<Packet>>): Host<Packet
 }
 
 function withReceive(inner: Process<Packet>, receive: Process<Packet>['receive']): Process<Packet> {
-  return { receive, perform: (operation) => inner.perform?.(operation), failure: () => inner.failure?.() };
+  return {
+    receive,
+    perform: (operation) => inner.perform?.(operation),
+    failure: () => inner.failure?.(),
+    state: () => inner.state?.(),
+  };
 }

@@ -15,12 +15,18 @@ export default defineProtocol<Packet>({
   model: { links: 'reliable', failures: 'none' },
   guarantees: { order: 'none', persisted: false },
 
-  peer: (host) => ({
-    broadcast(message) {
-      for (const peer of host.peers) host.send(peer, { kind: 'data', message });
-    },
-    receive(_from, { message }) {
-      host.deliver(message);
-    },
-  }),
+  peer(host) {
+    let deliveredCount = 0;
+
+    return {
+      broadcast(message) {
+        for (const peer of host.peers) host.send(peer, { kind: 'data', message });
+      },
+      receive(_from, { message }) {
+        deliveredCount++;
+        host.deliver(message);
+      },
+      state: () => ({ deliveredCount }),
+    };
+  },
 });

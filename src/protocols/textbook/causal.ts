@@ -56,6 +56,7 @@ export default defineProtocol<Packet>({
     return {
       broadcast: (message) => onData({ kind: 'data', message, rank: ownRank, past: clock }),
       receive: (_from, packet) => onData(packet),
+      state: () => ({ clock, pending: Array.from(pending, ({ message }) => message) }),
     };
   },
 });

@@ -30,6 +30,7 @@ export default defineProtocol<Packet>({
     return {
       broadcast: deliverAndRelay,
       receive: (_from, { message }) => deliverAndRelay(message),
+      state: () => ({ delivered }),
     };
   },
 });

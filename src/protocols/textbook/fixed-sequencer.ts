@@ -44,6 +44,7 @@ export default defineProtocol<Packet>({
         if (packet.kind === 'request') onRequest(packet.message);
         else onOrdered(packet.message, packet.sequence);
       },
+      state: () => ({ ...(host.id === sequencer && { nextToAssign }), nextToDeliver, pending }),
     };
   },
 });

@@ -75,6 +75,12 @@ export default defineProtocol<Packet>({
         else if (packet.kind === 'propose') onPropose(from, packet.id, packet.timestamp);
         else onFinal(packet.id, packet.timestamp);
       },
+      state: () => ({
+        clock,
+        pending: new Map(
+          Array.from(pending, ([id, { timestamp, isFinal }]) => [id, `${isFinal ? 'final' : 'proposed'} ${timestamp}`]),
+        ),
+      }),
     };
   },
 });

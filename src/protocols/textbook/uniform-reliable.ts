@@ -41,6 +41,7 @@ export default defineProtocol<Packet>({
         delivered.add(message.id);
         host.deliver(message);
       },
+      state: () => ({ delivered, acks }),
     };
   },
 });

@@ -137,6 +137,13 @@ class Replica implements Process<Packet> {
     }
   }
 
+  state() {
+    const log: Message[] = [];
+    for (const { posts } of this.#log) for (const { message } of posts) log.push(message);
+    const status = this.#isPrimary ? 'primary' : this.#status.name;
+    return { status, view: this.#view, log, op: this.#log.length, commit: this.#commit };
+  }
+
   get #primary(): NodeId {
     return primaryOf(this.#view, this.#config);
   }
@@ -469,6 +476,11 @@ class Client implements Process<Packet> {
     this.#session = drawNonce(host);
     for (const [room, members] of config.members) if (members.includes(host.id)) this.#cursors.set(room, 0);
     this.#poll(0);
+  }
+
+  state() {
+    const posts = [...(this.#outstanding?.posts ?? []), ...this.#waiting];
+    return { view: this.#view, unconfirmed: posts.map(({ message }) => message), cursors: this.#cursors };
   }
 
   perform(operation: Operation): void {

@@ -10,6 +10,8 @@ export interface DiagramData {
   /** The rows that `replay --logs` prints, and the violation. */
   readonly log: readonly number[];
   readonly spans: readonly Span[];
+  /** By node, in the order of events. Empty for a node without `state()`. */
+  readonly states: readonly (readonly NodeState[])[];
   /** Sentences about the events and nodes that are left out. */
   readonly omitted: readonly string[];
 }
@@ -43,6 +45,19 @@ export interface Row {
 export interface StoryLine {
   readonly row: number;
   readonly text: string;
+}
+
+/** Holds from the end of `event` until the node's next state. `change` and `isChanged` compare with the previous one. */
+export type NodeState = { readonly event: number } & (
+  | { readonly kind: 'up'; readonly fields: readonly StateField[]; readonly change: string }
+  | { readonly kind: 'down' }
+  | { readonly kind: 'omitted' }
+);
+
+interface StateField {
+  readonly path: string;
+  readonly text: string;
+  readonly isChanged: boolean;
 }
 
 /** A fault with a duration. */

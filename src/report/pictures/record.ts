@@ -18,6 +18,7 @@ import {
   type Trace,
   traceOf,
   withEachKeyFirst,
+  withStates,
 } from '../../run/index.ts';
 import { eventKinds, isObservation, type TraceEntry } from '../../simulator/index.ts';
 import { formatCount, pluralize } from '../format.ts';
@@ -25,12 +26,13 @@ import { type DiagramData, levels, type Row, type Span } from './diagram-data.ts
 import { payloadOf } from './payloads.ts';
 import { type Draft, Narrator } from './rows.ts';
 import { spansOf } from './spans.ts';
+import { statesOf } from './states.ts';
 
 export interface DiagramLimits {
   /** An event has two or three rows. The logs get as many again. */
   readonly rows: number;
   readonly nodes: number;
-  /** Of all payloads together. */
+  /** Of all payloads together. The states of the nodes get a quarter as much again. */
   readonly payloadLength: number;
 }
 
@@ -44,7 +46,8 @@ export function recordDiagram(
   limits: DiagramLimits,
   key?: FindingKey,
 ): { readonly diagram: DiagramData; readonly result: RunResult; readonly hasPages: boolean } {
-  const { result: whole, details } = withHeadlines(runWithDetails(options, { keepsTrace: true }));
+  const { result: whole, details: judged } = withHeadlines(runWithDetails(options, { keepsTrace: true }));
+  const details = withStates(options, judged);
   const trace = traceOf(details);
   const found = withEachKeyFirst(whole).find((each) => isSameKey(firstKeyOf(each), key)) ?? whole;
   const causes = found.findings.length > 0 ? causesIn(details, options, found) : undefined;
@@ -119,6 +122,8 @@ function diagramOf({ trace, result, nodes, log }: RecordedRun, limits: DiagramLi
   const isInLog = ({ index, draft }: Placed) =>
     ['output', 'violation'].includes(draft.kind) || logged.has(entries[index]);
   const numbered = renumber(placed, spans, columns, limits);
+  const storyEvents = timeline.map(({ event }) => event);
+  const states = statesOf(entries, columns, storyEvents, limits.payloadLength / 4);
 
   const hiddenCount = trace.nodes.length - 1 - nodes.length;
   const firstEvent = entries[events.at(-limits.rows) ?? 0]?.event ?? 0;
@@ -133,6 +138,7 @@ function diagramOf({ trace, result, nodes, log }: RecordedRun, limits: DiagramLi
     ...numbered,
     nodes: columns.map(given.nameOf),
     log: placed.flatMap((each, row) => (isInLog(each) ? row : [])),
+    states,
     omitted,
   };
 }

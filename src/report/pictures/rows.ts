@@ -53,9 +53,10 @@ export class Narrator {
     return this.#read.get(index)?.index;
   }
 
-  /** A TCP segment has a row only where it arrives, or is lost. */
+  /** A TCP segment has a row only where it arrives, or is lost. States have a pane of their own. */
   hasRow(index: number): boolean {
-    return itemAt(this.#given.entries, index).what !== 'send' || this.#sent.has(index);
+    const { what } = itemAt(this.#given.entries, index);
+    return what === 'send' ? this.#sent.has(index) : what !== 'state';
   }
 
   rowOf(index: number): Draft {

@@ -48,7 +48,7 @@ h2 { font-size: 17px; margin: 24px 0 8px; }
 h3 { font-size: 16px; margin: 0; }
 p, pre, dd { margin: 0; }
 a { color: var(--packet); }
-pre, code, .terminal, .rows, .time-bar { font: ${font}; line-height: 1.4; }
+pre, code, .terminal, .rows, .nodes, .time-bar { font: ${font}; line-height: 1.4; }
 pre, code, .terminal, .summary, .label { white-space: pre-wrap; }
 code { background: ${tint('rule', 30)}; padding: 1px 4px; border-radius: 3px; }
 summary, button, .row, .track { cursor: pointer; }
@@ -94,6 +94,10 @@ ${kindStyle.join('\n')}
 .controls input { flex: 1; min-width: 120px; }
 .rows, .event pre { position: relative; flex: 1; overflow: hidden auto; outline-offset: -2px; }
 .event pre { padding: 6px 8px; }
+.nodes { flex: 1; display: grid; grid-template-columns: repeat(auto-fit, minmax(170px, 1fr)); overflow: hidden auto; }
+.nodes > div { padding: 4px 8px; box-shadow: 1px 1px var(--rule); }
+.nodes mark { background: ${tint('packet', 22)}; color: inherit; font-weight: bold; }
+.nodes .change { color: var(--packet); }
 .row { display: flex; background: var(--paper); }
 .row:hover { background: ${tint('rule', 20)}; }
 .row[aria-selected=true] { box-shadow: inset 0 -1px var(--packet); }
@@ -127,7 +131,8 @@ ${kindStyle.join('\n')}
 .scale { display: flex; justify-content: space-between; }
 @media (min-width: 1000px) {
   .viewer { height: calc(100vh - 96px); min-height: 560px; grid-template: auto minmax(0, 5fr) minmax(0, 2fr) auto / minmax(0, 2fr) minmax(0, 3fr); }
-  .time-bar, .viewer > small { grid-column: 1 / 3; }
+  .viewer:has(.states) { min-height: 680px; grid-template-rows: auto minmax(0, 4fr) minmax(0, 2fr) minmax(0, 1.5fr) auto; }
+  .time-bar, .states, .viewer > small { grid-column: 1 / 3; }
   .pane { max-height: none; }
 }
 `;

@@ -30,6 +30,8 @@ const meets: Readonly<Record<StartCondition, (node: SimNode) => boolean | undefi
  * restarts programs. Pauses and slowdowns end with the process. A call that would change nothing is ignored.
  */
 export class NodeControl {
+  /** Whether a process with a `state()` has booted. */
+  hasStates = false;
   readonly #nodes: SimNodes;
   readonly #participants: readonly SimNode[];
   readonly #serviceQueues: ServiceQueues;
@@ -159,6 +161,7 @@ export class NodeControl {
     node.awaitsRecoveryReport = node.incarnation > 1 && this.#services.validator.isAllowed(node.id, 'recoveryEnded');
     this.#runner.run(node, 'boot', '', () => {
       node.process = spec.boot(host);
+      this.hasStates ||= typeof node.process?.state === 'function';
       if (typeof node.process?.receive === 'function') return;
       guard.contractViolations.push({
         check: 'misused',

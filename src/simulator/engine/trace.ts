@@ -34,6 +34,7 @@ export type Happening =
   | Unnamed<'operation', Operation>
   | Observation
   | Output
+  | Unnamed<'state', unknown>
   | DiskCompleted
   | SocketCall
   | Unnamed<'data-loss', LostData>

@@ -14,6 +14,7 @@ import { CrashPoints, type DueFault } from './crash-points.ts';
 import { type Machine, OutOfResources } from './machine.ts';
 import { isSlowed, type SimNode, slowdowns } from './node.ts';
 import type { RunQueue } from './run-queue.ts';
+import type { StateRecorder } from './state-recorder.ts';
 
 export class HandlerRunner {
   /** The host of the process whose handler runs; undefined between events. */
@@ -21,14 +22,16 @@ export class HandlerRunner {
   readonly crashPoints: CrashPoints;
   readonly #queue: EventQueue;
   readonly #log: EventLog;
+  readonly #states: StateRecorder | undefined;
   #node: SimNode | undefined;
   #handled: AnyPacket | string = '';
   #name = '';
 
-  constructor(queue: EventQueue, log: EventLog) {
+  constructor(queue: EventQueue, log: EventLog, states?: StateRecorder) {
     this.crashPoints = new CrashPoints(queue, log);
     this.#queue = queue;
     this.#log = log;
+    this.#states = states;
   }
 
   /** As `run`, without a closure: the hot path. */
@@ -74,6 +77,7 @@ export class HandlerRunner {
     this.runningHost = undefined;
     const crash = this.crashPoints.hasDueFault ? this.crashPoints.endHandler(node) : undefined;
     if (returned !== undefined || guard.contractViolations.length > 0) this.#checkReturned(node, returned);
+    this.#states?.record(node);
     return crash;
   }
 

@@ -86,6 +86,14 @@ export class Client implements Process<Packet>, ConnectionOwner {
     return this.#failure;
   }
 
+  state() {
+    return {
+      connected: this.#connection.isUp,
+      unconfirmed: [...(this.#outboxes?.values() ?? [])].flatMap((outbox) => outbox.pendingIds),
+      cursors: this.#rooms.deliveredPositions(),
+    };
+  }
+
   cursors(): readonly Cursor[] {
     return this.#rooms.cursors();
   }

@@ -5,6 +5,7 @@
  * messages of that time. Confirmations carry a digest of the requests, because another process may have used the same
  * numbers.
  */
+import { messageIdOf } from '../../../contract/bytes/index.ts';
 import type { Host, Outcome, RoomId } from '../../../contract/index.ts';
 import type { Request } from '../state/entry.ts';
 import { nextDigest } from '../state/room.ts';
@@ -54,6 +55,12 @@ export class Outbox {
 
   get length(): number {
     return this.#pending.length;
+  }
+
+  get pendingIds(): readonly string[] {
+    return this.#pending.map(({ request }) =>
+      request.kind === 'message' ? messageIdOf(request.bytes) : request.request,
+    );
   }
 
   /** Whether the leader last rejected requests because it is overloaded. */

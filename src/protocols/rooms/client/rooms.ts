@@ -89,6 +89,10 @@ export class ClientRooms {
     return [...this.#rooms.values()].map((room) => this.#reportedCursor(room));
   }
 
+  deliveredPositions(): ReadonlyMap<RoomId, number> {
+    return new Map(Array.from(this.#rooms, ([room, { delivered }]) => [room, delivered]));
+  }
+
   /** A position that the room has reached. */
   lastKnownPosition(room: RoomId): number {
     return this.#rooms.get(room)?.head ?? 0;

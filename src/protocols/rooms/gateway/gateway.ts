@@ -47,6 +47,13 @@ export class Gateway implements Process<Packet> {
     });
   }
 
+  state() {
+    return {
+      ...Object.fromEntries(this.#shards.map((shard, index) => [`s${index + 1}`, shard.state()])),
+      rooms: new Map(Array.from(this.#rooms, ([name, room]) => [name, room.state()])),
+    };
+  }
+
   perform(operation: Operation): void {
     if (operation.kind !== 'command') return;
     const { name, arguments: args } = operation;

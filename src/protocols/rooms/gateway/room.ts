@@ -64,6 +64,10 @@ export class GatewayRoom {
     this.#options = options;
   }
 
+  state() {
+    return { head: this.#head, members: this.#subscribers.size };
+  }
+
   /** Whether no member is connected here. */
   get isIdle(): boolean {
     return this.#subscribers.size === 0;

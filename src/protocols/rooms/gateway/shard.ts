@@ -59,6 +59,11 @@ export class GatewayShard {
     this.#tick();
   }
 
+  state() {
+    const leader = `r${this.#options.replicas.indexOf(this.#leader) + 1}`;
+    return { leader, term: this.#term, index: this.#recentEffects.through };
+  }
+
   /** Sends to the leader. If the next effects come from a new leader, the packet is resent to that leader. */
   send(packet: Packet): void {
     const { cache: maxKept } = this.#options.settings;

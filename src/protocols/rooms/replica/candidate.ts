@@ -8,6 +8,7 @@ import { isForLeader, type Packet } from '../wire/packets.ts';
 import type { ReplicaState, Role } from './replica-state.ts';
 
 export class Candidate implements Role {
+  readonly name = 'candidate';
   readonly #replica: ReplicaState;
   readonly #onElected: () => void;
   readonly leader = 0;

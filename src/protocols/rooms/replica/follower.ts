@@ -7,6 +7,7 @@ import { isForLeader, type Packet, type PacketOf } from '../wire/packets.ts';
 import type { ReplicaState, Role } from './replica-state.ts';
 
 export class Follower implements Role {
+  readonly name = 'follower';
   readonly #replica: ReplicaState;
   readonly #onElectionTimeout: () => void;
   readonly #reads: FollowerReads;

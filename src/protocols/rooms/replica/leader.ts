@@ -24,6 +24,7 @@ const maxStuckTimeouts = 10;
 const maxBatchesInFlight = 2;
 
 export class Leader implements Role {
+  readonly name = 'leader';
   readonly #replica: ReplicaState;
   readonly #onDeposed: () => void;
   readonly #term: number;

@@ -38,6 +38,7 @@ export interface ReplicaOptions {
 
 /** Follower, candidate or leader, for one term. */
 export interface Role {
+  readonly name: 'follower' | 'candidate' | 'leader';
   receive(from: NodeId, packet: Packet): void;
   /** This replica, or a leader heard within the shortest election timeout; otherwise 0. */
   readonly leader: NodeId;

@@ -4,8 +4,10 @@
  * is restarted. As a vote or a leader, node 0 means nobody.
  */
 import { defined } from '../../../base/assert.ts';
+import { messageIdOf } from '../../../contract/bytes/index.ts';
 import type { Host, NodeId, Operation, Process } from '../../../contract/index.ts';
 import { replicasNumbered } from '../state/configuration.ts';
+import { messageOfEntry } from '../state/entry.ts';
 import type { TermAndVote } from '../state/rules.ts';
 import { recover } from '../storage/recovery.ts';
 import type { Packet, PacketOf, RaftPacket } from '../wire/packets.ts';
@@ -33,6 +35,7 @@ export function bootReplica(host: Host<Packet>, options: ReplicaOptions): Proces
   });
   return {
     receive: (from, packet) => replica?.receive(from, packet),
+    state: () => replica?.state() ?? { role: isStopped ? 'stopped' : 'recovering' },
     failure: () =>
       isStopped ? 'its vote or log is damaged beyond repair; let a spare replace this replica' : undefined,
     perform: (operation) => {
@@ -88,6 +91,16 @@ class Replica {
 
   perform(operation: Operation): void {
     if (operation.kind === 'command') this.#operator.perform(operation);
+  }
+
+  /** Committed entries may be only on disk, so their ids are left out. */
+  state() {
+    const { hardState, log, commitIndex } = this.#replica;
+    const uncommitted = log.cachedEntries(commitIndex, log.last)?.map(({ body }) => {
+      const message = messageOfEntry(body);
+      return message === undefined ? body.kind : messageIdOf(message.bytes);
+    });
+    return { role: this.#role.name, term: hardState.term, commit: commitIndex, durable: log.durable, uncommitted };
   }
 
   stop(): void {

@@ -6,6 +6,7 @@ import { useMemo, useState } from 'preact/hooks';
 import type { DiagramData } from '../diagram-data.ts';
 import { Filters, Search } from './controls.tsx';
 import { EventDetails } from './event-details.tsx';
+import { NodeStates } from './node-states.tsx';
 import { RowList } from './row-list.tsx';
 import { type Filter, indicesOf, isInDiagram, logOf, type Moment } from './selection.ts';
 import { Sequence } from './sequence.tsx';
@@ -47,6 +48,7 @@ export function Viewer({ diagram }: { readonly diagram: DiagramData }) {
         </div>
         <Sequence shown={shown} {...moment} />
       </section>
+      <NodeStates nodes={nodes} states={diagram.states} event={diagram.rows[selected]?.event ?? 0} />
       <EventDetails query={query} {...moment} />
       <section class="pane logs">
         <h3>Logs and faults</h3>

@@ -1,0 +1,23 @@
+/**
+ * Adds the `state()` of each process to a trace. A `state()` is the user's code, and may change its process or never
+ * return. So a judged run never calls it. A repetition does, and counts only if it has the same digest.
+ */
+import { placeholder, type TraceEntry } from '../simulator/index.ts';
+import type { RunDetails } from './details.ts';
+import type { RunOptions } from './options.ts';
+import { runUnjudged } from './run.ts';
+
+const notShown = placeholder('not shown: the run differs when state() is called. It must return, and change nothing');
+
+/** For a run that people will read. Costs one more execution, unless no process has a `state()`. */
+export function withStates(options: RunOptions, details: RunDetails): RunDetails {
+  const { hasStates, keepGoing, digest, end, trace } = details;
+  if (!hasStates) return details;
+  const repeated = runUnjudged({ ...options, keepGoing }, { keepsTrace: true, recordsStates: true });
+  if (repeated.digest === digest && repeated.end === end) return { ...details, trace: repeated.trace };
+  return { ...details, trace: trace && { ...trace, entries: trace.entries.flatMap(withNoticeAfterBoot) } };
+}
+
+function withNoticeAfterBoot(entry: TraceEntry): readonly TraceEntry[] {
+  return entry.what === 'boot' ? [entry, { ...entry, what: 'state', detail: notShown }] : [entry];
+}
