@@ -14,11 +14,20 @@ import {
 import type { Subject } from './subjects.ts';
 import type { System } from './system.ts';
 
-/** During a condition, or before an event, one sender sends this load. */
+interface Load {
+  /** The messages from each program of clients. */
+  readonly count: number;
+  readonly sizeBytes?: number;
+  /** The shortest length of a condition, which also lasts until the load is confirmed. Default: an ordinary outage. */
+  readonly lengthUs?: number;
+  readonly endsRun: boolean;
+}
+
+/** The load comes during a condition, or before an event. */
 function defineLoad<Name extends string>(
   record: Pick<Moment<Name>, 'name' | 'witness'>,
   applies: (strike: Strike, system: System) => boolean,
-  loadOf: (context: Context) => { readonly count: number; readonly sizeBytes?: number; readonly endsRun: boolean },
+  loadOf: (context: Context) => Load,
 ): Moment<Name> {
   return defineMoment({
     ...record,
@@ -26,14 +35,17 @@ function defineLoad<Name extends string>(
     variants: (strike, system) => onceIf(applies(strike, system)),
     write(context, strike) {
       const { script, parameters, system } = context;
-      const { outageUs, shortUs, failoverUs, longUs } = parameters;
-      const { endsRun, ...load } = loadOf(context);
-      const peers = peersOf(strike, system.oneSender);
+      const { outageUs, shortUs, failoverUs } = parameters;
+      const { endsRun, lengthUs = outageUs, ...load } = loadOf(context);
+      const isLarge = load.sizeBytes !== undefined;
+      const oneOfEach = peersOf(strike, system.oneSender);
+      // Buffers must fill before a timeout ends the connection, and a rate limit applies to each sender.
+      const peers = isLarge ? peersOf(strike, system.senders) : oneOfEach;
       if (endsRun) script.endRun();
       script.talk(peers);
-      const isLarge = load.sizeBytes !== undefined;
-      const spacing = isLarge && { everyUs: Math.min(longUs / 3, 3_000_000) / load.count };
-      const series = { ...load, ...spacing, isLoad: true as const };
+      const count = Math.ceil((load.count * oneOfEach.length) / peers.length);
+      const spacing = isLarge && { everyUs: Math.min(lengthUs / 2, 3_000_000) / count };
+      const series = { ...load, count, ...spacing, isLoad: true as const };
       if (strike.cause.role === 'event') {
         script.talk(peers, series);
         script.wait(outageUs);
@@ -51,7 +63,7 @@ function defineLoad<Name extends string>(
         script.wait(outageUs);
         script.nextPhase();
       };
-      script.keep(() => begin(context, strike, isLarge ? longUs : outageUs), sendLoad);
+      script.keep(() => begin(context, strike, lengthUs), sendLoad);
     },
   });
 }
@@ -60,6 +72,15 @@ function defineLoad<Name extends string>(
 function loadOfBytes(totalBytes: number, { parameters: { largeBytes, messagesFor } }: Context) {
   const count = Math.min(Math.max(150, Math.ceil(totalBytes / largeBytes)), messagesFor(8_000));
   return { count, sizeBytes: Math.min(largeBytes, Math.ceil(totalBytes / count)), endsRun: true };
+}
+
+/**
+ * In a long stall, a heartbeat ends the connection, and the catch-up hides the messages that were dropped. But only a
+ * stall that outlasts a stated deadline shows that it delays the other clients.
+ */
+function briefStallUs({ parameters: { shortUs, longUs }, system }: Context): number {
+  const { hasDeliveryDeadline, deliveryUs } = system.scenario.deadlines;
+  return hasDeliveryDeadline ? Math.min(longUs, shortUs + 2 * deliveryUs) : shortUs;
 }
 
 /** Other events do not depend on the amount of data. */
@@ -82,7 +103,7 @@ export const withMegabytes = defineLoad(
   { name: 'with-megabytes', witness: 'a start reads only the first megabytes of the log' },
   (strike, { hasPrograms }) => takesLoad(strike) && (hasPrograms || isOfClients(strike.subject)),
   // The buffers of a busy connection grow to 3 MB.
-  (context) => loadOfBytes(3_600_000, context),
+  (context) => ({ ...loadOfBytes(3_600_000, context), lengthUs: briefStallUs(context) }),
 );
 
 export const withAThousandMessages = defineLoad(
@@ -94,7 +115,7 @@ export const withAThousandMessages = defineLoad(
 export const withManyMegabytes = defineLoad(
   { name: 'with-many-megabytes', witness: 'the server skips a client with a backlog above 8 MiB' },
   (strike, { hasPrograms }) => hasPrograms && takesExtremeLoad(strike),
-  (context) => loadOfBytes(13_000_000, context),
+  (context) => ({ ...loadOfBytes(13_000_000, context), lengthUs: context.parameters.longUs }),
 );
 
 export const withManyWriters = defineMoment({
@@ -161,7 +182,7 @@ function inCrowd(subject: Subject, system: System): Subject {
   return own === undefined ? subject : { ...subject, target: itemAt(own.clients, own.nodes.length) };
 }
 
-/** The senders of the first room. Further `users` join them, unless the scenario says who is a member or sends. */
+/** The clients that may send in the first room. Further `users` join them, unless the scenario says who is a member or sends. */
 function writersOf(system: System): readonly Sender[] {
   const [first] = system.senders;
   if (first === undefined) return [];
@@ -169,6 +190,13 @@ function writersOf(system: System): readonly Sender[] {
   const { topology, workload } = system.scenario;
   const isOpenToAll = profiled.length === topology.clients && typeof workload.senders === 'string';
   const length = isOpenToAll && !system.stated.members ? Math.min(maxWriters, system.stated.clients) : 0;
-  if (length <= profiled.length) return profiled;
+  if (length <= profiled.length) return inBothRooms(profiled, system);
   return Array.from({ length }, (_, index) => ({ client: system.clientName(index + 1), room: first.room }));
+}
+
+/** Each second sender moves to the second room if it may send there, so that a batch mixes rooms. */
+function inBothRooms(senders: readonly Sender[], system: System): readonly Sender[] {
+  const others = system.secondRoom.flatMap(({ room }) => system.allSendersIn(room));
+  const moved = (sender: Sender) => others.find(({ client }) => client === sender.client) ?? sender;
+  return senders.map((sender, place) => (place % 2 === 0 ? sender : moved(sender)));
 }

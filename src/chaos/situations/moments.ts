@@ -26,6 +26,7 @@ import {
   isRepeatableEvent,
   peersOf,
   reconnectPatienceUs,
+  sparesSender,
 } from './strikes.ts';
 import { atStep, clientSubject } from './subjects.ts';
 import type { System } from './system.ts';
@@ -145,6 +146,32 @@ function writeAtStep(context: Context, strike: Strike, step: Step): void {
   beginAtStep(context, strike, step, () => script.send(system.oneSender.slice(0, 1)));
 }
 
+/**
+ * A flapping connection. The first strike leaves messages unconfirmed. Each later one comes a round trip further into the
+ * login and the retransmissions, while the users go on sending.
+ */
+function interruptRecoveries(context: Context, strike: Strike): void {
+  const { script, parameters, system } = context;
+  for (let round = 0; round <= parameters.count; round++) {
+    script.waitTrips(round + 1);
+    script.send(system.senders, { count: parameters.count, everyTrips: 0.5 });
+    script.waitTrips(0.7);
+    script.optional(() => begin(context, strike, 10_000));
+    awaitReturn(context, strike);
+  }
+}
+
+/** The messages come early in the outage, so they grow old. No burst precedes them, which would exhaust a rate limit. */
+function writeWithOldMessages(context: Context, strike: Strike, lengthUs: number): void {
+  const { script, system } = context;
+  const peers = peersOf(strike, system.oneSender);
+  script.talk(peers);
+  beginInTraffic(context, strike, lengthUs, () => {
+    script.wait(Math.min(1_000_000, lengthUs / 2));
+    script.send(peers, { count: 2 });
+  });
+}
+
 const aroundTimerUs = 3_000;
 
 /** For each outage of a sequence, whether messages are sent during it. */
@@ -218,6 +245,7 @@ export const moments = [
         script.wait(outageUs / 10);
         script.until('delivered', outageUs);
       }
+      if (isOfClients(strike.subject) && strike.cause.stopsNodes) interruptRecoveries(context, strike);
     },
   }),
 
@@ -284,7 +312,10 @@ export const moments = [
     classes: [],
     variants: (strike, system) =>
       isLastingCondition(strike) ? ladderOf(system).map((us) => ({ label: formatDuration(us), us })) : [],
-    write: (context, strike, { us }) => writeInTraffic(context, strike, us),
+    write(context, strike, { us }) {
+      if (sparesSender(strike, context.system.senders)) writeWithOldMessages(context, strike, us);
+      else writeInTraffic(context, strike, us);
+    },
   }),
 
   defineMoment({
@@ -430,15 +461,7 @@ export const moments = [
     witness: 'a catch-up has only the messages of the last ten minutes',
     classes: [],
     variants: (strike) => onceIf(isLastingCondition(strike) && !strike.subject.isRepeat),
-    write(context, strike) {
-      const { script, parameters, system } = context;
-      const peers = peersOf(strike, system.oneSender);
-      script.talk(peers);
-      beginInTraffic(context, strike, parameters.extremeUs, () => {
-        script.wait(Math.min(1_000_000, parameters.extremeUs / 2));
-        script.send(peers, { count: 2 });
-      });
-    },
+    write: (context, strike) => writeWithOldMessages(context, strike, context.parameters.extremeUs),
   }),
 
   withAThousandMessages,
