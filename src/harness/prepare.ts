@@ -7,6 +7,7 @@ import type { Profile } from '../chaos/index.ts';
 import { type FindingKey, isSameKey } from '../contract/finding-key.ts';
 import type { ContractViolation, Protocol } from '../contract/index.ts';
 import { timelineOf } from '../explain/causes.ts';
+import { frequentTrafficLines } from '../explain/frequent-traffic.ts';
 import { withHeadlines } from '../explain/headline.ts';
 import { kindOf } from '../files/read.ts';
 import type { ControlRuns } from '../judge/control-runs.ts';
@@ -22,8 +23,10 @@ import {
   type SetupError,
   type TimelineStep,
   type Trace,
+  traceAround,
   withStates,
 } from '../run/index.ts';
+import type { ExecutionOptions, RepetitionSupervisor } from '../run/options.ts';
 import type { FindingPlace } from '../run/result.ts';
 import type { ComposeReader } from '../scenario/compose/merge.ts';
 import { errorAt, InputError } from '../scenario/errors.ts';
@@ -43,6 +46,7 @@ import { rejectBrokenOpen, rejectBrokenSteps } from './broken-page.ts';
 import { registry } from './built-in-protocols.ts';
 import { readCompose } from './compose.ts';
 import { controlsOf, withKnownWaivers } from './controls.ts';
+import { unlessAborted } from './deadline.ts';
 import { binaryBuilds, builtInProtocolFingerprint, programsFingerprint } from './fingerprint.ts';
 import { chaosOf, completeProfile, profileOf, withGenerated } from './generated.ts';
 import { loadProtocol } from './load-protocol.ts';
@@ -348,7 +352,7 @@ export interface ExtraRunOptions
   readonly keepsTrace?: boolean | undefined;
   /** Leaves out the waivers that need control runs. `knownWaiver` can add them later, with the run's `controls`. */
   readonly defersControls?: boolean | undefined;
-  /** Called before each control run. */
+  /** Called before each control run, and before each repetition of a long run for its trace. */
   readonly onControlRun?: (() => void) | undefined;
 }
 
@@ -375,7 +379,8 @@ function controlOptionsOf(prepared: PreparedScenario, script: PreparedScenario['
 function notesOf({ ignored, system, isGenerated }: PreparedScenario, { details }: FinishedRun): readonly string[] {
   // The plan sets a patience only where both outcomes count as tested.
   const ofPhases = isGenerated ? [] : details.patienceNotes;
-  return [...ignored.map((name) => `${system.name} ignores ${name}`), ...ofPhases];
+  const ofTraffic = details.traffic === undefined ? [] : frequentTrafficLines(details.traffic);
+  return [...ignored.map((name) => `${system.name} ignores ${name}`), ...ofPhases, ...ofTraffic];
 }
 
 /** Executes a schedule once. */
@@ -384,10 +389,16 @@ export function executePrepared(given: PreparedScenario, schedule: Schedule, ext
   // Generating a scenario takes a profiling run, which may be long.
   const prepared = scenarioForSchedule(given, schedule, onProgress, onNotice);
   const options = { ...runOptionsOf(prepared, schedule), keepGoing, onProgress };
+  // A timeout of the repetition must cost only the timeline, and not the finding.
+  const superviseRepetition: RepetitionSupervisor = (repeat) =>
+    unlessAborted(() => {
+      extra.onControlRun?.();
+      return repeat(onProgress);
+    });
   const startedMs = performance.now();
   const finished = runWithDetails(
     { ...options, onNotice, onMilestone },
-    { tracer, keepsTrace, checkpoints: { every: 1 }, rejectsMisuse: true },
+    { tracer, keepsTrace, checkpoints: { every: 1 }, rejectsMisuse: true, superviseRepetition },
   );
   const { result, details } = finished;
   // The first run of a plan has no faults.
@@ -410,16 +421,18 @@ export function executePrepared(given: PreparedScenario, schedule: Schedule, ext
     },
     profile: () => completeProfile(details, options),
     timelineOf(failed) {
-      if (firstKeyOf(failed) === undefined) return [];
-      trace ??= withStates(options, details).trace ?? traceOfRepetition(options, result);
-      return trace === undefined ? [] : timelineOf(trace, failed);
+      const focusEvent = failed.findings[0]?.event;
+      if (focusEvent === undefined) return [];
+      const repetition = { focusEvent, superviseRepetition };
+      trace ??= withStates(options, details, repetition).trace ?? traceOfRepetition(options, repetition, result);
+      return trace === undefined ? [] : timelineOf(traceAround(trace, focusEvent), failed);
     },
   };
 }
 
 /** Undefined if the run now ends in another way. */
-function traceOfRepetition(options: RunOptions, original: RunResult): Trace | undefined {
-  const { result, details } = runWithDetails(options, { keepsTrace: true });
+function traceOfRepetition(options: RunOptions, tracing: ExecutionOptions, original: RunResult): Trace | undefined {
+  const { result, details } = runWithDetails(options, { ...tracing, keepsTrace: true });
   return isSameKey(firstKeyOf(result), firstKeyOf(original)) ? details.trace : undefined;
 }
 

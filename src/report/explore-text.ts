@@ -120,8 +120,9 @@ function summaryLines(
     ...protocols.flatMap((one) => neverLines(`${one.protocol}:`, one.never)),
     ...scenarios.flatMap((one) => neverLines(`${testCases[one.testCase]?.name} expects`, one.never)),
   ];
-  const linesOfRun = ({ testCase, why, output = [], spent, ...run }: RunWithoutResult) => [
+  const linesOfRun = ({ testCase, why, output = [], traffic = [], spent, ...run }: RunWithoutResult) => [
     `${testCases[testCase]?.name} ${nameOfRun(run)}: ${why}`,
+    ...traffic.map((line) => `  ${line}`),
     ...slownessLines(spent === undefined ? [] : [spent]).map((line) => `  ${line}`),
     ...output.flatMap(({ node, lines }) => [`  last output of ${node}:`, ...lines.map((line) => `    ${line}`)]),
   ];

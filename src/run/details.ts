@@ -9,6 +9,7 @@ import type { Scenario } from '../scenario/index.ts';
 import type { PlainFile } from '../simulator/disk/sparse-bytes.ts';
 import type { Checkpoints, EndReason, ProgramStatus, SimNode, SimNodeSpec, Simulator } from '../simulator/index.ts';
 import type { RecordedDecision, Schedule, TimedOperation } from '../simulator/random/index.ts';
+import type { TrafficSample } from './counters/traffic-sampler.ts';
 import type { Execution } from './execution.ts';
 import { materializeExecution } from './materialize.ts';
 import type { InjectedFault } from './nemesis/nemesis.ts';
@@ -52,6 +53,8 @@ export interface RunDetails extends Pick<RunResult, 'digest' | 'events' | 'virtu
   readonly longestTimerUs: number;
   /** Whether any process had a `state()`. */
   readonly hasStates: boolean;
+  /** Only if the run has reached its limit of events. */
+  readonly traffic: TrafficSample | undefined;
   /** Undefined unless the system or `keepsTrace` asks for it. */
   readonly trace: Trace | undefined;
   /** In the order of their ids. Undefined without `keepsTrace`. */
@@ -164,6 +167,7 @@ export function detailsOf(execution: Execution, { keepsTrace }: ExecutionOptions
     systemCallCount: diagnosis.systemCallCount(),
     longestTimerUs: simulator.longestTimerUs,
     hasStates: simulator.nodeControl.hasStates,
+    traffic: execution.end === 'events' ? execution.traffic.sample() : undefined,
     trace: execution.trace,
     nodes: keepsTrace ? simulator.nodes.flatMap((node) => (node ? describeNode(node, simulator) : [])) : undefined,
     decisions: recorded && { recorded, determined, schedule: materializeExecution(execution) },

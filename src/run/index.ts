@@ -41,5 +41,5 @@ export { knownNamesOf, machineNameOf, nodeNamesOf } from './setup/known-names.ts
 export { buildNodeLayout, ScheduleError, SetupError } from './setup/layout.ts';
 export { protocolSystem } from './setup/protocol-system.ts';
 export { topologyOf } from './setup/simulator-config.ts';
-export type { NameOf, Trace } from './trace.ts';
+export { type NameOf, type Trace, traceAround } from './trace.ts';
 export { usualBodyBytes } from './workload/body.ts';

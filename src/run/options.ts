@@ -5,8 +5,10 @@ import type { DiskReader } from '../contract/index.ts';
 import type { Scenario } from '../scenario/index.ts';
 import type { CheckpointOptions, Diagnosis, Simulator, SystemUnderTest, Tracer } from '../simulator/index.ts';
 import type { Schedule } from '../simulator/random/index.ts';
+import type { TrafficSample } from './counters/traffic-sampler.ts';
 import type { Milestone } from './milestones.ts';
 import type { FindingPlace, Stuck } from './result.ts';
+import type { Trace } from './trace.ts';
 
 /** How far a run has come. */
 export interface Progress {
@@ -18,6 +20,7 @@ export interface Progress {
   /** The last lines that the programs have printed. */
   readonly lastOutput?: () => Stuck['output'];
   readonly usage?: Diagnosis['usage'];
+  readonly traffic?: () => TrafficSample;
 }
 
 export interface RunOptions {
@@ -43,6 +46,10 @@ export interface RunOptions {
   readonly compressesDeliveries?: boolean;
 }
 
+export type RepetitionSupervisor = (
+  repeat: (onProgress: RunOptions['onProgress']) => Trace | undefined,
+) => Trace | undefined;
+
 /** Options for recording an execution. They do not change its events. */
 export interface ExecutionOptions {
   readonly tracer?: Tracer | undefined;
@@ -50,6 +57,10 @@ export interface ExecutionOptions {
   readonly keepsTrace?: boolean | undefined;
   /** Adds each `state()` to the kept trace. Only for `withStates`, because a faulty `state()` does change events. */
   readonly recordsStates?: boolean;
+  /** The trace covers this event, even if it must leave out the start of the run. */
+  readonly focusEvent?: number;
+  /** Makes the repetition for `traceAround`, which may come long after the run. Default: with the run's `onProgress`. */
+  readonly superviseRepetition?: RepetitionSupervisor | undefined;
   /** Nobody reads the trace of a control run, and that of its original is still in memory. */
   readonly isControlRun?: boolean;
   /** The checkpoints that the digest keeps. */

@@ -4,16 +4,16 @@
  */
 import { placeholder, type TraceEntry } from '../simulator/index.ts';
 import type { RunDetails } from './details.ts';
-import type { RunOptions } from './options.ts';
+import type { ExecutionOptions, RunOptions } from './options.ts';
 import { runUnjudged } from './run.ts';
 
 const notShown = placeholder('not shown: the run differs when state() is called. It must return, and change nothing');
 
 /** For a run that people will read. Costs one more execution, unless no process has a `state()`. */
-export function withStates(options: RunOptions, details: RunDetails): RunDetails {
+export function withStates(options: RunOptions, details: RunDetails, repetition: ExecutionOptions = {}): RunDetails {
   const { hasStates, keepGoing, digest, end, trace } = details;
   if (!hasStates) return details;
-  const repeated = runUnjudged({ ...options, keepGoing }, { keepsTrace: true, recordsStates: true });
+  const repeated = runUnjudged({ ...options, keepGoing }, { ...repetition, keepsTrace: true, recordsStates: true });
   if (repeated.digest === digest && repeated.end === end) return { ...details, trace: repeated.trace };
   return { ...details, trace: trace && { ...trace, entries: trace.entries.flatMap(withNoticeAfterBoot) } };
 }

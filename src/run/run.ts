@@ -18,6 +18,7 @@ import { type RunCounts, skippedFaultWarnings, smallClusterWarnings, unmetExpect
 import type { ExecutionOptions, RunOptions } from './options.ts';
 import { type Histogram, type Percentiles, type RunResult, withKeyFirst } from './result.ts';
 import { SetupError } from './setup/layout.ts';
+import { covers, type Trace } from './trace.ts';
 
 /**
  * Executes one run, from scenario and schedule to its verdict. Synchronous, and a pure function of code, scenario and
@@ -54,7 +55,34 @@ export function runWithDetails(
   const isExplained = execution.system.cost.keepsTrace && !executionOptions.isControlRun;
   const keepsFiles = isExplained && result.findings.length + allowedExits.length > 0;
   const serverFiles = keepsFiles ? serverFilesOf(execution.simulator) : undefined;
-  return { result, details: detailsOf(execution, executionOptions), allowedExits, serverFiles };
+  const details = withRepeatableTrace(detailsOf(execution, executionOptions), options, executionOptions);
+  return { result, details, allowedExits, serverFiles };
+}
+
+/** Only the trace of the latest repetition stays in memory. */
+function withRepeatableTrace(
+  details: RunDetails,
+  options: RunOptions,
+  { translateAt, superviseRepetition = (repeat) => repeat(options.onProgress) }: ExecutionOptions,
+): RunDetails {
+  const { trace, events, digest, decisions } = details;
+  if (trace === undefined || (trace.firstEvent === 0 && events <= trace.lastEvent)) return details;
+  // A translation has state, but the recorded decisions have its effect.
+  const { schedule } = (translateAt && decisions) ?? options;
+  const silent = { ...options, schedule, onNotice: undefined, onMilestone: undefined };
+  let latest: Trace | undefined;
+  let hasFailed = false;
+  const repeatAround = (focusEvent: number) => {
+    if (hasFailed || (latest !== undefined && covers(latest, focusEvent))) return latest;
+    latest = undefined;
+    latest = superviseRepetition((onProgress) => {
+      const repeated = runUnjudged({ ...silent, onProgress }, { keepsTrace: true, focusEvent });
+      return repeated.digest === digest ? repeated.trace : undefined;
+    });
+    hasFailed = latest === undefined;
+    return latest;
+  };
+  return { ...details, trace: { ...trace, repeatAround } };
 }
 
 /** For a run that only measures or repeats something. It saves the checker's pass over the history. */

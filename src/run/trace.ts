@@ -1,14 +1,41 @@
-/** Records the trace of an execution, for the headlines and the timelines of its findings. */
+/**
+ * Records the trace of an execution, for the headlines and the timelines of its findings. A long run keeps only its
+ * start. Many findings are known only when the run has ended, so a repetition records the events around a later one.
+ */
+import { defined } from '../base/assert.ts';
+import { getOrCreate } from '../base/maps.ts';
+import { Queue } from '../base/queue.ts';
 import type { NodeId } from '../contract/index.ts';
-import type { SimNode, Simulator, TraceEntry, Tracer } from '../simulator/index.ts';
+import {
+  isFault,
+  isPacketEntry,
+  type SimNode,
+  type Simulator,
+  type TraceEntry,
+  type Tracer,
+} from '../simulator/index.ts';
 
-/** The record of one execution, as plain data. */
+/** The record of one execution. */
 export interface Trace {
   readonly entries: readonly TraceEntry[];
+  /** The entries are complete from this event on; 0 if from the start. Earlier events have only an `Outline`. */
+  readonly firstEvent: number;
   /** The entries of later events were not kept. */
   readonly lastEvent: number;
   /** By node id. */
   readonly nodes: readonly (TracedNode | undefined)[];
+  /** Only if events are missing. Returns undefined if the repetition was aborted, or has ended in another way. */
+  readonly repeatAround?: (event: number) => Trace | undefined;
+}
+
+/** A trace of the same run that covers the event. That may take a repetition; if it fails, the trace stays as it is. */
+export function traceAround(trace: Trace, event: number): Trace {
+  return covers(trace, event) ? trace : (trace.repeatAround?.(event) ?? trace);
+}
+
+export function covers({ firstEvent, lastEvent }: Trace, event: number): boolean {
+  const hasLeadUp = firstEvent === 0 || lastEvent <= lastEventAround(event);
+  return hasLeadUp && firstEvent <= event && event <= lastEvent;
 }
 
 interface TracedNode {
@@ -28,20 +55,52 @@ const maxEvents = 250_000;
 /** Few events can hold much data, for example if a client downloads its backlog again and again. */
 const maxPayloadBytes = 2 ** 30;
 
-/** Keeps the events until there are too many, or their payloads are too large. */
+/** Evidence may follow a finding, such as the delivery that makes a skipped message owed. */
+const eventsAfterFinding = 25_000;
+
+/** Rounds up, so that findings close to each other share a repetition. */
+function lastEventAround(event: number): number {
+  return event <= maxEvents ? maxEvents : (Math.ceil(event / eventsAfterFinding) + 1) * eventsAfterFinding;
+}
+
+/** Keeps the events around `focusEvent`, until there are too many, or their payloads are too large. */
 export class TraceRecorder implements Tracer {
-  lastEvent = maxEvents;
-  readonly #entries: TraceEntry[] = [];
+  lastEvent: number;
+  #firstEvent: number;
+  readonly #focusEvent: number;
+  readonly #outline = new Outline();
+  readonly #entries = new Queue<TraceEntry>();
   #payloadBytes = 0;
 
-  record(entry: TraceEntry): void {
-    if (entry.event > this.lastEvent) return;
-    this.#entries.push(entry);
-    this.#payloadBytes += payloadBytesOf(entry);
-    if (this.#payloadBytes > maxPayloadBytes) this.lastEvent = entry.event;
+  constructor(focusEvent = 0) {
+    this.#focusEvent = focusEvent;
+    this.lastEvent = lastEventAround(focusEvent);
+    this.#firstEvent = this.lastEvent - maxEvents;
   }
 
-  traceOf(simulator: Simulator): Trace {
+  record(entry: TraceEntry): void {
+    if (entry.event < this.#firstEvent) this.#outline.add(entry);
+    else if (entry.event <= this.lastEvent) this.#keep(entry);
+  }
+
+  #keep(entry: TraceEntry): void {
+    this.#entries.push(entry);
+    this.#payloadBytes += payloadBytesOf(entry);
+    if (this.#payloadBytes <= maxPayloadBytes) return;
+    if (entry.event >= this.#focusEvent) this.lastEvent = entry.event;
+    else while (this.#payloadBytes > maxPayloadBytes / 2) this.#dropFirstEvent();
+  }
+
+  #dropFirstEvent(): void {
+    for (let entry = this.#entries.first; entry?.event === this.#firstEvent; entry = this.#entries.first) {
+      this.#entries.shift();
+      this.#payloadBytes -= payloadBytesOf(entry);
+      this.#outline.add(entry);
+    }
+    this.#firstEvent++;
+  }
+
+  traceOf(simulator: Pick<Simulator, 'nodes' | 'standbyNodes'>): Trace {
     const newReaders = new Set(simulator.standbyNodes.map(({ id }) => id));
     const describe = ({ id, name, spec, runsOn }: SimNode): TracedNode => ({
       name,
@@ -51,7 +110,61 @@ export class TraceRecorder implements Tracer {
       machine: runsOn.otherUsers.length > 0 ? runsOn.id : undefined,
     });
     const nodes = simulator.nodes.map((node) => node && describe(node));
-    return { entries: this.#entries, lastEvent: this.lastEvent, nodes };
+    const kept = this.#entries.toArray();
+    const entries = this.#firstEvent === 0 ? kept : this.#outline.followedBy(kept);
+    return { entries, firstEvent: this.#firstEvent, lastEvent: this.lastEvent, nodes };
+  }
+}
+
+/** Each kind has its own bounds, so that many deliveries do not push out a crash. */
+const maxOfKind = { entries: 50_000, payloadBytes: 2 ** 26 };
+
+interface EntriesOfKind {
+  readonly queue: Queue<{ readonly nth: number; readonly entry: TraceEntry }>;
+  payloadBytes: number;
+}
+
+/** The latest operations, observations, faults, boots and connections. It has no traffic, timers or disk operations. */
+class Outline {
+  readonly #kinds = new Map<string, EntriesOfKind>();
+  /** By connection and writer. */
+  readonly #unreadBytes = new Map<string, number>();
+  #count = 0;
+
+  add(entry: TraceEntry): void {
+    const { what, name, detail, node, other } = entry;
+    if (what === 'timer' || isPacketEntry(entry) || (what === 'disk' && !isFault(entry))) return;
+    if (what === 'socket' && name === 'write') this.#addUnread(`${detail.connection} ${node}`, detail.bytes.length);
+    else if (what === 'socket' && name === 'read') this.#addUnread(`${detail.connection} ${other}`, -detail.length);
+    else if (what === 'operation') this.#keep(detail.kind, entry);
+    else this.#keep(what === 'observe' || what === 'socket' ? `${what} ${name}` : what, entry);
+  }
+
+  /** Marks the later reads of earlier writes, so that the other reads still match their writes. */
+  followedBy(later: readonly TraceEntry[]): readonly TraceEntry[] {
+    const earlier = [...this.#kinds.values()].flatMap(({ queue }) => queue.toArray());
+    const marked = later.map((entry) => {
+      if (entry.what !== 'socket' || entry.name !== 'read') return entry;
+      const stream = `${entry.detail.connection} ${entry.other}`;
+      const untracedLength = Math.min(entry.detail.length, this.#unreadBytes.get(stream) ?? 0);
+      this.#addUnread(stream, -untracedLength);
+      return untracedLength === 0 ? entry : { ...entry, detail: { ...entry.detail, untracedLength } };
+    });
+    return [...earlier.sort((one, other) => one.nth - other.nth).map(({ entry }) => entry), ...marked];
+  }
+
+  #addUnread(stream: string, bytes: number): void {
+    const sum = (this.#unreadBytes.get(stream) ?? 0) + bytes;
+    if (sum > 0) this.#unreadBytes.set(stream, sum);
+    else this.#unreadBytes.delete(stream);
+  }
+
+  #keep(kind: string, entry: TraceEntry): void {
+    const kept = getOrCreate(this.#kinds, kind, (): EntriesOfKind => ({ queue: new Queue(), payloadBytes: 0 }));
+    kept.queue.push({ nth: this.#count++, entry });
+    kept.payloadBytes += payloadBytesOf(entry);
+    while (kept.queue.length > maxOfKind.entries || kept.payloadBytes > maxOfKind.payloadBytes)
+      kept.payloadBytes -= payloadBytesOf(defined(kept.queue.shift(), 'the oldest entry').entry);
   }
 }
 

@@ -88,6 +88,8 @@ export interface RunWithoutResult extends JobId, RunIdentity {
   readonly why: string;
   /** The last lines that its programs printed. */
   readonly output?: Stuck['output'];
+  /** Lines about its most frequent traffic. */
+  readonly traffic?: readonly string[] | undefined;
   /** Unknown if its worker died. */
   readonly spent?: RunUsage;
 }

@@ -381,14 +381,15 @@ export class SeedLoop {
 
   #addTimedOut(
     { testCase, jobIndex, seed, planned }: RunRequest,
-    { wallMs, virtualUs, events, usage, output }: Extract<SeedReply, { kind: 'timed-out' }>,
+    { wallMs, virtualUs, events, usage, output, traffic }: Extract<SeedReply, { kind: 'timed-out' }>,
     timeoutMs = Number.POSITIVE_INFINITY,
   ): void {
     const seconds = (ms: number) => `${Math.round(ms / 1000)}s`;
     const reached = formatDuration(virtualUs - (virtualUs % 1000));
     const why = `unfinished after ${seconds(wallMs)}, at ${reached} of virtual time`;
     const run = { testCase, jobIndex, seed, planned, why, spent: { wallMs, events, usage } };
-    if (wallMs >= timeoutMs) this.#addRunWithoutResult({ ...run, why: `${why}; --timeout sets this limit`, output });
+    if (wallMs >= timeoutMs)
+      this.#addRunWithoutResult({ ...run, why: `${why}; --timeout sets this limit`, output, traffic });
     else this.#runsCutOff.push(run);
   }
 

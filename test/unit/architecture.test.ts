@@ -65,6 +65,9 @@ const exemptions: readonly Exemption[] = [
     'prints a packet in the order in which its author wrote it',
   ),
   exempt('src/explain/trace/mentions.ts', 'Object.values', 'asks whether a packet mentions an id anywhere'),
+  ...['node:zlib', 'minizlib'].map((name) =>
+    exempt('src/explain/trace/plain/inflater.ts', `imports ${name}`, 'inflates recorded traffic, synchronously'),
+  ),
   exempt('src/run/setup/simulator-config.ts', 'Object.entries', 'completes settings by name'),
   exempt('src/run/facts/unmet.ts', 'Object.entries', 'reports counts in the order of the scenario file'),
   exempt('src/protocols/rooms/mutants.ts', 'Object.entries', 'makes each mutant of a table'),

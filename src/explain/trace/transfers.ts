@@ -9,16 +9,20 @@ import type { AnyPacket, Message, MessageId, NodeId } from '../../contract/index
 import { type EntryOf, isPacketEntry, type PacketEntry, type TraceEntry } from '../../simulator/index.ts';
 import { isTcpPacket } from '../../simulator/network/tcp-packet.ts';
 import { idFinder } from './mentions.ts';
+import { plainWritesOf } from './plain/plain-writes.ts';
+import { tlsRecordLength } from './traffic/tls.ts';
 
 export interface Transfer {
   /** The entry of the write. */
   readonly index: number;
   readonly from: NodeId;
   readonly to: NodeId;
-  /** A packet, or the bytes of a write. */
+  /** A packet, or the bytes of a write. Compressed WebSocket messages and HTTP bodies are inflated. */
   content: AnyPacket | Uint8Array;
   /** The messages that the content names, in order. */
   ids: readonly MessageId[];
+  /** It has TLS records, or compressed data that tutti could not inflate. So it may carry more than `ids`. */
+  isUnreadable: boolean;
   /** Only for TCP. */
   readonly connection: string | undefined;
   /** Whether the writer has opened the connection. For a packet, whether a client sends it. */
@@ -35,8 +39,11 @@ export interface Transfer {
 interface Write {
   readonly transfer: Transfer;
   readonly parts: Uint8Array[];
-  /** The offsets in its stream. */
-  readonly start: number;
+  /** The length of all parts. */
+  plainLength: number;
+  /** Its content is in the next call. */
+  isIncomplete: boolean;
+  /** The offset in its stream, as it was on the wire. */
   end: number;
 }
 
@@ -53,7 +60,8 @@ export function transfersOf(
   messages: ReadonlyMap<MessageId, Message>,
   isClient: (node: NodeId) => boolean,
 ): readonly Transfer[] {
-  const idsIn = idFinder(messages.keys());
+  const idsIn = idFinderWithoutTls(messages);
+  const plainWrites = plainWritesOf(entries);
   const transfers: Transfer[] = [];
   const openers = new Map<string, NodeId>();
   const streams = new Map<string, Stream>();
@@ -63,8 +71,8 @@ export function transfersOf(
   const add = (index: number, content: Transfer['content'], connection?: string): Transfer => {
     const { node: from, other: to } = itemAt(entries, index);
     const isRequest = connection === undefined ? isClient(from) : openers.get(connection) === from;
-    const ids = idsIn(content);
-    const transfer: Transfer = { index, from, to, content, ids, connection, isRequest, reads: [], faults: [] };
+    const route = { from, to, connection, isRequest };
+    const transfer = { index, ...route, content, ids: idsIn(content), isUnreadable: false, reads: [], faults: [] };
     transfers.push(transfer);
     return transfer;
   };
@@ -83,11 +91,11 @@ export function transfersOf(
   };
 
   /** A header and its body are often two calls in a row. Long content is written in parts, which may split an id. */
-  const continues = ({ transfer, parts, start, end }: Write, bytes: Uint8Array, event: number, isInRow: boolean) => {
+  const continues = ({ transfer, parts, plainLength }: Write, bytes: Uint8Array, event: number, isInRow: boolean) => {
     const { index, ids } = transfer;
     if (ids.length === 0 && isInRow && itemAt(entries, index).event === event) return true;
     const messageBytes = messages.get(ids.at(-1) ?? '')?.bytes.length ?? 0;
-    if (end - start > largeWriteBytes && end - start < messageBytes) return true;
+    if (plainLength > largeWriteBytes && plainLength < messageBytes) return true;
     const edges = [lastOf(parts).subarray(-maxIdBytes), bytes.subarray(0, maxIdBytes)];
     return idsIn(Buffer.concat(edges)).some((id) => !idsIn(edges).includes(id) && !ids.includes(id));
   };
@@ -100,20 +108,17 @@ export function transfersOf(
     const stream = getOrCreate(streams, key, () => ({ writes: [], readBytes: 0, firstUnread: 0 }));
     const isInRow = stream === previousStream;
     previousStream = stream;
-    if (name === 'read') return read(stream, index, detail.length);
+    if (name === 'read') return read(stream, index, detail.length - (detail.untracedLength ?? 0));
+    const { bytes = detail.bytes, isUnreadable = false, isIncomplete = false } = plainWrites.get(index) ?? {};
     const last = stream.writes.at(-1);
-    const start = last?.end ?? 0;
-    const end = start + detail.bytes.length;
-    if (last === undefined || !continues(last, detail.bytes, event, isInRow)) {
-      stream.writes.push({ transfer: add(index, detail.bytes, connection), parts: [detail.bytes], start, end });
-      return;
+    const end = (last?.end ?? 0) + detail.bytes.length;
+    if (last !== undefined && (last.isIncomplete || continues(last, bytes, event, isInRow))) {
+      extend(stream, { bytes, isIncomplete, end }, idsIn);
+    } else {
+      const transfer = add(index, bytes, connection);
+      stream.writes.push({ transfer, parts: [bytes], plainLength: bytes.length, isIncomplete, end });
     }
-    last.parts.push(detail.bytes);
-    // Searching megabytes again after each part would take quadratic time.
-    if (start - last.start <= largeWriteBytes) join(last, idsIn);
-    last.transfer.readIndex = undefined;
-    stream.firstUnread = Math.min(stream.firstUnread, stream.writes.length - 1);
-    last.end = end;
+    lastOf(stream.writes).transfer.isUnreadable ||= isUnreadable;
   };
 
   for (const [index, entry] of entries.entries()) {
@@ -128,7 +133,28 @@ export function transfersOf(
 const largeWriteBytes = 4_000;
 const maxIdBytes = 40;
 
-function join({ transfer, parts }: Write, idsIn: (bytes: Uint8Array) => readonly MessageId[]): void {
+type IdsIn = ReturnType<typeof idFinder>;
+
+/** Megabytes of ciphertext contain a short id by chance. */
+function idFinderWithoutTls(messages: ReadonlyMap<MessageId, Message>): IdsIn {
+  const idsIn = idFinder(messages.keys());
+  return (value) => (value instanceof Uint8Array && tlsRecordLength(value) !== undefined ? [] : idsIn(value));
+}
+
+/** Adds a call to the last write of the stream. */
+function extend(stream: Stream, call: Pick<Write, 'isIncomplete' | 'end'> & { bytes: Uint8Array }, idsIn: IdsIn): void {
+  const last = lastOf(stream.writes);
+  last.parts.push(call.bytes);
+  // Searching megabytes again after each part would take quadratic time.
+  if (last.plainLength <= largeWriteBytes) join(last, idsIn);
+  last.plainLength += call.bytes.length;
+  last.isIncomplete = call.isIncomplete;
+  last.end = call.end;
+  last.transfer.readIndex = undefined;
+  stream.firstUnread = Math.min(stream.firstUnread, stream.writes.length - 1);
+}
+
+function join({ transfer, parts }: Write, idsIn: IdsIn): void {
   if (parts.length === 1) return;
   transfer.content = Buffer.concat(parts);
   transfer.ids = idsIn(transfer.content);

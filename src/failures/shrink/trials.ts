@@ -21,6 +21,7 @@ import {
   type Trace,
   traceOf,
 } from '../../run/index.ts';
+import type { RepetitionSupervisor } from '../../run/options.ts';
 import { faultName, idOf, type Schedule } from '../../simulator/random/index.ts';
 import { type Failure, hasOtherCause, lastEventOf } from '../failure.ts';
 import { Alignment, type Occurrences } from './alignment.ts';
@@ -186,8 +187,10 @@ export class Trials {
       onRunProgress?.(this.runs);
       deadline?.abortIfPassed();
     };
+    // The smallest run gets its timeline after the deadline.
+    const withoutDeadline: RepetitionSupervisor = (repeat) => repeat(() => onRunProgress?.(this.runs));
     try {
-      const run = recordRun(candidate, { keepGoing: this.keepGoing, onProgress }, this.#maxEvents);
+      const run = recordRun(candidate, { keepGoing: this.keepGoing, onProgress }, this.#maxEvents, withoutDeadline);
       this.runs++;
       this.events += run.result.events;
       const isCutShort = run.details.end === 'events' && this.#maxEvents < candidate.prepared.scenario.limits.events;
@@ -204,6 +207,7 @@ export function recordRun(
   { prepared, schedule, alignedTo }: Candidate,
   { keepGoing = false, onProgress }: Pick<RunOptions, 'keepGoing' | 'onProgress'> = {},
   maxEvents = Number.POSITIVE_INFINITY,
+  superviseRepetition?: RepetitionSupervisor,
 ): RecordedRun {
   const options = runOptionsOf(prepared, schedule);
   const { limits } = options.scenario;
@@ -216,7 +220,14 @@ export function recordRun(
   };
   const finished = runWithDetails(
     { ...options, scenario, keepGoing, onProgress },
-    { recordDecisions: true, translateAt, tracer: watch, keepsTrace: true, checkpoints: { every: 1 } },
+    {
+      recordDecisions: true,
+      translateAt,
+      tracer: watch,
+      keepsTrace: true,
+      checkpoints: { every: 1 },
+      superviseRepetition,
+    },
   );
   const trace = traceOf(finished.details);
   const { occurrences } = alignment;

@@ -16,6 +16,7 @@ import {
   runWithDetails,
   type TimelineStep,
   type Trace,
+  traceAround,
   traceOf,
   withEachKeyFirst,
   withStates,
@@ -48,9 +49,9 @@ export function recordDiagram(
 ): { readonly diagram: DiagramData; readonly result: RunResult; readonly hasPages: boolean } {
   const { result: whole, details: judged } = withHeadlines(runWithDetails(options, { keepsTrace: true }));
   const details = withStates(options, judged);
-  const trace = traceOf(details);
   const found = withEachKeyFirst(whole).find((each) => isSameKey(firstKeyOf(each), key)) ?? whole;
-  const causes = found.findings.length > 0 ? causesIn(details, options, found) : undefined;
+  const trace = traceAround(traceOf(details), found.findings[0]?.event ?? 0);
+  const causes = found.findings.length > 0 ? causesIn({ ...details, trace }, options, found) : undefined;
   const result = { ...found, ...(causes ?? { timeline: timelineOfFaults(trace) }) };
   const nodes = shownNodes(details, result, limits.nodes);
   const diagram = diagramOf({ trace, result, nodes, log: new RunLog(options) }, limits);
@@ -129,6 +130,7 @@ function diagramOf({ trace, result, nodes, log }: RecordedRun, limits: DiagramLi
   const firstEvent = entries[events.at(-limits.rows) ?? 0]?.event ?? 0;
   const omitted = [
     events.length > limits.rows && `Before event ${formatCount(firstEvent)}, only the story and the faults are kept.`,
+    trace.firstEvent > 0 && `The traffic before event ${formatCount(trace.firstEvent)} is left out.`,
     lastEvent > trace.lastEvent && `The events after ${formatCount(trace.lastEvent)} are left out.`,
     lines.length > limits.rows && 'The start of the logs is left out; tutti replay --logs prints all.',
     numbered.rows.some(({ payload }) => payload === omittedPayload) && 'Some payloads are left out.',

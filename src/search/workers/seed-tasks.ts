@@ -7,6 +7,7 @@ import { assert } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
 import type { GeneratedScenario, Profile } from '../../chaos/index.ts';
 import { isSameKey } from '../../contract/finding-key.ts';
+import { frequentTrafficLines } from '../../explain/frequent-traffic.ts';
 import { withHeadlines } from '../../explain/headline.ts';
 import { type ExplainedFailure, failureOfRun, withFaults, withUnwaivedFirst } from '../../failures/failure.ts';
 import type { Regression } from '../../failures/regressions.ts';
@@ -34,7 +35,7 @@ import type { ScenarioError } from '../../scenario/index.ts';
 import { scheduleOfSeed } from '../../simulator/random/index.ts';
 import { askBase } from '../base/ask-base.ts';
 import { findingsToRecord } from '../fault-files.ts';
-import type { FilePurpose, JobId, PlannedRun } from '../results.ts';
+import type { FilePurpose, JobId, PlannedRun, RunWithoutResult } from '../results.ts';
 
 /** A regression ignores the seed. Its first job is the recorded run, and the others are its variations. */
 export interface RunRequest extends PlannedRun, JobId {
@@ -77,7 +78,8 @@ interface SelfCheckTask extends RunRequest, CheckedResult {
 export type SeedTask = RunTask | SelfCheckTask;
 
 /** The state of a run that was ended early. */
-type Reached = Pick<RunResult, 'virtualUs' | 'events' | 'usage'> & { readonly output: Stuck['output'] };
+type Reached = Pick<RunResult, 'virtualUs' | 'events' | 'usage'> &
+  Pick<RunWithoutResult, 'traffic'> & { readonly output: Stuck['output'] };
 
 export interface RanReply {
   readonly kind: 'ran';
@@ -136,7 +138,8 @@ export function runSeedTask(task: SeedTask, loaded: LoadedTestCase, hooks: TaskH
     const deadline = end.within(startedMs + (task.timeoutMs ?? Number.POSITIVE_INFINITY) - nowMs());
     if (!deadline.hasPassed) return;
     const { virtualUs, events, usage, lastOutput } = progress;
-    reached = { virtualUs, events, usage: usage?.(), output: lastOutput?.() ?? [] };
+    const traffic = progress.traffic && frequentTrafficLines(progress.traffic());
+    reached = { virtualUs, events, traffic, usage: usage?.(), output: lastOutput?.() ?? [] };
     deadline.abortIfPassed();
   };
   const onControlRun = () => {

@@ -115,11 +115,17 @@ interface DiskCompleted {
 export type SocketCall =
   | Named<'socket', 'connect' | 'close' | 'eof', OnConnection>
   | Named<'socket', 'write', OnConnection & { readonly bytes: Uint8Array }>
-  | Named<'socket', 'read', OnConnection & { readonly length: number }>
+  | Named<'socket', 'read', SocketRead>
   | Named<'socket', 'error', OnConnection & { readonly errno: string }>;
 
 interface OnConnection {
   readonly connection: string;
+}
+
+interface SocketRead extends OnConnection {
+  readonly length: number;
+  /** In a trace that lacks the start of the run: so many of the bytes belong to writes that it lacks. */
+  readonly untracedLength?: number;
 }
 
 interface ExitReason {

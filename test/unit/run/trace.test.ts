@@ -1,5 +1,9 @@
 import { expect, it } from 'vitest';
+import { transfersOf } from '../../../src/explain/trace/transfers.ts';
+import { runWithDetails, traceAround, traceOf } from '../../../src/run/index.ts';
 import { TraceRecorder } from '../../../src/run/trace.ts';
+import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
+import { forgetfulServer, inlineScenario } from '../../support/inline-scenario.ts';
 import { entryWith, type PartialEntry } from '../../support/trace.ts';
 
 const bytes = new Uint8Array(2 ** 20);
@@ -15,4 +19,44 @@ it.each<PartialEntry>([
   for (let event = 1; event <= 2_000; event++) recorder.record(entryWith({ ...entry, event }));
   expect(recorder.lastEvent).toBeGreaterThan(500);
   expect(recorder.lastEvent).toBeLessThanOrEqual(1_025);
+});
+
+function traceWith(focusEvent: number, entries: readonly PartialEntry[]) {
+  const recorder = new TraceRecorder(focusEvent);
+  for (const entry of entries) recorder.record(entryWith(entry));
+  return recorder.traceOf({ nodes: [], standbyNodes: [] });
+}
+
+const call = { what: 'socket', other: 2, detail: { connection: '1.1', bytes: Buffer.from('ten bytes.') } } as const;
+
+it('a trace drops old payloads to reach its finding', () => {
+  const write = { ...call, name: 'write', detail: { connection: '1.1', bytes } };
+  const trace = traceWith(
+    1_500,
+    Array.from({ length: 3_000 }, (_, event) => ({ ...write, event })),
+  );
+  expect(trace.entries.length).toBeLessThan(520);
+  expect(trace.entries[0]?.event).toBe(trace.firstEvent);
+  expect(trace.entries.map(({ event }) => event)).toContain(1_500);
+});
+
+it('a late trace keeps earlier faults, and pairs the reads of an earlier connection with their writes', () => {
+  const read = { ...call, name: 'read', node: 2, other: 1, detail: { connection: '1.1', length: 5 } };
+  const write = { ...call, name: 'write' };
+  const late = [write, read, read, read].map((entry) => ({ ...entry, event: 900_000 }));
+  const { entries } = traceWith(900_000, [{ what: 'crash' }, { ...call, name: 'connect' }, write, read, ...late]);
+  expect(entries[0]?.what).toBe('crash');
+  expect(transfersOf(entries, new Map(), () => false)).toMatchObject([
+    { isRequest: true, reads: [4, 5], readIndex: 5 },
+  ]);
+});
+
+it('one repetition gives the events that a trace lacks', () => {
+  const options = { ...inlineScenario(forgetfulServer), schedule: scheduleOfSeed('1') };
+  const traceAt = (focusEvent: number) => traceOf(runWithDetails(options, { keepsTrace: true, focusEvent }).details);
+  const late = traceAt(900_000);
+  const whole = traceAt(0);
+  expect(late.entries.length).toBeLessThan(whole.entries.length);
+  expect(traceAround(late, 100).entries).toHaveLength(whole.entries.length);
+  expect(traceAround(late, 200)).toBe(traceAround(late, 100));
 });

@@ -10,6 +10,7 @@ import { decodeMqtt } from './mqtt.ts';
 import { decodeNats } from './nats.ts';
 import { decodePostgres } from './postgres.ts';
 import { decodeResp } from './resp.ts';
+import { decodeTls } from './tls.ts';
 import { decodeHttp, describeSocketIo, webSocketDecoder } from './web.ts';
 
 const maxCharacters = 100;
@@ -20,6 +21,7 @@ const decodeWebSocket = webSocketDecoder((payload) => decodeMessages(payload, br
 /** MongoDB is first: its messages begin with any byte, which other decoders would take for a type. */
 const decoders = [
   decodeMongodb,
+  decodeTls,
   decodeHttp,
   decodeResp,
   decodePostgres,

@@ -1,0 +1,39 @@
+/** Names the most frequent traffic of a run that has reached its timeout or its limit of events. */
+import { groupBy, lastOf } from '../base/lists.ts';
+import type { SampledPacket, TrafficSample } from '../run/counters/traffic-sampler.ts';
+import { shapeOf } from './timeline/transfer-text.ts';
+import { decodeBytes, toLine } from './trace/traffic/describe-bytes.ts';
+
+/** A request and its response are equally frequent. */
+const maxLines = 2;
+const maxNames = 2;
+const maxCharacters = 60;
+
+/** Fewer samples give no useful estimate. */
+const minSamples = 20;
+
+export function frequentTrafficLines({ packets, weight, virtualUs, hasFaults, nodeNames }: TrafficSample): string[] {
+  const namesOf = (nodes: readonly number[]) => {
+    const names = [...new Set(nodes)].sort((one, other) => one - other).map((id) => nodeNames[id]);
+    return `${names.slice(0, maxNames).join(', ')}${names.length > maxNames ? ' and others' : ''}`;
+  };
+  const halfUs = Math.max(1, virtualUs / 2);
+  const rateOf = (samples: number) => Number(((samples * weight * 1_000_000) / halfUs).toPrecision(2));
+  return groupBy(packets, (packet) => shapeOf(textOf(packet)))
+    .filter((group) => group.length >= minSamples)
+    .sort((one, other) => other.length - one.length)
+    .slice(0, maxLines)
+    .map((group) => {
+      const route = `from ${namesOf(group.map(({ from }) => from))} to ${namesOf(group.map(({ to }) => to))}`;
+      const earlyCount = group.filter(({ atUs }) => atUs < halfUs).length;
+      const early = `about ${rateOf(earlyCount)} a second in the first half of the run`;
+      const late = `then ${rateOf(group.length - earlyCount)}${hasFaults ? '' : ', without a fault'}`;
+      return `most frequent traffic: \`${textOf(lastOf(group))}\` ${route}, ${early}, ${late}`;
+    });
+}
+
+function textOf({ content }: SampledPacket): string {
+  if (typeof content === 'string') return toLine(content, maxCharacters);
+  const [first] = decodeBytes(content, maxCharacters);
+  return toLine(first?.http?.start ?? first?.text ?? '', maxCharacters);
+}

@@ -1,0 +1,63 @@
+/** Decompresses the traffic of one trace, within bounds. Damaged data and data beyond a bound give undefined. */
+import { constants, inflateRawSync } from 'node:zlib';
+import { BrotliDecompress, Gunzip, Inflate, InflateRaw } from 'minizlib';
+
+/** The most output of one WebSocket message, or of one write of an HTTP body. */
+const maxOutputLength = 16 << 20;
+const maxBytesOfTrace = 256 << 20;
+
+export class Inflater {
+  #bytesLeft = maxBytesOfTrace;
+
+  /** Raw deflate blocks, which may refer to the earlier output in `dictionary`. */
+  inflateBlocks(blocks: Buffer, dictionary: Buffer): Buffer | undefined {
+    const options = { maxOutputLength, finishFlush: constants.Z_SYNC_FLUSH };
+    return this.#attempt(() => inflateRawSync(blocks, dictionary.length > 0 ? { ...options, dictionary } : options));
+  }
+
+  /** The output that each part of an HTTP body adds. The list ends before the first part that fails. */
+  inflateBody(encoding: string, parts: readonly Buffer[]): readonly Buffer[] {
+    const stream = streamOf(encoding, parts[0]?.[0] ?? 0);
+    if (stream === undefined) return [];
+    let failure: unknown;
+    stream.on('error', (error) => {
+      failure = error instanceof Error ? error.cause : error;
+    });
+    const outputs: Buffer[] = [];
+    for (const part of parts) {
+      const output = this.#attempt(() => {
+        stream.write(part);
+        if (stream.sawError) throw failure;
+        return stream.read() ?? Buffer.alloc(0);
+      });
+      if (output === undefined) break;
+      outputs.push(output);
+    }
+    stream.close();
+    return outputs;
+  }
+
+  #attempt(inflate: () => Buffer): Buffer | undefined {
+    if (this.#bytesLeft <= 0) return undefined;
+    try {
+      // A small output is a view of 16 KB, which a copy releases.
+      const output = Buffer.from(inflate());
+      this.#bytesLeft -= output.length;
+      return output;
+    } catch (error) {
+      // The output was too large, and has cost time all the same.
+      if (error instanceof RangeError) this.#bytesLeft -= maxOutputLength;
+      return undefined;
+    }
+  }
+}
+
+/** The synchronous functions of `node:zlib` cannot continue a stream. minizlib drives the same decoders, and can. */
+function streamOf(encoding: string, firstByte: number) {
+  const options = { maxOutputLength, async: false };
+  if (encoding === 'gzip' || encoding === 'x-gzip') return new Gunzip(options);
+  if (encoding === 'br') return new BrotliDecompress(options);
+  if (encoding !== 'deflate') return undefined;
+  // Some senders omit the zlib header, which names the method 8 (RFC 9110, section 8.4.1.2).
+  return (firstByte & 0x0f) === 8 ? new Inflate(options) : new InflateRaw(options);
+}

@@ -1,0 +1,83 @@
+/**
+ * Gives the writes of programs the form that they would have without compression, and marks those that are unreadable.
+ * A WebSocket message or a TLS record moves to the write that completes it, because the receiver needs all of it.
+ */
+import { groupBy, itemAt, partitionPoint } from '../../../base/lists.ts';
+import type { TraceEntry } from '../../../simulator/index.ts';
+import { tlsRecordLength } from '../traffic/tls.ts';
+import { readHttpMessage } from './http.ts';
+import { Inflater } from './inflater.ts';
+import type { Replacement, Section, WrittenStream } from './section.ts';
+import { consistsOfFrames, readFrames } from './websocket.ts';
+
+export interface PlainWrite {
+  /** Unreadable parts stay as they were on the wire. */
+  readonly bytes: Uint8Array;
+  readonly isUnreadable?: boolean;
+  /** All its content has moved to a later write. */
+  readonly isIncomplete?: boolean;
+}
+
+/** By the index of the entry. Lacks the streams that are plain already. */
+export function plainWritesOf(entries: readonly TraceEntry[]): ReadonlyMap<number, PlainWrite> {
+  const inflater = new Inflater();
+  const plainWrites = new Map<number, PlainWrite>();
+  const all = entries.flatMap(({ what, name, node, detail }, index) =>
+    what === 'socket' && name === 'write' ? { index, node, ...detail } : [],
+  );
+  for (const writes of groupBy(all, ({ connection, node }) => `${connection} ${node}`)) {
+    const bytes = Buffer.concat(writes.map((write) => write.bytes));
+    const ends: number[] = [];
+    for (const write of writes) ends.push((ends.at(-1) ?? 0) + write.bytes.length);
+    const endOfWriteAt = (offset: number) => ends[partitionPoint(ends, (end) => end <= offset)] ?? bytes.length;
+    const replacements = replacementsIn({ bytes, inflater, endOfWriteAt });
+    if (replacements.length === 0) continue;
+    for (const [nth, plain] of replace(bytes, ends, replacements).entries())
+      plainWrites.set(itemAt(writes, nth).index, plain);
+  }
+  return plainWrites;
+}
+
+/** After unknown bytes, the search goes on with the next write: Postgres and NATS begin TLS after a plain greeting. */
+function replacementsIn(stream: WrittenStream): readonly Replacement[] {
+  const sections: Section[] = [];
+  let expectsFrames = consistsOfFrames(stream.bytes);
+  for (let offset = 0; offset < stream.bytes.length; ) {
+    const readOther = expectsFrames ? readFrames : readTlsRecord;
+    const section: Section | undefined = readHttpMessage(stream, offset) ?? readOther(stream, offset);
+    if (section !== undefined) sections.push(section);
+    expectsFrames = section?.upgradesToWebSocket === true;
+    offset = section?.end ?? stream.endOfWriteAt(offset);
+  }
+  return sections.flatMap(({ replacements }) => replacements);
+}
+
+function readTlsRecord({ bytes }: WrittenStream, start: number): Section | undefined {
+  const length = tlsRecordLength(bytes.subarray(start));
+  if (length === undefined) return undefined;
+  const end = Math.min(start + length, bytes.length);
+  return { end, replacements: [{ start, end, plain: undefined }] };
+}
+
+function replace(stream: Buffer, writeEnds: readonly number[], replacements: readonly Replacement[]): PlainWrite[] {
+  let offset = 0;
+  let doneCount = 0;
+  return writeEnds.map((writeEnd) => {
+    const count = partitionPoint(replacements, ({ end }) => end <= writeEnd);
+    const completed = replacements.slice(doneCount, count);
+    doneCount = count;
+    const parts: Uint8Array[] = [];
+    for (const { start, end, plain = stream.subarray(start, end) } of completed) {
+      parts.push(stream.subarray(offset, start), plain);
+      offset = end;
+    }
+    const unchangedEnd = Math.min(writeEnd, replacements[count]?.start ?? writeEnd);
+    const bytes = Buffer.concat([...parts, stream.subarray(offset, unchangedEnd)]);
+    offset = unchangedEnd;
+    return {
+      bytes,
+      isUnreadable: completed.some(({ plain }) => plain === undefined),
+      isIncomplete: bytes.length === 0 && completed.every(({ isFragment }) => isFragment),
+    };
+  });
+}

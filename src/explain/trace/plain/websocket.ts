@@ -1,0 +1,97 @@
+/**
+ * Undoes permessage-deflate (RFC 7692): each message becomes one plain frame without a mask. The negotiated parameters
+ * do not matter, because a reader with the largest window and context takeover can read all other settings.
+ */
+import { itemAt } from '../../../base/lists.ts';
+import { noBytes, type Range, type Replacement, type Section, type WrittenStream } from './section.ts';
+
+const bits = { final: 0x80, compressed: 0x40, control: 0x08, opcode: 0x0f, masked: 0x80 };
+const opcodes = [0, 1, 2, 8, 9, 10];
+const maskBytes = 4;
+const windowBytes = 32_768;
+
+/** The sender removes these bytes from the end of each message. */
+const flushMarker = Buffer.from([0, 0, 0xff, 0xff]);
+
+/** The last frame may end after the stream. */
+interface Frame extends Range {
+  readonly firstByte: number;
+  readonly isMasked: boolean;
+  readonly payloadStart: number;
+}
+
+/** The trace of a long run may lack the handshake. Frames then count only if they are whole and fill the stream. */
+export function consistsOfFrames(bytes: Buffer): boolean {
+  return (bytes[0] ?? 0) > bits.final && framesFrom(bytes, 0).at(-1)?.end === bytes.length;
+}
+
+export function readFrames(stream: WrittenStream, start: number): Section | undefined {
+  const frames = framesFrom(stream.bytes, start);
+  const last = frames.at(-1);
+  if (last === undefined) return undefined;
+  const dataFrames = frames.filter(({ firstByte }) => (firstByte & bits.control) === 0);
+  return { end: last.end, replacements: dataFrames.some(isCompressed) ? inflateMessages(stream, dataFrames) : [] };
+}
+
+function isCompressed({ firstByte }: Frame): boolean {
+  return (firstByte & bits.compressed) !== 0;
+}
+
+/** RFC 6455, section 5.2. */
+function framesFrom(bytes: Buffer, firstOffset: number): readonly Frame[] {
+  const frames: Frame[] = [];
+  for (let start = firstOffset; start + 2 <= bytes.length; ) {
+    const firstByte = itemAt(bytes, start);
+    if (!opcodes.includes(firstByte & ~(bits.final | bits.compressed))) break;
+    const isMasked = (itemAt(bytes, start + 1) & bits.masked) !== 0;
+    const shortLength = itemAt(bytes, start + 1) & ~bits.masked;
+    const lengthEnd = start + 2 + ({ 126: 2, 127: 8 }[shortLength] ?? 0);
+    const longLength = bytes.subarray(start + 2, lengthEnd).reduce((sum, byte) => sum * 256 + byte, 0);
+    const payloadStart = lengthEnd + (isMasked ? maskBytes : 0);
+    const end = payloadStart + (shortLength < 126 ? shortLength : longLength);
+    frames.push({ start, end, firstByte, isMasked, payloadStart });
+    start = end;
+  }
+  return frames;
+}
+
+function inflateMessages({ bytes, inflater }: WrittenStream, frames: readonly Frame[]): readonly Replacement[] {
+  let window = noBytes;
+  const inflate = (payload: Buffer) => {
+    const output = inflater.inflateBlocks(Buffer.concat([payload, flushMarker]), window);
+    // After a failure the context is unknown. A message that refers to it must fail too, and not get older bytes.
+    window = output === undefined ? noBytes : Buffer.concat([window, output]).subarray(-windowBytes);
+    return output;
+  };
+  const unreadable = ({ start, end }: Frame) => ({ start, end: Math.min(end, bytes.length), plain: undefined });
+  const pending: Frame[] = [];
+  const replacements = frames.flatMap((frame): readonly Replacement[] => {
+    pending.push(frame);
+    if ((frame.firstByte & bits.final) === 0 || frame.end > bytes.length) return [];
+    const fragments = pending.splice(0);
+    const first = itemAt(fragments, 0);
+    const payload = Buffer.concat(fragments.map((fragment) => payloadOf(fragment, bytes)));
+    const content = isCompressed(first) ? inflate(payload) : payload;
+    if (content === undefined) return fragments.map(unreadable);
+    const earlier = fragments.slice(0, -1).map((fragment) => ({ ...fragment, plain: noBytes, isFragment: true }));
+    return [...earlier, { ...frame, plain: plainFrame(first.firstByte & bits.opcode, content) }];
+  });
+  return [...replacements, ...pending.map(unreadable)];
+}
+
+function payloadOf({ isMasked, payloadStart, end }: Frame, bytes: Buffer): Uint8Array {
+  const payload = bytes.subarray(payloadStart, end);
+  if (!isMasked) return payload;
+  return payload.map((byte, nth) => byte ^ itemAt(bytes, payloadStart - maskBytes + (nth % maskBytes)));
+}
+
+function plainFrame(opcode: number, content: Buffer): Buffer {
+  return Buffer.concat([Buffer.from([bits.final | opcode, ...encodeLength(content.length)]), content]);
+}
+
+function encodeLength(length: number): readonly number[] {
+  if (length < 126) return [length];
+  const bytes = Buffer.alloc(8);
+  bytes.writeUInt32BE(length, 4);
+  return length < 65_536 ? [126, ...bytes.subarray(6)] : [127, ...bytes];
+}

@@ -1,0 +1,72 @@
+/** Keeps a uniform sample of the packets of a whole run, to name the traffic of a run that does not finish. */
+import type { AnyPacket, NodeId } from '../../contract/index.ts';
+import type { Simulator } from '../../simulator/index.ts';
+import { isTcpPacket } from '../../simulator/network/tcp-packet.ts';
+import { mix32 } from '../../simulator/random/hash.ts';
+
+export interface SampledPacket {
+  readonly from: NodeId;
+  readonly to: NodeId;
+  readonly atUs: number;
+  /** The data of a TCP segment, or the kind of another packet. */
+  readonly content: Uint8Array | string;
+  /** A hash of its number. Taking every nth packet instead could hit the same step of each round. */
+  readonly hash: number;
+}
+
+export interface TrafficSample {
+  readonly packets: readonly SampledPacket[];
+  /** Each sampled packet stands for this many. */
+  readonly weight: number;
+  readonly virtualUs: number;
+  readonly hasFaults: boolean;
+  /** By node id. */
+  readonly nodeNames: readonly (string | undefined)[];
+}
+
+const maxPackets = 2_048;
+
+export class TrafficSampler {
+  readonly #simulator: Simulator;
+  #packets: SampledPacket[] = [];
+  #sentCount = 0;
+  /** A power of two. */
+  #weight = 1;
+
+  constructor(simulator: Simulator) {
+    this.#simulator = simulator;
+  }
+
+  onSend(from: NodeId, to: NodeId, packet: AnyPacket): void {
+    const hash = mix32(++this.#sentCount);
+    const content = this.#isSampled(hash) ? contentOf(packet) : undefined;
+    if (content === undefined) return;
+    this.#packets.push({ from, to, atUs: this.#simulator.nowUs, content, hash });
+    if (this.#packets.length < maxPackets) return;
+    this.#weight *= 2;
+    this.#packets = this.#packets.filter((each) => this.#isSampled(each.hash));
+  }
+
+  sample(): TrafficSample {
+    const { nowUs, counters, nodes } = this.#simulator;
+    return {
+      packets: this.#packets,
+      weight: this.#weight,
+      virtualUs: nowUs,
+      hasFaults: Number.isFinite(counters.firstFaultEvent),
+      nodeNames: nodes.map((node) => node?.name),
+    };
+  }
+
+  #isSampled(hash: number): boolean {
+    return (hash & (this.#weight - 1)) === 0;
+  }
+}
+
+/** Undefined for the segments that only accompany data or a SYN. */
+function contentOf(packet: AnyPacket): SampledPacket['content'] | undefined {
+  if (!isTcpPacket(packet)) return packet.kind;
+  if (packet.kind === 'syn') return 'SYN';
+  // A view would keep the whole send buffer alive.
+  return 'bytes' in packet && packet.bytes instanceof Uint8Array ? new Uint8Array(packet.bytes) : undefined;
+}
