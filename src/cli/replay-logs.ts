@@ -1,6 +1,6 @@
 /** `tutti replay --logs`: executes a run once, and prints only its log. */
 import { InputError } from '../api/inputs.ts';
-import { withHeadlines } from '../explain/headline.ts';
+import { withExplanations } from '../explain/index.ts';
 import { type EventFilter, isUntil } from '../explain/trace/event-list.ts';
 import { RunLog } from '../explain/trace/run-log.ts';
 import { ExitCode } from '../judge/exit-codes.ts';
@@ -46,7 +46,7 @@ function record(options: RunOptions, { logs }: LogsRequest, until: Until) {
   const chosen = new Set(typeof logs === 'string' ? nodesOf(logs, names, options) : names);
   const log = new RunLog(options);
   const tracer = { record: (entry: TraceEntry) => isUntil(entry, until) && log.record(entry) };
-  const { result } = withHeadlines(runWithDetails(options, { tracer }));
+  const { result } = withExplanations(runWithDetails(options, { tracer }));
   const entries = log.entries.filter(({ entry, output }) => output === undefined || chosen.has(nameOf(entry.node)));
   const findings = findingLogLines(result).filter((finding) => isUntil(finding, until));
   const printing = new Set(entries.flatMap(({ entry, output }) => (output === undefined ? [] : nameOf(entry.node))));

@@ -3,8 +3,7 @@
  * hit, which a user needs to aim them. With `--set`, the run may still have a finding.
  */
 
-import { timelineOf, timelineOfFaults } from '../explain/causes.ts';
-import { withHeadlines } from '../explain/headline.ts';
+import { withExplanations, withTimeline } from '../explain/index.ts';
 import type { EventFilter } from '../explain/trace/event-list.ts';
 import { markOutputFile } from '../files/output-marker.ts';
 import { type ExitCode, exitCodeOf } from '../judge/exit-codes.ts';
@@ -55,9 +54,8 @@ export async function replaySeed(
 
 function execute({ options }: OpenedRun, request: ReplayRequest): RunResult {
   const { result, details } = withTrace(request, options, (tracer) =>
-    withHeadlines(runWithDetails(options, { tracer, keepsTrace: true })),
+    withExplanations(runWithDetails(options, { tracer, keepsTrace: true })),
   );
   const trace = traceOf(result.findings.length > 0 ? withStates(options, details) : details);
-  const timeline = result.findings.length > 0 ? timelineOf(trace, result) : timelineOfFaults(trace);
-  return { ...result, ...judgeRun(result, { kind: 'held' }), timeline };
+  return withTimeline(trace, { ...result, ...judgeRun(result, { kind: 'held' }) });
 }

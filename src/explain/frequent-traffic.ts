@@ -1,8 +1,8 @@
 /** Names the most frequent traffic of a run that has reached its timeout or its limit of events. */
 import { groupBy, lastOf } from '../base/lists.ts';
 import type { SampledPacket, TrafficSample } from '../run/counters/traffic-sampler.ts';
-import { shapeOf } from './timeline/transfer-text.ts';
 import { decodeBytes, toLine } from './trace/traffic/describe-bytes.ts';
+import { shapeOf } from './trace/transfer-text.ts';
 
 /** A request and its response are equally frequent. */
 const maxLines = 2;

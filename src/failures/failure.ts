@@ -6,7 +6,7 @@
 import { isAbsolute, relative } from 'node:path';
 import { type FindingKey, isSameKey } from '../contract/finding-key.ts';
 import type { Role } from '../contract/index.ts';
-import { withHeadlines } from '../explain/headline.ts';
+import { withExplanations } from '../explain/index.ts';
 import { controlsOf, withKnownWaivers } from '../harness/controls.ts';
 import { fileHashes, folderListings } from '../harness/fingerprint.ts';
 import { type PreparedScenario, runOptionsOf, scenarioForSchedule } from '../harness/prepare.ts';
@@ -126,7 +126,7 @@ export function runToFailure(
 ): { readonly result: RunResult; readonly failure: Failure | undefined } {
   const prepared = scenarioForSchedule(given, schedule);
   const options: RunOptions = { ...runOptionsOf(prepared, schedule), keepGoing: prepared.scenario.known.length > 0 };
-  const ran = withHeadlines(runWithDetails(options, { checkpoints: { every: 1 } }));
+  const ran = withExplanations(runWithDetails(options, { checkpoints: { every: 1 } }));
   const result = withUnwaivedFirst(withKnownWaivers(ran.result, prepared.scenario, controlsOf(options, ran)));
   return { result, failure: failureOfRun(prepared, schedule, toolVersion, { ...ran, result }) };
 }

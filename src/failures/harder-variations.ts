@@ -7,13 +7,13 @@ import { itemAt } from '../base/lists.ts';
 import { atEachStep, type TracedMessage, withPatience } from '../chaos/transforms/at-each-step.ts';
 import { dataWithMove, dataWithoutFault, dataWithScript } from '../chaos/transforms/data.ts';
 import { maxFactorOf, scale, scaleSizes, startOf } from '../chaos/transforms/scale.ts';
-import { type Trail, Trails } from '../explain/evidence/trails.ts';
+import { HopGraph, type MessagePath } from '../explain/graph/hop-graph.ts';
 import { type ExecutedRun, type PreparedScenario, prepareWith } from '../harness/prepare.ts';
 import { participantsOf, type RunDetails, traceOf } from '../run/index.ts';
 import { ruleIdsOf } from '../run/nemesis/nemesis.ts';
 import type { PhaseStart } from '../run/script/script-run.ts';
 import type { FaultRule, Scenario } from '../scenario/index.ts';
-import { isObservation, operationOf, type TraceEntry } from '../simulator/index.ts';
+import { isObservation, type TraceEntry } from '../simulator/index.ts';
 import { ruleName } from '../simulator/random/index.ts';
 import { isMapping } from '../values/fields.ts';
 import { type Failure, lastEventOf } from './failure.ts';
@@ -83,36 +83,32 @@ function decidingRulesOf(failure: Failure, neededFaults: readonly string[], { fa
 
 function tracedMessageOf(details: RunDetails, rule: FaultRule, failure: Failure): TracedMessage | undefined {
   const { workloadStartUs = 0, phaseStarts: starts } = details.times;
-  const trails = Trails.of(traceOf(details));
+  const graph = HopGraph.of(traceOf(details));
   const workload: PhaseStart = { place: {}, startUs: workloadStartUs };
   const ofRule = starts.find(({ place }) => place.situation === rule.situation && place.phase === rule.phase);
-  const trail = messageNear((ofRule ?? workload).startUs + startOf(rule), failure, trails);
-  if (trail === undefined) return undefined;
-  const atUs = trails.timeOf(trail.sentIndex);
+  const path = messageNear((ofRule ?? workload).startUs + startOf(rule), failure, graph);
+  if (path === undefined) return undefined;
+  const atUs = graph.timeOf(path.sentIndex);
   const { place, startUs } = starts.findLast((start) => start.startUs <= atUs) ?? workload;
   const nodes = participantsOf(details);
-  return { id: trail.message.id, place, sentUs: atUs - startUs, path: pathOf(trail, trails), nodes };
+  return { id: path.message.id, place, sentUs: atUs - startUs, path: pathOf(path, graph), nodes };
 }
 
 /** The message of the finding, or else the one that is sent closest to this time. Probes come after all faults. */
-function messageNear(atUs: number, { violation }: Failure, trails: Trails): Trail | undefined {
-  const isProbe = ({ sentIndex }: Trail) => {
-    const operation = operationOf(itemAt(trails.entries, sentIndex));
-    return operation?.kind === 'broadcast' && operation.isProbe === true;
-  };
-  const distanceOf = ({ sentIndex }: Trail) => Math.abs(trails.timeOf(sentIndex) - atUs);
-  const ordinary = [...trails.byId.values()].filter((trail) => !isProbe(trail));
+function messageNear(atUs: number, { violation }: Failure, graph: HopGraph): MessagePath | undefined {
+  const distanceOf = ({ sentIndex }: MessagePath) => Math.abs(graph.timeOf(sentIndex) - atUs);
+  const ordinary = [...graph.paths.values()].filter(({ isProbe, isEdit }) => !isProbe && !isEdit);
   const own = ordinary.find(({ message }) => message.id === violation.messageId);
   return own ?? ordinary.sort((one, other) => distanceOf(one) - distanceOf(other))[0];
 }
 
 /** All events from the sending of the message to its confirmation and its last first delivery. */
-function pathOf({ message, sentIndex, reports }: Trail, trails: Trails): readonly TraceEntry[] {
+function pathOf({ message, sentIndex, deliveries: reports }: MessagePath, graph: HopGraph): readonly TraceEntry[] {
   const firstReports = new Map(reports.toReversed().map(({ node, index }) => [node, index]));
-  const deliveries = [...firstReports].flatMap(([node, index]) => (trails.isNewReader(node) ? [] : index));
-  const answer = trails.entries.findIndex((entry) => isObservation(entry, 'outcome') && entry.detail[1] === message.id);
+  const deliveries = [...firstReports].flatMap(([node, index]) => (graph.isNewReader(node) ? [] : index));
+  const answer = graph.entries.findIndex((entry) => isObservation(entry, 'outcome') && entry.detail[1] === message.id);
   const endIndex = deliveries.reduce((last, index) => Math.max(last, index), answer);
-  return trails.entries.slice(sentIndex, endIndex + 1);
+  return graph.entries.slice(sentIndex, endIndex + 1);
 }
 
 /** A stated size is a limit. Otherwise the service need not answer a larger message, but must not lose it. */

@@ -5,8 +5,7 @@
 
 import { defined } from '../base/assert.ts';
 import { type FindingKey, isSameKey } from '../contract/finding-key.ts';
-import { causesIn, timelineOf } from '../explain/causes.ts';
-import { withHeadlines } from '../explain/headline.ts';
+import { withExplanations, withTimeline } from '../explain/index.ts';
 import { stepOf } from '../explain/trace/event-list.ts';
 import { controlsOf } from '../harness/controls.ts';
 import { type PreparedScenario, runOptionsOf, withLeadingKey } from '../harness/prepare.ts';
@@ -142,7 +141,7 @@ export function replay(
   // The number of checkpoints is limited, so their spacing (`every`) doubles as a run gets longer. `until` keeps a
   // longer replay from spacing them wider than the recorded run did.
   const checkpointOptions = { every: 1, until: lastEventOf(failure) };
-  const { result, details } = withHeadlines(
+  const { result, details } = withExplanations(
     runWithDetails(options, {
       tracer,
       keepsTrace: true,
@@ -183,10 +182,10 @@ export function replay(
     isKnown: isKnown(prepared.scenario.known, key, result, controls),
     variations: undefined,
     failure,
-    result: { ...reordered, ...causesIn(shown, options, reordered) },
+    result: violation === undefined ? reordered : withTimeline(trace, reordered, failure.counterexample?.isMinimal),
     otherFindings: withEachKeyFirst(reordered)
       .slice(1)
-      .map((other) => ({ ...other, timeline: timelineOf(trace, other) })),
+      .map((other) => withTimeline(trace, other)),
     violation,
     divergence: divergenceRange && { ...divergenceRange, steps: stepsAt(options, divergenceRange, violation?.event) },
     ...changes,
@@ -243,13 +242,13 @@ export function* tryVariations(
 function triedVariationOf(ran: VariationRun, failure: Failure, toolVersion: string): TriedVariation {
   const { change } = ran;
   if (ran.result.verdict !== 'violated') return { result: judgementOf(ran.result), change, found: undefined };
-  const { result } = withHeadlines(ran);
+  const { result } = withExplanations(ran);
   const failed = withUnwaivedFirst(result, failure.violation.key);
   const found = defined(
     failureOfRun(ran.prepared, ran.schedule, toolVersion, { ...ran, result: failed }),
     'the failure of a variation',
   );
-  const report = failureReportOf({ ...failed, timeline: ran.timelineOf(failed) });
+  const report = failureReportOf(ran.withTimeline(failed));
   return { result: judgementOf(result), change, found: { failure: found, report } };
 }
 

@@ -6,9 +6,8 @@ import { defined } from '../base/assert.ts';
 import type { Profile } from '../chaos/index.ts';
 import { type FindingKey, isSameKey } from '../contract/finding-key.ts';
 import type { ContractViolation, Protocol } from '../contract/index.ts';
-import { timelineOf } from '../explain/causes.ts';
 import { frequentTrafficLines } from '../explain/frequent-traffic.ts';
-import { withHeadlines } from '../explain/headline.ts';
+import { withExplanations, withTimeline } from '../explain/index.ts';
 import { kindOf } from '../files/read.ts';
 import type { ControlRuns } from '../judge/control-runs.ts';
 import { ProgramError, programSystem } from '../programs/index.ts';
@@ -21,9 +20,7 @@ import {
   type RunResult,
   runWithDetails,
   type SetupError,
-  type TimelineStep,
   type Trace,
-  traceAround,
   withStates,
 } from '../run/index.ts';
 import type { ExecutionOptions, RepetitionSupervisor } from '../run/options.ts';
@@ -359,12 +356,12 @@ export interface ExtraRunOptions
 export interface ExecutedRun extends FinishedRun {
   /** With `chaos`, the generated scenario. */
   readonly prepared: PreparedScenario;
-  /** Has no timeline, and no headlines: `withHeadlines` adds them. */
+  /** Has no timeline, and no explanations: `withExplanations` adds them. */
   readonly result: RunResult;
   /** Makes control runs on demand, with the same `onProgress`. */
   readonly controls: ControlRuns;
-  /** The timeline of the first finding in `result`, or in a reordered copy. May repeat the run for its trace. */
-  timelineOf(result: RunResult): readonly TimelineStep[];
+  /** Adds the timeline of the first finding in `result`, or in a reordered copy. May repeat the run for its trace. */
+  withTimeline(result: RunResult): RunResult;
   /** Only for the first run of a plan, which must keep its trace. */
   profile(): Profile;
 }
@@ -420,12 +417,12 @@ export function executePrepared(given: PreparedScenario, schedule: Schedule, ext
       wallMs,
     },
     profile: () => completeProfile(details, options),
-    timelineOf(failed) {
+    withTimeline(failed) {
       const focusEvent = failed.findings[0]?.event;
-      if (focusEvent === undefined) return [];
+      if (focusEvent === undefined) return failed;
       const repetition = { focusEvent, superviseRepetition };
       trace ??= withStates(options, details, repetition).trace ?? traceOfRepetition(options, repetition, result);
-      return trace === undefined ? [] : timelineOf(traceAround(trace, focusEvent), failed);
+      return trace === undefined ? failed : withTimeline(trace, failed);
     },
   };
 }
@@ -436,8 +433,8 @@ function traceOfRepetition(options: RunOptions, tracing: ExecutionOptions, origi
   return isSameKey(firstKeyOf(result), firstKeyOf(original)) ? details.trace : undefined;
 }
 
-/** The result of a schedule, with headlines, and the timeline of its first finding. */
+/** The result of a schedule, with explanations, and the timeline of its first finding. */
 export function runPrepared(given: PreparedScenario, schedule: Schedule, extra: ExtraRunOptions = {}): RunResult {
-  const ran = withHeadlines(executePrepared(given, schedule, extra));
-  return { ...ran.result, timeline: ran.timelineOf(ran.result) };
+  const ran = withExplanations(executePrepared(given, schedule, extra));
+  return ran.withTimeline(ran.result);
 }

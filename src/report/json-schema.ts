@@ -181,23 +181,6 @@ const explorationFields = {
     .describe('real time, which differs between executions'),
 };
 
-const copiesBeforeLossSchema = z.strictObject({
-  atUs: countSchema,
-  event: countSchema,
-  messageId: z.string(),
-  faults: z.array(z.string()).describe('faults at that time; empty if it is the time of the violation'),
-  affectedNodes: z.array(z.string()),
-  replicas: z.array(
-    z.strictObject({
-      node: z.string(),
-      onDisk: z.boolean().describe('whether its synced files contain the message'),
-      inMemory: z.boolean().describe('whether its process had received or applied the message since it booted'),
-      unsynced: z.array(z.strictObject({ file: z.string(), sectors: countSchema })),
-      pendingOperations: countSchema.describe('disk operations in progress'),
-    }),
-  ),
-});
-
 const ledgerEntriesSchema = z
   .array(
     z.strictObject({
@@ -315,7 +298,6 @@ const runSchema = z.strictObject({
       }),
     )
     .describe('the timeline of the failure'),
-  copiesBeforeLoss: copiesBeforeLossSchema.nullable().describe('where copies of the message were when it was lost'),
   digest: z.string().describe('identifies the run: 16 hex digits'),
   events: countSchema,
   virtualUs: countSchema,

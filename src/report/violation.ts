@@ -1,4 +1,4 @@
-/** A failure as text: the violation, its timeline, the state of the disks, and the shrunk counterexample. */
+/** A failure as text: the violation, its timeline, and the shrunk counterexample. */
 
 import { escapeLineBreaks } from '../base/escape.ts';
 import { itemAt } from '../base/lists.ts';
@@ -7,12 +7,12 @@ import { describeKey } from '../checker/index.ts';
 import { distinctKeys, idOfKey, includesKey, isSameKey } from '../contract/finding-key.ts';
 import type { Counterexample, Failure, NodeCounts } from '../failures/failure.ts';
 import { type Finding, findingsToReport } from '../judge/index.ts';
-import { type CopiesBeforeLoss, type FailureReport, leadsWithStuck } from '../run/index.ts';
+import { type FailureReport, leadsWithStuck } from '../run/index.ts';
 import { backlogLines } from './backlogs.ts';
 import { resultInWords } from './base.ts';
 import { type CommandCall, commandLine } from './command.ts';
 import { countsLines, findingHeadline, findingTitle, guaranteesText } from './finding.ts';
-import { type Colors, formatCount, formatTimestamp, pluralize } from './format.ts';
+import { type Colors, formatCount, pluralize } from './format.ts';
 import { section, wrapItems } from './sections.ts';
 import { questionLines } from './verdict.ts';
 
@@ -57,7 +57,6 @@ function stateLines(run: FailureReport, colors: Colors): string[] {
   return [
     ...section('backlog', isDelay ? backlogLines(run.backlogs) : [], colors.warn),
     ...(leadsWithStuck(run) ? lastOutputLines(run, colors) : []).map(escapeLineBreaks),
-    ...section('on disk', run.copiesBeforeLoss ? describeCopiesBeforeLoss(run.copiesBeforeLoss) : [], colors.warn),
   ];
 }
 
@@ -215,70 +214,6 @@ function otherFindingLines(run: FailureReport): string[] {
   });
 }
 
-type ReplicaState = CopiesBeforeLoss['replicas'][number];
-
-/** Longer lists are shortened. */
-const maxNames = 5;
-
-/** Lists the nodes that had a copy of the message when it was lost: one to three lines. */
-export function describeCopiesBeforeLoss({
-  atUs,
-  messageId,
-  faults,
-  affectedNodes,
-  replicas,
-}: CopiesBeforeLoss): string[] {
-  const when = faults.length === 0 ? 'at the violation' : `when ${joinWords(faults)}`;
-  const onDisk = replicas.filter((replica) => replica.onDisk);
-  const others = replicas.filter((replica) => !replica.onDisk);
-  const withoutCopy = replicas.length > 1 ? others.filter((replica) => !replica.inMemory) : [];
-  const holderTexts = [
-    ...describeHolders(others.filter(isInMemory), 'it in memory only'),
-    ...describeHolders(withoutCopy, 'no copy'),
-  ];
-  const atRisk =
-    affectedNodes.length === 0
-      ? others.filter(isInMemory)
-      : replicas.filter(({ node }) => affectedNodes.includes(node));
-  const unsyncedTexts = atRisk.flatMap((replica) => describeUnsynced(replica));
-  return [
-    `at ${formatTimestamp(atUs)}, ${when}: ${describeDisks(messageId, onDisk, replicas)}`,
-    ...(holderTexts.length > 0 ? [holderTexts.join('; ')] : []),
-    ...(unsyncedTexts.length > 0 ? [`not synced: ${unsyncedTexts.join('; ')}`] : []),
-  ];
-}
-
-function describeDisks(messageId: string, holders: readonly ReplicaState[], replicas: readonly ReplicaState[]): string {
-  if (holders.length === 0) return `${messageId} is on no disk`;
-  const of = holders.length < replicas.length ? ` ${holders.length === 1 ? 'alone' : 'only'}` : '';
-  return `${messageId} is on the ${holders.length === 1 ? 'disk' : 'disks'} of ${replicaNames(holders)}${of}`;
-}
-
-function describeHolders(replicas: readonly ReplicaState[], what: string): string[] {
-  return replicas.length === 0 ? [] : [`${replicaNames(replicas)} ${replicas.length === 1 ? 'has' : 'have'} ${what}`];
-}
-
-function isInMemory(replica: ReplicaState): boolean {
-  return replica.inMemory;
-}
-
-function describeUnsynced({ node, unsynced, pendingOperations }: ReplicaState): string[] {
-  const sectors = unsynced.reduce((sum, file) => sum + file.sectors, 0);
-  const files = unsynced.map(({ file }) => file);
-  const some = files.length > 3 ? `${files.slice(0, 3).join(', ')} and ${files.length - 3} more` : files.join(', ');
-  const parts = [
-    ...(files.length > 0 ? [`${pluralize(sectors, 'sector')} (${some})`] : []),
-    ...(pendingOperations > 0 ? [`${pluralize(pendingOperations, 'disk operation')} in progress`] : []),
-  ];
-  return parts.length === 0 ? [] : [`on ${node} ${parts.join(', ')}`];
-}
-
-function replicaNames(replicas: readonly ReplicaState[]): string {
-  return joinWords(replicas.map(({ node }) => node));
-}
-
 function joinWords(words: readonly string[]): string {
-  const rest = words.length - maxNames;
-  const shown = rest > 0 ? [...words.slice(0, maxNames), `${rest} more`] : words;
-  return shown.length < 2 ? shown.join('') : `${shown.slice(0, -1).join(', ')} and ${shown.at(-1)}`;
+  return words.length < 2 ? words.join('') : `${words.slice(0, -1).join(', ')} and ${words.at(-1)}`;
 }

@@ -6,7 +6,6 @@ import { defined } from '../base/assert.ts';
 import { itemAt } from '../base/lists.ts';
 import type { MessageId, NodeId, Role } from '../contract/index.ts';
 import type { Scenario } from '../scenario/index.ts';
-import type { PlainFile } from '../simulator/disk/sparse-bytes.ts';
 import type { Checkpoints, EndReason, ProgramStatus, SimNode, SimNodeSpec, Simulator } from '../simulator/index.ts';
 import type { RecordedDecision, Schedule, TimedOperation } from '../simulator/random/index.ts';
 import type { TrafficSample } from './counters/traffic-sampler.ts';
@@ -45,7 +44,6 @@ export interface RunDetails extends Pick<RunResult, 'digest' | 'events' | 'virtu
   readonly filesRead: ReadonlySet<string>;
   /** Whether more replicas or disks are damaged at the end than the model allows. */
   readonly endsOutsideModel: boolean;
-  readonly hasDiskReaders: boolean;
   /** Whether a step of a client has failed repeatedly, and has never worked. */
   readonly hasBrokenClient: boolean;
   readonly isAgreementUntested: boolean;
@@ -108,12 +106,6 @@ interface RunDecisions {
   readonly schedule: Schedule;
 }
 
-export interface ServerFile {
-  readonly node: NodeId;
-  readonly file: string;
-  readonly content: PlainFile;
-}
-
 export function traceOf({ trace }: Pick<RunDetails, 'trace'>): Trace {
   return defined(trace, 'the trace of a run with `keepsTrace`');
 }
@@ -161,7 +153,6 @@ export function detailsOf(execution: Execution, { keepsTrace }: ExecutionOptions
     arrivedMessages: checker.messages.arrivedMessages(),
     filesRead: execution.filesRead,
     endsOutsideModel: execution.replicas?.damage.isExceeded ?? false,
-    hasDiskReaders: execution.diskReaders.some((reader) => reader !== undefined),
     hasBrokenClient: diagnosis.findBrokenClient() !== undefined,
     isAgreementUntested: lacksSecondReceiver(execution),
     systemCallCount: diagnosis.systemCallCount(),
@@ -172,13 +163,6 @@ export function detailsOf(execution: Execution, { keepsTrace }: ExecutionOptions
     nodes: keepsTrace ? simulator.nodes.flatMap((node) => (node ? describeNode(node, simulator) : [])) : undefined,
     decisions: recorded && { recorded, determined, schedule: materializeExecution(execution) },
   };
-}
-
-export function serverFilesOf({ participants }: Simulator): readonly ServerFile[] {
-  const servers = participants.filter(({ spec, retired }) => spec.role !== 'client' && !retired);
-  return servers.flatMap(({ id, disk }) =>
-    Array.from(disk.cached(), ([file, content]) => ({ node: id, file, content })),
-  );
 }
 
 function nodeCountsOf({ participantsAndUsers }: Simulator): RunDetails['nodeCounts'] {

@@ -17,7 +17,6 @@ export {
   auditCrashName,
   type Backlog,
   type Bounds,
-  type CopiesBeforeLoss,
   endsAtRealLimit,
   type FailureReport,
   failureReportOf,

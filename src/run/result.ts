@@ -29,44 +29,10 @@ export interface TimelineStep {
   readonly index?: number;
 }
 
-/** The state of a message on one replica. */
-export interface ReplicaCopy {
-  readonly node: string;
-  /** Whether the synced bytes contain the message. */
-  readonly onDisk: boolean;
-  /** Whether the process had received or applied the message since it booted. */
-  readonly inMemory: boolean;
-  /** Files with unsynced sectors, and how many. A power loss could take them. */
-  readonly unsynced: readonly { readonly file: string; readonly sectors: number }[];
-  /** Disk operations that had not completed. */
-  readonly pendingOperations: number;
-}
-
-/** The last fault that could have lost the message, and where the copies of the message were just before. */
-export interface CopiesBeforeLoss {
-  readonly atUs: number;
-  readonly event: number;
-  readonly messageId: string;
-  /** Descriptions of the faults, and the nodes they hit. Both are empty if `event` is the violation itself. */
-  readonly faults: readonly string[];
-  readonly affectedNodes: readonly string[];
-  /** The replicas of the shard, as they were just before. */
-  readonly replicas: readonly ReplicaCopy[];
-}
-
 /** The part of a result that the report of a failure needs. */
 export type FailureReport = Pick<
   RunResult,
-  | 'verdict'
-  | 'questions'
-  | 'stuck'
-  | 'backlogs'
-  | 'findings'
-  | 'timeline'
-  | 'copiesBeforeLoss'
-  | 'counts'
-  | 'guarantees'
-  | 'faults'
+  'verdict' | 'questions' | 'stuck' | 'backlogs' | 'findings' | 'timeline' | 'counts' | 'guarantees' | 'faults'
 >;
 
 export type FindingPlace = Partial<Pick<Finding, 'situation' | 'event'>>;
@@ -98,8 +64,8 @@ export function withEachKeyFirst(result: RunResult): readonly RunResult[] {
 
 export function failureReportOf(result: RunResult): FailureReport {
   const { verdict, questions, stuck, backlogs, findings } = result;
-  const { timeline, copiesBeforeLoss, counts, guarantees, faults } = result;
-  return { verdict, questions, stuck, backlogs, findings, timeline, copiesBeforeLoss, counts, guarantees, faults };
+  const { timeline, counts, guarantees, faults } = result;
+  return { verdict, questions, stuck, backlogs, findings, timeline, counts, guarantees, faults };
 }
 
 export type StuckCause =
@@ -276,8 +242,6 @@ export interface RunResult extends Judgement {
   readonly notes: readonly string[];
   /** The timeline of the first violation. */
   readonly timeline: readonly TimelineStep[];
-  /** Only in a replay of a violation about a message, in a protocol with disk readers. */
-  readonly copiesBeforeLoss: CopiesBeforeLoss | null;
 }
 
 export type RunIdentity = Pick<RunResult, 'seed'> & { readonly planned?: readonly string[] | undefined };

@@ -9,7 +9,7 @@ import { classOfFault } from '../scenario/fault-catalogue.ts';
 import { clientNumber, formatDuration } from '../scenario/index.ts';
 import type { SimNode } from '../simulator/index.ts';
 import { describeSeed } from '../simulator/random/index.ts';
-import { detailsOf, lacksSecondReceiver, type RunDetails, type ServerFile, serverFilesOf } from './details.ts';
+import { detailsOf, lacksSecondReceiver, type RunDetails } from './details.ts';
 import { type Execution, execute, executeOnce, isEarlyEnd } from './execution.ts';
 import { auditOf } from './facts/audit.ts';
 import { boundsOf } from './facts/bounds.ts';
@@ -39,8 +39,6 @@ export interface FinishedRun {
   readonly details: RunDetails;
   /** The exits of programs that fail no run. */
   readonly allowedExits: readonly Finding[];
-  /** The files at the end, for headlines. Only with a finding or an exit, and if all runs of the system keep a trace. */
-  readonly serverFiles: readonly ServerFile[] | undefined;
 }
 
 /** @throws SetupError as `run` does, but for a misuse only with `rejectsMisuse`. */
@@ -52,11 +50,8 @@ export function runWithDetails(
   const allowedExits = allowedExitsOf(execution);
   const result = resultOf(options, execution, allowedExits);
   if (executionOptions.rejectsMisuse) rejectMisuse(result, execution);
-  const isExplained = execution.system.cost.keepsTrace && !executionOptions.isControlRun;
-  const keepsFiles = isExplained && result.findings.length + allowedExits.length > 0;
-  const serverFiles = keepsFiles ? serverFilesOf(execution.simulator) : undefined;
   const details = withRepeatableTrace(detailsOf(execution, executionOptions), options, executionOptions);
-  return { result, details, allowedExits, serverFiles };
+  return { result, details, allowedExits };
 }
 
 /** Only the trace of the latest repetition stays in memory. */
@@ -182,7 +177,6 @@ function resultOf(options: RunOptions, execution: Execution, allowedExits: reado
     generatedScenario: null,
     notes: [],
     timeline: [],
-    copiesBeforeLoss: null,
   };
 }
 

@@ -1,5 +1,5 @@
 /**
- * Records the trace of an execution, for the headlines and the timelines of its findings. A long run keeps only its
+ * Records the trace of an execution, for the titles and the timelines of its findings. A long run keeps only its
  * start. Many findings are known only when the run has ended, so a repetition records the events around a later one.
  */
 import { defined } from '../base/assert.ts';
@@ -40,8 +40,8 @@ export function covers({ firstEvent, lastEvent }: Trace, event: number): boolean
 
 interface TracedNode {
   readonly name: string;
-  /** Undefined for a protocol. */
-  readonly program?: string | undefined;
+  /** For a protocol, its role. */
+  readonly program: string;
   readonly isClient: boolean;
   /** It starts in the audit, and reads the history. */
   readonly isNewReader?: boolean;
@@ -104,7 +104,7 @@ export class TraceRecorder implements Tracer {
     const newReaders = new Set(simulator.standbyNodes.map(({ id }) => id));
     const describe = ({ id, name, spec, runsOn }: SimNode): TracedNode => ({
       name,
-      program: spec.program?.name,
+      program: spec.program?.name ?? spec.role,
       isClient: spec.role === 'client',
       isNewReader: newReaders.has(id),
       machine: runsOn.otherUsers.length > 0 ? runsOn.id : undefined,

@@ -70,7 +70,6 @@ export function resultWith(given: Partial<RunResult> = {}, expect: Scenario['exp
     warnings: [],
     notes: [],
     timeline: [],
-    copiesBeforeLoss: null,
     crashes: [],
     ...given,
   };

@@ -1,6 +1,6 @@
 /** Runs one program alone in the simulator, and collects its output. */
 import { join } from 'node:path';
-import { withHeadlines } from '../../src/explain/headline.ts';
+import { withExplanations } from '../../src/explain/index.ts';
 import { prepare, runOptionsOf } from '../../src/harness/prepare.ts';
 import { type RunOptions, type RunResult, runWithDetails } from '../../src/run/index.ts';
 import type { TraceEntry } from '../../src/simulator/index.ts';
@@ -48,7 +48,7 @@ export function runAlone(folder: string, file: string, options: LoneOptions = {}
     if (output !== undefined) printed.push(output);
   };
   const runOptions = runOptionsOf(prepared, scheduleOfSeed(String(seed)));
-  const { result } = withHeadlines(runWithDetails(runOptions, { tracer: { record }, rejectsMisuse: true }));
+  const { result } = withExplanations(runWithDetails(runOptions, { tracer: { record }, rejectsMisuse: true }));
   const ending = printed.at(-1)?.startsWith('ends with ') ? printed.pop() : undefined;
   return { lines: linesOf(printed.join('')), ending, result, runOptions };
 }

@@ -173,7 +173,7 @@ function replayJson(
     saved,
   }: { file: string; listing: readonly TimelineStep[] | undefined } & Omit<DecidedReplay, 'replayed'>,
 ): object {
-  const { verdict, digest, events, scenario, protocol, mutant, timeline, copiesBeforeLoss } = result;
+  const { verdict, digest, events, scenario, protocol, mutant, timeline } = result;
   const { violation, schedule, counterexample = null } = failure;
   return {
     toolVersion,
@@ -200,7 +200,6 @@ function replayJson(
     ...(changes.changedScenario && { changedScenario: changes.changedScenario }),
     unusedDecisions: { count: unusedDecisions.length, first: unusedDecisions.slice(0, 3) },
     counterexample,
-    copiesBeforeLoss,
     timeline: stepsJson(listing ?? timeline),
     otherFindings: changes.otherFindings.map(({ findings, timeline }) => {
       const violation = itemAt(findings, 0);

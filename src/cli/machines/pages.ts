@@ -2,8 +2,7 @@
 
 import { InputError } from '../../api/inputs.ts';
 import { type FindingKey, isSameKey } from '../../contract/finding-key.ts';
-import { timelineOf } from '../../explain/causes.ts';
-import { withHeadlines } from '../../explain/headline.ts';
+import { withExplanations, withTimeline } from '../../explain/index.ts';
 import { markOutputFile } from '../../files/output-marker.ts';
 import { requireWritable, writeAtomically } from '../../files/write.ts';
 import { ExitCode } from '../../judge/exit-codes.ts';
@@ -48,8 +47,8 @@ export function writeScreens(
   requireWritable(file);
   markOutputFile(file, prepared.system.projects ?? []);
   terminal.progress(`${given}  replaying`);
-  const { result, details, moment } = withHeadlines(planMoment(opened, until, terminal));
-  const report = failureReportOf({ ...result, timeline: timelineOf(traceOf(details), result) });
+  const { result, details, moment } = withExplanations(planMoment(opened, until, terminal));
+  const report = failureReportOf(result.findings.length > 0 ? withTimeline(traceOf(details), result) : result);
   terminal.progress(`${given}  taking the screens`);
   const isOfFinding = until === undefined && result.findings.length > 0;
   const picture = drawScreens(options, report, isOfFinding ? undefined : moment);
@@ -73,7 +72,7 @@ export function writeTraces(
   };
   const output = new OutputFolder(request.playwright ?? '', fail, prepared.system.projects);
   terminal.progress(`${given}  tracing`);
-  const { result, zips, gaps } = withErrors(() => withHeadlines(tracePages(options, from)));
+  const { result, zips, gaps } = withErrors(() => withExplanations(tracePages(options, from)));
   for (const gap of gaps) terminal.log(gap);
   if (zips.size === 0) {
     const remedy = from === undefined ? noPageRemedy : `${noPageRemedy}; the run has ${result.events} events`;

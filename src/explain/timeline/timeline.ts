@@ -1,285 +1,206 @@
 /**
- * The timeline of a finding: a slice of the trace. Four rules propose lines, each with a rank, and the best ones are
- * shown in the order of the trace. The nearest faults and the loss of the message's last copy are always shown.
- *
- * 1. The writes and reads that carry the finding's messages: `path-lines.ts`, `disk-lines.ts`, `list-lines.ts`,
- *    `change-lines.ts`.
- * 2. The faults and preemptions: `fault-lines.ts`.
- * 3. The few commands and reports next to these: `command-lines.ts`, `output-lines.ts`.
- * 4. The commands and output that differ from healthy traffic: `unusual-lines.ts`.
+ * The timeline of a finding: the entries that prove its title, the path of its message, and the events around that path.
+ * `../README.md` lists the rules.
  */
-
-import { groupBy, itemAt } from '../../base/lists.ts';
-import type { ChangeOperation, FindingKind, MessageId } from '../../contract/index.ts';
+import { groupBy, itemAt, lastOf } from '../../base/lists.ts';
+import type { MessageId } from '../../contract/index.ts';
 import type { TimelineStep } from '../../run/result.ts';
-import { broadcastOf, changeOf, deliveredId, isObservation, type TraceEntry } from '../../simulator/index.ts';
+import { isFault, isPacketEntry, sidesOf } from '../../simulator/index.ts';
+import { copiesOf, diskWritesOf } from '../graph/copies.ts';
+import type { HopGraph, MessagePath } from '../graph/hop-graph.ts';
+import { inputsOf } from '../graph/routes.ts';
+import type { Subject } from '../title/subject.ts';
+import { formatTime, type Title } from '../title/title.ts';
+import { promptUs } from '../trace/transfer-text.ts';
 import { describeEvent } from '../trace/describe.ts';
-import { firstStalledMessage } from '../trace/stalled-message.ts';
-import { transfersOf } from '../trace/transfers.ts';
-import { changeLines } from './change-lines.ts';
-import { Conversation, inputsBeforeExits, pendingRequests, suspectHops } from './command-lines.ts';
-import { diskLines } from './disk-lines.ts';
-import { describeOmitted, type FaultLine, faultLines, preemptionLines } from './fault-lines.ts';
-import { HealthyTraffic } from './healthy-traffic.ts';
-import { listLines } from './list-lines.ts';
-import { causeLines, outputLines, stateLines } from './output-lines.ts';
-import { overviewLines } from './overview.ts';
-import { pathLines, pathOf } from './path-lines.ts';
-import { type Line, Rank, type Story, type TimelineFinding } from './story.ts';
-import { unusualLines } from './unusual-lines.ts';
+import {
+  connectionAt,
+  connectionLines,
+  contextOf,
+  faultLines,
+  fewFaults,
+  maxPerRule,
+  protocolLines,
+  rivalLines,
+  unusualLines,
+} from './context.ts';
+import { beginsFault, nameOfFault } from './faults.ts';
+import { describeEntry, type Line, linesAt } from './lines.ts';
+import { causeLines, copyLines, exitLines, hopLines, pathLines, violatingIndexOf } from './path.ts';
+import { screenLines } from './screens.ts';
 
-/** By rank: a line is added while the timeline has fewer lines than this. */
-const roomByRank = [20, 13, 10, 7];
-
-/** Within their rank, this many lines of rule 4 come first, and the others last. */
-const promisedUnusualLines = 3;
-
-const missingKinds: readonly FindingKind[] = ['lost', 'not-delivered', 'stuck', 'lost-update', 'diverged'];
-
-export type Given = Pick<Story, 'finding' | 'entries' | 'nameOf' | 'isClient' | 'isNewReader' | 'processOf'>;
-
-/** `given` has all entries that were kept. `dropEvent` is the read of a client that has not delivered the message. */
-export function sliceOf(given: Given, dropEvent = 0): readonly TimelineStep[] {
-  const lastEvent = Math.max(lastEventOf(given), evidenceEventOf(given), dropEvent);
-  const story = storyOf({ ...given, entries: given.entries.filter(({ event }) => event <= lastEvent) });
-  return stepsOf(story, story.entries.length === given.entries.length ? story : storyOf(given));
-}
-
-/** The timeline of a run without a finding. `given.finding` only marks the end of the run. */
-export function overviewOf(given: Given): readonly TimelineStep[] {
-  const story = storyOf(given);
-  const lines = overviewLines(story);
-  const tags = connectionTags(story, lines);
-  return lines.map((line) => stepOf(story, line, line.text + (tags.get(line) ?? '')));
-}
-
-/** The audit says nothing about a client that was stuck before it, or that lacks a change. */
-function lastEventOf({ entries, finding, isClient, isNewReader }: Given): number {
-  const [victim = 0] = finding.nodes;
-  const isBehind = finding.kind === 'stuck' || (finding.kind === 'diverged' && finding.related !== undefined);
-  const audit =
-    isBehind && isClient(victim) && !isNewReader(victim)
-      ? entries.find(({ what, node }) => what === 'boot' && isNewReader(node))
-      : undefined;
-  return audit === undefined ? finding.event : Math.min(finding.event, audit.event - 1);
-}
-
-/**
- * A skip may become a violation only later:
- *
- * 1. c1 delivers m2. The finding has this event.
- * 2. c2 delivers m1, and then m2. Only now is m1 owed to c1.
- *
- * The same holds for a late confirmation.
- */
-function evidenceEventOf({ entries, finding: { kind, messageId, nodes } }: Given): number {
-  if (kind !== 'lost' && kind !== 'not-delivered') return 0;
-  const evidence = entries.find((entry) =>
-    kind === 'lost'
-      ? isObservation(entry, 'outcome') && entry.detail[1] === messageId && entry.detail[2] === 'accepted'
-      : deliveredId(entry) === messageId && entry.node === nodes[1],
-  );
-  return evidence?.event ?? 0;
-}
-
-function stepsOf(story: Story, whole: Story): readonly TimelineStep[] {
-  const { entries, finding } = story;
-  const paths = story.followed.map((id) => pathOf(story, id));
-  const ofDisks = paths.flatMap((path) => diskLines(story, path));
-  const ofFinding = [
-    // Each edit repeats the path of its message, so the versions must come first to get their lines.
-    ...(story.isAboutChange ? changeLines(story) : []),
-    ...paths.flatMap((path) => pathLines(story, path)),
-    ...ofDisks,
-    ...(story.isAboutChange ? [] : listLines(story)),
-    ...stateLines(story),
-    ...(!isOverdue(story) && !story.isAboutChange && (finding.kind === undefined || paths.length === 0)
-      ? causeLines(story)
-      : []),
+export function stepsOf(subject: Subject, title: Title, isShrunk: boolean): readonly TimelineStep[] {
+  const { graph, finding, path, endIndex } = subject;
+  const other = finding.kind === 'out-of-order' ? graph.paths.get(finding.related ?? '') : undefined;
+  const paths = [path, other].filter((each) => each !== undefined);
+  const [ofVictim = [], ...ofWitnesses] = finding.nodes.slice(0, 2).map((node) => screenLines(subject, node));
+  const violatingIndex =
+    ofVictim.findLast(({ index }) => graph.at(index).event === finding.event)?.index ?? violatingIndexOf(subject);
+  const ofPath = [
+    ...linesAt(violatingIndex, ...title.clauses.flatMap(({ shows }) => shows)),
+    ...paths.flatMap((each) => pathLines({ ...subject, path: each }, title)),
+    ...ofVictim.slice(-maxPerRule),
+    ...ofWitnesses.flatMap((lines) => lines.slice(-1)),
+    ...failureLines(subject, violatingIndex),
   ];
-  const conversations = suspectHops(story, paths[0]).map((hop) => new Conversation(story, hop));
-  const moments = essentialsOf(ofFinding);
-  const nodes = new Set([
-    story.victim,
-    ...conversations.flatMap(({ hop }) => hop),
-    ...paths.flatMap(({ carriers }) => carriers.flatMap(({ to }) => (story.isClient(to) ? [] : to))),
-    ...moments.map((index) => itemAt(entries, index).node),
-  ]);
-  // In a work queue, any consumer could have got the message.
-  if (paths[0]?.receivers.size === 0)
-    for (const entry of entries) if (deliveredId(entry) !== undefined) nodes.add(entry.node);
-  for (const shared of Array.from(nodes, story.processOf)) nodes.add(shared);
-  // Something that never comes is missing until the end.
-  const steps = (finding.kind === 'stuck' ? [...moments, entries.length - 1] : moments).map((index) => ({ index }));
-  const faults = faultLines(story, moments, nodes, new HealthyTraffic(story, whole.entries, steps));
-  // Other messages may get through during a fault, while it does its damage.
-  const suspectFaults = faults.filter(({ rank }) => rank === Rank.essential);
-  const healthy = new HealthyTraffic(story, whole.entries, [...steps, ...suspectFaults]);
-  const unusual = unusualLines(story, { whole, healthy, nodes, moments, faults });
-  // If a disk has lost the message, the network explains little.
-  const demotion = ofDisks.some(({ rank, isFault }) => isFault && rank === Rank.essential) ? Rank.useful : 0;
-  const commands = conversations.flatMap((each, nth) =>
-    each.lines(paths[0], faults, healthy).map((line) => ({ ...line, rank: line.rank + nth + demotion })),
-  );
-  const proposed = [
-    ...unusual.slice(0, promisedUnusualLines),
-    ...faults,
-    ...preemptionLines(story),
-    ...inputsBeforeExits(story, faults),
-    ...pendingRequests(story, faults),
-    ...(conversations[0]?.lastWords(paths[0]) ?? []),
-    ...commands,
-    ...outputLines(story, nodes),
-    ...ofFinding,
-    ...unusual.slice(promisedUnusualLines),
+  const healthy = linesAt(...title.clauses.map(({ healthyIndex }) => healthyIndex));
+  const anchors = [...ofPath, ...healthy].map(({ index }) => index).filter((index) => index < endIndex);
+  const context = contextOf(subject, title, anchors.length > 0 ? anchors : [endIndex - 1]);
+  const faults = faultLines(context, isShrunk);
+  const lastIndex = violatingIndex === undefined ? endIndex : Math.max(...anchors);
+  const around = [
+    faults.lines,
+    connectionLines(context),
+    unusualLines(context),
+    rivalLines(context),
+    protocolLines(context),
+  ]
+    .flat()
+    .filter(({ index }) => index < lastIndex);
+  const lines = [...ofPath, ...healthy.map((line) => ({ ...line, remark: 'for comparison' })), ...around];
+  const ofExits = firstExitsIn(graph, lines).flatMap((index) => exitLines(graph, index));
+  const followed = paths.map(({ id }) => id);
+  const steps = toSteps(graph, [...lines, ...ofExits, ...packetLines(graph, lines, lastIndex)], faults.all, followed);
+  return withViolation(subject, steps, violatingIndex);
+}
+
+/** For a node of a protocol that has failed by itself: the events that have led there. */
+function failureLines({ graph, finding, path, target }: Subject, violatingIndex: number | undefined): readonly Line[] {
+  const isExit = graph.entries[violatingIndex ?? -1]?.what === 'exit-reason';
+  if (isExit || finding.kind === 'stuck' || (path !== undefined && graph.isClient(target))) return [];
+  return causeLines(graph, finding.event, path === undefined ? maxPerRule : 1);
+}
+
+/** The first exit of each program that no signal has asked for. The cause of a crash loop comes before that one. */
+function firstExitsIn(graph: HopGraph, lines: readonly Line[]): readonly number[] {
+  const isSignalled = (index: number) => {
+    const earlier = graph.indicesOf(graph.at(index).node, 0, index).map((each) => graph.at(each).what);
+    return earlier.lastIndexOf('signal') > earlier.lastIndexOf('boot');
+  };
+  const exits = lines.map(({ index }) => index).filter((index) => graph.at(index).what === 'exit-reason' && !isSignalled(index));
+  return groupBy(exits, (index) => graph.at(index).node).map((own) => Math.min(...own));
+}
+
+/** Each packet that the timeline shows at its arrival has the change of state that it causes, and its sending if it is late. */
+function packetLines(graph: HopGraph, lines: readonly Line[], lastIndex: number): readonly Line[] {
+  return lines.flatMap(({ index }) => {
+    const { what, node, event, atUs } = graph.at(index);
+    const [packet] = what === 'receive' ? graph.readAt(index) : [];
+    if (packet === undefined) return [];
+    const inEvent = graph.indicesOf(node, index, Math.min(lastIndex, graph.endOf(event)));
+    const isLate = atUs - graph.timeOf(packet.index) > promptUs;
+    return linesAt(inEvent.find((each) => graph.at(each).what === 'state'), isLate ? packet.index : undefined, ...packet.faults);
+  });
+}
+
+/** The timeline of a run without a finding: its faults, and the messages next to them. It shows what a fault has hit. */
+export function overviewOf(graph: HopGraph): readonly TimelineStep[] {
+  const faults = graph.entries
+    .slice(0, graph.auditIndex)
+    .flatMap((entry, index) => (beginsFault(graph, entry, index) && !isPacketEntry(entry) ? index : []));
+  const shown = faults.slice(0, fewFaults);
+  const sent = [...graph.paths.values()].filter(({ isProbe }) => !isProbe);
+  const neighbours = (shown.length === 0 ? [0] : shown).flatMap((faultIndex) => {
+    const before = sent.findLast(({ sentIndex }) => sentIndex < faultIndex);
+    const after = sent.find(({ sentIndex }) => sentIndex >= faultIndex);
+    return [before, after].flatMap((path) => (path === undefined ? [] : { path, faultIndex }));
+  });
+  const followed = groupBy(neighbours, ({ path }) => path)
+    .slice(0, maxPerRule)
+    .map(([first]) => first);
+  const lines = [
+    ...linesAt(...shown),
+    ...followed.flatMap(({ path, faultIndex }) => arrivalLines(graph, path, faultIndex)),
   ];
-  return toSteps(story, select(proposed, essentialsOf([...faults, ...ofDisks])), faults);
-}
-
-function essentialsOf(lines: readonly Line[]): readonly number[] {
-  return lines.filter(({ rank }) => rank === Rank.essential).map(({ index }) => index);
-}
-
-function storyOf(given: Given): Story {
-  const { entries, finding, isClient } = given;
-  const {
-    kind,
-    related,
-    nodes: [victim = 0],
-  } = finding;
-  const messages = new Map(
-    entries.flatMap((entry) => broadcastOf(entry) ?? []).map(({ message }) => [message.id, message]),
+  return toSteps(
+    graph,
+    lines,
+    faults,
+    followed.map(({ path }) => path.id),
   );
-  const changes = entries.flatMap((entry) => changeOf(entry) ?? []);
-  // The text of an edit has its id as the second word.
-  for (const { request: id, ...change } of changes)
-    if (change.kind === 'edit')
-      messages.set(id, { id, bytes: Buffer.from(change.text.slice(change.messageId.length + 1)) });
-  const change = changes.find(({ request }) => request === related);
-  const messageId =
-    finding.messageId ?? (kind === 'stuck' ? firstStalledMessage(entries, victim, isClient(victim)) : undefined);
-  return {
-    ...given,
-    messages,
-    transfers: transfersOf(entries, messages, isClient),
-    followed: followedBy({ ...finding, messageId, related }, change),
-    isAboutChange: kind === 'diverged' || (change !== undefined && change.kind !== 'kick'),
-    victim,
-    isMissing: kind !== undefined && missingKinds.includes(kind),
-  };
 }
 
-/** No bytes have the id of a deletion or a kick, so their message is followed too. So is a message that has come back. */
-function followedBy(
-  { kind, messageId, related }: Pick<TimelineFinding, 'kind'> & Record<'messageId' | 'related', MessageId | undefined>,
-  change: ChangeOperation | undefined,
-): readonly MessageId[] {
-  const isAboutState = kind === 'diverged' && related === undefined;
-  if (messageId === undefined || isAboutState) return [];
-  if (change === undefined)
-    return kind === 'out-of-order' && related !== undefined ? [messageId, related] : [messageId];
-  return change.kind === 'edit' && kind !== 'reverted' ? [change.request] : [messageId, change.request];
+/** The way to a client that the fault hits, or else to the client that gets the message last. */
+function arrivalLines(graph: HopGraph, path: MessagePath, faultIndex: number): readonly Line[] {
+  const hit = sidesOf(graph.at(faultIndex)).flat();
+  const deliveries = path.deliveries.filter(({ node }) => !graph.isNewReader(node));
+  const delivery = deliveries.find(({ node }) => hit.includes(node)) ?? deliveries.at(-1);
+  const last = (delivery && inputsOf(graph, path, delivery.node, delivery.index).at(-1)) ?? path.hops[0];
+  const store = diskWritesOf(graph, path.id)
+    .map((index) => graph.at(index).node)
+    .find((node) => !graph.isClient(node));
+  const [copy] = store === undefined ? [] : copiesOf(graph, path, store, graph.auditIndex);
+  return [
+    ...linesAt(path.sentIndex, graph.outcomes.get(path.id), delivery?.index),
+    ...(last ? hopLines(graph, path, last) : []),
+    ...(copy ? copyLines(graph, copy) : []),
+  ];
 }
 
-/** An entry has one line: the first that was proposed, with the best rank of all. `kept` entries are always shown. */
-function select(proposed: readonly Line[], kept: readonly number[]): readonly Line[] {
-  const lines = groupBy(proposed, ({ index }) => index).map((same) =>
-    same.reduce((best, line) => (line.rank < best.rank ? line : best)),
+/** In the order of the trace. One further step stands for the `faults` without a line. */
+function toSteps(graph: HopGraph, lines: readonly Line[], faults: readonly number[], followed: readonly MessageId[]) {
+  const ofEntries = groupBy(
+    lines.toSorted((one, other) => one.index - other.index),
+    ({ index }) => index,
   );
-  const keptLines = lines.filter(({ index }) => kept.includes(index));
-  const fitting = lines
-    .filter(({ index }) => !kept.includes(index))
-    .sort((a, b) => a.rank - b.rank)
-    .filter(({ rank }, nth) => nth + (rank === Rank.essential ? 0 : keptLines.length) < (roomByRank[rank] ?? 0));
-  return [...keptLines, ...fitting].sort((a, b) => a.index - b.index);
+  const indices = ofEntries.map(([{ index }]) => index);
+  const tags = connectionTags(graph, indices);
+  const steps = ofEntries.map((same): TimelineStep => {
+    const [{ index }] = same;
+    const entry = graph.at(index);
+    const { atUs, event, node, other } = entry;
+    const words = same.find(({ text }) => text)?.text ?? describeEntry(graph, index, followed);
+    const remarks = [...new Set(same.flatMap(({ remark }) => remark ?? []))].join('; ');
+    const text = `${words}${remarks && `  (${remarks})`}${tags.get(index) ?? ''}`;
+    const mark = isFault(entry) || entry.what === 'exit-reason' ? 'fault' : undefined;
+    const nodes = [node, other].filter((id) => id !== 0).map(Math.abs);
+    return { atUs, event, text, mark, detail: describeEvent(entry, graph.nameOf), nodes, index };
+  });
+  const omitted = faults.filter((index) => !indices.includes(index));
+  return omitted.length === 0 ? steps : withStep(steps, omissionOf(graph, omitted));
 }
 
-function toSteps(story: Story, lines: readonly Line[], faults: readonly FaultLine[]): readonly TimelineStep[] {
-  const { entries, finding } = story;
-  const isViolating = ({ index }: Line) => {
-    const { what, name, event } = itemAt(entries, index);
-    if (name === 'readReturned') return true;
-    return event === finding.event && !isOverdue(story) && what !== 'send' && what !== 'socket' && name !== 'printed';
-  };
-  // One event may deliver many messages.
-  const exposingId = story.isMissing ? finding.related : finding.messageId;
-  const candidates = lines.filter(isViolating);
-  const exposing =
-    candidates.findLast(({ index }) => itemAt(entries, index).name === 'listed') ??
-    candidates.findLast(
-      ({ index }) => exposingId !== undefined && deliveredId(itemAt(entries, index)) === exposingId,
-    ) ??
-    candidates.at(-1);
-  const violating = lines.findLast(({ index }) => itemAt(entries, index).event > finding.event) ?? exposing;
-  const tags = connectionTags(story, lines);
-  const steps = lines
-    .filter(({ index }) => index <= (violating?.index ?? index))
-    .map((line): TimelineStep => {
-      const entry = itemAt(entries, line.index);
-      const skips =
-        line === exposing && story.isMissing && finding.related !== undefined && deliveredId(entry) === finding.related;
-      const text = `${line.text}${skips ? `, without ${finding.messageId} before it` : ''}${tags.get(line) ?? ''}`;
-      const step = stepOf(story, line, text);
-      return line === violating ? { ...step, mark: 'violation' } : step;
-    });
-  const shown = new Set(lines.map(({ index }) => index));
-  const omitted = faults.filter(({ index }) => !shown.has(index)).sort((one, other) => one.index - other.index);
-  if (omitted[0] !== undefined) {
-    const { atUs, event } = itemAt(entries, omitted[0].index);
-    const later = steps.findIndex((step) => step.event > event);
-    steps.splice(later < 0 ? steps.length : later, 0, {
-      atUs,
-      event,
-      text: describeOmitted(story, omitted),
-      mark: undefined,
-    });
-  }
-  if (violating !== undefined) return steps;
-  return [...steps, { atUs: finding.atUs, event: finding.event, text: describeEnd(story), mark: 'violation' }];
+function omissionOf(graph: HopGraph, omitted: readonly number[]): TimelineStep {
+  const { atUs, event } = graph.at(itemAt(omitted, 0));
+  const until = formatTime(graph.timeOf(lastOf(omitted)));
+  const count = omitted.length === 1 ? '1 other fault is' : `${omitted.length} other faults, up to ${until}, are`;
+  const names = new Set(omitted.flatMap((index) => (isPacketEntry(graph.at(index)) ? [] : nameOfFault(graph, index))));
+  const list = [...[...names].slice(0, maxPerRule - 1), ...(names.size >= maxPerRule ? ['…'] : [])].join('; ');
+  return { atUs, event, text: `(${count} not shown${list && `: ${list}`})`, mark: undefined };
 }
 
-function stepOf({ entries, nameOf }: Story, { index, isFault }: Line, text: string): TimelineStep {
-  const entry = itemAt(entries, index);
-  const { atUs, event, node, other } = entry;
-  const nodes = [node, other].filter((id) => id !== 0).map(Math.abs);
-  return { atUs, event, text, mark: isFault ? 'fault' : undefined, detail: describeEvent(entry, nameOf), nodes, index };
+function withStep(steps: readonly TimelineStep[], step: TimelineStep): readonly TimelineStep[] {
+  return steps.toSpliced(steps.findLastIndex(({ event }) => event <= step.event) + 1, 0, step);
 }
 
 /** If the lines show several connections between two nodes, each gets its number. */
-function connectionTags({ entries }: Story, lines: readonly Line[]): ReadonlyMap<Line, string> {
-  const pairOf = ({ node, other }: TraceEntry) => [node, other].sort().join();
-  const connectionOf = ({ what, detail }: TraceEntry) => (what === 'socket' ? detail.connection : undefined);
-  const onSockets = lines.filter(({ index }) => itemAt(entries, index).what === 'socket');
-  const tags = groupBy(onSockets, ({ index }) => pairOf(itemAt(entries, index))).flatMap((ofPair) => {
-    const connections = [...new Set(ofPair.map(({ index }) => connectionOf(itemAt(entries, index))))];
-    if (connections.length === 1) return [];
-    return ofPair.map(
-      (line) => [line, `  [connection ${connections.indexOf(connectionOf(itemAt(entries, line.index))) + 1}]`] as const,
-    );
+function connectionTags(graph: HopGraph, indices: readonly number[]): ReadonlyMap<number, string> {
+  const pairOf = (index: number) => [graph.at(index).node, graph.at(index).other].sort().join();
+  const onSockets = indices.filter((index) => graph.at(index).what === 'socket');
+  const tags = groupBy(onSockets, pairOf).flatMap((ofPair) => {
+    const ofConnections = groupBy(ofPair, (index) => connectionAt(graph, index));
+    if (ofConnections.length === 1) return [];
+    return ofConnections.flatMap((own, nth) => own.map((index) => [index, `  [connection ${nth + 1}]`] as const));
   });
   return new Map(tags);
 }
 
-/** Whether the finding is that something did not happen in time. It then arises after the last event, not in it. */
-function isOverdue({ entries, finding }: Story): boolean {
-  return finding.kind === 'stuck' || (entries.at(-1)?.atUs ?? 0) < finding.atUs;
+function withViolation(subject: Subject, steps: readonly TimelineStep[], index: number | undefined) {
+  const { graph, finding, path, isMissing } = subject;
+  const { atUs, event } = finding;
+  if (index === undefined) return withStep(steps, { atUs, event, text: describeEnd(subject), mark: 'violation' });
+  const isSkip = isMissing && path !== undefined && graph.at(index).name === 'delivered';
+  const gap = isSkip ? `, without ${path.id} before it` : '';
+  return steps.map(
+    (step): TimelineStep => (step.index === index ? { ...step, text: step.text + gap, mark: 'violation' } : step),
+  );
 }
 
-function describeEnd({
-  finding: { kind, related },
-  entries,
-  followed: [id],
-  victim,
-  isMissing,
-  isAboutChange,
-  nameOf,
-  isClient,
-}: Story): string {
-  if (isAboutChange) return `${nameOf(victim)} still shows that ${related === undefined ? 'state' : 'version'}`;
-  const receivers = entries.filter((entry) => id !== undefined && deliveredId(entry) === id).map(({ node }) => node);
-  if (id === undefined || !isMissing)
-    return kind === 'stuck' || kind === 'late' ? 'tutti stops waiting' : 'the check fails';
-  if (receivers.length === 0) return `no client has got ${id}`;
-  if (isClient(victim) && !receivers.includes(victim)) return `${nameOf(victim)} still has not got ${id}`;
-  return kind === 'stuck' ? 'tutti stops waiting' : `${id} is missing`;
+function describeEnd({ graph, finding, path, target, isMissing, endIndex }: Subject): string {
+  const name = graph.nameOf(target);
+  if (finding.kind === 'diverged') return `${name} still shows that ${path === undefined ? 'state' : 'version'}`;
+  const receivers = path?.deliveries.filter(({ index }) => index < endIndex).map(({ node }) => node) ?? [];
+  if (path === undefined || !isMissing || !graph.isClient(target) || receivers.includes(target))
+    return finding.kind === 'stuck' || finding.kind === 'late' ? 'tutti stops waiting' : 'the check fails';
+  return receivers.length === 0 ? `no client has got ${path.id}` : `${name} still has not got ${path.id}`;
 }

@@ -27,8 +27,6 @@ const alignments = [
  */
 const idLength = { min: 2, max: 1_000 };
 
-const noise = /(\ufffd[^\0-\cC]{0,4}){4}/;
-
 /** The offset counts in the encoded bytes. Escapes before the id can make it too small. */
 interface Occurrence {
   readonly id: MessageId;
@@ -160,18 +158,6 @@ function indicesOfMatches(text: string, pattern: RegExp): readonly number[] {
     pattern.lastIndex = match.index + 1;
   }
   return indices;
-}
-
-/**
- * Whether the bytes look compressed or encrypted, and so may hide any message: four bytes close together are invalid in
- * UTF-8. Binary formats often have -1 and small numbers, so 0xff does not count, and a byte up to 3 ends the search.
- */
-export function isOpaque(bytes: Uint8Array): boolean {
-  const unmasked = maskedPayloads(bytes);
-  return (unmasked.length > 0 ? unmasked : [bytes]).some((payload) => {
-    const text = bufferOf(payload).toString('latin1').replaceAll('\xff', '');
-    return noise.test(Buffer.from(text, 'latin1').toString());
-  });
 }
 
 /** Whether the bytes have this whole text: as it is, as a string in JSON, or masked in a WebSocket frame. */

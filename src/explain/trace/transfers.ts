@@ -172,17 +172,6 @@ function read(stream: Stream, index: number, length: number): void {
   }
 }
 
-/** The transfers that have brought a message to the writer of `last`, from the first, and then `last` itself. */
-export function chainTo(last: Transfer, carriers: readonly Transfer[]): readonly Transfer[] {
-  const chain = [last];
-  for (;;) {
-    const { from, index } = itemAt(chain, 0);
-    const previous = carriers.findLast(({ to, readIndex = index }) => to === from && readIndex < index);
-    if (previous === undefined) return chain;
-    chain.unshift(previous);
-  }
-}
-
 export function isBetween({ from, to }: Transfer, [one, other]: readonly NodeId[]): boolean {
   return (from === one && to === other) || (from === other && to === one);
 }

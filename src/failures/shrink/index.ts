@@ -4,8 +4,7 @@
  */
 
 import { defined } from '../../base/assert.ts';
-import { causesIn } from '../../explain/causes.ts';
-import { withHeadlines } from '../../explain/headline.ts';
+import { withExplanations, withTimeline } from '../../explain/index.ts';
 import {
   type PreparedScenario,
   runOptionsOf,
@@ -13,7 +12,7 @@ import {
   withLeadingKey,
   withShortTimeLimit,
 } from '../../harness/prepare.ts';
-import { endsAtRealLimit, failureReportOf, withStates } from '../../run/index.ts';
+import { endsAtRealLimit, failureReportOf, traceOf, withStates } from '../../run/index.ts';
 import { isCodeChanged } from '../changes.ts';
 import {
   type CounterexampleElement,
@@ -64,10 +63,11 @@ export function shrinkAndExplain(
 ): ExplainedFailure | undefined {
   const shrunk = shrinkRun(given, failure, settings);
   if (shrunk === undefined) return undefined;
-  const { prepared, schedule, result, details } = withHeadlines(shrunk.run);
+  const { prepared, schedule, result, details } = withExplanations(shrunk.run);
   const options = runOptionsOf(prepared, schedule);
-  const causes = causesIn(withStates(options, details), options, result);
-  return { failure: shrunk.failure, report: failureReportOf({ ...result, ...causes }) };
+  const trace = traceOf(withStates(options, details));
+  const explained = withTimeline(trace, result, shrunk.failure.counterexample?.isMinimal);
+  return { failure: shrunk.failure, report: failureReportOf(explained) };
 }
 
 function shrinkRun(given: PreparedScenario, failure: Failure, settings: ShrinkSettings) {
@@ -167,7 +167,7 @@ function shrunkFailureOf(run: FailingRun, original: Failure, { verdictWithout, .
   });
   const size = counted.length;
   const counterexample = { elements, ...(size !== elements.length && { size }), ...effort, isMinimal };
-  const failure = failureOfRun(run.prepared, run.schedule, original.toolVersion, withHeadlines(run));
+  const failure = failureOfRun(run.prepared, run.schedule, original.toolVersion, withExplanations(run));
   // `checkpoints` stay the last key of the failure file.
   const { checkpoints, ...fields } = withFaults(defined(failure, 'the failure of a failing run'), original.faults);
   // The original run may have read more files, so its hashes stay. They are stale if the code has changed since.

@@ -4,8 +4,8 @@
  */
 import { type FindingKey, isSameKey } from '../../contract/finding-key.ts';
 import type { NodeId } from '../../contract/index.ts';
-import { causesIn, givenOf, timelineOfFaults } from '../../explain/causes.ts';
-import { withHeadlines } from '../../explain/headline.ts';
+import { HopGraph } from '../../explain/graph/hop-graph.ts';
+import { withExplanations, withTimeline } from '../../explain/index.ts';
 import { printableLines, RunLog } from '../../explain/trace/run-log.ts';
 import {
   firstKeyOf,
@@ -47,12 +47,11 @@ export function recordDiagram(
   limits: DiagramLimits,
   key?: FindingKey,
 ): { readonly diagram: DiagramData; readonly result: RunResult; readonly hasPages: boolean } {
-  const { result: whole, details: judged } = withHeadlines(runWithDetails(options, { keepsTrace: true }));
+  const { result: whole, details: judged } = withExplanations(runWithDetails(options, { keepsTrace: true }));
   const details = withStates(options, judged);
   const found = withEachKeyFirst(whole).find((each) => isSameKey(firstKeyOf(each), key)) ?? whole;
   const trace = traceAround(traceOf(details), found.findings[0]?.event ?? 0);
-  const causes = found.findings.length > 0 ? causesIn({ ...details, trace }, options, found) : undefined;
-  const result = { ...found, ...(causes ?? { timeline: timelineOfFaults(trace) }) };
+  const result = withTimeline(trace, found);
   const nodes = shownNodes(details, result, limits.nodes);
   const diagram = diagramOf({ trace, result, nodes, log: new RunLog(options) }, limits);
   return { diagram, result, hasPages: details.pages.length > 0 };
@@ -92,17 +91,17 @@ interface Placed {
 function diagramOf({ trace, result, nodes, log }: RecordedRun, limits: DiagramLimits): DiagramData {
   const { timeline, findings } = result;
   const lastEvent = findings[0] ? Math.max(findings[0].event, timeline.at(-1)?.event ?? 0) : result.events;
-  const given = givenOf(trace, findings[0] ?? { event: lastEvent, atUs: result.virtualUs, nodes: [] });
-  const entries = given.entries.filter(({ event }) => event <= lastEvent);
-  const narrator = new Narrator(given);
+  const graph = HopGraph.of(trace);
+  const entries = graph.entries.filter(({ event }) => event <= lastEvent);
+  const narrator = new Narrator(graph);
   // A process with several users has a column too, for the traffic that belongs to none of them.
-  const columns = [...new Set(nodes.flatMap((id) => [given.processOf(id), id]))];
+  const columns = [...new Set(nodes.flatMap((id) => [graph.processOf(id), id]))];
   const isShown = ({ what, node, other }: TraceEntry) =>
     eventKinds[what].fault === 'link' || [node, other].every((id) => id === 0 || columns.includes(id));
 
   const spans = spansOf(entries, isShown);
   const steps = timeline.map((step) => placeStep(step, entries, narrator));
-  const context = contextOf(steps, spans, result, narrator).filter((index) => index < entries.length);
+  const context = contextOf(steps, spans, narrator).filter((index) => index < entries.length);
   const faults = spans.flatMap(({ from, to = from }) => [from, to]);
   const events = entries
     .flatMap((entry, index) => (isShown(entry) && !isOutput(entry) ? index : []))
@@ -138,7 +137,7 @@ function diagramOf({ trace, result, nodes, log }: RecordedRun, limits: DiagramLi
   ].filter((sentence) => sentence !== false);
   return {
     ...numbered,
-    nodes: columns.map(given.nameOf),
+    nodes: columns.map(graph.nameOf),
     log: placed.flatMap((each, row) => (isInLog(each) ? row : [])),
     states,
     omitted,
@@ -182,13 +181,9 @@ function placeStep(step: TimelineStep, entries: readonly TraceEntry[], narrator:
   return { index, draft: { ...row, ...words, level: 'story' }, step };
 }
 
-const maxCarriers = 8;
-
-/** The entries that a picture of the story also needs: the first hops of the message, and the ends of the faults. */
-function contextOf(steps: readonly Placed[], spans: readonly Span[], result: RunResult, narrator: Narrator) {
-  const carriers = narrator.carriersOf(result.findings[0]?.messageId ?? '', involvedNodes(result));
+/** The entries that a picture of the timeline also needs: the write of each read, and the end of each fault. */
+function contextOf(steps: readonly Placed[], spans: readonly Span[], narrator: Narrator) {
   return [
-    ...carriers.slice(0, maxCarriers),
     ...steps.flatMap(({ index }) => narrator.arrowOf(index) ?? []),
     ...steps.flatMap(({ index }) => spans.find(({ from }) => from === index)?.to ?? []),
   ];

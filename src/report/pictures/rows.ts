@@ -3,13 +3,11 @@
  * of a protocol, or a write of a program. TCP segments, timers, heartbeats and disk operations are details.
  */
 import { itemAt } from '../../base/lists.ts';
-import type { Message, MessageId, NodeId } from '../../contract/index.ts';
-import type { Given } from '../../explain/timeline/timeline.ts';
-import { isHeartbeat, promptUs, textOf } from '../../explain/timeline/transfer-text.ts';
+import type { HopGraph } from '../../explain/graph/hop-graph.ts';
 import { describeEvent } from '../../explain/trace/describe.ts';
-import { idFinder } from '../../explain/trace/mentions.ts';
-import { type Transfer, transfersOf } from '../../explain/trace/transfers.ts';
-import { broadcastOf, diskArgumentsOf, isFault, isPacketEntry, type TraceEntry } from '../../simulator/index.ts';
+import { isHeartbeat, promptUs, textOf } from '../../explain/trace/transfer-text.ts';
+import type { Transfer } from '../../explain/trace/transfers.ts';
+import { diskArgumentsOf, isFault, isPacketEntry, type TraceEntry } from '../../simulator/index.ts';
 import { shortDuration } from '../format.ts';
 import type { Level, Row } from './diagram-data.ts';
 
@@ -22,49 +20,29 @@ export interface Draft extends Omit<Row, 'payload'> {
 const maxLabelLength = 240;
 
 export class Narrator {
-  readonly messages = new Map<MessageId, Message>();
-  readonly #given: Given;
-  readonly #idsIn: (value: unknown) => readonly MessageId[];
-  /** Both by the index of an entry. One read may complete several transfers, and then has the last. */
-  readonly #sent = new Map<number, Transfer>();
-  readonly #read = new Map<number, Transfer>();
+  readonly #graph: HopGraph;
 
-  constructor(given: Given) {
-    this.#given = given;
-    for (const { message } of given.entries.flatMap((entry) => broadcastOf(entry) ?? []))
-      this.messages.set(message.id, message);
-    this.#idsIn = idFinder(this.messages.keys());
-    for (const transfer of transfersOf(given.entries, this.messages, given.isClient)) {
-      this.#sent.set(transfer.index, transfer);
-      for (const index of transfer.reads) this.#read.set(index, transfer);
-    }
-  }
-
-  /** The indices of the arrows that carry a message between these nodes. */
-  carriersOf(id: MessageId, nodes: ReadonlySet<NodeId>): readonly number[] {
-    const isBetween = ({ from, to }: Transfer) => nodes.has(Math.abs(from)) && nodes.has(Math.abs(to));
-    return [...this.#sent.values()]
-      .filter((each) => each.ids.includes(id) && isBetween(each))
-      .map(({ index }) => index);
+  constructor(graph: HopGraph) {
+    this.#graph = graph;
   }
 
   /** The index of the arrow that an entry reads. */
   arrowOf(index: number): number | undefined {
-    return this.#read.get(index)?.index;
+    return this.#graph.readAt(index).at(-1)?.index;
   }
 
   /** A TCP segment has a row only where it arrives, or is lost. States have a pane of their own. */
   hasRow(index: number): boolean {
-    const { what } = itemAt(this.#given.entries, index);
-    return what === 'send' ? this.#sent.has(index) : what !== 'state';
+    const { what } = itemAt(this.#graph.entries, index);
+    return what === 'send' ? this.#graph.writtenAt(index) !== undefined : what !== 'state';
   }
 
   rowOf(index: number): Draft {
-    const entry = itemAt(this.#given.entries, index);
-    const sent = this.#sent.get(index);
+    const entry = itemAt(this.#graph.entries, index);
+    const sent = this.#graph.writtenAt(index);
     if (sent !== undefined) return this.#arrowOf(entry, sent);
     const { event, atUs, node } = entry;
-    const read = this.#read.get(index);
+    const read = this.#graph.readAt(index).at(-1);
     const content = contentOf(entry);
     return {
       event,
@@ -72,22 +50,22 @@ export class Narrator {
       node,
       kind: kindOf(entry),
       level: read !== undefined && this.#delayUsOf(read) > promptUs ? 'traffic' : levelOf(entry),
-      label: describeEvent(entry, this.#given.nameOf),
+      label: describeEvent(entry, this.#graph.nameOf),
       content,
       counterpart: read?.index,
-      messageIds: [...new Set(read?.ids ?? this.#idsIn(content))],
+      messageIds: [...new Set(read?.ids ?? this.#graph.idsIn(content))],
     };
   }
 
   outputOf({ event, atUs, node }: TraceEntry, line: string): Draft {
-    const messageIds = [...new Set(this.#idsIn(line))];
+    const messageIds = [...new Set(this.#graph.idsIn(line))];
     return { event, atUs, node, kind: 'output', level: 'all', label: shorten(line), content: line, messageIds };
   }
 
   #arrowOf({ event, atUs }: TraceEntry, transfer: Transfer): Draft {
     const { from, to, ids, content, readIndex } = transfer;
     const messageIds = [...new Set(ids)];
-    const text = shorten(textOf(this, transfer).trim()) || '(white space)';
+    const text = shorten(textOf(this.#graph, transfer).trim()) || '(white space)';
     // An encoding or the cut may hide an id.
     const hiddenIds = messageIds.filter((id) => !text.includes(id));
     const remarks = [hiddenIds.length > 0 && `with ${shorten(hiddenIds.join(', '))}`, this.#fateOf(transfer)];
@@ -98,7 +76,7 @@ export class Narrator {
       node: from,
       to,
       kind: readIndex === undefined && !this.#isInFlight(transfer) ? 'unread' : 'sent',
-      level: ids.length === 0 && isHeartbeat(this, transfer) ? 'all' : 'traffic',
+      level: ids.length === 0 && isHeartbeat(this.#graph, transfer) ? 'all' : 'traffic',
       label: remark === '' ? text : `${text}  (${remark})`,
       content,
       counterpart: readIndex,
@@ -115,13 +93,13 @@ export class Narrator {
   }
 
   #isInFlight({ index, readIndex }: Transfer): boolean {
-    const { entries } = this.#given;
+    const { entries } = this.#graph;
     const endUs = itemAt(entries, entries.length - 1).atUs;
     return readIndex === undefined && itemAt(entries, index).atUs + promptUs >= endUs;
   }
 
   #delayUsOf({ index, readIndex = index }: Transfer): number {
-    const { entries } = this.#given;
+    const { entries } = this.#graph;
     return itemAt(entries, readIndex).atUs - itemAt(entries, index).atUs;
   }
 }

@@ -9,7 +9,7 @@ import { defined } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
 import { machinesOf } from '../../chaos/model.ts';
 import { idOfKey } from '../../contract/finding-key.ts';
-import { withHeadlines } from '../../explain/headline.ts';
+import { withExplanations } from '../../explain/index.ts';
 import { type Failure, failureOfRun } from '../../failures/failure.ts';
 import { mayAnyFail } from '../../faults/faulty-nodes.ts';
 import { executePrepared, type PreparedScenario, prepareWith } from '../../harness/prepare.ts';
@@ -183,7 +183,7 @@ class Trial {
     const schedule = scheduleOfSeed(run.seed);
     for (const guarantees of [guaranteesOf([claim]), data.guarantees]) {
       const prepared = defined(prepareWith(this.scenario.prepared, { ...data, guarantees }), 'a valid scenario');
-      const ran = withHeadlines(executePrepared(prepared, schedule));
+      const ran = withExplanations(executePrepared(prepared, schedule));
       const finding = findingAgainst(claim, ran.result);
       if (finding === undefined) continue;
       const findings = withKeyFirst(ran.result.findings, finding.key);

@@ -8,7 +8,7 @@ import { itemAt } from '../../base/lists.ts';
 import type { GeneratedScenario, Profile } from '../../chaos/index.ts';
 import { isSameKey } from '../../contract/finding-key.ts';
 import { frequentTrafficLines } from '../../explain/frequent-traffic.ts';
-import { withHeadlines } from '../../explain/headline.ts';
+import { withExplanations } from '../../explain/index.ts';
 import { type ExplainedFailure, failureOfRun, withFaults, withUnwaivedFirst } from '../../failures/failure.ts';
 import type { Regression } from '../../failures/regressions.ts';
 import { asRecordedRun, keepsGoing, runVariation } from '../../failures/variations.ts';
@@ -176,7 +176,7 @@ function run(task: RunTask, testCase: LoadedTestCase, hooks: RunHooks): SeedRepl
   if ('failureFile' in testCase) return runRegression(testCase, task.jobIndex, hooks);
   const schedule = scheduleOfSeed(seed);
   const onMilestone = task.reportsMilestones && hooks.onNotice ? firstRunReporter(hooks.onNotice) : undefined;
-  const ran = withHeadlines(
+  const ran = withExplanations(
     executePrepared(testCase.prepared, schedule, {
       ...hooks,
       onMilestone: onMilestone && (testCase.base ? withoutFindings(onMilestone) : onMilestone),
@@ -186,7 +186,7 @@ function run(task: RunTask, testCase: LoadedTestCase, hooks: RunHooks): SeedRepl
     }),
   );
   const judged = judgeFindings(task, testCase, ran, hooks);
-  const result = { ...judged, planned, timeline: buildsTimeline ? ran.timelineOf(ran.result) : [] };
+  const result = { ...(buildsTimeline ? ran.withTimeline(judged) : judged), planned };
   // The full report of a finding waits for the other runs of the first job.
   const finding = result.findings.find(isUnwaived);
   if (finding !== undefined) onMilestone?.(findingMilestone(finding.description));
@@ -204,8 +204,8 @@ function run(task: RunTask, testCase: LoadedTestCase, hooks: RunHooks): SeedRepl
     const failure = failureOfRun(ran.prepared, schedule, recording.toolVersion, { ...ran, result: failed });
     assert(failure !== undefined, 'a result with a finding has a failure');
     const hasTimeline = buildsTimeline && failed.findings[0] === result.findings[0];
-    const timeline = hasTimeline ? result.timeline : ran.timelineOf(failed);
-    return { purpose, failure: withFaults(failure, purpose.needs), report: failureReportOf({ ...failed, timeline }) };
+    const explained = hasTimeline ? failed : ran.withTimeline(failed);
+    return { purpose, failure: withFaults(failure, purpose.needs), report: failureReportOf(explained) };
   });
   return { kind: 'ran', result, failures, filesRead, profile };
 }
@@ -243,10 +243,10 @@ function runRegression(
     return { ...ran, result: asRecordedRun(ran, failure, prepared) };
   };
   const finished = nth === 0 ? runRecorded() : runVariation(failure, prepared, nth, hooks);
-  const { result, timelineOf, details } = withHeadlines(finished);
+  const { result, withTimeline, details } = withExplanations(finished);
   const failed = withUnwaivedFirst(result);
-  const timeline = result.verdict === 'violated' ? timelineOf(failed) : [];
-  return { kind: 'ran', result: { ...failed, scenario: name, timeline }, failures: [], filesRead: details.filesRead };
+  const explained = result.verdict === 'violated' ? withTimeline(failed) : failed;
+  return { kind: 'ran', result: { ...explained, scenario: name }, failures: [], filesRead: details.filesRead };
 }
 
 /** An existing finding must not end the run before a new one. Programs go on by themselves, unless they are dead. */

@@ -1,8 +1,7 @@
 /** Timelines of real programs: the trace must show what each program did, whatever the kernel did meanwhile. */
 
 import { describe, expect, it } from 'vitest';
-import { timelineOf } from '../../../src/explain/causes.ts';
-import { withHeadlines } from '../../../src/explain/headline.ts';
+import { timelineOf, withExplanations } from '../../../src/explain/index.ts';
 import { runWithDetails, traceOf } from '../../../src/run/index.ts';
 import { isTcpPacket } from '../../../src/simulator/network/tcp-packet.ts';
 import { causesOf } from '../../support/results.ts';
@@ -16,7 +15,7 @@ function failure(files: Record<string, string>, keys: object, seed = 1) {
   };
   const scenario = { programs, topology: { rooms: ['general'] }, heal: { within: '2s' }, ...keys };
   const { runOptions } = runAlone(temporaryFolder(files), '', { scenario, seed });
-  const { result, details } = withHeadlines(runWithDetails(runOptions, { keepsTrace: true }));
+  const { result, details } = withExplanations(runWithDetails(runOptions, { keepsTrace: true }));
   const trace = traceOf(details);
   const text = timelineOf(trace, result)
     .map((step) => step.text)

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { makeMessage, type Violation } from '../../../src/contract/index.ts';
-import { timelineOf } from '../../../src/explain/causes.ts';
+import { timelineOf } from '../../../src/explain/index.ts';
 import {
   asked,
   c1,
@@ -28,7 +28,7 @@ import { violationOf } from '../../support/results.ts';
 import { type PartialEntry as Entry, entryWith } from '../../support/trace.ts';
 
 /** Each entry is an event, 10 ms after the one before. Without a finding, c2 is stuck a minute later. */
-function stepsOf(trace: readonly (Entry | readonly Entry[])[], finding?: Partial<Violation>) {
+function stepsOf(trace: readonly (Entry | readonly Entry[])[], finding?: Partial<Violation>, isShrunk = false) {
   const entries = trace.flat().map((entry, at) => entryWith({ event: at + 1, cause: at, atUs: at * 10_000, ...entry }));
   const { event, atUs } = entries.at(-1)!;
   const stuck: Violation = {
@@ -42,7 +42,7 @@ function stepsOf(trace: readonly (Entry | readonly Entry[])[], finding?: Partial
     atUs: atUs + 60_000_000,
   };
   const found = { ...violationOf('all-or-nothing/undelivered'), event, atUs, ...finding };
-  return timelineOf({ entries, nodes, lastEvent: event }, { findings: [finding ? found : stuck] });
+  return timelineOf({ entries: [...entries, entryWith({ what: 'timer', event: event + 1, atUs: 1e9 })], nodes, firstEvent: 0, lastEvent: event }, finding ? found : stuck, isShrunk);
 }
 
 function timeline(...given: Parameters<typeof stepsOf>): string[] {
@@ -82,7 +82,6 @@ describe('rule 1: the path of the message', () => {
     expectInOrder(
       lines,
       /c1 sends c1-2 to server/,
-      /server receives c1-2/,
       sent,
       delivered,
       sent,
@@ -163,9 +162,8 @@ describe('rule 1: the path of the message', () => {
       passed('c1-4'),
     ];
     const lines = timeline(trace, { ...skipped, nodes: [c2, c1], event: 11, atUs: 100_000 });
-    expectInOrder(lines, /c2 delivers c1-3 to its user, without c1-2/, /c1 sends c1-2 to server/);
-    expect(lines.filter((line) => line.startsWith('✗'))).toEqual(['✗ c1 delivers c1-2 to its user']);
-    expect(lines.at(-1)).toMatch(/^✗/);
+    expectInOrder(lines, /✗ c2 delivers c1-3 to its user, without c1-2/, /c1 sends c1-2 to server/);
+    expect(lines.at(-1)).toBe('c1 delivers c1-2 to its user');
   });
 
   it('shows the unusual characters of the text', () => {
@@ -173,7 +171,7 @@ describe('rule 1: the path of the message', () => {
     expect(timeline([operation(c1, broadcast)], skipped)[0]).toMatch(/c1-2 \(with the characters \\n 🎻\)/);
   });
 
-  it('has each deletion of a copy, but no truncation that spares it', () => {
+  it('has the deletion of a copy, but no truncation that spares it', () => {
     const disk = (name: string, ...diskArguments: (string | number | Uint8Array)[]) =>
       ({ name, diskArguments }) as Entry;
     const copies = ['a', 'b', 'c', 'd'].map((file) => disk('write', file, 0, message('c1-2').bytes));
@@ -183,11 +181,8 @@ describe('rule 1: the path of the message', () => {
       disk('truncate', 'c', 0),
       disk('rename', 'x', 'd'),
     ];
-    expect(timeline([asked('c1-2'), copies, deletions], skipped).filter((line) => line.includes('had c1-2'))).toEqual([
-      'server deletes b  (b had c1-2; a still has it)',
-      'server truncates c  (c had c1-2; a still has it)',
-      '✗ server renames x to d  (d had c1-2; a still has it)',
-    ]);
+    const lines = timeline([asked('c1-2'), copies, deletions], { ...skipped, kind: 'lost' });
+    expect(lines.filter((line) => line.includes('had c1-2'))).toEqual(['server truncates c  (c had c1-2)']);
   });
 
   it('counts only a sync that was issued after the write', () => {
@@ -202,22 +197,24 @@ describe('rule 1: the path of the message', () => {
 describe('rule 2: the faults', () => {
   const many = Array.from({ length: 40 }, () => restart(server)).flat();
 
-  it('are all named if they hit the path: the nearest singly, and the others in one line', () => {
+  it('have a line each if they are nearest, and else share one', () => {
     const pause: Entry = { what: 'pause' };
     const trace = [start, pause, many, asked('c1-2'), outage(c2), restart(c3), many, passed('c1-3')];
     const lines = timeline(trace, skipped);
     expectInOrder(
       lines,
-      /\(78 other faults, .* not shown: server is paused; server crashes\)/,
+      /\(79 other faults, .* not shown: server is paused; server crashes/,
       /c2 goes offline, until/,
     );
-    expect(lines.filter((line) => line.startsWith('!'))).toHaveLength(5);
+    expect(lines.filter((line) => line.startsWith('!'))).toHaveLength(4);
     expect(lines.length).toBeLessThanOrEqual(14);
   });
 
-  it('have no line if other messages have got through since', () => {
+  it('have no line if other messages have got through since, unless shrinking has kept them', () => {
     const survived = [1, 2, 3, 4, 5, 6].flatMap((nth) => [...restart(server), ...passed(`c1-1${nth}`)]);
-    const lines = timeline([start, survived, outage(c2), uploaded('c1-2'), passed('c1-3')], skipped);
+    const trace = [start, survived, outage(c2), uploaded('c1-2'), passed('c1-3')];
+    const lines = timeline(trace, skipped);
+    expect(timeline(trace, skipped, true).filter((line) => line.startsWith('!'))).toHaveLength(7);
     expect(lines.filter((line) => line.startsWith('!'))).toEqual([expect.stringContaining('c2 goes offline')]);
   });
 
@@ -244,9 +241,9 @@ describe('rule 2: the faults', () => {
 describe('rule 3: the commands next to the story', () => {
   it('have the request that an outage leaves without a reply', () => {
     const polls = [1, 2, 3].flatMap(() => [...first.asks('take job'), ...first.answers('none')]);
-    const trace = [start, polls, uploaded('c1-1'), first.asks('take job'), outage(c2)];
+    const trace = [start, polls, first.asks('take job'), uploaded('c1-1'), outage(c2)];
     const lines = timeline(trace, { kind: 'lost', messageId: 'c1-1', nodes: [c2] });
-    expectInOrder(lines, /c2 sends to server: take job {2}\(no reply yet\)/, /! c2 goes offline/);
+    expectInOrder(lines, /c2 sends to server: take job/, /! c2 goes offline/);
   });
 
   const pings = (on: typeof first) =>
@@ -326,16 +323,16 @@ describe('rule 3: the commands next to the story', () => {
         ...each,
         event: Math.min(at + 1, 2),
       })),
-      { nodes: [server] },
+      { nodes: [server], kind: undefined as never },
     );
-    expectInOrder(lines, /c1 boots/, /server receives vote/, /✗ server reports becameLeader/);
+    expectInOrder(lines, /c1 boots/, /server receives vote/, /✗ server becomes the leader/);
   });
 });
 
 describe('rule 4: the differences from healthy traffic', () => {
   const backend = socket(server, db);
   const unusual = (...given: Parameters<typeof timeline>) =>
-    timeline(...given).filter((line) => /\((new|stopped|never repeated)/.test(line));
+    timeline(...given).filter((line) => /prints|\((new|never repeated)/.test(line));
   const stored = (id: string) => [...uploaded(id), ...backend.asks(`count ${id.length}`), prints('row 7 is stored')];
   const handled = (id: string) => [...stored(id), ...first.answers(text(id)), delivers(c2, id)];
 
@@ -356,7 +353,7 @@ describe('rule 4: the differences from healthy traffic', () => {
       handled('c1-3'),
     ];
     expect(unusual(trace, skipped)).toEqual([
-      'server prints: room is empty  (new)',
+      'server prints: room is empty',
       'server sends to db: forget general  (new)',
     ]);
   });
@@ -395,10 +392,9 @@ describe('rule 4: the differences from healthy traffic', () => {
     ];
     const lines = timeline(trace, { kind: 'not-delivered', messageId: 'c1-2', nodes: [c2], atUs: 9e6 });
     expect(lines.join()).not.toContain('failed');
-    expect(lines).toContain('(1 other fault is not shown)');
   });
 
-  it('are at most five, and the alarming ones among them', () => {
+  it('are at most four lines of output and four commands', () => {
     const words = ['one', 'two', 'three', 'four', 'five', 'six', 'refused'];
     const chatter = words.flatMap((word) => [
       prints(word),
@@ -409,8 +405,7 @@ describe('rule 4: the differences from healthy traffic', () => {
       [start, backend.connect, passed('c1-1'), outage(c2), uploaded('c1-2'), chatter, passed('c1-3')],
       skipped,
     );
-    expect(lines.length).toBeLessThanOrEqual(5);
-    expect(lines).toContain('server prints: refused  (new)');
+    expect(lines).toHaveLength(8);
   });
 
   /** The entries happen in this second. */
@@ -430,7 +425,7 @@ describe('rule 4: the differences from healthy traffic', () => {
       seconds(21, 60).flatMap((second) => at(second, first.asks('poll'))),
     ];
     expect(unusual(trace, { kind: 'not-delivered', messageId: 'c1-2', nodes: [c2], atUs: 99e6 })).toEqual([
-      'c2 sends to server: reclaim  (stopped: the last of 19 times)',
+      'c2 sends to server: reclaim  (never repeated)',
     ]);
   });
 
@@ -452,13 +447,12 @@ describe('rule 4: the differences from healthy traffic', () => {
     expect(unusual(trace, { kind: 'not-delivered', messageId: 'c1-2', nodes: [c2], atUs: 99e6 })).toEqual([]);
   });
 
-  it('have a new close, and the request that was on that connection', () => {
-    const listening = [backend.connect, ...backend.asks('listen general')];
-    const trace = [listening, start, passed('c1-1'), restart(db), backend.call(server, 'close'), uploaded('c1-2')];
-    expect(unusual(trace)).toEqual([
-      'server sends to db: listen general  (never repeated)',
-      'server closes its connection to db  (new)',
-    ]);
+  it('have the end of a connection between servers, and the request that was on it', () => {
+    const listener = socket(server, db, 2);
+    const notified = [stored('c1-1'), backend.asks(text('c1-1')), listener.answers(text('c1-1'))].flat();
+    const healthy = [listener.connect, ...listener.asks('listen general'), ...notified, ...first.answers(text('c1-1')), delivers(c2, 'c1-1')];
+    const lines = timeline([start, healthy, restart(db), listener.call(server, 'close'), stored('c1-2'), backend.asks(text('c1-2'))]);
+    expectInOrder(lines, /never repeated/, /server closes its connection to db/, /db receives c1-2/);
   });
 
   it('have the request of a handshake that a stuck client never repeats', () => {
@@ -489,5 +483,18 @@ it('ends at the step back of a message, although its edits have more hops than a
   });
   const finding = { kind: 'reverted', messageId: 'c1-1', related: 'c1-edit-9', room: 'general', nodes: [c2] } as const;
   const lines = timeline([store.connect, start, passed('c1-1'), ...edits, shows('some words')], finding);
-  expectInOrder(lines, /c2 shows the edit c1-edit-9/, /✗ c2 shows the original of c1-1/);
+  expectInOrder(lines, /c2 shows \[the edit c1-edit-9/, /✗ c2 shows \[the original of c1-1/);
+});
+
+it('rule 5: shows a message that overlaps the missing one', () => {
+  const confirmed = report(c1, 'outcome', 'general', 'c1-2', 'accepted');
+  const lines = timeline([start, passed('c1-1'), uploaded('c1-2'), uploaded('c1-4'), confirmed, passed('c1-3')], skipped);
+  expect(lines.filter((line) => line.includes('overlaps'))).toEqual(['c1 sends c1-4 to server  (overlaps c1-2)']);
+});
+
+it('rule 6: shows a change of leader, and the step at which a state drops the message', () => {
+  const state = (...log: string[]): Entry => ({ what: 'state', detail: { log } });
+  const trace = [uploaded('c1-2'), state('c1-2'), report(db, 'becameLeader', 1, 2), state(), heal];
+  const lines = timeline(trace, { kind: 'lost', messageId: 'c1-2', nodes: [db] });
+  expectInOrder(lines, /db becomes the leader/, /server: log loses c1-2/);
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { withHeadlines } from '../../../src/explain/headline.ts';
+import { withExplanations } from '../../../src/explain/index.ts';
 import { type FinishedRun, runWithDetails } from '../../../src/run/index.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
@@ -58,6 +58,6 @@ describe('a finished run of programs', () => {
     expectPlain(finished);
     const fact = /the file \S*log of server still has it/;
     expect(finished.result.findings[0]?.description).not.toMatch(fact);
-    expect(withHeadlines(structuredClone(finished)).result.findings[0]?.description).toMatch(fact);
+    expect(withExplanations(structuredClone(finished)).result.findings[0]?.description).toMatch(fact);
   });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { causesIn } from '../../../src/explain/causes.ts';
+import { causesIn } from '../../../src/explain/index.ts';
 import { runWithDetails } from '../../../src/run/index.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';

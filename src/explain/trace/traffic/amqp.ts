@@ -1,5 +1,5 @@
 /** The frames of AMQP 0-9-1, with RabbitMQ's extensions: https://www.rabbitmq.com/amqp-0-9-1-reference */
-import { type Decoded, type Decoder, type Exchange, integerAt, isText, textOrSize } from './decoder.ts';
+import { type Decoded, type Decoder, integerAt, isText, textOrSize } from './decoder.ts';
 
 const protocolHeader = 'AMQP\0\0\x09\x01';
 const frameTypes = { method: 1, contentHeader: 2, body: 3, heartbeat: 8 };
@@ -87,12 +87,5 @@ function decodeFrame(type: number, payload: string): Omit<Decoded, 'length'> | u
   if (method === undefined) return undefined;
   const name = `${className}.${method}`;
   const fields = payload.slice(4);
-  return { text: `${name} ${details[name]?.(fields) ?? ''}`.trimEnd(), exchange: exchangeOf(name, fields) };
-}
-
-/** A delivery needs no reply: the consumer may have turned acknowledgements off, or acknowledge several at once. */
-function exchangeOf(name: string, fields: string): Exchange | undefined {
-  if (name === 'basic.deliver') return { id: integerAt(fields, 1 + fields.charCodeAt(0), 8), expectsReply: false };
-  const hasTag = ['basic.get-ok', 'basic.ack', 'basic.reject', 'basic.nack'].includes(name);
-  return hasTag ? { id: integerAt(fields, 0, 8), expectsReply: false } : undefined;
+  return { text: `${name} ${details[name]?.(fields) ?? ''}`.trimEnd() };
 }

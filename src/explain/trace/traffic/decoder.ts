@@ -7,17 +7,9 @@ export interface Decoded {
   /** The message's length in bytes. It may extend into later segments. */
   readonly length: number;
   readonly isHeartbeat?: boolean;
-  readonly exchange?: Exchange | undefined;
   readonly http?: HttpMessage;
   /** The messages of another protocol within this one. */
   readonly inner?: readonly Decoded[];
-}
-
-/** A request and its replies share an id, such as MQTT's packet id or AMQP's delivery tag. */
-export interface Exchange {
-  readonly id: number;
-  /** Whether the protocol demands a further message with this id. */
-  readonly expectsReply: boolean;
 }
 
 interface HttpMessage {

@@ -1,5 +1,5 @@
 /** The control packets of MQTT 3.1.1 and 5: https://docs.oasis-open.org/mqtt/mqtt/v5.0/mqtt-v5.0.html, section 2. */
-import { type Decoder, type Exchange, integerAt, isText, textOrSize } from './decoder.ts';
+import { type Decoder, integerAt, isText, textOrSize } from './decoder.ts';
 
 const publishType = 3;
 const continuationBit = 0x80;
@@ -44,16 +44,8 @@ export const decodeMqtt: Decoder = (bytes) => {
     text: details === '' ? `${name}` : `${name} ${details}`,
     length,
     isHeartbeat: name === 'PINGREQ' || name === 'PINGRESP',
-    exchange: exchangeOf(name, qos, bytes.slice(start, length)),
   };
 };
-
-/** The exchanges that carry a message. */
-function exchangeOf(name: string | undefined, qos: number, body: string): Exchange | undefined {
-  if (name === 'PUBLISH' && qos > 0) return { id: integerAt(body, 2 + integerAt(body, 0, 2), 2), expectsReply: true };
-  if (name === 'PUBREC' || name === 'PUBREL') return { id: integerAt(body, 0, 2), expectsReply: true };
-  return name === 'PUBACK' || name === 'PUBCOMP' ? { id: integerAt(body, 0, 2), expectsReply: false } : undefined;
-}
 
 /** Seven bits in each byte, the lowest first. Returns the start of the body, and the length of the whole packet. */
 function readRemainingLength(bytes: string): { readonly start: number; readonly length: number } {

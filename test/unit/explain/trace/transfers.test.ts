@@ -5,7 +5,7 @@ import { setImmediate as turn } from 'node:timers/promises';
 import * as zlib from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { WebSocket, WebSocketServer } from 'ws';
-import { textOf } from '../../../../src/explain/timeline/transfer-text.ts';
+import { textOf } from '../../../../src/explain/trace/transfer-text.ts';
 import { transfersOf } from '../../../../src/explain/trace/transfers.ts';
 import { entryWith } from '../../../support/trace.ts';
 

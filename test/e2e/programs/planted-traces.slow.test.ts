@@ -1,9 +1,13 @@
-/** The trace only explains: without it, each planted bug has the same findings and the same verdict. */
+/**
+ * The trace only explains: without it, each planted bug has the same findings and the same verdict. With it, each
+ * statement of an explanation has its evidence.
+ */
 import { expect, it } from 'vitest';
 import { runOptionsOf } from '../../../src/harness/prepare.ts';
-import { run } from '../../../src/run/index.ts';
+import { runWithDetails, traceOf } from '../../../src/run/index.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { prepareText } from '../../support/failures.ts';
+import { checkedExplanation } from '../../support/title-evidence.ts';
 
 const sends = (count: number, every: string, size = '40B') => ({
   workload: { broadcasts: count, every, size, senders: ['c1'] },
@@ -53,7 +57,10 @@ it.each(Object.entries(scripts))('%s', (VARIANT, script) => {
   const { prepared } = prepareText({ file: 'test/bugs/planted/tutti.yaml', text: JSON.stringify(scenario) });
   const outcomeOf = (seed: number, keepsTrace: boolean) => {
     const { system, ...options } = runOptionsOf(prepared, scheduleOfSeed(String(seed)));
-    const { verdict, findings } = run({ ...options, system: { ...system, cost: { ...system.cost, keepsTrace } } });
+    const traced = { ...system, cost: { ...system.cost, keepsTrace } };
+    const { result, details } = runWithDetails({ ...options, system: traced }, {});
+    const { verdict, findings } = result;
+    for (const finding of keepsTrace ? findings : []) expect(checkedExplanation(traceOf(details), finding)).not.toMatch(/^$|cannot follow/);
     return { verdict, findings };
   };
   for (let seed = 1; seed <= maxSeeds; seed++) {

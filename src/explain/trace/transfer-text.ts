@@ -2,14 +2,12 @@
 
 import { defined } from '../../base/assert.ts';
 import { printable } from '../../base/escape.ts';
-import { itemAt } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
-import type { MessageId } from '../../contract/index.ts';
-import { describePacket } from '../trace/describe.ts';
-import { type Decoded, soundsLikeHeartbeat, textOrSize } from '../trace/traffic/decoder.ts';
-import { decodeBytes, toLine } from '../trace/traffic/describe-bytes.ts';
-import type { Transfer } from '../trace/transfers.ts';
-import type { Line, Story } from './story.ts';
+import type { Message, MessageId } from '../../contract/index.ts';
+import { describePacket } from './describe.ts';
+import { type Decoded, soundsLikeHeartbeat, textOrSize } from './traffic/decoder.ts';
+import { decodeBytes, toLine } from './traffic/describe-bytes.ts';
+import type { Transfer } from './transfers.ts';
 
 const maxDecodedCharacters = 4_096;
 
@@ -17,49 +15,22 @@ const maxDecodedCharacters = 4_096;
 const headCharacters = 56;
 const tailCharacters = 40;
 
-const maxListedIds = 3;
-
 /** A UUID, a hash or a session id. */
 const randomId = /(?=[\w-]*\d)(?=[\w-]*[a-z])[\w-]{20,}/gi;
 
 /** One message of a protocol. Its text is a printable line, in which ids stand for the texts of messages. */
 export type Command = Omit<Decoded, 'length' | 'inner'>;
 
-type Messages = Pick<Story, 'messages'>;
+interface Messages {
+  readonly messages: ReadonlyMap<MessageId, Message>;
+}
 
 const commands = new WeakMap<Transfer, readonly Command[]>();
 
 /** A read that takes longer has met a fault or backpressure. */
 export const promptUs = 200_000;
 
-/** `c1 sends c1-2 to server: PUBLISH general c1-2` */
-export function transferLine(story: Story, transfer: Transfer, rank: number, remark?: string): Line {
-  const { entries, finding, followed, nameOf } = story;
-  const { index, from, to, ids, connection, reads, readIndex } = transfer;
-  const text = textOf(story, transfer);
-  const focus = ids.length > 1 ? ids.find((id) => followed.includes(id)) : undefined;
-  const content = text === ids[0] ? '' : `: ${connection === undefined ? text : shorten(text, focus)}`;
-  const isUnread =
-    readIndex === undefined && connection !== undefined && itemAt(entries, index).atUs + promptUs < finding.atUs;
-  const unread = isUnread && `${nameOf(to)} ${reads.length === 0 ? 'never reads it' : 'reads only a part'}`;
-  const remarks = [unread, remark].filter(Boolean).join('; ');
-  return {
-    index,
-    rank,
-    text: `${nameOf(from)} sends ${listIds(story, ids)}to ${nameOf(to)}${content}${remarks && `  (${remarks})`}`,
-  };
-}
-
-/** The followed messages, or else the first ones. Empty, or with a space at its end. */
-function listIds({ followed }: Story, ids: readonly MessageId[]): string {
-  const distinct = [...new Set(ids)];
-  if (distinct.length <= maxListedIds) return distinct.length === 0 ? '' : `${distinct.join(', ')} `;
-  const named = distinct.filter((id) => followed.includes(id));
-  const list = named.length > 0 ? `with ${named.join(' before ')}` : `${distinct[0]} to ${distinct.at(-1)}`;
-  return `${distinct.length} messages (${list}) `;
-}
-
-export function commandsOf(story: Messages, transfer: Transfer): readonly Command[] {
+export function commandsOf(graph: Messages, transfer: Transfer): readonly Command[] {
   const { content, ids } = transfer;
   return getOrCreate(commands, transfer, () => {
     if (!(content instanceof Uint8Array))
@@ -73,7 +44,7 @@ export function commandsOf(story: Messages, transfer: Transfer): readonly Comman
         );
         // The decoders read only the start of a long write, and may cut a character.
         const text = [...new Set(ids)]
-          .reduce((rest, id) => withoutBody(rest, id, story), line)
+          .reduce((rest, id) => withoutBody(rest, id, graph), line)
           .replace(/\ufffd(\.{3}|$)/g, '…')
           .replace(randomId, (token) =>
             ids.some((id) => token.includes(id)) ? token : `${token.slice(0, 4)}…${token.slice(-3)}`,
@@ -83,14 +54,14 @@ export function commandsOf(story: Messages, transfer: Transfer): readonly Comman
   });
 }
 
-export function textOf(story: Messages, transfer: Transfer): string {
-  return commandsOf(story, transfer)
+export function textOf(graph: Messages, transfer: Transfer): string {
+  return commandsOf(graph, transfer)
     .map(({ text }) => text)
     .join('; ');
 }
 
-export function isHeartbeat(story: Messages, transfer: Transfer): boolean {
-  return commandsOf(story, transfer).every((command) => command.isHeartbeat);
+export function isHeartbeat(graph: Messages, transfer: Transfer): boolean {
+  return commandsOf(graph, transfer).every((command) => command.isHeartbeat);
 }
 
 /** A key that is equal for texts that differ only in numbers, random ids and messages. */

@@ -1,0 +1,198 @@
+/**
+ * A trace as a graph. Its nodes are processes, and each edge is a hop: a write or a packet that carries a message. The
+ * title, the timeline and the diagram of a finding all read this graph. Each `index` and `…Index` points into `entries`.
+ */
+import { itemAt, partitionPoint } from '../../base/lists.ts';
+import { getOrCreate } from '../../base/maps.ts';
+import type { Message, MessageId, NodeId, RoomId } from '../../contract/index.ts';
+import type { Trace } from '../../run/trace.ts';
+import { broadcastOf, changeOf, isObservation, type TraceEntry } from '../../simulator/index.ts';
+import { idFinder } from '../trace/mentions.ts';
+import { attributeToUsers, processOf } from '../trace/shared-processes.ts';
+import { type Transfer, transfersOf } from '../trace/transfers.ts';
+
+/** The part of the graph that belongs to one message, or to one edit. All lists are in the order of the trace. */
+export interface MessagePath {
+  readonly id: MessageId;
+  readonly message: Message;
+  readonly room: RoomId;
+  readonly sender: NodeId;
+  /** The entry in which the sender is asked to send it. */
+  readonly sentIndex: number;
+  readonly isProbe: boolean;
+  readonly isEdit: boolean;
+  readonly hops: Transfer[];
+  readonly deliveries: Delivery[];
+  /** The requests to edit or delete it. */
+  readonly changes: { readonly id: MessageId; readonly index: number }[];
+}
+
+/** A client has given the message to its user: as a delivery, in a list, or in a read. */
+export interface Delivery {
+  readonly node: NodeId;
+  readonly index: number;
+  readonly message: Message;
+}
+
+export type ReadHop = Transfer & { readonly readIndex: number };
+
+const graphsByTrace = new WeakMap<Trace, HopGraph>();
+
+export class HopGraph {
+  readonly trace: Trace;
+  readonly entries: readonly TraceEntry[];
+  /** Also those without a message. */
+  readonly transfers: readonly Transfer[];
+  /** In the order of sending. */
+  readonly paths = new Map<MessageId, MessagePath>();
+  readonly messages = new Map<MessageId, Message>();
+  /** By message or change, the entry of its last outcome. */
+  readonly outcomes = new Map<MessageId, number>();
+  readonly idsIn: (value: unknown) => readonly MessageId[];
+  /** The first entry of a new reader, or else the end of the trace. */
+  readonly auditIndex: number;
+  readonly #written = new Map<number, Transfer>();
+  readonly #read = new Map<number, Transfer[]>();
+  readonly #ofNodes = new Map<NodeId, number[]>();
+  readonly #withList = new Set<NodeId>();
+
+  /** One pass builds the graph for all findings of a run. */
+  static of(trace: Trace): HopGraph {
+    return getOrCreate(graphsByTrace, trace, () => new HopGraph(trace));
+  }
+
+  private constructor(trace: Trace) {
+    const { entries, nodes } = trace;
+    const isShared = nodes.some((node) => node?.machine !== undefined);
+    this.trace = trace;
+    this.entries = isShared ? attributeToUsers(entries, (id) => nodes[id]?.machine) : entries;
+    const auditIndex = this.entries.findIndex(({ node }) => this.isNewReader(node));
+    this.auditIndex = auditIndex < 0 ? entries.length : auditIndex;
+    for (const [index, entry] of this.entries.entries()) {
+      getOrCreate(this.#ofNodes, entry.node, () => []).push(index);
+      if (entry.what === 'operation') this.#addRequest(entry, index);
+      if (entry.what === 'observe') this.#addReport(entry, index);
+    }
+    this.idsIn = idFinder(this.paths.keys());
+    this.transfers = transfersOf(this.entries, this.messages, this.isClient);
+    for (const transfer of this.transfers) {
+      this.#written.set(transfer.index, transfer);
+      for (const index of transfer.reads) getOrCreate(this.#read, index, () => []).push(transfer);
+      for (const id of new Set(transfer.ids)) this.paths.get(id)?.hops.push(transfer);
+    }
+  }
+
+  readonly nameOf = (node: NodeId): string => {
+    const name = this.trace.nodes[Math.abs(node)]?.name ?? 'the environment';
+    return node < 0 ? `the process of ${name}` : name;
+  };
+
+  readonly isClient = (node: NodeId): boolean => this.trace.nodes[Math.abs(node)]?.isClient === true;
+
+  isNewReader(node: NodeId): boolean {
+    return this.trace.nodes[Math.abs(node)]?.isNewReader === true;
+  }
+
+  /** The same for all copies. */
+  programOf(node: NodeId): string {
+    return this.trace.nodes[Math.abs(node)]?.program ?? this.nameOf(node);
+  }
+
+  /** The process that a user shares with others; otherwise the node itself. See `shared-processes.ts`. */
+  processOf(node: NodeId): NodeId {
+    const machine = this.trace.nodes[node]?.machine;
+    return machine === undefined ? node : processOf(machine);
+  }
+
+  /** Whether the end of a hop is this node, or a connection of its process that may be its own. */
+  isAt(end: NodeId, node: NodeId): boolean {
+    return end === node || end === this.processOf(node);
+  }
+
+  /** Whether the client reports the list that its user sees, and so places each message by itself. */
+  showsList(node: NodeId): boolean {
+    return this.#withList.has(node);
+  }
+
+  at(index: number): TraceEntry {
+    return itemAt(this.entries, index);
+  }
+
+  timeOf(index: number): number {
+    return this.at(index).atUs;
+  }
+
+  /** The index behind the entries of this event. */
+  endOf(event: number): number {
+    return partitionPoint(this.entries, (entry) => entry.event <= event);
+  }
+
+  /** The index behind the entries up to this time. */
+  endOfTime(atUs: number): number {
+    return partitionPoint(this.entries, (entry) => entry.atUs <= atUs);
+  }
+
+  /** The entries of a node, from `fromIndex` to just before `endIndex`. */
+  indicesOf(node: NodeId, fromIndex = 0, endIndex = this.entries.length): readonly number[] {
+    const all = this.#ofNodes.get(node) ?? [];
+    const placeOf = (bound: number) => partitionPoint(all, (index) => index < bound);
+    return all.slice(placeOf(fromIndex), placeOf(endIndex));
+  }
+
+  /** The transfer that this entry begins. */
+  writtenAt(index: number): Transfer | undefined {
+    return this.#written.get(index);
+  }
+
+  /** The transfers of which this entry reads a part. */
+  readAt(index: number): readonly Transfer[] {
+    return this.#read.get(index) ?? [];
+  }
+
+  #addRequest(entry: TraceEntry, index: number): void {
+    const add = (message: Message, fields: Pick<MessagePath, 'room' | 'isProbe' | 'isEdit'>) => {
+      const origin = { id: message.id, message, sender: entry.node, sentIndex: index };
+      this.paths.set(message.id, { ...origin, ...fields, hops: [], deliveries: [], changes: [] });
+      this.messages.set(message.id, message);
+    };
+    const broadcast = broadcastOf(entry);
+    if (broadcast) add(broadcast.message, { room: broadcast.room, isProbe: broadcast.isProbe === true, isEdit: false });
+    const change = changeOf(entry);
+    if (change === undefined || change.kind === 'kick') return;
+    this.paths.get(change.messageId)?.changes.push({ id: change.request, index });
+    if (change.kind !== 'edit') return;
+    const bytes = Buffer.from(change.text.slice(change.messageId.length + 1));
+    add({ id: change.request, bytes }, { room: change.room, isProbe: false, isEdit: true });
+  }
+
+  #addReport(entry: TraceEntry, index: number): void {
+    const { node } = entry;
+    if (isObservation(entry, 'outcome')) this.outcomes.set(entry.detail[1], index);
+    if (isObservation(entry, 'listed')) this.#withList.add(node);
+    // An entry that settles in a list is also observed as a delivery.
+    if (isObservation(entry, 'delivered') && this.showsList(node)) return;
+    for (const message of deliveredIn(entry)) {
+      const path = this.paths.get(message.id);
+      const edit = path && this.paths.get(editShownBy(message, path) ?? '');
+      for (const each of [path, edit]) each?.deliveries.push({ node, index, message });
+    }
+  }
+}
+
+function deliveredIn(entry: TraceEntry): readonly Message[] {
+  if (isObservation(entry, 'delivered')) return [entry.detail[2]];
+  if (isObservation(entry, 'readReturned')) return entry.detail[2];
+  if (!isObservation(entry, 'listed')) return [];
+  return entry.detail[1].entries.flatMap(({ message, isPending }) => (isPending ? [] : message));
+}
+
+/** The text of an edit has its id as the second word. */
+export function editShownBy({ bytes }: Message, { changes }: MessagePath): MessageId | undefined {
+  if (changes.length === 0) return undefined;
+  const [, secondWord] = Buffer.from(bytes).toString().split(' ', 2);
+  return changes.find(({ id }) => id === secondWord)?.id;
+}
+
+export function isRead(hop: Transfer): hop is ReadHop {
+  return hop.readIndex !== undefined;
+}

@@ -1,0 +1,112 @@
+/** Walks through the graph: the hops that have brought a message to a node, and the route of a healthy message. */
+import { itemAt, lastOf } from '../../base/lists.ts';
+import { getOrCreate } from '../../base/maps.ts';
+import type { NodeId } from '../../contract/index.ts';
+import type { Transfer } from '../trace/transfers.ts';
+import { type HopGraph, isRead, type MessagePath, type ReadHop } from './hop-graph.ts';
+
+/** The hops of a message that has arrived, from its sender to a client. */
+export interface Route {
+  readonly path: MessagePath;
+  readonly hops: readonly Transfer[];
+}
+
+/** The hops that the node has begun to read before this entry, in the order of their reads. */
+export function inputsOf(graph: HopGraph, { hops }: MessagePath, node: NodeId, index: number): readonly ReadHop[] {
+  return hops
+    .filter(isRead)
+    .filter(({ to, reads }) => graph.isAt(to, node) && itemAt(reads, 0) < index)
+    .sort((one, other) => one.readIndex - other.readIndex);
+}
+
+/** The answer after which the sender has reported the outcome. It may have the id without the message. */
+export function confirmationOf(graph: HopGraph, path: MessagePath): ReadHop | undefined {
+  return inputsOf(graph, path, path.sender, graph.outcomes.get(path.id) ?? 0).at(-1);
+}
+
+/**
+ * The hops that have brought the message to the writer of `last`, and then `last` itself. A node may have had the message
+ * many times. The chain takes its latest input, and visits a node at most twice, as in client, server, db, server, client.
+ */
+export function chainTo(graph: HopGraph, path: MessagePath, last: Transfer): readonly Transfer[] {
+  const chain = [last];
+  for (let hop = last; !graph.isAt(hop.from, path.sender); ) {
+    const { from, index } = hop;
+    const inputs = inputsOf(graph, path, from, index);
+    // Another client may name the message in an acknowledgement or a cursor.
+    const upstream = inputs.filter((each) => !graph.isClient(each.from) || graph.isAt(each.from, path.sender));
+    const isRevisit = chain.some(({ to }) => to === from);
+    const previous = (isRevisit ? undefined : upstream.at(-1)) ?? inputs[0];
+    if (previous === undefined) break;
+    chain.unshift(previous);
+    hop = previous;
+  }
+  return chain;
+}
+
+/**
+ * The route that the message should have taken to the target: that of the most similar message that has arrived. Without
+ * one that has reached the target, it leads to another client of a server that the target talks to.
+ */
+export function healthyRoute(graph: HopGraph, path: MessagePath, target: NodeId, endIndex: number): Route | undefined {
+  const peers = new Set(graph.indicesOf(target).map((index) => graph.at(index).other));
+  const arrivals = [...graph.paths.values()].flatMap((other) => {
+    const isComparable = ({ node }: { node: NodeId }) => node !== target && node !== other.sender;
+    const atTarget = other === path ? undefined : other.deliveries.find(({ node }) => node === target);
+    const delivery = atTarget ?? other.deliveries.find(isComparable);
+    if (delivery === undefined) return [];
+    const dissimilarities = [
+      delivery.node !== target,
+      delivery.node === other.sender,
+      delivery.index >= endIndex,
+      other.room !== path.room,
+      // The target may have moved to another server.
+      other.sentIndex < path.sentIndex,
+      other.sender !== path.sender,
+      Math.abs(other.sentIndex - path.sentIndex),
+    ];
+    return { other, delivery, dissimilarities: dissimilarities.map(Number) };
+  });
+  arrivals.sort((one, other) => compareLists(one.dissimilarities, other.dissimilarities));
+  for (const { other, delivery } of arrivals) {
+    const inputs = inputsOf(graph, other, delivery.node, delivery.index);
+    const confirmation = confirmationOf(graph, other);
+    const last = inputs.findLast((hop) => hop !== confirmation) ?? inputs[0];
+    if (last === undefined || (delivery.node !== target && !peers.has(last.from))) continue;
+    return { path: other, hops: chainTo(graph, other, last) };
+  }
+  return undefined;
+}
+
+function compareLists(one: readonly number[], other: readonly number[]): number {
+  return one.map((value, nth) => value - itemAt(other, nth)).find((difference) => difference !== 0) ?? 0;
+}
+
+const blindSpotsByGraph = new WeakMap<HopGraph, ReadonlySet<string>>();
+
+/**
+ * Whether the graph would show a hop of this message between two nodes. It may not, if the trace begins later, if they
+ * have exchanged unreadable bytes, or if any message has reached that program without a visible hop.
+ */
+export function isObservable(graph: HopGraph, { sentIndex }: MessagePath, from: NodeId, to: NodeId): boolean {
+  if (graph.at(sentIndex).event < graph.trace.firstEvent) return false;
+  const blindSpots = getOrCreate(blindSpotsByGraph, graph, () => blindSpotsOf(graph));
+  const hides = (each: Transfer) => each.isUnreadable && graph.isAt(each.from, from) && graph.isAt(each.to, to);
+  return !blindSpots.has(graph.programOf(to)) && !graph.transfers.some(hides);
+}
+
+function blindSpotsOf(graph: HopGraph): ReadonlySet<string> {
+  const programs = new Set<string>();
+  for (const { sender, sentIndex, hops, deliveries } of graph.paths.values()) {
+    if (graph.at(sentIndex).event < graph.trace.firstEvent) continue;
+    const reached = new Set([sender, ...hops.map(({ to }) => to)].map((node) => graph.processOf(node)));
+    for (const node of [...hops.map(({ from }) => from), ...deliveries.map((delivery) => delivery.node)])
+      if (!reached.has(graph.processOf(node))) programs.add(graph.programOf(node));
+  }
+  return programs;
+}
+
+/** The first and the last item. */
+export function endsOf<Item>(items: readonly Item[]): readonly Item[] {
+  return items.length <= 2 ? items : [itemAt(items, 0), lastOf(items)];
+}

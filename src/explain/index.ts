@@ -1,0 +1,73 @@
+/** Explains the findings of a run from its trace. Nothing here affects a verdict. `README.md` has the design. */
+import type { Violation } from '../contract/index.ts';
+import type { Explanation, Finding } from '../judge/verdict.ts';
+import type { FinishedRun } from '../run/index.ts';
+import type { TimelineStep } from '../run/result.ts';
+import { covers, type Trace, traceAround } from '../run/trace.ts';
+import { HopGraph } from './graph/hop-graph.ts';
+import { overviewOf, stepsOf } from './timeline/timeline.ts';
+import { titleOf } from './title/first-difference.ts';
+import { subjectOf } from './title/subject.ts';
+import { sentenceOf } from './title/title.ts';
+
+/** Gives each finding its explanation. This costs a pass over the trace. A run without a trace stays as it is. */
+export function withExplanations<Run extends FinishedRun>(run: Run): Run {
+  const { result, details, allowedExits } = run;
+  const { trace } = details;
+  if (trace === undefined) return run;
+  const explain = (finding: Finding) => withExplanation(trace, finding);
+  return {
+    ...run,
+    result: { ...result, findings: result.findings.map(explain) },
+    allowedExits: allowedExits.map(explain),
+  };
+}
+
+function withExplanation(trace: Trace, finding: Finding): Finding {
+  const explanation = explanationOf(trace, finding);
+  return explanation === undefined ? finding : { ...finding, explanation };
+}
+
+/** Undefined if the trace adds nothing to the finding's description. */
+export function explanationOf(trace: Trace, finding: Violation): Explanation | undefined {
+  if (!covers(trace, finding.event)) return undefined;
+  const graph = HopGraph.of(trace);
+  const subject = subjectOf(graph, finding);
+  const title = titleOf(subject);
+  const { step, node, output } = title;
+  if (title.clauses.length === 0) return undefined;
+  return {
+    text: sentenceOf(title),
+    ...(subject.path && { messageId: subject.path.id }),
+    ...(step && { difference: { step, program: graph.programOf(node), ...(output && { output }) } }),
+  };
+}
+
+/**
+ * Adds the timeline of the first finding, and the explanation that it proves. Without a finding, the timeline shows the
+ * faults, and the messages next to them. `isShrunk`: the finding needs each fault and operation of the run.
+ * A late finding of a long run costs a repetition.
+ */
+export function withTimeline<Result extends { readonly findings: readonly Finding[] }>(
+  trace: Trace,
+  result: Result,
+  isShrunk = false,
+): Result & { readonly timeline: readonly TimelineStep[] } {
+  const [first, ...others] = result.findings;
+  if (first === undefined) return { ...result, timeline: overviewOf(HopGraph.of(trace)) };
+  const around = traceAround(trace, first.event);
+  return {
+    ...result,
+    findings: [withExplanation(around, first), ...others],
+    timeline: timelineOf(around, first, isShrunk),
+  };
+}
+
+export function timelineOf(trace: Trace, finding: Violation, isShrunk = false): readonly TimelineStep[] {
+  if (!covers(trace, finding.event)) {
+    const text = 'no timeline: the trace does not reach this event. `tutti shrink` looks for a shorter run';
+    return [{ atUs: finding.atUs, event: finding.event, text, mark: 'violation' }];
+  }
+  const subject = subjectOf(HopGraph.of(trace), finding);
+  return stepsOf(subject, titleOf(subject), isShrunk);
+}

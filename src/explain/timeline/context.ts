@@ -1,0 +1,271 @@
+/**
+ * Rules 2 to 6: the events around the path. The deciding event often has no message in it: a cursor, a lock, an
+ * election. No rule knows a command by name. Each takes the candidates that are nearest in time to the path.
+ */
+import { groupBy, lastOf } from '../../base/lists.ts';
+import type { NodeId } from '../../contract/index.ts';
+import { templateOf } from '../../programs/routine-output.ts';
+import { broadcastOf, isFault, isPacketEntry, operationOf, sidesOf, type TraceEntry } from '../../simulator/index.ts';
+import { type Act, actsIn, outputOf, reactionTo, triggerOf, writesOf } from '../graph/acts.ts';
+import type { HopGraph } from '../graph/hop-graph.ts';
+import type { Subject } from '../title/subject.ts';
+import { formatTime, type Title } from '../title/title.ts';
+import { shorten } from '../trace/transfer-text.ts';
+import { isBetween, type Transfer } from '../trace/transfers.ts';
+import { beginsFault, endOfFault, nameOfFault } from './faults.ts';
+import { type Line, linesAt } from './lines.ts';
+
+/** The events that one rule may add. */
+export const maxPerRule = 4;
+
+/** Up to this many faults between two healthy messages may all be needed, as in a scenario that is aimed by hand. */
+export const fewFaults = 10;
+
+/** Indices of entries, both included. */
+interface Span {
+  readonly from: number;
+  readonly to: number;
+}
+
+export interface Context extends Subject {
+  readonly title: Title;
+  /** The entries of the path. */
+  readonly anchors: readonly number[];
+  /** The nodes of the path. */
+  readonly nodes: ReadonlySet<NodeId>;
+  /** From the request to the delivery of each other message that has arrived, apart from the path and from faults. */
+  readonly healthy: readonly Span[];
+  /** The time around each entry of the path, between two healthy messages. Other situations of the run lie outside. */
+  readonly suspect: readonly Span[];
+}
+
+export function contextOf(subject: Subject, title: Title, anchors: readonly number[]): Context {
+  const { graph, path, target, endIndex } = subject;
+  const others = [...graph.paths.values()].filter((other) => other !== path);
+  // A server or a producer gets no messages, and a new reader gets all at the end.
+  const isReceiver =
+    !graph.isNewReader(target) && others.some(({ deliveries }) => deliveries.some(({ node }) => node === target));
+  const ofPath = anchors.filter((index) => title.clauses.every(({ healthyIndex }) => healthyIndex !== index));
+  const disturbances = [...ofPath, ...indicesOf(subject, (entry) => isFault(entry) && !isPacketEntry(entry))];
+  const healthy = others.flatMap(({ sentIndex: from, sender, deliveries }) => {
+    const to = deliveries.find(({ node }) => node !== sender && (!isReceiver || node === target))?.index;
+    return to === undefined || disturbances.some((index) => from <= index && index <= to) ? [] : { from, to };
+  });
+  const suspect = anchors.map((index) => ({
+    from: healthy.reduce((from, { to }) => (to < index ? Math.max(from, to + 1) : from), 0),
+    to: healthy.reduce((end, { to }) => (to > index ? Math.min(end, to - 1) : end), endIndex - 1),
+  }));
+  const servers = anchors
+    .flatMap((index) => [graph.at(index).node, graph.at(index).other])
+    .filter((node) => node > 0 && !graph.isClient(node));
+  const own = [...servers, target, title.node, title.peer ?? target, path?.sender ?? target];
+  const nodes = new Set(own.flatMap((node) => [node, graph.processOf(node)]));
+  return { ...subject, title, anchors, nodes, healthy, suspect };
+}
+
+function indicesOf({ graph, endIndex }: Subject, test: (entry: TraceEntry, index: number) => boolean): number[] {
+  const found: number[] = [];
+  for (let index = 0; index < endIndex; index++) if (test(graph.at(index), index)) found.push(index);
+  return found;
+}
+
+function overlaps(spans: readonly Span[], from: number, to = from): boolean {
+  return spans.some((span) => span.from <= to && from <= span.to);
+}
+
+/** The candidates in a suspect span that are nearest to an entry of the path. Of each kind, only the nearest counts. */
+function nearest<Item extends { readonly index: number; readonly endIndex?: number | undefined }>(
+  { graph, anchors, suspect }: Context,
+  candidates: readonly Item[],
+  kindOf: (item: Item) => unknown = ({ index }) => index,
+): readonly Item[] {
+  const timesUs = anchors.map((index) => graph.timeOf(index));
+  const distanceOf = ({ index, endIndex = index }: Item) =>
+    Math.min(...timesUs.map((us) => Math.max(0, graph.timeOf(index) - us, us - graph.timeOf(endIndex))));
+  const sorted = candidates
+    .filter(({ index, endIndex }) => overlaps(suspect, index, endIndex))
+    .map((item) => ({ item, distanceUs: distanceOf(item) }))
+    .sort((one, other) => one.distanceUs - other.distanceUs);
+  return groupBy(sorted, ({ item }) => kindOf(item))
+    .slice(0, maxPerRule)
+    .map(([{ item }]) => item);
+}
+
+/** Rule 2: the faults. A shrunk run needs all of its faults, preemptions and operations. */
+export function faultLines(context: Context, isShrunk: boolean): { lines: readonly Line[]; all: readonly number[] } {
+  const { graph, nodes } = context;
+  const faults = indicesOf(context, (entry, index) => beginsFault(graph, entry, index));
+  // A crash loop, or a full disk, repeats one line.
+  const repeats = (index: number) => ['exit-reason', 'disk'].includes(graph.at(index).what);
+  const distinct = groupBy(faults, (index) => (repeats(index) ? `${graph.at(index).node} ${templateOf(nameOfFault(graph, index))}` : index)).map((same) => ({
+    index: same[0],
+    endIndex: same.length > 1 ? lastOf(same) : endOfFault(graph, same[0]),
+    remark: same.length > 1 ? `the first of ${same.length} times` : undefined,
+  }));
+  const all = distinct.map(({ index }) => index);
+  const requests = linesAt(
+    ...indicesOf(context, (entry) => ['join', 'leave', 'kick'].includes(operationOf(entry)?.kind ?? '')),
+  );
+  if (isShrunk) {
+    const preemptions = linesAt(...indicesOf(context, ({ what }) => what === 'preemption'));
+    return { all, lines: [...distinct, ...preemptions, ...requests, ...sendLines(context)] };
+  }
+  // Rule 1 has the faults of the message's own packets.
+  const ofNodes = distinct.filter(({ index }) => !isPacketEntry(graph.at(index)));
+  const matters = (node: NodeId) => nodes.has(node) || !graph.isClient(node);
+  const near = ofNodes.filter(({ index }) => sidesOf(graph.at(index)).every((side) => side.some(matters)));
+  const suspects = ofNodes.filter(({ index, endIndex }) => overlaps(context.suspect, index, endIndex));
+  const chosen = suspects.length <= fewFaults ? suspects : nearest(context, near);
+  return { all, lines: [...(distinct.length <= maxPerRule ? distinct : chosen), ...nearest(context, requests)] };
+}
+
+/** The messages and changes of the workload. A long series has one line. */
+function sendLines(context: Context): readonly Line[] {
+  const { graph } = context;
+  const isSend = (entry: TraceEntry) =>
+    ['broadcast', 'edit', 'delete'].includes(operationOf(entry)?.kind ?? '') && !broadcastOf(entry)?.isProbe;
+  return groupBy(indicesOf(context, isSend), (index) => graph.at(index).node).flatMap((own) => {
+    if (own.length <= maxPerRule) return linesAt(...own);
+    return {
+      index: own[0],
+      remark: `the first of ${own.length} requests, until ${formatTime(graph.timeOf(lastOf(own)))}`,
+    };
+  });
+}
+
+/** Rule 3: the answer to each last hop, and the ends and first requests of the connections at that place. */
+export function connectionLines(context: Context): readonly Line[] {
+  const { graph, title, endIndex } = context;
+  const { node, peer = context.target } = title;
+  const answers = title.hops.map((hop) => reactionTo(graph, hop).answer);
+  const transfers = graph.transfers.filter((each) => each.index < endIndex && isBetween(each, [node, peer]));
+  const healthyHops = title.route?.hops.filter((hop) => isBetween(hop, [node, peer])) ?? [];
+  const hops = [...title.hops, ...healthyHops].filter((hop) => isBetween(hop, [node, peer]));
+  const isCommand = (each: Transfer) => each.isRequest && each.ids.length === 0 && actsIn(graph, each).length > 0;
+  const requests = transfers.filter(isCommand);
+  // The request for a page or a stream has the cursor.
+  const causes = hops
+    .filter(({ isRequest }) => !isRequest)
+    .map((hop) => requests.findLast(({ connection, index }) => connection === hop.connection && index < hop.index));
+  const stopIndex = title.hops[0]?.index ?? endIndex;
+  const pending = requests.findLast(({ index }) => index < stopIndex);
+  const firstIndex = startupEndOf(graph);
+  const reconnects = groupBy(requests, ({ connection }) => connection).filter(([first]) => first.index > firstIndex);
+  const openings = nearest(
+    context,
+    reconnects.flatMap((own) => own.slice(0, maxPerRule)),
+    (each) => actsIn(graph, each)[0]?.pattern,
+  );
+  const used = new Set(
+    [...hops, ...transfers.filter(({ from, ids }) => from === node && ids.length > 0)].map(
+      ({ connection }) => connection,
+    ),
+  );
+  const ends = indicesOf(
+    context,
+    ({ what, name, detail }) => what === 'socket' && ['close', 'error'].includes(name) && used.has(detail.connection),
+  );
+  const firstEnds = groupBy(ends, (index) => connectionAt(graph, index)).map(([index]) => ({ index }));
+  const replies = openings.map((each) => reactionTo(graph, each).answer).filter((each) => each?.ids.length === 0);
+  const complaints = answers.map((answer) => answer && reactionTo(graph, answer).output[0]);
+  const shown = [...answers, ...complaints, ...causes, pending, ...openings, ...replies, ...nearest(context, firstEnds, () => 'end')];
+  return linesAt(...shown.map((each) => each?.index));
+}
+
+export function connectionAt(graph: HopGraph, index: number): string | undefined {
+  const { what, detail } = graph.at(index);
+  return what === 'socket' ? detail.connection : undefined;
+}
+
+/** The first message or fault. */
+function startupEndOf({ entries }: HopGraph): number {
+  return entries.findIndex((entry) => isFault(entry) || broadcastOf(entry) !== undefined);
+}
+
+/** Rule 4: the output and the commands on the path that neither the first start nor a healthy message has caused. */
+export function unusualLines(context: Context): readonly Line[] {
+  const { graph, nodes, healthy, path } = context;
+  const usualSpans = [{ from: 0, to: startupEndOf(graph) }, ...healthy];
+  const unusual = (acts: readonly Act[]) =>
+    groupBy(acts, ({ pattern }) => pattern).flatMap((same) =>
+      same.some(({ index }) => overlaps(usualSpans, index)) ? [] : same,
+    );
+  const printers = [...new Set(Array.from(nodes, (node) => graph.processOf(node)))];
+  const output = printers.flatMap((node) => outputOf(graph, node, 0, graph.entries.length));
+  const naming = output.filter(({ text }) => path !== undefined && graph.idsIn(text).includes(path.id));
+  const printed = nearest(context, [...naming, ...unusual(output)], ({ pattern }) => pattern);
+  // A server off the path may have a say, such as the one with the locks. Another client has none.
+  const isHeard = (node: NodeId) => nodes.has(node) || !graph.isClient(node);
+  const isNear = ({ node, other }: TraceEntry) =>
+    isHeard(node) && isHeard(other) && (nodes.has(node) || nodes.has(other));
+  const commands = graph.transfers.flatMap((each) =>
+    each.ids.length === 0 && each.connection !== undefined ? actsIn(graph, each) : [],
+  );
+  const near = unusual(commands).filter(({ index }) => isNear(graph.at(index)));
+  return [
+    ...printed.map(({ index, text }) => ({
+      index,
+      text: `${graph.nameOf(graph.at(index).node)} prints: ${shorten(text)}`,
+    })),
+    ...nearest(context, near, ({ pattern }) => pattern).map(({ index }) => ({ index, remark: 'new' })),
+    ...unrepeatedLines(context),
+  ];
+}
+
+/** The reverse: the last request on the connection of the healthy hop that its sender has not made since a fault. */
+function unrepeatedLines({ graph, title, path, endIndex }: Context): readonly Line[] {
+  const { node, peer, step, route } = title;
+  const hop = route?.hops.findLast(({ from, to }) => from === node && to === peer);
+  if (step !== 'not-sent' || hop?.connection === undefined || hop.isRequest) return [];
+  const faultIndex = graph.entries.findLastIndex((entry, index) => index < (path?.sentIndex ?? 0) && isFault(entry) && !isPacketEntry(entry));
+  const requests = writesOf(graph, hop.to, 0, endIndex).filter(({ to, ids }) => to === node && ids.length === 0);
+  const actsOf = (test: (each: Transfer) => boolean) => requests.filter(test).flatMap((each) => actsIn(graph, each));
+  const later = new Set(actsOf(({ index }) => index > faultIndex).map(({ pattern }) => pattern));
+  const earlier = actsOf(({ connection, index }) => connection === hop.connection && index < faultIndex);
+  const last = earlier.findLast(({ pattern }) => !later.has(pattern));
+  return last === undefined || faultIndex < hop.index ? [] : [{ index: last.index, remark: 'never repeated' }];
+}
+
+/** Rule 5: the nearest other message that the node has read while this one was unanswered, or the reverse. */
+export function rivalLines(context: Context): readonly Line[] {
+  const { graph, title, path } = context;
+  if (path === undefined || graph.isClient(title.node)) return [];
+  const lifeOf = ({ id, sentIndex }: typeof path) => ({ from: sentIndex, to: graph.outcomes.get(id) ?? sentIndex });
+  const { from, to } = lifeOf(path);
+  const rivals = [...graph.paths.values()].filter((other) => other !== path && overlaps([lifeOf(other)], from, to));
+  const hops = rivals.flatMap(
+    (other) => other.hops.find((hop) => hop.to === title.node && hop.readIndex !== undefined) ?? [],
+  );
+  const own = path.hops
+    .filter((hop) => hop.to === title.node)
+    .slice(0, 1)
+    .map(({ index }) => index);
+  const apart = hops.filter(({ ids }) => !ids.includes(path.id));
+  return nearest({ ...context, anchors: own }, own.length > 0 ? apart : [], () => 'rival').map(({ index }) => ({
+    index,
+    remark: `overlaps ${path.id}`,
+  }));
+}
+
+/** Rule 6: changes of leader, and the rare steps that a protocol reports, each with the event that has caused it. */
+export function protocolLines(context: Context): readonly Line[] {
+  const { graph, target } = context;
+  const reports = (...names: readonly string[]) =>
+    linesAt(
+      ...indicesOf(
+        context,
+        ({ what, name, node }) =>
+          what === 'observe' && names.includes(name) && (node === target || !graph.isClient(node)),
+      ),
+    );
+  const kindOf = ({ index }: Line) => JSON.stringify([graph.at(index).name, graph.at(index).detail]);
+  const chosen = [
+    ...reports('becameLeader').slice(-maxPerRule),
+    ...nearest(context, reports('sometimes', 'restored', 'resumed', 'truncated', 'custom'), kindOf),
+  ];
+  return chosen.flatMap(({ index }) => {
+    const trigger = triggerOf(graph, graph.at(index).event) ?? index;
+    const [packet] = graph.readAt(trigger);
+    return linesAt(packet && trigger, index);
+  });
+}

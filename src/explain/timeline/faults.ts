@@ -1,0 +1,88 @@
+/** The faults and exits of a trace. One line stands for a fault, its end, and the data that it has destroyed. */
+import type { MessageId } from '../../contract/index.ts';
+import { eventKinds, isFault, type LostData, operationOf, sidesOf, type TraceEntry } from '../../simulator/index.ts';
+import { loses } from '../graph/copies.ts';
+import type { HopGraph } from '../graph/hop-graph.ts';
+import { formatTime } from '../title/title.ts';
+import { describeEvent, describeLostData } from '../trace/describe.ts';
+
+/** Whether the entry is a fault or an exit that no other entry stands for. */
+export function beginsFault({ entries }: HopGraph, entry: TraceEntry, index: number): boolean {
+  const { what, name } = entry;
+  if (what === 'exit-reason') return true;
+  if (!isFault(entry)) return false;
+  const previous = entries[index - 1];
+  const hasReason = what === 'crash' && name === 'exit' && previous?.what === 'exit-reason';
+  const isConsequence = what === 'lost' && (name === 'cut' || name === 'grey-drop');
+  return !hasReason && !isConsequence && !isMirror(entry, previous);
+}
+
+/** A fault of links in both directions has two entries in a row. */
+function isMirror(entry: TraceEntry, other: TraceEntry | undefined): boolean {
+  if (eventKinds[entry.what].fault !== 'link' || other?.what !== entry.what || other.atUs !== entry.atUs) return false;
+  return sidesOf(entry).join(' ') === sidesOf(other).toReversed().join(' ');
+}
+
+/** Without times and losses. */
+export function nameOfFault(graph: HopGraph, index: number): string {
+  const entry = graph.at(index);
+  const operation = operationOf(entry);
+  if (operation?.kind === 'disconnect')
+    return `${graph.nameOf(entry.node)} goes offline${operation.isSilent ? ' (its packets vanish)' : ''}`;
+  return describeEvent(entry, graph.nameOf) + (isMirror(entry, graph.entries[index + 1]) ? ' and back' : '');
+}
+
+export function describeFault(graph: HopGraph, index: number, followed: readonly MessageId[]): string {
+  const endIndex = endOfFault(graph, index);
+  const verb = endsProcess(graph.at(index)) ? 'and restarts at' : 'until';
+  const end = endIndex === undefined ? '' : `, ${verb} ${formatTime(graph.timeOf(endIndex))}`;
+  return nameOfFault(graph, index) + end + describeLosses(graph, index, followed);
+}
+
+/** The data that a power loss has taken. A file that had a followed message comes first. */
+function describeLosses({ entries }: HopGraph, powerLossIndex: number, followed: readonly MessageId[]): string {
+  const losses: LostData[] = [];
+  const nextEntry = () => entries[powerLossIndex + 1 + losses.length];
+  for (let next = nextEntry(); next?.what === 'data-loss'; next = nextEntry()) losses.push(next.detail);
+  const idIn = (loss: LostData) => followed.find((id) => loses(loss, id));
+  const shown = losses.find(idIn) ?? losses[0];
+  if (shown === undefined) return '';
+  const id = idIn(shown);
+  const others = losses.length === 1 ? '' : `; ${losses.length} files are damaged`;
+  return `; it has lost ${describeLostData(shown)}${id === undefined ? '' : `, with ${id}`}${others}`;
+}
+
+/** Undefined if the fault has no duration, or never ends. */
+export function endOfFault(graph: HopGraph, faultIndex: number): number | undefined {
+  const isEnd = endTestOf(graph.at(faultIndex));
+  for (let index = faultIndex; isEnd !== undefined && index < graph.entries.length; index++)
+    if (isEnd(graph.at(index))) return index;
+  return undefined;
+}
+
+function endsProcess({ what }: TraceEntry): boolean {
+  return what === 'exit-reason' || eventKinds[what].endsProcess;
+}
+
+function endTestOf(fault: TraceEntry): ((entry: TraceEntry) => boolean) | undefined {
+  const { what, node, name, detail } = fault;
+  const isAtNode = (entry: TraceEntry, ...kinds: readonly string[]) =>
+    entry.node === node && kinds.includes(entry.what);
+  const orHealed = (test: (entry: TraceEntry) => boolean) => (entry: TraceEntry) =>
+    entry.what === 'heal' || test(entry);
+  if (endsProcess(fault)) return (entry) => isAtNode(entry, 'boot');
+  if (eventKinds[what].fault === 'link')
+    return orHealed(
+      (entry) => entry.what === 'link-restored' && JSON.stringify(entry.detail) === JSON.stringify(detail),
+    );
+  if (what === 'pause' || what === 'degrade')
+    return orHealed(
+      (entry) => isAtNode(entry, 'boot') || (isAtNode(entry, 'resume', 'slowdown-end') && entry.name === name),
+    );
+  // A page has one fault at a time, and the heal records its end.
+  if (what === 'tab' && name !== 'reload') return (entry) => entry !== fault && isAtNode(entry, 'boot', 'tab');
+  if (what === 'disk-fault' && (name === 'stall' || name === 'full'))
+    return orHealed((entry) => entry.node === node && entry.name === `${name}-end`);
+  if (operationOf(fault)?.kind !== 'disconnect') return undefined;
+  return (entry) => isAtNode(entry, 'boot') || (entry.node === node && operationOf(entry)?.kind === 'connect');
+}

@@ -1,0 +1,159 @@
+/** Puts the entries of a timeline into words. The rules only choose entries, so each entry has one wording. */
+import { printable } from '../../base/escape.ts';
+import type { Message, MessageId, Outcome } from '../../contract/index.ts';
+import { unusualCharacters } from '../../run/workload/body.ts';
+import { broadcastOf, type EntryOf, isFault } from '../../simulator/index.ts';
+import { printedAt } from '../graph/acts.ts';
+import type { HopGraph } from '../graph/hop-graph.ts';
+import { countBytes, describeEvent } from '../trace/describe.ts';
+import { describeStateChanges, dropsItem, stateChanges } from '../trace/state-changes.ts';
+import { promptUs, shorten, textOf } from '../trace/transfer-text.ts';
+import type { Transfer } from '../trace/transfers.ts';
+import { describeFault } from './faults.ts';
+
+/** An entry that a rule has chosen. */
+export interface Line {
+  readonly index: number;
+  /** Follows in parentheses. */
+  readonly remark?: string | undefined;
+  /** For an entry with many parts, such as a list: the words for the part that matters. */
+  readonly text?: string | undefined;
+}
+
+export function linesAt(...indices: readonly (number | undefined)[]): readonly Line[] {
+  return indices.flatMap((index) => (index === undefined ? [] : { index }));
+}
+
+/** Of the messages in a large write, the text names the `followed` ones. */
+export function describeEntry(graph: HopGraph, index: number, followed: readonly MessageId[]): string {
+  const entry = graph.at(index);
+  const name = graph.nameOf(entry.node);
+  const written = graph.writtenAt(index);
+  const broadcast = broadcastOf(entry);
+  if (entry.what === 'disk') return `${name} ${describeDiskCall(graph, entry, followed)}`;
+  if (isFault(entry) || entry.what === 'exit-reason') return describeFault(graph, index, followed);
+  if (written !== undefined) return describeWrite(graph, written, followed);
+  if (entry.what === 'socket' && entry.name === 'read') return describeRead(graph, index, followed);
+  if (entry.what === 'state') return `${name}: ${describeState(graph, index, followed)}`;
+  if (broadcast !== undefined) {
+    const purpose = broadcast.isProbe ? ', which tests whether the system still works' : '';
+    return `${name} is asked to send ${broadcast.message.id}${describeUnusual(broadcast.message)}${purpose}`;
+  }
+  const report = entry.what === 'observe' ? describeReport(graph, entry, index, followed) : undefined;
+  return report === undefined ? describeEvent(entry, graph.nameOf) : `${name} ${report}`;
+}
+
+/** The loss of a followed message comes first, because a long list of changes is cut. */
+function describeState(graph: HopGraph, index: number, followed: readonly MessageId[]): string {
+  const { node, detail } = graph.at(index);
+  const previous = graph.indicesOf(node, 0, index).findLast((each) => ['state', 'boot'].includes(graph.at(each).what));
+  const changes = stateChanges(graph.entries[previous ?? -1]?.detail, detail);
+  const drops = changes.filter((change) => followed.some((id) => dropsItem(change, id)));
+  return describeStateChanges([...new Set([...drops, ...changes])]);
+}
+
+/** `c1 sends c1-2 to server: PUBLISH general c1-2` */
+function describeWrite(graph: HopGraph, transfer: Transfer, followed: readonly MessageId[]): string {
+  const { nameOf, entries } = graph;
+  const { index, from, to, ids, connection, reads, readIndex } = transfer;
+  const text = textOf(graph, transfer);
+  const focus = ids.length > 1 ? ids.find((id) => followed.includes(id)) : undefined;
+  const content = text === ids[0] ? '' : `: ${connection === undefined ? text : shorten(text, focus)}`;
+  const isUnread = readIndex === undefined && graph.timeOf(index) + promptUs < graph.timeOf(entries.length - 1);
+  const fate = isUnread ? `  (${nameOf(to)} ${reads.length === 0 ? 'never reads it' : 'reads only a part'})` : '';
+  return `${nameOf(from)} sends ${ids.length === 0 ? '' : `${listIds(ids, followed)} `}to ${nameOf(to)}${content}${fate}`;
+}
+
+function describeRead(graph: HopGraph, index: number, followed: readonly MessageId[]): string {
+  const entry = graph.at(index);
+  const transfers = graph.readAt(index);
+  const ids = transfers.flatMap((each) => each.ids);
+  const own = transfers.find((each) => each.ids.some((id) => followed.includes(id))) ?? transfers.at(-1);
+  if (own === undefined || ids.length === 0) return describeEvent(entry, graph.nameOf);
+  const part = own.readIndex === index ? '' : 'a part of ';
+  const pieces = own.readIndex === index && own.reads.length > 1 ? `, in ${own.reads.length} pieces` : '';
+  return `${graph.nameOf(entry.node)} receives ${part}${listIds(ids, followed)} from ${graph.nameOf(entry.other)}${pieces}`;
+}
+
+const maxListedIds = 3;
+
+function listIds(ids: readonly MessageId[], followed: readonly MessageId[]): string {
+  const distinct = [...new Set(ids)];
+  if (distinct.length <= maxListedIds) return distinct.join(', ');
+  const named = distinct.filter((id) => followed.includes(id));
+  const list = named.length > 0 ? `with ${named.join(' before ')}` : `${distinct[0]} to ${distinct.at(-1)}`;
+  return `${distinct.length} messages (${list})`;
+}
+
+const diskVerbs: Partial<Record<EntryOf<'disk'>['name'], string>> = {
+  create: 'creates',
+  write: 'writes to',
+  syncDirectory: 'syncs the directory',
+  remove: 'deletes',
+};
+
+function describeDiskCall(graph: HopGraph, entry: EntryOf<'disk'>, followed: readonly MessageId[]): string {
+  const { name, detail: error, diskArguments } = entry;
+  const ids = name === 'write' ? graph.idsIn(diskArguments[2]) : [];
+  const verb = ids.length > 0 ? `writes ${listIds(ids, followed)} to` : (diskVerbs[name] ?? `${name}s`);
+  const files = diskArguments.filter((each) => typeof each === 'string').join(' to ');
+  return `${verb} ${files}`.trimEnd() + (error === undefined ? '' : `, which fails (${error})`);
+}
+
+const outcomeWords: Readonly<Record<Outcome, string>> = {
+  accepted: 'confirmed',
+  refused: 'refused',
+  unknown: 'neither confirmed nor refused',
+};
+
+function describeReport(
+  graph: HopGraph,
+  { name, detail, node }: EntryOf<'observe'>,
+  index: number,
+  followed: readonly MessageId[],
+): string | undefined {
+  switch (name) {
+    case 'printed':
+      return `prints: ${shorten(
+        printedAt(graph, index)
+          .map(({ text }) => text)
+          .join(' | '),
+      )}`;
+    case 'outcome':
+      return `reports ${detail[1]} as ${outcomeWords[detail[2]]}${detail[3] ? `: ${detail[3]}` : ''}`;
+    case 'applied':
+      return `applies ${detail[2].id} at ${detail[0]}#${detail[1]}`;
+    case 'becameLeader':
+      return `becomes the leader of shard ${detail[0]}, in epoch ${detail[1]}`;
+    case 'delivered': {
+      const [, position, { id }] = detail;
+      const first = graph.paths.get(id)?.deliveries.find((each) => each.node === node);
+      const isRepeat = first !== undefined && first.index < index && !graph.showsList(node);
+      return `delivers ${id} to its user${isRepeat ? ' again' : ''}${position === 0 ? '' : `, at position ${position}`}`;
+    }
+    case 'listed': {
+      const ids = detail[1].entries.map(({ message }) => message.id);
+      return ids.length === 0 ? undefined : `shows ${listIds(ids, followed)}`;
+    }
+    case 'readReturned': {
+      const ids = detail[2].map(({ id }) => id);
+      return `reads the history from position ${detail[1]}, and gets ${listIds(ids, followed) || 'nothing'}`;
+    }
+    default:
+      return undefined;
+  }
+}
+
+/** From this size on, a message may exceed a segment, a buffer or a limit of a server. */
+const largeMessageBytes = 1_000;
+
+/** The other lines show only the id. ` (33006 bytes, with the characters " \n 🎻)`, or empty for an ordinary text. */
+function describeUnusual({ bytes }: Message): string {
+  const text = Buffer.from(bytes).toString();
+  const samples = unusualCharacters.flatMap(({ pattern }) => text.match(pattern)?.[0].replace('\n', '\\n') ?? []);
+  const parts = [
+    ...(bytes.length < largeMessageBytes ? [] : [countBytes(bytes.length)]),
+    ...(samples.length === 0 ? [] : [`with the characters ${printable(samples.join(' '))}`]),
+  ];
+  return parts.length === 0 ? '' : ` (${parts.join(', ')})`;
+}

@@ -1,0 +1,144 @@
+/** Rule 1: the path of the followed messages, from their senders to the step of the title, and what the target has shown. */
+import { groupBy, lastOf } from '../../base/lists.ts';
+import type { NodeId } from '../../contract/index.ts';
+import { eventKinds, isObservation, isPacketEntry } from '../../simulator/index.ts';
+import { isTcpPacket } from '../../simulator/network/tcp-packet.ts';
+import { outputOf, triggerOf } from '../graph/acts.ts';
+import { type Copy, copiesOf, isWithin, powerLossOf, stateDropsOf } from '../graph/copies.ts';
+import type { HopGraph, MessagePath } from '../graph/hop-graph.ts';
+import { chainTo, endsOf, inputsOf } from '../graph/routes.ts';
+import { holdersOf } from '../title/storage.ts';
+import type { MessageSubject, Subject } from '../title/subject.ts';
+import type { Title } from '../title/title.ts';
+import { mentions } from '../trace/mentions.ts';
+import { promptUs, shorten } from '../trace/transfer-text.ts';
+import type { Transfer } from '../trace/transfers.ts';
+import { maxPerRule } from './context.ts';
+import { type Line, linesAt } from './lines.ts';
+
+export function pathLines(subject: MessageSubject, title: Title): readonly Line[] {
+  const { graph, finding, path, target, isMissing, endIndex } = subject;
+  const isEarlier = (index: number | undefined) => index !== undefined && index < endIndex;
+  const deliveries = path.deliveries.filter(({ index }) => isEarlier(index));
+  const named = groupBy(
+    deliveries.filter(({ node }) => finding.nodes.includes(node)),
+    ({ node }) => node,
+  ).flatMap(endsOf);
+  const witness = isMissing && named.length === 0 ? deliveries[0] : undefined;
+  const requests = [
+    { id: path.id, index: path.sentIndex },
+    ...endsOf(path.changes.filter(({ index }) => isEarlier(index))),
+  ];
+  const isAboutStorage = !graph.isClient(target) || ['lost', 'lost-update', 'not-durable'].includes(finding.kind ?? '');
+  const stores = isAboutStorage ? holdersOf(subject) : [title.node].filter((node) => !graph.isClient(node));
+  const intoStores = stores.flatMap((node) => inputsOf(graph, path, node, endIndex).slice(0, 1));
+  const lastHops = [...title.hops.filter(({ ids }) => ids.includes(path.id)), ...intoStores];
+  return [
+    ...linesAt(...requests.flatMap(({ id, index }) => [index, graph.outcomes.get(id)]).filter(isEarlier)),
+    ...linesAt(witness?.index, ...named.map(({ index }) => index), firstApplication(subject)),
+    ...lastHops.flatMap((last) => hopLines(graph, path, last)),
+    ...stores.flatMap((node) => storageLines(subject, node, isAboutStorage)),
+  ];
+}
+
+function firstApplication({ graph, path, endIndex }: MessageSubject): number | undefined {
+  const index = graph.entries.findIndex((entry) => isObservation(entry, 'applied') && entry.detail[2].id === path.id);
+  return index >= 0 && index < endIndex ? index : undefined;
+}
+
+/** The chain to a hop. A read has a line only if it is late. */
+export function hopLines(graph: HopGraph, path: MessagePath, last: Transfer): readonly Line[] {
+  return chainTo(graph, path, last).flatMap(({ index, readIndex = index, faults }) => {
+    const isLate = graph.timeOf(readIndex) - graph.timeOf(index) > promptUs;
+    return linesAt(index, isLate ? readIndex : undefined, ...faults);
+  });
+}
+
+/** The node's first copy, and its last one if that is gone. Later snapshots of a message explain nothing. */
+function storageLines(subject: MessageSubject, node: NodeId, hasDetails: boolean): readonly Line[] {
+  const { graph, path, endIndex } = subject;
+  const copies = copiesOf(graph, path, node, endIndex);
+  const isGone = copies.every((copy) => copy.endIndex !== undefined);
+  const drops = stateDropsOf(graph, path, node, endIndex).map(({ index }) => index);
+  const shown = isGone || subject.finding.kind === 'duplicated' ? endsOf(copies) : copies.slice(0, 1);
+  const isReplaced = (index: number) => graph.at(index).name === 'rename';
+  const erased = isGone ? shown : copies.filter((copy) => copy.endIndex !== undefined && !isReplaced(copy.endIndex)).slice(-1);
+  return [
+    ...shown.flatMap((copy) => (hasDetails || erased.length > 0 ? copyLines(graph, copy) : linesAt(copy.writeIndex))),
+    ...(hasDetails || isGone ? erased.flatMap((copy) => erasureLines(subject, copy)) : []),
+    ...linesAt(...endsOf(drops).flatMap((index) => [triggerOf(graph, graph.at(index).event), index])),
+  ];
+}
+
+export function copyLines(
+  graph: HopGraph,
+  { node, writeIndex, syncIndex, renames, damageIndex }: Copy,
+): readonly Line[] {
+  const isAfterRestart = graph
+    .indicesOf(node, writeIndex, syncIndex)
+    .some((index) => eventKinds[graph.at(index).what].endsProcess);
+  const hasSync = syncIndex !== undefined && !isAfterRestart;
+  return [
+    { index: writeIndex, remark: hasSync || graph.at(writeIndex).detail !== undefined ? undefined : 'without a sync' },
+    ...linesAt(syncIndex, ...endsOf(renames), damageIndex && powerLossOf(graph, damageIndex)),
+  ];
+}
+
+/** A lost name has the call that has made it, and the next sync of a directory. */
+function erasureLines(
+  { graph, path }: MessageSubject,
+  { node, file, writeIndex, endIndex = 0 }: Copy,
+): readonly Line[] {
+  const entry = graph.at(endIndex);
+  if (entry.what !== 'data-loss')
+    return endIndex === writeIndex ? [] : [{ index: endIndex, remark: `${file} had ${path.id}` }];
+  const earlier = entry.detail.isNameLost ? graph.indicesOf(node, 0, endIndex) : [];
+  const naming = earlier.findLast((index) => {
+    const call = graph.at(index);
+    return (
+      call.what === 'disk' &&
+      ['create', 'rename'].includes(call.name) &&
+      isWithin(file, String(call.diskArguments.at(-1)))
+    );
+  });
+  const sync = earlier.find((index) => index > (naming ?? 0) && graph.at(index).name === 'syncDirectory');
+  return linesAt(naming, sync, powerLossOf(graph, endIndex));
+}
+
+/** The report that the checker has rejected. Undefined if the finding is that something did not happen in time. */
+export function violatingIndexOf({ graph, finding, isMissing }: Subject): number | undefined {
+  const { kind, event, atUs, messageId = '', related = '' } = finding;
+  const [victim = 0] = finding.nodes;
+  const inEvent = graph.indicesOf(victim, graph.endOf(event - 1), graph.endOf(event));
+  if (kind === 'stuck' || inEvent.length === 0 || graph.timeOf(lastOf(inEvent)) < atUs) return undefined;
+  // One event may report many messages.
+  const names = (id: string) => (index: number) => id !== '' && mentions(graph.at(index).detail, id);
+  const reports = inEvent.filter((index) => graph.at(index).what === 'observe' && graph.at(index).name !== 'printed');
+  const ending = inEvent.find((index) => ['exit-reason', 'violation'].includes(graph.at(index).what));
+  if (kind === undefined) return ending ?? reports.at(-1);
+  const deliveries = reports.filter((index) => graph.at(index).name !== 'outcome');
+  if (isMissing) return deliveries.find(names(related));
+  return deliveries.findLast(names(messageId)) ?? reports.findLast(names(messageId)) ?? reports.at(-1);
+}
+
+/** The events that have caused an event, nearest first. The causes of a TCP segment are mostly acknowledgements. */
+export function causeLines(graph: HopGraph, event: number, maxCount: number): readonly Line[] {
+  const index = maxCount > 0 ? triggerOf(graph, event) : undefined;
+  if (index === undefined) return [];
+  const entry = graph.at(index);
+  const isSegment = isPacketEntry(entry) && isTcpPacket(entry.detail);
+  return isSegment ? [] : [{ index }, ...causeLines(graph, entry.cause, maxCount - 1)];
+}
+
+/** An exit, with the last input and the last output of its process. */
+export function exitLines(graph: HopGraph, exitIndex: number): readonly Line[] {
+  const { node, atUs } = graph.at(exitIndex);
+  const own = graph.indicesOf(node, 0, exitIndex);
+  const bootIndex = own.findLast((index) => graph.at(index).what === 'boot') ?? 0;
+  const readIndex = own.findLast((index) => index > bootIndex && graph.at(index).name === 'read');
+  const isRecent = readIndex !== undefined && graph.timeOf(readIndex) + promptUs >= atUs;
+  const input = isRecent ? [graph.readAt(readIndex).at(-1)?.index, readIndex] : [];
+  const output = groupBy(outputOf(graph, node, bootIndex, exitIndex), ({ index }) => index).slice(-maxPerRule);
+  const lastLines = output.map(lastOf).map(({ index, text }) => ({ index, text: `${graph.nameOf(node)} prints: ${shorten(text)}` }));
+  return [...linesAt(exitIndex, ...input), ...lastLines];
+}

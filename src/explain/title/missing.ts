@@ -1,0 +1,198 @@
+/**
+ * Finds where a missing message has stopped. It walks the route of a healthy message backwards, from the client that lacks
+ * the message, up to the last hop that both have taken.
+ */
+import { itemAt, lastOf } from '../../base/lists.ts';
+import type { NodeId } from '../../contract/index.ts';
+import { eventKinds, isObservation } from '../../simulator/index.ts';
+import { type Act, actsIn, outputOf, reactionTo } from '../graph/acts.ts';
+import { diskWritesOf } from '../graph/copies.ts';
+import { isRead, type ReadHop } from '../graph/hop-graph.ts';
+import { confirmationOf, healthyRoute, inputsOf, isObservable, type Route } from '../graph/routes.ts';
+import { promptUs, shorten } from '../trace/transfer-text.ts';
+import type { Transfer } from '../trace/transfers.ts';
+import { erasureAt, holdersOf } from './storage.ts';
+import type { MessageSubject } from './subject.ts';
+import { type Clause, clause, formatTime, readClause, type Title } from './title.ts';
+
+/** A node has had the message, and the next hop of the healthy route is missing. */
+interface Gap {
+  readonly node: NodeId;
+  /** Undefined for the sender. */
+  readonly input: ReadHop | undefined;
+  readonly next: NodeId;
+  readonly healthyInput: Transfer | undefined;
+  readonly healthyOutput: Transfer;
+}
+
+export function missingTitle(subject: MessageSubject): Title | undefined {
+  const { graph, path, target, endIndex } = subject;
+  const route = graph.isClient(target) ? healthyRoute(graph, path, target, endIndex) : undefined;
+  const atTarget = graph.isClient(target) ? titleAtTarget(subject) : undefined;
+  if (atTarget?.step === 'not-delivered') return { ...atTarget, route };
+  const onNetwork = atTarget ?? (route && titleOnRoute(subject, route)) ?? leaderTitle(subject) ?? lastSeenTitle(subject);
+  // A queue removes each job that it has handed out, and a replica may lose what others still have.
+  const erasures = holdersOf(subject)
+    .flatMap((node) => erasureAt(subject, node) ?? [])
+    .filter(({ step }) => atTarget === undefined || step !== 'erased')
+    .filter(({ node, index }) => node === onNetwork?.node || !graph.isClient(target) || isLastSign(subject, index))
+    .sort((one, other) => one.index - other.index);
+  return erasures[0] ?? (onNetwork && { ...onNetwork, route });
+}
+
+/** Whether no client has got the message after this entry. */
+function isLastSign({ path }: MessageSubject, index: number): boolean {
+  return path.deliveries.every((delivery) => delivery.index < index);
+}
+
+/** Undefined unless a node has sent the message to the target. */
+function titleAtTarget(subject: MessageSubject): Title | undefined {
+  const { graph, path, target, endIndex } = subject;
+  const deliveries = path.deliveries.filter(({ node }) => node === target);
+  const confirmation = confirmationOf(graph, path);
+  // A client may read a message only after it has skipped it.
+  const horizon = deliveries.length > 0 ? endIndex : Math.max(endIndex, graph.auditIndex);
+  const hops = path.hops.filter((hop) => graph.isAt(hop.to, target) && hop !== confirmation && hop.index < horizon);
+  const read = hops.find(({ readIndex = horizon }) => readIndex < horizon);
+  if (read === undefined) return hops.length === 0 ? undefined : unreadTitle(subject, lastOf(hops));
+  // An edit names its message too, and may be of no use alone.
+  const edits = path.changes.filter(({ id }) => read.ids.includes(id));
+  const isOnlyEdit = read.ids.filter((id) => id === path.id).length <= edits.length;
+  const first = readClause(graph, isOnlyEdit ? `an edit of ${path.id}` : path.id, read);
+  const place = { node: target, peer: read.from, hops: [read] };
+  const [delivery] = deliveries;
+  if (delivery !== undefined) {
+    const text = `delivered it at ${formatTime(graph.timeOf(delivery.index))}`;
+    return { ...place, clauses: [first, clause(text, delivery.index)] };
+  }
+  const last = clause(`${read.to === target ? '' : `${graph.nameOf(target)} `}did not deliver it`, read.readIndex);
+  return { ...place, step: 'not-delivered', clauses: [first, last] };
+}
+
+function unreadTitle({ graph, path }: MessageSubject, hop: Transfer): Title {
+  const { from, to, index, reads, readIndex } = hop;
+  const never = reads.length === 0 ? 'never read it' : 'read only a part of that write';
+  const fate = readIndex === undefined ? never : `read it only at ${formatTime(graph.timeOf(readIndex))}`;
+  const text = `${graph.nameOf(from)} sent ${path.id} to ${graph.nameOf(to)}, which ${fate}`;
+  return { step: 'not-read', node: from, peer: to, hops: [hop], clauses: [clause(text, index, readIndex)] };
+}
+
+/**
+ * On the way in, any copy of a program will do, since senders choose their servers. On the way out, only the copy that
+ * serves the target counts.
+ */
+function titleOnRoute(subject: MessageSubject, { hops: healthy }: Route): Title | undefined {
+  const { graph, path, target, endIndex } = subject;
+  const isAlike = (one: NodeId, other: NodeId) =>
+    graph.programOf(one) === graph.programOf(other) || (graph.isClient(one) && graph.isClient(other));
+  const taken = path.hops.filter(({ index }) => index < endIndex);
+  for (let nth = healthy.length - 1; nth >= 0; nth--) {
+    const healthyOutput = itemAt(healthy, nth);
+    const healthyInput = healthy[nth - 1];
+    const gap = { healthyInput, healthyOutput, next: nth === healthy.length - 1 ? target : healthyOutput.to };
+    if (healthyInput === undefined) {
+      const isAtSender = graph.isClient(healthyOutput.from) && (taken.length === 0 || healthy.length === 1);
+      return isAtSender ? gapTitle(subject, { ...gap, node: path.sender, input: undefined }) : undefined;
+    }
+    const alike = taken.filter(({ from, to }) => isAlike(from, healthyInput.from) && isAlike(to, healthyInput.to));
+    const same = alike.filter(({ to }) => to === healthyInput.to);
+    const isOnWayOut = healthy.slice(0, nth - 1).some(({ to }) => isAlike(to, healthyInput.to));
+    const inputs = isOnWayOut || same.some(isRead) ? same : alike;
+    const input = inputs.filter(isRead).find(({ readIndex }) => readIndex < endIndex);
+    if (input !== undefined) return gapTitle(subject, { ...gap, node: input.to, input });
+    if (inputs.length > 0) return unreadTitle(subject, lastOf(inputs));
+  }
+  return undefined;
+}
+
+/** Undefined unless the absence is proven. */
+function gapTitle(subject: MessageSubject, gap: Gap): Title | undefined {
+  const { graph, path, endIndex } = subject;
+  const { node, input, next, healthyOutput } = gap;
+  const confirmation = confirmationOf(graph, path);
+  const onward = path.hops.filter(({ from, to }) => graph.isAt(from, node) && graph.isAt(to, next));
+  const late = onward.find((hop) => hop !== confirmation);
+  if (node === next || (late && late.index < endIndex) || !isObservable(graph, path, node, next)) return undefined;
+  const first = input
+    ? readClause(graph, path.id, input)
+    : clause(`${graph.nameOf(node)} was asked to send ${path.id}`, path.sentIndex);
+  const place = { node, peer: next, hops: input ? [input] : [] };
+  const unstored = unstoredClause(subject, gap);
+  if (unstored !== undefined) return { ...place, step: 'not-stored', clauses: [first, unstored] };
+  const name = graph.nameOf(next);
+  const never = onward.length === 0 ? `did not send it to ${name}` : `sent ${name} only its confirmation`;
+  const text = late === undefined ? never : `did not send it to ${name} until ${formatTime(graph.timeOf(late.index))}`;
+  const absence = { ...clause(text, (late ?? onward[0])?.index), healthyIndex: healthyOutput.index };
+  const { clauses, output } = unusualReaction(subject, gap);
+  return { ...place, step: 'not-sent', output, clauses: [first, ...clauses, absence] };
+}
+
+/** The process has ended with the message only in its memory, although it writes other messages to its disk. */
+function unstoredClause({ graph, path, endIndex }: MessageSubject, { node, input }: Gap): Clause | undefined {
+  const writeOf = (id: string) => diskWritesOf(graph, id).find((index) => graph.at(index).node === node);
+  if (input === undefined || writeOf(path.id) !== undefined) return undefined;
+  const lastRead = path.hops.findLast(({ to, readIndex = endIndex }) => to === node && readIndex < endIndex);
+  const later = graph.indicesOf(node, lastRead?.readIndex, endIndex);
+  const lastIndex = later.find((index) => eventKinds[graph.at(index).what].endsProcess);
+  const writes = [...graph.paths.keys()].flatMap((id) => writeOf(id) ?? []);
+  const healthyIndex = writes.findLast((index) => index < path.sentIndex) ?? writes[0];
+  if (lastIndex === undefined || healthyIndex === undefined) return undefined;
+  return { ...clause('had not written it to its disk when its process ended', lastIndex), healthyIndex };
+}
+
+/** The first line of output, or else the answer, that the healthy message has not caused. */
+function unusualReaction(
+  { graph, path }: MessageSubject,
+  { node, input, healthyInput }: Pick<Gap, 'node' | 'input' | 'healthyInput'>,
+): Pick<Title, 'clauses' | 'output'> {
+  const reactionOf = (hop: Transfer) => {
+    const { answer, output } = reactionTo(graph, hop);
+    return { output, answers: answer === undefined || answer.ids.length > 0 ? [] : actsIn(graph, answer) };
+  };
+  const usual = healthyInput ? Object.values(reactionOf(healthyInput)).flat() : [];
+  const isUnusual = (act: Act) => usual.every(({ pattern }) => pattern !== act.pattern);
+  const afterRequest = graph.endOfTime(graph.timeOf(path.sentIndex) + promptUs);
+  const own = input ? reactionOf(input) : { output: outputOf(graph, node, path.sentIndex, afterRequest), answers: [] };
+  const line = own.output.find(isUnusual);
+  if (line !== undefined)
+    return { output: line.pattern, clauses: [clause(`printed \`${shorten(line.text)}\``, line.index)] };
+  const answer = input?.connection === undefined ? undefined : own.answers.find(isUnusual);
+  return { clauses: answer ? [clause(`answered \`${shorten(answer.text)}\``, answer.index)] : [] };
+}
+
+/** A replica that lacks a message has no route to compare. The latest election has decided which log counts. */
+function leaderTitle({ graph, path, target, endIndex }: MessageSubject): Title | undefined {
+  if (graph.isClient(target)) return undefined;
+  const { entries, nameOf } = graph;
+  const appliedIndex = entries.findIndex((entry) => isObservation(entry, 'applied') && entry.detail[2].id === path.id);
+  const index = entries.findLastIndex((entry, at) => at < endIndex && isObservation(entry, 'becameLeader'));
+  if (appliedIndex < 0 || index < appliedIndex) return undefined;
+  const { node } = graph.at(index);
+  const holder = graph.at(appliedIndex).node;
+  const applied = clause(`${nameOf(holder)} applied ${path.id}`, appliedIndex);
+  const elected = clause(`${nameOf(node)} then became the leader`, index);
+  const replication = path.hops.find(({ from, to }) => !graph.isClient(from) && !graph.isClient(to));
+  const isUnaware = inputsOf(graph, path, node, index).length === 0 && isObservable(graph, path, holder, node);
+  if (!isUnaware || replication === undefined) return { node, hops: [], clauses: [applied, elected] };
+  const unaware = { ...elected, text: `${elected.text} without having read it`, healthyIndex: replication.index };
+  return { step: 'not-read', node, hops: [], clauses: [applied, unaware] };
+}
+
+/** Without a healthy route, only the last hop to a new server is certain. */
+function lastSeenTitle(subject: MessageSubject): Title | undefined {
+  const { graph, path, endIndex } = subject;
+  const hops = path.hops.filter(({ index }) => index < endIndex);
+  const reads = hops.filter(isRead).filter(({ readIndex }) => readIndex < endIndex);
+  const firstReads = holdersOf(subject).flatMap((node) => reads.find(({ to }) => to === node) ?? []);
+  const input = firstReads.at(-1) ?? reads[0];
+  if (input === undefined) return hops.length === 0 ? undefined : unreadTitle(subject, lastOf(hops));
+  const { clauses, output } = unusualReaction(subject, { node: input.to, input, healthyInput: undefined });
+  const text = `${path.id} was seen as far as ${graph.nameOf(input.to)}, which read it from ${graph.nameOf(input.from)}`;
+  return {
+    step: 'last-seen',
+    node: input.to,
+    hops: [input],
+    output,
+    clauses: [clause(text, input.readIndex), ...clauses],
+  };
+}

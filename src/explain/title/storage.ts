@@ -1,0 +1,99 @@
+/** Titles for a message that has left a disk or a state, or that was not durable in time. */
+import { itemAt, lastOf } from '../../base/lists.ts';
+import type { NodeId } from '../../contract/index.ts';
+import { type Copy, copiesOf, diskWritesOf, powerLossOf, stateDropsOf } from '../graph/copies.ts';
+import { inputsOf } from '../graph/routes.ts';
+import type { MessageSubject } from './subject.ts';
+import { type Clause, clause, type Step, type Title } from './title.ts';
+
+/** The servers that have read or written the message, in that order. Without any, its sender. */
+export function holdersOf({ graph, path, endIndex }: MessageSubject): readonly NodeId[] {
+  const readers = path.hops.flatMap(({ to, readIndex = endIndex }) => (readIndex < endIndex ? to : []));
+  const writers = diskWritesOf(graph, path.id).flatMap((index) => (index < endIndex ? graph.at(index).node : []));
+  const servers = [...new Set([...readers, ...writers])].filter((node) => !graph.isClient(node));
+  return servers.length > 0 ? servers : [path.sender];
+}
+
+export interface Erasure extends Title {
+  readonly index: number;
+}
+
+/** The entry after which the node has no copy of the message any more, and passes it on to nobody. */
+export function erasureAt(subject: MessageSubject, node: NodeId): Erasure | undefined {
+  const { graph, path, endIndex } = subject;
+  const erasure = diskErasureAt(subject, node) ?? stateErasureAt(subject, node);
+  if (erasure === undefined) return undefined;
+  // Memory outlasts a file, but not a restart. A hop after that comes from a copy that tutti cannot read.
+  const bootIndex = graph.indicesOf(node, erasure.index, endIndex).find((index) => graph.at(index).what === 'boot');
+  const sinceIndex = bootIndex ?? erasure.index;
+  const goesOn = path.hops.some(({ from, index }) => from === node && index > sinceIndex && index < endIndex);
+  return goesOn ? undefined : erasure;
+}
+
+function diskErasureAt(subject: MessageSubject, node: NodeId): Erasure | undefined {
+  const { graph, path, endIndex } = subject;
+  const copies = copiesOf(graph, path, node, endIndex);
+  if (copies.length === 0 || copies.some((copy) => copy.endIndex === undefined)) return undefined;
+  const copy = lastOf(copies.toSorted((one, other) => (one.endIndex ?? 0) - (other.endIndex ?? 0)));
+  const { endIndex: index = 0 } = copy;
+  const hops = inputsOf(graph, path, node, endIndex).slice(0, 1);
+  return { ...describeEnd(subject, copy, index), node, index, hops };
+}
+
+const erasingVerbs: Readonly<Record<string, string>> = { truncate: 'truncated', remove: 'deleted', rename: 'replaced' };
+
+function describeEnd(subject: MessageSubject, copy: Copy, index: number): Pick<Title, 'step' | 'clauses'> {
+  const { graph, path } = subject;
+  const { node, file, syncIndex, damageIndex } = copy;
+  const entry = graph.at(index);
+  const hasFailedSync = syncIndex !== undefined && graph.at(syncIndex).detail !== undefined;
+  const after = (step: Step, ...rest: readonly Clause[]) => ({ step, clauses: [writeClause(subject, copy), ...rest] });
+  if (index === copy.writeIndex)
+    return {
+      step: 'disk-error',
+      clauses: [clause(`${graph.nameOf(node)} failed to write ${path.id} to ${file}`, index)],
+    };
+  if (entry.what === 'disk') {
+    const verb = erasingVerbs[entry.name] ?? 'overwrote that part of';
+    if (hasFailedSync) return after('disk-error', clause('the sync failed', syncIndex), clause(`it later ${verb} ${file}`, index));
+    if (damageIndex === undefined) return after('erased', clause(`later ${verb} ${file}`, index));
+    const cause = powerLossOf(graph, damageIndex);
+    return after('erased', clause(`${verb} ${file} after a power loss had damaged it`, cause, index));
+  }
+  if (entry.what !== 'data-loss') return after('disk-lost', clause('never came back with that disk', index));
+  const loss = (text: string) => clause(`a power loss took ${text}`, powerLossOf(graph, index));
+  if (entry.detail.isNameLost) return after('name-not-synced', loss(`${file} before its directory was synced`));
+  if (syncIndex === undefined) return after('not-synced', loss('it before a sync'));
+  return after('disk-error', clause(hasFailedSync ? 'the sync failed' : 'synced it', syncIndex), loss('it'));
+}
+
+function writeClause({ graph, path }: MessageSubject, { node, file, writeIndex, renames }: Copy): Clause {
+  const name = renames.length === 0 ? file : `a file that became ${file}`;
+  return clause(`${graph.nameOf(node)} wrote ${path.id} to ${name}`, writeIndex, renames.at(-1));
+}
+
+function stateErasureAt({ graph, path, endIndex }: MessageSubject, node: NodeId): Erasure | undefined {
+  const drop = graph.isClient(node) ? undefined : stateDropsOf(graph, path, node, endIndex).at(-1);
+  if (drop === undefined || drop.isUndone) return undefined;
+  const { index, field } = drop;
+  const hops = inputsOf(graph, path, node, index).slice(0, 1);
+  const text = `${graph.nameOf(node)} removed ${path.id} from \`${field}\` in its state`;
+  return { step: 'erased', node, index, hops, clauses: [clause(text, index)] };
+}
+
+/** A node that has written the message, and has no sync of it at the end. The target comes first. */
+export function unsyncedTitle(subject: MessageSubject): Title | undefined {
+  const { graph, path, target, endIndex } = subject;
+  const isSynced = ({ syncIndex }: Copy) => syncIndex !== undefined && graph.at(syncIndex).detail === undefined;
+  const copies = [target, ...holdersOf(subject)]
+    .map((node) => copiesOf(graph, path, node, endIndex).filter((copy) => copy.endIndex === undefined))
+    .find((ofNode) => ofNode.length > 0 && !ofNode.some(isSynced));
+  if (copies === undefined) return undefined;
+  const copy = itemAt(copies, 0);
+  const { node, syncIndex, writeIndex } = copy;
+  const hops = inputsOf(graph, path, node, endIndex).slice(0, 1);
+  const written = writeClause(subject, copy);
+  if (syncIndex !== undefined)
+    return { step: 'disk-error', node, hops, clauses: [written, clause('the sync failed', syncIndex)] };
+  return { step: 'not-synced', node, hops, clauses: [written, clause('had not synced it yet', writeIndex)] };
+}

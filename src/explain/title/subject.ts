@@ -1,0 +1,110 @@
+/** Chooses the message that an explanation follows, and the client towards which it does so. */
+import type { FindingKind, NodeId, Violation } from '../../contract/index.ts';
+import { isFault, isPacketEntry, operationOf, type TraceEntry } from '../../simulator/index.ts';
+import type { HopGraph, MessagePath } from '../graph/hop-graph.ts';
+
+export interface Subject {
+  readonly graph: HopGraph;
+  readonly finding: Violation;
+  /** Undefined for a finding without a message, such as an exit. */
+  readonly path: MessagePath | undefined;
+  /** The node that lacks the message, or that has delivered it wrongly. */
+  readonly target: NodeId;
+  /** Whether the finding is that something never came. */
+  readonly isMissing: boolean;
+  /** The index behind the last entry that counts. */
+  readonly endIndex: number;
+}
+
+export type MessageSubject = Subject & { readonly path: MessagePath };
+
+const missingKinds: readonly FindingKind[] = ['lost', 'not-delivered', 'stuck', 'lost-update', 'diverged'];
+
+export function subjectOf(graph: HopGraph, finding: Violation): Subject {
+  const { kind, check, event, messageId, related = '' } = finding;
+  const [victim = 0] = finding.nodes;
+  const isMissing = kind !== undefined && missingKinds.includes(kind) && check !== 'change-not-made';
+  // The reads of the audit do not bring a message any closer to a member.
+  const isWaitingMember = isMissing && graph.isClient(victim) && !graph.isNewReader(victim);
+  const endIndex = Math.min(graph.endOf(event), isWaitingMember ? graph.auditIndex : Number.POSITIVE_INFINITY);
+  const subject = { graph, finding, path: undefined, target: victim, isMissing, endIndex };
+  const edit = graph.paths.get(related);
+  const named = edit?.isEdit && kind !== 'reverted' ? edit : graph.paths.get(messageId ?? '');
+  const path = kind === 'stuck' ? headOfLine(graph, named ?? stalledMessage(subject)) : named;
+  if (path === undefined || check === 'state-differs') return subject;
+  if (!isMissing) return { ...subject, path };
+  const owed = { ...subject, path, endIndex: Math.max(endIndex, owedIndexOf(graph, finding, path) + 1) };
+  return { ...owed, target: receiverOf(owed) };
+}
+
+/**
+ * A skip may become a violation only later:
+ *
+ * 1. c1 delivers m2. The finding has this event.
+ * 2. c2 delivers m1, and then m2. Only now is m1 owed to c1.
+ *
+ * The same holds for a late confirmation.
+ */
+function owedIndexOf(graph: HopGraph, { kind, nodes }: Violation, { id, sentIndex, deliveries }: MessagePath): number {
+  const ofWitness = kind === 'not-delivered' ? deliveries.find(({ node }) => node === nodes[1])?.index : undefined;
+  return (kind === 'lost' ? graph.outcomes.get(id) : ofWitness) ?? sentIndex;
+}
+
+/** If no client got the message, the finding names its sender or any consumer. The message may have gone to another one. */
+function receiverOf({ graph, path, target, endIndex }: MessageSubject): NodeId {
+  const isMember = (node: NodeId) => graph.isClient(node) && !graph.isAt(node, path.sender) && !graph.isNewReader(node);
+  if (!graph.isClient(target) || path.deliveries.some(({ node }) => node !== path.sender)) return target;
+  const addressees = path.hops.filter(({ to, index }) => isMember(to) && index < endIndex).map(({ to }) => to);
+  if (addressees.some((to) => graph.isAt(to, target))) return target;
+  const inRoom = [...graph.paths.values()].filter(({ room }) => room === path.room);
+  const member = inRoom.flatMap(({ deliveries }) => deliveries).find(({ node }) => isMember(node))?.node;
+  return addressees.at(-1) ?? (target === path.sender ? member : undefined) ?? target;
+}
+
+/**
+ * A stuck client names no message. One that was sent during a fault or before a subscription may not be owed, so this is
+ * the first later one that has not arrived.
+ */
+function stalledMessage({ graph, target, endIndex }: Subject): MessagePath | undefined {
+  if (!graph.isClient(target)) return undefined;
+  const sent = [...graph.paths.values()].filter(({ sentIndex, isEdit }) => sentIndex < endIndex && !isEdit);
+  const hasArrived = ({ deliveries }: MessagePath) =>
+    deliveries.some(({ node, index }) => node === target && index < endIndex);
+  const after = (paths: readonly MessagePath[], isDone: (path: MessagePath) => boolean) =>
+    paths.slice(paths.findLastIndex(isDone) + 1);
+  const own = sent.filter(({ sender }) => sender === target);
+  const rooms = new Set([...own, ...sent.filter(hasArrived)].map(({ room }) => room));
+  const unreceived = [...(rooms.size > 0 ? rooms : new Set(sent.map(({ room }) => room)))].flatMap((room) =>
+    after(
+      sent.filter((path) => path.room === room && path.sender !== target),
+      hasArrived,
+    ),
+  );
+  const isOut = ({ sender, deliveries }: MessagePath) => deliveries.some(({ node }) => node !== sender);
+  const isAccepted = (path: MessagePath) => isOut(path) || isConfirmed(graph, path);
+  const unsent = after(own, (path) => isConfirmed(graph, path) && path.deliveries.length > 0);
+  const stalled = [unreceived.filter(isAccepted), unsent, unreceived].find(({ length }) => length > 0) ?? [];
+  if (graph.isNewReader(target)) return stalled[0];
+  const healIndex = graph.entries.findLastIndex((entry, index) => index < endIndex && beginsOrEndsFault(entry));
+  const calmIndex = graph.indicesOf(target, healIndex, endIndex).find((index) => graph.at(index).name === 'subscribed') ?? healIndex;
+  return stalled.find(({ sentIndex }) => sentIndex > calmIndex) ?? stalled.at(-1);
+}
+
+function isConfirmed(graph: HopGraph, { id }: MessagePath): boolean {
+  const entry = graph.entries[graph.outcomes.get(id) ?? -1];
+  return entry?.what === 'observe' && entry.name === 'outcome' && entry.detail[2] === 'accepted';
+}
+
+function beginsOrEndsFault(entry: TraceEntry): boolean {
+  const endsFault = ['boot', 'resume', 'link-restored', 'slowdown-end'].includes(entry.what);
+  return endsFault || operationOf(entry)?.kind === 'connect' || (isFault(entry) && !isPacketEntry(entry));
+}
+
+/** A sender may wait for each answer. A message that it has not written then waits behind its last written one. */
+function headOfLine(graph: HopGraph, path: MessagePath | undefined): MessagePath | undefined {
+  if (path === undefined || path.hops.length > 0) return path;
+  const previous = [...graph.paths.values()].findLast(
+    ({ sender, sentIndex, hops }) => sender === path.sender && sentIndex < path.sentIndex && hops.length > 0,
+  );
+  return previous === undefined || isConfirmed(graph, previous) ? path : previous;
+}

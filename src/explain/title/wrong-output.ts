@@ -1,0 +1,219 @@
+/** Walks upstream from a client, to the first node whose output has a duplicate, a wrong order, an altered text or a delay. */
+import { groupBy, itemAt, lastOf } from '../../base/lists.ts';
+import type { Message, NodeId } from '../../contract/index.ts';
+import { writesOf } from '../graph/acts.ts';
+import { type Delivery, type HopGraph, isRead, type MessagePath, type ReadHop } from '../graph/hop-graph.ts';
+import { chainTo, confirmationOf, endsOf, inputsOf, isObservable } from '../graph/routes.ts';
+import { hasText } from '../trace/mentions.ts';
+import type { Transfer } from '../trace/transfers.ts';
+import type { MessageSubject } from './subject.ts';
+import { clause, formatTime, readClause, type Title } from './title.ts';
+
+/** The target's last delivery of the message, and the hop that has brought it. */
+export function lastArrivalOf({ graph, path, target, endIndex }: MessageSubject) {
+  const delivery = path.deliveries.findLast(({ node, index }) => node === target && index < endIndex);
+  const input = delivery && inputsOf(graph, path, target, delivery.index).at(-1);
+  return delivery && input && { delivery, input };
+}
+
+function countIn({ ids }: Transfer, { id }: MessagePath): number {
+  return ids.filter((each) => each === id).length;
+}
+
+export function duplicateTitle(subject: MessageSubject): Title | undefined {
+  const { graph, finding, path, target, endIndex } = subject;
+  const { nameOf } = graph;
+  // In a work queue, two consumers may get one job.
+  const deliveries = path.deliveries.filter(({ node, index }) => finding.nodes.includes(node) && index < endIndex);
+  const receivers = [...new Set([...deliveries.slice(-2).map(({ node }) => node), target])];
+  const all = receivers.flatMap((node) => inputsOf(graph, path, node, deliveries.at(-1)?.index ?? endIndex));
+  const confirmation = all.length > 2 ? confirmationOf(graph, path) : undefined;
+  const inputs = all.filter((hop) => hop !== confirmation).sort((one, other) => one.index - other.index);
+  const second = inputs.at(-1);
+  if (second === undefined) return undefined;
+  const first = inputs.at(-2) ?? second;
+  const isReadOnce = first === second && countIn(second, path) === 1;
+  const hops = [first, second];
+  // A sender has its first copy without a read.
+  const isUpstream = (!isReadOnce || target === path.sender) && (receivers.length > 1 || isRepeatedForAll(subject));
+  const retry = isUpstream ? retryTitle(subject, hops) : undefined;
+  if (retry !== undefined) return retry;
+  if (isReadOnce) {
+    if (!isObservable(graph, path, second.from, target)) return undefined;
+    const twice = clause('gave it to its user twice', ...deliveries.slice(-2).map(({ index }) => index));
+    const clauses = [readClause(graph, `${path.id} once`, second), twice];
+    return { step: 'delivered-again', node: target, peer: second.from, hops, clauses };
+  }
+  const place = { step: 'sent-again', node: second.from, peer: second.to, hops } as const;
+  const sent = `${nameOf(first.from)} sent ${path.id} to ${nameOf(first.to)}`;
+  if (first === second)
+    return {
+      ...place,
+      clauses: [clause(`${sent} in a write that names it ${countIn(first, path)} times`, first.index)],
+    };
+  return { ...place, clauses: [clause(sent, first.index), clause(describeRepeat(graph, first, second), second.index)] };
+}
+
+function describeRepeat({ nameOf }: HopGraph, first: Transfer, { from, to, connection }: Transfer): string {
+  if (from !== first.from || to !== first.to) return `${nameOf(from)} sent it to ${nameOf(to)} too`;
+  if (connection === undefined) return 'then again';
+  return connection === first.connection ? 'again on the same connection' : 'again on another connection';
+}
+
+/** New readers decide, because all members may repeat a message when their server restarts. */
+function isRepeatedForAll({ graph, path, target }: MessageSubject): boolean {
+  if (!graph.isClient(target)) return true;
+  const ofClients = groupBy(path.deliveries, ({ node }) => node);
+  const ofReaders = ofClients.filter(([{ node }]) => graph.isNewReader(node));
+  const repeats = (own: readonly Delivery[]) =>
+    own.slice(1).some((each, nth) => isInOnePass(graph, itemAt(own, nth), each));
+  return ofReaders.length > 0 ? ofReaders.some(repeats) : ofClients.every(repeats);
+}
+
+/** A restart, and a read from the start, may repeat all messages. */
+function isInOnePass(graph: HopGraph, first: Delivery, second: Delivery): boolean {
+  return graph.indicesOf(first.node, first.index + 1, second.index + 1).every((index) => {
+    const { what, name, detail } = graph.at(index);
+    return what !== 'boot' && !(what === 'observe' && name === 'readReturned' && detail[1] === 1);
+  });
+}
+
+/** The first node that has sent the message in more requests than it has needed for any other message. */
+function retryTitle({ graph, path, endIndex }: MessageSubject, hops: readonly Transfer[]): Title | undefined {
+  const { nameOf } = graph;
+  // An edit or a deletion names the message too.
+  const requestsOf = (each: MessagePath) =>
+    each.hops
+      .filter(isRead)
+      .filter(({ isRequest, index }) => isRequest && index < (each.changes[0]?.index ?? endIndex));
+  const isRepeated = (own: readonly ReadHop[]) => {
+    const { from } = itemAt(own, 0);
+    if (graph.isClient(from)) return graph.isAt(from, path.sender) && own.length > 1;
+    const counts = Array.from(
+      graph.paths.values(),
+      (other) => requestsOf(other).filter((hop) => hop.from === from).length,
+    );
+    return counts.some((count) => count > 0 && count < own.length);
+  };
+  const attempts = groupBy(requestsOf(path), ({ from }) => from).find(isRepeated);
+  if (attempts === undefined) return undefined;
+  const { from, to } = lastOf(attempts);
+  const shown = endsOf(attempts);
+  const readers = [...new Set(shown.map((hop) => nameOf(hop.to)))].join(' and ');
+  const clauses = [
+    clause(`${nameOf(from)} sent ${path.id} again`, ...shown.map(({ index }) => index)),
+    clause(`${readers} read both attempts`, ...shown.map(({ readIndex }) => readIndex)),
+  ];
+  return { step: 'retried', node: to, peer: from, hops: [...shown, ...hops], clauses };
+}
+
+/** `early` has overtaken the subject's message at the target. The second node of the finding has the opposite order. */
+export function orderTitle({ graph, finding, path, target }: MessageSubject, early: MessagePath): Title | undefined {
+  const [, witness] = finding.nodes;
+  const titles = [
+    inversionAt(graph, target, early, path),
+    witness ? inversionAt(graph, witness, path, early) : undefined,
+  ];
+  // Either client may be the one with the wrong order.
+  return titles.find((title) => title?.step !== undefined) ?? titles[0];
+}
+
+/** Walks upstream from a client that has delivered `first` before `second`, as long as the input has that order too. */
+function inversionAt(graph: HopGraph, client: NodeId, first: MessagePath, second: MessagePath): Title | undefined {
+  const { nameOf } = graph;
+  const order = `${first.id} before ${second.id}`;
+  const reverse = `${second.id} before ${first.id}`;
+  let outputs = [first, second].map(({ deliveries }) => deliveries.findLast(({ node }) => node === client)?.index);
+  let passedOn = `delivered ${order}`;
+  let title: Title | undefined;
+  const hops: Transfer[] = [];
+  for (let node = client; ; ) {
+    const one = firstInputOf(graph, first, node, outputs[0]);
+    const other = firstInputOf(graph, second, node, outputs[1]);
+    if (one === undefined || other === undefined) return title;
+    hops.push(one, other);
+    const isWrittenFirst =
+      one === other ? one.ids.indexOf(first.id) < one.ids.indexOf(second.id) : one.index < other.index;
+    const isReadFirst = one.readIndex === other.readIndex ? isWrittenFirst : one.readIndex < other.readIndex;
+    const read = (text: string) => clause(`${nameOf(node)} read ${text}`, one.readIndex, other.readIndex);
+    const output = clause(passedOn, ...outputs);
+    // The history for a list may begin with its newest message.
+    const step = graph.showsList(node) ? undefined : 'swapped';
+    if (!isReadFirst) return { step, node, peer: title?.peer ?? one.from, hops, clauses: [read(reverse), output] };
+    if (one.from !== other.from) {
+      const sources = `${first.id} from ${nameOf(one.from)} before ${second.id} from ${nameOf(other.from)}`;
+      return { node, peer: title?.peer, hops, clauses: [read(sources), output] };
+    }
+    const place = { node: one.from, peer: node, hops };
+    const sent = (text: string) => clause(`${nameOf(one.from)} sent ${text}`, one.index, other.index);
+    if (!isWrittenFirst) {
+      const ways = one.connection === undefined ? '' : ' on two connections';
+      return { ...place, step: 'raced', clauses: [sent(reverse + ways), read('them in the other order')] };
+    }
+    passedOn = `sent ${order} to ${nameOf(node)}`;
+    outputs = [one.index, other.index];
+    title = { ...place, clauses: [sent(`${order} to ${nameOf(node)}`)] };
+    node = one.from;
+    if (node !== first.sender || node !== second.sender || first.sentIndex < second.sentIndex) continue;
+    const asked = clause(`${nameOf(node)} was asked to send ${reverse}`, first.sentIndex, second.sentIndex);
+    return { ...place, step: 'swapped', clauses: [asked, clause('sent them in the other order', ...outputs)] };
+  }
+}
+
+/** A client delivers what it has read last. A server fixes the order when its latest source first brings the message. */
+function firstInputOf(graph: HopGraph, path: MessagePath, node: NodeId, outputIndex = 0): ReadHop | undefined {
+  const inputs = inputsOf(graph, path, node, outputIndex);
+  const last = inputs.at(-1);
+  return graph.isClient(node) ? last : inputs.find(({ from }) => from === last?.from);
+}
+
+/** A node is named only if its input has the original text, and its output the altered one. */
+export function alterationTitle(subject: MessageSubject): Title | undefined {
+  const { graph, path } = subject;
+  const arrival = lastArrivalOf(subject);
+  if (arrival === undefined) return undefined;
+  const { delivery, input } = arrival;
+  // A long text takes several writes, and only the first has the id.
+  const has = ({ from, index, connection }: Transfer, { bytes }: Message) => {
+    const writes = writesOf(graph, from, index, delivery.index).filter((each) => each.connection === connection);
+    return hasText(
+      Buffer.concat(writes.flatMap(({ content }) => (content instanceof Uint8Array ? content : []))),
+      bytes,
+    );
+  };
+  const chain = chainTo(graph, path, input);
+  const lastIntact = chain.findLastIndex((hop) => has(hop, path.message));
+  const intact = chain[lastIntact];
+  const next = chain[lastIntact + 1];
+  if (next !== undefined && !has(next, delivery.message)) return undefined;
+  const first = intact
+    ? readClause(graph, `the original text of ${path.id}`, intact)
+    : clause(`${graph.nameOf(path.sender)} was asked to send ${path.id}`, path.sentIndex);
+  if (intact === undefined && next?.from !== path.sender) return undefined;
+  const last = next
+    ? clause(`sent the altered text to ${graph.nameOf(next.to)}`, next.index)
+    : clause('delivered the altered text', delivery.index);
+  return { step: 'altered', node: next?.from ?? delivery.node, hops: [input], clauses: [first, last] };
+}
+
+/** The longest wait between two steps of the message. */
+export function delayTitle(subject: MessageSubject): Title | undefined {
+  const { graph, path } = subject;
+  const arrival = lastArrivalOf(subject);
+  if (arrival === undefined) return undefined;
+  const chain = chainTo(graph, path, arrival.input).filter(isRead);
+  const steps = [
+    path.sentIndex,
+    ...chain.flatMap(({ index, readIndex }) => [index, readIndex]),
+    arrival.delivery.index,
+  ];
+  const waits = steps.slice(1).map((index, nth) => ({ from: itemAt(steps, nth), to: index }));
+  const lengthOf = ({ from, to }: (typeof waits)[number]) => graph.timeOf(to) - graph.timeOf(from);
+  const { from, to } = waits.reduce((longest, wait) => (lengthOf(wait) > lengthOf(longest) ? wait : longest));
+  const { node, atUs } = graph.at(from);
+  const end = graph.at(to);
+  const place =
+    node === end.node ? `at ${graph.nameOf(node)}` : `between ${graph.nameOf(node)} and ${graph.nameOf(end.node)}`;
+  const text = `${path.id} waited ${place} from ${formatTime(atUs)} to ${formatTime(end.atUs)}`;
+  return { step: 'waited', node: end.node, peer: end.other, hops: [arrival.input], clauses: [clause(text, from, to)] };
+}
