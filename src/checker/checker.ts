@@ -64,7 +64,7 @@ export class Checker implements Events {
   readonly #subscriptions: ((listener: Property) => void)[] = [];
   #deliveryListeners: readonly Property[] = [];
   /** Names the deadline for recovery, once it has expired. Findings about what is still missing end with this text. */
-  #expiredDeadline = '';
+  #expiredDeadline: string | undefined;
 
   constructor(options: CheckerOptions) {
     const { facts, properties } = options;
@@ -121,7 +121,7 @@ export class Checker implements Events {
 
   /** Turns everything still pending into a violation. `limit` names the deadline. */
   onDeadline(limit?: string): void {
-    this.#expiredDeadline = limit === undefined ? '' : `; ${limit}`;
+    this.#expiredDeadline = limit;
     for (const listener of this.#listeners) listener.onDeadline?.();
   }
 
@@ -274,7 +274,11 @@ export class Checker implements Events {
   /** Replaces the number of an event in the history by its number in the simulator. */
   #withMoment(violation: Violation): Violation {
     if (violation.event !== never) return { ...violation, ...this.history.moments.of(violation.event) };
-    return { ...violation, ...this.#now(), description: violation.description + this.#expiredDeadline };
+    return { ...violation, ...this.#now(), ...this.#deadlineNote(violation) };
+  }
+
+  #deadlineNote({ notes = [] }: ViolationDetails): Pick<ViolationDetails, 'notes'> {
+    return this.#expiredDeadline === undefined ? {} : { notes: [...notes, this.#expiredDeadline] };
   }
 
   #isAboutProbes({ messageId, related = messageId }: Violation): boolean {
@@ -302,8 +306,8 @@ export class Checker implements Events {
       const { property, kind, isSymptom } = defined(checks[check], 'a check');
       const isLiveness = kind === 'stuck' || kind === 'late';
       if (isLiveness && this.isOutsideModel(finding)) return;
-      const description = finding.description + (kind === 'stuck' ? this.#expiredDeadline : '');
-      const violation = { property, check, key: { check }, ...(kind && { kind }), ...finding, description };
+      const note = kind === 'stuck' && this.#deadlineNote(finding);
+      const violation = { property, check, key: { check }, ...(kind && { kind }), ...finding, ...note };
       if (isSymptom) this.#violations.add({ ...violation, ...this.#now() }, 'symptom');
       else if (isLiveness) this.#report(violation, 'symptom');
       else this.#report(violation, kind === undefined ? 'own' : 'safety');
@@ -321,8 +325,8 @@ export class Checker implements Events {
       }
       const isLiveness = livenessChecks.includes(check);
       if (isLiveness && this.isOutsideModel(finding)) return;
-      const description = finding.description + (isLiveness ? this.#expiredDeadline : '');
-      this.#report({ property, check, ...finding, key: { check: `${property}/${check}` }, description }, 'own');
+      const note = isLiveness && this.#deadlineNote(finding);
+      this.#report({ property, check, ...finding, key: { check: `${property}/${check}` }, ...note }, 'own');
     };
     const context = {
       nodes,

@@ -5,7 +5,7 @@
 export { Checker, type CheckerOptions } from './checker.ts';
 export { ClusterStatus, type StallReason } from './cluster/status.ts';
 export { asConsequence, consequencesLast, mergeViolations, type RunFindings } from './findings.ts';
-export { checksOfKeys, describeKey } from './key-phrases.ts';
+export { checksOfKeys, describeKey, describeKeyUnder } from './key-phrases.ts';
 export { causesOfKinds } from './messages/anomalies.ts';
 export type * from './messages/events.ts';
 export { excuseReasons, excuses } from './messages/excuses.ts';

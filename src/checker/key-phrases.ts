@@ -1,6 +1,6 @@
 /** Puts keys into words. A phrase is for people: no code compares or parses it. */
 import type { ErrorOrigin, FindingKey } from '../contract/finding-key.ts';
-import type { ContractViolation, PropertyFactory } from '../contract/index.ts';
+import type { ContractViolation, Guarantees, PropertyFactory } from '../contract/index.ts';
 import { invariants } from './invariants/index.ts';
 import type { MessageCheck } from './messages/checks.ts';
 
@@ -80,6 +80,16 @@ export function describeKey(key: FindingKey): string {
   if (phrase !== undefined) return at === undefined ? phrase : phrase.replace(/^a (client|read)/, subjects[at]);
   const property = invariants.find(({ checks }) => Object.hasOwn(checks, check))?.checks[check]?.property;
   return `a node violates ${property === undefined ? check : `${property}/${check}`}`;
+}
+
+/** Like `describeKey`, but under `to: one` in the words of a work queue, which owes a job to no particular worker. */
+export function describeKeyUnder(to: Guarantees['to'], key: FindingKey): string {
+  const phrase = describeKey(key);
+  const isOfDelivery = Object.hasOwn(phrasesOfMessages, key.check) && key.check !== 'stuck';
+  if (to !== 'one' || !isOfDelivery) return phrase;
+  if (key.check === 'undelivered') return 'no worker completes a job';
+  if (key.check === 'delivered-twice') return 'a job is delivered twice';
+  return phrase.replace('client', 'worker').replace('message', 'job');
 }
 
 function describeOrigin({ status, function: name, file }: ErrorOrigin): string {

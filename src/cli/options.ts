@@ -149,6 +149,8 @@ export const scenarioOptions = optionGroup('Scenario:', {
   mutant: mutantOption,
 });
 
+export const verboseOption = { short: 'v', help: 'print all details, such as the ledger' } as const;
+
 export const jsonOption = { help: 'print one JSON object instead of text' } as const;
 
 export const workersOption = {
@@ -189,7 +191,7 @@ export const runAndExploreOptions = {
     },
   }),
   ...scenarioOptions,
-  ...optionGroup('Output:', { out: folderOption, json: jsonOption }),
+  ...optionGroup('Output:', { out: folderOption, json: jsonOption, verbose: verboseOption }),
 } as const;
 
 /** The upper limit of `--seeds`. */

@@ -20,7 +20,7 @@ import { type Terminal, toolVersion } from './terminal.ts';
 import { traceFiles, type traceOptions, withTrace } from './trace-file.ts';
 
 type Tools = OptionValues<typeof inspectOptions & typeof pictureOptions & typeof traceOptions>;
-type ReplayRequest = RunChoice & Tools & { readonly json?: boolean };
+type ReplayRequest = RunChoice & Tools & { readonly json?: boolean; readonly verbose?: boolean };
 
 export async function replaySeed(
   file: string,
@@ -28,7 +28,7 @@ export async function replaySeed(
   filter: EventFilter,
   terminal: Terminal,
 ): Promise<ExitCode> {
-  const { protocol, set, json } = request;
+  const { protocol, set, json, verbose: isVerbose = false } = request;
   const opened = openRun(file, request);
   const { prepared, options } = opened;
   const outputs = [...traceFiles(request), ...pictureFiles(request)];
@@ -40,7 +40,7 @@ export async function replaySeed(
   const listing = listEvents(options, result.findings[0]?.event, filter, terminal);
   const command = commandLine({ command: 'replay', file, options: { protocol, set } });
   const exitCode = exitCodeOf(result);
-  if (!json) terminal.print(seedReplayText(result, { colors: terminal.colors, listing, command }));
+  if (!json) terminal.print(seedReplayText(result, { colors: terminal.colors, listing, command, isVerbose }));
   const folder = prepared.folder ?? '.';
   writePictures({ options, folder, command, key: firstKeyOf(result) }, request, terminal);
   if (json) {

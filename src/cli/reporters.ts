@@ -31,7 +31,7 @@ import type { Markup } from '../report/pictures/markup.ts';
 import { questionLines } from '../report/verdict.ts';
 import { nameOfRun } from '../run/index.ts';
 import { formatError } from '../scenario/index.ts';
-import { worstFirst } from '../search/entries.ts';
+import { listedEntries } from '../search/entries.ts';
 import { type ExplorationResults, type Shard, unsharded } from '../search/results.ts';
 import { blobLines, blobName } from '../search/shards.ts';
 import { type ExplorationSummary, isOutOfTime, savedFileNames, summarize } from '../search/summary.ts';
@@ -66,6 +66,7 @@ export function reportersOf(named: readonly string[], environment: Environment):
 export interface ReportRequest {
   readonly reporters: ReadonlySet<Reporter>;
   readonly json: boolean;
+  readonly isVerbose?: boolean | undefined;
   readonly output: OutputFolder;
   readonly terminal: Terminal;
   readonly environment: Environment;
@@ -96,13 +97,13 @@ export function reportExploration(exploration: ExplorationSummary, request: Repo
 
 function printExploration(
   exploration: ExplorationSummary,
-  { terminal, output, showsFailures, screens }: ReportRequest,
+  { terminal, output, showsFailures, screens, isVerbose }: ReportRequest,
 ): void {
   const { results, batches } = exploration;
   const { colors } = terminal;
   // Without any run, the summary is still useful, unless an error explains it.
   if (batches.length > 0 || (results.errors.length === 0 && results.bug === undefined)) {
-    const options = { colors, out: output.path, unwritten: output.failedFiles, screens };
+    const options = { colors, out: output.path, unwritten: output.failedFiles, screens, isVerbose };
     if (showsFailures) for (const text of foundTexts(exploration, options)) terminal.print(text);
     terminal.print(explorationText(exploration, options));
   }
@@ -181,7 +182,7 @@ function htmlPages(
   { output: { path: out }, terminal, screens, otherRuns = [], deadline }: ReportRequest,
 ): Iterable<string> {
   const notes = [...errors, ...results.runsWithoutResult.map((run) => `No result for ${nameOfRun(run)}: ${run.why}`)];
-  const runs = worstFirst(failures).map((entry): ReportedRun => {
+  const runs = listedEntries(failures).map((entry): ReportedRun => {
     const { file: saved, report, testCase, seed, planned } = entry;
     const { name, protocol, mutant } = testCase;
     const { failure } = saved.recorded;

@@ -23,7 +23,7 @@ export function drawScreens(
 ): Markup | undefined {
   const [finding] = report.findings;
   const screens = screensAt(options, moment, finding);
-  const headline = finding && `${findingTitle(finding)}: ${finding.description.split('; ', 1)}`;
+  const headline = finding && `${findingTitle(finding)}: ${finding.description}`;
   return screens.pages.length === 0 ? undefined : screensSvg(screens, headline);
 }
 

@@ -113,7 +113,7 @@ export interface EnvironmentEvents {
 }
 
 /** Protocol code has violated a rule of the contract. `where` is `file:line:column`, if known. */
-export interface ContractViolation {
+export interface ContractViolation extends Pick<ViolationDetails, 'notes'> {
   /**
    * The rule that was broken.
    *
@@ -178,6 +178,8 @@ export interface ViolationDetails {
   readonly kind?: FindingKind;
   /** One sentence with nodes and positions: "c7 delivered general#41 twice". */
   readonly description: string;
+  /** Diagnoses and remedies. A report prints each on a line of its own. */
+  readonly notes?: readonly string[];
   /** The nodes involved, beginning with the one where the violation shows. */
   readonly nodes: readonly NodeId[];
   readonly room?: RoomId;

@@ -45,13 +45,29 @@ const differenceSchema = z
   })
   .describe('where an altered message first differs, in characters, with an excerpt of each text');
 
+export const firstDifferenceSchema = z
+  .strictObject({ step: z.string(), program: z.string(), output: z.string().optional() })
+  .describe('the step at which the message leaves the path of a healthy one');
+
+const explanationSchema = z.strictObject({
+  text: z.string().describe('where the message stopped'),
+  messageId: z.string().optional().describe('the message that the text and the timeline follow'),
+  difference: firstDifferenceSchema.optional(),
+});
+
+export const sentenceFields = {
+  description: z.string().describe('what the user saw'),
+  explanation: explanationSchema.exactOptional().describe('what the trace shows; it affects no verdict'),
+  notes: z.array(z.string()).readonly().exactOptional().describe('diagnoses and remedies'),
+};
+
 /** Not strict, because the property of a protocol may report further fields. */
 export const findingSchema = z.object({
   key: findingKeySchema,
   kind: z.enum(findingKinds).exactOptional().describe('what happened to the message'),
   property: z.string(),
   check: z.string(),
-  description: z.string(),
+  ...sentenceFields,
   situation: z.string().nullable(),
   faults: z.array(z.enum(faultClasses)).readonly().describe('the fault classes that have struck before it'),
   waiver: waiverSchema.nullable(),

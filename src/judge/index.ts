@@ -43,6 +43,7 @@ export {
 } from './variation-counts.ts';
 export {
   type Finding,
+  type FirstDifference,
   findingsToReport,
   isUnwaived,
   type Judgement,

@@ -44,7 +44,7 @@ function violationLines(violation: Finding & LogEvidence, guarantees: Guarantees
   });
   return [
     '',
-    findingHeadline({ ...violation, missedBy: nameOfReceiver(guarantees, nodeNames[0]) }, colors),
+    ...findingHeadline({ ...violation, missedBy: nameOfReceiver(guarantees, nodeNames[0]) }, colors),
     ...(remedy === null ? [] : [`  ${colors.faint(remedy)}`]),
     ...(evidence.length === 0 ? [] : ['', ...evidence]),
   ];

@@ -4,12 +4,13 @@
  */
 
 import { findingsToReport, type OpenQuestion, outOfTime, withoutCoverageGaps } from '../judge/index.ts';
-import { type FoundFailure, worstFirst } from '../search/entries.ts';
+import { type FoundFailure, listedEntries, shownFinding } from '../search/entries.ts';
 import { entriesOf, type PlanTable, type TriedSituation } from '../search/plan-table.ts';
 import type { TestCase } from '../search/results.ts';
 import { type ExplorationSummary, isOutOfTime, questionOfUnfinished } from '../search/summary.ts';
 import { commandLine, pathInFolder } from './command.ts';
-import { entryLabel, entryLines, entryTitle, existingLines, sidesLines, struckText } from './entries.ts';
+import { entryLabel, entryLines, entryTitle, existingLines, linkLines, sidesLines, struckText } from './entries.ts';
+import { explanationLines, findingHeadline } from './finding.ts';
 import { colorsAt, pluralize } from './format.ts';
 import type { ErrorJson } from './json-schema.ts';
 import { protocolLabel } from './run-text.ts';
@@ -285,7 +286,7 @@ function problemOfQuestion({ reason, remedy }: OpenQuestion): Problem {
 const noColors = colorsAt(0);
 
 function numberedTitle(found: FoundFailure): string {
-  return `${entryLabel(found.number)} ${entryTitle(found)}`;
+  return `${entryLabel(found)} ${entryTitle(found, found.testCase)}`;
 }
 
 function replayLine(file: string): string {
@@ -298,25 +299,40 @@ function problemsOf(exploration: ExplorationSummary, out: string): readonly Test
   const problems: TestCaseProblem[] = [];
   for (const { testCase, batch } of batches) {
     const own = failures.filter((failure) => failure.testCase === testCase);
-    for (const found of worstFirst(own)) {
-      const { report, description, file: failureFile } = found;
+    for (const found of listedEntries(own)) {
+      const { report, file: failureFile } = found;
+      const finding = shownFinding(found);
       const replayLines = [replayLine(pathInFolder(out, failureFile.name))];
-      const [_headline, ...timeline] = violationLines(report, noColors);
+      const timeline = violationLines(report, noColors).slice(findingHeadline(finding, noColors).length);
       const shrunk = counterexampleSection(failureFile.recorded.failure, noColors);
       const reportLines = [...timeline, ...checkedSection(report, noColors), ...shrunk].map((line) => line.slice(2));
       problems.push({
         testCase,
         kind: 'failure',
         title: failureTitle(report),
-        description,
-        details: [numberedTitle(found), ...sidesLines(found), struckText(found), ...reportLines, ...replayLines],
+        description: finding.description,
+        details: [
+          ...explanationLines(finding),
+          numberedTitle(found),
+          ...linkLines(found),
+          ...sidesLines(found),
+          struckText(found),
+          ...reportLines,
+          ...replayLines,
+        ],
       });
     }
     const replayLines = testCase.isRegression ? [replayLine(testCase.file)] : [];
     // A regression has no new file.
     for (const finding of own.length === 0 ? findingsToReport(batch) : []) {
       const { description } = finding;
-      problems.push({ testCase, kind: 'failure', title: findingLabel(finding), description, details: replayLines });
+      problems.push({
+        testCase,
+        kind: 'failure',
+        title: findingLabel(finding),
+        description,
+        details: [...explanationLines(finding), ...replayLines],
+      });
     }
     // A finding can end its run early, and so leave gaps in coverage.
     const { questions } = batch.verdict === 'violated' ? withoutCoverageGaps(batch) : batch;

@@ -1,12 +1,21 @@
 /** The list of findings with which the report of a search ends. */
 
 import { escapeLineBreaks } from '../base/escape.ts';
-import { describeKey } from '../checker/index.ts';
+import { describeKeyUnder } from '../checker/index.ts';
 import { isSameKey } from '../contract/finding-key.ts';
-import { type Extent, existingEntriesOf, type FoundFailure, type KnownEntry, worstFirst } from '../search/entries.ts';
+import {
+  type Extent,
+  existingEntriesOf,
+  type FoundFailure,
+  type KnownEntry,
+  listedEntries,
+  shownFinding,
+} from '../search/entries.ts';
+import { isOtherDifference } from '../search/explanations.ts';
 import type { ExplorationResults, TestCase } from '../search/results.ts';
 import { resultInWords, sidesText } from './base.ts';
 import { commandLine, pathInFolder, repeatCall } from './command.ts';
+import { relationText } from './finding.ts';
 import { type Colors, pluralize } from './format.ts';
 import { failureTitle, neededLines } from './violation.ts';
 
@@ -16,6 +25,7 @@ export interface EntryOptions {
   readonly out: string;
   /** Names of failure files that could not be written. */
   readonly unwritten: ReadonlySet<string>;
+  readonly isVerbose?: boolean | undefined;
   /** Names of the pictures with screens that were written. */
   readonly screens?: Pick<ReadonlySet<string>, 'has'> | undefined;
 }
@@ -36,9 +46,15 @@ export function screensLines(
   return [commandLine({ command: 'replay', file: pathInFolder(out, name), options: { screens: picture } })];
 }
 
-/** `#2` */
-export function entryLabel(number: number): string {
-  return `#${number}`;
+/** `#2`, or `#2b` for a variant. */
+export function entryLabel({ number, letter = '' }: { readonly number: number; readonly letter?: string }): string {
+  return `#${number}${letter}`;
+}
+
+/** `#3 is about the same message as #1`. Empty for the first entry of a group. */
+export function linkLines(found: FoundFailure): string[] {
+  const { link } = found;
+  return link === undefined ? [] : [`${entryLabel(found)} ${relationText(link.by, entryLabel(link.first))}`];
 }
 
 /** `k2` */
@@ -56,16 +72,17 @@ export function entryLines(
   const { colors } = options;
   const scenarioOf = ({ name }: TestCase) => (namesScenarios ? `   ${colors.strong(name)}` : '');
   const block = (label: string, paint: Colors['bad'], [first, ...rest]: readonly string[]) => [
-    `  ${paint(label.padEnd(labelWidth))}${first}`,
+    `  ${paint(`${label} `.padEnd(labelWidth))}${first}`,
     ...rest.map((line) => `  ${' '.repeat(labelWidth)}${line}`),
   ];
   const ofKnown = known.flatMap((entry) => {
-    const title = escapeLineBreaks(describeKey(entry.finding)) + scenarioOf(entry.testCase);
+    const title = escapeLineBreaks(describeKeyUnder(entry.testCase.to, entry.finding)) + scenarioOf(entry.testCase);
     return block(knownLabel(entry.number), colors.warn, [title, knownText(entry, colors)]);
   });
-  const ofFailures = worstFirst(failures).flatMap((found) => {
-    const title = colors.strong(escapeLineBreaks(entryTitle(found))) + scenarioOf(found.testCase);
-    return block(entryLabel(found.number), colors.bad, [title, ...detailLines(found, known, options)]);
+  const ofFailures = listedEntries(failures).flatMap((found) => {
+    const title = colors.strong(escapeLineBreaks(entryTitle(found, found.testCase))) + scenarioOf(found.testCase);
+    const lines = block(entryLabel(found), colors.bad, [title, ...detailLines(found, known, options)]);
+    return found.link === undefined ? lines : lines.map((line) => ' '.repeat(labelWidth) + line);
   });
   const accept = `${commandLine({ command: 'accept', file: 'FILE' })} --reason TEXT`;
   const hasBase = failures.some(({ testCase }) => testCase.hasBase);
@@ -79,8 +96,12 @@ export function entryLines(
 const labelWidth = 4;
 
 /** `a client gets a message twice`. With a base, `worse: a client gets a message twice`. */
-export function entryTitle({ key, comparison }: Pick<FoundFailure, 'key' | 'comparison'>): string {
-  return comparison === undefined ? describeKey(key) : `${resultInWords(comparison)}: ${describeKey(key)}`;
+export function entryTitle(
+  { key, comparison }: Pick<FoundFailure, 'key' | 'comparison'>,
+  { to }: Pick<TestCase, 'to'>,
+): string {
+  const phrase = describeKeyUnder(to, key);
+  return comparison === undefined ? phrase : `${resultInWords(comparison)}: ${phrase}`;
 }
 
 /** Empty without a base. */
@@ -94,7 +115,7 @@ export function existingLines(results: ExplorationResults, colors: Colors): stri
   const lines = existingEntriesOf(results).map((entry) => {
     const { testCase, comparison } = entry;
     const scenario = namesScenarios ? ` of ${testCase.name}` : '';
-    const text = `  ${escapeLineBreaks(entryTitle(entry))}, ${extentText(entry, testCase)}${scenario}`;
+    const text = `  ${escapeLineBreaks(entryTitle(entry, testCase))}, ${extentText(entry, testCase)}${scenario}`;
     return comparison.result === 'existing' ? text : colors.warn(`${text}; ${sidesText(comparison, entry.key)}`);
   });
   return lines.length === 0 ? [] : ['Not attributed to this change:', ...lines];
@@ -117,6 +138,8 @@ function detailLines(found: FoundFailure, known: readonly KnownEntry[], options:
   const fileLine = isPartlyShrunk ? `to shrink further: ${commandLine({ command: 'shrink', file })}` : file;
   return [
     ...sidesLines(found),
+    ...sentenceLines(found).map(escapeLineBreaks),
+    ...linkLines(found),
     remarks.join('; '),
     ...(counterexample === undefined ? [] : neededLines(failureTitle(found.report), counterexample)),
     ...onlyAloneLines(found),
@@ -126,9 +149,18 @@ function detailLines(found: FoundFailure, known: readonly KnownEntry[], options:
   ];
 }
 
-function furtherFileLines({ furtherFiles }: FoundFailure, { out, unwritten }: EntryOptions): string[] {
+/** Without an explanation, the title says enough. */
+function sentenceLines(found: FoundFailure): string[] {
+  const { description, explanation } = shownFinding(found);
+  if (explanation === undefined) return [];
+  const before = found.file.recorded.failure.found?.violation.explanation;
+  const hasChanged = before !== undefined && isOtherDifference(before.difference, explanation.difference);
+  return [description, explanation.text, ...(hasChanged ? [`before shrinking (replay --found): ${before.text}`] : [])];
+}
+
+function furtherFileLines({ furtherFiles, variants }: FoundFailure, { out, unwritten }: EntryOptions): string[] {
   return furtherFiles
-    .filter(({ name }) => !unwritten.has(name))
+    .filter(({ name }) => !unwritten.has(name) && !variants.some(({ file }) => file.name === name))
     .map(({ name, causeKey, needs = [] }) => {
       const faults = needs === 'any' ? 'without a fault' : `under ${needs.join(' with ')}`;
       return `${causeKey ? 'a likely consequence' : faults}: ${pathInFolder(out, name)}`;
@@ -139,14 +171,17 @@ function onlyAloneLines({ onlyAlone, testCase, planned, seed }: FoundFailure): s
   if (onlyAlone.length === 0) return [];
   const call = repeatCall(testCase.file, { seed, planned: planned.slice(0, 1) }, { set: testCase.sets });
   return [
-    ...onlyAlone.map((key) => `alone, its situation also shows: ${escapeLineBreaks(describeKey(key))}`),
+    ...onlyAlone.map(
+      (key) => `alone, its situation also shows: ${escapeLineBreaks(describeKeyUnder(testCase.to, key))}`,
+    ),
     `for the file: ${commandLine(call)}`,
   ];
 }
 
 /** `in 12 situations and 3 random runs, under crashes, power-loss` */
 export function struckText(found: FoundFailure): string {
-  const { faults } = found;
+  const { faults, number, letter } = found;
+  if (letter !== '') return `a variant of ${entryLabel({ number })}, ${extentText(found, found.testCase)}`;
   if (faults === null) return extentText(found, found.testCase);
   const cause = faults === 'any' ? 'and needs no fault' : `under ${faults.join(', ')}`;
   return `${extentText(found, found.testCase)}, ${cause}`;

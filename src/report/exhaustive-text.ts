@@ -5,6 +5,7 @@ import type { Judgement } from '../judge/index.ts';
 import type { ModelPlan } from '../scenario/model.ts';
 import type { SearchResult } from '../search/search-exhaustively.ts';
 import { type CommandCall, commandLine } from './command.ts';
+import { sentencesOf } from './finding.ts';
 import { type Colors, formatCount, pluralize, shortDuration } from './format.ts';
 import { counterexampleJson, reportOf } from './json.ts';
 import type { ErrorJson, Report } from './json-schema.ts';
@@ -70,13 +71,13 @@ export function exhaustiveJson(
   return {
     ...report,
     failures: found.map(({ replay: { failure }, file }, index) => {
-      const { key, description } = failure.violation;
+      const { key } = failure.violation;
       return {
         ...testCase,
         number: index + 1,
         key,
         faults: failure.faults ?? null,
-        description,
+        ...sentencesOf(failure.violation),
         // The run has no seed: every random choice has its default value, except the deviations.
         seed: 'defaults',
         planned: [],

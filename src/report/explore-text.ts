@@ -4,15 +4,16 @@
  */
 
 import { escapeLineBreaks } from '../base/escape.ts';
-import { describeKey } from '../checker/index.ts';
+import { describeKeyUnder } from '../checker/index.ts';
 import { incomplete } from '../judge/index.ts';
 import { nameOfRun, type RunIdentity, type RunResult } from '../run/index.ts';
-import type { FoundFailure } from '../search/entries.ts';
+import { type FoundFailure, shownFinding } from '../search/entries.ts';
 import type { RecordedFailure, RunWithoutResult, TestCase } from '../search/results.ts';
 import { type ExplorationSummary, questionOfUnfinished } from '../search/summary.ts';
 import { type CommandCall, commandLine, pathInFolder, repeatCall, scenarioOptionsOf } from './command.ts';
 import { type EntryOptions, entryLabel, entryLines, existingLines } from './entries.ts';
-import { type Colors, pluralize } from './format.ts';
+import { explanationLines } from './finding.ts';
+import { pluralize } from './format.ts';
 import { batchesSummary, batchText, batchWidths } from './run-text.ts';
 import { faultsSection, formatCounts, section, slowestLines, sumCounts, wrapItems } from './sections.ts';
 import { slownessLines } from './slowness.ts';
@@ -26,7 +27,7 @@ const maxNames = 24;
 /** Follows the blocks of the failures. Without a final line end. */
 export function explorationText(exploration: ExplorationSummary, options: EntryOptions): string {
   const { failures, known, tables, results } = exploration;
-  const { colors, out } = options;
+  const { colors, out, isVerbose = false } = options;
   const batches = exploration.batches.map(({ batch }) => batch);
   const widths = batchWidths(
     batches.map((batch) => ({
@@ -39,22 +40,23 @@ export function explorationText(exploration: ExplorationSummary, options: EntryO
     const own = tables.find((each) => each.testCase === testCase);
     const rerun = (run: RunResult) => rerunOf(testCase, run);
     const detail = own ? 'title' : testCase.isRegression ? 'line' : 'headline';
-    const table = own && tableText(resultTable(own, out), colors);
+    const table = own && tableText(resultTable(own, out, isVerbose), colors);
     const extent = own && extentText(own);
     const wallMs = batches.length === 1 ? results.timing.wallMs : undefined;
     // The section `no result` says more about those runs.
     const questions = batch.questions.filter((question) => question.kind !== 'no-result' || question === incomplete);
     return {
       runs: batch.runs,
-      text: batchText({ ...batch, questions }, { colors, widths, detail, rerun, extent, wallMs }),
+      text: batchText({ ...batch, questions }, { colors, widths, detail, rerun, extent, wallMs, isVerbose }),
       table,
     };
   });
   const plain = scenarios.filter(({ table }) => table === undefined);
   const plainRuns = plain.flatMap(({ runs }) => runs);
   const paragraphs = [
+    ...variantTexts(failures, options).map((text) => [text.trimEnd()]),
     plain.map(({ text }) => text),
-    summaryLines(exploration, plainRuns, colors),
+    summaryLines(exploration, plainRuns, options),
     ...scenarios.map(({ text, table }) => (table === undefined ? [] : [text, table])),
     allowedExitsSection(exploration.allowedExits, options),
     batches.length === 1 ? [] : [batchesSummary(batches, results.timing.wallMs, colors)],
@@ -70,9 +72,10 @@ export function allowedExitsSection(
 ): string[] {
   const lines = exits
     .filter(({ file }) => !unwritten.has(file.name))
-    .flatMap(({ description, file }) => [
-      description,
-      commandLine({ command: 'replay', file: pathInFolder(out, file.name) }),
+    .flatMap((exit) => [
+      shownFinding(exit).description,
+      ...explanationLines(shownFinding(exit)),
+      commandLine({ command: 'replay', file: pathInFolder(out, exit.file.name) }),
     ]);
   return section('allowed', lines, colors.warn);
 }
@@ -81,24 +84,29 @@ export function allowedExitsSection(
 export function foundText(
   recorded: RecordedFailure,
   testCase: TestCase,
-  { number, name }: { readonly number: number; readonly name: string },
+  { name, ...label }: { readonly number: number; readonly letter?: string; readonly name: string },
   { colors, out, unwritten }: EntryOptions,
 ): string {
   const repeat: CommandCall = unwritten.has(name)
     ? rerunOf(testCase, recorded)
     : { command: 'replay', file: pathInFolder(out, name) };
   return [
-    `${colors.bad(entryLabel(number))} ${colors.strong(escapeLineBreaks(describeKey(recorded.failure.violation.key)))}`,
+    `${colors.bad(entryLabel(label))} ${colors.strong(escapeLineBreaks(describeKeyUnder(testCase.to, recorded.failure.violation.key)))}`,
     ...findingLines(recorded.report, colors, { source: `${testCase.name}, ${nameOfRun(recorded)}`, repeat }),
     '',
   ].join('\n');
 }
 
 /** For a report that nobody has watched while it was made. */
-export function foundTexts({ failures }: ExplorationSummary, options: EntryOptions): string[] {
-  return failures.map(({ testCase, number, file }) =>
-    foundText(file.recorded, testCase, { number, name: file.name }, options),
+export function foundTexts({ failures }: Pick<ExplorationSummary, 'failures'>, options: EntryOptions): string[] {
+  return failures.map(({ testCase, number, letter, file }) =>
+    foundText(file.recorded, testCase, { number, letter, name: file.name }, options),
   );
+}
+
+/** The blocks of the variants, which are known only at the end of a search. */
+export function variantTexts(failures: readonly FoundFailure[], options: EntryOptions): string[] {
+  return foundTexts({ failures: failures.flatMap(({ variants }) => variants) }, options);
 }
 
 /** The call that repeats a run. */
@@ -110,7 +118,7 @@ function rerunOf(testCase: TestCase, run: RunIdentity): CommandCall {
 function summaryLines(
   exploration: ExplorationSummary,
   runsWithoutTable: readonly RunResult[],
-  colors: Colors,
+  { colors, isVerbose }: EntryOptions,
 ): string[] {
   const { results, coverage } = exploration;
   const { testCases, runsWithoutResult, runsCutOff, runsNotStarted, shard } = results;
@@ -129,8 +137,8 @@ function summaryLines(
   const remedies = new Set(runsWithoutResult.map((run) => questionOfUnfinished(run).remedy));
   return [
     ...(runsWithoutTable.length === 0 ? [] : faultsSection(runsWithoutTable, colors)),
-    ...section('waits', slowestLines(runsWithoutTable), colors.strong),
-    ...section('sometimes', wrapItems(formatCounts(reached)), colors.strong),
+    ...section('waits', isVerbose ? slowestLines(runsWithoutTable) : [], colors.strong),
+    ...section('sometimes', isVerbose ? wrapItems(formatCounts(reached)) : [], colors.strong),
     ...section('never', never, colors.warn),
     ...section('shard', shard === undefined ? [] : [`${shard.index} of ${shard.of}`], colors.strong),
     ...section('slow', slownessLines(runsWithoutTable), colors.warn),

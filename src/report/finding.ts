@@ -1,5 +1,6 @@
 /** Text that all reports share: the headline of a finding, the counts of messages, and the guarantees. */
 
+import { escapeLineBreaks } from '../base/escape.ts';
 import { causesOfKinds, excuses, type Ledger, type LedgerState } from '../checker/index.ts';
 import { withoutImpliedClaims } from '../contract/guarantees.ts';
 import {
@@ -12,6 +13,7 @@ import {
 } from '../contract/index.ts';
 import type { Finding } from '../judge/index.ts';
 import type { RunResult } from '../run/index.ts';
+import type { Relation } from '../search/explanations.ts';
 import { type Colors, formatCount, pluralize, shortDuration } from './format.ts';
 
 type Counts = RunResult['counts'];
@@ -31,10 +33,34 @@ export function findingTitle({ kind, property, check, missedBy }: Finding): stri
   return titlesOfChecks.get(rule) ?? (kind === undefined ? rule : kindInWords(kind));
 }
 
-/** `✗ duplicated  c1 got c2-4 twice   (exactly-once)` */
-export function findingHeadline(finding: Finding, colors: Colors): string {
-  const property = finding.kind === undefined ? '' : `   ${colors.faint(`(${finding.property})`)}`;
-  return `${colors.bad(`✗ ${findingTitle(finding)}`)}  ${finding.description}${property}`;
+/** `✗ duplicated  c1 got c2-4 twice   (exactly-once)`. The explanation and the notes follow, below the description. */
+export function findingHeadline(
+  finding: Finding,
+  colors: Colors,
+  namesProperty = finding.kind !== undefined,
+): string[] {
+  const title = `✗ ${findingTitle(finding)}`;
+  const property = namesProperty ? `   ${colors.faint(`(${finding.property})`)}` : '';
+  const [first, ...rest] = `${finding.description}${property}`.split('\n');
+  return [
+    `${colors.bad(title)}  ${first}`,
+    ...rest.map((line) => `  ${line}`),
+    ...explanationLines(finding).map((line) => `${' '.repeat(title.length)}  ${line}`),
+  ];
+}
+
+/** The lines that follow a description: where the message stopped, and then diagnoses and remedies. */
+export function explanationLines({ explanation, notes = [] }: Finding): string[] {
+  return [explanation?.text ?? [], notes].flat().map(escapeLineBreaks);
+}
+
+/** For JSON that has only a part of a finding. */
+export function sentencesOf({ description, explanation, notes }: Finding) {
+  return { description, ...(explanation && { explanation }), ...(notes && { notes }) };
+}
+
+export function relationText(relation: Relation, other: string): string {
+  return `${relation === 'message' ? 'is about the same message' : 'goes wrong at the same step'} as ${other}`;
 }
 
 const alwaysCounted: readonly FindingKind[] = ['lost', 'duplicated', 'out-of-order'];

@@ -7,7 +7,7 @@ import { z } from 'zod';
 import { excuseReasons } from '../checker/index.ts';
 import { changeKinds, findingKinds, guaranteeValues } from '../contract/index.ts';
 import { modelValues } from '../contract/model.ts';
-import { comparisonSchema, findingKeySchema, findingSchema } from '../failures/finding-schema.ts';
+import { comparisonSchema, findingKeySchema, findingSchema, sentenceFields } from '../failures/finding-schema.ts';
 import { questionKinds } from '../judge/index.ts';
 import { faultClasses } from '../scenario/index.ts';
 import { stages } from '../search/plan-table.ts';
@@ -74,7 +74,7 @@ const failureSchema = z.strictObject({
   number: countSchema.describe('from 1 in each scenario; 0 for an allowed exit'),
   key: findingKeySchema,
   faults: acceptedFaultsSchema.nullable().describe('the fault classes that it needs; any if none; null if not tested'),
-  description: z.string(),
+  ...sentenceFields,
   seed: z.string().describe('the seed of the failure file'),
   planned: plannedSchema,
   ...extentFields,
@@ -82,7 +82,13 @@ const failureSchema = z.strictObject({
   needsOthers: z.boolean().describe('its situation does not show it if it runs alone'),
   onlyAlone: z.array(findingKeySchema).readonly().describe('keys that only that run has shown'),
   file: z.string().nullable().describe('failure file; null if the seed did not fail again'),
-  furtherFiles: z.array(z.string()).describe('failure files for further fault classes, and for likely consequences'),
+  furtherFiles: z
+    .array(z.string())
+    .describe('failure files for further fault classes, variants and likely consequences'),
+  variants: z
+    .array(z.strictObject({ letter: z.string(), ...sentenceFields, ...extentFields, file: z.string().nullable() }))
+    .optional()
+    .describe('its findings with another first difference'),
   counterexample: z
     .strictObject({
       elements: z.array(
@@ -139,6 +145,17 @@ const planSchema = z.strictObject({
 const explorationFields = {
   failures: z.array(failureSchema).optional().describe('one for each key without a waiver, with its file'),
   known: z.array(knownSchema).optional().describe('the entries of `known`'),
+  related: z
+    .array(
+      z.strictObject({
+        scenario: z.string(),
+        entry: z.string(),
+        to: z.string(),
+        by: z.enum(['message', 'difference']),
+      }),
+    )
+    .optional()
+    .describe('failures and variants, such as #1 and #2b, that share a message or a first difference'),
   allowedExits: z
     .array(failureSchema)
     .optional()

@@ -3,11 +3,13 @@
 import type { Counterexample } from '../failures/failure.ts';
 import { type Judgement, judgementOf } from '../judge/index.ts';
 import type { Batch, RunResult, SelfCheck } from '../run/index.ts';
-import type { FoundFailure } from '../search/entries.ts';
+import { type FoundFailure, listedEntries } from '../search/entries.ts';
 import { entriesOf, stages } from '../search/plan-table.ts';
 import type { RunWithoutResult } from '../search/results.ts';
 import type { ExplorationSummary } from '../search/summary.ts';
 import { pathInFolder } from './command.ts';
+import { entryLabel } from './entries.ts';
+import { sentencesOf } from './finding.ts';
 import type { ErrorJson, Report, SelfCheckJson } from './json-schema.ts';
 
 export function reportOf(outcome: {
@@ -131,16 +133,20 @@ export function explorationReport(exploration: ExplorationSummary, context: Repo
     errors,
     batches: batches.map(({ batch }) => batch),
   });
+  const related = listedEntries(failures).flatMap(({ testCase, link, ...found }) =>
+    link ? { scenario: testCase.name, entry: entryLabel(found), to: entryLabel(link.first), by: link.by } : [],
+  );
   return {
     ...report,
     failures: failures.map((failure) => failureJson(failure, context)),
+    ...(related.length > 0 && { related }),
     ...(allowedExits.length > 0 && { allowedExits: allowedExits.map((exit) => failureJson(exit, context)) }),
     ...(known.length > 0 && { known: known.map(({ testCase, ...entry }) => ({ scenario: testCase.name, ...entry })) }),
     plans: exploration.tables.map((table) => ({
       scenario: table.testCase.name,
       situations: table.situations.map((situation) => {
         const { name, row, program, stage, job, hasRun, refused } = situation;
-        const failures = entriesOf(table, situation).map(({ number }) => number);
+        const failures = [...new Set(entriesOf(table, situation).map(({ number }) => number))];
         return { name, row, program, stage, job, hasRun, ...judgementOf(situation), refused, failures };
       }),
       sizes: Object.fromEntries(stages.map((stage) => [stage, table.totals?.[stage].count ?? 0])),
@@ -171,7 +177,7 @@ function failureJson(
     key,
     faults,
     comparison,
-    description,
+    variants,
     seed,
     planned,
     situations,
@@ -183,6 +189,10 @@ function failureJson(
   }: FoundFailure,
   { out, unwritten }: ReportContext,
 ): NonNullable<Report['failures']>[number] {
+  const pathOf = ({ name }: { readonly name: string }) => (unwritten?.has(name) ? null : pathInFolder(out, name));
+  const variantJson = ({ letter, file, situations, seeds }: FoundFailure) => {
+    return { letter, ...sentencesOf(file.recorded.failure.violation), situations, seeds, file: pathOf(file) };
+  };
   return {
     scenario: testCase.name,
     protocol: testCase.protocol,
@@ -191,15 +201,16 @@ function failureJson(
     key,
     faults,
     ...(comparison && { comparison }),
-    description,
+    ...sentencesOf(file.recorded.failure.violation),
     seed,
     planned,
     situations,
     seeds,
     needsOthers,
     onlyAlone,
-    file: unwritten?.has(file.name) ? null : pathInFolder(out, file.name),
-    furtherFiles: furtherFiles.flatMap(({ name }) => (unwritten?.has(name) ? [] : pathInFolder(out, name))),
+    file: pathOf(file),
+    furtherFiles: furtherFiles.flatMap((each) => pathOf(each) ?? []),
+    ...(variants.length > 0 && { variants: variants.map(variantJson) }),
     counterexample: counterexampleJson(file.recorded.failure.counterexample),
   };
 }

@@ -1,5 +1,5 @@
 /** The findings of a replay beside the recorded one: which are new, known or old, and what tutti cannot tell. */
-import { describeKey } from '../checker/index.ts';
+import { describeKeyUnder } from '../checker/index.ts';
 import { type FindingKey, includesKey, isSameKey } from '../contract/finding-key.ts';
 import type { Replay } from '../failures/replay.ts';
 import { hasBaseline, keysShownBefore } from '../failures/variations.ts';
@@ -12,7 +12,9 @@ type Status = 'known' | 'not known' | 'as before' | 'more often' | 'new' | 'new 
 export function otherFindingLines(replay: Replay, file: string): string[] {
   const keys = otherKeysOf(replay, replay.failure.violation.key);
   const others = keys.map((key) => ({ key, status: statusOf(key, replay) }));
-  const lines = others.map(({ key, status }) => `${status}: ${describeKey(key)}${countsOf(key, replay)}`);
+  const lines = others.map(
+    ({ key, status }) => `${status}: ${describeKeyUnder(replay.result.guarantees.to, key)}${countsOf(key, replay)}`,
+  );
   // The recorded bug is the one to fix first.
   if (!replay.isOtherFinding) return lines;
   const statuses = new Set(others.map(({ status }) => status));

@@ -1,6 +1,6 @@
 /** Replays and shrunk failures as text. */
 
-import { describeKey } from '../checker/index.ts';
+import { describeKeyUnder } from '../checker/index.ts';
 import { isSameKey } from '../contract/finding-key.ts';
 import { asFound, type ExplainedFailure } from '../failures/failure.ts';
 import type { Replay } from '../failures/replay.ts';
@@ -29,6 +29,7 @@ export interface ReplayTextOptions {
   readonly listing?: readonly TimelineStep[] | undefined;
   /** The paths of the files with the findings of variations. */
   readonly saved?: ReadonlyMap<ExplainedFailure, string>;
+  readonly isVerbose?: boolean | undefined;
   /** Replaces the advice on the next step. */
   readonly next?: string | undefined;
 }
@@ -36,7 +37,7 @@ export interface ReplayTextOptions {
 /** Without a final line end. */
 export function replayText(
   replay: Replay,
-  { colors, file, protocol, found, toolVersion, listing, saved, next }: ReplayTextOptions,
+  { colors, file, protocol, found, toolVersion, listing, saved, next, isVerbose = false }: ReplayTextOptions,
 ): string {
   const { failure, result, otherFindings, sets: set } = replay;
   const lines = [
@@ -56,13 +57,17 @@ export function replayText(
   }
   if (listing !== undefined && listing.length > 0) lines.push('', ...timelineStepLines(listing, colors), '');
   lines.push(
-    ...section('finding', replay.hasRecordedFinding ? [describeKey(failure.violation.key)] : [], colors.strong),
+    ...section(
+      'finding',
+      replay.hasRecordedFinding ? [describeKeyUnder(result.guarantees.to, failure.violation.key)] : [],
+      colors.strong,
+    ),
     ...section('variations', variationLines(replay), colors.strong),
     ...section('harder', harderLines(replay), colors.strong),
     ...section('weak', weakLines(replay), colors.warn),
     ...section('also', otherFindingLines(replay, file), colors.warn),
     ...section('known', knownLines(replay), colors.warn),
-    ...section('checked', checkedLines([result]), colors.strong),
+    ...section('checked', checkedLines([result], isVerbose), colors.strong),
     ...section('recorded', recordedLines(replay), colors.strong),
     ...section('differs', divergenceLines(replay), colors.bad),
     ...divergenceSteps(replay, colors),
@@ -194,9 +199,13 @@ function recordedLines(replay: Replay): string[] {
   const { failure, violation, sets, variations } = replay;
   const isRegression = failure.expect === 'held';
   if (replay.isReproduced && !isRegression && sets.length === 0) return [];
-  const { key, description, event, atUs } = failure.violation;
+  const { key, description, explanation, event, atUs } = failure.violation;
   const hasSameKey = isSameKey(violation?.key, key);
-  const lines = [`${describeKey(key)} at ${formatTimestamp(atUs)}, event ${formatCount(event)}`, description];
+  const lines = [
+    `${describeKeyUnder(replay.result.guarantees.to, key)} at ${formatTimestamp(atUs)}, event ${formatCount(event)}`,
+    description,
+    ...(explanation ? [explanation.text] : []),
+  ];
   const isOpen = replay.verdict === 'unknown' && !hasDiverged(replay);
   if (isOpen || variations !== undefined) return lines;
   if (replay.hasRecordedFinding || isRegression)

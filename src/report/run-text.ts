@@ -1,6 +1,6 @@
 /**
  * Results of runs as text. A batch is one line. A result that has not held adds the violation and the command that repeats
- * it. A single batch is printed with all details.
+ * it. A single batch also says what it has exercised.
  */
 
 import { idOfKey } from '../contract/finding-key.ts';
@@ -18,6 +18,7 @@ import { type Batch, firstKeyOf, labelOfRun, nameOfRun, type RunResult } from '.
 import { type CommandCall, commandLine } from './command.ts';
 import { type Colors, type Column, colorsAt, formatCount, formatRow, pluralize, shortDuration } from './format.ts';
 import {
+  briefSections,
   checkedLines,
   checkedText,
   crashLines,
@@ -42,10 +43,12 @@ export interface BatchTextOptions {
   readonly widths: readonly number[];
   /**
    * `title`: only the facts that a table of the runs lacks. `headline`: the result. `line`: also violations without
-   * a waiver. `full`: also what the runs exercised. `everything`: no list is shortened.
+   * a waiver. `full`: also what the runs exercised.
    */
-  readonly detail: 'title' | 'headline' | 'line' | 'full' | 'everything';
-  /** Whether its findings have been printed already. Then only `everything` adds what the runs exercised. */
+  readonly detail: 'title' | 'headline' | 'line' | 'full';
+  /** Adds the ledger, and to `full` all figures. */
+  readonly isVerbose: boolean;
+  /** Whether its findings have been printed already. Then only `isVerbose` adds what the runs exercised. */
   readonly hasShownFailures?: boolean;
   /** Replaces the number of seeds in the headline. */
   readonly extent?: string | undefined;
@@ -88,14 +91,14 @@ export function batchWidths(planned: readonly BatchOutline[]): number[] {
 
 /** One batch, without a final line end. */
 export function batchText(batch: Batch, options: BatchTextOptions): string {
-  const { colors, detail, hasShownFailures = false } = options;
+  const { colors, detail, isVerbose, hasShownFailures = false } = options;
   const { selfChecks, runs, verdict } = batch;
   const only = runs.length === 1 ? runs[0] : undefined;
   const showsFailure = detail === 'line' && verdict !== 'held';
-  const full = detail === 'full' || detail === 'everything' || (showsFailure && only !== undefined);
+  const full = detail === 'full' || (showsFailure && only !== undefined);
   const lines = [batchHeadline(batch, options), ...outsideModelLines(batch, colors)];
   if (!full && detail !== 'title') {
-    lines.push(colors.faint(`   checked for ${checkedText(runs)}`));
+    lines.push(colors.faint(`   checked for ${checkedText(runs, isVerbose)}`));
     for (const crash of crashLines(runs)) lines.push(colors.warn(`   crashed: ${crash}`));
   }
   for (const warning of new Set(full ? [] : runs.flatMap(({ warnings }) => warnings)))
@@ -103,7 +106,7 @@ export function batchText(batch: Batch, options: BatchTextOptions): string {
   const shownRuns = (full || showsFailure) && !hasShownFailures ? runsToShow(batch) : [];
   // A table, or the report of a single failure, says more than a list of findings.
   const isObvious = detail === 'title' || (full && only !== undefined);
-  if (!isObvious) lines.push(...findingTexts(findingsToReport(batch)).map((text) => `  ${colors.bad(`✗ ${text}`)}`));
+  if (!isObvious) lines.push(...findingTexts(findingsToReport(batch), '✗ ').map((text) => `  ${colors.bad(text)}`));
   if (detail !== 'title') lines.push(...(shownRuns.length === 0 ? waivedLines : waivedLabels)(batch, colors));
   lines.push(...questionLines(batch, colors));
   for (const run of shownRuns) {
@@ -117,13 +120,7 @@ export function batchText(batch: Batch, options: BatchTextOptions): string {
   if (full) {
     if (shownRuns.length === 0) lines.push('');
     if (hasShownFailures && only) lines.push(...countsSection(only, colors));
-    lines.push(
-      ...(hasShownFailures && detail !== 'everything'
-        ? [...section('checked', checkedLines(runs), colors.strong), ...remarkSections(runs, colors)]
-        : exercisedSections(runs, colors, detail === 'everything')),
-      ...section('self-check', diverged === undefined ? selfCheckLines(batch) : [], colors.strong),
-      ...section('digest', only ? [only.digest] : [], colors.strong),
-    );
+    lines.push(...fullSections(batch, options));
   }
   const runInDoubt = runs.find((run) => verdict === 'unknown' && withoutCoverageGaps(run).verdict === 'unknown');
   const divergedRun = diverged && runs.find((run) => labelOfRun(run) === labelOfRun(diverged));
@@ -138,6 +135,20 @@ export function batchText(batch: Batch, options: BatchTextOptions): string {
   }
   lines.push(...section('repeat', reruns.map(commandLine), colors.strong));
   return lines.join('\n');
+}
+
+function fullSections(batch: Batch, { colors, isVerbose, hasShownFailures }: BatchTextOptions): string[] {
+  const { runs, selfChecks } = batch;
+  if (isVerbose) {
+    const hasDiverged = selfChecks.some(({ divergence }) => divergence !== undefined);
+    return [
+      ...exercisedSections(runs, colors, true),
+      ...section('self-check', hasDiverged ? [] : selfCheckLines(batch), colors.strong),
+      ...section('digest', runs.length === 1 ? runs.map(({ digest }) => digest) : [], colors.strong),
+    ];
+  }
+  if (!hasShownFailures) return briefSections(runs, colors);
+  return [...section('checked', checkedLines(runs, false), colors.strong), ...remarkSections(runs, colors)];
 }
 
 /** The last lines of a command: the scenarios that have not held, and totals. */
@@ -285,7 +296,7 @@ export function passText(runs: readonly RunResult[]): string {
   return [
     [verdict, title, pluralize(runs.length, 'run'), pluralize(deliveries, 'delivery', 'deliveries')].join('  '),
     ...waivedLines(judgement, noColors),
-    ...section('checked', checkedLines(runs), noColors.strong),
+    ...section('checked', checkedLines(runs, false), noColors.strong),
     ...faultsSection(runs, noColors),
     ...section('warning', [...new Set(runs.flatMap(({ warnings }) => warnings))], noColors.warn),
   ].join('\n');

@@ -2,7 +2,7 @@
 
 import { escapeLineBreaks } from '../base/escape.ts';
 import { getOrCreate } from '../base/maps.ts';
-import { minOutageUs } from '../checker/index.ts';
+import { excuses, minOutageUs } from '../checker/index.ts';
 import { changeKinds, completeGuarantees, isAtomicBroadcast } from '../contract/index.ts';
 import type { ChangedScenario, Changes } from '../failures/changes.ts';
 import type { Failure } from '../failures/failure.ts';
@@ -26,18 +26,11 @@ const labelWidth = 11;
  */
 export function exercisedSections(runs: readonly RunResult[], colors: Colors, isComplete: boolean): string[] {
   const sum = (of: (run: RunResult) => number) => runs.reduce((total, run) => total + of(run), 0);
-  const accepted = sum((run) => run.outcomes.accepted);
-  const refused = sum((run) => run.outcomes.refused);
-  // Broadcasts whose sender has not learned whether they were accepted.
-  const unknown = sum((run) => run.outcomes.unknown);
   const deliveries = sum((run) => run.deliveries);
   const reconnects = runs.filter((run) => run.reconnects.count > 0).map((run) => run.reconnects);
   const reconnectCount = reconnects.reduce((total, { count }) => total + count, 0);
   const figures = [
-    `${pluralize(
-      sum((run) => run.broadcasts),
-      'broadcast',
-    )}: ${formatCount(accepted)} confirmed, ${formatCount(refused)} refused, ${formatCount(unknown)} unknown`,
+    broadcastsText(runs),
     `${pluralize(deliveries, 'delivery', 'deliveries')}${deliveries === 0 ? '' : `, ${latencySummary(runs.map(({ latencyUs }) => latencyUs))}`}`,
     packetsText(runs),
     ...outageLines(runs),
@@ -51,17 +44,39 @@ export function exercisedSections(runs: readonly RunResult[], colors: Colors, is
     )}`,
   ];
   const sometimes = sumCounts(runs.map((run) => run.sometimes));
-  const never = runs[0]?.unreachedCoveragePoints.filter((name) => !sometimes.has(name)) ?? [];
   return [
     ...section('checked', checkedLines(runs), colors.strong),
     ...section('exercised', figures, colors.strong),
     ...faultsSection(runs, colors),
     ...section('sometimes', wrapItems(formatCounts(sometimes)), colors.strong),
-    ...section('never', wrapItems(never), colors.warn),
+    ...section('never', neverLines(runs), colors.warn),
     ...section('unchecked', isComplete ? uniqueTexts(runs.flatMap((run) => run.skippedChecks)) : [], colors.warn),
     ...section('generated', runs.length === 1 ? generatedLines(runs[0]?.generatedScenario ?? {}) : [], colors.strong),
     ...remarkSections(runs, colors),
   ];
+}
+
+/** The short form of `exercisedSections`. It keeps each gap in coverage. */
+export function briefSections(runs: readonly RunResult[], colors: Colors): string[] {
+  return [
+    ...section('checked', checkedLines(runs, false), colors.strong),
+    ...section('exercised', [broadcastsText(runs)], colors.strong),
+    ...faultsSection(runs, colors),
+    ...section('never', neverLines(runs), colors.warn),
+    ...remarkSections(runs, colors),
+  ];
+}
+
+function broadcastsText(runs: readonly RunResult[]): string {
+  const count = (outcome: keyof RunResult['outcomes']) =>
+    formatCount(runs.reduce((total, { outcomes }) => total + outcomes[outcome], 0));
+  const sent = runs.reduce((total, { broadcasts }) => total + broadcasts, 0);
+  return `${pluralize(sent, 'broadcast')}: ${count('accepted')} confirmed, ${count('refused')} refused, ${count('unknown')} unknown`;
+}
+
+function neverLines(runs: readonly RunResult[]): string[] {
+  const isUnreached = (name: string) => runs.every(({ sometimes }) => !sometimes.has(name));
+  return wrapItems(runs[0]?.unreachedCoveragePoints.filter(isUnreached) ?? []);
 }
 
 /** `420 packets, 4 per broadcast or probe, and 96 heartbeats` */
@@ -178,8 +193,8 @@ export function wrapItems(items: readonly string[], separator = ',', columns = m
   return lines;
 }
 
-/** The guarantees, the ledger, the anomalies that were excused, and for a pass whether persistence was exercised. */
-export function checkedLines(runs: readonly RunResult[]): string[] {
+/** The guarantees, the model, and the gaps in coverage. `isVerbose` adds the ledger and the checks without a gap. */
+export function checkedLines(runs: readonly RunResult[], isVerbose = true): string[] {
   const hasCleanRun = runs.some(({ findings }) => findings.length === 0);
   const isPass = hasCleanRun && runs.every(({ verdict }) => verdict !== 'violated');
   return [
@@ -187,15 +202,16 @@ export function checkedLines(runs: readonly RunResult[]): string[] {
     ...uniqueTexts(runs.map((run) => `model: ${modelText(run)}`)),
     deadlineText(runs.flatMap(({ deliveryDeadlineUs }) => deliveryDeadlineUs ?? [])),
     // The report of a single failure has its own counts.
-    ...(runs.length > 1 || hasCleanRun
-      ? [
-          ledgerText(runs.map(({ counts }) => counts.ledger)),
-          ...excusedLines(runs.flatMap(({ counts }) => counts.excused)),
-        ]
-      : []),
-    ...(isPass ? auditLines(runs) : []),
+    ...(runs.length > 1 || hasCleanRun ? ledgerLines(runs, isVerbose) : []),
+    ...(isPass ? auditLines(runs, isVerbose) : []),
     ...uncheckedEntryLines(runs),
   ].filter(Boolean);
+}
+
+function ledgerLines(runs: readonly RunResult[], isVerbose: boolean): string[] {
+  const excused = runs.flatMap(({ counts }) => counts.excused);
+  if (isVerbose) return [ledgerText(runs.map(({ counts }) => counts.ledger)), ...excusedLines(excused)];
+  return excusedLines(excused.filter(({ reason }) => excuses[reason].state !== 'not owed'));
 }
 
 const maxExampleLength = 40;
@@ -219,7 +235,7 @@ function guaranteesLines(runs: readonly RunResult[]): string[] {
   );
 }
 
-function auditLines(runs: readonly RunResult[]): string[] {
+function auditLines(runs: readonly RunResult[], isVerbose: boolean): string[] {
   const audits = runs.flatMap(({ audit }) => audit ?? []);
   // A limit ends the audit too, and no reader is to blame.
   const uncheckedCount = runs.filter(({ audit, limit }) => audit?.isHistoryUnchecked && limit === null).length;
@@ -227,15 +243,17 @@ function auditLines(runs: readonly RunResult[]): string[] {
     persistenceText(runs.map(({ persistence }) => persistence)) + untestedServersText(runs),
     ...sparedVolumeLines(runs),
     uncheckedCount > 0 ? `history not checked${inRuns(uncheckedCount, runs)}: ${uncheckedHistoryText}` : '',
-    copiesText(runs),
-    ...changeLines(runs),
-    auditCrashText(runs),
-    audits.length > 0 ? `waited ${rangeText(audits.map(({ quietUs }) => quietUs))} for late duplicates` : '',
+    copiesText(runs, isVerbose),
+    ...changeLines(runs, isVerbose),
+    auditCrashText(runs, isVerbose),
+    isVerbose && audits.length > 0
+      ? `waited ${rangeText(audits.map(({ quietUs }) => quietUs))} for late duplicates`
+      : '',
   ];
 }
 
 /** Says which changes were tested, and which could not be. */
-function changeLines(runs: readonly RunResult[]): string[] {
+function changeLines(runs: readonly RunResult[], isVerbose: boolean): string[] {
   const audits = runs.flatMap(({ audit }) => audit ?? []);
   const nouns = { edit: 'edit', delete: 'deletion', kick: 'removal' };
   const confirmed = changeKinds.flatMap((kind) => {
@@ -251,9 +269,9 @@ function changeLines(runs: readonly RunResult[]): string[] {
   const state =
     compared.length > 0 ? `state compared between devices${inRuns(compared.length, runs)}` : uncomparedStateText;
   return [
-    confirmed.length > 0 ? `confirmed changes: ${confirmed.join(', ')}` : '',
+    isVerbose && confirmed.length > 0 ? `confirmed changes: ${confirmed.join(', ')}` : '',
     lacking.length > 0 ? `not tested, because no client defines it: ${lacking.join(', ')}` : '',
-    stated.length > 0 ? state : '',
+    stated.length > 0 && (isVerbose || compared.length === 0) ? state : '',
   ];
 }
 
@@ -267,22 +285,22 @@ function inRuns(count: number, runs: readonly RunResult[]): string {
 }
 
 /** A copy counts as not read if no run has read it. */
-function copiesText(runs: readonly RunResult[]): string {
+function copiesText(runs: readonly RunResult[], isVerbose: boolean): string {
   const audits = runs.flatMap(({ audit }) => audit ?? []);
   const read = uniqueTexts(audits.flatMap(({ copiesRead }) => copiesRead));
   const missed = uniqueTexts(audits.flatMap(({ copiesNotRead }) => copiesNotRead));
   const notRead = missed.filter((name) => !read.includes(name));
   return [
-    read.length > 0 ? `copies read one by one: ${read.join(', ')}` : '',
+    isVerbose && read.length > 0 ? `copies read one by one: ${read.join(', ')}` : '',
     notRead.length > 0 ? `copies not read: ${notRead.join(', ')}` : '',
   ]
     .filter(Boolean)
     .join('; ');
 }
 
-function auditCrashText(runs: readonly RunResult[]): string {
+function auditCrashText(runs: readonly RunResult[], isVerbose: boolean): string {
   const count = runs.filter(({ audit }) => audit?.hasCrashedServers).length;
-  if (count > 0) return `history read again after a crash of all servers${inRuns(count, runs)}`;
+  if (count > 0) return isVerbose ? `history read again after a crash of all servers${inRuns(count, runs)}` : '';
   const couldCrash = ({ audit, generatedScenario, guarantees }: RunResult) => {
     const claimsDurableHistory = guarantees.persisted && guarantees.history !== 'none';
     return claimsDurableHistory && audit !== null && generatedScenario !== null;
@@ -320,8 +338,8 @@ function rangeText(durationsUs: readonly number[]): string {
 }
 
 /** `checkedLines` as one line, for lists of scenarios. Shortens the guarantees to "atomic broadcast" if they match. */
-export function checkedText(runs: readonly RunResult[]): string {
-  const [guarantees, ...rest] = checkedLines(runs);
+export function checkedText(runs: readonly RunResult[], isVerbose = true): string {
+  const [guarantees, ...rest] = checkedLines(runs, isVerbose);
   return [runs.every((run) => isAtomicBroadcast(run.guarantees)) ? 'atomic broadcast' : guarantees, ...rest].join('; ');
 }
 

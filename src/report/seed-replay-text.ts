@@ -13,10 +13,11 @@ interface SeedReplayOptions {
   /** Events that are printed instead of the timeline. */
   readonly listing: readonly TimelineStep[] | undefined;
   readonly command: string;
+  readonly isVerbose: boolean;
 }
 
 /** Without a final line end. */
-export function seedReplayText(result: RunResult, { colors, listing, command }: SeedReplayOptions): string {
+export function seedReplayText(result: RunResult, { colors, listing, command, isVerbose }: SeedReplayOptions): string {
   const shown = listing === undefined ? result : { ...result, timeline: [] };
   const hasFinding = result.findings.length > 0;
   return [
@@ -26,7 +27,7 @@ export function seedReplayText(result: RunResult, { colors, listing, command }: 
     ...(hasFinding ? findingLines(shown, colors) : timelineLines(shown, colors).map(escapeLineBreaks)),
     ...timelineStepLines(listing ?? [], colors),
     '',
-    ...section('checked', checkedLines([result]), colors.strong),
+    ...section('checked', checkedLines([result], isVerbose), colors.strong),
     ...section('digest', [result.digest], colors.strong),
     ...section('repeat', [command], colors.strong),
   ].join('\n');

@@ -67,7 +67,7 @@ const maxAdvice = 5;
 const maxReasons = 4;
 
 /** `out` is the folder of failure files. */
-export function resultTable(table: PlanTable, out: string): ResultTable {
+export function resultTable(table: PlanTable, out: string, isVerbose = true): ResultTable {
   const { testCase, runs, situations } = table;
   const programs = [null, ...new Set(situations.flatMap(({ program }) => program ?? []))];
   const rows = table.rows.flatMap((row) => {
@@ -95,9 +95,9 @@ export function resultTable(table: PlanTable, out: string): ResultTable {
       { label: 'unknown', lines: unknownLines(situations) },
       { label: 'refused', lines: refusedLines(table) },
       { label: 'crashed', lines: crashLines(runs) },
-      { label: 'checked', lines: checkedLines(runs) },
-      { label: 'waits', lines: [...slowestLines(runs), ...slowestWithoutFaults(situations)] },
-      { label: 'tried', lines: triedLines(runs.filter(({ verdict }) => verdict === 'held')) },
+      { label: 'checked', lines: checkedLines(runs, isVerbose) },
+      { label: 'waits', lines: isVerbose ? [...slowestLines(runs), ...slowestWithoutFaults(situations)] : [] },
+      { label: 'tried', lines: isVerbose ? triedLines(runs.filter(({ verdict }) => verdict === 'held')) : [] },
       { label: 'reduced', lines: table.omissions },
     ],
     advice: adviceOf(table).slice(0, maxAdvice),
@@ -140,7 +140,7 @@ function cellOfFindings(cell: Judgement, table: PlanTable, out: string): TableCe
     const entries = entriesOf(table, cell);
     const files = entries.map(({ file }) => pathInFolder(out, file.name));
     // The later findings of a mutant have no entries.
-    return otherCellOf(entries.map(({ number }) => entryLabel(number)).join(' ') || 'violated', 'bad', files);
+    return otherCellOf(entries.map(entryLabel).join(' ') || 'violated', 'bad', files);
   }
   const labels = cell.findings.flatMap(({ waiver, comparison }) => {
     if (waiver?.by === 'base') return comparison?.result ?? [];

@@ -9,7 +9,7 @@ import {
   type Verdict,
 } from '../judge/index.ts';
 import { resultInWords } from './base.ts';
-import { kindInWords } from './finding.ts';
+import { explanationLines, kindInWords } from './finding.ts';
 import type { Colors } from './format.ts';
 
 export const verdictStyles = {
@@ -52,11 +52,13 @@ export function findingLabel(finding: Finding): string {
   return waiver === null ? name : `${waiverWords[waiver.by]}: ${name}`;
 }
 
-/** One line for each label, with the description of its first finding. */
-export function findingTexts(findings: readonly Finding[]): string[] {
+/** The first finding of each label. Its description follows `prefix` and the label. */
+export function findingTexts(findings: readonly Finding[], prefix = ''): string[] {
   const labels = findings.map(findingLabel);
-  return findings.flatMap(({ description }, index) => {
+  return findings.flatMap((finding, index) => {
     const label = labels[index] ?? '';
-    return labels.indexOf(label) === index ? `${label}  ${description}` : [];
+    if (labels.indexOf(label) < index) return [];
+    const head = `${prefix}${label}  `;
+    return [head + finding.description, ...explanationLines(finding).map((line) => ' '.repeat(head.length) + line)];
   });
 }

@@ -8,10 +8,18 @@ import { distinctKeys, idOfKey, includesKey, isSameKey } from '../contract/findi
 import type { Counterexample, Failure, NodeCounts } from '../failures/failure.ts';
 import { type Finding, findingsToReport } from '../judge/index.ts';
 import { type FailureReport, leadsWithStuck } from '../run/index.ts';
+import { differenceOf, inGroups, isAboutSameMessage, isSameDifference, variantsAmong } from '../search/explanations.ts';
 import { backlogLines } from './backlogs.ts';
 import { resultInWords } from './base.ts';
 import { type CommandCall, commandLine } from './command.ts';
-import { countsLines, findingHeadline, findingTitle, guaranteesText } from './finding.ts';
+import {
+  countsLines,
+  explanationLines,
+  findingHeadline,
+  findingTitle,
+  guaranteesText,
+  relationText,
+} from './finding.ts';
 import { type Colors, formatCount, pluralize } from './format.ts';
 import { section, wrapItems } from './sections.ts';
 import { questionLines } from './verdict.ts';
@@ -25,13 +33,10 @@ interface FindingOptions {
 /** The first finding of a failed run as one block: headline, timeline, and the command that repeats it. */
 export function findingLines(run: FailureReport, colors: Colors, { source, repeat }: FindingOptions = {}): string[] {
   const violation = itemAt(run.findings, 0);
-  const headline = leadsWithStuck(run)
-    ? stuckHeadline(violation.description, colors)
-    : findingHeadline(violation, colors);
-  const [first, ...rest] = headline.split('\n');
+  const [first, ...rest] = findingHeadline(violation, colors, violation.kind !== undefined && !leadsWithStuck(run));
   return [
     `  ${first}${source === undefined ? '' : `   ${colors.strong(escapeLineBreaks(source))}`}`,
-    ...rest.map((line) => `    ${line}`),
+    ...rest.map((line) => `  ${line}`),
     ...consequenceLines(run).map((line) => `    ${colors.faint(line)}`),
     ...timelineLines(run, colors).map(escapeLineBreaks),
     ...stateLines(run, colors),
@@ -72,13 +77,6 @@ export function countsSection({ counts }: Pick<FailureReport, 'counts'>, colors:
   return section('messages', countsLines(counts), colors.strong);
 }
 
-/** The description lists causes and symptoms, separated by semicolons. Each gets a line, as does each sentence. */
-function stuckHeadline(description: string, colors: Colors): string {
-  const title = '✗ stuck';
-  const lines = description.split(/; |(?<=\.) (?=[A-Z])/);
-  return `${colors.bad(title)}  ${lines.join(`\n${' '.repeat(title.length)}`)}`;
-}
-
 function lastOutputLines({ stuck }: FailureReport, colors: Colors): string[] {
   return (stuck?.output ?? []).flatMap(({ node, lines }) => [
     `  last output of ${node}:`,
@@ -105,7 +103,11 @@ export function counterexampleSection(failure: ShrunkFailure, colors: Colors): s
   return [
     ...section('shrunk', counterexampleLines(failure), colors.strong),
     ...section('cluster', cluster === undefined ? [] : [[...sizes].join(', found with ')], colors.strong),
-    ...section('unshrunk', found === undefined ? [] : [found.violation.description], colors.strong),
+    ...section(
+      'unshrunk',
+      found === undefined ? [] : [found.violation.description, found.violation.explanation?.text ?? []].flat(),
+      colors.strong,
+    ),
   ];
 }
 
@@ -200,18 +202,34 @@ function consequenceLines({ findings }: FailureReport): string[] {
   return keys.length === 1 ? [] : [`consequences: ${keys.slice(1).map(describeKey).join('; ')}`];
 }
 
-/** One line for each key but the first. A consequence gets one only if it fails the run by itself. */
+/** Each key and variant but the first, in groups. A consequence is listed only if it fails the run by itself. */
 function otherFindingLines(run: FailureReport): string[] {
   const causes = run.findings.filter(({ causedBy }, index) => index === 0 || causedBy === undefined);
   const byKey = new Map<string, Finding[]>();
   for (const finding of new Set([...causes, ...findingsToReport(run)]))
     getOrCreate(byKey, idOfKey(finding.key), () => []).push(finding);
-  return [...byKey.values()].slice(1).map((findings) => {
-    const first = itemAt(findings, 0);
-    const others = findings.length === 1 ? '' : ` (and in ${pluralize(findings.length - 1, 'more situation')})`;
-    const result = first.comparison === undefined ? '' : `${resultInWords(first.comparison)}: `;
-    return `${result}${findingTitle(first)}: ${first.description}${others}`;
+  const variants = [...byKey.values()].flatMap(countedVariants);
+  const grouped = inGroups(
+    variants,
+    ({ finding }) => finding,
+    (one, other) => isAboutSameMessage(one.finding, other.finding),
+  );
+  return grouped.slice(1).flatMap(({ item: { finding, count }, link }) => {
+    const others = count === 1 ? '' : ` (and in ${pluralize(count - 1, 'more situation')})`;
+    const result = finding.comparison === undefined ? '' : `${resultInWords(finding.comparison)}: `;
+    const relation = link ? [`this ${relationText(link.by, `"${findingTitle(link.first.finding)}" above`)}`] : [];
+    const below = [...explanationLines(finding), ...relation].map((line) => `  ${line}`);
+    return [`${result}${findingTitle(finding)}: ${finding.description}${others}`, ...below];
   });
+}
+
+/** `findings` have one key. Those without a variant of their own count for the first. */
+function countedVariants(findings: readonly Finding[]) {
+  const variants = variantsAmong(findings, differenceOf);
+  const owners = findings.map(
+    (finding) => variants.find((each) => isSameDifference(differenceOf(each), differenceOf(finding))) ?? variants[0],
+  );
+  return variants.map((finding) => ({ finding, count: owners.filter((owner) => owner === finding).length }));
 }
 
 function joinWords(words: readonly string[]): string {

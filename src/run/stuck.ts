@@ -15,6 +15,8 @@ export type Symptom = AnySymptom<StuckCause>;
 /** Why the run cannot go on, and the check of a property that it therefore neither passes nor violates. */
 export interface StuckReason {
   readonly reason: string;
+  /** The cause comes first. */
+  readonly notes: readonly string[];
   readonly rule: Pick<Violation, 'property' | 'check' | 'key'>;
   readonly details: Stuck;
   /** The end of the wait. The audit may follow it. */
@@ -47,7 +49,8 @@ export function explainStuck(
   const isCrashLoop = root?.cause === 'crash-loop' && !checker.isBystander(itemAt(nodes, 0));
   const key = keyOfStall(isCrashLoop ? root : observed, checker);
   return {
-    reason: printable(root === undefined ? symptom.reason : `${root.reason}; ${symptom.reason}`),
+    reason: printable(symptom.reason),
+    notes: [root?.reason ?? [], symptom.notes ?? []].flat().map(printable),
     rule: { property: observed.cause === 'read-back-short' ? 'persisted' : 'liveness', check: cause, key },
     details: { cause, nodes: nodes.map((id) => simulator.node(id).name), output: printableOutput(output) },
     noticed: { event: simulator.events, atUs: simulator.nowUs },
@@ -81,11 +84,11 @@ export function explainStranded(
     check === 'unresolved'
       ? `${messageId} was not confirmed to ${name}`
       : `${messageId} did not reach ${nameOfReceiver(guarantees, name)}`;
-  const reason =
-    `${missing} in ${formatDuration(waitedUs)} without faults or new messages. ` +
-    'The wait ended only after a later message: a wake-up is missing, a timeout is longer than heal.within, ' +
+  const reason = `${missing} in ${formatDuration(waitedUs)} without faults or new messages`;
+  const note =
+    'the wait ended only after a later message: a wake-up is missing, a timeout is longer than heal.within, ' +
     'or a list has moved past the gap';
-  const stuck = explainStuck(run, { cause: 'stranded', nodes, reason });
+  const stuck = explainStuck(run, { cause: 'stranded', nodes, reason, notes: [note] });
   return { messageId, stuck: { ...stuck, details: { ...stuck.details, stranded: { messageId, event, atUs } } } };
 }
 

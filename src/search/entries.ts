@@ -1,10 +1,19 @@
-/** The entries of a report: one for each key without a waiver, and one for each entry of `known`. */
+/** The entries of a report: one for each key without a waiver, with its variants, and one for each entry of `known`. */
 
+import { itemAt } from '../base/lists.ts';
 import { distinctKeys, type FindingKey, includesKey, isSameKey } from '../contract/finding-key.ts';
 import { type BaseComparison, comparisonResults } from '../judge/comparison.ts';
 import { type Finding, isUnwaived, type Judgement } from '../judge/index.ts';
 import { auditCrashName, type FailureReport, labelOfRun } from '../run/index.ts';
 import type { AcceptedFaults, KnownFinding } from '../scenario/index.ts';
+import {
+  differenceOf,
+  inGroups,
+  isAboutSameMessage,
+  isOtherDifference,
+  isSameDifference,
+  type Relation,
+} from './explanations.ts';
 import type { ExplorationResults, FilePurpose, RecordedFailure, TestCase } from './results.ts';
 
 /** Where the findings of an entry have struck. */
@@ -20,13 +29,13 @@ export interface FoundFailure extends Extent {
   readonly testCase: TestCase;
   /** From 1 in each test case, in the order of the search. 0 for an allowed exit. */
   readonly number: number;
+  /** `b` or `c` for a variant, which has the number of its entry. Else empty. */
+  readonly letter: string;
   readonly key: FindingKey;
   /** The fault classes that its findings need. `any` if one needs no fault. Null if none was tested. */
   readonly faults: AcceptedFaults | null;
   /** With a base: the worst result among its findings. */
   readonly comparison?: BaseComparison | undefined;
-  /** Of the finding in the file. */
-  readonly description: string;
   /** With its timeline; after shrinking, that of the shrunk run. */
   readonly report: FailureReport;
   readonly seed: string;
@@ -36,8 +45,12 @@ export interface FoundFailure extends Extent {
   /** Keys that only that run has shown. They have no entries, because the run is no part of the results. */
   readonly onlyAlone: readonly FindingKey[];
   readonly file: { readonly name: string; readonly recorded: RecordedFailure };
-  /** For further fault classes, and for likely consequences. They are not shrunk. */
+  /** For further fault classes, for variants, and for likely consequences. They are not shrunk. */
   readonly furtherFiles: readonly (FilePurpose & { readonly name: string })[];
+  /** The parts of this entry that have another first difference than its file. */
+  readonly variants: readonly FoundFailure[];
+  /** Set by `listedEntries` if it stands in the group of another entry. */
+  readonly link?: { readonly first: FoundFailure; readonly by: Relation } | undefined;
 }
 
 export interface KnownEntry extends KnownFinding, Extent {
@@ -167,4 +180,40 @@ export function worstFirst(failures: readonly FoundFailure[]): readonly FoundFai
   return failures.toSorted(
     (one, other) => rankOf(one) - rankOf(other) || needsFault(one) - needsFault(other) || countOf(other) - countOf(one),
   );
+}
+
+export function withVariants(failures: readonly FoundFailure[]): readonly FoundFailure[] {
+  return failures.flatMap((found) => [found, ...found.variants]);
+}
+
+/** The finding that the timeline shows. Unfinished shrinking may have left a smaller run in the file. */
+export function shownFinding({ report }: FoundFailure): Finding {
+  return itemAt(report.findings, 0);
+}
+
+export function isOfVariant({ key, difference }: FilePurpose): (finding: Finding) => boolean {
+  return (finding) => isNewWith(key)(finding) && isSameDifference(differenceOf(finding), difference);
+}
+
+/** Entries and variants in the order of a report: worst first, each followed by those that are related to it. */
+export function listedEntries(failures: readonly FoundFailure[]): readonly FoundFailure[] {
+  const sorted = withVariants(worstFirst(failures));
+  const grouped = [...new Set(sorted.map(({ testCase }) => testCase))].flatMap((testCase) => {
+    const own = sorted.filter((found) => found.testCase === testCase);
+    return inGroups(
+      own,
+      shownFinding,
+      (one, other) => showsWithItsMessage(one, other) || showsWithItsMessage(other, one),
+    );
+  });
+  const rankOf = ({ item, link }: (typeof grouped)[number]) => sorted.indexOf(link?.first ?? item);
+  return grouped.sort((one, other) => rankOf(one) - rankOf(other)).map(({ item, link }) => ({ ...item, link }));
+}
+
+/** Whether the run of `entry` has a finding like that of `other`, about the message of its own finding. */
+function showsWithItsMessage(entry: FoundFailure, other: FoundFailure): boolean {
+  return entry.report.findings
+    .filter(isNewWith(other.key))
+    .filter((finding) => !isOtherDifference(differenceOf(finding), differenceOf(shownFinding(other))))
+    .some((finding) => isAboutSameMessage(finding, shownFinding(entry)));
 }

@@ -1,8 +1,9 @@
 /**
  * Chooses the findings that get a failure file. Beside the first of each key, these are the first that needs each
  * further fault class, and likely consequences, which the waiver of their cause does not cover. So a search passes once
- * all its files are accepted.
+ * all its files are accepted. The first finding of each variant gets a file too, which costs no control run.
  */
+
 import { itemAt } from '../base/lists.ts';
 import { type FindingKey, isSameKey } from '../contract/finding-key.ts';
 import { unlessAborted } from '../harness/deadline.ts';
@@ -11,9 +12,10 @@ import { type Finding, findingsToReport, isUnwaived } from '../judge/index.ts';
 import { faultsOfBaseline, neededFaults } from '../judge/known.ts';
 import type { RunResult } from '../run/index.ts';
 import { type AcceptedFaults, joinFaults } from '../scenario/known.ts';
+import { differenceOf, variantsAmong } from './explanations.ts';
 import type { FilePurpose, RecordedFailure } from './results.ts';
 
-/** `seen` has the files of earlier runs. Without `controls`, only the first finding of each key gets a file. */
+/** `seen` has the files of earlier runs. Without `controls`, only the first finding of each variant gets a file. */
 export function findingsToRecord(
   result: RunResult,
   seen: readonly FilePurpose[],
@@ -31,9 +33,11 @@ export function findingsToRecord(
     const cause = reported.find(({ key }) => isSameKey(key, finding.causedBy?.key)) ?? itemAt(reported, 0);
     const subject = { key: finding.key, ...(!reported.includes(finding) && { causeKey: cause.key }) };
     const covered = coveredFaults(subject, purposes);
-    if (covered === 'any' || (isMutant && covered !== undefined)) return [];
-    const needs = controls && unlessAborted(() => testUnlessCovered(finding, covered ?? [], controls));
-    const purpose = { ...subject, ...(needs && { needs }) };
+    if (isMutant && covered !== undefined) return [];
+    const isOpen = controls !== undefined && covered !== 'any';
+    const needs = isOpen ? unlessAborted(() => testUnlessCovered(finding, covered ?? [], controls)) : undefined;
+    const difference = isMutant ? undefined : differenceOf(finding);
+    const purpose = { ...subject, ...(needs && { needs }), ...(difference && { difference }) };
     if (!needsFile(purpose, purposes)) return [];
     purposes.push(purpose);
     return { finding, purpose };
@@ -55,6 +59,15 @@ export function failuresToKeep(found: readonly RecordedFailure[]): readonly Reco
 }
 
 function needsFile(purpose: FilePurpose, earlier: readonly FilePurpose[]): boolean {
+  return addsFaults(purpose, earlier) || addsVariant(purpose, earlier);
+}
+
+function addsVariant(purpose: FilePurpose, earlier: readonly FilePurpose[]): boolean {
+  const own = [...earlier, purpose].filter(({ key, causeKey }) => isSameKey(key, purpose.key) && !causeKey);
+  return variantsAmong(own, ({ difference }) => difference).includes(purpose);
+}
+
+function addsFaults(purpose: FilePurpose, earlier: readonly FilePurpose[]): boolean {
   const { needs = [] } = purpose;
   const covered = coveredFaults(purpose, earlier);
   if (covered === undefined) return true;
@@ -67,12 +80,30 @@ function coveredFaults({ key, causeKey }: FilePurpose, earlier: readonly FilePur
   return own.length === 0 ? undefined : own.map(({ needs = [] }) => needs).reduce(joinFaults);
 }
 
+interface FurtherFailure extends RecordedFailure {
+  readonly isVariant: boolean;
+}
+
 /** The other failures of the entry that `first` leads. */
-export function furtherFailuresOf(first: RecordedFailure, all: readonly RecordedFailure[]): readonly RecordedFailure[] {
+export function furtherFailuresOf(first: RecordedFailure, all: readonly RecordedFailure[]): readonly FurtherFailure[] {
   const isOfEntry = (key: FindingKey | undefined) => isSameKey(key, first.purpose.key);
   // Shrinking may have shown that the finding needs no fault.
   const needsFault = first.failure.faults !== 'any';
-  return all
-    .filter((each) => each !== first && each.testCase === first.testCase)
-    .filter(({ purpose: { key, causeKey } }) => (causeKey ? isOfEntry(causeKey) : needsFault && isOfEntry(key)));
+  const own = all.filter(({ testCase }) => testCase === first.testCase);
+  return own.flatMap((each, index): FurtherFailure[] => {
+    const { purpose } = each;
+    if (each === first || !isOfEntry(purpose.causeKey ?? purpose.key)) return [];
+    const earlier = own.slice(0, index).map((other) => other.purpose);
+    const isVariant = addsVariant(purpose, earlier);
+    const further = { ...each, ...each.original, isVariant };
+    if (purpose.causeKey || (needsFault && addsFaults(purpose, earlier))) return [further];
+    return isVariant ? [withoutTestedFaults(further)] : [];
+  });
+}
+
+/** A worker tests classes that an earlier job covers only if that job is slower, and no result may depend on that. */
+function withoutTestedFaults(further: FurtherFailure): FurtherFailure {
+  const { needs, ...purpose } = further.purpose;
+  const { faults, ...failure } = further.failure;
+  return { ...further, purpose, failure };
 }

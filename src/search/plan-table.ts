@@ -1,9 +1,9 @@
 /** What a scenario under `chaos` has been through: each situation of its plan, and its random runs. */
 import { type PlanEntry, rowNames } from '../chaos/index.ts';
 import type { Guarantees } from '../contract/index.ts';
-import { type Judgement, merge, notRun, unaudited } from '../judge/index.ts';
+import { type Finding, type Judgement, merge, notRun, unaudited } from '../judge/index.ts';
 import { auditCrashName, type RunResult } from '../run/index.ts';
-import { type FoundFailure, isNewWith, type KnownEntry } from './entries.ts';
+import { type FoundFailure, isNewWith, isOfVariant, type KnownEntry } from './entries.ts';
 import { withoutFigures } from './group-runs.ts';
 import type { JobId, PlanResults, SituationOutcome, TestCase } from './results.ts';
 import { weakerGuarantees } from './weaker-guarantees.ts';
@@ -68,7 +68,12 @@ function auditCrashOf(run: RunResult): Judgement | undefined {
   return merge({ questions: run.audit.isHistoryUnchecked ? [unaudited] : [] });
 }
 
-/** The entries of the report that these findings belong to, by number. */
+/** The entries and variants that these findings belong to, by number. */
 export function entriesOf({ failures }: PlanTable, { findings }: Judgement): readonly FoundFailure[] {
-  return failures.filter(({ key }) => findings.some(isNewWith(key)));
+  return failures.flatMap((found) => {
+    const ownerOf = (finding: Finding) =>
+      found.variants.find(({ file }) => isOfVariant(file.recorded.purpose)(finding)) ?? found;
+    const owners = findings.filter(isNewWith(found.key)).map(ownerOf);
+    return [found, ...found.variants].filter((each) => owners.includes(each));
+  });
 }

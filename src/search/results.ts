@@ -2,10 +2,11 @@
 
 import type { GeneratedScenario, PlanEntry, Stage } from '../chaos/index.ts';
 import type { FindingKey } from '../contract/finding-key.ts';
+import type { Guarantees } from '../contract/index.ts';
 import type { ExplainedFailure } from '../failures/failure.ts';
 import { inputHashOf } from '../failures/file-names.ts';
 import type { PreparedScenario } from '../harness/prepare.ts';
-import type { Judgement } from '../judge/index.ts';
+import type { FirstDifference, Judgement } from '../judge/index.ts';
 import type { RunIdentity, RunResult, RunUsage, SelfCheck, Stuck } from '../run/index.ts';
 import type { Expectation, KnownFinding, ScenarioError } from '../scenario/index.ts';
 import type { AcceptedFaults } from '../scenario/known.ts';
@@ -33,6 +34,7 @@ export interface TestCase {
   readonly sometimes: readonly string[];
   /** All coverage points that the protocol can report. */
   readonly reachable: readonly string[];
+  readonly to: Guarantees['to'];
   readonly hasChaos: boolean;
   /** Set if its findings are compared with a base. */
   readonly hasBase?: true;
@@ -58,6 +60,7 @@ export function testCaseOf(prepared: PreparedScenario): TestCase {
     cost: system.cost,
     reachable: system.sometimes ?? system.sometimesInSource ?? [],
     known: scenario.known,
+    to: scenario.guarantees.to,
     hasChaos: scenario.chaos !== undefined,
     hasPrograms: scenario.programs !== undefined,
   };
@@ -129,6 +132,8 @@ export interface FilePurpose {
   readonly needs?: AcceptedFaults;
   /** For a likely consequence: the key of the entry that lists its file. */
   readonly causeKey?: FindingKey;
+  /** Tells the variants of a key apart. */
+  readonly difference?: FirstDifference;
 }
 
 /** A failure with its report, which has a timeline. Shrinking replaces the failure, and at its end the report. */
@@ -139,6 +144,8 @@ export interface RecordedFailure extends ExplainedFailure, JobId {
   readonly planned: readonly string[];
   /** Set if its situation has run alone: the keys without a waiver in that run. */
   readonly keysAlone?: readonly FindingKey[];
+  /** Set once a smaller run has replaced it. The first failure of a shard may be a variant of the whole search. */
+  readonly original?: Pick<RecordedFailure, 'failure' | 'report' | 'planned'>;
 }
 
 /** Real time, which differs between executions. */

@@ -13,6 +13,7 @@ import type { Deadline } from '../harness/deadline.ts';
 import { unwaivedKeys } from '../judge/index.ts';
 import type { RunResult } from '../run/index.ts';
 import { formatDuration, type ScenarioError } from '../scenario/index.ts';
+import { differenceOf, isOtherDifference } from './explanations.ts';
 import { failuresToKeep } from './fault-files.ts';
 import { firstFailures, isFinding, isWorseThanBase, keyOfFailure, numberOf } from './first-failures.ts';
 import type {
@@ -185,7 +186,11 @@ export class SeedLoop {
 
   /** Replaces the failure of the same purpose with a smaller one. */
   replace(smaller: RecordedFailure): void {
-    this.#recorded = this.#recorded.map((known) => (known.purpose === smaller.purpose ? smaller : known));
+    this.#recorded = this.#recorded.map((known) => {
+      if (known.purpose !== smaller.purpose) return known;
+      const { failure, report, planned } = known.original ?? known;
+      return { ...smaller, original: { failure, report, planned } };
+    });
     this.#options.listener.onFailure?.(smaller, this.#testCaseAt(smaller.testCase));
   }
 
@@ -357,6 +362,7 @@ export class SeedLoop {
     const { purpose } = found;
     if (smaller === undefined || hasOtherCause(smaller.failure.violation, purpose.needs))
       return { ...found, keysAlone };
+    if (isOtherDifference(differenceOf(smaller.failure.violation), purpose.difference)) return { ...found, keysAlone };
     const report = hasBase ? { ...smaller.report, findings: smaller.report.findings.slice(0, 1) } : smaller.report;
     return { ...smaller, report, failure: withFaults(smaller.failure, purpose.needs), purpose, keysAlone };
   }

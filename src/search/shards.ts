@@ -8,7 +8,9 @@ import { createHash } from 'node:crypto';
 import { z } from 'zod';
 import { itemAt } from '../base/lists.ts';
 import { getOrCreate } from '../base/maps.ts';
+import type { ExplainedFailure } from '../failures/failure.ts';
 import { failureText, readFailure } from '../failures/file.ts';
+import { firstDifferenceSchema } from '../failures/finding-schema.ts';
 import { FileError } from '../files/file-error.ts';
 import { errorAt, InputError } from '../scenario/errors.ts';
 import type { ScenarioError } from '../scenario/index.ts';
@@ -155,7 +157,7 @@ function explorationKey({ results: { fingerprint, toolVersion, shard, testCases 
 }
 
 /** Incremented when the format changes. */
-const blobFormat = 15;
+const blobFormat = 16;
 
 /** Such as `shard-2-of-4.json`. */
 export function blobName({ index, of }: Shard): string {
@@ -165,10 +167,8 @@ export function blobName({ index, of }: Shard): string {
 /** Lines without line ends. */
 export function* blobLines({ runs, ...results }: ExplorationResults): Generator<string> {
   const checksum = createHash('sha256');
-  const recorded = results.recorded.map((one) => ({
-    ...one,
-    failure: JSON.parse(failureText(one.failure)) as unknown,
-  }));
+  const toJson = (one: ExplainedFailure) => ({ ...one, failure: JSON.parse(failureText(one.failure)) as unknown });
+  const recorded = results.recorded.map((one) => ({ ...toJson(one), original: one.original && toJson(one.original) }));
   for (const part of [{ blob: blobFormat, ...results, recorded }, ...runs]) {
     const line = JSON.stringify(part, mapToJson);
     checksum.update(line);
@@ -216,7 +216,9 @@ export function readBlob(lines: Iterable<string>, file: string): ExplorationResu
   for (const one of results.recorded) {
     const failure = readFailure(JSON.stringify(one.failure), file);
     if (!('schedule' in failure)) return damagedShard(file, `a failure: ${failure.message}`);
-    recorded.push({ ...one, failure });
+    const original = one.original ? readFailure(JSON.stringify(one.original.failure), file) : failure;
+    if (!('schedule' in original)) return damagedShard(file, `a failure: ${original.message}`);
+    recorded.push({ ...one, failure, ...(one.original && { original: { ...one.original, failure: original } }) });
   }
   return { ...results, recorded, runs };
 }
@@ -241,7 +243,14 @@ function frameSchema(testCases: number) {
   const timeline = z.array(z.object({ atUs: z.number(), text: z.string() }));
   const key = z.object({ check: z.string() });
   const needs = z.union([z.literal('any'), z.array(z.string())]);
-  const purpose = z.object({ key, needs: needs.optional(), causeKey: key.optional() });
+  const purpose = z.object({
+    key,
+    needs: needs.optional(),
+    causeKey: key.optional(),
+    difference: firstDifferenceSchema.optional(),
+  });
+  const explained = { failure: z.object({}), report: z.object({ timeline }) };
+  const original = z.strictObject({ ...explained, planned: z.array(z.string()) }).optional();
   const texts = z.record(z.string(), z.string());
   const code = z.object({ fingerprint: z.string(), binaries: texts, files: texts, folders: texts });
   const shard = z.object({ index: count.min(1), of: count.max(maxShards) }).refine(({ index, of }) => index <= of);
@@ -258,7 +267,7 @@ function frameSchema(testCases: number) {
       runsWithoutResult: z.array(job),
       runsCutOff: z.array(job),
       runsNotStarted: count,
-      recorded: z.array(job.extend({ failure: z.object({}), purpose, report: z.object({ timeline }) })),
+      recorded: z.array(job.extend({ ...explained, purpose, original })),
       errors: z.array(z.object({ file: z.string(), message: z.string(), screenshot: z.never().optional() })),
       testCasesEndedByError: z.array(testCase),
       bug: z.object({ message: z.string(), stack: z.string() }).optional(),

@@ -11,6 +11,7 @@ import { failureFileName } from '../failures/file-names.ts';
 import {
   type CoreFacts,
   conclusiveRuns,
+  type Finding,
   incomplete,
   isUnwaived,
   type Judgement,
@@ -31,6 +32,7 @@ import {
   type FoundFailure,
   factsOfRunAlone,
   isNewWith,
+  isOfVariant,
   type KnownEntry,
   knownEntriesOf,
   worstComparisonOf,
@@ -195,10 +197,14 @@ export function recordedFileName(
   return failureFileName(failure, { protocol, inputHash });
 }
 
-function furtherFileName({ failure, purpose }: RecordedFailure, { protocol, inputHash }: TestCase): string {
+function furtherFileName(
+  { failure, purpose }: RecordedFailure,
+  { protocol, inputHash }: TestCase,
+  letter: string,
+): string {
   const { causeKey, needs = [] } = purpose;
   const words = [...(causeKey ? ['consequence'] : []), ...(needs === 'any' ? ['no-fault'] : needs)];
-  return failureFileName(failure, { protocol, inputHash, run: words.join('-') });
+  return failureFileName(failure, { protocol, inputHash, run: words.join('-') || `variant-${letter}` });
 }
 
 function faultsOfEntry({ faults = [] }: Failure, further: readonly FilePurpose[]): FoundFailure['faults'] {
@@ -210,33 +216,51 @@ function faultsOfEntry({ faults = [] }: Failure, further: readonly FilePurpose[]
 
 function failuresOf(results: ExplorationResults, save: SaveFailure): readonly FoundFailure[] {
   return firstFailures(results.recorded).map((first) => {
-    const { failure, report, seed, planned } = first;
-    const { key, description } = failure.violation;
+    const { failure } = first;
     const testCase = defined(results.testCases[first.testCase], 'the test case of a failure');
-    const extent = { ...extentOf(results, first.testCase, isNewWith(key)), ...factsOfRunAlone(first, results) };
     const file = { name: save(recordedFileName(first, testCase), failure), recorded: first };
-    const furtherFiles = furtherFailuresOf(first, results.recorded).map((further) => ({
-      ...further.purpose,
-      name: save(furtherFileName(further, testCase), further.failure),
-    }));
-    const faults = faultsOfEntry(failure, furtherFiles);
-    const comparison = worstComparisonOf(results, first.testCase, isNewWith(key));
-    const number = numberOf(first, results.recorded);
+    const variants: FoundFailure[] = [];
+    const furtherFiles = furtherFailuresOf(first, results.recorded).map(({ isVariant, ...recorded }) => {
+      const { purpose } = recorded;
+      const letter = String.fromCharCode('b'.charCodeAt(0) + variants.length);
+      const name = save(furtherFileName(recorded, testCase, letter), recorded.failure);
+      if (isVariant) variants.push({ ...entryOf({ name, recorded }, isOfVariant(purpose), results), letter });
+      return { ...purpose, name };
+    });
     return {
-      testCase,
-      number,
-      key,
-      faults,
-      comparison,
-      ...extent,
-      description,
-      report,
-      seed,
-      planned,
-      file,
+      ...entryOf(file, isNewWith(failure.violation.key), results),
+      ...factsOfRunAlone(first, results),
+      faults: faultsOfEntry(failure, furtherFiles),
       furtherFiles,
+      variants,
     };
   });
+}
+
+/** Without the facts that need further runs. */
+function entryOf(
+  file: FoundFailure['file'],
+  isOwn: (finding: Finding) => boolean,
+  results: ExplorationResults,
+): FoundFailure {
+  const { testCase, failure, report, seed, planned } = file.recorded;
+  return {
+    testCase: defined(results.testCases[testCase], 'the test case of a failure'),
+    number: numberOf(file.recorded, results.recorded),
+    letter: '',
+    key: failure.violation.key,
+    faults: null,
+    comparison: worstComparisonOf(results, testCase, isOwn),
+    ...extentOf(results, testCase, isOwn),
+    needsOthers: false,
+    onlyAlone: [],
+    report,
+    seed,
+    planned,
+    file,
+    furtherFiles: [],
+    variants: [],
+  };
 }
 
 /** The coverage points that a protocol reached in all its scenarios. */

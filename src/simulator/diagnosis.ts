@@ -10,6 +10,8 @@ export interface Symptom<Cause extends string = string> {
   /** The first one shows the cause. */
   readonly nodes: readonly NodeId[];
   readonly reason: string;
+  /** Diagnoses and remedies. */
+  readonly notes?: readonly string[];
   /** Of the exit that is the cause. */
   readonly origin?: ErrorOrigin | undefined;
 }

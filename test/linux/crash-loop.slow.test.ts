@@ -32,7 +32,7 @@ describeLinux('a crash loop of child processes', [], () => {
     const { result } = supervise('true', { app: { exec: 'sleep infinity', after: ['main'] } });
     expect(result.stuck).toMatchObject({ cause: 'crash-loop', nodes: ['main'] });
     expect(reasonOf(result)).toMatch(
-      /^main is in a crash loop: its child processes crashed \d+ times, last with SIGABRT/,
+      /main is in a crash loop: its child processes crashed \d+ times, last with SIGABRT/,
     );
   });
 });

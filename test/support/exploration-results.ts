@@ -19,6 +19,7 @@ export function testCaseWith(given: Partial<TestCase> = {}): TestCase {
     seed: '1',
     sometimes: [],
     known: [],
+    to: 'members',
     hasChaos: false,
     hasPrograms: true,
     reachable: [],

@@ -97,7 +97,12 @@ export function undecidedFor(reason: LedgerEntry['reason'] = 'own-exit'): Partia
 
 /** Why a run is stuck, or else why it is unknown. */
 export function reasonOf({ stuck, findings, questions }: RunResult): string | undefined {
-  return findings.find(({ check }) => check === stuck?.cause)?.description ?? questions[0]?.reason;
+  const stall = findings.find(({ check }) => check === stuck?.cause);
+  return stall === undefined ? questions[0]?.reason : withNotes(stall);
+}
+
+export function withNotes({ description, notes = [] }: Pick<Finding, 'description' | 'notes'>): string {
+  return [description, ...notes].join('; ');
 }
 
 /** The properties that a run violates, also as a consequence. */

@@ -15,7 +15,7 @@ export interface Anomaly extends Omit<Sighting, 'nodes'> {
   readonly room: RoomId;
   /** For a message that a restart has taken from the history: that restart. The loss explains nothing before it. */
   readonly takenSeq?: number | undefined;
-  describe(): Pick<ViolationDetails, 'description' | 'difference'> & {
+  describe(): Pick<ViolationDetails, 'description' | 'notes' | 'difference'> & {
     readonly nodes: readonly (NodeId | undefined)[];
   };
 }

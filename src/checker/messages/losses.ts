@@ -391,7 +391,7 @@ export class LossCheck {
         // After a later restart or reload, the list is no longer the one that has missed the message.
         if (list === undefined || list.resetSeq > message.writtenOffSeq) return found;
         const excerpt = list.describe(message);
-        return { ...found, description: `${found.description}; ${this.#facts.nameOfNode(node)} shows ${excerpt}` };
+        return { ...found, notes: [`${this.#facts.nameOfNode(node)} shows ${excerpt}`] };
       },
     });
   }

@@ -755,7 +755,7 @@ export class MessageChecker {
     const gaps = this.gapsOf(read);
     if (isFinal) this.#persistence.read(room.name, [...items, ...gaps.owed], [...gaps.beforeList]);
     if (isFinal) this.historyLosses.add(read, gaps.owed, items);
-    const advice = isFinal ? this.#retentionAdvice(gaps, items) : '';
+    const advice = isFinal ? this.#retentionAdvice(gaps, items) : undefined;
     for (const message of gaps.missing) {
       if (gaps.owed.has(message)) this.#reportUnread(message, read, gaps, advice);
       else if (gaps.beforeList.has(message)) this.#anomalies.excuse('not-delivered', message, 'before-list');
@@ -775,15 +775,15 @@ export class MessageChecker {
   }
 
   /** A history that begins at a crash looks like a loss of memory, and gets no advice. */
-  #retentionAdvice(gaps: ReadGaps, items: readonly MessageRecord[]): string {
+  #retentionAdvice(gaps: ReadGaps, items: readonly MessageRecord[]): string | undefined {
     const newest = gaps.missing.at(-1);
-    if (newest === undefined || gaps.owed.size === 0) return '';
-    if (!gaps.looksLikeRetention) return '';
+    if (newest === undefined || gaps.owed.size === 0) return undefined;
+    if (!gaps.looksLikeRetention || !gaps.lacksOlderMessage) return undefined;
     const beginsAtCrash = this.faults.crashes.some(
       ({ startSeq, endSeq }) => newest.sentSeq < endSeq && items.every(({ confirmedSeq }) => confirmedSeq > startSeq),
     );
-    if (beginsAtCrash) return '';
-    return `; if only the newest messages are kept, claim \`guarantees: { history: ${new Set(items).size} }\`, or their age`;
+    if (beginsAtCrash) return undefined;
+    return `if only the newest messages are kept, claim \`guarantees: { history: ${new Set(items).size} }\`, or their age`;
   }
 
   /** A message may expire early. A history in memory may also lose it at any later restart of a server on its path. */
@@ -799,7 +799,7 @@ export class MessageChecker {
     return listsAllFaults ? undefined : { reason: 'faults-unknown' };
   }
 
-  #reportUnread(message: MessageRecord, read: EventOf<'read'>, gaps: ReadGaps, advice: string): void {
+  #reportUnread(message: MessageRecord, read: EventOf<'read'>, gaps: ReadGaps, advice: string | undefined): void {
     const commit = describeCommit(message, this.#facts);
     const excuse = this.#excuseOfUnread(message, read);
     if (excuse !== undefined) {
@@ -814,7 +814,12 @@ export class MessageChecker {
   }
 
   /** A copy lags if it lacks only the newest messages of another copy, and differs if it has skipped one. */
-  #reportMissingFromHistory(message: MessageRecord, read: EventOf<'read'>, gaps: ReadGaps, advice: string): void {
+  #reportMissingFromHistory(
+    message: MessageRecord,
+    read: EventOf<'read'>,
+    gaps: ReadGaps,
+    advice: string | undefined,
+  ): void {
     const { nameOfNode } = this.#options;
     const commit = describeCommit(message, this.#facts);
     const holder = read.source?.holders.get(message.id);
@@ -828,9 +833,9 @@ export class MessageChecker {
     const isAfterAuditCrash = read.seq > this.faults.auditCrashSeq;
     const when = isAfterAuditCrash ? ' after the audit crashed all servers' : '';
     const lack = `the final read of ${nameOfNode(read.node)} lacks it${when}`;
-    const remedy = isAfterAuditCrash ? '' : advice;
+    const remedy = isAfterAuditCrash ? undefined : advice;
     const takenSeq = this.historyLosses.takenSeqOf(message);
-    this.#report('accepted-lost', message, { ...read, takenSeq }, (name) => `${name} ${commit}, but ${lack}${remedy}`);
+    this.#report('accepted-lost', message, { ...read, takenSeq }, (name) => `${name} ${commit}, but ${lack}`, remedy);
   }
 
   /** `firstNode` got the message before. */
@@ -885,9 +890,11 @@ export class MessageChecker {
     message: MessageName,
     { node, copy, extent, room, seq, takenSeq }: Pick<Anomaly, 'room' | 'seq' | 'takenSeq'> & Witnesses,
     text: (message: string, node: string) => string,
+    note?: string,
   ): void {
     const describe = () => ({
       description: text(nameOfMessage(message.id), node === undefined ? '' : this.#options.nameOfNode(node)),
+      ...(note !== undefined && { notes: [note] }),
       nodes: [node, copy],
     });
     const reader = copy === undefined ? 'new-reader' : 'one-copy';

@@ -73,6 +73,11 @@ export class ReadGaps {
     return this.#items.length > 0 && this.#missingAmongNewest(this.#items.length).every(deletionOf);
   }
 
+  /** Whether a missing message is certainly older than all returned ones. Age explains no loss among concurrent sends. */
+  get lacksOlderMessage(): boolean {
+    return this.missing.some((message) => this.#items.every((item) => precedes(message, item)));
+  }
+
   #missingFrom(history: Guarantees['history']): readonly MessageRecord[] {
     if (history === 'all') return this.#absent;
     if (typeof history === 'number') return this.#missingAmongNewest(history);

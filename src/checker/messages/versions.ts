@@ -285,10 +285,7 @@ export class VersionCheck {
     if (!faults.isOverdue({ message: next, receivers: [receiver] }, dueUs, atUs)) return;
     if (this.#excuseOf(next, receiver, 'pending', seq) !== undefined) return;
     const divergence = this.#divergence({ node: receiver.node, version: shown }, next, undefined, seq);
-    const describe = () => {
-      const { description, ...rest } = divergence.describe();
-      return { ...rest, description: `${description}; that lasted longer than heal.within` };
-    };
+    const describe = () => ({ ...divergence.describe(), notes: ['that lasted longer than heal.within'] });
     this.#anomalies.add({ ...divergence, describe });
   }
 

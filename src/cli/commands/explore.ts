@@ -112,7 +112,7 @@ export async function exploreScenarios(
   const plan = withBase(planScenarios(withOwnRegressions(given), request), request.base);
   if (request.situation !== undefined) for (const { prepared } of plan.scenarios) requireChaos(prepared, '--situation');
   if (plan.skippedNote !== undefined) terminal.log(plan.skippedNote);
-  const { json = false, out = defaultFolder } = request;
+  const { json = false, verbose: isVerbose, out = defaultFolder } = request;
   logShard(shardOption, environment, terminal);
 
   const projects = plan.scenarios.flatMap(({ prepared }) => prepared.system.projects ?? []);
@@ -164,14 +164,14 @@ export async function exploreScenarios(
       },
     });
     const timing = { ...results.timing, wallMs: performance.now() - startedMs };
-    const exploration = saveExploration({ ...results, timing }, output);
-    const screens = await takeScreens(exploration, output, interrupts, deadline, terminal);
+    const summary = saveExploration({ ...results, timing }, output);
+    const screens = await takeScreens(summary, output, interrupts, deadline, terminal);
     // Pictures take long, and a signal must end them.
     if (reporters.has('html')) {
       if (results.ended === 'interrupted') await awaitDuplicateSignal();
       interrupts.stop();
     }
-    return reportExploration(exploration, { reporters, json, output, terminal, environment, screens, deadline });
+    return reportExploration(summary, { reporters, json, isVerbose, output, terminal, environment, screens, deadline });
   } finally {
     clearInterval(progressTimer);
     interrupts.stop();

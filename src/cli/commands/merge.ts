@@ -18,12 +18,19 @@ import { damagedShard, mergeShards, readBlob, type ShardFile } from '../../searc
 import { summarize } from '../../search/summary.ts';
 import { errorJson, fileProblem, toError, usageError } from '../errors.ts';
 import { filesIn } from '../inputs.ts';
-import { defaultFolder, defineCommand, folderOption, jsonOption, type OptionValues } from '../options.ts';
+import {
+  defaultFolder,
+  defineCommand,
+  folderOption,
+  jsonOption,
+  type OptionValues,
+  verboseOption,
+} from '../options.ts';
 import { OutputFolder } from '../output-folder.ts';
 import { type Environment, reportExploration, reporterOption, reportersOf, saveExploration } from '../reporters.ts';
 import type { Terminal } from '../terminal.ts';
 
-const mergeOptions = { reporter: reporterOption, out: folderOption, json: jsonOption } as const;
+const mergeOptions = { reporter: reporterOption, out: folderOption, json: jsonOption, verbose: verboseOption } as const;
 
 export const mergeCommand = defineCommand({
   arguments: [{ syntax: '<folder>', help: 'folder with the files that explore --shard i/n --reporter blob wrote' }],
@@ -53,7 +60,11 @@ export async function mergeReports(
   for (const error of knownErrors) if (!json) terminal.log(formatError(error));
   const output = new OutputFolder(out, (problem) => terminal.log(formatError(problem)));
   const reportRequest = { reporters, json, output, terminal, environment, knownErrors: knownErrors.map(errorJson) };
-  return reportExploration(saveExploration(results, output), { ...reportRequest, showsFailures: true });
+  return reportExploration(saveExploration(results, output), {
+    ...reportRequest,
+    showsFailures: true,
+    isVerbose: request.verbose,
+  });
 }
 
 interface ShardFiles {
@@ -92,7 +103,7 @@ const wrongTypeCodes = ['invalid_type', 'invalid_value', 'invalid_union'];
  */
 function whyNotReportable(results: ExplorationResults): string | undefined {
   const out = defaultFolder;
-  const options = { colors: colorsAt(0), out, unwritten: new Set<string>() };
+  const options = { colors: colorsAt(0), out, unwritten: new Set<string>(), isVerbose: true };
   try {
     const summary = summarize(results);
     const errors = results.errors.map(errorJson);

@@ -7,6 +7,7 @@ import { markOutputFile } from '../../files/output-marker.ts';
 import { ExitCode, mostSevere } from '../../judge/exit-codes.ts';
 import { judgementOf, kindOfFinding } from '../../judge/index.ts';
 import { optionFlag } from '../../report/command.ts';
+import { sentencesOf } from '../../report/finding.ts';
 import { commandLine, replayText } from '../../report/index.ts';
 import type { TimelineStep } from '../../run/index.ts';
 import { seedOf } from '../../simulator/random/index.ts';
@@ -26,7 +27,15 @@ import { copyFromMachine } from '../machines/copy.ts';
 import { execOnMachine } from '../machines/exec.ts';
 import { pageOptions, writeScreens, writeTraces } from '../machines/pages.ts';
 import { machineOptions } from '../machines/visit.ts';
-import { defineCommand, jsonOption, type OptionValues, optionGroup, protocolOption, setOption } from '../options.ts';
+import {
+  defineCommand,
+  jsonOption,
+  type OptionValues,
+  optionGroup,
+  protocolOption,
+  setOption,
+  verboseOption,
+} from '../options.ts';
 import {
   failureToDraw,
   inputFilesOf,
@@ -63,6 +72,7 @@ const replayOptions = {
     ...traceOptions,
     ...pictureOptions,
     json: jsonOption,
+    verbose: verboseOption,
   }),
 } as const;
 
@@ -89,7 +99,7 @@ With --exec, 0 and 1 say whether the command has succeeded.`,
 });
 
 /** All other options are about one run. */
-const optionsOfSeveralFiles = ['found', 'protocol', 'set'];
+const optionsOfSeveralFiles = ['found', 'protocol', 'set', 'verbose'];
 
 /** One bug often has several files. The exit code is the most severe one. */
 export async function replayFailures(
@@ -144,7 +154,9 @@ export async function replayFailure(given: string, options: ReplayRequest, termi
   const command = commandLine({ command: 'replay', file, options: { found, protocol, set } });
   if (!json) {
     const { colors } = terminal;
-    terminal.print(replayText(result, { colors, file, protocol, found, toolVersion, listing, saved }));
+    terminal.print(
+      replayText(result, { colors, file, protocol, found, toolVersion, listing, saved, isVerbose: options.verbose }),
+    );
   }
   // Pictures execute the run again. If they fail, their error is the one object that `--json` prints.
   writePictures({ ...failureToDraw(failure, prepared, command), file }, options, terminal);
@@ -203,8 +215,8 @@ function replayJson(
     timeline: stepsJson(listing ?? timeline),
     otherFindings: changes.otherFindings.map(({ findings, timeline }) => {
       const violation = itemAt(findings, 0);
-      const { key, description } = violation;
-      return { kind: kindOfFinding(violation), key, description, timeline: stepsJson(timeline) };
+      const { key } = violation;
+      return { kind: kindOfFinding(violation), key, ...sentencesOf(violation), timeline: stepsJson(timeline) };
     }),
   };
 }

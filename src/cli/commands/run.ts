@@ -10,8 +10,8 @@ import { isSameKey } from '../../contract/finding-key.ts';
 import { markOutputFile } from '../../files/output-marker.ts';
 import { runOptionsOf } from '../../harness/prepare.ts';
 import type { ExitCode } from '../../judge/exit-codes.ts';
-import { screensLines } from '../../report/entries.ts';
-import { allowedExitsSection } from '../../report/explore-text.ts';
+import { linkLines, screensLines } from '../../report/entries.ts';
+import { allowedExitsSection, variantTexts } from '../../report/explore-text.ts';
 import {
   batchesSummary,
   batchText,
@@ -29,6 +29,7 @@ import { section } from '../../report/sections.ts';
 import { type Batch, firstKeyOf, labelOfRun, type RunResult, withEachKeyFirst } from '../../run/index.ts';
 import { formatError, type ScenarioError } from '../../scenario/index.ts';
 import type { FoundFailure } from '../../search/entries.ts';
+import { listedEntries, withVariants } from '../../search/entries.ts';
 import { defaultOptions, type ExplorationOptions, explore } from '../../search/explore.ts';
 import { joinSummaries } from '../../search/join-summaries.ts';
 import type { ExplorationResults } from '../../search/results.ts';
@@ -76,7 +77,6 @@ import { watchRuns } from '../watch-runs.ts';
 const runOptions = {
   ...runAndExploreOptions,
   ...optionGroup('Output:', {
-    verbose: { short: 'v', help: 'print all details, also of scenarios that hold' },
     reporter: reporterOption,
   }),
   ...optionGroup('Files of a single run:', {
@@ -326,7 +326,7 @@ function rerunOf(
 
 function batchPrinter(planned: readonly ScenarioRuns[], options: RunRequest, output: OutputFolder, terminal: Terminal) {
   const { colors } = terminal;
-  const { verbose } = options;
+  const { verbose: isVerbose = false } = options;
   const widths = batchWidths(
     planned.map(({ name, prepared: { system, scenario, mutant = null }, runs, regression }) => {
       return {
@@ -339,7 +339,7 @@ function batchPrinter(planned: readonly ScenarioRuns[], options: RunRequest, out
       };
     }),
   );
-  const detail = verbose === true ? 'everything' : planned.length === 1 ? 'full' : 'line';
+  const detail = isVerbose || planned.length === 1 ? 'full' : 'line';
   return (
     batch: Batch,
     one: ScenarioRuns,
@@ -348,9 +348,11 @@ function batchPrinter(planned: readonly ScenarioRuns[], options: RunRequest, out
   ) => {
     const entryOptions = { colors, out: output.path, unwritten: output.failedFiles, screens };
     const rerun = (result: RunResult) => rerunOf(one, result, options);
-    const shrink = writtenFiles(failures, output).map((file) => commandLine({ command: 'shrink', file }));
+    const shrink = writtenFiles(withVariants(failures), output).map((file) => commandLine({ command: 'shrink', file }));
     const text = [
-      batchText(batch, { colors, widths, detail, rerun, hasShownFailures: failures.length > 0 }),
+      ...variantTexts(failures, entryOptions),
+      batchText(batch, { colors, widths, detail, isVerbose, rerun, hasShownFailures: failures.length > 0 }),
+      ...section('related', listedEntries(failures).flatMap(linkLines), colors.strong),
       ...allowedExitsSection(allowedExits, entryOptions),
       ...section(
         'screens',

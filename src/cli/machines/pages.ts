@@ -92,7 +92,7 @@ export function writeTraces(
 
 function outcomeText({ findings }: RunResult, key: FindingKey | undefined, { colors }: Terminal): string {
   const [first] = findings;
-  const found = first === undefined ? 'no finding' : `this finding:\n  ${findingHeadline(first, colors)}`;
+  const found = first === undefined ? 'no finding' : `this finding:\n  ${findingHeadline(first, colors).join('\n  ')}`;
   if (key === undefined) return `the traced run has ${found}`;
   if (isSameKey(first?.key, key)) return `the traced run still has ${found}`;
   return `tracing has changed the timing, so give a later start with --until. The traced run has ${first ? 'only ' : ''}${found}`;

@@ -1,11 +1,11 @@
 /** A finding in a report: its card in the list, and its own page. Both are complete without scripts. */
-import { describeKey } from '../../checker/index.ts';
+import { describeKeyUnder } from '../../checker/index.ts';
 import type { Counterexample } from '../../failures/failure.ts';
 import { type FailureReport, nameOfRun, type RunResult } from '../../run/index.ts';
 import type { FoundFailure } from '../../search/entries.ts';
 import { commandLine } from '../command.ts';
-import { entryLabel, entryTitle, sidesLines, struckText } from '../entries.ts';
-import { findingTitle } from '../finding.ts';
+import { entryLabel, entryTitle, linkLines, sidesLines, struckText } from '../entries.ts';
+import { explanationLines, findingTitle } from '../finding.ts';
 import { runTitle } from '../run-text.ts';
 import { counterexampleSection, detailLines, neededLines, timelineLines } from '../violation.ts';
 import { type Markup, markup } from './markup.ts';
@@ -52,14 +52,15 @@ function headlineOf({ result, entry }: PageRun): Markup {
   const [finding] = result.findings;
   if (finding === undefined) return verdictOf(result);
   if (entry === undefined && result.verdict !== 'violated')
-    return markup`${verdictOf({ verdict: result.verdict })}, with a known or expected finding: ${describeKey(finding.key)}`;
-  return markup`${entry && markup`<span class="bad">${entryLabel(entry.number)}</span> `}${entryTitle(entry ?? finding)}`;
+    return markup`${verdictOf({ verdict: result.verdict })}, with a known or expected finding: ${describeKeyUnder(result.guarantees.to, finding.key)}`;
+  return markup`${entry && markup`<span class="bad">${entryLabel(entry)}</span> `}${entryTitle(entry ?? finding, result.guarantees)}`;
 }
 
-function summaryOf({ result, warning }: PageRun): Markup {
+function summaryOf({ result, warning, entry }: PageRun): Markup {
   const [finding] = result.findings;
+  const below = [...(finding ? explanationLines(finding) : []), ...(entry ? linkLines(entry) : [])];
   return markup`${warning && markup`<p class="warn">${warning}</p>`}
-${finding && markup`<p class="summary"><b class="bad">✗ ${findingTitle(finding)}</b> ${finding.description}</p>`}`;
+${finding && markup`<p class="summary"><b class="bad">✗ ${findingTitle(finding)}</b> ${finding.description}${below.map((line) => markup`<br>${line}`)}</p>`}`;
 }
 
 function factsOf({ result, entry, counterexample, command, file }: PageRun): Markup {

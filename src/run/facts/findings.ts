@@ -81,12 +81,13 @@ function linkedToStall(finding: Finding, stalls: readonly Finding[]): Finding {
   return stall === undefined ? finding : asConsequence(finding, stall, true);
 }
 
-function stallOf({ reason, rule, details }: StuckReason, { simulator, checker }: Execution): Violation {
+function stallOf({ reason, notes, rule, details }: StuckReason, { simulator, checker }: Execution): Violation {
   const idOf = (name: string) => simulator.nodes.findIndex((node) => node?.name === name);
   const stall: Violation = {
     kind: 'stuck',
     ...rule,
     description: reason,
+    ...(notes.length > 0 && { notes }),
     nodes: details.nodes.slice(0, maxStuckNodes).map(idOf),
     event: simulator.events,
     atUs: simulator.nowUs,

@@ -211,9 +211,9 @@ export class HistoryAudit {
   #symptomOfSilence({ node, status }: FinalReader, room: RoomId): Symptom {
     const { simulator, heal } = this.#context;
     const silence = `the new client ${simulator.node(node).name} got no message of ${room}`;
-    const failure = status.lastFailure === undefined ? '' : `; its ${status.lastFailure}`;
-    const reason = `${silence} within ${formatDuration(heal.withinUs)} ${afterCrash}${failure}`;
-    return { cause: 'read-back-short', nodes: [node], reason };
+    const notes = status.lastFailure === undefined ? [] : [`its ${status.lastFailure}`];
+    const reason = `${silence} within ${formatDuration(heal.withinUs)} ${afterCrash}`;
+    return { cause: 'read-back-short', nodes: [node], reason, notes };
   }
 
   #record(read: Read): void {

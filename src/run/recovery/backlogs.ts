@@ -111,7 +111,8 @@ export class BacklogWatch {
     const busy = formatDuration(busyUsOf(worst) - (busyUsOf(worst) % sampleIntervalUs));
     const overload = `${node.name} has been at its capacity of ${capacity} events per second for ${busy}`;
     const others = symptom.nodes.filter((id) => id !== node.id);
-    return { cause: 'overloaded', nodes: [node.id, ...others], reason: `${overload}; ${symptom.reason}` };
+    const { reason, notes = [] } = symptom;
+    return { cause: 'overloaded', nodes: [node.id, ...others], reason, notes: [overload, ...notes] };
   }
 
   #scheduleSample(): void {

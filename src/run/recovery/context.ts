@@ -1,8 +1,9 @@
 /** The parts of a run that probes and the final read need after the heal. */
+
 import type { Checker } from '../../checker/index.ts';
 import type { Guarantees, NodeId, RoomId } from '../../contract/index.ts';
 import { formatDuration, type Scenario } from '../../scenario/index.ts';
-import type { Simulator } from '../../simulator/index.ts';
+import type { Simulator, Symptom } from '../../simulator/index.ts';
 import type { Replicas } from '../setup/create-checker.ts';
 import type { Requests } from '../workload/requests.ts';
 import { describeVoters } from './describe-voters.ts';
@@ -23,13 +24,14 @@ export interface RecoveryContext {
   readonly clients: readonly NodeId[];
 }
 
-/** Describes the time limit, the state of the room's replicas, and something that they still owe. */
+/** Adds the time limit to `symptom`. The notes have the state of the room's replicas, and something that they still owe. */
 export function describeStall(
   { simulator, checker, replicas, heal }: Omit<RecoveryContext, 'requests'>,
   room: RoomId,
-): string {
-  const within = `within ${formatDuration(heal.withinUs)} after heal`;
-  if (replicas === undefined) return within;
+  symptom: string,
+): Pick<Symptom, 'reason' | 'notes'> {
+  const reason = `${symptom} within ${formatDuration(heal.withinUs)} after heal`;
+  if (replicas === undefined) return { reason };
   const state = describeVoters(room, replicas.status, (id) => simulator.node(id).name);
-  return [within, state, checker.pending()].filter(Boolean).join('; ');
+  return { reason, notes: [state, checker.pending() ?? []].flat() };
 }

@@ -5,11 +5,11 @@ import { formatDuration } from '../../scenario/index.ts';
 import type { NameOf } from '../trace.ts';
 
 /** Why a room may make no progress: `r2 and r3 are down since 1.2s`. */
-export function describeVoters(room: RoomId, status: ClusterStatus, nameOf: NameOf): string {
+export function describeVoters(room: RoomId, status: ClusterStatus, nameOf: NameOf): readonly string[] {
   const blockers = status.stallReasonsOf(room).map((blocker) => describeBlocker(blocker, nameOf));
-  if (blockers.length > 0) return blockers.join('; ');
+  if (blockers.length > 0) return blockers;
   const voters = status.votersOf(room);
-  return `${joinNames(voters, nameOf)} ${voters.length === 1 ? 'runs' : 'run, and packets pass between them'}`;
+  return [`${joinNames(voters, nameOf)} ${voters.length === 1 ? 'runs' : 'run, and packets pass between them'}`];
 }
 
 function describeBlocker(blocker: StallReason, nameOf: NameOf): string {

@@ -74,14 +74,14 @@ export class FinalRead implements Property {
       const { room, read } = operation;
       if (checker.isOutsideModel({ nodes: [node], room })) blockedReaders.add(node);
       if (!pending.has(read) || blockedReaders.has(node)) continue;
-      const stall = describeStall(this.#context, room);
+      const stall = (symptom: string) => describeStall(this.#context, room, symptom);
       const { name } = simulator.node(node);
       return read < firstReadNumber
-        ? { cause: 'read-unanswered', nodes: [node], reason: `${name} got no answer to a read of ${room} ${stall}` }
+        ? { cause: 'read-unanswered', nodes: [node], ...stall(`${name} got no answer to a read of ${room}`) }
         : {
             cause: 'read-back-short',
             nodes: [node],
-            reason: `persisted is undecided: ${room} cannot be read back ${stall}`,
+            ...stall(`persisted is undecided: ${room} cannot be read back`),
           };
     }
     return undefined;

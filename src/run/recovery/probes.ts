@@ -252,7 +252,7 @@ export class Probes {
       const nodes = members.map(({ node }) => node);
       const names = nodes.slice(0, 3).map((node) => this.#context.simulator.node(node).name);
       const others = nodes.length > names.length ? ` and ${nodes.length - names.length} more` : '';
-      return { cause, nodes, reason: `${names.join(', ')}${others} ${text} ${describeStall(this.#context, room)}` };
+      return { cause, nodes, ...describeStall(this.#context, room, `${names.join(', ')}${others} ${text}`) };
     };
     if (acceptsNothing(waiting)) {
       const isRefused = probed.probes.at(-1)?.outcome === 'refused';

@@ -133,7 +133,7 @@ export class StrandedWatch {
       messageId,
       stuck: {
         ...stuck,
-        reason: `${stuck.reason}. Only a control run waited that long: this run sent its next message sooner`,
+        notes: [...stuck.notes, 'only a control run waited that long: this run sent its next message sooner'],
         details: { ...stuck.details, stranded: { messageId, event, atUs } },
         noticed: { event, atUs },
       },

@@ -1,4 +1,5 @@
 /** Makes the runs that compare one run of a change with the base. Its findings share them, so each is made once. */
+
 import { getOrCreate } from '../../base/maps.ts';
 import type { GeneratedScenario, Plan } from '../../chaos/index.ts';
 import { type FindingKey, includesKey } from '../../contract/finding-key.ts';
@@ -6,7 +7,7 @@ import type { Base } from '../../harness/base.ts';
 import { planOf, withGenerated } from '../../harness/generated.ts';
 import { type ExecutedRun, type PreparedScenario, prepareWith, runOptionsOf } from '../../harness/prepare.ts';
 import type { Experiment, Experiments, Observed } from '../../judge/base.ts';
-import { isCutShort, keysOf } from '../../judge/index.ts';
+import { type Finding, isCutShort, keysOf } from '../../judge/index.ts';
 import { countIn, type Symptom } from '../../judge/symptom.ts';
 import { auditCrashName, type RunOptions, type RunResult, runWithDetails, SetupError } from '../../run/index.ts';
 import { onlySituations } from '../../scenario/only-situations.ts';
@@ -202,8 +203,9 @@ function hasReached({ situations, audit }: RunResult, { situation }: Symptom): b
 
 /** A crash says more than that the run is stuck, which is its last finding. */
 function causeOf({ limit, findings }: RunResult): string {
-  const cause = limit ?? findings.find(({ kind }) => kind === undefined) ?? findings.at(-1);
-  return cause === undefined ? '' : `: ${cause.description}`;
+  const cause: Pick<Finding, 'description' | 'notes'> | undefined =
+    limit ?? findings.find(({ kind }) => kind === undefined) ?? findings.at(-1);
+  return cause === undefined ? '' : `: ${[cause.description, ...(cause.notes ?? [])].join('; ')}`;
 }
 
 /** A base that never works would excuse a change that is stuck, or loses messages. */

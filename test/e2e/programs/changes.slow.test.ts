@@ -15,7 +15,7 @@ const scenario = resolve('test/witnesses/editable-chat/tutti.yaml');
 function explore(situations: readonly string[], env: string, ...options: string[]) {
   const sets = ['server', 'client'].flatMap((name) => ['--set', `programs.${name}.env={ ${env} }`]);
   const chosen = situations.flatMap((name) => ['--situation', name]);
-  const quick = ['--workers', '0', '--no-shrink', '--self-check', '0'];
+  const quick = ['--workers', '0', '--no-shrink', '--self-check', '0', '--verbose'];
   return tutti(temporaryFolder({}), ['explore', scenario, ...chosen, ...quick, ...sets, ...options]);
 }
 
@@ -62,7 +62,7 @@ const client = { run: source('client'), role: 'client', count: 3, after: ['serve
 function run(clients: object, operations: readonly object[], files: Record<string, string> = {}) {
   const programs = { server: { run: source('server') }, ...clients };
   const written = JSON.stringify({ programs, topology: { rooms: ['general'] }, operations });
-  return tutti(temporaryFolder({ ...files, 'tutti.yaml': written }), ['run', 'tutti.yaml']);
+  return tutti(temporaryFolder({ ...files, 'tutti.yaml': written }), ['run', 'tutti.yaml', '--verbose']);
 }
 
 it('does not pass a written change that the service has never confirmed', async () => {

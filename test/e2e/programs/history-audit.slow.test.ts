@@ -7,7 +7,7 @@ import { simulate } from '../../../src/api/index.ts';
 import { checkedLines } from '../../../src/report/sections.ts';
 import { tutti } from '../../support/command.ts';
 import { outcomeOf } from '../../support/fixture-chat.ts';
-import { causesOf } from '../../support/results.ts';
+import { causesOf, withNotes } from '../../support/results.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 function program(name: string, traits: string) {
@@ -123,7 +123,8 @@ describe('the crash of all servers', () => {
     ['fails-after-restart', /c4 got no message of general within 5s after the audit .*; its receive failed/],
   ])('is no pass for a server that %s', (traits, reason) => {
     const { findings, audit } = run(programsOf(traits), crash);
-    expect(causesOf(findings)).toMatchObject([{ kind: 'stuck', description: expect.stringMatching(reason) }]);
+    expect(causesOf(findings)).toMatchObject([{ kind: 'stuck' }]);
+    expect(withNotes(causesOf(findings)[0]!)).toMatch(reason);
     expect(audit?.isHistoryUnchecked).toBe(true);
   });
 

@@ -111,7 +111,7 @@ describe('persistence', () => {
     expect(runChat('window memory', keys).findings[0]?.description).toMatch(
       /lacks it; no server has written it to a disk$/,
     );
-    expect(runChat('window', settledCrash).findings[0]?.description).toContain('guarantees: { history: 6 }');
+    expect(runChat('window', settledCrash).findings[0]?.notes?.[0]).toContain('guarantees: { history: 6 }');
   });
 
   it('is not shown by a message that was in flight during the crash', () => {
@@ -174,7 +174,8 @@ describe('a work queue', () => {
     const run = runChat('queue roles drop', queue);
     expect(causesOf(run.findings)).toMatchObject([
       {
-        description: expect.stringMatching(/^c1-3 .* no client ever got it; .* 10s \(heal.within\); .* still has it/),
+        description: expect.stringMatching(/^c1-3 .* no client ever got it/),
+        notes: [expect.stringContaining('10s (heal.within)')],
         key: { check: 'lost', confirmed: true },
       },
     ]);
@@ -257,16 +258,16 @@ describe('a stuck run', () => {
 
   it('names the workers of a queue, and not its producer', () => {
     const run = runChat('queue roles', { ...powerLoss, guarantees: { to: 'one' } });
-    expect(reasonOf(run)).toMatch(/^c2 waits on a dead connection .*; c2(, c3)? received no new message/);
+    expect(reasonOf(run)).toMatch(/^c2(, c3)? received no new message.*; c2 waits on a dead connection /);
   });
 
   it('has a message that waits until a probe wakes the server', () => {
     const run = runChat('lost-wake-up', { workload: { broadcasts: 3, every: '100ms', senders: ['c1'] } });
     expect([ruleOf(run), reasonOf(run)]).toEqual([
       'liveness/stranded',
-      expect.stringMatching(/^c1-3 did not reach c1 in 10s without faults or new messages. The wait ended only/),
+      expect.stringMatching(/^c1-3 did not reach c1 in 10s without faults or new messages; the wait ended only/),
     ]);
-    expect(reasonOf(run)).toContain('Only a control run waited that long');
+    expect(reasonOf(run)).toContain('only a control run waited that long');
     expect(run.timeline.at(-1)?.text).toContain('got c1-3');
   });
 

@@ -35,7 +35,7 @@ describe('Checker', () => {
     const checker = checkScript('c1 broadcasts a');
     checker.onDeadline('the limit after heal is 30s (heal.within)');
     expect(checker.violations).toMatchObject([
-      { description: 'a has no outcome; the limit after heal is 30s (heal.within)' },
+      { description: 'a has no outcome', notes: ['the limit after heal is 30s (heal.within)'] },
     ]);
   });
 

@@ -33,7 +33,9 @@ const errors = [{ file: 'a,b:c.yaml', line: 3, column: 7, message: '100%\nwrong'
 
 function text(exploration: typeof fine, unwritten: readonly string[] = []): string {
   const options = { colors: colorsAt(0), out: 'failures', unwritten: new Set(unwritten) };
-  return [...foundTexts(exploration, options), explorationText(exploration, options)].join('\n');
+  return [...foundTexts(exploration, options), explorationText(exploration, { ...options, isVerbose: true })].join(
+    '\n',
+  );
 }
 
 describe('an exploration as text', () => {

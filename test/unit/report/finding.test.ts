@@ -5,9 +5,9 @@ import { countsWith, violationOf } from '../../support/results.ts';
 
 it('names the client that lacks a message in the headline', () => {
   const finding = { property: 'all-or-nothing', check: 'undelivered', description: 'c2 never got c1-4' };
-  expect(findingHeadline({ ...violationOf(''), ...finding, kind: 'not-delivered', missedBy: 'c2' }, colorsAt(0))).toBe(
-    '✗ not delivered to c2  c2 never got c1-4   (all-or-nothing)',
-  );
+  expect(
+    findingHeadline({ ...violationOf(''), ...finding, kind: 'not-delivered', missedBy: 'c2' }, colorsAt(0)).join(),
+  ).toBe('✗ not delivered to c2  c2 never got c1-4   (all-or-nothing)');
 });
 
 it('counts excused anomalies apart from violations, with their reason', () => {

@@ -24,13 +24,14 @@ const violation = resultWith({
 
 function text(
   batch: Batch,
-  options: { detail?: 'line' | 'full' | 'everything'; colours?: 0 | 1; hasShownFailures?: boolean } = {},
+  options: { detail?: 'line' | 'full'; isVerbose?: boolean; colours?: 0 | 1; hasShownFailures?: boolean } = {},
 ): string {
   const { scenario, protocol, mutant, runs } = batch;
   return batchText(batch, {
     colors: colorsAt(options.colours ?? 0),
     widths: batchWidths([{ scenario, protocol, mutant, seeds: runs.map(({ seed }) => seed) }]),
     detail: options.detail ?? 'line',
+    isVerbose: options.isVerbose ?? false,
     hasShownFailures: options.hasShownFailures ?? false,
     rerun: ({ seed }) => ({ command: 'run', file: 'x y.yaml', options: { seed, set: ['network.loss=5%'] } }),
   });
@@ -46,8 +47,10 @@ describe('a self-check', () => {
   it('is shown only in the full text if both runs were the same', () => {
     const batch = batchOf(held, runs, { selfChecks: [{ seed: '1', divergence: undefined }] });
     expect(text(batch)).not.toContain('self-check');
-    expect(text(batch, { detail: 'full' })).toContain('  self-check  seed 1 ran twice with the same result\n');
-    expect(text(batchOf(held, runs), { detail: 'full' })).not.toContain('self-check');
+    expect(text(batch, { detail: 'full', isVerbose: true })).toContain(
+      '  self-check  seed 1 ran twice with the same result\n',
+    );
+    expect(text(batchOf(held, runs), { detail: 'full', isVerbose: true })).not.toContain('self-check');
   });
 
   it('that diverged comes first, with the command to repeat it', () => {
@@ -62,7 +65,7 @@ describe('a batch that held', () => {
   it('has its verdict and its guarantees among many', () => {
     expect(text(batchOf(held, [resultWith()]))).toBe(
       '✓  held      leader-crash  rooms  seed 1     81,234 events    4,800 deliveries   140ms\n' +
-        '   checked for atomic broadcast; model: fair-loss links, crash-recovery of any number of nodes; ledger of 800 possible deliveries: 796 delivered, 4 not owed; persistence was not exercised: no server restarted while it had to keep a message',
+        '   checked for atomic broadcast; model: fair-loss links, crash-recovery of any number of nodes; persistence was not exercised: no server restarted while it had to keep a message',
     );
   });
 
@@ -83,7 +86,7 @@ describe('a batch that held', () => {
   });
 
   it('lists the faults and marks that happened, and those that did not', () => {
-    expect(text(batchOf(held, [resultWith()]), { detail: 'full' })).toBe(
+    expect(text(batchOf(held, [resultWith()]), { detail: 'full', isVerbose: true })).toBe(
       lines(
         '✓  held      leader-crash  rooms  seed 1     81,234 events    4,800 deliveries   140ms',
         '',
@@ -105,6 +108,12 @@ describe('a batch that held', () => {
     );
   });
 
+  it('keeps only its gaps in coverage without --verbose', () => {
+    const brief = text(batchOf(held, [resultWith()]), { detail: 'full' });
+    expect(brief).toMatch(/model: .*persistence was not exercised.*never /s);
+    expect(brief).not.toMatch(/ledger|packets|sometimes|digest/);
+  });
+
   it('lists what the protocol ignores', () => {
     const run = resultWith({
       faults: new Map(),
@@ -122,12 +131,14 @@ describe('a batch that held', () => {
     const skippedChecks = ['fresh: a: no', 'fresh: b: no', 'ordered: c: no', 'ordered: d: no'];
     const batch = batchOf(held, [resultWith({ skippedChecks })]);
     expect(text(batch, { detail: 'full' })).not.toContain('unchecked');
-    expect(text(batch, { detail: 'everything' })).toContain('  unchecked   fresh: a: no\n              fresh: b: no\n');
+    expect(text(batch, { detail: 'full', isVerbose: true })).toContain(
+      '  unchecked   fresh: a: no\n              fresh: b: no\n',
+    );
   });
 
   it('adds up the counts of many seeds', () => {
     const other = resultWith({ seed: '2', sometimes: new Map([['retry-after-failover', 1]]) });
-    const told = text(batchOf(held, [resultWith(), other]), { detail: 'full' });
+    const told = text(batchOf(held, [resultWith(), other]), { detail: 'full', isVerbose: true });
     expect(told).toContain('2 seeds    162,468 events    9,600 deliveries   280ms');
     expect(told).toContain('800 broadcasts: 796 confirmed, 0 refused, 4 unknown');
     expect(told).toContain('9,600 deliveries, the slowest after 412ms');
@@ -139,7 +150,7 @@ describe('a batch that held', () => {
 
   it('shows the scenario that a single seed drew', () => {
     const generatedScenario = { settings: { page: 1 }, faults: [{ at: '1s', crash: ['s1', 's2'], 'at-least': 0 }] };
-    expect(text(batchOf(held, [resultWith({ generatedScenario })]), { detail: 'full' })).toMatch(
+    expect(text(batchOf(held, [resultWith({ generatedScenario })]), { detail: 'full', isVerbose: true })).toMatch(
       /generated +settings: { page: 1 }\n +faults:\n +- { at: 1s, crash: \[s1, s2\] }\n/,
     );
   });
@@ -191,8 +202,8 @@ describe('a batch that has not held', () => {
   it('adds only the counts and the remarks to failures that were shown, unless everything is requested', () => {
     const batch = batchOf(held, [{ ...violation, crashes: [{ program: 'api', reason: 'no table' }] }]);
     const told = text(batch, { detail: 'full', hasShownFailures: true });
-    expect(told.match(/^ {2}[a-z]+/gm)?.join('')).toBe('  messages  checked  crashed  digest');
-    expect(text(batch, { detail: 'everything', hasShownFailures: true })).toContain('  exercised ');
+    expect(told.match(/^ {2}[a-z]+/gm)?.join('')).toBe('  messages  checked  crashed');
+    expect(text(batch, { detail: 'full', isVerbose: true, hasShownFailures: true })).toContain('  exercised ');
   });
 
   it('shows one run for each key, at most three', () => {
@@ -209,15 +220,16 @@ describe('a batch that has not held', () => {
   });
 
   it('has the cause and the symptom of a stuck run on separate lines', () => {
-    const run = resultWith(stuckFor('db has exited; c1 could not send'));
-    expect(text(batchOf(held, [run]))).toContain('\n  ✗ stuck  db has exited\n           c1 could not send\n');
+    const stuck = stuckFor('c1 could not send');
+    const run = resultWith({ ...stuck, findings: [{ ...stuck.findings![0]!, notes: ['db has exited'] }] });
+    expect(text(batchOf(held, [run]))).toContain('\n  ✗ stuck  c1 could not send\n           db has exited\n');
   });
 
   it('has a question mark if it is unknown', () => {
     const run = resultWith(withoutDeliveries);
     const told = text(batchOf(held, [run]));
     expect(told).toMatch(/^\? {2}unknown {3}leader-crash/);
-    expect(told).toContain('\n              0 deliveries\n');
+    expect(told).toContain('? nothing was delivered');
   });
 });
 

@@ -101,7 +101,7 @@ function summaryOf(
   return summarize(explorationWith({ testCases, plans: [plan], runs, recorded, ...given }));
 }
 
-const options = { colors: colorsAt(0), out: 'f', unwritten: new Set<string>() };
+const options = { colors: colorsAt(0), out: 'f', unwritten: new Set<string>(), isVerbose: true };
 const textOf = (...given: Parameters<typeof summaryOf>) => explorationText(summaryOf(...given), options);
 
 const calm = { 'single-messages': 'held' } as const;

@@ -108,7 +108,7 @@ describe('converges', () => {
     const others = [edit('v1', 'accepted'), shows('a', 'm1 m2=v1 m3'), shows('b', 'm1 m2=v1 m3')];
     expect(findingsOf([...others, restart(1_000)])).toEqual([]);
     expect(findingsOf([...others, restart(600_000)])).toEqual([
-      'edit-missed: c shows the original of m2, but the edit v1 was confirmed to a; that lasted longer than heal.within',
+      'edit-missed: c shows the original of m2, but the edit v1 was confirmed to a',
     ]);
   });
 

@@ -1,8 +1,10 @@
 /** `b: m1 m2? m3` is the whole list of b. `?` marks a pending entry, and `^` the start of the room. */
+
 import { describe, expect, it } from 'vitest';
 import { type CheckOptions, checkHistory } from '../../../../src/logs/check.ts';
 import { Recording } from '../../../../src/logs/recording.ts';
 import { logLine } from '../../../support/history-shorthand.ts';
+import { withNotes } from '../../../support/results.ts';
 
 function linesOf(event: string): readonly object[] {
   const [node, list] = event.split(':');
@@ -89,7 +91,7 @@ describe('a list', () => {
       `${four}; b: m1 m2 m3 m4; crash; reader: ^ m2 m3 m4`,
     ],
   ])('gives the finding "%s"', (description, script, options) => {
-    expect(check(script, options).findings[0]?.description).toContain(description);
+    expect(withNotes(check(script, options).findings[0]!)).toContain(description);
   });
 
   it('gives each message one state', () => {

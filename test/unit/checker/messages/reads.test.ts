@@ -49,8 +49,14 @@ it('counts the messages that retention has removed', () => {
 });
 
 it('suggests a shorter history only if the oldest messages are missing', () => {
-  expect(checkRead('all', 'cde').findings[0]?.description).toContain('history: 3');
-  expect(checkRead('all', 'ace').findings[0]?.description).not.toContain('history: ');
+  expect(checkRead('all', 'cde').findings[0]?.notes?.[0]).toContain('history: 3');
+  expect(checkRead('all', 'ace').findings[0]?.notes).toBeUndefined();
+});
+
+it('suggests no shorter history if the missing message overlaps a returned one', () => {
+  const rival = [{ event: 'broadcast', node: 'c2', message: 'r', time: 0 }];
+  const { findings } = checkRead('all', 'rbcde', {}, rival);
+  expect(findings.find(({ messageId }) => messageId === 'a')).not.toHaveProperty('notes');
 });
 
 it('lets the copies of a message fill a bounded history only if a fault explains a retry', () => {

@@ -124,7 +124,7 @@ describe('tutti run', () => {
     const { terminal, printed } = fakeTerminal();
     const progress: string[] = [];
     const watching = { ...terminal, progress: (text: string) => progress.push(text) };
-    expect(await runScenarios([fileWith(small)], { seeds: '2' }, watching)).toBe(0);
+    expect(await runScenarios([fileWith(small)], { seeds: '2', verbose: true }, watching)).toBe(0);
     expect(printed.join('\n')).toContain('  self-check  seed 1 ran twice with the same result');
     expect(progress).toContainEqual(
       expect.stringMatching(/^small {2}seed 1 again {2}\S+s {2}\d+ events {2}8 deliveries$/),

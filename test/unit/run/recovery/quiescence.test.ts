@@ -3,7 +3,7 @@ import type { AnyPacket, Host, NodeSpec, Protocol } from '../../../../src/contra
 import { protocolSystem, run } from '../../../../src/run/index.ts';
 import { scheduleOfSeed } from '../../../../src/simulator/random/index.ts';
 import { inlineScenario } from '../../../support/inline-scenario.ts';
-import { reasonOf } from '../../../support/results.ts';
+import { reasonOf, withNotes } from '../../../support/results.ts';
 
 /** Starts some work at boot, and may return a handler for packets. */
 type Work = (host: Host<AnyPacket>) => (() => void) | undefined;
@@ -17,7 +17,7 @@ function violationsWith(work: Work, declared: Partial<Protocol> = {}, keys = '')
   const { codec: _, heartbeats, heartbeatsNeedTimers, ...plain } = protocol;
   const busy: Protocol = { ...plain, ...declared, layout: (topology) => [...protocol.layout(topology), worker] };
   const result = run({ scenario, system: protocolSystem(busy), schedule: scheduleOfSeed('1') });
-  return reasonOf(result) ?? result.findings.map(({ check, description }) => `${check}: ${description}`).join('\n');
+  return reasonOf(result) ?? result.findings.map((finding) => `${finding.check}: ${withNotes(finding)}`).join('\n');
 }
 
 function every(gapUs: number, act: (host: Host<AnyPacket>, nth: number) => void): Work {
@@ -85,7 +85,7 @@ describe('a token that circulates without a timer', () => {
 
 it('names the remedies', () => {
   expect(violationsWith(echo)).toMatch(/add "ping" to the protocol's `heartbeats`, or set `neverQuiescent`/);
-  expect(violationsWith(every(500_000, write))).toMatch(/If this is intended, set `neverQuiescent`/);
+  expect(violationsWith(every(500_000, write))).toMatch(/if this is intended, set `neverQuiescent`/);
 });
 
 it('a client of rooms stops asking for the messages of a deleted room', () => {
