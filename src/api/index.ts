@@ -28,7 +28,15 @@ export type { BaseComparison, SideCounts } from '../judge/comparison.ts';
 export type { UnmetExpectation } from '../judge/expectations.ts';
 export type { ReachedLimit } from '../judge/run.ts';
 export type { VariationCounts } from '../judge/variation-counts.ts';
-export type { Finding, Judgement, OpenQuestion, Verdict, Waiver } from '../judge/verdict.ts';
+export type {
+  Explanation,
+  Finding,
+  FirstDifference,
+  Judgement,
+  OpenQuestion,
+  Verdict,
+  Waiver,
+} from '../judge/verdict.ts';
 export type { Colors } from '../report/format.ts';
 export type { CounterexampleTextOptions } from '../report/run-text.ts';
 export type { Batch } from '../run/batch.ts';

@@ -21,7 +21,6 @@ import {
   type PlannedFailure,
 } from './operations.ts';
 import { type DiskCaller, ProcessDisk } from './process-disk.ts';
-import type { PlainFile } from './sparse-bytes.ts';
 import type { Device, FileTree, Volume } from './volume.ts';
 
 export interface DiskModel {
@@ -37,14 +36,6 @@ export interface DiskModel {
 export interface RotTarget {
   readonly file: string;
   readonly excludesLastBatch: boolean;
-}
-
-/** The changes that a power loss can destroy. */
-export interface UnsyncedChanges {
-  /** Files with unsynced sectors or an unsynced name; by name in the cache, sorted. */
-  readonly files: readonly { readonly file: string; readonly sectors: number }[];
-  /** How many writes, syncs and other changes have been issued and are not complete. */
-  readonly inFlight: number;
 }
 
 /** The decisions that a power loss would make now. */
@@ -141,11 +132,6 @@ export class SimDisk {
     return this.#volume?.bytesForChecker() ?? new Map();
   }
 
-  /** All files as a process would read them, by name. */
-  *cached(): Iterable<readonly [string, PlainFile]> {
-    for (const [name, file] of this.#volume?.cached() ?? []) yield [name, file.plainCache()];
-  }
-
   /** A file of a protocol, synced or not. All files lie in one directory, `.` or `/`. */
   findFile(path: string): FileTree | undefined {
     const files = new Map<string, FileTree>();
@@ -160,16 +146,6 @@ export class SimDisk {
     let sizeBytes = 0;
     for (const file of this.#volume?.cached().values() ?? []) sizeBytes += file.size;
     return sizeBytes;
-  }
-
-  unsyncedChanges(): UnsyncedChanges {
-    const durable = this.#volume?.durable();
-    const files = [...(this.#volume?.cached() ?? [])]
-      .map(([name, file]) => ({ file: name, sectors: file.unsyncedSectors, isNamed: durable?.get(name) === file }))
-      .filter(({ sectors, isNamed }) => sectors > 0 || !isNamed)
-      .map(({ file, sectors }) => ({ file, sectors }))
-      .sort((a, b) => (a.file < b.file ? -1 : 1));
-    return { files, inFlight: this.#created?.operations.changesInFlight ?? 0 };
   }
 
   /** A digest of the cache, the durable data, and the unsynced changes. */

@@ -7,7 +7,7 @@ import { defined } from '../../base/assert.ts';
 import { hashAppend, hashBytes } from '../digest/value-hash.ts';
 import { type DiskDecision, diskDecision, type OperationId } from '../random/index.ts';
 import type { PowerLoss } from './context.ts';
-import { type PlainFile, SparseBytes } from './sparse-bytes.ts';
+import { SparseBytes } from './sparse-bytes.ts';
 import { type CachedWrite, type Constraints, sectorDecision, survivingSectors } from './surviving-sectors.ts';
 
 /** The checker sees only this much of a file, because it needs the bytes in one piece. */
@@ -213,10 +213,6 @@ export class FileContent {
     return [...contents, ...sectors, -1, ...this.#truncations.map(({ size }) => size)].reduce(hashAppend, 0);
   }
 
-  get unsyncedSectors(): number {
-    return this.#dirty.size;
-  }
-
   /** The decisions that a power loss would make now: whether each change is kept. */
   get powerLossDecisions(): readonly DiskDecision[] {
     const sectors = Array.from(this.#dirty, ([sector, write]) => sectorDecision(sector, write, 'kept'));
@@ -226,11 +222,6 @@ export class FileContent {
   /** Cheap, because the copy shares the sectors. */
   copyOfCache(): SparseBytes {
     return this.#cache.clone();
-  }
-
-  /** Copies nothing, so it is valid only until the next change. */
-  plainCache(): PlainFile {
-    return { ...this.#cache.sectors.toPlain(), size: this.size };
   }
 
   cachedBytes(): Uint8Array {

@@ -154,13 +154,6 @@ export class DiskOperations {
     this.#context.completions.schedule(this.#node.id, delayUs, completion);
   }
 
-  /** How many operations that change something are in flight. */
-  get changesInFlight(): number {
-    let count = 0;
-    for (const { operation } of this.#inFlight) if (!readOnlyKinds.has(operation.kind)) count++;
-    return count;
-  }
-
   /** Changes in flight, which a crash would apply or drop, in order of issue. */
   get changesAtRisk(): readonly { readonly operationId: OperationId; readonly kind: OperationKind }[] {
     return [...this.#inFlight].flatMap(({ operationId, operation: { kind } }) =>

@@ -30,12 +30,6 @@ export class SectorMap {
     return copy;
   }
 
-  /** Shares the memory of this map. */
-  toPlain(): PlainSectors {
-    const base = this.#base.subarray(0, this.#baseCount * this.#sectorBytes);
-    return { sectorBytes: this.#sectorBytes, base, written: this.#written };
-  }
-
   has(sector: number): boolean {
     return (sector >= 0 && sector < this.#baseCount) || this.#written.has(sector);
   }
@@ -71,11 +65,4 @@ export class SectorMap {
       else if (sector >= this.#baseCount) this.#size++;
     }
   }
-}
-
-export interface PlainSectors {
-  readonly sectorBytes: number;
-  /** The first sectors, unless `written` replaces them. */
-  readonly base: Uint8Array;
-  readonly written: ReadonlyMap<number, Uint8Array>;
 }

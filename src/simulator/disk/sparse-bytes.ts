@@ -1,5 +1,5 @@
 import { copyOf, newBytes } from '../../contract/bytes/index.ts';
-import { type PlainSectors, SectorMap } from './sector-map.ts';
+import { SectorMap } from './sector-map.ts';
 
 /** The bytes of a sparse file, in sectors. Sectors are immutable, so copies share them. */
 export class SparseBytes {
@@ -79,18 +79,6 @@ export class SparseBytes {
     }
     this.#size = size;
   }
-}
-
-/** A sparse file as plain data. */
-export interface PlainFile extends PlainSectors {
-  readonly size: number;
-}
-
-export function joinSectors({ size, sectorBytes, base, written }: PlainFile): Uint8Array {
-  const bytes = new Uint8Array(size);
-  copyOverlap(base, bytes, 0);
-  for (const [sector, stored] of written) copyOverlap(stored, bytes, sector * sectorBytes);
-  return bytes;
 }
 
 /** Copies `source` into `target` at `targetOffset`, which may be negative. Bytes outside `target` are left out. */

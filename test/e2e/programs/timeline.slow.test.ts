@@ -17,7 +17,7 @@ function failure(files: Record<string, string>, keys: object, seed = 1) {
   const { runOptions } = runAlone(temporaryFolder(files), '', { scenario, seed });
   const { result, details } = withExplanations(runWithDetails(runOptions, { keepsTrace: true }));
   const trace = traceOf(details);
-  const text = timelineOf(trace, result)
+  const text = timelineOf(trace, result.findings[0]!)
     .map((step) => step.text)
     .join('\n');
   return { text, trace, result, runOptions };
@@ -52,16 +52,15 @@ describe('a client that writes its messages in the wrong order', () => {
       const arrival = trace.entries.find(({ what, detail }) => what === 'receive' && detail.kind === 'data');
       hasSwappedSegments = arrival?.what === 'receive' && isTcpPacket(arrival.detail) && arrival.detail.sequence !== 0;
       expect(text).toMatch(/c1 sends c1-s2 to server\nc1 sends c1-s1 to server/);
-      expect(text.match(/server receives .*/g)?.join()).toMatch(/^[^1]*c1-s2.*c1-s1/);
     }
     expect(hasSwappedSegments).toBe(true);
   });
 
-  it('is named in the headline', () => {
+  it('is named in the explanation', () => {
     expect(causesOf(failure(files, keys).result.findings)).toMatchObject([
       {
         key: { check: 'sender-order' },
-        description: expect.stringMatching(/c1 was asked for c1-s1 first, and wrote it after c1-s2$/),
+        explanation: { text: 'c1 was asked to send c1-s1 before c1-s2, and sent them in the other order' },
       },
     ]);
   });
@@ -111,7 +110,7 @@ describe('a message that leaves the disk', () => {
     ['truncates data/log', `fs.truncateSync('data/log', 3)`],
     ['deletes old/log', `fs.renameSync('data', 'old'); fs.unlinkSync('old/log')`],
     ['renames new to data/log', `fs.writeFileSync('new', 'empty'); fs.renameSync('new', 'data/log')`],
-    ['overwrites a part of data/log', `fs.writeSync(fs.openSync('data/log', 'r+'), 'xx', 7)`],
+    ['writes to data/log', `fs.writeSync(fs.openSync('data/log', 'r+'), 'xx', 7)`],
   ])('shows that the server %s', (operation, code) => {
     expect(failure(filesWith(code), { operations }).text).toMatch(new RegExp(`server ${operation}.*had c1-s1`));
   });

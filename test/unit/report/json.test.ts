@@ -19,22 +19,6 @@ describe('the JSON report', () => {
     const violated = resultWith({
       findings: [violationOf('ordered/gap'), { ...violationOf('no-stale-reads/stale'), nodes: [] }],
       timeline: [{ atUs: 1, event: 2, text: 'c1 boots', mark: undefined }],
-      copiesBeforeLoss: {
-        atUs: 1,
-        event: 2,
-        messageId: 'c1-1',
-        faults: ['s1 loses power'],
-        affectedNodes: ['s1'],
-        replicas: [
-          {
-            node: 's1',
-            onDisk: false,
-            inMemory: true,
-            unsynced: [{ file: 'log', sectors: 3 }],
-            pendingOperations: 1,
-          },
-        ],
-      },
       wallMs: 0.4,
     });
     const stuck = resultWith(stuckFor('no leader'));

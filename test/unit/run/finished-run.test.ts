@@ -53,11 +53,12 @@ describe('a finished run of programs', () => {
     heal: { within: '2s' },
   };
 
-  it('is plain data, from which a headline gets its facts', () => {
+  it('is plain data, from which an explanation gets its facts', () => {
     const finished = runWithDetails(runAlone(temporaryFolder(files), '', { scenario }).runOptions, everything);
     expectPlain(finished);
-    const fact = /the file \S*log of server still has it/;
-    expect(finished.result.findings[0]?.description).not.toMatch(fact);
-    expect(withExplanations(structuredClone(finished)).result.findings[0]?.description).toMatch(fact);
+    expect(finished.result.findings[0]?.explanation).toBeUndefined();
+    expect(withExplanations(structuredClone(finished)).result.findings[0]?.explanation?.text).toMatch(
+      /^server read c1-s1/,
+    );
   });
 });

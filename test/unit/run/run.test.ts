@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { causesIn } from '../../../src/explain/index.ts';
-import { runWithDetails } from '../../../src/run/index.ts';
+import { withTimeline } from '../../../src/explain/index.ts';
+import { runWithDetails, traceOf } from '../../../src/run/index.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
 import { resultWith, violationOf } from '../../support/results.ts';
@@ -23,11 +23,10 @@ describe('a run that fails', () => {
   it('is not explained after too many events', () => {
     const { result, details } = runWithDetails(options, { keepsTrace: true });
     const [violation = violationOf('persisted/lost')] = result.findings;
-    expect(causesIn(details, options, result).timeline.length).toBeGreaterThan(1);
+    expect(withTimeline(traceOf(details), result).timeline.length).toBeGreaterThan(1);
     const late = resultWith({ findings: [{ ...violation, event: 250_001 }] });
-    expect(causesIn(details, options, late)).toMatchObject({
+    expect(withTimeline(traceOf(details), late)).toMatchObject({
       timeline: [{ text: expect.stringContaining('no timeline') }],
-      copiesBeforeLoss: null,
     });
   });
 });

@@ -98,36 +98,6 @@ describe('a power loss', () => {
   });
 });
 
-describe('what is unsynced', () => {
-  const none = { files: [], inFlight: 0 };
-
-  it('is nothing of a disk that was never used, and of one that was synced', () => {
-    const world = new FakeDiskContext();
-    expect(world.disk.unsyncedChanges()).toEqual(none);
-    world.establish('a', 'aaaa');
-    expect(world.disk.unsyncedChanges()).toEqual(none);
-  });
-
-  it('are sectors, names, and what is under way, inquiries apart', () => {
-    const world = new FakeDiskContext();
-    world.establish('a', 'aaaabbbb');
-    world.write('a', 2, 'cccc');
-    world.write('b', 0, '');
-    world.port.write('a', 8, bytes('d'), ignore);
-    world.port.sync('a', ignore);
-    world.port.read('a', 0, 1, ignore);
-    expect(world.disk.unsyncedChanges()).toEqual({
-      files: [
-        { file: 'a', sectors: 2 },
-        { file: 'b', sectors: 0 },
-      ],
-      inFlight: 2,
-    });
-    world.losePower();
-    expect(world.disk.unsyncedChanges()).toEqual(none);
-  });
-});
-
 describe('names', () => {
   it('a synced file whose name was never made durable is gone', () => {
     const world = new FakeDiskContext();
