@@ -31,9 +31,9 @@ export type { VariationCounts } from '../judge/variation-counts.ts';
 export type {
   Explanation,
   Finding,
-  FirstDifference,
   Judgement,
   OpenQuestion,
+  PathDifference,
   Verdict,
   Waiver,
 } from '../judge/verdict.ts';

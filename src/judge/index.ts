@@ -43,7 +43,6 @@ export {
 } from './variation-counts.ts';
 export {
   type Finding,
-  type FirstDifference,
   findingsToReport,
   isUnwaived,
   type Judgement,
@@ -53,6 +52,7 @@ export {
   merge,
   type OpenQuestion,
   otherKeysOf,
+  type PathDifference,
   questionKinds,
   unwaivedKeys,
   unwaivedKinds,

@@ -44,11 +44,11 @@ export interface Explanation {
   /** The message that the sentence and the timeline follow. */
   readonly messageId?: string | undefined;
   /** Undefined if the trace does not show it, as with encrypted traffic. */
-  readonly difference?: FirstDifference | undefined;
+  readonly difference?: PathDifference | undefined;
 }
 
 /** The step at which a message leaves the path of a healthy one. It names no message and no copy, so runs can share it. */
-export interface FirstDifference {
+export interface PathDifference {
   /** Such as `not-sent`, `not-read` or `not-delivered`. `src/explain/README.md` has the list. */
   readonly step: string;
   /** The program of that step. For a protocol, the role of the node. */

@@ -4,12 +4,12 @@
  */
 import { itemAt } from '../base/lists.ts';
 import { isSameKey } from '../contract/finding-key.ts';
-import type { Finding, FirstDifference } from '../judge/index.ts';
+import type { Finding, PathDifference } from '../judge/index.ts';
 
 /** For each key, including its first finding. Each variant costs a timeline and a file. */
 const maxVariants = 3;
 
-type Difference = FirstDifference | undefined;
+type Difference = PathDifference | undefined;
 
 /** False if the trace does not show one of them. */
 export function isSameDifference(one: Difference, other: Difference): boolean {

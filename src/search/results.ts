@@ -6,7 +6,7 @@ import type { Guarantees } from '../contract/index.ts';
 import type { ExplainedFailure } from '../failures/failure.ts';
 import { inputHashOf } from '../failures/file-names.ts';
 import type { PreparedScenario } from '../harness/prepare.ts';
-import type { FirstDifference, Judgement } from '../judge/index.ts';
+import type { Judgement, PathDifference } from '../judge/index.ts';
 import type { RunIdentity, RunResult, RunUsage, SelfCheck, Stuck } from '../run/index.ts';
 import type { Expectation, KnownFinding, ScenarioError } from '../scenario/index.ts';
 import type { AcceptedFaults } from '../scenario/known.ts';
@@ -133,7 +133,7 @@ export interface FilePurpose {
   /** For a likely consequence: the key of the entry that lists its file. */
   readonly causeKey?: FindingKey;
   /** Tells the variants of a key apart. */
-  readonly difference?: FirstDifference;
+  readonly difference?: PathDifference;
 }
 
 /** A failure with its report, which has a timeline. Shrinking replaces the failure, and at its end the report. */

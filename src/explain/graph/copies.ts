@@ -40,6 +40,15 @@ export function diskWritesOf(graph: HopGraph, id: MessageId): readonly number[] 
   return getOrCreate(writesByGraph, graph, index).get(id) ?? [];
 }
 
+/** If the node has not written the message before `endIndex`: a write that shows that tutti can read its files. */
+export function proofOfNoWrite(graph: HopGraph, path: MessagePath, node: NodeId, endIndex: number): number | undefined {
+  const writeOf = (id: MessageId) => diskWritesOf(graph, id).find((index) => graph.at(index).node === node);
+  const isTraced = graph.at(path.sentIndex).event >= graph.trace.firstEvent;
+  if (!isTraced || (writeOf(path.id) ?? endIndex) < endIndex) return undefined;
+  const writes = [...graph.paths.keys()].flatMap((id) => writeOf(id) ?? []);
+  return writes.findLast((index) => index < path.sentIndex) ?? writes[0];
+}
+
 /** The copies of one node before `endIndex`, oldest first. */
 export function copiesOf(graph: HopGraph, { id }: MessagePath, node: NodeId, endIndex: number): readonly Copy[] {
   const writes = new Set(diskWritesOf(graph, id).filter((index) => graph.at(index).node === node));

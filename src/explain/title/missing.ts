@@ -6,7 +6,7 @@ import { itemAt, lastOf } from '../../base/lists.ts';
 import type { NodeId } from '../../contract/index.ts';
 import { eventKinds, isObservation } from '../../simulator/index.ts';
 import { type Act, actsIn, outputOf, reactionTo } from '../graph/acts.ts';
-import { diskWritesOf } from '../graph/copies.ts';
+import { proofOfNoWrite } from '../graph/copies.ts';
 import { isRead, type ReadHop } from '../graph/hop-graph.ts';
 import { confirmationOf, healthyRoute, inputsOf, isObservable, type Route } from '../graph/routes.ts';
 import { promptUs, shorten } from '../trace/transfer-text.ts';
@@ -30,7 +30,8 @@ export function missingTitle(subject: MessageSubject): Title | undefined {
   const route = graph.isClient(target) ? healthyRoute(graph, path, target, endIndex) : undefined;
   const atTarget = graph.isClient(target) ? titleAtTarget(subject) : undefined;
   if (atTarget?.step === 'not-delivered') return { ...atTarget, route };
-  const onNetwork = atTarget ?? (route && titleOnRoute(subject, route)) ?? leaderTitle(subject) ?? lastSeenTitle(subject);
+  const onNetwork =
+    atTarget ?? (route && titleOnRoute(subject, route)) ?? leaderTitle(subject) ?? lastSeenTitle(subject);
   // A queue removes each job that it has handed out, and a replica may lose what others still have.
   const erasures = holdersOf(subject)
     .flatMap((node) => erasureAt(subject, node) ?? [])
@@ -48,10 +49,12 @@ function isLastSign({ path }: MessageSubject, index: number): boolean {
 /** Undefined unless a node has sent the message to the target. */
 function titleAtTarget(subject: MessageSubject): Title | undefined {
   const { graph, path, target, endIndex } = subject;
-  const deliveries = path.deliveries.filter(({ node }) => node === target);
+  // A member that finds the message in the history has still missed it.
+  const counts = (index: number) => graph.isNewReader(target) || graph.at(index).name !== 'readReturned';
+  const deliveries = path.deliveries.filter(({ node, index }) => node === target && counts(index));
   const confirmation = confirmationOf(graph, path);
   // A client may read a message only after it has skipped it.
-  const horizon = deliveries.length > 0 ? endIndex : Math.max(endIndex, graph.auditIndex);
+  const horizon = path.deliveries.some(({ node }) => node === target) ? endIndex : Math.max(endIndex, graph.auditIndex);
   const hops = path.hops.filter((hop) => graph.isAt(hop.to, target) && hop !== confirmation && hop.index < horizon);
   const read = hops.find(({ readIndex = horizon }) => readIndex < horizon);
   if (read === undefined) return hops.length === 0 ? undefined : unreadTitle(subject, lastOf(hops));
@@ -62,7 +65,7 @@ function titleAtTarget(subject: MessageSubject): Title | undefined {
   const place = { node: target, peer: read.from, hops: [read] };
   const [delivery] = deliveries;
   if (delivery !== undefined) {
-    const text = `delivered it at ${formatTime(graph.timeOf(delivery.index))}`;
+    const text = `delivered it ${delivery.index < endIndex ? 'at' : 'only at'} ${formatTime(graph.timeOf(delivery.index))}`;
     return { ...place, clauses: [first, clause(text, delivery.index)] };
   }
   const last = clause(`${read.to === target ? '' : `${graph.nameOf(target)} `}did not deliver it`, read.readIndex);
@@ -129,13 +132,11 @@ function gapTitle(subject: MessageSubject, gap: Gap): Title | undefined {
 
 /** The process has ended with the message only in its memory, although it writes other messages to its disk. */
 function unstoredClause({ graph, path, endIndex }: MessageSubject, { node, input }: Gap): Clause | undefined {
-  const writeOf = (id: string) => diskWritesOf(graph, id).find((index) => graph.at(index).node === node);
-  if (input === undefined || writeOf(path.id) !== undefined) return undefined;
+  if (input === undefined) return undefined;
   const lastRead = path.hops.findLast(({ to, readIndex = endIndex }) => to === node && readIndex < endIndex);
   const later = graph.indicesOf(node, lastRead?.readIndex, endIndex);
   const lastIndex = later.find((index) => eventKinds[graph.at(index).what].endsProcess);
-  const writes = [...graph.paths.keys()].flatMap((id) => writeOf(id) ?? []);
-  const healthyIndex = writes.findLast((index) => index < path.sentIndex) ?? writes[0];
+  const healthyIndex = proofOfNoWrite(graph, path, node, endIndex);
   if (lastIndex === undefined || healthyIndex === undefined) return undefined;
   return { ...clause('had not written it to its disk when its process ended', lastIndex), healthyIndex };
 }

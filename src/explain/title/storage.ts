@@ -1,10 +1,11 @@
 /** Titles for a message that has left a disk or a state, or that was not durable in time. */
-import { itemAt, lastOf } from '../../base/lists.ts';
+import { lastOf } from '../../base/lists.ts';
 import type { NodeId } from '../../contract/index.ts';
-import { type Copy, copiesOf, diskWritesOf, powerLossOf, stateDropsOf } from '../graph/copies.ts';
+import { triggerOf } from '../graph/acts.ts';
+import { type Copy, copiesOf, diskWritesOf, powerLossOf, proofOfNoWrite, stateDropsOf } from '../graph/copies.ts';
 import { inputsOf } from '../graph/routes.ts';
 import type { MessageSubject } from './subject.ts';
-import { type Clause, clause, type Step, type Title } from './title.ts';
+import { type Clause, clause, readClause, type Step, type Title } from './title.ts';
 
 /** The servers that have read or written the message, in that order. Without any, its sender. */
 export function holdersOf({ graph, path, endIndex }: MessageSubject): readonly NodeId[] {
@@ -55,7 +56,8 @@ function describeEnd(subject: MessageSubject, copy: Copy, index: number): Pick<T
     };
   if (entry.what === 'disk') {
     const verb = erasingVerbs[entry.name] ?? 'overwrote that part of';
-    if (hasFailedSync) return after('disk-error', clause('the sync failed', syncIndex), clause(`it later ${verb} ${file}`, index));
+    if (hasFailedSync)
+      return after('disk-error', clause('the sync failed', syncIndex), clause(`it later ${verb} ${file}`, index));
     if (damageIndex === undefined) return after('erased', clause(`later ${verb} ${file}`, index));
     const cause = powerLossOf(graph, damageIndex);
     return after('erased', clause(`${verb} ${file} after a power loss had damaged it`, cause, index));
@@ -81,17 +83,27 @@ function stateErasureAt({ graph, path, endIndex }: MessageSubject, node: NodeId)
   return { step: 'erased', node, index, hops, clauses: [clause(text, index)] };
 }
 
-/** A node that has written the message, and has no sync of it at the end. The target comes first. */
+/** A node on whose disk the message was not durable. First comes the one whose answer has caused the violation. */
 export function unsyncedTitle(subject: MessageSubject): Title | undefined {
-  const { graph, path, target, endIndex } = subject;
-  const isSynced = ({ syncIndex }: Copy) => syncIndex !== undefined && graph.at(syncIndex).detail === undefined;
-  const copies = [target, ...holdersOf(subject)]
-    .map((node) => copiesOf(graph, path, node, endIndex).filter((copy) => copy.endIndex === undefined))
-    .find((ofNode) => ofNode.length > 0 && !ofNode.some(isSynced));
-  if (copies === undefined) return undefined;
-  const copy = itemAt(copies, 0);
-  const { node, syncIndex, writeIndex } = copy;
+  const { graph, finding, target } = subject;
+  const answerer = graph.entries[triggerOf(graph, finding.event) ?? -1]?.other ?? target;
+  const servers = [answerer, target, ...holdersOf(subject)].filter((node) => !graph.isClient(node));
+  return servers.map((node) => unsyncedAt(subject, node)).find((title) => title !== undefined);
+}
+
+function unsyncedAt(subject: MessageSubject, node: NodeId): Title | undefined {
+  const { graph, path, endIndex } = subject;
   const hops = inputsOf(graph, path, node, endIndex).slice(0, 1);
+  const healthyIndex = proofOfNoWrite(graph, path, node, endIndex);
+  if (healthyIndex !== undefined && hops[0] !== undefined) {
+    const absence = { ...clause('had not written it to its disk yet'), healthyIndex };
+    return { step: 'not-stored', node, hops, clauses: [readClause(graph, path.id, hops[0]), absence] };
+  }
+  const isSynced = ({ syncIndex }: Copy) => syncIndex !== undefined && graph.at(syncIndex).detail === undefined;
+  const copies = copiesOf(graph, path, node, endIndex).filter((copy) => copy.endIndex === undefined);
+  const [copy] = copies;
+  if (copy === undefined || copies.some(isSynced)) return diskErasureAt(subject, node);
+  const { syncIndex, writeIndex } = copy;
   const written = writeClause(subject, copy);
   if (syncIndex !== undefined)
     return { step: 'disk-error', node, hops, clauses: [written, clause('the sync failed', syncIndex)] };

@@ -219,7 +219,7 @@ export function describePacket(packet: AnyPacket): string {
   const text = Object.entries(rest)
     .map(([name, value]) => `${name} ${describeValue(value)}`)
     .join(', ');
-  return text === '' ? kind : `${kind} (${truncateText(text, 90)})`;
+  return text === '' ? kind : `${kind} (${truncateText(text, 160)})`;
 }
 
 export function describeOperation(operation: Operation): string {
