@@ -104,7 +104,7 @@ export function writePictures(run: RunToDraw, request: PictureRequest, terminal:
 
 function record(run: RunToDraw, limits: DiagramLimits): RecordedRun {
   const { options, key } = run;
-  const recorded = { ...run, ...recordDiagram(options, limits, key) };
+  const recorded = { ...run, ...recordDiagram(options, limits, key, run.counterexample?.isMinimal) };
   if (isSameKey(firstKeyOf(recorded.result), key)) return recorded;
   const warning = `This is not the original run, whose result was ${key === undefined ? 'held' : describeKey(key)}: the code has changed, or is not deterministic.`;
   return { ...recorded, counterexample: undefined, file: undefined, warning };

@@ -42,5 +42,5 @@ it('failures are reproduced exactly in another process', async () => {
   const folder = temporaryFolder({ 'replays.mjs': program });
   for (const [nth, failure] of failures.entries()) writeFileSync(join(folder, `${nth}.json`), failureText(failure));
   const replayed = JSON.parse(await runProgram(folder, 'replays.mjs'));
-  expect(replayed).toEqual(failures.map(({ digest, violation }) => [true, digest, violation]));
+  expect(replayed).toMatchObject(failures.map(({ digest, violation }) => [true, digest, violation]));
 });

@@ -10,6 +10,7 @@ import { simulate } from '../../api/simulate.ts';
 import { defined } from '../../base/assert.ts';
 import type { Failure } from '../../failures/failure.ts';
 import { Deadline } from '../../harness/deadline.ts';
+import { withGenerated } from '../../harness/generated.ts';
 import { shippedPath } from '../../installation/shipped-files.ts';
 import { ExitCode } from '../../judge/exit-codes.ts';
 import { entryLines } from '../../report/entries.ts';
@@ -88,7 +89,10 @@ async function showPlan(folder: string, terminal: Terminal): Promise<Failure> {
   terminal.print(tableText({ ...table, facts: [], advice: [] }, colors));
   terminal.print(entryLines(failures, known, false, options).join('\n'));
   const page = join(output.path, 'lost.html');
-  writeFileSync(page, runPage(failureToDraw(failure, prepared, 'tutti tour')));
+  writeFileSync(
+    page,
+    runPage(failureToDraw(failure, withGenerated(prepared, { data: failure.scenario }), 'tutti tour')),
+  );
   terminal.print(`\n  See this run in a browser: ${page}\n`);
   return failure;
 }

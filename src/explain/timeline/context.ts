@@ -97,7 +97,9 @@ export function faultLines(context: Context, isShrunk: boolean): { lines: readon
   const faults = indicesOf(context, (entry, index) => beginsFault(graph, entry, index));
   // A crash loop, or a full disk, repeats one line.
   const repeats = (index: number) => ['exit-reason', 'disk'].includes(graph.at(index).what);
-  const distinct = groupBy(faults, (index) => (repeats(index) ? `${graph.at(index).node} ${templateOf(nameOfFault(graph, index))}` : index)).map((same) => ({
+  const distinct = groupBy(faults, (index) =>
+    repeats(index) ? `${graph.at(index).node} ${templateOf(nameOfFault(graph, index))}` : index,
+  ).map((same) => ({
     index: same[0],
     endIndex: same.length > 1 ? lastOf(same) : endOfFault(graph, same[0]),
     remark: same.length > 1 ? `the first of ${same.length} times` : undefined,
@@ -168,7 +170,15 @@ export function connectionLines(context: Context): readonly Line[] {
   const firstEnds = groupBy(ends, (index) => connectionAt(graph, index)).map(([index]) => ({ index }));
   const replies = openings.map((each) => reactionTo(graph, each).answer).filter((each) => each?.ids.length === 0);
   const complaints = answers.map((answer) => answer && reactionTo(graph, answer).output[0]);
-  const shown = [...answers, ...complaints, ...causes, pending, ...openings, ...replies, ...nearest(context, firstEnds, () => 'end')];
+  const shown = [
+    ...answers,
+    ...complaints,
+    ...causes,
+    pending,
+    ...openings,
+    ...replies,
+    ...nearest(context, firstEnds, () => 'end'),
+  ];
   return linesAt(...shown.map((each) => each?.index));
 }
 
@@ -182,10 +192,11 @@ function startupEndOf({ entries }: HopGraph): number {
   return entries.findIndex((entry) => isFault(entry) || broadcastOf(entry) !== undefined);
 }
 
-/** Rule 4: the output and the commands on the path that neither the first start nor a healthy message has caused. */
+/** Rule 4: the output and the commands on the path that are new: they occur neither earlier, nor for a healthy message. */
 export function unusualLines(context: Context): readonly Line[] {
   const { graph, nodes, healthy, path } = context;
-  const usualSpans = [{ from: 0, to: startupEndOf(graph) }, ...healthy];
+  const onsetIndex = Math.min(...context.suspect.map(({ from }) => from));
+  const usualSpans = [{ from: 0, to: Math.max(startupEndOf(graph), onsetIndex - 1) }, ...healthy];
   const unusual = (acts: readonly Act[]) =>
     groupBy(acts, ({ pattern }) => pattern).flatMap((same) =>
       same.some(({ index }) => overlaps(usualSpans, index)) ? [] : same,
@@ -217,7 +228,9 @@ function unrepeatedLines({ graph, title, path, endIndex }: Context): readonly Li
   const { node, peer, step, route } = title;
   const hop = route?.hops.findLast(({ from, to }) => from === node && to === peer);
   if (step !== 'not-sent' || hop?.connection === undefined || hop.isRequest) return [];
-  const faultIndex = graph.entries.findLastIndex((entry, index) => index < (path?.sentIndex ?? 0) && isFault(entry) && !isPacketEntry(entry));
+  const faultIndex = graph.entries.findLastIndex(
+    (entry, index) => index < (path?.sentIndex ?? 0) && isFault(entry) && !isPacketEntry(entry),
+  );
   const requests = writesOf(graph, hop.to, 0, endIndex).filter(({ to, ids }) => to === node && ids.length === 0);
   const actsOf = (test: (each: Transfer) => boolean) => requests.filter(test).flatMap((each) => actsIn(graph, each));
   const later = new Set(actsOf(({ index }) => index > faultIndex).map(({ pattern }) => pattern));

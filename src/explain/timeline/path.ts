@@ -14,6 +14,7 @@ import { mentions } from '../trace/mentions.ts';
 import { promptUs, shorten } from '../trace/transfer-text.ts';
 import type { Transfer } from '../trace/transfers.ts';
 import { maxPerRule } from './context.ts';
+import { beginsFault } from './faults.ts';
 import { type Line, linesAt } from './lines.ts';
 
 export function pathLines(subject: MessageSubject, title: Title): readonly Line[] {
@@ -36,9 +37,16 @@ export function pathLines(subject: MessageSubject, title: Title): readonly Line[
   return [
     ...linesAt(...requests.flatMap(({ id, index }) => [index, graph.outcomes.get(id)]).filter(isEarlier)),
     ...linesAt(witness?.index, ...named.map(({ index }) => index), firstApplication(subject)),
+    ...linesAt(isMissing ? nextFaultOf(subject, title) : undefined),
     ...lastHops.flatMap((last) => hopLines(graph, path, last)),
     ...stores.flatMap((node) => storageLines(subject, node, isAboutStorage)),
   ];
+}
+
+/** A node may hold a message for long, while other messages get through. */
+function nextFaultOf({ graph, endIndex }: Subject, { node, hops: [hop] }: Title): number | undefined {
+  const later = graph.indicesOf(graph.processOf(node), hop?.index ?? endIndex, endIndex);
+  return later.find((index) => beginsFault(graph, graph.at(index), index) && !isPacketEntry(graph.at(index)));
 }
 
 function firstApplication({ graph, path, endIndex }: MessageSubject): number | undefined {
@@ -62,7 +70,9 @@ function storageLines(subject: MessageSubject, node: NodeId, hasDetails: boolean
   const drops = stateDropsOf(graph, path, node, endIndex).map(({ index }) => index);
   const shown = isGone || subject.finding.kind === 'duplicated' ? endsOf(copies) : copies.slice(0, 1);
   const isReplaced = (index: number) => graph.at(index).name === 'rename';
-  const erased = isGone ? shown : copies.filter((copy) => copy.endIndex !== undefined && !isReplaced(copy.endIndex)).slice(-1);
+  const erased = isGone
+    ? shown
+    : copies.filter((copy) => copy.endIndex !== undefined && !isReplaced(copy.endIndex)).slice(-1);
   return [
     ...shown.flatMap((copy) => (hasDetails || erased.length > 0 ? copyLines(graph, copy) : linesAt(copy.writeIndex))),
     ...(hasDetails || isGone ? erased.flatMap((copy) => erasureLines(subject, copy)) : []),
@@ -139,6 +149,8 @@ export function exitLines(graph: HopGraph, exitIndex: number): readonly Line[] {
   const isRecent = readIndex !== undefined && graph.timeOf(readIndex) + promptUs >= atUs;
   const input = isRecent ? [graph.readAt(readIndex).at(-1)?.index, readIndex] : [];
   const output = groupBy(outputOf(graph, node, bootIndex, exitIndex), ({ index }) => index).slice(-maxPerRule);
-  const lastLines = output.map(lastOf).map(({ index, text }) => ({ index, text: `${graph.nameOf(node)} prints: ${shorten(text)}` }));
+  const lastLines = output
+    .map(lastOf)
+    .map(({ index, text }) => ({ index, text: `${graph.nameOf(node)} prints: ${shorten(text)}` }));
   return [...linesAt(exitIndex, ...input), ...lastLines];
 }

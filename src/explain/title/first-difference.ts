@@ -23,6 +23,7 @@ function titleOfKind(subject: MessageSubject): Title | undefined {
   const { graph, finding, isMissing } = subject;
   const other = graph.paths.get(finding.related ?? '');
   if (finding.check === 'deletion-missed' || finding.check === 'deletion-lost') return undefined;
+  if (finding.check === 'stale') return handlerTitle(subject);
   if (isMissing) return missingTitle(subject);
   switch (finding.kind) {
     case 'duplicated':

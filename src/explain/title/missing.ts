@@ -150,7 +150,8 @@ function unusualReaction(
     const { answer, output } = reactionTo(graph, hop);
     return { output, answers: answer === undefined || answer.ids.length > 0 ? [] : actsIn(graph, answer) };
   };
-  const usual = healthyInput ? Object.values(reactionOf(healthyInput)).flat() : [];
+  const healthy = healthyInput && reactionOf(healthyInput);
+  const usual = healthy ? [...healthy.output, ...healthy.answers] : [];
   const isUnusual = (act: Act) => usual.every(({ pattern }) => pattern !== act.pattern);
   const afterRequest = graph.endOfTime(graph.timeOf(path.sentIndex) + promptUs);
   const own = input ? reactionOf(input) : { output: outputOf(graph, node, path.sentIndex, afterRequest), answers: [] };

@@ -38,7 +38,7 @@ export interface DiagramLimits {
 }
 
 /**
- * `key` selects one of several findings.
+ * `key` selects one of several findings. `isShrunk`: it needs each fault and operation of the run.
  *
  * @throws SetupError as `run` does.
  */
@@ -46,12 +46,13 @@ export function recordDiagram(
   options: RunOptions,
   limits: DiagramLimits,
   key?: FindingKey,
+  isShrunk = false,
 ): { readonly diagram: DiagramData; readonly result: RunResult; readonly hasPages: boolean } {
   const { result: whole, details: judged } = withExplanations(runWithDetails(options, { keepsTrace: true }));
   const details = withStates(options, judged);
   const found = withEachKeyFirst(whole).find((each) => isSameKey(firstKeyOf(each), key)) ?? whole;
   const trace = traceAround(traceOf(details), found.findings[0]?.event ?? 0);
-  const result = withTimeline(trace, found);
+  const result = withTimeline(trace, found, isShrunk);
   const nodes = shownNodes(details, result, limits.nodes);
   const diagram = diagramOf({ trace, result, nodes, log: new RunLog(options) }, limits);
   return { diagram, result, hasPages: details.pages.length > 0 };

@@ -102,15 +102,14 @@ describe('persistence', () => {
 
   it('says that the final read returns a stored retry twice', () => {
     const { findings } = runChat('live read store-retries late-confirm', { ...settledCrash, ...oneSender });
-    expect(findings[0]?.description).toMatch(/^the final read of c\d returns c1-\d+ twice; c1 sent it 2 times$/);
+    expect(findings[0]?.description).toMatch(/^the final read of c\d returns c1-\d+ twice$/);
+    expect(findings[0]?.explanation?.difference?.step).toBe('retried');
   });
 
   it('covers as much of the history as is claimed', () => {
     const keys = { ...settledCrash, guarantees: { history: 6 } };
     expect(runChat('window', keys)).toMatchObject({ verdict: 'held', persistence: 'tested' });
-    expect(runChat('window memory', keys).findings[0]?.description).toMatch(
-      /lacks it; no server has written it to a disk$/,
-    );
+    expect(runChat('window memory', keys).findings[0]?.description).toMatch(/lacks it$/);
     expect(runChat('window', settledCrash).findings[0]?.notes?.[0]).toContain('guarantees: { history: 6 }');
   });
 

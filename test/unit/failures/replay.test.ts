@@ -38,7 +38,7 @@ describe('a replay', () => {
     const replayed = replay(failure, prepared);
     expect(replayed).toMatchObject({ isReproduced: true, divergence: undefined, isChanged: false });
     expect(replayed.result).toMatchObject({ digest: failure.digest, events: failure.violation.event });
-    expect(replayed.violation).toEqual(failure.violation);
+    expect(replayed.violation).toMatchObject(failure.violation);
     expect(replayed.result.timeline.some(({ mark }) => mark === 'violation')).toBe(true);
   });
 

@@ -31,6 +31,7 @@ beforeEach(() => {
 function withDelay(protocol: Protocol, delay: (packet: number) => void): Protocol {
   const delayed = (process: Process<AnyPacket>): Process<AnyPacket> => ({
     perform: (operation) => process.perform?.(operation),
+    state: () => process.state?.(),
     receive(from, packet) {
       delay(++packets);
       return process.receive(from, packet);
