@@ -15,24 +15,12 @@ import {
 const exemptions: readonly Exemption[] = [
   exempt('src/simulator/sandbox/guard.ts', 'globalThis', 'replaces what protocol code must not call'),
   exempt('src/simulator/sandbox/guard.ts', 'Object.getOwnPropertyNames', 'replaces each function, in any order'),
-  exempt(
-    'src/simulator/sandbox/stack-trace.ts',
-    'process',
-    'prints paths from the current folder; no run depends on it',
-  ),
-  exempt(
-    'src/simulator/sandbox/time-limit.ts',
-    'imports node:v8',
-    'asks the engine whether protocol code made a promise',
-  ),
   exempt('src/simulator/sandbox/time-limit.ts', 'performance', 'ends a batch of events; no run depends on where'),
   exempt('src/simulator/sandbox/builtins.ts', 'globalThis', 'undoes changes of what all code shares'),
   exempt('src/simulator/sandbox/builtins.ts', 'process', 'undoes changes of how the program ends'),
   ...['stdout', 'stderr', 'exitCode'].map((name) =>
     exempt('src/simulator/sandbox/builtins.ts', `prints or exits: process.${name}`, 'undoes changes of it'),
   ),
-  exempt('src/simulator/sandbox/processor-time.ts', 'process', 'measures how long a handler takes'),
-  exempt('src/simulator/sandbox/processor-time.ts', 'imports node:fs', 'measures the same where Node cannot'),
   exempt(
     'src/simulator/digest/seal.ts',
     'Object.getOwnPropertyNames',
@@ -65,9 +53,6 @@ const exemptions: readonly Exemption[] = [
     'prints a packet in the order in which its author wrote it',
   ),
   exempt('src/explain/trace/mentions.ts', 'Object.values', 'asks whether a packet mentions an id anywhere'),
-  ...['node:zlib', 'minizlib'].map((name) =>
-    exempt('src/explain/trace/plain/inflater.ts', `imports ${name}`, 'inflates recorded traffic, synchronously'),
-  ),
   exempt('src/run/setup/simulator-config.ts', 'Object.entries', 'completes settings by name'),
   exempt('src/run/facts/unmet.ts', 'Object.entries', 'reports counts in the order of the scenario file'),
   exempt('src/protocols/rooms/mutants.ts', 'Object.entries', 'makes each mutant of a table'),

@@ -105,9 +105,9 @@ class IdSearch {
     const prefixes = [...new Set(ids.map((id) => id.slice(0, 3)))];
     this.#base64Starts = alignments.map(({ bytes, characters }) => {
       const starts = prefixes.map((prefix) => {
-        const encoded = Buffer.from(' '.repeat(bytes) + prefix).toString('base64url');
+        const encoded = Buffer.from(' '.repeat(bytes) + prefix).toString('base64');
         const certain = encoded.slice(characters, Math.floor(((bytes + prefix.length) * 8) / 6));
-        return certain.replaceAll('-', '[+-]').replaceAll('_', '[/_]');
+        return certain.replaceAll('+', '[+-]').replaceAll('/', '[/_]');
       });
       return new RegExp(starts.join('|'), 'g');
     });

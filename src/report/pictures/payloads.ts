@@ -1,5 +1,4 @@
 /** The whole content of an event as text. */
-import { isUtf8 } from 'node:buffer';
 import { maskedPayloads } from '../../explain/trace/mentions.ts';
 
 /** The first bytes of WebSocket frames with text or binary data (RFC 6455, 5.2). */
@@ -32,7 +31,8 @@ function textOf({ buffer, byteOffset, length }: Uint8Array): string {
   return latin1.replace(special, (sequence) => {
     if (sequence.length === 1) return escapeByte(sequence);
     const bytes = Buffer.from(sequence, 'latin1');
-    const isPrintable = isUtf8(bytes) && !/[\p{Cc}\p{Bidi_Control}]/u.test(bytes.toString());
+    const isUtf8 = Buffer.from(bytes.toString()).equals(bytes);
+    const isPrintable = isUtf8 && !/[\p{Cc}\p{Bidi_Control}]/u.test(bytes.toString());
     return isPrintable ? bytes.toString() : sequence.replace(/./gs, escapeByte);
   });
 }

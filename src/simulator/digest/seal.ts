@@ -334,7 +334,8 @@ function findNonPlainProperty(object: object, key: string, ancestors: object[]):
   if (typeof value !== 'object' || value === null) return undefined;
   if (!isBytes(value)) return findNonPlainIn(value, ancestors);
   if (sealedHashOf(value) !== undefined) return undefined;
-  if (value.buffer instanceof SharedArrayBuffer) return ': shared memory';
+  // Browsers hide the class `SharedArrayBuffer` from most pages.
+  if (value.buffer[Symbol.toStringTag] === 'SharedArrayBuffer') return ': shared memory';
   return property.writable === true
     ? undefined
     : ': bytes that cannot be replaced by a copy, because the object that holds them is frozen';

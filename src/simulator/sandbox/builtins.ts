@@ -4,6 +4,7 @@
  * functions, and modules such as `node:fs`.
  */
 import { defined } from '../../base/assert.ts';
+import { platform } from '../../platform/index.ts';
 
 interface Builtin {
   readonly name: string;
@@ -31,7 +32,7 @@ const constructors = [
 // Saved before the code under test can replace them.
 const { defineProperty, deleteProperty, get, getOwnPropertyDescriptor, ownKeys } = Reflect;
 const { keys: enumerableKeys } = Object;
-const { rawListeners: listenersOf, addListener, removeListener }: NodeJS.EventEmitter = process;
+const watchProcess = platform.process && processWatcherOf(platform.process);
 
 let builtins: readonly Builtin[] | undefined;
 
@@ -54,6 +55,8 @@ function listBuiltins(): readonly Builtin[] {
   addAll('TypedArray.prototype', Object.getPrototypeOf(Uint8Array.prototype) as object);
   addAll('ArrayIterator.prototype', Object.getPrototypeOf([][Symbol.iterator]()) as object);
   addAll('MapIterator.prototype', Object.getPrototypeOf(new Map().entries()) as object);
+  const { process } = platform;
+  if (process === undefined) return found;
   for (const key of ['on', 'emit', 'exit', 'reallyExit']) add('process', process, key);
   add('process.stdout', process.stdout, 'write');
   add('process.stderr', process.stderr, 'write');
@@ -69,8 +72,7 @@ export function watchBuiltins(): () => readonly string[] {
   const functions = builtins;
   const before: unknown[] = [];
   for (let nth = 0; nth < functions.length; nth++) before[nth] = read(defined(functions[nth], 'the builtin'));
-  const listeners = processEvents.map((event) => ({ event, original: listenersOf.call(process, event) }));
-  const { exitCode } = process;
+  const restoreProcess = watchProcess?.();
   const enumerable = enumerableKeys(Object.prototype);
   return () => {
     const changed: string[] = [];
@@ -88,25 +90,37 @@ export function watchBuiltins(): () => readonly string[] {
       defineProperty(Object.prototype, key, { enumerable: false });
       changed.push(`Object.prototype.${key}`);
     }
-    for (const { event, original } of listeners) {
-      if (restoreListeners(event, original)) changed.push(`the listeners of process for "${event}"`);
-    }
-    if (process.exitCode !== exitCode) {
-      process.exitCode = exitCode;
-      changed.push('process.exitCode');
-    }
-    return changed;
+    return changed.concat(restoreProcess?.() ?? []);
   };
 }
 
-/** Returns whether a listener was added or removed. */
-function restoreListeners(event: string, before: readonly unknown[]): boolean {
-  const current: readonly unknown[] = listenersOf.call(process, event);
-  const added = current.filter((listener) => !before.includes(listener));
-  const removed = before.filter((listener) => !current.includes(listener));
-  for (const listener of added) removeListener.call(process, event, listener as () => void);
-  for (const listener of removed) addListener.call(process, event, listener as () => void);
-  return added.length + removed.length > 0;
+/** The result works like `watchBuiltins`, for the listeners and the exit code. */
+function processWatcherOf(process: NodeJS.Process): typeof watchBuiltins {
+  const { rawListeners: listenersOf, addListener, removeListener }: NodeJS.EventEmitter = process;
+  /** Returns whether a listener was added or removed. */
+  const restoreListeners = (event: string, before: readonly unknown[]) => {
+    const current: readonly unknown[] = listenersOf.call(process, event);
+    const added = current.filter((listener) => !before.includes(listener));
+    const removed = before.filter((listener) => !current.includes(listener));
+    for (const listener of added) removeListener.call(process, event, listener as () => void);
+    for (const listener of removed) addListener.call(process, event, listener as () => void);
+    return added.length + removed.length > 0;
+  };
+  return () => {
+    const listeners = processEvents.map((event) => ({ event, original: listenersOf.call(process, event) }));
+    const { exitCode } = process;
+    return () => {
+      const changed: string[] = [];
+      for (const { event, original } of listeners) {
+        if (restoreListeners(event, original)) changed.push(`the listeners of process for "${event}"`);
+      }
+      if (process.exitCode !== exitCode) {
+        process.exitCode = exitCode;
+        changed.push('process.exitCode');
+      }
+      return changed;
+    };
+  };
 }
 
 function read({ owner, key }: Builtin): unknown {

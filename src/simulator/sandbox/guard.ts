@@ -4,8 +4,9 @@
  * contract violation. Calls by Node itself, module loaders and test runners pass. Left out: calls through a reference
  * that was taken before the traps were installed.
  */
-import { createRequire, syncBuiltinESMExports } from 'node:module';
+
 import type { ContractViolation } from '../../contract/index.ts';
+import { platform } from '../../platform/index.ts';
 import { callOrigin, callSite, describeThrown, isCalledByUser } from './stack-trace.ts';
 
 type Callable = (...args: readonly unknown[]) => unknown;
@@ -51,7 +52,7 @@ export function installNondeterminismGuard(): void {
     const owner = owners[index];
     if (owner) trapAll(owner, ban);
   }
-  syncBuiltinESMExports();
+  platform.modules?.syncExports();
 }
 
 /** Runs user code other than a handler with the guard on. */
@@ -75,11 +76,11 @@ export function runUnguarded<Result>(callback: () => Result): Result {
   }
 }
 
-/** The object at a property path; undefined if this version of Node has none. */
+/** The object at a property path; undefined if this platform has none. */
 function ownerOf(path: string): object | undefined {
   const [first, ...rest] = path.split('.') as [string, ...string[]];
   let found: unknown = globalThis;
-  if (first.startsWith('node:')) found = createRequire(import.meta.url)(first);
+  if (first.startsWith('node:')) found = platform.modules?.load(first);
   else if (first !== '') rest.unshift(first);
   for (const name of rest) found = (found as Readonly<Record<string, unknown>> | undefined)?.[name];
   return found as object | undefined;

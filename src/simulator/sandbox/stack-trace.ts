@@ -4,9 +4,8 @@
  * in `src/protocols` count as user code. The rest of this package, Node and module loaders do not.
  */
 
-import { basename, isAbsolute, relative, resolve, sep } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import type { ErrorOrigin } from '../../contract/finding-key.ts';
+import { platform } from '../../platform/index.ts';
 
 /** One line of a stack. `file` is an absolute path, or a name like `node:fs`. Lines and columns count from 1. */
 interface Frame {
@@ -22,7 +21,8 @@ export type PositionTranslator = (line: number, column: number) => { line: numbe
 /** Thrown values are printed inside a sentence. */
 const maxCharacters = 200;
 
-const packageRoot = withForwardSlashes(fileURLToPath(new URL('../../..', import.meta.url)));
+const { isAbsolute, ofFrame: pathOf, relative, separator } = platform.paths;
+const packageRoot = withForwardSlashes(platform.paths.packageRoot);
 const toolPaths = /\/node_modules\/(?:jiti|vite|vitest|@vitest)\//;
 
 const translations = new Map<string, PositionTranslator>();
@@ -55,7 +55,7 @@ export function callOrigin(error: unknown): ErrorOrigin | undefined {
 /** Leaves out the class of a method, because versions of Node print that differently. */
 export function originOf({ file, functionName = '' }: Pick<Frame, 'file' | 'functionName'>): ErrorOrigin {
   const name = /(?:^|[. ])([\w$#]+)$/.exec(functionName.replace(/ \[as .*\]$/, ''))?.[1];
-  return { ...(name !== undefined && { function: name }), file: basename(file) };
+  return { ...(name !== undefined && { function: name }), file: withForwardSlashes(file).replace(/.*\//s, '') };
 }
 
 /**
@@ -70,7 +70,7 @@ export function isCalledByUser(error: unknown, throughNode = false): boolean {
 
 /** A path for messages: relative if it is inside the working directory, with forward slashes. */
 export function displayPath(file: string): string {
-  const path = relative(process.cwd(), file);
+  const path = relative(file);
   return withForwardSlashes(/^(?:\.\.(?:[\\/]|$)|$)/.test(path) || isAbsolute(path) ? file : path);
 }
 
@@ -141,7 +141,7 @@ function parseStack(error: unknown): Frame[] {
   const syntaxError = /^(\/.+|[A-Z]:\\.+):(\d+)\n.*\n( *)\^/.exec(stack);
   if (syntaxError) {
     frames.push({
-      file: resolve(syntaxError[1] as string),
+      file: pathOf(syntaxError[1] as string),
       line: Number(syntaxError[2]),
       column: (syntaxError[3] as string).length + 1,
     });
@@ -175,15 +175,6 @@ function lastParenthesis(text: string): string | undefined {
   return undefined;
 }
 
-function pathOf(file: string): string {
-  if (!file.startsWith('file:')) return isAbsolute(file) ? resolve(file) : file;
-  try {
-    return fileURLToPath(file);
-  } catch {
-    return file;
-  }
-}
-
 function withForwardSlashes(path: string): string {
-  return sep === '/' ? path : path.replaceAll(sep, '/');
+  return separator === '/' ? path : path.replaceAll(separator, '/');
 }

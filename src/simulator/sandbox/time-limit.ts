@@ -1,27 +1,15 @@
 /**
- * Aborts protocol code that does not return. JavaScript cannot interrupt itself, but `node:vm` can abort a script after
+ * Aborts protocol code that does not return. JavaScript cannot interrupt itself, but the platform can abort a script after
  * a wall-clock timeout. So events are handled in batches, each called from a script. Aborted code skips its `catch` and
  * `finally`. If it got too little CPU time before the timeout, the whole run is retried. SIGINT can abort a whole run
  * in the same way.
  */
 
-import { promiseHooks } from 'node:v8';
-import { Script } from 'node:vm';
+import { defined } from '../../base/assert.ts';
+import { platform } from '../../platform/index.ts';
 import { debugHooks } from './debug-hooks.ts';
 import { captureCaller, guard, recordContractViolation, runUnguarded } from './guard.ts';
-import { processorClock } from './processor-time.ts';
 import { isCalledByUser } from './stack-trace.ts';
-
-/** The script sees only globals, and finds its batch under this key. */
-const batchSlot = Symbol.for('tutti.batch');
-/** The globals of the script. Some test runners give modules other globals. */
-const globals = new Script('globalThis').runInThisContext() as object;
-const batchScript = new Script(`globalThis[Symbol.for('tutti.batch')]()`, { filename: 'tutti-batch' });
-/** The same for code that SIGINT may end. Batches run within such code. */
-const interruptibleSlot = Symbol.for('tutti.interruptible');
-const interruptibleScript = new Script(`globalThis[Symbol.for('tutti.interruptible')]()`, {
-  filename: 'tutti-interruptible',
-});
 
 /** Whether batches run under the limit of `runWithSharedTimeLimit`. */
 let isLimitShared = false;
@@ -30,7 +18,7 @@ let stopWatchingPromises: (() => void) | undefined;
 
 /** Saved before the guard replaces it. */
 export const realNowMs = performance.now.bind(performance);
-export const cpuClock = processorClock();
+export const { cpuClock } = platform;
 
 /** A batch starts no events after this time, so a handler that hits the timeout has had its full limit. */
 const batchMs = 50;
@@ -155,17 +143,12 @@ function runInScript(callback: () => void, realMs: number): boolean {
   };
   const isNested = isLimitShared;
   const wasRetrying = isRetrying;
-  if (!isNested) {
-    Object.defineProperty(globals, batchSlot, { value: run, configurable: true });
-    stopWatchingPromises = watchPromises();
-  }
+  if (!isNested) stopWatchingPromises = platform.watchPromises?.(onPromise);
   guard.isRecording = true;
   try {
-    if (isNested) run();
-    else batchScript.runInThisContext({ timeout: Math.min(longestMs, Math.ceil(realMs)), displayErrors: false });
-  } catch (error) {
-    // The limit may pass after the batch has ended and before the script has. Then `ended` is set.
-    if (!hasCode(error, 'ERR_SCRIPT_EXECUTION_TIMEOUT')) throw error;
+    // The limit may pass after the batch has ended and before the call has. Then `ended` is set.
+    if (isNested || platform.runAbortable === undefined) run();
+    else platform.runAbortable(run, { timeout: Math.min(longestMs, Math.ceil(realMs)) });
   } finally {
     endBatch(isNested);
     isRetrying = wasRetrying;
@@ -183,19 +166,12 @@ export function runInterruptible<Value>(callback: () => Value): { readonly value
   const run = () => {
     returned = { value: callback() };
   };
-  Object.defineProperty(globals, interruptibleSlot, { value: run, configurable: true });
-  try {
-    interruptibleScript.runInThisContext({ breakOnSigint: true, displayErrors: false });
-  } catch (error) {
-    if (!hasCode(error, 'ERR_SCRIPT_EXECUTION_INTERRUPTED')) throw error;
-    // The code was ended without its `finally`.
-    endBatch(false);
-    isRetrying = false;
-    returned = undefined;
-  } finally {
-    Reflect.deleteProperty(globals, interruptibleSlot);
-  }
-  return returned;
+  const runAbortable = defined(platform.runAbortable, 'a platform with signals');
+  if (runAbortable(run, { breakOnSigint: true })) return returned;
+  // The code was ended without its `finally`.
+  endBatch(false);
+  isRetrying = false;
+  return undefined;
 }
 
 function endBatch(isNested: boolean): void {
@@ -205,23 +181,13 @@ function endBatch(isNested: boolean): void {
   isLimitShared = false;
   stopWatchingPromises?.();
   stopWatchingPromises = undefined;
-  Reflect.deleteProperty(globals, batchSlot);
-}
-
-function hasCode(error: unknown, code: string): boolean {
-  return typeof error === 'object' && error !== null && 'code' in error && error.code === code;
 }
 
 /**
  * Reports promises that protocol code creates by `async`, `await` or `new Promise`, which no replaced function can
  * detect. V8 calls the hook at creation, so the report names the right handler. Rejections are handled, because they
- * would end the Node process later. Call the result to stop watching. Costs about ten microseconds.
+ * would end the Node process later. Watching a batch costs about ten microseconds.
  */
-function watchPromises(): () => void {
-  const stop = promiseHooks.onInit(onPromise);
-  return () => void stop();
-}
-
 function onPromise(promise: unknown): void {
   if (!guard.isGuarding) return;
   runUnguarded(() => {

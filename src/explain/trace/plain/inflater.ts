@@ -1,6 +1,6 @@
 /** Decompresses the traffic of one trace, within bounds. Damaged data and data beyond a bound give undefined. */
-import { constants, inflateRawSync } from 'node:zlib';
-import { BrotliDecompress, Gunzip, Inflate, InflateRaw } from 'minizlib';
+import { defined } from '../../../base/assert.ts';
+import { platform } from '../../../platform/index.ts';
 
 /** The most output of one WebSocket message, or of one write of an HTTP body. */
 const maxOutputLength = 16 << 20;
@@ -11,6 +11,7 @@ export class Inflater {
 
   /** Raw deflate blocks, which may refer to the earlier output in `dictionary`. */
   inflateBlocks(blocks: Buffer, dictionary: Buffer): Buffer | undefined {
+    const { constants, inflateRawSync } = defined(platform.zlib, 'zlib');
     const options = { maxOutputLength, finishFlush: constants.Z_SYNC_FLUSH };
     return this.#attempt(() => inflateRawSync(blocks, dictionary.length > 0 ? { ...options, dictionary } : options));
   }
@@ -54,6 +55,7 @@ export class Inflater {
 
 /** The synchronous functions of `node:zlib` cannot continue a stream. minizlib drives the same decoders, and can. */
 function streamOf(encoding: string, firstByte: number) {
+  const { BrotliDecompress, Gunzip, Inflate, InflateRaw } = defined(platform.zlib, 'zlib');
   const options = { maxOutputLength, async: false };
   if (encoding === 'gzip' || encoding === 'x-gzip') return new Gunzip(options);
   if (encoding === 'br') return new BrotliDecompress(options);

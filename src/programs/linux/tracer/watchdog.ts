@@ -4,7 +4,7 @@
  * SIGSTOP, which no program can block, and the tracer discards it.
  */
 import { readFileSync } from 'node:fs';
-import { processorClock } from '../../../simulator/sandbox/processor-time.ts';
+import { processorClock } from '../../../platform/processor-time.ts';
 import { handlerLimitMs } from '../../../simulator/sandbox/time-limit.ts';
 import { exceedsMemory } from '../../machine/memory-limit.ts';
 import { ProgramViolation } from '../kernel/errno.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { processorClock } from '../../../../src/simulator/sandbox/processor-time.ts';
+import { processorClock } from '../../../src/platform/processor-time.ts';
 
 /** A clock for each way to measure. */
 const clocks = {

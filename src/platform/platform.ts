@@ -1,0 +1,37 @@
+/** All that a run of a protocol needs beyond JavaScript and `Buffer`. A Web Worker lacks the optional members. */
+import type * as zlib from 'node:zlib';
+import type * as minizlib from 'minizlib';
+import type { ProcessorClock } from './processor-time.ts';
+
+export interface Platform {
+  readonly cpuClock: ProcessorClock;
+  readonly paths: SourcePaths;
+  /**
+   * Returns false if it has aborted the callback, which then skips its `catch` and `finally`. Without this member, the
+   * owner of the thread must end an endless handler.
+   */
+  readonly runAbortable?: (callback: () => void, abort: Abort) => boolean;
+  /** Reports each new promise, until the result is called. */
+  readonly watchPromises?: (onCreated: (promise: unknown) => void) => () => void;
+  /** Built-in modules, such as `node:fs`. `syncExports` passes replaced functions on to their importers. */
+  readonly modules?: { load(name: string): unknown; syncExports(): void };
+  readonly process?: NodeJS.Process;
+  /** Only programs have compressed traffic. */
+  readonly zlib?: Pick<typeof zlib, 'constants' | 'inflateRawSync'> &
+    Pick<typeof minizlib, 'BrotliDecompress' | 'Gunzip' | 'Inflate' | 'InflateRaw'>;
+}
+
+/** `timeout` is wall time in milliseconds. */
+export type Abort = { readonly timeout: number } | { readonly breakOnSigint: true };
+
+/** The files that stack traces name. */
+interface SourcePaths {
+  readonly separator: string;
+  /** The start of each path of tutti's own code. */
+  readonly packageRoot: string;
+  isAbsolute(path: string): boolean;
+  /** The path for the URL or path in a stack frame. */
+  ofFrame(location: string): string;
+  /** From the user's working directory. */
+  relative(path: string): string;
+}
