@@ -7,12 +7,14 @@ import {
   failureText,
   isFailureText,
   prepareFailure,
+  type RunFile,
   readFailure,
   regressionFolderName,
   setupErrorIn,
 } from '../failures/file.ts';
 import { failureFileName, fileNamePartsOf } from '../failures/file-names.ts';
 import { loadRegression, type Regression, regressionFilesOf, withCurrentScenario } from '../failures/regressions.ts';
+import { openSavedRun, requireSavedDigest } from '../failures/saved-run.ts';
 import { kindOf, readFolder, readText } from '../files/read.ts';
 import { hasPrograms, loadOwnProtocol, scenarioTextOf } from '../harness/own-protocol.ts';
 import {
@@ -294,6 +296,19 @@ function recordFailure(given: string, protocol: string | undefined): string {
   throw new NoFailureError([error]);
 }
 
+/** For a saved run of `tutti play`, works like `recordFailure`. Any other file stands for itself. */
+function failureFileOf(file: string, protocol: string | undefined): string {
+  const saved = openSavedRun(readText(file), file, { protocol });
+  if (saved === undefined) return file;
+  const { prepared, schedule } = saved;
+  const { result, failure } = withErrorsInFile(saved, () =>
+    runToFailure(prepared, schedule, nameAndVersion, saved.failure.keepGoing),
+  );
+  requireSavedDigest(saved, result.digest, nameAndVersion);
+  if (failure !== undefined) return writeFailure(failure, prepared, 'play');
+  throw new NoFailureError([usageError(file, 'is a run without a finding', 'repeat it with tutti replay')]);
+}
+
 /** Writes the failure beside the files of a search. Returns the path. @throws InputError if it cannot be written. */
 function writeFailure(failure: Failure, prepared: PreparedScenario, seed: string): string {
   const output = new OutputFolder(defaultFolder, (problem) => {
@@ -314,7 +329,8 @@ export function openFailure(
   { protocol, found, set }: { readonly protocol?: string; readonly found?: boolean; readonly set?: readonly string[] },
   change = (failure: Failure) => failure,
 ): PreparedFailure {
-  const file = parseScenarioAndSeed(given) === undefined ? given : recordFailure(given, protocol);
+  const file =
+    parseScenarioAndSeed(given) === undefined ? failureFileOf(given, protocol) : recordFailure(given, protocol);
   const fileText = readText(file);
   const read = readFailure(fileText, file);
   const isFailure = 'schedule' in read;
@@ -331,7 +347,10 @@ export function openFailure(
 }
 
 /** If the scenario's protocol cannot be set up, throws an InputError with a line of the failure file. */
-export function withErrorsInFile<Value>(opened: PreparedFailure, action: () => Value): Value {
+export function withErrorsInFile<Value>(
+  opened: RunFile & Pick<PreparedFailure, 'prepared'>,
+  action: () => Value,
+): Value {
   try {
     return action();
   } catch (error) {

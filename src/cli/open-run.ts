@@ -3,6 +3,8 @@ import { withInputErrors } from '../api/inputs.ts';
 import { changesSinceRecording } from '../failures/changes.ts';
 import type { Failure } from '../failures/failure.ts';
 import { replayOptionsOf } from '../failures/replay.ts';
+import { type OpenedSavedRun, openSavedRun } from '../failures/saved-run.ts';
+import { readText } from '../files/read.ts';
 import { type PreparedScenario, runOptionsOf } from '../harness/prepare.ts';
 import type { RunOptions } from '../run/index.ts';
 import { scheduleOfSeed } from '../simulator/random/index.ts';
@@ -12,7 +14,7 @@ export type RunChoice = Parameters<typeof openFailure>[1];
 
 export interface OpenedRun {
   readonly prepared: PreparedScenario;
-  /** Undefined for the run of a seed, which need not fail, and leaves no failure file. */
+  /** Undefined for a seed or a saved run, which need not fail, and leaves no failure file. */
   readonly failure: Failure | undefined;
   readonly options: RunOptions;
   /** Turns a mistake of the scenario into an InputError with its line. */
@@ -22,6 +24,8 @@ export interface OpenedRun {
 /** @throws InputError */
 export function openRun(given: string, choice: RunChoice): OpenedRun {
   if (parseScenarioAndSeed(given) === undefined) {
+    const saved = openSavedRun(readText(given), given, choice);
+    if (saved !== undefined) return runOfSaved(saved);
     const opened = openFailure(given, choice);
     const { failure, prepared } = opened;
     const withErrors = <Value>(action: () => Value) => withErrorsInFile(opened, action);
@@ -30,6 +34,13 @@ export function openRun(given: string, choice: RunChoice): OpenedRun {
   const { prepared, seed } = prepareSeed(given, choice);
   const withErrors = <Value>(action: () => Value) => withInputErrors(prepared, action);
   const options = { ...withErrors(() => runOptionsOf(prepared, scheduleOfSeed(seed))), keepGoing: false };
+  return { prepared, failure: undefined, withErrors, options };
+}
+
+function runOfSaved(saved: OpenedSavedRun): OpenedRun {
+  const { prepared, schedule } = saved;
+  const withErrors = <Value>(action: () => Value) => withErrorsInFile(saved, action);
+  const options = { ...withErrors(() => runOptionsOf(prepared, schedule)), keepGoing: saved.failure.keepGoing };
   return { prepared, failure: undefined, withErrors, options };
 }
 

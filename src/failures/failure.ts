@@ -123,9 +123,10 @@ export function runToFailure(
   given: PreparedScenario,
   schedule: Schedule,
   toolVersion: string,
+  keepGoing = given.scenario.known.length > 0,
 ): { readonly result: RunResult; readonly failure: Failure | undefined } {
   const prepared = scenarioForSchedule(given, schedule);
-  const options: RunOptions = { ...runOptionsOf(prepared, schedule), keepGoing: prepared.scenario.known.length > 0 };
+  const options: RunOptions = { ...runOptionsOf(prepared, schedule), keepGoing };
   const ran = withExplanations(runWithDetails(options, { checkpoints: { every: 1 } }));
   const result = withUnwaivedFirst(withKnownWaivers(ran.result, prepared.scenario, controlsOf(options, ran)));
   return { result, failure: failureOfRun(prepared, schedule, toolVersion, { ...ran, result }) };

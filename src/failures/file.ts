@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import { type Node as JsonNode, parseTree } from 'jsonc-parser';
 import { z } from 'zod';
-import { makeMessage, type Operation, roles } from '../contract/index.ts';
+import { roles } from '../contract/index.ts';
 import { kindOf } from '../files/read.ts';
 import {
   type ChosenProtocol,
@@ -17,66 +17,12 @@ import { isTrustedPath, refusalOfProtocol, trustProjectAround } from '../harness
 import { ScheduleError, type SetupError } from '../run/index.ts';
 import { errorAt, InputError } from '../scenario/errors.ts';
 import { faultClasses, type InvalidScenario, type ScenarioError, type SourceLocation } from '../scenario/index.ts';
-import type { Schedule } from '../simulator/random/index.ts';
 import { didYouMean, quoteValue } from '../values/wording.ts';
-import { decisionSchema, faultIdSchema } from './decision-schema.ts';
 import { type Failure, failureFormat } from './failure.ts';
 import { findingKeySchema, findingSchema } from './finding-schema.ts';
+import { scheduleFromJson, scheduleSchema, scheduleToJson } from './schedule-json.ts';
 
 const countSchema = z.int().nonnegative();
-const integerSchema = z.int();
-
-const faultTimeSchema = z.union([
-  z.strictObject({ atUs: countSchema }),
-  z.strictObject({ after: z.string(), delayUs: countSchema }),
-]);
-
-/**
- * A message is stored as its id (`messageId`) and the rest of its text. `request` and `read` are the ids of their
- * operations.
- */
-const operationSchema = z.discriminatedUnion('kind', [
-  z.strictObject({
-    kind: z.literal('broadcast'),
-    room: z.string(),
-    messageId: z.string(),
-    body: z.string(),
-    isProbe: z.literal(true).exactOptional(),
-  }),
-  z.strictObject({ kind: z.literal('join'), room: z.string(), request: z.string() }),
-  z.strictObject({ kind: z.literal('leave'), room: z.string(), request: z.string() }),
-  z.strictObject({
-    kind: z.literal('edit'),
-    room: z.string(),
-    request: z.string(),
-    messageId: z.string(),
-    text: z.string(),
-  }),
-  z.strictObject({ kind: z.literal('delete'), room: z.string(), request: z.string(), messageId: z.string() }),
-  z.strictObject({ kind: z.literal('kick'), room: z.string(), request: z.string(), member: z.string() }),
-  z.strictObject({ kind: z.literal('connect') }),
-  z.strictObject({ kind: z.literal('disconnect'), isSilent: z.literal(true).exactOptional() }),
-  z.strictObject({
-    kind: z.literal('read'),
-    read: countSchema,
-    room: z.string(),
-    from: integerSchema,
-    limit: integerSchema,
-  }),
-  z.strictObject({
-    kind: z.literal('command'),
-    name: z.string(),
-    arguments: z.record(z.string(), z.union([z.string(), z.number(), z.boolean()])),
-  }),
-]);
-
-const scheduleSchema = z.strictObject({
-  base: z.union([z.literal('defaults'), z.strictObject({ seed: z.string() })]),
-  overrides: z.array(z.strictObject({ decision: decisionSchema, value: z.union([integerSchema, z.string()]) })),
-  operations: z.array(z.strictObject({ atUs: countSchema, node: z.string(), operation: operationSchema })).optional(),
-  faults: z.array(z.strictObject({ fault: faultIdSchema, when: faultTimeSchema })).optional(),
-  healAtUs: countSchema.optional(),
-});
 
 const counterexampleSchema = z.strictObject({
   elements: z.array(
@@ -214,10 +160,6 @@ function findingToJson(finding: Failure['violation']): object {
   return findingSchema.safeParse(JSON.parse(JSON.stringify(finding))).data ?? finding;
 }
 
-function scheduleToJson({ operations, ...rest }: Schedule): object {
-  return { ...rest, ...(operations && { operations: operations.map(operationToJson) }) };
-}
-
 /** The failure in a file, or the mistake in it. Never throws. */
 export function readFailure(text: string, file: string): Failure | ScenarioError {
   const fileError = (message: string, remedy?: string) => errorAt({ file, line: 1, column: 1 }, message, remedy);
@@ -230,6 +172,7 @@ export function readFailure(text: string, file: string): Failure | ScenarioError
   if (typeof data !== 'object' || data === null || !('format' in data) || !('schedule' in data)) {
     return fileError('is not a failure file', 'tutti explore writes failure files');
   }
+  if ('savedBy' in data) return fileError('is a saved run of tutti play', 'repeat it with tutti replay');
   const { format } = data;
   if (typeof format === 'number' && format !== failureFormat) {
     return fileError(
@@ -249,7 +192,7 @@ export function readFailure(text: string, file: string): Failure | ScenarioError
 }
 
 /** A misspelled key is both unknown and missing. Reports the unknown key, and suggests the missing one. */
-function schemaError(issues: readonly z.core.$ZodIssue[], text: string, file: string): ScenarioError {
+export function schemaError(issues: readonly z.core.$ZodIssue[], text: string, file: string): ScenarioError {
   const issue = issues.find(({ code }) => code === 'unrecognized_keys') ?? issues[0];
   const path = (issue?.path ?? []).map((step) => (typeof step === 'symbol' ? String(step) : step));
   const remedy = 'use the file as tutti wrote it';
@@ -266,8 +209,6 @@ function schemaError(issues: readonly z.core.$ZodIssue[], text: string, file: st
 }
 
 type FileData = z.infer<typeof failureSchema>;
-type ScheduleJson = FileData['schedule'];
-type OperationJson = NonNullable<ScheduleJson['operations']>[number];
 
 function failureFromJson(data: FileData): Failure {
   const { found } = data;
@@ -277,29 +218,6 @@ function failureFromJson(data: FileData): Failure {
     schedule: scheduleFromJson(data.schedule),
     ...(found && { found: { ...found, schedule: scheduleFromJson(found.schedule) } }),
   } as Failure;
-}
-
-function scheduleFromJson({ operations, ...rest }: ScheduleJson): Schedule {
-  const scheduled = operations?.map(({ operation, ...when }) => ({ ...when, operation: operationFromJson(operation) }));
-  return { ...rest, ...(scheduled && { operations: scheduled }) } as Schedule;
-}
-
-function operationFromJson(json: OperationJson['operation']): Operation {
-  if (json.kind !== 'broadcast') return json;
-  const { messageId, body, ...rest } = json;
-  return { ...rest, message: makeMessage(messageId, body) };
-}
-
-const decoder = new TextDecoder();
-
-function operationToJson({
-  operation,
-  ...when
-}: NonNullable<Failure['schedule']['operations']>[number]): OperationJson {
-  if (operation.kind !== 'broadcast') return { ...when, operation };
-  const { kind, room, message, isProbe } = operation;
-  const body = decoder.decode(message.bytes).slice(message.id.length + 1);
-  return { ...when, operation: { kind, room, messageId: message.id, body, ...(isProbe && { isProbe }) } };
 }
 
 /** The position is as exact as the message of `JSON.parse`. */
@@ -354,10 +272,21 @@ function childOf(node: JsonNode | undefined, step: string | number): JsonNode | 
   return value;
 }
 
-/** A failure with its file, for errors that name a line. */
-export interface FailureFile {
+/** The fields that say which scenario and which code a file runs. */
+type RunSource = Pick<
+  Failure,
+  'scenario' | 'scenarioFile' | 'protocol' | 'folder' | 'mutant' | 'fingerprint' | 'expect'
+>;
+
+/** A failure file, or a saved run. */
+export interface RunFile {
   readonly file: string;
   readonly text: string;
+  readonly failure: RunSource;
+}
+
+/** A failure with its file, for errors that name a line. */
+export interface FailureFile extends RunFile {
   readonly failure: Failure;
 }
 
@@ -366,7 +295,7 @@ export interface FailureFile {
  * that the failure names, and `set` changes its scenario.
  */
 export function prepareFailure(
-  failureFile: FailureFile,
+  failureFile: RunFile,
   protocol?: string,
   set?: readonly string[],
 ): PreparedScenario | InvalidScenario {
@@ -389,13 +318,13 @@ export function prepareFailure(
 }
 
 /** The error with its position in the file. Undefined if it concerns the protocol's code. */
-export function setupErrorIn({ file, text, failure }: FailureFile, error: SetupError): ScenarioError | undefined {
+export function setupErrorIn({ file, text, failure }: RunFile, error: SetupError): ScenarioError | undefined {
   const path = error instanceof ScheduleError ? ['schedule', ...error.keyPath] : ['scenario', ...error.path];
   const remedy = failure.expect === 'held' ? 'if this regression no longer fits your system, delete it' : undefined;
   return path.length === 1 ? undefined : errorAt(locationOfValue(text, file, path), error.message, remedy);
 }
 
-function protocolOfFailure(failureFile: FailureFile): ChosenProtocol | undefined {
+function protocolOfFailure(failureFile: RunFile): ChosenProtocol | undefined {
   const { protocol, fingerprint } = failureFile.failure;
   if (protocol === undefined) return undefined;
   if (fingerprint !== '') return findProtocolFile(failureFile, protocol);
@@ -410,13 +339,13 @@ function protocolOfFailure(failureFile: FailureFile): ChosenProtocol | undefined
 }
 
 /** Where the path of a failure's protocol starts. A regression takes that path from its scenario. */
-export function findProtocolFolder({ file, failure }: FailureFile, path: string): string | undefined {
+export function findProtocolFolder({ file, failure }: RunFile, path: string): string | undefined {
   const scenarioFile = failure.expect === 'held' ? findScenarioFile(failure, file) : undefined;
   if (scenarioFile !== undefined && existsSync(join(dirname(scenarioFile), path))) return dirname(scenarioFile);
   return findBaseFolder(file, path);
 }
 
-function findProtocolFile(failureFile: FailureFile, protocolSpecifier: string): ChosenProtocol {
+function findProtocolFile(failureFile: RunFile, protocolSpecifier: string): ChosenProtocol {
   const { file, text } = failureFile;
   if (!isProtocolFile(protocolSpecifier)) return chooseProtocol(protocolSpecifier);
   const base = findProtocolFolder(failureFile, protocolSpecifier);
@@ -437,7 +366,7 @@ function findProtocolFile(failureFile: FailureFile, protocolSpecifier: string): 
 }
 
 /** The base folder of the paths of a failure's programs, relative to the current folder. */
-export function findProgramsFolder(failure: Failure, file: string): string | undefined {
+export function findProgramsFolder(failure: RunSource, file: string): string | undefined {
   const { folder, scenario, scenarioFile, expect } = failure;
   if (folder === undefined) return undefined;
   if (expect === 'held' && scenarioFile !== undefined && isInRegressionFolder(file))
@@ -455,7 +384,7 @@ export function findProgramsFolder(failure: Failure, file: string): string | und
  * The file of a failure's scenario, relative to the current folder. Undefined if it is gone, or lies outside the user's
  * projects. A regression moves with its scenario, so it finds the scenario by its name alone.
  */
-export function findScenarioFile({ scenarioFile, expect }: Failure, file: string): string | undefined {
+export function findScenarioFile({ scenarioFile, expect }: RunSource, file: string): string | undefined {
   if (scenarioFile === undefined) return undefined;
   const isFile = (path: string) => existsSync(path) && kindOf(path) === 'file';
   if (expect === 'held' && isInRegressionFolder(file)) {
@@ -497,7 +426,7 @@ function findBaseFolder(file: string, path: string): string | undefined {
 }
 
 /** Turns errors about the options `--protocol` and `--mutant` into errors about values of the file. */
-function errorInFailureFile(error: ScenarioError, { file, text }: FailureFile): ScenarioError {
+function errorInFailureFile(error: ScenarioError, { file, text }: RunFile): ScenarioError {
   const path: JsonPath | undefined = { '--protocol': ['protocol'], '--mutant': ['mutant'] }[error.file];
   return path === undefined ? error : errorAt(locationOfValue(text, file, path), error.message, error.remedy);
 }

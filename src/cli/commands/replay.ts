@@ -79,7 +79,7 @@ const replayOptions = {
 export type ReplayRequest = OptionValues<typeof replayOptions>;
 
 export const replayCommand = defineCommand({
-  arguments: [{ syntax: '<files...>', help: `failure files, or ${scenarioRunSyntax}` }],
+  arguments: [{ syntax: '<files...>', help: `failure files, saved runs of tutti play, or ${scenarioRunSyntax}` }],
   options: replayOptions,
   example: 'tutti replay failures/FILE.json --follow c3',
   details: `If the recorded run holds after a change, eight variations follow: the same faults, with other timing.

@@ -1,0 +1,66 @@
+/**
+ * The file that `tutti play` saves: a scenario, a schedule and their digest. It has no finding, because its run may
+ * pass. The command line runs it as it runs a seed, and writes a failure file if it fails.
+ */
+import { z } from 'zod';
+import type { PreparedScenario } from '../harness/prepare.ts';
+import { InputError } from '../scenario/errors.ts';
+import type { Schedule } from '../simulator/random/index.ts';
+import { failureSchema, isFailureText, prepareFailure, type RunFile, schemaError } from './file.ts';
+import { type ScheduleJson, scheduleFromJson } from './schedule-json.ts';
+
+const savedRunSchema = failureSchema
+  .pick({ format: true, toolVersion: true, scenario: true, fingerprint: true, schedule: true, digest: true })
+  .extend({
+    savedBy: z.literal('tutti play'),
+    protocol: z.string().exactOptional(),
+    mutant: z.string().exactOptional(),
+    keepGoing: z.boolean(),
+  });
+
+export type SavedRun = z.infer<typeof savedRunSchema>;
+
+export interface OpenedSavedRun extends RunFile {
+  readonly failure: SavedRun;
+  readonly prepared: PreparedScenario;
+  readonly schedule: Schedule;
+}
+
+/** Undefined if the text is no saved run. @throws InputError */
+export function openSavedRun(
+  text: string,
+  file: string,
+  { protocol, set }: { readonly protocol?: string | undefined; readonly set?: readonly string[] },
+): OpenedSavedRun | undefined {
+  const data: object = isFailureText(text) ? JSON.parse(text) : {};
+  if (!('savedBy' in data)) return undefined;
+  const parsed = savedRunSchema.safeParse(data);
+  if (!parsed.success) throw new InputError([schemaError(parsed.error.issues, text, file)]);
+  const runFile = { file, text, failure: parsed.data };
+  const prepared = prepareFailure(runFile, protocol, set);
+  if ('errors' in prepared) throw new InputError(prepared.errors);
+  return { ...runFile, prepared, schedule: readSchedule(parsed.data.schedule, file) };
+}
+
+function readSchedule(json: ScheduleJson, file: string): Schedule {
+  try {
+    return scheduleFromJson(json);
+  } catch (error) {
+    throw InputError.of(file, `invalid message in the schedule: ${(error as Error).message}`);
+  }
+}
+
+/** @throws InputError if the same code has made another run than in the browser. */
+export function requireSavedDigest(
+  { file, failure: saved, prepared }: OpenedSavedRun,
+  digest: string,
+  toolVersion: string,
+): void {
+  const isSameCode = saved.fingerprint === prepared.fingerprint && saved.toolVersion === toolVersion;
+  if (!isSameCode || (saved.digest ?? digest) === digest) return;
+  throw InputError.of(
+    file,
+    `has the digest ${saved.digest}, but its run has ${digest}, although the code has not changed`,
+    'if you have edited the file, remove its digest. Otherwise the protocol behaves differently in a browser',
+  );
+}
