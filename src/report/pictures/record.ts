@@ -54,7 +54,9 @@ export function recordDiagram(
   const trace = traceAround(traceOf(details), found.findings[0]?.event ?? 0);
   const result = withTimeline(trace, found, isShrunk);
   const nodes = shownNodes(details, result, limits.nodes);
-  const diagram = diagramOf({ trace, result, nodes, log: new RunLog(options) }, limits);
+  const { timeline, findings } = result;
+  const lastEvent = findings[0] ? Math.max(findings[0].event, timeline.at(-1)?.event ?? 0) : result.events;
+  const diagram = diagramOf({ trace, timeline, lastEvent, nodes, log: new RunLog(options) }, limits);
   return { diagram, result, hasPages: details.pages.length > 0 };
 }
 
@@ -77,7 +79,8 @@ function shownNodes(details: RunDetails, result: RunResult, maxCount: number): r
 
 interface RecordedRun {
   readonly trace: Trace;
-  readonly result: RunResult;
+  readonly timeline: readonly TimelineStep[];
+  readonly lastEvent: number;
   readonly nodes: readonly NodeId[];
   readonly log: RunLog;
 }
@@ -89,9 +92,7 @@ interface Placed {
   readonly step?: TimelineStep;
 }
 
-function diagramOf({ trace, result, nodes, log }: RecordedRun, limits: DiagramLimits): DiagramData {
-  const { timeline, findings } = result;
-  const lastEvent = findings[0] ? Math.max(findings[0].event, timeline.at(-1)?.event ?? 0) : result.events;
+export function diagramOf({ trace, timeline, lastEvent, nodes, log }: RecordedRun, limits: DiagramLimits): DiagramData {
   const graph = HopGraph.of(trace);
   const entries = graph.entries.filter(({ event }) => event <= lastEvent);
   const narrator = new Narrator(graph);

@@ -33,7 +33,7 @@ const variables = (scheme: 0 | 1) =>
     .map(([name, pair]) => `--${name}:${pair[scheme]};`)
     .join('');
 
-const tint = (color: Color, percent: number) => `color-mix(in srgb, var(--${color}) ${percent}%, var(--paper))`;
+export const tint = (color: Color, percent: number) => `color-mix(in srgb, var(--${color}) ${percent}%, var(--paper))`;
 
 const kindStyle = Object.entries(colorOfKind).map(([kind, color]) => `.${kind} { color: var(--${color}); }`);
 

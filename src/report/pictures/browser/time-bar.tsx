@@ -2,7 +2,7 @@
 import { useMemo } from 'preact/hooks';
 import { type DiagramData, formatTime, type Row } from '../diagram-data.ts';
 import { indicesOf, type Moment, next, previous } from './selection.ts';
-import { timeScaleOf } from './time-scale.ts';
+import { type TimeScale, timeScaleOf } from './time-scale.ts';
 
 /** Positions are percent of the width. */
 interface Bar {
@@ -16,12 +16,20 @@ const maxLanes = 3;
 /** In percent. */
 const labelWidth = 24;
 
-export function TimeBar({ diagram, selected, select }: Moment) {
+/** For a cursor that can also stand between two rows. */
+interface Clock {
+  readonly scale: TimeScale;
+  readonly atUs: number;
+  seek(atUs: number): void;
+}
+
+export function TimeBar({ diagram, selected, select, clock }: Moment & { readonly clock?: Clock }) {
   const { rows, story } = diagram;
-  const { percentOf, usAt } = useMemo(() => timeScaleOf(diagram), [diagram]);
+  const scale = useMemo(() => clock?.scale ?? timeScaleOf(diagram), [diagram, clock?.scale]);
+  const { percentOf, percentAt, usAt } = scale;
   const stops = useMemo(() => indicesOf(diagram, ({ level }) => level !== 'all'), [diagram]);
-  const { lanes, unlabeled } = useMemo(() => arrangeFaults(diagram), [diagram]);
-  const selectedUs = rows[selected]?.atUs ?? 0;
+  const { lanes, unlabeled } = useMemo(() => arrangeFaults(diagram, scale), [diagram, scale]);
+  const selectedUs = clock?.atUs ?? rows[selected]?.atUs ?? 0;
   const endUs = rows.at(-1)?.atUs ?? 0;
   const place = (index: number) => ({ left: `${percentOf(index)}%` });
 
@@ -30,6 +38,7 @@ export function TimeBar({ diagram, selected, select }: Moment) {
     const { left, width } = (currentTarget as HTMLElement).getBoundingClientRect();
     const distanceOf = (index: number) => Math.abs(percentOf(index) - (100 * (clientX - left)) / width);
     const dot = story.findLast(({ row }) => (distanceOf(row) / 100) * width <= dotRadiusPx);
+    if (clock && !dot) return clock.seek(usAt((100 * (clientX - left)) / width));
     select(dot?.row ?? stops.reduce((best, index) => (distanceOf(index) < distanceOf(best) ? index : best), selected));
   };
   const onKeyDown = ({ key }: KeyboardEvent) => {
@@ -76,7 +85,7 @@ export function TimeBar({ diagram, selected, select }: Moment) {
         {story.map(({ row }) => (
           <i key={row} class={`dot ${rows[row]?.kind}`} style={place(row)} />
         ))}
-        <i class="cursor" style={place(selected)} />
+        <i class="cursor" style={{ left: `${percentAt(selectedUs)}%` }} />
       </div>
       <div class="scale">
         {[0, 25, 50, 75, 100].map((percent) => (
@@ -102,8 +111,7 @@ function withLabel(bar: Bar): Bar {
 }
 
 /** The faults of the story get their labels first. A fault without room for one is only a mark on the track. */
-function arrangeFaults(diagram: DiagramData) {
-  const { percentOf } = timeScaleOf(diagram);
+function arrangeFaults(diagram: DiagramData, { percentOf }: TimeScale) {
   const ends = new Map(diagram.spans.map(({ from, to = diagram.rows.length - 1 }) => [from, to]));
   const faults = ['story', 'traffic'].flatMap((wanted) =>
     indicesOf(diagram, ({ kind, level }) => kind === 'fault' && level === wanted),

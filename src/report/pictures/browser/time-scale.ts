@@ -6,6 +6,7 @@ import type { DiagramData } from '../diagram-data.ts';
 
 export interface TimeScale {
   percentOf(row: number): number;
+  percentAt(us: number): number;
   usAt(percent: number): number;
 }
 
@@ -14,8 +15,18 @@ export function timeScaleOf({ rows, story }: DiagramData): TimeScale {
   const endUs = Math.max(1, usOf(rows.length - 1));
   const times = [...new Set([0, ...story.map(({ row }) => usOf(row)), endUs])];
   const percents = times.map((us, nth) => 50 * (us / endUs + nth / (times.length - 1)));
+  return scaleThrough(rows, times, percents);
+}
+
+/** Linear between the given points, which ascend. */
+export function scaleThrough(
+  rows: DiagramData['rows'],
+  times: readonly number[],
+  percents: readonly number[],
+): TimeScale {
   return {
-    percentOf: (row) => interpolate(usOf(row), times, percents),
+    percentOf: (row) => interpolate(rows[row]?.atUs ?? 0, times, percents),
+    percentAt: (us) => interpolate(us, times, percents),
     usAt: (percent) => interpolate(percent, percents, times),
   };
 }
