@@ -43,22 +43,51 @@ const layout = {
 };
 
 /** The licenses of the bundled packages require their text in each copy. */
+function licensesOf(moduleIds) {
+  const files = [...moduleIds].filter((id) => !id.startsWith('\0'));
+  const folders = files.flatMap((id) => /.*\/node_modules\/(?:@[^/]+\/)?[^/]+/.exec(posix(id)) ?? []);
+  const texts = [...new Set(folders)].sort().map((folder) => {
+    const file = readdirSync(folder).find((name) => /^licen[sc]e/i.test(name)) ?? 'README.md';
+    return `# ${folder.split('/node_modules/').at(-1)}\n\n${readFileSync(join(folder, file), 'utf8')}\n`;
+  });
+  return texts.join('');
+}
+
 const licenses = {
   name: 'licenses',
   generateBundle() {
-    const folders = [...this.getModuleIds()].flatMap(
-      (id) => /.*\/node_modules\/(?:@[^/]+\/)?[^/]+/.exec(posix(id)) ?? [],
-    );
-    const texts = [...new Set(folders)].sort().map((folder) => {
-      const files = readdirSync(folder);
-      const file = files.find((name) => /^licen[sc]e/i.test(name)) ?? 'README.md';
-      return `# ${posix(relative('node_modules', folder))}\n\n${readFileSync(join(folder, file), 'utf8')}\n`;
-    });
-    this.emitFile({ type: 'asset', fileName: 'LICENSES.txt', source: texts.join('') });
+    this.emitFile({ type: 'asset', fileName: 'LICENSES.txt', source: licensesOf(this.getModuleIds()) });
   },
 };
 
+/** Gives the engine the platform of a Web Worker. Any other import of Node fails the build. */
+const webPlatform = {
+  name: 'web-platform',
+  resolveId(name, importer) {
+    if (name.endsWith('/platform/index.ts')) return resolve('src/platform/web-worker.ts');
+    if (name === 'node:buffer') return this.resolve('buffer/index.js', importer);
+    return name.startsWith('node:') ? this.error(`${importer} imports ${name}, which a browser lacks`) : null;
+  },
+};
+
+const playBundle = (input, file) => ({
+  input,
+  platform: 'browser',
+  tsconfig: 'src/play/browser/tsconfig.json',
+  plugins: [webPlatform],
+  output: {
+    file,
+    format: 'iife',
+    // A write to a sealed packet must throw, as it does in a module.
+    strict: true,
+    minify: true,
+    postFooter: ({ moduleIds }) => licensesOf(moduleIds).replaceAll('\r', '').replace(/^/gm, '// '),
+  },
+});
+
 export default defineConfig([
+  playBundle('src/play/browser/main.tsx', 'dist/play/page.bundle.js'),
+  playBundle('src/play/worker/main.ts', 'dist/play/worker.bundle.js'),
   {
     input: 'src/report/pictures/browser/main.tsx',
     tsconfig: 'src/report/pictures/browser/tsconfig.json',

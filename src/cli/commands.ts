@@ -85,6 +85,12 @@ const commands: readonly CommandEntry[] = [
     load: async () => (await import('./commands/tour.ts')).tourCommand,
   },
   {
+    name: 'play',
+    group: 'Get started:',
+    summary: 'write a web page in which you break a protocol by hand',
+    load: async () => (await import('./commands/play.ts')).playCommand,
+  },
+  {
     name: 'init',
     group: 'Get started:',
     summary: 'write a start: for a compose file, a Node service (--program) or a protocol',

@@ -85,6 +85,6 @@ export class FaultDecisions {
 }
 
 /** The name of a decision that each node of a group makes separately: `lasts`, or `lasts s1`. */
-export function perNode(name: string, target: Target, node: FaultTarget): string {
+export function perNode(name: string, target: Target, node: Pick<FaultTarget, 'name'>): string {
   return isSingleNode(target) ? name : `${name} ${node.name}`;
 }

@@ -63,7 +63,7 @@ export function loadProtocol(file: string, timeLimitMs: number = defaultTimeLimi
 const requireModule = createRequire(import.meta.url);
 
 /** The modules of this package that protocol files may import, even if it is not installed beside them. */
-const tuttiModules = {
+export const tuttiModules = {
   'tutti/contract': contract,
   'tutti/bytes': bytes,
   get tutti(): never {
@@ -113,7 +113,7 @@ const wrapper = '(function (exports, require, module, __filename, __dirname, jit
 const inlineMapMark = '\n//# sourceMappingURL=data:application/json;charset=utf-8;base64,';
 const syntaxErrorMark = 'exports.__JITI_ERROR__ = ';
 
-const jitiOptions = {
+export const jitiOptions = {
   fsCache: false,
   moduleCache: false,
   tryNative: false,
@@ -122,7 +122,7 @@ const jitiOptions = {
 };
 
 /** Loaded on demand, because it is large. */
-function loadCompiler(): typeof import('jiti') {
+export function loadCompiler(): typeof import('jiti') {
   return requireModule('jiti');
 }
 

@@ -3,8 +3,11 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { beforeAll, expect, it } from 'vitest';
+import { chromium } from 'playwright-core';
+import { beforeAll, expect, it, onTestFinished } from 'vitest';
 import { describeLinux } from '../linux/compare.ts';
+import { chromiumPath } from '../support/executables.ts';
+import { openPlayPage } from '../support/play-page.ts';
 
 let project = '';
 let root = '';
@@ -35,6 +38,16 @@ const tutti = 'node_modules/.bin/tutti';
 it('`init` writes a protocol that holds', () => {
   shell(`${tutti} init my-room`);
   expect(shell(`${tutti} run my-room/tutti.yaml`)).toMatch(/✓ +held/);
+});
+
+it.skipIf(chromiumPath === undefined)("`play` runs a user's protocol, and `replay` repeats the saved run", async () => {
+  shell(`${tutti} init played && ${tutti} play played/tutti.yaml --set workload.broadcasts=5`);
+  const browser = await chromium.launch({ executablePath: chromiumPath ?? '' });
+  onTestFinished(() => browser.close());
+  const { click, save, digests } = await openPlayPage(browser, join(project, 'play.html'));
+  await click('Send');
+  const { digest } = JSON.parse(shell(`${tutti} replay ${await save()} --json`));
+  expect(await digests()).toEqual([digest]);
 });
 
 it('`init --program` writes a chat, and `run` finds its planted bug', () => {

@@ -1,0 +1,81 @@
+/** `tutti play`: writes a page in which the user injects faults into a protocol by hand. */
+import { resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { withInputErrors } from '../../api/inputs.ts';
+import { writeAtomically } from '../../files/write.ts';
+import { registry } from '../../harness/built-in-protocols.ts';
+import { isProtocolModule } from '../../harness/own-protocol.ts';
+import { isProtocolFile, type PreparedScenario } from '../../harness/prepare.ts';
+import { compileProtocol } from '../../harness/protocol-modules.ts';
+import { ExitCode } from '../../judge/exit-codes.ts';
+import { baseRunOf, requireProtocol } from '../../play/base-run.ts';
+import { playPageOf } from '../../play/page.ts';
+import type { Setup } from '../../play/scene.ts';
+import { prepareStarter, shippedSetups, starterSetupOf } from '../../play/starters.ts';
+import { InputError } from '../../scenario/errors.ts';
+import { scheduleOfSeed } from '../../simulator/random/index.ts';
+import { parseScenarioAndSeed, prepareSeed, scenarioRunSyntax } from '../inputs.ts';
+import { openRun } from '../open-run.ts';
+import { defineCommand, type OptionValues, protocolOption, setOption } from '../options.ts';
+import { inputFilesOf, requireDistinctFiles } from '../pictures.ts';
+import type { Terminal } from '../terminal.ts';
+
+const defaultPage = 'play.html';
+
+const playOptions = {
+  out: { short: 'o', value: 'file', help: `the page to write (default: ${defaultPage})` },
+  protocol: protocolOption,
+  set: setOption,
+} as const;
+
+type PlayRequest = OptionValues<typeof playOptions>;
+
+export const playCommand = defineCommand({
+  arguments: [
+    {
+      syntax: '[file]',
+      help: `a protocol, a failure file, a saved run, or ${scenarioRunSyntax} (default: the protocols that come with tutti)`,
+    },
+  ],
+  options: playOptions,
+  example: 'tutti play ./my-protocol.ts',
+  details: `The page is one file that works offline. It contains the simulator and the protocol's code.
+Save in the page gives a file for tutti replay. Programs cannot run in a browser.`,
+  action: writePage,
+});
+
+function writePage(file: string | undefined, request: PlayRequest, terminal: Terminal): ExitCode {
+  const { out = defaultPage } = request;
+  if (!/\.html?$/.test(out)) throw InputError.of('--out', `${out} is no HTML file`, 'give a name that ends in .html');
+  const given = file ?? request.protocol;
+  const opened = given === undefined ? undefined : openSetup(given, request);
+  requireDistinctFiles([['out', out]], opened ? inputFilesOf(opened.prepared) : []);
+  const { protocolSpecifier = '' } = opened?.prepared ?? {};
+  const modules = isProtocolFile(protocolSpecifier) ? compileProtocol(protocolSpecifier) : [];
+  writeAtomically(out, [playPageOf(opened ? [opened.setup] : shippedSetups(request.set), modules)]);
+  const code = modules.length > 0 ? `${protocolSpecifier} and of its imports` : "tutti's protocols";
+  terminal.print(`wrote ${out}; open ${pathToFileURL(resolve(out)).href}`);
+  terminal.print(
+    `The page works offline. It contains the code of ${code}, so anyone with the file can read that code.`,
+  );
+  return ExitCode.ok;
+}
+
+function openSetup(given: string, request: PlayRequest): { prepared: PreparedScenario; setup: Setup } {
+  if (registry.has(given) || isProtocolModule(given)) {
+    const prepared = prepareStarter(request.protocol ?? given, request.set);
+    return { prepared, setup: withInputErrors(prepared, () => starterSetupOf(prepared)) };
+  }
+  const { prepared, options, withErrors } =
+    parseScenarioAndSeed(given) === undefined ? openRun(given, request) : openSeed(given, request);
+  requireProtocol(prepared);
+  const { name, summary } = prepared.scenario;
+  return { prepared, setup: { name, summary, runs: [withErrors(() => baseRunOf(prepared, options))] } };
+}
+
+/** `openRun` would start programs to generate their scenario, and would end a run earlier than `tutti run` does. */
+function openSeed(given: string, request: PlayRequest) {
+  const { prepared, seed } = prepareSeed(given, request);
+  const withErrors = <Value>(action: () => Value) => withInputErrors(prepared, action);
+  return { prepared, withErrors, options: { schedule: scheduleOfSeed(seed) } };
+}

@@ -1,0 +1,67 @@
+/** Runs a scenario in Node, and lists its operations, its faults and the time of its heal, so that no action moves them. */
+import { failureFormat, relativeToFolder } from '../failures/failure.ts';
+import type { SavedRun } from '../failures/saved-run.ts';
+import { scheduleToJson } from '../failures/schedule-json.ts';
+import { type PreparedScenario, runOptionsOf, scenarioForSchedule } from '../harness/prepare.ts';
+import { toolVersion } from '../installation/version.ts';
+import { formatCount } from '../report/format.ts';
+import { decisionsOf, nodeNamerOf, nodeNamesOf, type RunDetails, type RunOptions, runUnjudged } from '../run/index.ts';
+import { InputError } from '../scenario/errors.ts';
+import type { Schedule } from '../simulator/random/index.ts';
+import { drawingLimits } from './scene.ts';
+
+/** @throws InputError for a scenario of programs. */
+export function requireProtocol({ file, scenario }: PreparedScenario): void {
+  if (scenario.programs === undefined) return;
+  const remedy = 'to see their run, use tutti replay with --html run.html';
+  throw InputError.of(file, 'runs programs, and only a protocol can run in a browser', remedy);
+}
+
+/** @throws InputError if the run exceeds the limits. @throws SetupError as `run` does. */
+export function baseRunOf(
+  given: PreparedScenario,
+  { schedule, keepGoing }: Pick<RunOptions, 'schedule' | 'keepGoing'>,
+  limits = drawingLimits,
+): SavedRun {
+  const prepared = scenarioForSchedule(given, schedule);
+  const { file, data, protocolSpecifier, mutant, fingerprint } = prepared;
+  const requireAtMost = (what: keyof typeof limits, count: number, smaller: string) => {
+    if (count <= limits[what]) return;
+    const problem = `is too large to draw: it has more than ${formatCount(limits[what])} ${what}`;
+    throw InputError.of(file, problem, `shrink its failure, or make it smaller, for example with --set ${smaller}`);
+  };
+  requireAtMost('nodes', nodeNamesOf(prepared).length, 'topology.clients=5');
+  const onProgress: RunOptions['onProgress'] = ({ events }) =>
+    requireAtMost('events', events, 'workload.broadcasts=20');
+  const details = runUnjudged(
+    { ...runOptionsOf(prepared, schedule), keepGoing, onProgress },
+    { recordDecisions: true },
+  );
+  return {
+    savedBy: 'tutti play',
+    format: failureFormat,
+    toolVersion,
+    ...(protocolSpecifier !== undefined && { protocol: relativeToFolder(protocolSpecifier) }),
+    ...(mutant !== undefined && { mutant }),
+    fingerprint,
+    digest: details.digest,
+    keepGoing: details.keepGoing,
+    scenario: data,
+    schedule: scheduleToJson(listedScheduleOf(schedule, details)),
+  };
+}
+
+/** It keeps the seed, so the packets that an action causes get random latencies too. */
+function listedScheduleOf(schedule: Schedule, details: RunDetails): Schedule {
+  const recorded = decisionsOf(details).schedule;
+  const nameOf = nodeNamerOf(details);
+  // A script extends its faults, and a schedule with operations runs no script.
+  const hasScript = details.situations.length > 0;
+  const ofScript = hasScript ? recorded.overrides.filter(({ decision }) => decision.about === 'fault') : [];
+  return {
+    ...recorded,
+    ...schedule,
+    overrides: [...schedule.overrides, ...ofScript],
+    operations: details.operations.map((timed) => ({ ...timed, node: nameOf(timed.node) })),
+  };
+}

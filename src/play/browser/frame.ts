@@ -1,0 +1,56 @@
+/** One instant of a scene. */
+import { itemAt } from '../../base/lists.ts';
+import { type Flight, hasHappened, type Instant, type Outage, type Scene } from '../scene.ts';
+
+/** All runs share the time. `step` chooses among the rows of one scene that have this time; the default is the last. */
+export interface Cursor {
+  readonly atUs: number;
+  readonly step?: { readonly diagram: Scene['diagram']; readonly row: number };
+}
+
+export interface Frame extends Instant {
+  readonly scene: Scene;
+  readonly row: number;
+  readonly flights: readonly Flight[];
+  readonly outages: readonly Outage[];
+}
+
+/** Nodes are selected in all runs, by name. A packet belongs to one scene. */
+export interface Selection {
+  readonly nodes: readonly string[];
+  readonly flight?: Flight;
+}
+
+export function frameOf(scene: Scene, { atUs, step }: Cursor): Frame {
+  const { rows } = scene.diagram;
+  const isStep = step?.diagram === scene.diagram;
+  const row = isStep ? step.row : rows.findLastIndex((each) => each.atUs <= atUs);
+  const event = isStep ? itemAt(rows, row).event : scene.eventTimesUs.findLastIndex((us) => us <= atUs);
+  const now = { atUs, event };
+  return {
+    ...now,
+    scene,
+    row,
+    flights: scene.flights.filter((flight) => hasHappened(flight, now) && atUs < flight.endUs),
+    outages: scene.outages.filter((outage) => hasHappened(outage, now) && !hasHappened(outage.end, now)),
+  };
+}
+
+export function hasOutage({ outages }: Frame, node: string, kind: Outage['kind']): boolean {
+  return outages.some((outage) => outage.kind === kind && outage.nodes.includes(node));
+}
+
+/** Protocols report no resignation. So a node leads until it crashes, or until its shard has a later epoch. */
+export function isLeader(frame: Frame, node: string): boolean {
+  const elections = frame.scene.elections.filter((election) => hasHappened(election, frame));
+  const own = elections.findLast((election) => election.node === node);
+  if (own === undefined || elections.some(({ shard, epoch }) => shard === own.shard && epoch > own.epoch)) return false;
+  const crashes = frame.scene.outages.filter(({ kind, nodes }) => kind === 'down' && nodes.includes(node));
+  return !crashes.some((crash) => crash.event > own.event && hasHappened(crash, frame));
+}
+
+/** A message has the same colour in each packet, on each screen and in each run. Red is left for violations. */
+export function colorOf(messageId: string) {
+  const hash = [...messageId].reduce((sum, letter, index) => sum + letter.charCodeAt(0) * (29 + 50 * index), 0);
+  return { '--hue': String(55 + (hash % 290)) };
+}

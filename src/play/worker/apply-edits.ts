@@ -1,0 +1,110 @@
+/** Turns edits into ordinary entries of the scenario and the schedule. `../README.md` says why the past stays the same. */
+import { defined } from '../../base/assert.ts';
+import { itemAt } from '../../base/lists.ts';
+import type { Protocol } from '../../contract/index.ts';
+import type { SavedRun } from '../../failures/saved-run.ts';
+import type { ScheduleJson } from '../../failures/schedule-json.ts';
+import { formatTime } from '../../report/pictures/diagram-data.ts';
+import { knownNamesOf } from '../../run/index.ts';
+import { ruleIdsOf } from '../../run/nemesis/nemesis.ts';
+import { formatDuration, parseScenario, type Scenario } from '../../scenario/index.ts';
+import type { StatedModel } from '../../scenario/model.ts';
+import { faultName, idOf, type Override, type ScheduledFault } from '../../simulator/random/index.ts';
+import type { Edit } from '../actions.ts';
+import type { FaultSwitch } from '../scene.ts';
+
+type FaultEdit = Extract<Edit, { nodes: unknown }>;
+
+export interface EditedRun {
+  /** Without a digest. */
+  readonly saved: SavedRun;
+  readonly scenario: Scenario;
+  readonly switches: readonly FaultSwitch[];
+}
+
+/** `others` are the further protocols that the scenario may name. @throws Error if the edits do not fit the run. */
+export function applyEdits(
+  base: SavedRun,
+  edits: readonly Edit[],
+  protocol: Protocol,
+  others: Iterable<Protocol>,
+): EditedRun {
+  const healUs = defined(base.schedule.healAtUs, 'the time of the heal');
+  if (edits.some((edit) => 'atUs' in edit && edit.atUs >= healUs))
+    throw new Error(`An action comes after ${formatTime(healUs)}, when all faults end`);
+  const faultEdits = edits.filter((edit) => 'nodes' in edit);
+  const data = edits.length === 0 ? base.scenario : withRules(base.scenario, faultEdits, protocol, healUs);
+  const names = knownNamesOf([...others, protocol]);
+  const parsed = parseScenario(JSON.stringify(data), 'scenario', names, { protocol: protocol.name });
+  if ('errors' in parsed) throw new Error(`An action does not fit the scenario: ${itemAt(parsed.errors, 0).message}`);
+
+  const { scenario } = parsed;
+  const newRules = ruleIdsOf(scenario.faults).slice(scenario.faults.length - faultEdits.length);
+  const newFaults = faultEdits.map(({ atUs, after }, index) => ({
+    fault: { ...itemAt(newRules, index), nth: 1 },
+    when: after === undefined ? { atUs } : { after, delayUs: 0 },
+  }));
+  const faults = [...(base.schedule.faults ?? []), ...newFaults];
+  const decided = [...base.schedule.overrides, ...edits.filter((edit) => edit.kind === 'decide')];
+  const overrides = [...new Map(decided.map(({ decision, value }) => [idOf(decision), { decision, value }])).values()];
+  const positions = new Map<string, boolean>();
+  for (const edit of edits) {
+    if (edit.kind === 'switch') positions.set(edit.id, edit.isOn);
+    if (edit.kind === 'decide') positions.set(idOf(edit.decision), true);
+  }
+  const isOn = (id: string) => positions.get(id) ?? true;
+  const schedule = {
+    ...base.schedule,
+    overrides: overrides.filter(({ decision }) => isOn(idOf(decision))),
+    operations: withMessages(base.schedule.operations, edits),
+    faults: faults.filter(({ fault }) => isOn(faultName(fault))),
+  };
+  const switches = [...faults.map(describeFault), ...overrides.flatMap(describeOverride)];
+  return {
+    saved: { ...base, digest: undefined, scenario: data, schedule },
+    scenario,
+    switches: switches.map((each) => ({ ...each, isOn: isOn(each.id) })),
+  };
+}
+
+/** The scenario's expectations are about its own run, so an edited one drops them. */
+function withRules(data: SavedRun['scenario'], edits: readonly FaultEdit[], protocol: Protocol, healUs: number) {
+  const { expect, sometimes, 'at-least': atLeast, ...kept } = data;
+  const { model, faults = [] } = data as { readonly model?: StatedModel; readonly faults?: readonly object[] };
+  const failures = model?.failures ?? protocol.model?.failures ?? 'crash-recovery';
+  const rules = edits.map(({ kind, nodes, atUs }) => {
+    const at = formatDuration(atUs);
+    const untilHeal = formatDuration(healUs - atUs);
+    if (kind === 'partition') return { at, partition: { isolate: nodes }, for: untilHeal };
+    return { at, [kind]: nodes, restart: failures === 'crash-recovery' ? untilHeal : 'never' };
+  });
+  const needsCrashes = failures === 'none' && edits.some(({ kind }) => kind !== 'partition');
+  return {
+    ...kept,
+    ...(needsCrashes && { model: { ...model, failures: 'crash-stop' } }),
+    faults: [...faults, ...rules].map((rule) => ({ ...rule, 'at-least': 0 })),
+  };
+}
+
+/** Ids count in the order of the actions, so a message in the past renames no other one. */
+function withMessages(planned: ScheduleJson['operations'] = [], edits: readonly Edit[]) {
+  const operations = [...planned];
+  const isUsed = (id: string) =>
+    operations.some(({ operation }) => 'messageId' in operation && operation.messageId === id);
+  for (const { atUs, node, room, text } of edits.filter((edit) => edit.kind === 'send')) {
+    let nth = 1;
+    while (isUsed(`${node}-u${nth}`)) nth++;
+    operations.push({ atUs, node, operation: { kind: 'broadcast', room, messageId: `${node}-u${nth}`, body: text } });
+  }
+  return operations.sort((one, other) => one.atUs - other.atUs);
+}
+
+function describeFault({ fault, when }: ScheduledFault) {
+  const time = 'atUs' in when ? `at ${formatTime(when.atUs)}` : `after ${when.after}`;
+  return { id: faultName(fault), label: `${fault.verb} ${fault.target} ${time}` };
+}
+
+function describeOverride({ decision }: Override) {
+  const id = idOf(decision);
+  return ['packet', 'disk', 'in-flight', 'clock'].includes(decision.about) ? { id, label: id } : [];
+}

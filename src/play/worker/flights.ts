@@ -1,0 +1,52 @@
+/** Joins the packets of a trace with the ids of their decisions, so that a click can drop or delay exactly one. */
+import { itemAt } from '../../base/lists.ts';
+import { HopGraph } from '../../explain/graph/hop-graph.ts';
+import type { Trace } from '../../run/index.ts';
+import { EventNames } from '../../run/nemesis/triggers.ts';
+import type { Simulator, TraceEntry } from '../../simulator/index.ts';
+import type { PacketId } from '../../simulator/random/index.ts';
+import type { Flight } from '../scene.ts';
+
+export class FlightRecorder {
+  readonly #maxEvents: number;
+  /** Invariant: one for each entry that `isDeparture`, in the same order. `delayUs` is -1 for a lost packet. */
+  #sends: { readonly packet: PacketId; readonly delayUs: number }[] = [];
+
+  constructor(maxEvents: number) {
+    this.#maxEvents = maxEvents;
+  }
+
+  watch(simulator: Simulator): void {
+    this.#sends = [];
+    simulator.watchPackets((from, to, _packet, { delayUs }) => {
+      if (from === to || simulator.events > this.#maxEvents) return;
+      this.#sends.push({ packet: simulator.decisions.packets.packetId(), delayUs });
+    });
+  }
+
+  flightsOf(trace: Trace, heartbeats: readonly string[]): readonly Flight[] {
+    const graph = HopGraph.of(trace);
+    const names = new EventNames(graph.nameOf);
+    const delaysUs = this.#sends.flatMap(({ delayUs }) => (delayUs < 0 ? [] : delayUs)).sort((a, b) => a - b);
+    const medianUs = delaysUs[delaysUs.length >> 1] ?? 1_000;
+    let sendCount = 0;
+    return graph.entries.flatMap((entry, index): readonly Flight[] => {
+      if (!isDeparture(entry)) return [];
+      names.onEvent(entry);
+      const { event, atUs } = entry;
+      const { packet, delayUs } = itemAt(this.#sends, sendCount++);
+      const { ids = [], reads = [] } = graph.writtenAt(index) ?? {};
+      const isHeartbeat = ids.length === 0 && heartbeats.includes(packet.kind);
+      const flight = { event, atUs, packet, sendName: names.latest, messageIds: [...new Set(ids)], isHeartbeat };
+      if (entry.what === 'lost') return [{ ...flight, endUs: atUs + medianUs, fate: 'dropped' }];
+      const endsUs = reads.length === 0 ? [atUs + delayUs] : reads.map((read) => itemAt(graph.entries, read).atUs);
+      return endsUs.map((endUs, copy) => ({ ...flight, endUs, fate: copy === 0 ? 'sent' : 'duplicated' }));
+    });
+  }
+}
+
+/** A packet of a node to itself has no decisions. */
+function isDeparture({ what, name, node, other }: TraceEntry): boolean {
+  const isLostAtOnce = what === 'lost' && name !== 'down' && name !== 'sender-down';
+  return node !== other && (what === 'send' || isLostAtOnce);
+}

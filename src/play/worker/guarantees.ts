@@ -1,0 +1,69 @@
+/** Sorts the result of a run into the four guarantees. One holds only if it is claimed, and the run has tested it. */
+import { type Check, messageChecks } from '../../checker/messages/checks.ts';
+import { type Guarantees, withoutImpliedClaims } from '../../contract/guarantees.ts';
+import { type Finding, isCoverageGap } from '../../judge/verdict.ts';
+import type { FinishedRun, RunResult } from '../../run/index.ts';
+import type { GuaranteeStatus } from '../scene.ts';
+
+const names = ['ordered', 'exactly-once', 'all-or-nothing', 'persisted'] as const;
+
+type Name = (typeof names)[number];
+
+const checks = new Map<string, Check>(Object.entries(messageChecks));
+
+export function guaranteesOf(run: FinishedRun): readonly GuaranteeStatus[] {
+  const { guarantees } = run.result;
+  return names.map((name): GuaranteeStatus => {
+    const finding = firstFindingOf(name, run.result);
+    if (finding !== undefined) return { name, status: 'violated', since: { event: finding.event, atUs: finding.atUs } };
+    if (!isClaimed(name, guarantees)) return { name, status: 'unclaimed', text: 'not claimed' };
+    const gap = gapOf(name, run);
+    if (gap !== undefined) return { name, status: 'unchecked', text: gap };
+    return { name, status: 'holds', text: describeClaim(name, guarantees) };
+  });
+}
+
+/** One finding may stand for the failed checks of several guarantees. */
+function firstFindingOf(name: Name, { findings, failedChecks }: RunResult): Finding | undefined {
+  const inOrder = findings.toSorted((one, other) => one.event - other.event);
+  const own = inOrder.find(({ property }) => property === name);
+  const failed = failedChecks.map((check) => checks.get(check)).find((check) => check?.property === name);
+  if (own !== undefined || failed === undefined) return own;
+  return inOrder.find(({ kind }) => kind === failed.kind) ?? inOrder.at(-1);
+}
+
+function isClaimed(name: Name, { order, delivery, to, persisted }: Guarantees): boolean {
+  return {
+    ordered: order.length > 0,
+    'exactly-once': delivery === 'exactly-once',
+    'all-or-nothing': delivery !== 'at-most-once' && to !== 'one',
+    persisted,
+  }[name];
+}
+
+/** Names a claim that is weaker than atomic broadcast. */
+function describeClaim(name: Name, { order, to, uniform }: Guarantees): string {
+  if (name === 'ordered' && order.length < 4) return `holds: ${withoutImpliedClaims(order).join(', ')}`;
+  if (name !== 'all-or-nothing') return 'holds';
+  if (to !== 'members') return `holds for ${to} clients`;
+  return uniform ? 'holds' : 'holds for correct nodes';
+}
+
+/** Undefined if the run has tested the guarantee. */
+function gapOf(name: Name, { result, details }: FinishedRun): string | undefined {
+  const isOpen = result.questions.some((question) => !isCoverageGap(question));
+  const isBroken = result.stuck !== null || result.findings.some(({ property }) => property === 'contract');
+  const isSilent = result.deliveries === 0 || result.unmet.some(({ kind }) => kind === 'echoes');
+  if (!details.isFinished || isBroken) return 'unknown: unfinished run';
+  if (isOpen) return 'unknown';
+  if (result.outsideModel.length > 0) return 'outside the model';
+  // The checker charges a loss to one of these two, which does not clear the other.
+  const forbidsLoss = name === 'all-or-nothing' || name === 'persisted';
+  if (forbidsLoss && result.findings.some(({ kind }) => kind === 'lost')) return 'unknown after a loss';
+  if (isSilent) return 'not tested: no delivery';
+  if (name === 'persisted' && result.persistence !== 'tested') return 'not tested';
+  if (name === 'ordered' && details.arrivedMessages.length < 2) return 'not tested: one message';
+  const needsAgreement = name === 'ordered' || name === 'all-or-nothing';
+  if (needsAgreement && details.isAgreementUntested) return 'not tested: one receiver';
+  return result.skippedChecks.some((check) => check.startsWith(`${name}:`)) ? 'checked only in part' : undefined;
+}
