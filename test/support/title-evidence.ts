@@ -21,15 +21,30 @@ const sends = `{node} sends .*${id}.* to {to}`;
 const comparison = String.raw`.*\(.*for comparison`;
 
 const statements: readonly Statement[] = [
-  { words: /(?<node>\w+) read (?:the original text of |an edit of )?(?<id>\S+)(?: once)? from (?<from>\w+)/, lines: [`{node} receives .*${id}.* from {from}`] },
-  { words: /(?<id>\S+) was seen as far as (?<node>\w+), which read it from (?<from>\w+)/, lines: [`{node} receives .*${id}.* from {from}`] },
-  { words: /(?<node>\w+) (?:read|was asked to send) (?<id>\S+) before (?<other>[^\s,]+)/, lines: [`{node} (receives|is asked) .*${id}[^]*{other}`] },
-  { words: /(?<node>\w+) sent (?<id>\S+) before (?<other>\S+) on two connections/, lines: [`{node} sends ${id}.*connection 1[^]*{node} sends {other}.*connection 2`] },
+  {
+    words: /(?<node>\w+) read (?:the original text of |an edit of )?(?<id>\S+)(?: once)? from (?<from>\w+)/,
+    lines: [`{node} receives .*${id}.* from {from}`],
+  },
+  {
+    words: /(?<id>\S+) was seen as far as (?<node>\w+), which read it from (?<from>\w+)/,
+    lines: [`{node} receives .*${id}.* from {from}`],
+  },
+  {
+    words: /(?<node>\w+) (?:read|was asked to send) (?<id>\S+) before (?<other>[^\s,]+)/,
+    lines: [`{node} (receives|is asked) .*${id}[^]*{other}`],
+  },
+  {
+    words: /(?<node>\w+) sent (?<id>\S+) before (?<other>\S+) on two connections/,
+    lines: [`{node} sends ${id}.*connection 1[^]*{node} sends {other}.*connection 2`],
+  },
   { words: /(?<node>\w+) read them in the other order/, lines: [`{node} receives {other}[^]*${id}`] },
   { words: /sent (?:\S+ before \S+ to \w+|them in the other order)/, lines: [`{node} sends .*{other}[^]*${id}`] },
   { words: /delivered \S+ before \S+/, lines: [`{node} delivers {other}[^]*{node} delivers ${id}`] },
   { words: /(?<node>\w+) was asked to send (?<id>[^\s,]+)/, lines: [`{node} is asked to send ${id}`] },
-  { words: /(?<node>\w+) sent (?<id>\S+) to (?<to>\w+), which (?:never read it|read only a part of that write)/, lines: [`${sends}.*{to} (never reads|reads only a part)`] },
+  {
+    words: /(?<node>\w+) sent (?<id>\S+) to (?<to>\w+), which (?:never read it|read only a part of that write)/,
+    lines: [`${sends}.*{to} (never reads|reads only a part)`],
+  },
   { words: /(?<node>\w+) sent (?<id>\S+) to (?<to>\w+)/, lines: [sends] },
   { words: /(?<node>\w+) sent (?:it|(?<id>\S+)) again/, lines: [`({node} sends .*${id}[^]*){2}`] },
   { words: /(?<node>\w+) read both attempts/, lines: [`({node} receives .*${id}[^]*){2}`] },
@@ -39,15 +54,28 @@ const statements: readonly Statement[] = [
   { words: /did not send it to (?<to>\w+)/, lines: [`sends${comparison}`], absent: `{node} writes to {to} [^]*${id}` },
   { words: /sent (?<to>\w+) only its confirmation/, lines: [`${sends}[^]*{to} reports ${id}`, comparison] },
   { words: /did not deliver it/, absent: `{node} delivers ${id}` },
-  { words: /had not written it to its disk when its process ended/, lines: [`{node} writes${comparison}`, '{node} (crashes|loses power|ends)'], absent: `{node} stores [^]*${id}` },
+  {
+    words: /had not written it to its disk when its process ended/,
+    lines: [`{node} writes${comparison}`, '{node} (crashes|loses power|ends)'],
+    absent: `{node} stores [^]*${id}`,
+  },
   { words: /(?:printed|its last output was) `(?<text>[^`]+)`/, lines: ['{node} prints: {text}'] },
   { words: /answered `(?<text>[^`]+)`/, lines: ['{node} sends to {from}: {text}'] },
-  { words: /(?<node>\w+) wrote (?<id>\S+) to (?:a file that became )?(?<file>[^\s,]+)/, lines: [`{node} writes .*${id}[^]* to {file}`] },
+  {
+    words: /(?<node>\w+) wrote (?<id>\S+) to (?:a file that became )?(?<file>[^\s,]+)/,
+    lines: [`{node} writes .*${id}[^]* to {file}`],
+  },
   { words: /the sync failed/, lines: ['{node} syncs .*, which fails'] },
-  { words: /a power loss took \S+ before its directory was synced/, lines: [`{node} loses power.*directory was not synced.*${id}`] },
+  {
+    words: /a power loss took \S+ before its directory was synced/,
+    lines: [`{node} loses power.*directory was not synced.*${id}`],
+  },
   { words: /a power loss took it before a sync/, lines: [`without a sync[^]*{node} loses power.*with ${id}`] },
   { words: /a power loss took it/, lines: [`{node} loses power.*with ${id}`] },
-  { words: /(?:it )?later (?:truncated|deleted|replaced|overwrote that part of) \S+/, lines: [`{node} .*{file} had ${id}`] },
+  {
+    words: /(?:it )?later (?:truncated|deleted|replaced|overwrote that part of) \S+/,
+    lines: [`{node} .*{file} had ${id}`],
+  },
   { words: /\w+ \S+ after a power loss had damaged it/, lines: [`{node} loses power[^]*{file} had ${id}`] },
   { words: /never came back with that disk/, lines: ['the disk of {node} is wiped'] },
   { words: /sent the altered text to (?<to>\w+)/, lines: [sends] },
@@ -60,7 +88,9 @@ const statements: readonly Statement[] = [
 /** Returns the sentence. Fails at a statement that has no evidence, or that is not in the table. */
 export function checkedExplanation(trace: Trace, finding: Violation): string {
   const sentence = explanationOf(trace, finding)?.text ?? '';
-  const timeline = timelineOf(trace, finding).map(({ text }) => text).join('\n');
+  const timeline = timelineOf(trace, finding)
+    .map(({ text }) => text)
+    .join('\n');
   const names = new Map<string, string>();
   const escaped = (name: string) => (names.get(name) ?? '').replace(/\W/g, '\\$&');
   const patternOf = (template: string) => new RegExp(template.replace(/\{([a-z]+)\}/g, (_, name) => escaped(name)));
@@ -70,7 +100,11 @@ export function checkedExplanation(trace: Trace, finding: Violation): string {
     const { words, lines = [], absent } = statement;
     for (const [name, value] of Object.entries(words.exec(rest)?.groups ?? {})) if (value) names.set(name, value);
     for (const line of lines) expect(timeline, sentence).toMatch(patternOf(line));
-    if (absent) expect(rawActsOf(trace).filter((act) => patternOf(`^${absent}`).test(act)), sentence).toEqual([]);
+    if (absent)
+      expect(
+        rawActsOf(trace).filter((act) => patternOf(`^${absent}`).test(act)),
+        sentence,
+      ).toEqual([]);
     rest = rest.replace(words, '').replace(/^, (and )?/, '');
   }
   return sentence;

@@ -11,8 +11,8 @@ import type { HopGraph, MessagePath } from '../graph/hop-graph.ts';
 import { inputsOf } from '../graph/routes.ts';
 import type { Subject } from '../title/subject.ts';
 import { formatTime, type Title } from '../title/title.ts';
-import { promptUs } from '../trace/transfer-text.ts';
 import { describeEvent } from '../trace/describe.ts';
+import { promptUs } from '../trace/transfer-text.ts';
 import {
   connectionAt,
   connectionLines,
@@ -77,7 +77,9 @@ function firstExitsIn(graph: HopGraph, lines: readonly Line[]): readonly number[
     const earlier = graph.indicesOf(graph.at(index).node, 0, index).map((each) => graph.at(each).what);
     return earlier.lastIndexOf('signal') > earlier.lastIndexOf('boot');
   };
-  const exits = lines.map(({ index }) => index).filter((index) => graph.at(index).what === 'exit-reason' && !isSignalled(index));
+  const exits = lines
+    .map(({ index }) => index)
+    .filter((index) => graph.at(index).what === 'exit-reason' && !isSignalled(index));
   return groupBy(exits, (index) => graph.at(index).node).map((own) => Math.min(...own));
 }
 
@@ -89,7 +91,11 @@ function packetLines(graph: HopGraph, lines: readonly Line[], lastIndex: number)
     if (packet === undefined) return [];
     const inEvent = graph.indicesOf(node, index, Math.min(lastIndex, graph.endOf(event)));
     const isLate = atUs - graph.timeOf(packet.index) > promptUs;
-    return linesAt(inEvent.find((each) => graph.at(each).what === 'state'), isLate ? packet.index : undefined, ...packet.faults);
+    return linesAt(
+      inEvent.find((each) => graph.at(each).what === 'state'),
+      isLate ? packet.index : undefined,
+      ...packet.faults,
+    );
   });
 }
 

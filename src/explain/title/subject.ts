@@ -86,7 +86,8 @@ function stalledMessage({ graph, target, endIndex }: Subject): MessagePath | und
   const stalled = [unreceived.filter(isAccepted), unsent, unreceived].find(({ length }) => length > 0) ?? [];
   if (graph.isNewReader(target)) return stalled[0];
   const healIndex = graph.entries.findLastIndex((entry, index) => index < endIndex && beginsOrEndsFault(entry));
-  const calmIndex = graph.indicesOf(target, healIndex, endIndex).find((index) => graph.at(index).name === 'subscribed') ?? healIndex;
+  const calmIndex =
+    graph.indicesOf(target, healIndex, endIndex).find((index) => graph.at(index).name === 'subscribed') ?? healIndex;
   return stalled.find(({ sentIndex }) => sentIndex > calmIndex) ?? stalled.at(-1);
 }
 

@@ -117,8 +117,7 @@ export class LastWords {
     const errorAt = endsTraceback ? 0 : text.search(errorStart);
     if (!isIndented) this.#traceback = text.endsWith(pythonTraceback) ? 'caught' : undefined;
     else if (this.#previousText === pythonTraceback && topOfPython.test(text)) this.#traceback = 'uncaught';
-    if (errorAt >= 0)
-      this.#error = { text: text.slice(errorAt), lines: [line], frame: this.#pendingFrame, role };
+    if (errorAt >= 0) this.#error = { text: text.slice(errorAt), lines: [line], frame: this.#pendingFrame, role };
     else if (this.#error && this.#error.lines.length <= maxLinesAfterError) this.#error.lines.push(line);
     if (errorAt >= 0) this.#pendingFrame = undefined;
     this.#addFrame(text);

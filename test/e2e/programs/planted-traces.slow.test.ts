@@ -60,7 +60,8 @@ it.each(Object.entries(scripts))('%s', (VARIANT, script) => {
     const traced = { ...system, cost: { ...system.cost, keepsTrace } };
     const { result, details } = runWithDetails({ ...options, system: traced }, {});
     const { verdict, findings } = result;
-    for (const finding of keepsTrace ? findings : []) expect(checkedExplanation(traceOf(details), finding)).not.toMatch(/^$|cannot follow/);
+    for (const finding of keepsTrace ? findings : [])
+      expect(checkedExplanation(traceOf(details), finding)).not.toMatch(/^$|cannot follow/);
     return { verdict, findings };
   };
   for (let seed = 1; seed <= maxSeeds; seed++) {

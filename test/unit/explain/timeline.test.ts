@@ -42,7 +42,16 @@ function stepsOf(trace: readonly (Entry | readonly Entry[])[], finding?: Partial
     atUs: atUs + 60_000_000,
   };
   const found = { ...violationOf('all-or-nothing/undelivered'), event, atUs, ...finding };
-  return timelineOf({ entries: [...entries, entryWith({ what: 'timer', event: event + 1, atUs: 1e9 })], nodes, firstEvent: 0, lastEvent: event }, finding ? found : stuck, isShrunk);
+  return timelineOf(
+    {
+      entries: [...entries, entryWith({ what: 'timer', event: event + 1, atUs: 1e9 })],
+      nodes,
+      firstEvent: 0,
+      lastEvent: event,
+    },
+    finding ? found : stuck,
+    isShrunk,
+  );
 }
 
 function timeline(...given: Parameters<typeof stepsOf>): string[] {
@@ -79,14 +88,7 @@ describe('rule 1: the path of the message', () => {
     ];
     const lines = timeline(trace, { kind: 'duplicated', messageId: 'c1-2', nodes: [c2] });
     const [sent, delivered] = [/server sends c1-2 to c2/, /c2 delivers c1-2/];
-    expectInOrder(
-      lines,
-      /c1 sends c1-2 to server/,
-      sent,
-      delivered,
-      sent,
-      /✗ c2 delivers c1-2/,
-    );
+    expectInOrder(lines, /c1 sends c1-2 to server/, sent, delivered, sent, /✗ c2 delivers c1-2/);
     expect(lines.join()).not.toMatch(/c1-[13]|some words/);
   });
 
@@ -201,11 +203,7 @@ describe('rule 2: the faults', () => {
     const pause: Entry = { what: 'pause' };
     const trace = [start, pause, many, asked('c1-2'), outage(c2), restart(c3), many, passed('c1-3')];
     const lines = timeline(trace, skipped);
-    expectInOrder(
-      lines,
-      /\(79 other faults, .* not shown: server is paused; server crashes/,
-      /c2 goes offline, until/,
-    );
+    expectInOrder(lines, /\(79 other faults, .* not shown: server is paused; server crashes/, /c2 goes offline, until/);
     expect(lines.filter((line) => line.startsWith('!'))).toHaveLength(4);
     expect(lines.length).toBeLessThanOrEqual(14);
   });
@@ -450,8 +448,21 @@ describe('rule 4: the differences from healthy traffic', () => {
   it('have the end of a connection between servers, and the request that was on it', () => {
     const listener = socket(server, db, 2);
     const notified = [stored('c1-1'), backend.asks(text('c1-1')), listener.answers(text('c1-1'))].flat();
-    const healthy = [listener.connect, ...listener.asks('listen general'), ...notified, ...first.answers(text('c1-1')), delivers(c2, 'c1-1')];
-    const lines = timeline([start, healthy, restart(db), listener.call(server, 'close'), stored('c1-2'), backend.asks(text('c1-2'))]);
+    const healthy = [
+      listener.connect,
+      ...listener.asks('listen general'),
+      ...notified,
+      ...first.answers(text('c1-1')),
+      delivers(c2, 'c1-1'),
+    ];
+    const lines = timeline([
+      start,
+      healthy,
+      restart(db),
+      listener.call(server, 'close'),
+      stored('c1-2'),
+      backend.asks(text('c1-2')),
+    ]);
     expectInOrder(lines, /never repeated/, /server closes its connection to db/, /db receives c1-2/);
   });
 
@@ -488,7 +499,10 @@ it('ends at the step back of a message, although its edits have more hops than a
 
 it('rule 5: shows a message that overlaps the missing one', () => {
   const confirmed = report(c1, 'outcome', 'general', 'c1-2', 'accepted');
-  const lines = timeline([start, passed('c1-1'), uploaded('c1-2'), uploaded('c1-4'), confirmed, passed('c1-3')], skipped);
+  const lines = timeline(
+    [start, passed('c1-1'), uploaded('c1-2'), uploaded('c1-4'), confirmed, passed('c1-3')],
+    skipped,
+  );
   expect(lines.filter((line) => line.includes('overlaps'))).toEqual(['c1 sends c1-4 to server  (overlaps c1-2)']);
 });
 

@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { makeMessage, type Violation } from '../../../src/contract/index.ts';
 import { explanationOf } from '../../../src/explain/index.ts';
-import { checkedExplanation } from '../../support/title-evidence.ts';
 import { originOf } from '../../../src/simulator/sandbox/stack-trace.ts';
 import {
   asked,
@@ -26,6 +25,7 @@ import {
   uploaded,
 } from '../../support/chat-trace.ts';
 import { violationOf } from '../../support/results.ts';
+import { checkedExplanation } from '../../support/title-evidence.ts';
 import { type PartialEntry as Entry, entryWith } from '../../support/trace.ts';
 
 type Steps = readonly (Entry | readonly Entry[])[];
@@ -62,7 +62,10 @@ describe('a message that a client misses', () => {
     ['server read c1-2 from c1, answered `no`, and did not send it to c2', [uploaded('c1-2'), sender.answers('no')]],
     ['server sent c1-2 to c2, which never read it', [uploaded('c1-2'), first.write(server, text('c1-2'))]],
     ['c2 read c1-2 from server, and did not deliver it', [uploaded('c1-2'), first.answers(text('c1-2'))]],
-    ['c2 read an edit of c1-2 from server, and did not deliver it', [uploaded('c1-2'), operation(c1, edit), first.answers(edit.text)]],
+    [
+      'c2 read an edit of c1-2 from server, and did not deliver it',
+      [uploaded('c1-2'), operation(c1, edit), first.answers(edit.text)],
+    ],
   ])('%s', (sentence, steps) => {
     expect(missed(...steps)).toBe(sentence);
   });
@@ -70,7 +73,9 @@ describe('a message that a client misses', () => {
   it('stops at the last hop that it shares with a healthy message', () => {
     const stored = (id: string) => [...uploaded(id), ...backend.asks(text(id)), ...backend.answers('done')];
     const healthy = [stored('c1-1'), backend.answers(text('c1-1')), first.answers(text('c1-1')), delivers(c2, 'c1-1')];
-    expect(explain([...healthy, stored('c1-2')], skipped)).toBe('db read c1-2 from server, and did not send it to server');
+    expect(explain([...healthy, stored('c1-2')], skipped)).toBe(
+      'db read c1-2 from server, and did not send it to server',
+    );
   });
 
   it('has no absence without a healthy message, or if one has come unseen', () => {
@@ -81,7 +86,9 @@ describe('a message that a client misses', () => {
 
   it('does not blame a sender that has read only its confirmation', () => {
     const confirmed = [sender.answers('ok c1-2'), report(c1, 'outcome', 'general', 'c1-2', 'accepted')];
-    expect(explain([passed('c1-2'), ...confirmed], { ...skipped, nodes: [c1] })).toBe('server read c1-2 from c1, and sent c1 only its confirmation');
+    expect(explain([passed('c1-2'), ...confirmed], { ...skipped, nodes: [c1] })).toBe(
+      'server read c1-2 from c1, and sent c1 only its confirmation',
+    );
   });
 
   it('follows a job to the consumer that has taken it', () => {
@@ -112,21 +119,34 @@ describe('a message that leaves a node', () => {
     [notSent, [stored, restart(server)]],
     [notSent, [write('3f9a1c'), restart(server)]],
     [notSent, [stored, write(text('c1-2'), 'wal'), powerLoss('c1-2')]],
-    ['server read c1-2 from c1, and had not written it to its disk when its process ended', [write(text('c1-1')), restart(server)]],
+    [
+      'server read c1-2 from c1, and had not written it to its disk when its process ended',
+      [write(text('c1-1')), restart(server)],
+    ],
     [`${wrote} and later truncated log`, [stored, disk('truncate', 'log', 0)]],
-    [`${wrote} and truncated log after a power loss had damaged it`, [stored, powerLoss('c1-1'), disk('truncate', 'log', 0)]],
+    [
+      `${wrote} and truncated log after a power loss had damaged it`,
+      [stored, powerLoss('c1-1'), disk('truncate', 'log', 0)],
+    ],
     [`${wrote} and never came back with that disk`, [stored, { what: 'wipe' }]],
     [`${wrote} and a power loss took it before a sync`, [stored, powerLoss('c1-2')]],
     [`${wrote} and a power loss took log before its directory was synced`, [stored, powerLoss('c1-2', true)]],
-    [`${wrote} the sync failed, and a power loss took it`, [stored, { ...disk('sync', 'log'), detail: 'io' }, powerLoss('c1-2')]],
-    ['server wrote c1-2 to a file that became log, and a power loss took it before a sync', [write(text('c1-2'), 'new'), disk('rename', 'new', 'log'), powerLoss('c1-2')]],
+    [
+      `${wrote} the sync failed, and a power loss took it`,
+      [stored, { ...disk('sync', 'log'), detail: 'io' }, powerLoss('c1-2')],
+    ],
+    [
+      'server wrote c1-2 to a file that became log, and a power loss took it before a sync',
+      [write(text('c1-2'), 'new'), disk('rename', 'new', 'log'), powerLoss('c1-2')],
+    ],
   ])('%s', (sentence, steps) => {
     expect(explain([passed('c1-1'), passed('c1-2'), ...steps, read('c1-1')], lost)).toBe(sentence);
   });
 
   it('comes twice if a power loss takes it after it was passed on', () => {
     const again = [...sender.asks(text('c1-2')), stored, ...first.answers(text('c1-2')), delivers(c2, 'c1-2')];
-    const after = (...steps: Steps) => explain([...steps, again], { kind: 'duplicated', messageId: 'c1-2', nodes: [c2] });
+    const after = (...steps: Steps) =>
+      explain([...steps, again], { kind: 'duplicated', messageId: 'c1-2', nodes: [c2] });
     expect(after(passed('c1-2'), stored, powerLoss('c1-2'))).toContain('power loss');
     expect(after(uploaded('c1-2'), stored, powerLoss('c1-2'), again)).not.toContain('power loss');
   });
@@ -167,9 +187,18 @@ describe('a wrong order names the first program whose output has it', () => {
   const race = [sender.write(c1, text('c1-1')), ...parallel.asks(text('c1-2')), sender.read(server, text('c1-1'))];
 
   it.each<[string, Steps]>([
-    ['c1 was asked to send c1-1 before c1-2, and sent them in the other order', [sender.asks(swapped), first.answers(swapped)]],
-    ['c1 sent c1-1 before c1-2 on two connections, and server read them in the other order', [race, first.answers(swapped)]],
-    ['db read c1-1 before c1-2, and sent c1-2 before c1-1 to server', [sender.asks(inOrder), backend.asks(inOrder), backend.answers(swapped), first.answers(swapped)]],
+    [
+      'c1 was asked to send c1-1 before c1-2, and sent them in the other order',
+      [sender.asks(swapped), first.answers(swapped)],
+    ],
+    [
+      'c1 sent c1-1 before c1-2 on two connections, and server read them in the other order',
+      [race, first.answers(swapped)],
+    ],
+    [
+      'db read c1-1 before c1-2, and sent c1-2 before c1-1 to server',
+      [sender.asks(inOrder), backend.asks(inOrder), backend.answers(swapped), first.answers(swapped)],
+    ],
     ['c2 read c1-1 before c1-2, and delivered c1-2 before c1-1', [sender.asks(inOrder), first.answers(inOrder)]],
   ])('%s', (sentence, steps) => {
     const all = [asked('c1-1'), asked('c1-2'), ...steps, delivers(c2, 'c1-2'), delivers(c2, 'c1-1')];
@@ -179,7 +208,9 @@ describe('a wrong order names the first program whose output has it', () => {
   it('is a gap of the server, if the client had not read both', () => {
     const afterRestart = [restart(c2), second.answers(inOrder), delivers(c2, 'c1-1'), delivers(c2, 'c1-2')];
     const finding = { kind: 'out-of-order', messageId: 'c1-2', related: 'c1-1', nodes: [c2] } as const;
-    expect(explain([uploaded('c1-1'), passed('c1-2'), ...afterRestart], finding)).toMatch(/^server read c1-1 from c1, and did not send it to c2 until/);
+    expect(explain([uploaded('c1-1'), passed('c1-2'), ...afterRestart], finding)).toMatch(
+      /^server read c1-1 from c1, and did not send it to c2 until/,
+    );
   });
 });
 
