@@ -51,7 +51,7 @@ export function entryLabel({ number, letter = '' }: { readonly number: number; r
   return `#${number}${letter}`;
 }
 
-/** `#3 is about the same message as #1`. Empty for the first entry of a group. */
+/** `#3 shares a message with #1`. Empty for the first entry of a group. */
 export function linkLines(found: FoundFailure): string[] {
   const { link } = found;
   return link === undefined ? [] : [`${entryLabel(found)} ${relationText(link.by, entryLabel(link.first))}`];

@@ -60,7 +60,7 @@ export function sentencesOf({ description, explanation, notes }: Finding) {
 }
 
 export function relationText(relation: Relation, other: string): string {
-  return `${relation === 'message' ? 'is about the same message' : 'goes wrong at the same step'} as ${other}`;
+  return `${relation === 'message' ? 'shares a message with' : 'goes wrong at the same step as'} ${other}`;
 }
 
 const alwaysCounted: readonly FindingKind[] = ['lost', 'duplicated', 'out-of-order'];

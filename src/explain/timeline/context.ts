@@ -116,7 +116,7 @@ export function faultLines(context: Context, isShrunk: boolean): { lines: readon
   const ofNodes = distinct.filter(({ index }) => !isPacketEntry(graph.at(index)));
   const matters = (node: NodeId) => nodes.has(node) || !graph.isClient(node);
   const near = ofNodes.filter(({ index }) => sidesOf(graph.at(index)).every((side) => side.some(matters)));
-  const suspects = ofNodes.filter(({ index, endIndex }) => overlaps(context.suspect, index, endIndex));
+  const suspects = near.filter(({ index, endIndex }) => overlaps(context.suspect, index, endIndex));
   const chosen = suspects.length <= fewFaults ? suspects : nearest(context, near);
   return { all, lines: [...(distinct.length <= maxPerRule ? distinct : chosen), ...nearest(context, requests)] };
 }

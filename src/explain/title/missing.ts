@@ -127,7 +127,10 @@ function gapTitle(subject: MessageSubject, gap: Gap): Title | undefined {
   const text = late === undefined ? never : `did not send it to ${name} until ${formatTime(graph.timeOf(late.index))}`;
   const absence = { ...clause(text, (late ?? onward[0])?.index), healthyIndex: healthyOutput.index };
   const { clauses, output } = unusualReaction(subject, gap);
-  return { ...place, step: 'not-sent', output, clauses: [first, ...clauses, absence] };
+  const healthyIndex = input && !late ? proofOfNoWrite(graph, path, node, graph.entries.length) : undefined;
+  if (healthyIndex === undefined) return { ...place, step: 'not-sent', output, clauses: [first, ...clauses, absence] };
+  const unwritten = { ...clause('did not write it to its disk'), healthyIndex };
+  return { ...place, step: 'not-stored', output, clauses: [first, ...clauses, unwritten, absence] };
 }
 
 /** The process has ended with the message only in its memory, although it writes other messages to its disk. */

@@ -95,7 +95,9 @@ function retryTitle({ graph, path, endIndex }: MessageSubject, hops: readonly Tr
     );
     return counts.some((count) => count > 0 && count < own.length);
   };
-  const attempts = groupBy(requestsOf(path), ({ from }) => from).find(isRepeated);
+  // An attempt that is read after the duplicate was sent is not its cause.
+  const isInTime = (hop: ReadHop) => hops.includes(hop) || hop.readIndex < lastOf(hops).index;
+  const attempts = groupBy(requestsOf(path).filter(isInTime), ({ from }) => from).find(isRepeated);
   if (attempts === undefined) return undefined;
   const { from, to } = lastOf(attempts);
   const shown = endsOf(attempts);

@@ -201,10 +201,10 @@ function run(task: RunTask, testCase: LoadedTestCase, hooks: RunHooks): SeedRepl
     .map((failed) => ({ failed, purpose: { key: itemAt(failed.findings, 0).key } }))
     .filter(({ purpose }) => !seen.some(({ key }) => isSameKey(key, purpose.key)));
   const failures = [...ofFindings, ...ofExits].map(({ failed, purpose }) => {
-    const failure = failureOfRun(ran.prepared, schedule, recording.toolVersion, { ...ran, result: failed });
-    assert(failure !== undefined, 'a result with a finding has a failure');
     const hasTimeline = buildsTimeline && failed.findings[0] === result.findings[0];
     const explained = hasTimeline ? failed : ran.withTimeline(failed);
+    const failure = failureOfRun(ran.prepared, schedule, recording.toolVersion, { ...ran, result: explained });
+    assert(failure !== undefined, 'a result with a finding has a failure');
     return { purpose, failure: withFaults(failure, purpose.needs), report: failureReportOf(explained) };
   });
   return { kind: 'ran', result, failures, filesRead, profile };

@@ -116,6 +116,7 @@ describe('a message that leaves a node', () => {
   const notSent = 'server read c1-2 from c1, and did not send it to reader';
 
   it.each<[string, Steps]>([
+    ['server read c1-2 from c1, did not write it to its disk, and did not send it to reader', [write(text('c1-1'))]],
     [notSent, [stored, restart(server)]],
     [notSent, [write('3f9a1c'), restart(server)]],
     [notSent, [stored, write(text('c1-2'), 'wal'), powerLoss('c1-2')]],
@@ -145,10 +146,10 @@ describe('a message that leaves a node', () => {
 
   it('comes twice if a power loss takes it after it was passed on', () => {
     const again = [...sender.asks(text('c1-2')), stored, ...first.answers(text('c1-2')), delivers(c2, 'c1-2')];
-    const after = (...steps: Steps) =>
+    const titleAfter = (...steps: Steps) =>
       explain([...steps, again], { kind: 'duplicated', messageId: 'c1-2', nodes: [c2] });
-    expect(after(passed('c1-2'), stored, powerLoss('c1-2'))).toContain('power loss');
-    expect(after(uploaded('c1-2'), stored, powerLoss('c1-2'), again)).not.toContain('power loss');
+    expect(titleAfter(passed('c1-2'), stored, powerLoss('c1-2'))).toContain('power loss');
+    expect(titleAfter(uploaded('c1-2'), stored, powerLoss('c1-2'), again)).not.toContain('power loss');
   });
 
   it('names the field of a state that has dropped it', () => {
@@ -172,6 +173,7 @@ describe('a duplicate', () => {
   it.each<[string, Steps]>([
     ['c2 read c1-1 once from server, and gave it to its user twice', [delivers(c2, 'c1-1')]],
     [`${sent} the same connection`, [again()]],
+    [`${sent} the same connection`, [again(), retry, inHistory]],
     [`${sent} the same connection`, [edited, again(), inHistory]],
     [`${sent} another connection`, [retry, reconnect, again(second), read('c1-1')]],
     ['c1 sent c1-1 again, and server read both attempts', [retry, reconnect, again(second), inHistory]],
