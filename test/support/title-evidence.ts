@@ -60,7 +60,7 @@ const statements: readonly Statement[] = [
     lines: [`{node} writes${comparison}`, '{node} (crashes|loses power|ends)'],
     absent: `{node} stores [^]*${id}`,
   },
-  { words: /(?:printed|its last output was) `(?<text>[^`]+)`/, lines: ['{node} prints: {text}'] },
+  { words: /(?:had )?printed `(?<text>[^`]+)`/, lines: ['{node} prints: {text}'] },
   { words: /answered `(?<text>[^`]+)`/, lines: ['{node} sends to {from}: {text}'] },
   {
     words: /(?<node>\w+) wrote (?<id>\S+) to (?:a file that became )?(?<file>[^\s,]+)/,

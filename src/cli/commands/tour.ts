@@ -93,7 +93,7 @@ async function showPlan(folder: string, terminal: Terminal): Promise<Failure> {
     page,
     runPage(failureToDraw(failure, withGenerated(prepared, { data: failure.scenario }), 'tutti tour')),
   );
-  terminal.print(`\n  See this run in a browser: ${page}\n`);
+  terminal.print(`\n  See the run of #${loss.number} in a browser: ${page}\n`);
   return failure;
 }
 

@@ -18,12 +18,16 @@ export interface Act {
 /** Python indents the source of a frame by four spaces. The line of an exit has the frame that matters. */
 const stackLine = /^(\s+(at|File) | {4}|\t|\W*$|Traceback \(|goroutine \d|created by |[\w/]+\.\S+\(.*\)$)/;
 
+/** A line of minified code has megabytes. */
+const maxLineLength = 500;
+
 /** The lines that an entry prints, without stack traces. */
 export function printedAt(graph: HopGraph, index: number): readonly Act[] {
   const entry = graph.at(index);
   if (!isObservation(entry, 'printed')) return [];
   return entry.detail[0]
     .split('\n')
+    .map((line) => line.slice(0, maxLineLength))
     .filter((line) => !stackLine.test(line) && !isRoutine(line))
     .map((line) => printable(line).trim())
     .map((text) => ({ index, text, pattern: templateOf(shapeOf(text)) }));

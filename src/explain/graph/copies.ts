@@ -53,7 +53,7 @@ export function proofOfNoWrite(graph: HopGraph, path: MessagePath, node: NodeId,
 export function copiesOf(graph: HopGraph, { id }: MessagePath, node: NodeId, endIndex: number): readonly Copy[] {
   const writes = new Set(diskWritesOf(graph, id).filter((index) => graph.at(index).node === node));
   const [firstIndex = endIndex] = writes;
-  const copies: Copy[] = [];
+  const copies = new Set<Copy>();
   let live: Copy[] = [];
   for (const index of graph.indicesOf(node, firstIndex, endIndex)) {
     const entry = graph.at(index);
@@ -66,10 +66,14 @@ export function copiesOf(graph: HopGraph, { id }: MessagePath, node: NodeId, end
     const copy = copyWrittenBy(entry, index, id);
     // A database writes the same page again and again.
     if (live.some(({ file, offset }) => file === copy.file && offset === copy.offset)) continue;
-    copies.push(copy);
-    if (copy.endIndex === undefined) live.push(copy);
+    copies.add(copy);
+    if (copy.endIndex !== undefined) continue;
+    // Retries may append thousands of copies. The first and the latest of a file stand for all.
+    const [, superseded] = live.filter(({ file }) => file === copy.file);
+    if (superseded !== undefined) copies.delete(superseded);
+    live = [...live.filter((each) => each !== superseded), copy];
   }
-  return copies;
+  return [...copies];
 }
 
 function copyWrittenBy({ node, detail: error, diskArguments }: EntryOf<'disk'>, index: number, id: MessageId): Copy {

@@ -75,7 +75,9 @@ export class HopGraph {
     }
     this.idsIn = idFinder(this.paths.keys());
     this.transfers = transfersOf(this.entries, this.messages, this.isClient);
+    const quotes = this.#findQuotes();
     for (const transfer of this.transfers) {
+      if (quotes.size > 0) transfer.ids = withoutQuoted(transfer.ids, quotes);
       this.#written.set(transfer.index, transfer);
       for (const index of transfer.reads) getOrCreate(this.#read, index, () => []).push(transfer);
       for (const id of new Set(transfer.ids)) this.paths.get(id)?.hops.push(transfer);
@@ -149,6 +151,15 @@ export class HopGraph {
     return this.#read.get(index) ?? [];
   }
 
+  /** By message, the ids of others in its text, as in "did you get c1-2?". */
+  #findQuotes(): ReadonlyMap<MessageId, readonly MessageId[]> {
+    const quotes = Array.from(this.messages, ([id, { bytes }]) => {
+      const others = this.idsIn(Buffer.from(bytes).toString('latin1')).filter((each) => each !== id);
+      return [id, others] as const;
+    });
+    return new Map(quotes.filter(([, others]) => others.length > 0));
+  }
+
   #addRequest(entry: TraceEntry, index: number): void {
     const add = (message: Message, fields: Pick<MessagePath, 'room' | 'isProbe' | 'isEdit'>) => {
       const origin = { id: message.id, message, sender: entry.node, sentIndex: index };
@@ -177,6 +188,16 @@ export class HopGraph {
       for (const each of [path, edit]) each?.deliveries.push({ node, index, message });
     }
   }
+}
+
+/** A quoted id follows the id of the message that quotes it. */
+function withoutQuoted(ids: readonly MessageId[], quotes: ReadonlyMap<MessageId, readonly MessageId[]>) {
+  let expected: readonly MessageId[] = [];
+  return ids.filter((id) => {
+    const isQuoted = id === expected[0];
+    expected = isQuoted ? expected.slice(1) : (quotes.get(id) ?? []);
+    return !isQuoted;
+  });
 }
 
 function deliveredIn(entry: TraceEntry): readonly Message[] {

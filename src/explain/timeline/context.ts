@@ -69,6 +69,10 @@ function indicesOf({ graph, endIndex }: Subject, test: (entry: TraceEntry, index
   return found;
 }
 
+function linesWhere(subject: Subject, test: (entry: TraceEntry) => boolean): readonly Line[] {
+  return indicesOf(subject, test).map((index) => ({ index }));
+}
+
 function overlaps(spans: readonly Span[], from: number, to = from): boolean {
   return spans.some((span) => span.from <= to && from <= span.to);
 }
@@ -105,11 +109,9 @@ export function faultLines(context: Context, isShrunk: boolean): { lines: readon
     remark: same.length > 1 ? `the first of ${same.length} times` : undefined,
   }));
   const all = distinct.map(({ index }) => index);
-  const requests = linesAt(
-    ...indicesOf(context, (entry) => ['join', 'leave', 'kick'].includes(operationOf(entry)?.kind ?? '')),
-  );
+  const requests = linesWhere(context, (entry) => ['join', 'leave', 'kick'].includes(operationOf(entry)?.kind ?? ''));
   if (isShrunk) {
-    const preemptions = linesAt(...indicesOf(context, ({ what }) => what === 'preemption'));
+    const preemptions = linesWhere(context, ({ what }) => what === 'preemption');
     return { all, lines: [...distinct, ...preemptions, ...requests, ...sendLines(context)] };
   }
   // Rule 1 has the faults of the message's own packets.
@@ -264,12 +266,10 @@ export function rivalLines(context: Context): readonly Line[] {
 export function protocolLines(context: Context): readonly Line[] {
   const { graph, target } = context;
   const reports = (...names: readonly string[]) =>
-    linesAt(
-      ...indicesOf(
-        context,
-        ({ what, name, node }) =>
-          what === 'observe' && names.includes(name) && (node === target || !graph.isClient(node)),
-      ),
+    linesWhere(
+      context,
+      ({ what, name, node }) =>
+        what === 'observe' && names.includes(name) && (node === target || !graph.isClient(node)),
     );
   const kindOf = ({ index }: Line) => JSON.stringify([graph.at(index).name, graph.at(index).detail]);
   const chosen = [

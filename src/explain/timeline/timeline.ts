@@ -8,7 +8,7 @@ import type { TimelineStep } from '../../run/result.ts';
 import { isFault, isPacketEntry, sidesOf } from '../../simulator/index.ts';
 import { copiesOf, diskWritesOf } from '../graph/copies.ts';
 import type { HopGraph, MessagePath } from '../graph/hop-graph.ts';
-import { inputsOf } from '../graph/routes.ts';
+import { endsOf, inputsOf } from '../graph/routes.ts';
 import type { Subject } from '../title/subject.ts';
 import { formatTime, type Title } from '../title/title.ts';
 import { describeEvent } from '../trace/describe.ts';
@@ -31,6 +31,7 @@ import { screenLines } from './screens.ts';
 
 export function stepsOf(subject: Subject, title: Title, isShrunk: boolean): readonly TimelineStep[] {
   const { graph, finding, path, endIndex } = subject;
+  if (endIndex === 0) return withViolation(subject, [], undefined);
   const other = finding.kind === 'out-of-order' ? graph.paths.get(finding.related ?? '') : undefined;
   const paths = [path, other].filter((each) => each !== undefined);
   const [ofVictim = [], ...ofWitnesses] = finding.nodes.slice(0, 2).map((node) => screenLines(subject, node));
@@ -129,15 +130,21 @@ export function overviewOf(graph: HopGraph): readonly TimelineStep[] {
 /** The way to a client that the fault hits, or else to the client that gets the message last. */
 function arrivalLines(graph: HopGraph, path: MessagePath, faultIndex: number): readonly Line[] {
   const hit = sidesOf(graph.at(faultIndex)).flat();
-  const deliveries = path.deliveries.filter(({ node }) => !graph.isNewReader(node));
+  const deliveries = path.deliveries.filter(
+    ({ node, index }) => !graph.isNewReader(node) && graph.at(index).name !== 'readReturned',
+  );
   const delivery = deliveries.find(({ node }) => hit.includes(node)) ?? deliveries.at(-1);
   const last = (delivery && inputsOf(graph, path, delivery.node, delivery.index).at(-1)) ?? path.hops[0];
   const store = diskWritesOf(graph, path.id)
     .map((index) => graph.at(index).node)
     .find((node) => !graph.isClient(node));
+  const wait = delivery ? graph.indicesOf(delivery.node, path.sentIndex, delivery.index) : [];
+  const reconnects = wait.filter((index) =>
+    ['disconnected', 'connected', 'subscribed'].includes(graph.at(index).name ?? ''),
+  );
   const [copy] = store === undefined ? [] : copiesOf(graph, path, store, graph.auditIndex);
   return [
-    ...linesAt(path.sentIndex, graph.outcomes.get(path.id), delivery?.index),
+    ...linesAt(path.sentIndex, graph.outcomes.get(path.id), delivery?.index, ...endsOf(reconnects)),
     ...(last ? hopLines(graph, path, last) : []),
     ...(copy ? copyLines(graph, copy) : []),
   ];

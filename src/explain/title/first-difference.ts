@@ -100,7 +100,7 @@ function exitTitle({ graph, target, endIndex }: Subject): Title | undefined {
   const ending = `${graph.nameOf(node)} ended with ${typeof status === 'number' ? `exit code ${status}` : status}${frame}`;
   const bootIndex = own.findLast((each) => each < index && graph.at(each).what === 'boot') ?? 0;
   const line = exit.frame === undefined ? outputOf(graph, node, bootIndex, index).at(-1) : undefined;
-  const output = line ? [clause(`its last output was \`${shorten(line.text)}\``, line.index)] : [];
+  const output = line ? [clause(`had printed \`${shorten(line.text)}\``, line.index)] : [];
   return { node, hops: [], clauses: [clause(ending, index), ...output] };
 }
 

@@ -31,7 +31,12 @@ export function duplicateTitle(subject: MessageSubject): Title | undefined {
   const inputs = all.filter((hop) => hop !== confirmation).sort((one, other) => one.index - other.index);
   const second = inputs.at(-1);
   if (second === undefined) return undefined;
-  const first = inputs.at(-2) ?? second;
+  const isPartlyRead = (hop: Transfer) => hop.to === second.to && !isRead(hop) && hop.reads.length > 0;
+  const first = inputs.at(-2) ?? path.hops.findLast((hop) => hop.index < second.index && isPartlyRead(hop)) ?? second;
+  if (first === second && second.connection === undefined && second.reads.length > 1) {
+    const text = `${nameOf(second.to)} received one packet with ${path.id} from ${nameOf(second.from)} more than once`;
+    return { step: 'delivered-again', node: target, hops: [second], clauses: [clause(text, ...endsOf(second.reads))] };
+  }
   const isReadOnce = first === second && countIn(second, path) === 1;
   const hops = [first, second];
   // A sender has its first copy without a read.
@@ -184,7 +189,10 @@ export function alterationTitle(subject: MessageSubject): Title | undefined {
     );
   };
   const chain = chainTo(graph, path, input);
-  const lastIntact = chain.findLastIndex((hop) => has(hop, path.message));
+  const isExtended = hasText(delivery.message.bytes, path.message.bytes);
+  const lastIntact = chain.findLastIndex(
+    (hop) => has(hop, path.message) && !(isExtended && has(hop, delivery.message)),
+  );
   const intact = chain[lastIntact];
   const next = chain[lastIntact + 1];
   if (next !== undefined && !has(next, delivery.message)) return undefined;

@@ -16,7 +16,7 @@ const headCharacters = 56;
 const tailCharacters = 40;
 
 /** A UUID, a hash or a session id. */
-const randomId = /(?=[\w-]*\d)(?=[\w-]*[a-z])[\w-]{20,}/gi;
+const randomId = /(?<![\w-])(?=[\w-]*\d)(?=[\w-]*[a-z])[\w-]{20,}/gi;
 
 /** One message of a protocol. Its text is a printable line, in which ids stand for the texts of messages. */
 export type Command = Omit<Decoded, 'length' | 'inner'>;

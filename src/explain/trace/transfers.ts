@@ -65,7 +65,7 @@ export function transfersOf(
   const transfers: Transfer[] = [];
   const openers = new Map<string, NodeId>();
   const streams = new Map<string, Stream>();
-  const packets = new Map<string, Transfer[]>();
+  const packets = new Map<string, Map<AnyPacket, Transfer>>();
   let previousStream: Stream | undefined;
 
   const add = (index: number, content: Transfer['content'], connection?: string): Transfer => {
@@ -79,12 +79,13 @@ export function transfersOf(
 
   const onPacket = (index: number, { what, node, other, cause, detail }: PacketEntry) => {
     const isArrival = what === 'receive' || what === 'corrupt';
-    const sent = getOrCreate(packets, isArrival ? `${cause} ${other} ${node}` : `${cause} ${node} ${other}`, () => []);
-    const known = what === 'send' ? undefined : sent.findLast(({ content }) => content === detail);
+    const key = isArrival ? `${cause} ${other} ${node}` : `${cause} ${node} ${other}`;
+    const sent = getOrCreate(packets, key, () => new Map<AnyPacket, Transfer>());
+    const known = what === 'send' ? undefined : sent.get(detail);
     if (isArrival && known === undefined) return;
     // A packet that is lost at once has no `send`.
     const transfer = known ?? add(index, detail);
-    if (known === undefined) sent.push(transfer);
+    if (known === undefined) sent.set(detail, transfer);
     if (what !== 'send' && what !== 'receive') transfer.faults.push(index);
     if (what === 'receive') transfer.readIndex ??= index;
     if (what === 'receive') transfer.reads.push(index);

@@ -239,3 +239,36 @@ it.each([
 ])('the origin of an error in %s has no class and no folder', (functionName, name) => {
   expect(originOf({ file: '/app/src/log.js', functionName })).toEqual({ function: name, file: 'log.js' });
 });
+
+describe('the right node is named despite', () => {
+  const textOf = (steps: Steps, kind: 'not-delivered' | 'duplicated' | 'altered') =>
+    explanationOf(...runOf([passed('c1-1'), uploaded('c1-2'), ...steps], { kind, messageId: 'c1-2', nodes: [c2] }))
+      ?.text;
+
+  it('an id that another message quotes', () => {
+    const quote = operation(c1, { kind: 'broadcast', room: 'general', message: makeMessage('c1-3', 'got c1-2 ?') });
+    const steps = [quote, sender.asks('c1-3 got c1-2 ?'), first.answers('c1-3 got c1-2 ?')];
+    expect(textOf(steps, 'not-delivered')).toMatch(/did not send it to c2$/);
+  });
+
+  it('an id that two chunks split', () => {
+    const response = 'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nc1\r\n4\r\n-2 s\r\n';
+    expect(textOf([second.answers(response)], 'not-delivered')).toMatch(/^c2 read c1-2/);
+  });
+
+  it('text that the server has appended', () => {
+    const longer = report(c2, 'delivered', 'general', 0, makeMessage('c1-2', 'some words more'));
+    expect(textOf([first.answers('c1-2 some words more'), longer], 'altered')).toMatch(/^server read the original/);
+  });
+
+  it('a first copy in a write that was read in part', () => {
+    const part = [first.write(server, `${text('c1-2')}rest`), first.read(c2, text('c1-2')), delivers(c2, 'c1-2')];
+    expect(textOf([part, second.answers(text('c1-2')), delivers(c2, 'c1-2')], 'duplicated')).toMatch(/^server sent/);
+  });
+
+  it('a packet that the network has duplicated', () => {
+    const packet = { cause: 1, detail: { kind: 'show', id: 'c1-2' } };
+    const arrival: Entry[] = [{ ...packet, what: 'receive', node: c2, other: server }, delivers(c2, 'c1-2')];
+    expect(textOf([{ ...packet, what: 'send', other: c2 }, arrival, arrival], 'duplicated')).toMatch(/more than once$/);
+  });
+});

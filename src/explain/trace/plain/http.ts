@@ -19,7 +19,7 @@ export function readHttpMessage(stream: WrittenStream, start: number): Section |
   const encoding = headerOf(head, 'content-encoding') || 'identity';
   return {
     end: Math.min(end, bytes.length),
-    replacements: encoding === 'identity' ? [] : inflateChunks(stream, encoding, chunks),
+    replacements: encoding === 'identity' && chunks.length <= 1 ? [] : inflateChunks(stream, encoding, chunks),
     upgradesToWebSocket: headerOf(head, 'upgrade') === 'websocket',
   };
 }
@@ -57,7 +57,7 @@ function chunkedBodyAt(bytes: Buffer, start: number): Body {
 function inflateChunks(stream: WrittenStream, encoding: string, chunks: readonly Range[]): readonly Replacement[] {
   const parts = chunks.flatMap((chunk) => splitAtWrites(stream, chunk));
   const inputs = parts.map(({ start, end }) => stream.bytes.subarray(start, end));
-  const outputs = stream.inflater.inflateBody(encoding, inputs);
+  const outputs = encoding === 'identity' ? inputs : stream.inflater.inflateBody(encoding, inputs);
   return parts.flatMap((part, nth) => {
     const framing = splitAtWrites(stream, { start: parts[nth - 1]?.end ?? part.start, end: part.start });
     return [...framing.map((range) => ({ ...range, plain: noBytes })), { ...part, plain: outputs[nth] }];

@@ -30,7 +30,9 @@ export function readFrames(stream: WrittenStream, start: number): Section | unde
   const last = frames.at(-1);
   if (last === undefined) return undefined;
   const dataFrames = frames.filter(({ firstByte }) => (firstByte & bits.control) === 0);
-  return { end: last.end, replacements: dataFrames.some(isCompressed) ? inflateMessages(stream, dataFrames) : [] };
+  // Two fragments may split an id.
+  const hidesIds = (frame: Frame) => isCompressed(frame) || (frame.firstByte & bits.final) === 0;
+  return { end: last.end, replacements: dataFrames.some(hidesIds) ? inflateMessages(stream, dataFrames) : [] };
 }
 
 function isCompressed({ firstByte }: Frame): boolean {
