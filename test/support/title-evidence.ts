@@ -54,6 +54,7 @@ const statements: readonly Statement[] = [
   { words: /did not send it to (?<to>\w+)/, lines: [`sends${comparison}`], absent: `{node} writes to {to} [^]*${id}` },
   { words: /sent (?<to>\w+) only its confirmation/, lines: [`${sends}[^]*{to} reports ${id}`, comparison] },
   { words: /did not write it to its disk/, lines: [`{node} writes${comparison}`], absent: `{node} stores [^]*${id}` },
+  { words: /restarted/, lines: ['{node} .*, and restarts at'] },
   { words: /did not deliver it/, absent: `{node} delivers ${id}` },
   {
     words: /had not written it to its disk when its process ended/,

@@ -4,9 +4,9 @@
  */
 import { itemAt, lastOf } from '../../base/lists.ts';
 import type { NodeId } from '../../contract/index.ts';
-import { eventKinds, isObservation } from '../../simulator/index.ts';
+import { eventKinds, isObservation, type TraceEntry } from '../../simulator/index.ts';
 import { type Act, actsIn, outputOf, reactionTo } from '../graph/acts.ts';
-import { proofOfNoWrite } from '../graph/copies.ts';
+import { copiesOf, proofOfNoWrite } from '../graph/copies.ts';
 import { isRead, type ReadHop } from '../graph/hop-graph.ts';
 import { confirmationOf, healthyRoute, inputsOf, isObservable, type Route } from '../graph/routes.ts';
 import { promptUs, shorten } from '../trace/transfer-text.ts';
@@ -120,28 +120,39 @@ function gapTitle(subject: MessageSubject, gap: Gap): Title | undefined {
     ? readClause(graph, path.id, input)
     : clause(`${graph.nameOf(node)} was asked to send ${path.id}`, path.sentIndex);
   const place = { node, peer: next, hops: input ? [input] : [] };
-  const unstored = unstoredClause(subject, gap);
-  if (unstored !== undefined) return { ...place, step: 'not-stored', clauses: [first, unstored] };
+  const exitIndex = input && endOfProcessAt(subject, node);
+  const writeIndex = input && proofOfNoWrite(graph, path, node, endIndex);
+  if (exitIndex !== undefined && writeIndex !== undefined) {
+    const unstored = clause('had not written it to its disk when its process ended', exitIndex);
+    return { ...place, step: 'not-stored', clauses: [first, { ...unstored, healthyIndex: writeIndex }] };
+  }
   const name = graph.nameOf(next);
   const never = onward.length === 0 ? `did not send it to ${name}` : `sent ${name} only its confirmation`;
   const text = late === undefined ? never : `did not send it to ${name} until ${formatTime(graph.timeOf(late.index))}`;
   const absence = { ...clause(text, (late ?? onward[0])?.index), healthyIndex: healthyOutput.index };
-  const { clauses, output } = unusualReaction(subject, gap);
+  const { clauses: reaction, output } = unusualReaction(subject, gap);
+  const clauses = [...reaction, ...restartClauses(subject, node, exitIndex)];
   const healthyIndex = input && !late ? proofOfNoWrite(graph, path, node, graph.entries.length) : undefined;
   if (healthyIndex === undefined) return { ...place, step: 'not-sent', output, clauses: [first, ...clauses, absence] };
   const unwritten = { ...clause('did not write it to its disk'), healthyIndex };
   return { ...place, step: 'not-stored', output, clauses: [first, ...clauses, unwritten, absence] };
 }
 
-/** The process has ended with the message only in its memory, although it writes other messages to its disk. */
-function unstoredClause({ graph, path, endIndex }: MessageSubject, { node, input }: Gap): Clause | undefined {
-  if (input === undefined) return undefined;
-  const lastRead = path.hops.findLast(({ to, readIndex = endIndex }) => to === node && readIndex < endIndex);
-  const later = graph.indicesOf(node, lastRead?.readIndex, endIndex);
-  const lastIndex = later.find((index) => eventKinds[graph.at(index).what].endsProcess);
-  const healthyIndex = proofOfNoWrite(graph, path, node, endIndex);
-  if (lastIndex === undefined || healthyIndex === undefined) return undefined;
-  return { ...clause('had not written it to its disk when its process ended', lastIndex), healthyIndex };
+/** The end of the last process of the node that has read the message. */
+function endOfProcessAt({ graph, path, endIndex }: MessageSubject, node: NodeId): number | undefined {
+  const later = graph.indicesOf(node, inputsOf(graph, path, node, endIndex).at(-1)?.readIndex, endIndex);
+  const isEnd = ({ what }: TraceEntry) => what === 'exit-reason' || eventKinds[what].endsProcess;
+  return later.find((index) => isEnd(graph.at(index)));
+}
+
+/** A restart matters if the node has no copy on its disk that tutti can see. */
+function restartClauses(
+  { graph, path, endIndex }: MessageSubject,
+  node: NodeId,
+  exitIndex = endIndex,
+): readonly Clause[] {
+  const boots = graph.indicesOf(node, exitIndex, endIndex).some((index) => graph.at(index).what === 'boot');
+  return boots && copiesOf(graph, path, node, endIndex).length === 0 ? [clause('restarted', exitIndex)] : [];
 }
 
 /** The first line of output, or else the answer, that the healthy message has not caused. */

@@ -60,7 +60,8 @@ function describeEnd(subject: MessageSubject, copy: Copy, index: number): Pick<T
       return after('disk-error', clause('the sync failed', syncIndex), clause(`it later ${verb} ${file}`, index));
     if (damageIndex === undefined) return after('erased', clause(`later ${verb} ${file}`, index));
     const cause = powerLossOf(graph, damageIndex);
-    return after('erased', clause(`${verb} ${file} after a power loss had damaged it`, cause, index));
+    const step = syncIndex === undefined || syncIndex > damageIndex ? 'not-synced' : 'erased';
+    return after(step, clause(`${verb} ${file} after a power loss had damaged it`, cause, index));
   }
   if (entry.what !== 'data-loss') return after('disk-lost', clause('never came back with that disk', index));
   const loss = (text: string) => clause(`a power loss took ${text}`, powerLossOf(graph, index));

@@ -84,7 +84,7 @@ describe('the plan', () => {
   it('has a crowd only with users, and a correct chat holds in it', async () => {
     const folder = folderOf('', { users: 24 });
     const chosen = situations.flatMap((name) => ['--situation', name]);
-    const { out, code } = await tutti(folder, ['explore', '--workers', '0', ...chosen]);
+    const { out, code } = await tutti(folder, ['explore', '--verbose', '--workers', '0', ...chosen]);
     expect(code).toBe(0);
     expect(out).toContain('9 held');
     expect(out).toContain('up to 24 clients');

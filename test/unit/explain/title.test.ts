@@ -118,7 +118,7 @@ describe('a message that leaves a node', () => {
   it.each<[string, Steps]>([
     ['server read c1-2 from c1, did not write it to its disk, and did not send it to reader', [write(text('c1-1'))]],
     [notSent, [stored, restart(server)]],
-    [notSent, [write('3f9a1c'), restart(server)]],
+    ['server read c1-2 from c1, restarted, and did not send it to reader', [write('3f9a1c'), restart(server)]],
     [notSent, [stored, write(text('c1-2'), 'wal'), powerLoss('c1-2')]],
     [
       'server read c1-2 from c1, and had not written it to its disk when its process ended',
