@@ -83,8 +83,10 @@ function stalledMessage({ graph, target, endIndex }: Subject): MessagePath | und
   const isOut = ({ sender, deliveries }: MessagePath) => deliveries.some(({ node }) => node !== sender);
   const isAccepted = (path: MessagePath) => isOut(path) || isConfirmed(graph, path);
   const unsent = after(own, (path) => isConfirmed(graph, path) && path.deliveries.length > 0);
-  const stalled = [unreceived.filter(isAccepted), unsent, unreceived, after(own, hasArrived)].find(({ length }) => length > 0) ?? [];
-  if (graph.isNewReader(target)) return stalled[0];
+  const stalled =
+    [unreceived.filter(isAccepted), unsent, unreceived, after(own, hasArrived)].find(({ length }) => length > 0) ?? [];
+  const hasNeverWorked = sent.every(({ deliveries }) => deliveries.length === 0);
+  if (graph.isNewReader(target) || (hasNeverWorked && sent.some(isAccepted))) return stalled[0];
   const healIndex = graph.entries.findLastIndex((entry, index) => index < endIndex && beginsOrEndsFault(entry));
   const calmIndex =
     graph.indicesOf(target, healIndex, endIndex).find((index) => graph.at(index).name === 'subscribed') ?? healIndex;

@@ -267,7 +267,7 @@ describe('a stuck run', () => {
       expect.stringMatching(/^c1-3 did not reach c1 in 10s without faults or new messages; the wait ended only/),
     ]);
     expect(reasonOf(run)).toContain('only a control run waited that long');
-    expect(run.timeline.at(-1)?.text).toContain('got c1-3');
+    expect(run.timeline.find(({ mark }) => mark === 'violation')?.text).toContain('got c1-3');
   });
 
   it('does not use up all virtual time before the first probe', () => {
