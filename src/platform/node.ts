@@ -5,9 +5,11 @@ import { fileURLToPath } from 'node:url';
 import { promiseHooks } from 'node:v8';
 import { Script } from 'node:vm';
 import { constants, inflateRawSync } from 'node:zlib';
-import { BrotliDecompress, Gunzip, Inflate, InflateRaw } from 'minizlib';
+import type * as minizlib from 'minizlib';
 import type { Abort, Platform } from './platform.ts';
 import { processorClock } from './processor-time.ts';
+
+const load = createRequire(import.meta.url);
 
 export const platform: Platform = {
   cpuClock: processorClock(),
@@ -23,9 +25,12 @@ export const platform: Platform = {
     const stop = promiseHooks.onInit(onCreated);
     return () => void stop();
   },
-  modules: { load: createRequire(import.meta.url), syncExports: syncBuiltinESMExports },
+  modules: { load, syncExports: syncBuiltinESMExports },
   process,
-  zlib: { constants, inflateRawSync, BrotliDecompress, Gunzip, Inflate, InflateRaw },
+  // Most commands inflate nothing, and start faster without this package.
+  get zlib() {
+    return { ...(load('minizlib') as typeof minizlib), constants, inflateRawSync };
+  },
 };
 
 /** The script sees only globals, and finds its callback under this key. It reads the key once, so calls may nest. */

@@ -3,6 +3,7 @@
 import { escapeLineBreaks } from '../base/escape.ts';
 import { describeKeyUnder } from '../checker/index.ts';
 import { isSameKey } from '../contract/finding-key.ts';
+import { isOtherDifference } from '../explain/groups.ts';
 import {
   type Extent,
   existingEntriesOf,
@@ -11,7 +12,6 @@ import {
   listedEntries,
   shownFinding,
 } from '../search/entries.ts';
-import { isOtherDifference } from '../search/explanations.ts';
 import type { ExplorationResults, TestCase } from '../search/results.ts';
 import { resultInWords, sidesText } from './base.ts';
 import { commandLine, pathInFolder, repeatCall } from './command.ts';

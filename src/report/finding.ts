@@ -11,9 +11,9 @@ import {
   guaranteeValues,
   isAtomicBroadcast,
 } from '../contract/index.ts';
+import type { Relation } from '../explain/groups.ts';
 import type { Finding } from '../judge/index.ts';
 import type { RunResult } from '../run/index.ts';
-import type { Relation } from '../search/explanations.ts';
 import { type Colors, formatCount, pluralize, shortDuration } from './format.ts';
 
 type Counts = RunResult['counts'];

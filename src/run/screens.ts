@@ -36,9 +36,14 @@ export interface PageScreen extends Screen {
   readonly sent: readonly MessageId[];
 }
 
-/** A message may be skipped before its sender shows it as sent. The timeline then ends after the finding's event. */
+/**
+ * A message may be skipped before its sender shows it as sent. The timeline then has that report after the finding's
+ * event. Later traffic does not count, because it may repair the screen.
+ */
 export function momentOfFinding({ findings, timeline }: Pick<RunResult, 'findings' | 'timeline'>): Moment {
-  return { event: Math.max(findings[0]?.event ?? 0, timeline.at(-1)?.event ?? 0) };
+  const [finding] = findings;
+  const report = timeline.findLast(({ nodes = [] }) => nodes.length === 1 && nodes[0] !== finding?.nodes[0]);
+  return { event: Math.max(finding?.event ?? 0, report?.event ?? 0) };
 }
 
 type Marked = Pick<Violation, 'kind' | 'messageId' | 'related' | 'nodes'>;

@@ -2,10 +2,6 @@
 
 import { itemAt } from '../base/lists.ts';
 import { distinctKeys, type FindingKey, includesKey, isSameKey } from '../contract/finding-key.ts';
-import { type BaseComparison, comparisonResults } from '../judge/comparison.ts';
-import { type Finding, isUnwaived, type Judgement } from '../judge/index.ts';
-import { auditCrashName, type FailureReport, labelOfRun } from '../run/index.ts';
-import type { AcceptedFaults, KnownFinding } from '../scenario/index.ts';
 import {
   differenceOf,
   inGroups,
@@ -13,7 +9,11 @@ import {
   isOtherDifference,
   isSameDifference,
   type Relation,
-} from './explanations.ts';
+} from '../explain/groups.ts';
+import { type BaseComparison, comparisonResults } from '../judge/comparison.ts';
+import { type Finding, isUnwaived, type Judgement } from '../judge/index.ts';
+import { auditCrashName, type FailureReport, labelOfRun } from '../run/index.ts';
+import type { AcceptedFaults, KnownFinding } from '../scenario/index.ts';
 import type { ExplorationResults, FilePurpose, RecordedFailure, TestCase } from './results.ts';
 
 /** Where the findings of an entry have struck. */

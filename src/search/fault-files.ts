@@ -6,13 +6,13 @@
 
 import { itemAt } from '../base/lists.ts';
 import { type FindingKey, isSameKey } from '../contract/finding-key.ts';
+import { differenceOf, variantsAmong } from '../explain/groups.ts';
 import { unlessAborted } from '../harness/deadline.ts';
 import { type ControlRuns, isSubset } from '../judge/control-runs.ts';
 import { type Finding, findingsToReport, isUnwaived } from '../judge/index.ts';
 import { faultsOfBaseline, neededFaults } from '../judge/known.ts';
 import type { RunResult } from '../run/index.ts';
 import { type AcceptedFaults, joinFaults } from '../scenario/known.ts';
-import { differenceOf, variantsAmong } from './explanations.ts';
 import type { FilePurpose, RecordedFailure } from './results.ts';
 
 /** `seen` has the files of earlier runs. Without `controls`, only the first finding of each variant gets a file. */

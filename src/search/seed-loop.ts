@@ -8,12 +8,12 @@ import { defined } from '../base/assert.ts';
 import { getOrCreate } from '../base/maps.ts';
 import type { Profile } from '../chaos/index.ts';
 import { isSameKey } from '../contract/finding-key.ts';
+import { differenceOf, isOtherDifference } from '../explain/groups.ts';
 import { hasOtherCause, withFaults } from '../failures/failure.ts';
 import type { Deadline } from '../harness/deadline.ts';
 import { unwaivedKeys } from '../judge/index.ts';
 import type { RunResult } from '../run/index.ts';
 import { formatDuration, type ScenarioError } from '../scenario/index.ts';
-import { differenceOf, isOtherDifference } from './explanations.ts';
 import { failuresToKeep } from './fault-files.ts';
 import { firstFailures, isFinding, isWorseThanBase, keyOfFailure, numberOf } from './first-failures.ts';
 import type {
