@@ -141,7 +141,7 @@ export function withUnwaivedFirst(result: RunResult, preferred?: FindingKey): Ru
 
 /** Adds the tested classes, unless the failure's own run shows that it needs no fault. */
 export function withFaults(failure: Failure, faults: AcceptedFaults | undefined): Failure {
-  if (faults === undefined || failure.faults === 'any') return failure;
+  if (faults === undefined || faults.length === 0 || failure.faults === 'any') return failure;
   // `checkpoints` stay the last key of the failure file.
   const { checkpoints, ...fields } = failure;
   return { ...fields, faults, ...(checkpoints && { checkpoints }) };

@@ -74,7 +74,7 @@ it('entries are grouped by a message of one run or by their difference, and form
 
 it('the other findings of a run are listed in groups, with their variants', () => {
   const text = runText(resultWith({ findings: [...chain, findingOf('a', 'z')] }));
-  expect(text.match(/saw \w|same message/g)).toEqual(['saw a', 'saw c', 'same message', 'saw a', 'saw b']);
+  expect(text.match(/saw \w|shares a message/g)).toEqual(['saw a', 'saw c', 'shares a message', 'saw a', 'saw b']);
 });
 
 it('the explanation follows the description, and the notes follow both', () => {
