@@ -14,10 +14,9 @@ export function watchFailures(output: OutputFolder, terminal: Terminal, json = f
   return {
     onFailure: save,
     onNotice: (text, { name }) => terminal.log(`${name}: ${text}`),
-    onShow(recorded, testCase, number) {
-      terminal[json ? 'log' : 'print'](
-        foundText(recorded, testCase, { number, name: save(recorded, testCase) }, options),
-      );
+    onShow(block) {
+      const saved = block.map((found) => ({ ...found, name: save(found.recorded, found.testCase) }));
+      terminal[json ? 'log' : 'print'](foundText(saved, options));
     },
   };
 }

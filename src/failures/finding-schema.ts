@@ -45,14 +45,14 @@ const differenceSchema = z
   })
   .describe('where an altered message first differs, in characters, with an excerpt of each text');
 
-export const firstDifferenceSchema = z
+export const pathDifferenceSchema = z
   .strictObject({ step: z.string(), program: z.string(), output: z.string().optional() })
   .describe('the step at which the message leaves the path of a healthy one');
 
 const explanationSchema = z.strictObject({
   text: z.string().describe('where the message stopped'),
   messageId: z.string().optional().describe('the message that the text and the timeline follow'),
-  difference: firstDifferenceSchema.optional(),
+  difference: pathDifferenceSchema.optional(),
 });
 
 export const sentenceFields = {

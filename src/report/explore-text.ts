@@ -1,18 +1,21 @@
 /**
- * An exploration as text. Each key is one block, printed when it is found. The final report has the result of
+ * An exploration as text. Each block of findings is printed when it is found. The final report has the result of
  * each scenario, the tables with their advice, and last the list of findings.
  */
 
 import { escapeLineBreaks } from '../base/escape.ts';
+import { itemAt } from '../base/lists.ts';
 import { describeKeyUnder } from '../checker/index.ts';
 import { incomplete } from '../judge/index.ts';
 import { nameOfRun, type RunIdentity, type RunResult } from '../run/index.ts';
 import { type FoundFailure, shownFinding } from '../search/entries.ts';
-import type { RecordedFailure, RunWithoutResult, TestCase } from '../search/results.ts';
+import { inBlocks } from '../search/first-failures.ts';
+import type { RunWithoutResult, TestCase } from '../search/results.ts';
+import type { NumberedFailure } from '../search/seed-loop.ts';
 import { type ExplorationSummary, questionOfUnfinished } from '../search/summary.ts';
 import { type CommandCall, commandLine, pathInFolder, repeatCall, scenarioOptionsOf } from './command.ts';
 import { type EntryOptions, entryLabel, entryLines, existingLines } from './entries.ts';
-import { explanationLines } from './finding.ts';
+import { explanationLines, findingHeadline } from './finding.ts';
 import { pluralize } from './format.ts';
 import { batchesSummary, batchText, batchWidths } from './run-text.ts';
 import { faultsSection, formatCounts, section, slowestLines, sumCounts, wrapItems } from './sections.ts';
@@ -80,28 +83,39 @@ export function allowedExitsSection(
   return section('allowed', lines, colors.warn);
 }
 
-/** The first failure of a key, printed when it is found, and a blank line. */
-export function foundText(
-  recorded: RecordedFailure,
-  testCase: TestCase,
-  { name, ...label }: { readonly number: number; readonly letter?: string; readonly name: string },
-  { colors, out, unwritten }: EntryOptions,
-): string {
-  const repeat: CommandCall = unwritten.has(name)
-    ? rerunOf(testCase, recorded)
-    : { command: 'replay', file: pathInFolder(out, name) };
+interface SavedFailure extends NumberedFailure {
+  readonly letter?: string;
+  /** The name of its file. */
+  readonly name: string;
+}
+
+/** One block of related failures, and a blank line. Only the first failure shows its timeline. */
+export function foundText(block: readonly SavedFailure[], { colors, out, unwritten }: EntryOptions): string {
+  const repeatOf = ({ name, testCase, recorded }: SavedFailure): CommandCall =>
+    unwritten.has(name) ? rerunOf(testCase, recorded) : { command: 'replay', file: pathInFolder(out, name) };
+  const titleOf = ({ testCase, recorded }: SavedFailure) =>
+    escapeLineBreaks(describeKeyUnder(testCase.to, recorded.failure.violation.key));
+  const first = itemAt(block, 0);
+  const source = `${first.testCase.name}, ${nameOfRun(first.recorded)}`;
+  const others = block
+    .slice(1)
+    .flatMap((other) => [
+      `${titleOf(other)} (${entryLabel(other)})`,
+      ...findingHeadline(itemAt(other.recorded.report.findings, 0), colors),
+      commandLine(repeatOf(other)),
+    ]);
   return [
-    `${colors.bad(entryLabel(label))} ${colors.strong(escapeLineBreaks(describeKeyUnder(testCase.to, recorded.failure.violation.key)))}`,
-    ...findingLines(recorded.report, colors, { source: `${testCase.name}, ${nameOfRun(recorded)}`, repeat }),
+    `${colors.bad(entryLabel(first))} ${colors.strong(titleOf(first))}`,
+    ...findingLines(first.recorded.report, colors, { source, repeat: repeatOf(first) }),
+    ...section('related', others, colors.strong),
     '',
   ].join('\n');
 }
 
 /** For a report that nobody has watched while it was made. */
 export function foundTexts({ failures }: Pick<ExplorationSummary, 'failures'>, options: EntryOptions): string[] {
-  return failures.map(({ testCase, number, letter, file }) =>
-    foundText(file.recorded, testCase, { number, letter, name: file.name }, options),
-  );
+  const saved = failures.map(({ testCase, number, letter, file }) => ({ testCase, number, letter, ...file }));
+  return inBlocks(saved, ({ recorded }) => recorded).map((block) => foundText(block, options));
 }
 
 /** The blocks of the variants, which are known only at the end of a search. */

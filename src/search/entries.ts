@@ -172,9 +172,14 @@ const kindsFromWorst = [
   'late',
 ];
 
+/** 0 is the worst. */
+export function rankOfKind({ kind = 'stuck' }: Finding): number {
+  return kindsFromWorst.indexOf(kind);
+}
+
 /** By kind. Then a finding that needs no fault comes first, and then one that strikes more often. */
 export function worstFirst(failures: readonly FoundFailure[]): readonly FoundFailure[] {
-  const rankOf = ({ report }: FoundFailure) => kindsFromWorst.indexOf(report.findings[0]?.kind ?? 'stuck');
+  const rankOf = (found: FoundFailure) => rankOfKind(shownFinding(found));
   const needsFault = ({ faults }: FoundFailure) => Number(faults !== 'any');
   const countOf = ({ situations, seeds }: FoundFailure) => situations.length + seeds.length;
   return failures.toSorted(

@@ -5,13 +5,43 @@
 
 import { getOrCreate } from '../base/maps.ts';
 import { idOfKey } from '../contract/finding-key.ts';
+import { inGroups, isAboutSameMessage } from '../explain/groups.ts';
 import { isAllowedExit } from '../run/allowed-exits.ts';
+import { rankOfKind } from './entries.ts';
 import type { RecordedFailure } from './results.ts';
 
 /** `kept` are in order of test case and job. */
 export function firstFailures(kept: readonly RecordedFailure[]): readonly RecordedFailure[] {
   const causes = kept.filter(({ purpose }) => purpose.causeKey === undefined);
-  return firstOfEach(causes, keyOfFailure);
+  return inBlocks(firstOfEach(causes, keyOfFailure), (found) => found).flat();
+}
+
+/**
+ * Joins the related failures of one run and situation, worst first, because one timeline explains them all. Blocks keep
+ * the order of `items`. They depend on the runs as they were found, so shrinking changes no block and no number.
+ */
+export function inBlocks<Item>(
+  items: readonly Item[],
+  recordOf: (item: Item) => RecordedFailure,
+): readonly (readonly Item[])[] {
+  const findingOf = (item: Item) => asFound(recordOf(item)).failure.violation;
+  const shareMessage = (one: Item, other: Item) => isAboutSameMessage(findingOf(one), findingOf(other));
+  const byOrigin = new Map<string, Item[]>();
+  for (const item of items.toSorted((one, other) => rankOfKind(findingOf(one)) - rankOfKind(findingOf(other))))
+    getOrCreate(byOrigin, originOf(recordOf(item)), () => []).push(item);
+  const blocks = new Map<Item, Item[]>();
+  for (const { item, link } of [...byOrigin.values()].flatMap((each) => inGroups(each, findingOf, shareMessage)))
+    getOrCreate(blocks, link?.first ?? item, () => []).push(item);
+  const placeOf = (block: readonly Item[]) => items.findIndex((item) => block.includes(item));
+  return [...blocks.values()].sort((one, other) => placeOf(one) - placeOf(other));
+}
+
+function asFound(found: RecordedFailure) {
+  return found.original ?? found;
+}
+
+function originOf(found: RecordedFailure): string {
+  return JSON.stringify([found.testCase, found.jobIndex, found.seed, asFound(found).planned, isFinding(found)]);
 }
 
 export function keyOfFailure({ testCase, failure }: RecordedFailure): string {

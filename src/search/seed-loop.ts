@@ -15,7 +15,7 @@ import { unwaivedKeys } from '../judge/index.ts';
 import type { RunResult } from '../run/index.ts';
 import { formatDuration, type ScenarioError } from '../scenario/index.ts';
 import { failuresToKeep } from './fault-files.ts';
-import { firstFailures, isFinding, isWorseThanBase, keyOfFailure, numberOf } from './first-failures.ts';
+import { firstFailures, inBlocks, isFinding, isWorseThanBase, keyOfFailure, numberOf } from './first-failures.ts';
 import type {
   FilePurpose,
   JobId,
@@ -44,8 +44,15 @@ export interface SeedListener {
   onNotice?(text: string, testCase: TestCase): void;
   /** A failure needs a file, or was shrunk. */
   onFailure?(recorded: RecordedFailure, testCase: TestCase): void;
-  /** The first failure of a key, after its `onFailure`. It waits for the earlier jobs that are in progress. */
-  onShow?(recorded: RecordedFailure, testCase: TestCase, number: number): void;
+  /** One of `inBlocks`, after the `onFailure` of each part. It waits for the earlier jobs that are in progress. */
+  onShow?(block: readonly NumberedFailure[]): void;
+}
+
+/** The first failure of a key. */
+export interface NumberedFailure {
+  readonly recorded: RecordedFailure;
+  readonly testCase: TestCase;
+  readonly number: number;
 }
 
 export interface SeedLoopOptions {
@@ -327,11 +334,19 @@ export class SeedLoop {
     const earlier = this.#showing;
     const show = async () => {
       const repliesAlone = new Map<string, TaskResult>();
-      for (const found of due) {
-        const smaller = await this.#tryAlone(worker, found, repliesAlone);
-        if (smaller !== found) this.replace(smaller);
+      for (const block of inBlocks(due, (found) => found)) {
+        const numbered: NumberedFailure[] = [];
+        for (const found of block) {
+          const recorded = await this.#tryAlone(worker, found, repliesAlone);
+          if (recorded !== found) this.replace(recorded);
+          numbered.push({
+            recorded,
+            testCase: this.#testCaseAt(found.testCase),
+            number: numberOf(found, this.#recorded),
+          });
+        }
         await earlier;
-        this.#options.listener.onShow?.(smaller, this.#testCaseAt(found.testCase), numberOf(found, this.#recorded));
+        this.#options.listener.onShow?.(numbered);
       }
     };
     this.#showing = show();

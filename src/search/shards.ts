@@ -10,7 +10,7 @@ import { itemAt } from '../base/lists.ts';
 import { getOrCreate } from '../base/maps.ts';
 import type { ExplainedFailure } from '../failures/failure.ts';
 import { failureText, readFailure } from '../failures/file.ts';
-import { firstDifferenceSchema } from '../failures/finding-schema.ts';
+import { pathDifferenceSchema } from '../failures/finding-schema.ts';
 import { FileError } from '../files/file-error.ts';
 import { errorAt, InputError } from '../scenario/errors.ts';
 import type { ScenarioError } from '../scenario/index.ts';
@@ -247,7 +247,7 @@ function frameSchema(testCases: number) {
     key,
     needs: needs.optional(),
     causeKey: key.optional(),
-    difference: firstDifferenceSchema.optional(),
+    difference: pathDifferenceSchema.optional(),
   });
   const explained = { failure: z.object({}), report: z.object({ timeline }) };
   const original = z.strictObject({ ...explained, planned: z.array(z.string()) }).optional();

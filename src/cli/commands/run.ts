@@ -6,6 +6,7 @@
 import { dirname } from 'node:path';
 import { InputError } from '../../api/inputs.ts';
 import { defined } from '../../base/assert.ts';
+import { itemAt } from '../../base/lists.ts';
 import { isSameKey } from '../../contract/finding-key.ts';
 import { markOutputFile } from '../../files/output-marker.ts';
 import { runOptionsOf } from '../../harness/prepare.ts';
@@ -31,6 +32,7 @@ import { formatError, type ScenarioError } from '../../scenario/index.ts';
 import type { FoundFailure } from '../../search/entries.ts';
 import { listedEntries, withVariants } from '../../search/entries.ts';
 import { defaultOptions, type ExplorationOptions, explore } from '../../search/explore.ts';
+import { inBlocks } from '../../search/first-failures.ts';
 import { joinSummaries } from '../../search/join-summaries.ts';
 import type { ExplorationResults } from '../../search/results.ts';
 import { type ExplorationSummary, savedFileNames, summarize } from '../../search/summary.ts';
@@ -348,11 +350,12 @@ function batchPrinter(planned: readonly ScenarioRuns[], options: RunRequest, out
   ) => {
     const entryOptions = { colors, out: output.path, unwritten: output.failedFiles, screens };
     const rerun = (result: RunResult) => rerunOf(one, result, options);
-    const shrink = writtenFiles(withVariants(failures), output).map((file) => commandLine({ command: 'shrink', file }));
+    const leading = inBlocks(failures, ({ file }) => file.recorded).map((block) => itemAt(block, 0));
+    const shrink = writtenFiles(withVariants(leading), output).map((file) => commandLine({ command: 'shrink', file }));
     const text = [
       ...variantTexts(failures, entryOptions),
       batchText(batch, { colors, widths, detail, isVerbose, rerun, hasShownFailures: failures.length > 0 }),
-      ...section('related', listedEntries(failures).flatMap(linkLines), colors.strong),
+      ...section('related', listedEntries(leading).flatMap(linkLines), colors.strong),
       ...allowedExitsSection(allowedExits, entryOptions),
       ...section(
         'screens',

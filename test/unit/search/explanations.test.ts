@@ -67,8 +67,17 @@ const chain = [findingOf('a', 'x'), findingOf('b', 'y', 'm2'), findingOf('c', 'y
 
 it('entries are grouped by a message of one run or by their difference, and form no chain', () => {
   expect(jsonOf(resultsOf(chain, [findingOf('d', 'y')], [findingOf('e', undefined)])).related).toMatchObject([
-    { entry: '#3', to: '#1', by: 'message' },
-    { entry: '#4', to: '#2', by: 'difference' },
+    { entry: '#2', to: '#1', by: 'message' },
+    { entry: '#4', to: '#3', by: 'difference' },
+  ]);
+});
+
+it('the related findings of one run are one block, which the worst one leads', () => {
+  const lost: Finding = { ...findingOf('b', 'y'), kind: 'lost' };
+  const summary = summarize(resultsOf([findingOf('a', 'x'), lost], [findingOf('c', 'y')]));
+  expect(foundTexts(summary, options)).toEqual([
+    expect.stringMatching(/^#1 .*saw b.*related .*\(#2\).*saw a.*tutti replay/s),
+    expect.stringMatching(/^#3 .*saw c/s),
   ]);
 });
 

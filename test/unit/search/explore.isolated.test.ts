@@ -171,7 +171,7 @@ describe('an exploration', () => {
     });
     const listener: ExplorationOptions['listener'] = {
       onFailure: ({ failure }) => heard.push(failure.counterexample === undefined ? 'saves' : 'saves shrunk'),
-      onShow: ({ report }) => heard.push(report.timeline.length > 0 ? 'shows' : 'no timeline'),
+      onShow: ([found]) => heard.push(found?.recorded.report.timeline.length ? 'shows' : 'no timeline'),
     };
     const plan = {
       regressions: [],

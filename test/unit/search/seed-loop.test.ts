@@ -141,7 +141,7 @@ describe('a seed loop', () => {
     const heard: string[] = [];
     const loop = loopOn(pool, false, {
       onFailure: ({ seed }) => heard.push(`saves ${seed}`),
-      onShow: ({ seed }) => heard.push(`shows ${seed}`),
+      onShow: ([found]) => heard.push(`shows ${found?.recorded.seed}`),
     });
     const done = loop.run([...seedJobs(6)].slice(2).values());
     await pool.answer(1, replyTo);
@@ -156,7 +156,7 @@ describe('a seed loop', () => {
   it('shows a failure when an earlier run is given up', async () => {
     const pool = new HeldPool();
     const shown: string[] = [];
-    const loop = loopOn(pool, false, { onShow: ({ seed }) => shown.push(seed) });
+    const loop = loopOn(pool, false, { onShow: (block) => shown.push(...block.map(({ recorded }) => recorded.seed)) });
     const done = loop.run([...seedJobs(4)].slice(2).values());
     await pool.answer(1, replyTo);
     await pool.answer(0, () => ({ kind: 'given-up' }));
@@ -168,8 +168,13 @@ describe('a seed loop', () => {
     const pool = new HeldPool();
     const shown: string[] = [];
     const loop = loopOn(pool, false, {
-      onShow: ({ planned, keysAlone }, _, number) =>
-        shown.push(`#${number} ${planned.join('')} ${keysAlone?.map(({ check }) => check)}`),
+      onShow(block) {
+        for (const {
+          recorded: { planned, keysAlone },
+          number,
+        } of block)
+          shown.push(`#${number} ${planned.join('')} ${keysAlone?.map(({ check }) => check)}`);
+      },
     });
     const jobs = ['ab', 'cd'].map((group, jobIndex): Job => {
       const request = { testCase: 0, jobIndex, seed: '1', deadline };
