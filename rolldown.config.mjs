@@ -1,11 +1,17 @@
-// Bundles the code that starts often, because Node needs almost a millisecond for each module. Runs after `tsc`.
-// The library and the tests use the single modules.
-import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+// Bundles the command, the library and its types, so that the package is small and starts fast. Runs after `tsc`, whose
+// single modules the tests use. `files` in package.json lists what ships.
+import { chmodSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { defineConfig } from 'rolldown';
+import { dts } from 'rolldown-plugin-dts';
 
 const bundleFolder = 'dist/bundle';
-const entries = ['src/cli/main.ts', 'src/search/workers/worker.ts'];
+/** Processes and threads start at these files. */
+const entries = ['src/cli/main.ts', 'src/cli/inspect-thread.ts', 'src/search/workers/worker.ts'];
+/** The example `scenarios/protocols/cluster` imports `commands.ts`. */
+const libraries = ['src/api/index.ts', 'src/api/vitest.ts', 'src/api/fast-check.ts', 'src/cli/commands.ts'];
+const manifest = JSON.parse(readFileSync('package.json', 'utf8'));
+const peers = Object.keys(manifest.peerDependencies);
 
 /**
  * These folders stay single modules. The sandbox knows protocols by their path, and reports their lines. Packages that a
@@ -37,6 +43,7 @@ const layout = {
       const file = builtFileOf(entry);
       const bundled = posix(relative(dirname(file), join(bundleFolder, basename(file))));
       writeFileSync(file, `#!/usr/bin/env node\nimport '${bundled}';\n`);
+      chmodSync(file, 0o755);
       rmSync(`${file}.map`, { force: true });
     }
   },
@@ -85,7 +92,21 @@ const playBundle = (input, file) => ({
   },
 });
 
+/** `./dist/types/api/index.d.ts` bundles `dist/api/index.d.ts`. */
+const typeEntries = Object.values(manifest.exports).flatMap(({ types }) => {
+  if (types === undefined) return [];
+  const name = types.slice('./dist/types/'.length, -'.d.ts'.length);
+  return [[name, `dist/${name}.d.ts`]];
+});
+
 export default defineConfig([
+  {
+    input: Object.fromEntries(typeEntries),
+    platform: 'node',
+    external: peers,
+    plugins: [dts({ dtsInput: true, tsconfig: false })],
+    output: { dir: 'dist/types', cleanDir: true },
+  },
   playBundle('src/play/browser/main.tsx', 'dist/play/page.bundle.js'),
   playBundle('src/play/worker/main.ts', 'dist/play/worker.bundle.js'),
   {
@@ -104,17 +125,19 @@ export default defineConfig([
     output: { dir: 'dist/programs/node/thread', format: 'cjs', entryFileNames: '[name].cjs' },
   },
   {
-    input: entries,
+    input: [...entries, ...libraries],
     platform: 'node',
-    // These packages listen on the network, so users must get their updates. Few commands load them.
-    external: ['ws', 'prom-client'],
+    // `ws` and `prom-client` listen on the network, so users must get their updates. Few commands load them.
+    external: ['ws', 'prom-client', ...peers],
     // The `main` of jsonc-parser hides its imports from a bundler.
     resolve: { mainFields: ['module', 'main'] },
     plugins: [layout, licenses],
     output: {
       dir: bundleFolder,
       chunkFileNames: '[name].js',
-      sourcemap: true,
+      cleanDir: true,
+      // Only coverage and tests read the maps.
+      sourcemap: 'hidden',
       sourcemapExcludeSources: true,
       comments: false,
     },

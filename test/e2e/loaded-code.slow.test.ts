@@ -46,8 +46,9 @@ it('tutti run loads only the bundle, the contract and the protocols', () => {
 it('simulate() loads nothing of explore', () => {
   const program = "import { simulate } from 'tutti'; simulate('scenarios/protocols/tiny.yaml')";
   const files = loadedFiles(temporaryFolder(), '--input-type=module', '--eval', program);
-  expect(files).toContain('dist/run/run.js');
-  expect(files.filter((file) => /^dist\/search\/(?!chaos)/.test(file))).toEqual([]);
+  const sources = files.flatMap(sourcesOf);
+  expect(sources).toContain('src/run/run.ts');
+  expect(sources.filter((file) => file.startsWith('src/search/'))).toEqual([]);
 });
 
 /** Prints the paths of the properties that an import adds, removes or replaces, three levels deep. */

@@ -1,32 +1,34 @@
 /** tutti and its manual as users get them: the archive of `npm pack`, installed in an empty project. */
 import { execFileSync } from 'node:child_process';
-import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { chromium } from 'playwright-core';
 import { beforeAll, expect, it, onTestFinished } from 'vitest';
 import { describeLinux } from '../linux/compare.ts';
 import { chromiumPath } from '../support/executables.ts';
 import { openPlayPage } from '../support/play-page.ts';
+import { temporaryFolder } from '../support/temporary-folder.ts';
 
 let project = '';
 let root = '';
+let archive = '';
 
 beforeAll(() => {
   project = mkdtempSync(join(tmpdir(), 'tutti-'));
   // npm runs `prepare` even with --ignore-scripts, and a build would replace dist under the other tests.
   const flags = ['--silent', '--ignore-scripts', '--script-shell=true', `--pack-destination=${project}`];
-  const archive = execFileSync('npm', ['pack', ...flags], { encoding: 'utf8' }).trim();
+  archive = join(project, execFileSync('npm', ['pack', ...flags], { encoding: 'utf8' }).trim());
   writeFileSync(join(project, 'package.json'), '{}');
-  shell(`npm install --prefer-offline --no-audit --no-fund ./${archive}`);
+  shell(`npm install --prefer-offline --no-audit --no-fund ${archive}`);
   root = join(project, 'node_modules/tutti');
   return () => rmSync(project, { recursive: true });
 });
 
 /** Runs a command in the project, and returns its output. Throws unless it exits with 0. */
-function shell(command: string): string {
+function shell(command: string, cwd = project): string {
   return execFileSync('sh', ['-c', command], {
-    cwd: project,
+    cwd,
     env: { ...process.env, NO_COLOR: '1' },
     encoding: 'utf8',
   });
@@ -48,11 +50,6 @@ it.skipIf(chromiumPath === undefined)("`play` runs a user's protocol, and `repla
   await click('Send');
   const { digest } = JSON.parse(shell(`${tutti} replay ${await save()} --json`));
   expect(await digests()).toEqual([digest]);
-});
-
-it('`init --program` writes a chat, and `run` finds its planted bug', () => {
-  shell(`${tutti} init --program my-chat`);
-  expect(shell(`${tutti} run my-chat/tutti.yaml; echo "exit $?"`)).toMatch(/✗ not delivered.*exit 1\n$/s);
 });
 
 describeLinux('a client', ['python3', 'go'], () => {
@@ -81,21 +78,52 @@ describeLinux('a client', ['python3', 'go'], () => {
   });
 });
 
+const { devDependencies, peerDependencies, exports } = JSON.parse(readFileSync('package.json', 'utf8'));
+
+it.each([
+  ['npm', 'npm install --prefer-offline --no-audit --no-fund'],
+  ['pnpm', 'npx --yes pnpm@10 add --prefer-offline'],
+])('each export works, with its types, after an installation with %s', (_manager, install) => {
+  const uses = readFileSync('test/fixtures/each-export.ts', 'utf8');
+  for (const name of Object.keys(exports)) expect(uses).toContain(`'${join('tutti', name)}'`);
+  const folder = temporaryFolder({ 'package.json': '{ "type": "module" }', 'exports.test.ts': uses });
+  const packages = [...Object.keys(peerDependencies), '@types/node'].map((name) => `${name}@${devDependencies[name]}`);
+  shell(`${install} ${archive} ${packages.join(' ')}`, folder);
+  shell(
+    `${resolve('node_modules/.bin/tsc')} --noEmit --strict --module nodenext --types node exports.test.ts >&2`,
+    folder,
+  );
+  expect(shell('node_modules/.bin/vitest run', folder)).toMatch(/Tests +4 passed/);
+  const report = shell(`${tutti} init --program && ${tutti} run tutti.yaml --html run.html; echo "exit $?"`, folder);
+  expect(report).toMatch(/✗ not delivered.*exit 1\n$/s);
+});
+
+it('has less than 8 MB, and no source maps', () => {
+  const files = readdirSync(root, { recursive: true, encoding: 'utf8' }).map((file) => join(root, file));
+  const sizes = files.map((file) => statSync(file)).map((stats) => (stats.isFile() ? stats.size : 0));
+  expect(sizes.reduce((sum, size) => sum + size)).toBeLessThan(8_000_000);
+  expect(files.filter((file) => file.endsWith('.map'))).toEqual([]);
+});
+
 it('has no tests, benchmarks or studies', () => {
   expect(readdirSync(root)).not.toContain('test');
 });
 
-function pages(): string[] {
-  return readdirSync(root, { recursive: true, encoding: 'utf8' }).filter(
-    (file) => file.endsWith('.md') && !file.startsWith('node_modules'),
-  );
+function pagesIn(folder: string): string[] {
+  const files = readdirSync(folder, { recursive: true, encoding: 'utf8' });
+  return files
+    .filter((file) => file.endsWith('.md') && !file.includes('node_modules'))
+    .map((file) => join(folder, file));
 }
+
+const pagesForUsers = ['README.md', ...pagesIn('scenarios')];
+const pages = [...pagesForUsers, ...pagesIn('src'), ...pagesIn('.github')];
 
 function proseOf(page: string): string {
-  return readFileSync(join(root, page), 'utf8').replace(/^```.*?^```$/gms, '');
+  return readFileSync(page, 'utf8').replace(/^```.*?^```$/gms, '');
 }
 
-/** The links that stay in the package, as paths from its root. */
+/** The links that stay in the repository, as paths from its root. */
 function linksOf(page: string): { file: string; anchor: string | undefined }[] {
   return Array.from(proseOf(page).matchAll(/\]\((?!https:)([^)#]*)(?:#([^)]*))?\)/g), ([, path, anchor]) => ({
     file: path ? join(dirname(page), path) : page,
@@ -113,13 +141,17 @@ function anchorsOf(page: string): string[] {
   );
 }
 
-it('every link leads to a packed file, and to a heading of that file', () => {
-  const dead = pages().flatMap((page) =>
+it('every link leads to a file, and to a heading of that file', () => {
+  const dead = pages.flatMap((page) =>
     linksOf(page)
-      .filter(({ file, anchor }) => !existsSync(join(root, file)) || (anchor && !anchorsOf(file).includes(anchor)))
+      .filter(({ file, anchor }) => !existsSync(file) || (anchor && !anchorsOf(file).includes(anchor)))
       .map((link) => ({ page, ...link })),
   );
   expect(dead).toEqual([]);
+});
+
+it('has each file that the README or the manual links to', () => {
+  expect(pagesForUsers.flatMap(linksOf).filter(({ file }) => !existsSync(join(root, file)))).toEqual([]);
 });
 
 it('links lead from the README to every page', () => {
@@ -127,7 +159,7 @@ it('links lead from the README to every page', () => {
   for (const page of reached) {
     for (const { file } of linksOf(page)) if (file.endsWith('.md')) reached.add(file);
   }
-  expect([...reached].sort()).toEqual(pages().sort());
+  expect([...reached].sort()).toEqual(pages.toSorted());
 });
 
 it('the README has at most 700 words', () => {

@@ -91,9 +91,9 @@ function typesIn({ path, node }: Declaration): Declaration[] {
   return names.flatMap((name) => lookUp(path, name) ?? []);
 }
 
-const entryPoints = Object.values<{ default?: string }>(JSON.parse(readFileSync('package.json', 'utf8')).exports)
-  .flatMap((entry) => entry.default ?? [])
-  .map((file) => file.replace('./dist/', 'src/').replace(/\.js$/, '.ts'));
+const entryPoints = Object.values<{ types?: string }>(JSON.parse(readFileSync('package.json', 'utf8')).exports)
+  .flatMap((entry) => entry.types ?? [])
+  .map((file) => file.replace('./dist/types/', 'src/').replace(/\.d\.ts$/, '.ts'));
 const declarations = entryPoints.flatMap(exportsOf).map(([, declaration]) => declaration);
 const exported = new Set(declarations.filter(({ comment }) => !comment.includes('@internal')));
 
