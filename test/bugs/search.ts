@@ -3,12 +3,12 @@ import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { type RunResult, type ScenarioData, simulate } from '../../src/api/index.ts';
 import { prepareScenario } from '../../src/api/inputs.ts';
+import type { FaultClass } from '../../src/faults/define.ts';
 import { Deadline } from '../../src/harness/deadline.ts';
 import { withGenerated } from '../../src/harness/generated.ts';
 import { executePrepared, type PreparedScenario } from '../../src/harness/prepare.ts';
 import type { ControlRuns } from '../../src/judge/control-runs.ts';
 import type { Finding } from '../../src/judge/index.ts';
-import { neededFaults } from '../../src/judge/known.ts';
 import { nameOfRun } from '../../src/run/index.ts';
 import { defaultOptions, explore } from '../../src/search/explore.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
@@ -82,18 +82,18 @@ export async function search(bug: Bug, firstSeed: number, maxSeconds: number): P
 function findingsOf(bug: Bug, run: RunResult, prepared: PreparedScenario): readonly string[] {
   const { kinds, only, needs, fixed } = bug;
   let controls: ControlRuns | undefined;
-  const fitsFaults = (finding: Finding) => {
-    if (only === undefined && needs === undefined) return true;
+  const controlRun = (finding: Finding, isKept: (name: FaultClass) => boolean) => {
     controls ??= executePrepared(
       withGenerated(prepared, { data: run.generatedScenario! }),
       scheduleOfSeed(run.seed),
     ).controls;
-    const needed = neededFaults(finding, controls);
-    if (needed === undefined) return false;
-    const faults = needed === 'any' ? [] : needed;
-    const hasOnlyThose = only === undefined || faults.every((name) => only.includes(name));
-    return hasOnlyThose && (needs === undefined || faults.some((name) => needs.includes(name)));
+    const similar = controls.similarTo(finding, finding.faults.filter(isKept));
+    if (similar === 'cut-off') return similar;
+    return similar.some(({ faults }) => faults.every(isKept)) ? 'recurs' : 'disappears';
   };
+  const fitsFaults = (finding: Finding) =>
+    (only === undefined || controlRun(finding, (name) => only.includes(name)) === 'recurs') &&
+    (needs === undefined || controlRun(finding, (name) => !needs.includes(name)) === 'disappears');
   const ofKinds = run.findings.filter(({ kind }) => kinds?.some((each) => each === kind) ?? true);
   const possible = kindsOf({ findings: ofKinds.filter(fitsFaults) });
   if (fixed === undefined || possible.length === 0) return possible;
