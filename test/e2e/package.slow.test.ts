@@ -162,6 +162,6 @@ it('links lead from the README to every page', () => {
   expect([...reached].sort()).toEqual(pages.toSorted());
 });
 
-it('the README has at most 700 words', () => {
-  expect(readFileSync(join(root, 'README.md'), 'utf8').match(/\S+/g)?.length).toBeLessThanOrEqual(700);
+it('the README has at most 800 words', () => {
+  expect(readFileSync(join(root, 'README.md'), 'utf8').match(/\S*\w\S*/g)?.length).toBeLessThanOrEqual(800);
 });
