@@ -328,7 +328,7 @@ export function openFailure(
   given: string,
   { protocol, found, set }: { readonly protocol?: string; readonly found?: boolean; readonly set?: readonly string[] },
   change = (failure: Failure) => failure,
-): PreparedFailure {
+): PreparedFailure & { readonly original: Failure } {
   const file =
     parseScenarioAndSeed(given) === undefined ? failureFileOf(given, protocol) : recordFailure(given, protocol);
   const fileText = readText(file);
@@ -343,7 +343,7 @@ export function openFailure(
   });
   const prepared = prepareFailure({ file, text, failure }, protocol, set);
   if ('errors' in prepared) throw new InputError(prepared.errors);
-  return { file, text, failure, prepared };
+  return { file, text, failure, prepared, original: read };
 }
 
 /** If the scenario's protocol cannot be set up, throws an InputError with a line of the failure file. */

@@ -46,9 +46,10 @@ function runOfSaved(saved: OpenedSavedRun): OpenedRun {
 
 /** The warning for a run that is not the recorded one. */
 export function differenceText(failure: Failure, prepared: PreparedScenario): string {
-  const { isChanged, sets, changedBinaries } = changesSinceRecording(failure, prepared);
+  const { isChanged, sets, changedBinaries, isOnlyEnvironment } = changesSinceRecording(failure, prepared);
   const text = 'the run differs from the recorded one';
   if (sets.length > 0) return `with --set, ${text}`;
+  if (isOnlyEnvironment) return `in this environment, ${text}`;
   return isChanged || changedBinaries.length > 0 ? `the code under test has changed, and ${text}` : text;
 }
 

@@ -1,6 +1,6 @@
 /** Runs the variations of a replay in this thread, and saves those that fail. */
 import { dirname } from 'node:path';
-import type { ExplainedFailure } from '../failures/failure.ts';
+import type { ExplainedFailure, Failure } from '../failures/failure.ts';
 import { failureFileName, fileNamePartsOf } from '../failures/file-names.ts';
 import {
   needsVariations,
@@ -22,6 +22,8 @@ export interface DecidedReplay {
   readonly replayed: Replay;
   /** The paths of the files with the findings of variations. */
   readonly saved: ReadonlyMap<ExplainedFailure, string>;
+  /** The path of the file with `Replay.recordedAgain`. */
+  readonly recordedAgain: string | undefined;
   readonly exitCode: ExitCode;
 }
 
@@ -31,22 +33,23 @@ export async function decideReplay(
   recorded: Replay,
   terminal: Terminal,
 ): Promise<DecidedReplay> {
-  if (!needsVariations(recorded)) return { replayed: recorded, saved: new Map(), exitCode: exitCodeOfReplay(recorded) };
   const { file, failure, prepared } = opened;
-  const { tried, isInterrupted } = await tryUntilInterrupt(opened, recorded, terminal);
-  const replayed = withVariations(recorded, tried, isInterrupted);
+  const varied = needsVariations(recorded) ? await tryUntilInterrupt(opened, recorded, terminal) : undefined;
+  const isInterrupted = varied?.isInterrupted === true;
+  const replayed = varied ? withVariations(recorded, varied.tried, isInterrupted) : recorded;
   const folder = failure.expect === 'held' ? defaultFolder : dirname(file);
   const output = new OutputFolder(folder, (problem) => terminal.log(formatError(problem)), prepared.system.projects);
+  const save = (found: Failure, run: string) => {
+    const name = failureFileName(found, { ...fileNamePartsOf(prepared), run });
+    return output.pathOf(saveFailure(output, name, { ...found, toolVersion }));
+  };
   const saved = new Map<ExplainedFailure, string>();
-  for (const found of [replayed.variations?.sameFinding, replayed.variations?.newFinding]) {
-    if (found === undefined) continue;
-    const run = describeSeed(found.failure.schedule);
-    const name = failureFileName(found.failure, { ...fileNamePartsOf(prepared), run });
-    saved.set(found, output.pathOf(saveFailure(output, name, found.failure)));
-  }
+  for (const found of [replayed.variations?.sameFinding, replayed.variations?.newFinding])
+    if (found !== undefined) saved.set(found, save(found.failure, describeSeed(found.failure.schedule)));
+  const recordedAgain = replayed.recordedAgain && save(replayed.recordedAgain, replayed.result.digest.slice(0, 8));
   const mishaps = { isInterrupted, hasErrors: output.problems.length > 0 };
   const exitCode = exitCodeOfReplay(replayed, mishaps);
-  return { replayed, saved, exitCode };
+  return { replayed, saved, recordedAgain, exitCode };
 }
 
 async function tryUntilInterrupt(opened: PreparedFailure, recorded: Replay, terminal: Terminal) {

@@ -1,7 +1,9 @@
-/** Finds what has changed since a failure was recorded: the code, binaries, and the scenario file. */
+/** Finds what has changed since a failure was recorded: the code, its environment, and the scenario file. */
 import { existsSync, realpathSync } from 'node:fs';
+import { basename, extname } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { type ChangedEntry, changedEntries, changedFiles } from '../harness/fingerprint.ts';
+import { describeMachine, nodeVersionPattern, ownNodeName } from '../harness/builds.ts';
+import { type ChangedEntry, changedEntries, changedFiles, fileHashes } from '../harness/fingerprint.ts';
 import type { PreparedScenario } from '../harness/prepare.ts';
 import { scenariosIn } from '../harness/scenarios-in.ts';
 import { isTrustedPath } from '../harness/trust.ts';
@@ -18,10 +20,27 @@ export interface Changes {
   readonly sets: readonly string[];
   /** Whether the file's Linux programs ran on another architecture. Then no binary counts as changed. */
   readonly isOtherArchitecture: boolean;
-  /** The binaries that differ from those in the file, by name. */
-  readonly changedBinaries: readonly string[];
+  /** Set if the file's Linux programs ran on another architecture, distribution, kernel or processor. */
+  readonly otherMachine: { readonly recorded: string; readonly current: string } | undefined;
+  /** The binaries and images that differ from those in the file. */
+  readonly changedBinaries: readonly ChangedBinary[];
+  /** Whether the machine or an installed binary differs, and nothing that could be a fix. */
+  readonly isOnlyEnvironment: boolean;
   /** Set if the scenario file now differs from the stored scenario, which a replay uses. */
   readonly changedScenario: ChangedScenario | undefined;
+}
+
+export interface ChangedBinary {
+  readonly name: string;
+  /** Whether the user builds it. */
+  readonly isOwn: boolean;
+  /** Whether `recorded` is a version of Node. */
+  readonly isNode: boolean;
+  /** The releases, if they are known. */
+  readonly recorded: string | undefined;
+  readonly current: string | undefined;
+  /** The commands that install the recorded release. */
+  readonly restore: readonly string[];
 }
 
 export interface ChangedScenario {
@@ -41,14 +60,39 @@ export function changesSinceRecording(
 ): Changes {
   const { sets, folder } = prepared;
   const isOtherArchitecture = (failure.architecture ?? process.arch) !== process.arch;
-  return {
+  const changes = {
     ...codeChangesOf(failure, prepared, filesRead),
     sets,
     isOtherArchitecture,
+    otherMachine: otherMachineOf(failure),
     changedBinaries: isOtherArchitecture ? [] : changedBinariesOf(failure, prepared),
     // A regression runs with the current sections.
     changedScenario: sets.length > 0 || failure.expect === 'held' ? undefined : changedScenarioOf(failure, folder),
   };
+  const isOtherEnvironment = changes.otherMachine !== undefined || changes.changedBinaries.length > 0;
+  const mayBeFixed = sets.length > 0 || hasOtherFingerprint(failure, prepared) || hasOwnChange(changes);
+  return { ...changes, isOnlyEnvironment: isOtherEnvironment && !mayBeFixed };
+}
+
+const compiledExtensions = ['', '.so', '.node', '.jar', '.class', '.dll'];
+
+/**
+ * Another machine builds other binaries and images from the same source, so only source files count there. Another
+ * architecture also installs other npm packages.
+ */
+function hasOwnChange(changes: Omit<Changes, 'isOnlyEnvironment'>): boolean {
+  if (changes.otherMachine === undefined)
+    return changes.isChanged || changes.changedBinaries.some(({ isOwn }) => isOwn);
+  return changes.changedFiles
+    .filter((path) => !compiledExtensions.includes(extname(path)))
+    .some((path) => !changes.isOtherArchitecture || !path.includes('node_modules/'));
+}
+
+function otherMachineOf({ machine, architecture = process.arch }: Failure): Changes['otherMachine'] {
+  if (architecture !== process.arch) return { recorded: architecture, current: process.arch };
+  if (machine === undefined) return undefined;
+  const current = describeMachine();
+  return machine === current ? undefined : { recorded: machine, current };
 }
 
 export function isCodeChanged(failure: Failure, prepared: PreparedScenario): boolean {
@@ -70,17 +114,42 @@ function codeChangesOf(failure: Failure, prepared: PreparedScenario, filesRead: 
   const readByRun = new Set([...filesRead].filter((path) => existsSync(path)).map((path) => realpathSync(path)));
   const isGone = (path: string) => !existsSync(path);
   const mayRead = (path: string) => readByRun.has(path) || isGone(path) || isTrustedPath(path);
+  const differing = folder === undefined ? [] : changedFiles(files, folder, mayRead);
+  // A linked package lies outside the project, at another path on each machine.
+  const isOutside = (path: string) => path.startsWith('..');
+  const hashesNow = folder !== undefined && differing.some(isOutside) ? fileHashes(readByRun, folder) : {};
+  const newFiles = Object.entries(hashesNow).filter(([path]) => !(path in files));
+  const hasMoved = (path: string) =>
+    newFiles.some(([other, hash]) => hash === files[path] && basename(other) === basename(path));
   const changes = {
-    changedFiles: folder === undefined ? [] : changedFiles(files, folder, mayRead),
+    changedFiles: differing.filter((path) => !isOutside(path) || !hasMoved(path)),
     changedEntries: folder === undefined ? [] : changedEntries(folders, folder, mayRead),
   };
   const hasChangedPaths = changes.changedFiles.length + changes.changedEntries.length > 0;
   return { ...changes, isChanged: hasChangedPaths || hasOtherFingerprint(failure, prepared) };
 }
 
-function changedBinariesOf({ binaries = {} }: Failure, prepared: PreparedScenario): readonly string[] {
-  const hashesByName = prepared.binaries();
-  return Object.keys(binaries).filter((name) => binaries[name] !== hashesByName.get(name));
+function changedBinariesOf(
+  { binaries = {}, releases = {} }: Failure,
+  prepared: PreparedScenario,
+): readonly ChangedBinary[] {
+  const builds = prepared.binaries();
+  return Object.entries(binaries).flatMap(([name, id]) => {
+    const build = builds.get(name);
+    if (build?.id === id) return [];
+    const recorded = name === ownNodeName ? id : releases[name];
+    const current = name === ownNodeName ? process.version : build?.release();
+    const isOtherRelease = recorded !== undefined && recorded !== current;
+    const restore = build && isOtherRelease ? build.commandsToInstall(recorded) : [];
+    return {
+      name,
+      isOwn: build?.isOwn === true,
+      isNode: nodeVersionPattern.test(recorded ?? ''),
+      recorded,
+      current,
+      restore,
+    };
+  });
 }
 
 /** `folder` is that of the programs. Undefined if it has no scenario of the failure's name, or an unchanged one. */

@@ -7,6 +7,7 @@ import { isAbsolute, relative } from 'node:path';
 import { type FindingKey, isSameKey } from '../contract/finding-key.ts';
 import type { Role } from '../contract/index.ts';
 import { withExplanations } from '../explain/index.ts';
+import { describeMachine, idsOf } from '../harness/builds.ts';
 import { controlsOf, withKnownWaivers } from '../harness/controls.ts';
 import { fileHashes, folderListings } from '../harness/fingerprint.ts';
 import { type PreparedScenario, runOptionsOf, scenarioForSchedule } from '../harness/prepare.ts';
@@ -51,6 +52,10 @@ export interface Failure {
   readonly folders?: Readonly<Record<string, string>>;
   /** For programs, by name: the first 16 hex digits of each binary's SHA-256, and the version of `Node.js`. */
   readonly binaries?: Readonly<Record<string, string>>;
+  /** For those `binaries` that have one: the version of Node, the pullable digest, or the Debian package. */
+  readonly releases?: Readonly<Record<string, string>>;
+  /** The distribution, the kernel and the processor, if a Linux program ran. */
+  readonly machine?: string;
   /** `process.arch`, if a Linux program ran. */
   readonly architecture?: string;
   /** Set if a client is a page, so that the run has screens. */
@@ -173,7 +178,6 @@ export function failureOfRun(
   if (violation === undefined) return undefined;
   const { protocolSpecifier, mutant, fingerprint, data, folder, services, scenarioFile } = prepared;
   const struckFaults = struckFaultsOf(details);
-  const binaries = prepared.binaries();
   const folders = folder === undefined ? {} : folderListings(details.filesRead, folder);
   const otherKeys = otherKeysOf(result, violation.key);
   const isTimeout = endsAtRealLimit(violation);
@@ -188,8 +192,7 @@ export function failureOfRun(
     fingerprint,
     ...(folder !== undefined && { files: fileHashes(details.filesRead, folder, services) }),
     ...(Object.keys(folders).length > 0 && { folders }),
-    ...(binaries.size > 0 && { binaries: Object.fromEntries(binaries) }),
-    ...(prepared.scenario.programs?.some(({ run }) => run === undefined) && { architecture: process.arch }),
+    ...environmentOf(prepared),
     ...(details.pages.length > 0 && { hasPages: true }),
     ...(services?.secretFiles.length && { secretFiles: services.secretFiles }),
     ...(services && { services: serviceCountsOf(services) }),
@@ -205,6 +208,22 @@ export function failureOfRun(
       digest: result.digest,
       checkpoints: compressCheckpoints(details.checkpoints),
     }),
+  };
+}
+
+function environmentOf(
+  prepared: PreparedScenario,
+): Pick<Failure, 'binaries' | 'releases' | 'machine' | 'architecture'> {
+  const builds = prepared.binaries();
+  const releases = [...builds].flatMap(([name, build]) => {
+    const release = build.release();
+    return release === undefined ? [] : [[name, release] as const];
+  });
+  const hasLinuxProgram = prepared.scenario.programs?.some(({ run }) => run === undefined);
+  return {
+    ...(builds.size > 0 && { binaries: idsOf(builds) }),
+    ...(releases.length > 0 && { releases: Object.fromEntries(releases) }),
+    ...(hasLinuxProgram && { machine: describeMachine(), architecture: process.arch }),
   };
 }
 

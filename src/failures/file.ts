@@ -81,6 +81,11 @@ export const failureSchema = z.strictObject({
     .record(z.string(), z.string())
     .optional()
     .describe('hash or version of each binary of the programs, by name'),
+  releases: z
+    .record(z.string(), z.string())
+    .optional()
+    .describe('version of Node, pullable digest or Debian package of these binaries'),
+  machine: z.string().optional().describe('the distribution, kernel and processor on which Linux programs ran'),
   architecture: z.string().optional().describe('the processor on which Linux programs ran: x64 or arm64'),
   hasPages: z.literal(true).optional().describe('a client is a page, so the run has screens'),
   secretFiles: z

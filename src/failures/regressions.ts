@@ -193,7 +193,8 @@ function currentLimitsOf(stored: Failure['scenario'], current: Failure['scenario
  * decisions, so its regression uses the original run.
  */
 export function asRegression(given: Failure): Failure {
-  const { files, folders, binaries, architecture, checkpoints, ...failure } = given.counterexample?.isMinimal
+  const { files, folders, binaries, releases, machine, architecture, checkpoints, ...failure } = given.counterexample
+    ?.isMinimal
     ? given
     : asFound(given);
   // These paths show whether the function of the error still exists.

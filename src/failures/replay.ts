@@ -26,6 +26,7 @@ import {
 } from '../judge/index.ts';
 import { knownWaiver } from '../judge/known.ts';
 import {
+  type FinishedRun,
   failureReportOf,
   nodeNamerOf,
   type RunDetails,
@@ -65,13 +66,15 @@ import {
 export interface Replay extends Changes, Judgement {
   /** Whether the run has the recorded finding. Its variations do not count here. */
   readonly hasRecordedFinding: boolean;
-  /** Whether it is also the recorded run. With other binaries or `--set`, the finding is enough. */
+  /** Whether it is also the recorded run. In another environment or with `--set`, the finding is enough. */
   readonly isReproduced: boolean;
   /** Whether neither the run nor a variation has the recorded finding. */
   readonly isOtherFinding: boolean;
   /** Whether the scenario's `known` accepts the recorded finding, or has its key if it is gone. That is no waiver here. */
   readonly isKnown: boolean;
   readonly failure: Failure;
+  /** The new run as a failure, if it has the recorded finding and differs only because of its environment. */
+  readonly recordedAgain: Failure | undefined;
   /** The result of the new run. The recorded finding comes first, or else one without a waiver. */
   readonly result: RunResult;
   /** A copy of `result` for each further key, with that finding first and with its timeline. */
@@ -141,7 +144,7 @@ export function replay(
   // The number of checkpoints is limited, so their spacing (`every`) doubles as a run gets longer. `until` keeps a
   // longer replay from spacing them wider than the recorded run did.
   const checkpointOptions = { every: 1, until: lastEventOf(failure) };
-  const { result, details } = withExplanations(
+  const ran = withExplanations(
     runWithDetails(options, {
       tracer,
       keepsTrace: true,
@@ -149,7 +152,8 @@ export function replay(
       recordDecisions: failure.schedule.overrides.length > 0,
     }),
   );
-  const controls = controlsOf(options, { result, details });
+  const { result, details } = ran;
+  const controls = controlsOf(options, ran);
   const judged = asRecordedRun({ result, details, controls }, failure, prepared);
   const { key } = failure.violation;
   const reordered = withUnwaivedFirst(judged, key);
@@ -167,9 +171,8 @@ export function replay(
       ? undefined
       : divergenceRangeOf(options, failure, { events: result.events, checkpoints });
   const isExact = isSameRun && violation?.event === failure.violation.event;
-  const isOtherRun = changes.changedBinaries.length + sets.length > 0;
   const hasFinding = hasKey(judged, key);
-  const isReproduced = hasFinding && (isExact || isOtherRun || changes.isOtherArchitecture);
+  const isReproduced = hasFinding && (isExact || isOtherSetup(changes));
   const isRegression = failure.expect === 'held';
   const isExplained = hasFinding ? isReproduced || changes.isChanged : hasChange(failure, changes);
   // A run that is `unknown` does not show that the finding is absent.
@@ -182,6 +185,10 @@ export function replay(
     isKnown: isKnown(prepared.scenario.known, key, result, controls),
     variations: undefined,
     failure,
+    recordedAgain:
+      hasFinding && !isExact && changes.isOnlyEnvironment
+        ? recordAgain(failure, prepared, { ...ran, result: reordered })
+        : undefined,
     result: violation === undefined ? reordered : withTimeline(trace, reordered, failure.counterexample?.isMinimal),
     otherFindings: withEachKeyFirst(reordered)
       .slice(1)
@@ -191,6 +198,22 @@ export function replay(
     ...changes,
     unusedDecisions: unusedDecisionsIn(options, details),
   };
+}
+
+/** The variations of a shrunk failure still vary the run as it was found. */
+function recordAgain(failure: Failure, prepared: PreparedScenario, run: FinishedRun): Failure {
+  const { schedule, toolVersion, found, counterexample, variations } = failure;
+  const recorded = defined(failureOfRun(prepared, schedule, toolVersion, run), 'the failure of the replay');
+  return {
+    ...recorded,
+    ...(found && { found }),
+    ...(counterexample && { counterexample }),
+    ...(variations && { variations }),
+  };
+}
+
+function isOtherSetup({ otherMachine, changedBinaries, sets }: Changes): boolean {
+  return otherMachine !== undefined || changedBinaries.length + sets.length > 0;
 }
 
 function isKnown(known: readonly KnownFinding[], key: FindingKey, { findings }: RunResult, controls: ControlRuns) {
@@ -205,10 +228,9 @@ export function needsVariations(replayed: Replay): boolean {
   return awaitsVariations(replayed) && (failure.expect === 'held' || hasChange(failure, replayed));
 }
 
-/** Without a fingerprint, the code counts as changed. Another architecture may miss the finding without any change. */
+/** Without a fingerprint, the code counts as changed. In another environment, variations search for the finding. */
 function hasChange({ fingerprint }: Failure, changes: Changes): boolean {
-  const { isOtherArchitecture, isChanged, changedBinaries, sets } = changes;
-  return !isOtherArchitecture && (isChanged || changedBinaries.length + sets.length > 0 || fingerprint === '');
+  return changes.isChanged || isOtherSetup(changes) || fingerprint === '';
 }
 
 /** The result of one variation. */
@@ -282,6 +304,7 @@ export function withVariations(replayed: Replay, tried: readonly TriedVariation[
     now: counts,
     isInterrupted,
     isRegression: failure.expect === 'held',
+    isOnlyEnvironment: replayed.isOnlyEnvironment,
   });
   return { ...replayed, ...judgement, variations, isOtherFinding: replayed.isOtherFinding && same === undefined };
 }

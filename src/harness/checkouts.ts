@@ -98,10 +98,12 @@ function isOfChange(path: string, { change, base }: Checkouts): boolean {
 }
 
 function pathsOf(program: ProgramPlan, folder: string): readonly string[] {
+  const { binaries, moved } = locate(program, folder);
   return [
     ...entryFilesOf(program, folder),
     ...mountsOf(program, folder).map(([, path]) => path),
-    ...locate(program, folder).binaries,
+    ...binaries,
+    ...moved.flatMap(({ mounts }) => mounts.map(([, path]) => path)),
     ...(program.image === undefined ? [resolve(folder, program.cwd ?? '.')] : pathsOfImage(program.image, folder)),
   ];
 }

@@ -3,15 +3,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, isAbsolute, join, relative, resolve } from 'node:path';
 import { kindOf } from '../files/read.ts';
-import {
-  binariesOf,
-  browserFilesOf,
-  commandsOf,
-  imageOfProgram,
-  locate,
-  mountsOf,
-  visibleNamesIn,
-} from '../programs/index.ts';
+import { basePythonOf, commandsOf, mountsOf, visibleNamesIn } from '../programs/index.ts';
 import type { Translation } from '../scenario/compose/translate.ts';
 import type { ProgramPlan } from '../scenario/index.ts';
 import { versionsOf } from '../scenario/programs.ts';
@@ -45,7 +37,8 @@ export function programsFingerprint(programs: readonly ProgramPlan[], folder: st
 
 /**
  * By the path from `folder`, eight hex digits for each file that exists. Secrets and files of variables are left out,
- * because a hash lets its reader test guesses of a password.
+ * because a hash lets its reader test guesses of a password. So are the generated files of a virtual environment, which
+ * name paths of the real machine.
  */
 export function fileHashes(files: Iterable<string>, folder: string, services?: Translation): Record<string, string> {
   const base = realpathSync(folder);
@@ -53,6 +46,7 @@ export function fileHashes(files: Iterable<string>, folder: string, services?: T
   const paths = [...files]
     .filter((file) => kindOf(file) === 'file')
     .map((file) => realpathSync(file))
+    .filter((file) => basename(file) !== 'pyvenv.cfg' && !(file.includes('/bin/') && basePythonOf(file)))
     .filter((file) => !secrets.includes(file) && !/^\.env(\.|$)/.test(basename(file)));
   return Object.fromEntries(paths.sort().map((file) => [relative(base, file), hashOfFile(file).slice(0, 8)]));
 }
@@ -109,37 +103,12 @@ export function changedEntries(
 }
 
 /** Empty for a file that cannot be read. */
-function hashOfFile(path: string): string {
+export function hashOfFile(path: string): string {
   try {
     return statSync(path).isFile() ? createHash('sha256').update(readFileSync(path)).digest('hex') : '';
   } catch {
     return '';
   }
-}
-
-/**
- * By name: a hash of each binary that a command names and of a page's browser, the digest of each image, and the
- * version of Node if a program is a Node module (`run`). Libraries are left out.
- */
-export function binaryBuilds(programs: readonly ProgramPlan[], folder: string): ReadonlyMap<string, string> {
-  const binaries = new Map(programs.flatMap(versionsOf).flatMap((program) => [...binariesOf(program, folder)]));
-  const page = programs.find((program) => isPage(program, folder));
-  const browser = page && browserFilesOf(locate(page, folder).sourceRoot).binary;
-  if (browser !== undefined) binaries.set('Chromium', browser);
-  const builds = new Map([...binaries].map(([name, path]) => [name, hashOfFile(path).slice(0, 16)]));
-  for (const program of programs) {
-    const image = imageOfProgram(program, folder);
-    if (image !== undefined) builds.set(`the image of ${program.name}`, image.digest);
-    const next = imageOfProgram({ ...program, image: program.upgrade?.image }, folder);
-    if (next !== undefined) builds.set(`the next image of ${program.name}`, next.digest);
-  }
-  if (programs.some(({ run }) => run !== undefined)) builds.set('Node.js', process.version);
-  return builds;
-}
-
-function isPage(program: ProgramPlan, folder: string): boolean {
-  const mayBePage = program.role === 'client' && program.image === undefined;
-  return mayBePage && entryFilesOf(program, folder).some((file) => readFileSync(file).includes('tutti/browser'));
 }
 
 /** The main module, or the scripts and configuration files among the mounts and the arguments of the commands. */

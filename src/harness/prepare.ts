@@ -40,11 +40,12 @@ import type { SystemUnderTest } from '../simulator/index.ts';
 import { type Schedule, scheduleOfSeed, seedOf } from '../simulator/random/index.ts';
 import { didYouMean } from '../values/wording.ts';
 import { rejectBrokenOpen, rejectBrokenSteps } from './broken-page.ts';
+import { type Build, buildsOf } from './builds.ts';
 import { registry } from './built-in-protocols.ts';
 import { readCompose } from './compose.ts';
 import { controlsOf, withKnownWaivers } from './controls.ts';
 import { unlessAborted } from './deadline.ts';
-import { binaryBuilds, builtInProtocolFingerprint, programsFingerprint } from './fingerprint.ts';
+import { builtInProtocolFingerprint, programsFingerprint } from './fingerprint.ts';
 import { chaosOf, completeProfile, profileOf, withGenerated } from './generated.ts';
 import { loadProtocol } from './load-protocol.ts';
 import { missingPartOf } from './program-files.ts';
@@ -85,8 +86,8 @@ export interface PreparedScenario extends ParsedScenario {
   readonly scenarioFile: string | undefined;
   /** The base folder of the paths in the scenario. Undefined if it runs without files. */
   readonly folder: string | undefined;
-  /** By name, the hash or version of each binary that it runs. Reads the files. */
-  binaries(): ReadonlyMap<string, string>;
+  /** By name, each binary and image that it runs. Reads the files. */
+  binaries(): ReadonlyMap<string, Build>;
   readonly system: SystemUnderTest;
   /** Undefined if the scenario names its protocol, or has programs. */
   readonly chosen: ChosenProtocol | undefined;
@@ -201,7 +202,7 @@ function loadedPrograms(
       system: programSystem(programs, source.folder, source.scenario.guarantees.to),
       fingerprint: programsFingerprint(programs, source.folder, source.services),
       folder: source.folder,
-      binaries: () => binaryBuilds(programs, source.folder),
+      binaries: () => buildsOf(programs, source.folder),
     };
   } catch (error) {
     if (!(error instanceof ProgramError)) throw error;

@@ -150,7 +150,15 @@ export interface FixFacts {
   readonly isInterrupted: boolean;
   /** Its fix was proved when it was kept, so its recorded run is enough. */
   readonly isRegression: boolean;
+  /** Only Node, an installed binary or the machine differs, so the bug is still there even if no run shows it. */
+  readonly isOnlyEnvironment: boolean;
 }
+
+const noFixInOtherEnvironment: OpenQuestion = {
+  kind: 'undecided',
+  reason: 'no run shows the finding here, but another environment is no fix',
+  remedy: 'restore the recorded environment, or explore the code with the bug here to record the failure again',
+};
 
 export function judgeFix(facts: FixFacts): Judgement {
   const { recorded, isInterrupted, isRegression } = facts;
@@ -159,6 +167,9 @@ export function judgeFix(facts: FixFacts): Judgement {
   const hasConclusiveVariation = variations.some(({ verdict }) => verdict !== 'unknown');
   if (isInterrupted) {
     questions.push({ kind: 'no-result', reason: 'interrupted during the variations', remedy: 'replay it again' });
+  } else if (facts.isOnlyEnvironment) {
+    const runs = [...variations, ...facts.harder];
+    if (runs.every(({ verdict }) => verdict !== 'violated')) questions.push(noFixInOtherEnvironment);
   } else if (!hasConclusiveVariation && !isRegression) {
     questions.push(unmet('no variation counts', exploreAgain));
   }

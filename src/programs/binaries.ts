@@ -1,6 +1,7 @@
 /** Finds a program's binaries on the real machine: those of `exec`, `setup`, `ready` and `commands`. */
-import { closeSync, existsSync, openSync, readdirSync, readSync, realpathSync, statSync } from 'node:fs';
-import { delimiter, dirname, isAbsolute, join, resolve } from 'node:path';
+import { closeSync, existsSync, openSync, readdirSync, readFileSync, readSync, realpathSync, statSync } from 'node:fs';
+import { basename, delimiter, dirname, isAbsolute, join, resolve } from 'node:path';
+import { getOrCreate } from '../base/maps.ts';
 import { simpleCommandsOf } from '../scenario/command.ts';
 import type { ProgramPlan } from '../scenario/types.ts';
 import { orUndefined } from './machine/files/source-tree.ts';
@@ -33,15 +34,40 @@ export function isInstalled(binary: string): boolean {
   return binary === process.execPath || binary.startsWith('/usr/') || folders.includes(dirname(binary));
 }
 
-/** Maps each command name in `exec`, `setup`, `ready` and `commands` to its installed binary. */
+/**
+ * Maps each command name in `exec`, `setup`, `ready` and `commands` to its installed binary. The NAME in a script's
+ * `#!/usr/bin/env NAME` counts as a command too.
+ */
 export function binariesOf(program: ProgramPlan, scenarioFolder: string): ReadonlyMap<string, string> {
   const cwd = cwdOnRealMachine(program, scenarioFolder);
-  return new Map(
-    commandsOf(program).flatMap(([name = '']) => {
-      const path = findBinary(name, cwd);
-      return path === undefined ? [] : [[name, path] as const];
-    }),
-  );
+  const names = new Set(commandsOf(program).map(([name = '']) => name));
+  const binaries = new Map<string, string>();
+  // The loop also visits the names that it adds.
+  for (const name of names) {
+    const path = findBinary(name, cwd);
+    if (path === undefined) continue;
+    binaries.set(name, path);
+    const interpreter = /^#![ \t]*\/usr\/bin\/env[ \t]+(?:-S[ \t]+)?([\w.-]+)\s/.exec(headOf(path))?.[1];
+    if (interpreter !== undefined) names.add(interpreter);
+  }
+  return binaries;
+}
+
+export function isScript(path: string): boolean {
+  return headOf(path).startsWith('#!');
+}
+
+const equalPairs = new Map<string, boolean>();
+
+/** Another file on the PATH with the same name and the same bytes. */
+export function sameBinaryOnPath(binary: string): string | undefined {
+  return searchPath()
+    .map((folder) => join(folder, basename(binary)))
+    .filter((other) => isExecutable(other) && realpathSync(other) !== realpathSync(binary))
+    .filter((other) => statSync(other).size === statSync(binary).size)
+    .find((other) =>
+      getOrCreate(equalPairs, `${binary}\0${other}`, () => readFileSync(other).equals(readFileSync(binary))),
+    );
 }
 
 /** The binaries, the targets of their links, and the interpreters that run them. */

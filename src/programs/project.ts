@@ -10,6 +10,7 @@ import { ancestorsOf, contains, nearestWith } from '../files/folders.ts';
 import { versionsOf } from '../scenario/programs.ts';
 import type { ProgramPlan } from '../scenario/types.ts';
 import { basePythonOf, binariesOf, commandsOf, cwdOnRealMachine, withInterpreters } from './binaries.ts';
+import { movedCommandsOf, searchFoldersOf } from './fixed-paths.ts';
 import type { ProcessSpec } from './machine/guest.ts';
 
 /** Fixed, so that a run does not depend on the folder of the project. */
@@ -19,7 +20,7 @@ const systemPath = ['/usr/local/bin', '/usr/bin', '/bin'];
 const administrationPath = ['/usr/local/sbin', '/usr/sbin', '/sbin'];
 
 export interface ProgramPaths
-  extends Pick<ProcessSpec, 'file' | 'cwd' | 'sourceRoot' | 'mountPoint' | 'needsRealPath'> {
+  extends Pick<ProcessSpec, 'file' | 'cwd' | 'sourceRoot' | 'mountPoint' | 'needsRealPath' | 'moved'> {
   /** The binary of `setup`. */
   readonly setupFile?: string | undefined;
   /** The binaries outside of the project. The program sees them at their real paths. */
@@ -59,6 +60,7 @@ function locateModule(program: ProgramPlan, version: ProgramPlan, scenarioFolder
     sourceRoot,
     mountPoint,
     binaries: [],
+    moved: [],
     searchPath: systemPath,
   };
 }
@@ -74,13 +76,17 @@ function locateCommands(program: ProgramPlan, version: ProgramPlan, scenarioFold
   // A stray node_modules in the home folder must not expose that folder.
   const folders = ancestorsOf(cwd).filter((folder) => folder === cwd || !contains(folder, homedir()));
   const sourceRoot = defined(projectOf(folders, [cwd, ...pathsAboveCwd], scenarioFolder), 'the project');
-  const found = binariesOf(version, scenarioFolder);
-  const fileOf = (name: string) => mounted(found.get(name) ?? resolve(cwd, name), sourceRoot);
-  const binaries = withInterpreters(
-    versionsOf(program).flatMap((each) => [...binariesOf(each, scenarioFolder).values()]),
-  );
-  const binaryFolders = [...found.keys()].map((name) => dirname(fileOf(name)));
-  const ownFolders = binaryFolders.filter((folder) => !systemPath.includes(folder));
+  const found = new Map(versionsOf(program).flatMap((each) => [...binariesOf(each, scenarioFolder)]));
+  const movedByName = movedCommandsOf(found, sourceRoot);
+  const moved = [...movedByName.values()];
+  const fileOf = (name: string) =>
+    movedByName.get(name)?.file ?? mounted(found.get(name) ?? resolve(cwd, name), sourceRoot);
+  const binaries = withInterpreters([...found].flatMap(([name, path]) => movedByName.get(name)?.binaries ?? path));
+  const standardPath = [...systemPath, ...administrationPath];
+  const ownFolders = [...binariesOf(version, scenarioFolder).keys()]
+    .filter((name) => !movedByName.has(name))
+    .map((name) => dirname(fileOf(name)))
+    .filter((folder) => !standardPath.includes(folder));
   return {
     file: fileOf(version.exec?.[0] ?? ''),
     setupFile: program.setup && fileOf(program.setup[0]),
@@ -88,9 +94,10 @@ function locateCommands(program: ProgramPlan, version: ProgramPlan, scenarioFold
     sourceRoot,
     mountPoint,
     binaries: binaries.filter((path) => !contains(sourceRoot, path)),
+    moved,
     // pip writes real paths into `#!` lines and editable installs. Other programs must not depend on the folder.
     needsRealPath: binaries.some((path) => basePythonOf(path) !== undefined),
-    searchPath: [...new Set([...ownFolders, ...systemPath, ...administrationPath])],
+    searchPath: [...new Set([...ownFolders, ...searchFoldersOf(moved), ...standardPath])],
   };
 }
 

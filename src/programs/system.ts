@@ -298,7 +298,7 @@ function mountModesOf(program: Program) {
 /** The file, arguments and environment with which a copy starts. */
 function processSpecOf(program: Program, node: string, id: NodeId): MachineOptions['processSpec'] {
   const hostName = program.hostname ?? node;
-  const { file, cwd, sourceRoot, mountPoint, binaries, needsRealPath, searchPath } = program.paths;
+  const { file, cwd, sourceRoot, mountPoint, binaries, moved, needsRealPath, searchPath } = program.paths;
   const expand = (word: string) => withHostName(word, hostName);
   const exec = program.exec?.map(expand);
   const args = program.args.map(expand);
@@ -316,6 +316,7 @@ function processSpecOf(program: Program, node: string, id: NodeId): MachineOptio
     sourceRoot,
     mountPoint,
     binaries,
+    moved,
     needsRealPath,
     addons: program.addons,
     cpus: program.cpus,

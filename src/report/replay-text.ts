@@ -8,6 +8,7 @@ import { unwaivedKeys, type VariationCounts } from '../judge/index.ts';
 import { firstKeyOf, type TimelineStep } from '../run/index.ts';
 import { describeSeed, seedOf } from '../simulator/random/index.ts';
 import { commandLine } from './command.ts';
+import { restoreCommands } from './environment-text.ts';
 import { type Colors, columnWidths, formatCount, formatRow, formatTimestamp, pluralize } from './format.ts';
 import { otherFindingLines } from './other-findings.ts';
 import { runTitle } from './run-text.ts';
@@ -40,6 +41,8 @@ export function replayText(
   { colors, file, protocol, found, toolVersion, listing, saved, next, isVerbose = false }: ReplayTextOptions,
 ): string {
   const { failure, result, otherFindings, sets: set } = replay;
+  const repeat = commandLine({ command: 'replay', file, options: { protocol, found, set } });
+  const isSameRun = result.digest === failure.digest;
   const lines = [
     replayHeadline(replay, colors),
     ...(replay.verdict === 'unknown' ? questionLines(replay, colors) : []),
@@ -72,11 +75,12 @@ export function replayText(
     ...section('differs', divergenceLines(replay), colors.bad),
     ...divergenceSteps(replay, colors),
     ...changesSinceRecordingSection({ ...replay, toolVersion }, file, colors),
+    ...section('restore', isSameRun ? [] : restoreCommands(replay, repeat), colors.strong),
     ...section('unused', unusedDecisionLines(replay), colors.warn),
     ...section('next', next === undefined ? nextStepLines(replay, file) : [next], colors.good),
     ...(replay.variations === undefined ? counterexampleSection(failure, colors) : []),
     ...section('digest', [describeDigest(replay)], colors.strong),
-    ...section('repeat', [commandLine({ command: 'replay', file, options: { protocol, found, set } })], colors.strong),
+    ...section('repeat', [repeat], colors.strong),
   );
   return lines.join('\n');
 }
@@ -98,6 +102,11 @@ function describeOutcome(replay: Replay): string {
   const isRegression = failure.expect === 'held';
   const range = divergence === undefined ? '' : ` ${describeRange(divergence)}`;
   if (verdict === 'held') return isRegression ? 'still fixed' : describeFix(replay);
+  if (replay.isOnlyEnvironment && variations?.sameFinding !== undefined)
+    return 'reproduced by a variation, in another environment';
+  if (replay.isOnlyEnvironment && variations?.newFinding !== undefined)
+    return 'not reproduced in another environment, but a variation has another finding';
+  if (replay.recordedAgain !== undefined) return 'reproduced, in another environment';
   if (variations?.sameFinding !== undefined) return 'not fixed: the recorded run holds, but a variation fails';
   if (variations?.newFinding !== undefined) return 'the recorded finding is gone, but a variation has another one';
   if (verdict === 'unknown' && !hasDiverged(replay)) return '';

@@ -4,11 +4,12 @@ import { escapeLineBreaks } from '../base/escape.ts';
 import { getOrCreate } from '../base/maps.ts';
 import { excuses, minOutageUs } from '../checker/index.ts';
 import { changeKinds, completeGuarantees, isAtomicBroadcast } from '../contract/index.ts';
-import type { ChangedScenario, Changes } from '../failures/changes.ts';
+import type { Changes } from '../failures/changes.ts';
 import type { Failure } from '../failures/failure.ts';
 import { nameOfRun, type Percentiles, packetsPerBroadcast, type RunResult } from '../run/index.ts';
 import { capacityLines } from './backlogs.ts';
 import { commandLine } from './command.ts';
+import { environmentLines } from './environment-text.ts';
 import { excusedLines, guaranteesText, ledgerText, persistenceText } from './finding.ts';
 import { type Colors, formatAverage, formatCount, pluralize, shortDuration } from './format.ts';
 import { modelText } from './model-text.ts';
@@ -419,15 +420,8 @@ function uniqueTexts(texts: readonly string[]): string[] {
 }
 
 /** Differences between the code that wrote a failure file and the current code. */
-export interface ChangesSinceRecording {
-  readonly failure: Pick<Failure, 'toolVersion' | 'architecture'>;
-  /** Whether the code under test has changed. */
-  readonly isChanged: boolean;
-  readonly isOtherArchitecture: boolean;
-  readonly changedFiles: readonly string[];
-  readonly changedEntries: Changes['changedEntries'];
-  readonly changedBinaries: readonly string[];
-  readonly changedScenario: ChangedScenario | undefined;
+export interface ChangesSinceRecording extends Changes {
+  readonly failure: Pick<Failure, 'toolVersion'>;
   /** Name and version of this tutti. */
   readonly toolVersion: string;
 }
@@ -436,15 +430,13 @@ const maxChangedFiles = 3;
 
 /** `file` is the failure file. */
 export function changesSinceRecordingSection(changes: ChangesSinceRecording, file: string, colors: Colors): string[] {
-  const { failure, isChanged, isOtherArchitecture, changedBinaries, changedScenario, toolVersion } = changes;
+  const { failure, isChanged, changedScenario, toolVersion } = changes;
   const entries = new Map(changes.changedEntries.map(({ path, change }) => [path, `${path} is ${change}`]));
   const paths = [...changes.changedFiles.filter((path) => !entries.has(path)), ...entries.values()];
   const more = paths.length > maxChangedFiles ? ` and ${paths.length - maxChangedFiles} more` : '';
   const names = paths.length === 0 ? '' : `: ${paths.slice(0, maxChangedFiles).join(', ')}${more}`;
   const lines = isChanged ? [`the code under test has changed since the file was written${names}`] : [];
-  if (isOtherArchitecture)
-    lines.push(`the file was written on ${failure.architecture}, so this replay compares only the finding`);
-  for (const name of changedBinaries) lines.push(`the file was written with another build of ${name}`);
+  lines.push(...environmentLines(changes));
   if (changedScenario !== undefined) {
     const keys = changedScenario.sections.map((key) => `\`${key}\``).join(', ');
     lines.push(

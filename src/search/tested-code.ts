@@ -2,8 +2,10 @@
  * Records the code that a shard has tested, and finds differences between shards. Shards make different runs, and so
  * read different files. Two shards differ only if their records contradict each other.
  */
+
 import { realpathSync } from 'node:fs';
 import { join, resolve, sep } from 'node:path';
+import { idsOf } from '../harness/builds.ts';
 import { fileHashes, folderListings, namesOfListing } from '../harness/fingerprint.ts';
 import type { PreparedScenario } from '../harness/prepare.ts';
 
@@ -30,7 +32,7 @@ export function testedCodeOf(prepared: PreparedScenario, filesRead: ReadonlySet<
       .map(({ parent }) => resolve(base, parent)),
   );
   const folders = folderListings([...filesRead, ...parents], folder);
-  return { fingerprint, binaries: Object.fromEntries(prepared.binaries()), files, folders };
+  return { fingerprint, binaries: idsOf(prepared.binaries()), files, folders };
 }
 
 /** In words, such as `settings.mjs differs`. Empty if both may have run the same code. */

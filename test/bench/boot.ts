@@ -9,6 +9,7 @@ import { dirname, join } from 'node:path';
 import { parse } from 'yaml';
 import { type PreparedScenario, prepare, runOptionsOf } from '../../src/harness/prepare.ts';
 import { Accounts } from '../../src/programs/accounts.ts';
+import { binariesOf, withInterpreters } from '../../src/programs/binaries.ts';
 import { packageFilesOf } from '../../src/programs/linux/files/debian-packages.ts';
 import { systemLayer } from '../../src/programs/linux/files/system-layer.ts';
 import { sandboxMounts } from '../../src/programs/linux/tracer/mounts.ts';
@@ -114,7 +115,9 @@ function bootOutside(program: ProgramPlan, folder: string): number {
 
 /** Fills `root` with the files that the program has in tutti. Returns the options of bwrap(1). */
 function prepareSandbox(program: ProgramPlan, folder: string, root: string): readonly string[] {
-  const paths = locate(program, folder);
+  // The links to the fixed paths exist only in the simulator, so the binaries keep their real paths here.
+  const binaries = withInterpreters(binariesOf(program, folder).values());
+  const paths = { ...locate(program, folder), binaries, moved: [] };
   const hostName = program.name;
   const layer = systemLayer({ ...paths, hostName, address: '127.0.0.1' }, packageFilesOf(paths.binaries));
   const inRoot = (path: string) => {
@@ -126,7 +129,7 @@ function prepareSandbox(program: ProgramPlan, folder: string, root: string): rea
     if (!inRoot(path).endsWith('/')) writeFileSync(join(root, path), text);
   for (const [path, target] of layer.links) symlinkSync(target, inRoot(path));
   const { uid, gid, home } = new Accounts(layer.files).resolve(program.user!);
-  const env = { HOME: home, PATH: paths.searchPath.join(':'), ...program.env };
+  const env = { HOME: home, PATH: [...binaries.map(dirname), ...paths.searchPath].join(':'), ...program.env };
   return [
     ...`--unshare-all --die-with-parent --clearenv --uid ${uid} --gid ${gid} --hostname ${hostName}`.split(' '),
     ...['--bind', root, '/', '--proc', '/proc', '--dev', '/dev', '--ro-bind', '/sys', '/sys'],

@@ -19,7 +19,7 @@ function checkouts(services: string) {
   const sharedImages = () => {
     const prepared = prepareScenario(join(change, 'tutti.yaml'), {});
     const ofBase = loadBase(base, prepared).prepared.binaries();
-    return [...prepared.binaries()].filter(([name, digest]) => ofBase.get(name) === digest).map(([name]) => name);
+    return [...prepared.binaries()].filter(([name, { id }]) => ofBase.get(name)?.id === id).map(([name]) => name);
   };
   return { base, change, sharedImages };
 }

@@ -78,7 +78,7 @@ describeLinux('Chromium', ['openssl', `${installation}/chromium`, `${installatio
     const programs = { chat: { exec: 'true' }, client: { exec: 'node user.mjs', role: 'client' } };
     const prepared = prepare({ file: join(folder, 'tutti.yaml'), text: JSON.stringify({ programs }) });
     const hash = createHash('sha256').update('one build').digest('hex').slice(0, 16);
-    expect('errors' in prepared ? prepared.errors : prepared.binaries().get('Chromium')).toBe(hash);
+    expect('errors' in prepared ? prepared.errors : prepared.binaries().get('Chromium')?.id).toBe(hash);
   });
 
   it('says how to install Playwright', () => {

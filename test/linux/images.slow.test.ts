@@ -7,6 +7,7 @@ import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
 import { beforeEach, expect, it, onTestFinished } from 'vitest';
 import { imageOf } from '../../src/programs/images/store.ts';
+import { pullableNameOf, pullCommands } from '../../src/programs/images/tools.ts';
 import { tutti } from '../support/command.ts';
 import { busyboxContext, craftedImage, imageTools, isolateImages, tarOf } from '../support/images.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
@@ -64,6 +65,7 @@ describeLinux('images', [...imageTools, 'skopeo', 'docker-registry', 'zstd'], ()
     const [remote, archive, layout] = [`${address}/app:1`, `docker-archive:${cache}/a.tar`, `oci:${cache}/layout:1`];
     buildah('tag', id, 'local-app');
     expect(imageOf('local-app', '.').digest).toBe(built.digest);
+    expect(pullableNameOf('local-app', built)).toBeUndefined();
     for (const target of [`docker://${remote}`, archive, layout])
       await promisify(execFile)('buildah', ['push', '--tls-verify=false', id, target]);
     for (const reference of [layout, archive, remote]) {
@@ -72,6 +74,10 @@ describeLinux('images', [...imageTools, 'skopeo', 'docker-registry', 'zstd'], ()
       expect(files).toEqual(built.files);
       if (reference !== layout) expect(digest).toBe(built.digest);
     }
+    const pullable = pullableNameOf(remote, imageOf(remote, '.'))!;
+    expect(imageOf(pullable, '.').digest).toBe(built.digest);
+    expect(pullCommands(remote, pullable)[1]).toContain(` tag ${pullable} ${remote}`);
+    expect(pullCommands('redis:7', pullable)).toEqual([]);
     expect(() => imageOf(`${address}/app:2`, '.')).toThrow(/manifest unknown/);
     registry.kill();
     await once(registry, 'exit');

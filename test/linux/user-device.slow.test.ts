@@ -66,7 +66,7 @@ describeLinux('a failure file', [], () => {
     expect(replay({ ...otherRun, binaries: { sh: '0' } })).toMatchObject({
       isReproduced: true,
       isChanged: false,
-      changedBinaries: ['sh'],
+      changedBinaries: [{ name: 'sh' }],
     });
   });
 

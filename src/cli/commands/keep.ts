@@ -1,5 +1,6 @@
 /** `tutti keep`: tests a fix with the scenario as it is now, and saves the failure as a regression. */
 import { basename, dirname, join, relative, sep } from 'node:path';
+import { changesSinceRecording } from '../../failures/changes.ts';
 import { failureText, isInRegressionFolder, regressionFolderName, regressionFoldersOf } from '../../failures/file.ts';
 import { availableFileName } from '../../failures/file-names.ts';
 import { asRegression } from '../../failures/regressions.ts';
@@ -50,7 +51,14 @@ async function keepFailure(given: string, { protocol }: KeepRequest, terminal: T
   const { file, failure, prepared } = opened;
   terminal.progress(`${file}  replaying`);
   const recorded = withErrorsInFile(opened, () => replay(failure, prepared));
-  const { replayed, saved, exitCode } = await decideReplay(opened, recorded, terminal);
+  // A regression has no record of its environment, but another environment is no fix here either.
+  const changes = changesSinceRecording(opened.original, prepared);
+  const isUnfixed = changes.isOnlyEnvironment && changes.changedScenario === undefined;
+  const { replayed, saved, exitCode } = await decideReplay(
+    opened,
+    { ...recorded, ...(isUnfixed && changes) },
+    terminal,
+  );
   let next = 'nothing was kept';
   if (exitCode === ExitCode.ok) {
     const scenarioFile = ownScenarioFile(prepared.scenarioFile);

@@ -150,17 +150,31 @@ export async function replayFailure(given: string, options: ReplayRequest, termi
     withTrace(options, runOptions, (tracer) => replay(failure, prepared, tracer)),
   );
   const listing = listEvents(runOptions, recorded.violation?.event, listingOptions, terminal);
-  const { replayed: result, saved, exitCode } = await decideReplay(openedFailure, recorded, terminal);
+  const { replayed: result, saved, recordedAgain, exitCode } = await decideReplay(openedFailure, recorded, terminal);
   const command = commandLine({ command: 'replay', file, options: { found, protocol, set } });
   if (!json) {
     const { colors } = terminal;
+    const next =
+      recordedAgain &&
+      `test a fix with the run of this environment: ${commandLine({ command: 'replay', file: recordedAgain })}`;
     terminal.print(
-      replayText(result, { colors, file, protocol, found, toolVersion, listing, saved, isVerbose: options.verbose }),
+      replayText(result, {
+        colors,
+        file,
+        protocol,
+        found,
+        toolVersion,
+        listing,
+        saved,
+        next,
+        isVerbose: options.verbose,
+      }),
     );
   }
   // Pictures execute the run again. If they fail, their error is the one object that `--json` prints.
   writePictures({ ...failureToDraw(failure, prepared, command), file }, options, terminal);
-  if (json) terminal.print(JSON.stringify(replayJson(result, { file, exitCode, listing, saved }), undefined, 2));
+  if (json)
+    terminal.print(JSON.stringify(replayJson(result, { file, exitCode, listing, saved, recordedAgain }), undefined, 2));
   return exitCode;
 }
 
@@ -183,6 +197,7 @@ function replayJson(
     exitCode,
     listing,
     saved,
+    recordedAgain,
   }: { file: string; listing: readonly TimelineStep[] | undefined } & Omit<DecidedReplay, 'replayed'>,
 ): object {
   const { verdict, digest, events, scenario, protocol, mutant, timeline } = result;
@@ -208,7 +223,8 @@ function replayJson(
     ...(failure.folders && { changedEntries: changes.changedEntries }),
     ...(changes.sets.length > 0 && { set: changes.sets }),
     ...(failure.binaries && { changedBinaries: changes.changedBinaries }),
-    ...(changes.isOtherArchitecture && { recordedOn: failure.architecture }),
+    ...(changes.otherMachine && { recordedOn: changes.otherMachine.recorded }),
+    ...(recordedAgain !== undefined && { recordedAgain }),
     ...(changes.changedScenario && { changedScenario: changes.changedScenario }),
     unusedDecisions: { count: unusedDecisions.length, first: unusedDecisions.slice(0, 3) },
     counterexample,

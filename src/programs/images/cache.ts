@@ -69,6 +69,20 @@ export function setAlias(alias: string, image: Image): Image {
   return image;
 }
 
+/** The digest by which a repository serves the image. It is that of a manifest, which the image does not contain. */
+export function registryDigestOf(image: Image, repository: string): string | undefined {
+  return orUndefined(() => readFileSync(registryFile(image, repository), 'utf8')) || undefined;
+}
+
+export function setRegistryDigest(image: Image, repository: string, digest: string): void {
+  // A read-only cache must work.
+  orUndefined(() => writeFileSync(registryFile(image, repository), digest, { flag: 'wx' }));
+}
+
+function registryFile({ digest }: Image, repository: string): string {
+  return join(entryOf(digest), `digest-in-${encodeURIComponent(repository)}`);
+}
+
 /** Unpacks the image unless the cache has it. */
 export function addToCache({ digest, config, layers }: PackedImage, label: string): Image {
   const cached = cachedImage(digest);

@@ -1,9 +1,10 @@
 /** Pulls, builds and exports images with the container tools of the real machine. tutti has no registry client. */
 import { spawnSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { findBinary } from '../binaries.ts';
-import { addToCache, imageWithAlias, inWorkFolder, setAlias } from './cache.ts';
+import { addToCache, imageWithAlias, inWorkFolder, registryDigestOf, setAlias, setRegistryDigest } from './cache.ts';
 import { platform, readDockerArchive, readSkopeoFolder } from './formats.ts';
 import { type Image, type ImageBuild, ImageError } from './image.ts';
 import { showProgress } from './progress.ts';
@@ -35,7 +36,7 @@ const buildah: Engine = {
   name: 'buildah',
   check: ['info'],
   printId: ['inspect', '--type', 'image', '--format', '{{.FromImageID}}'],
-  printOrigins: ['inspect', '--type', 'image', '--format', '{{.FromImage}}'],
+  printOrigins: ['inspect', '--type', 'image', '--format', '{{with .FromImage}}{{.}}@{{$.FromImageDigest}}{{end}}'],
   build: buildInDockerFormat,
   save: (id, file) => ['push', id, `docker-archive:${file}`],
 };
@@ -55,7 +56,7 @@ class ToolFailure extends ImageError {
 export function imageNamed(name: string): Image {
   for (const engine of engines) {
     const id = query(engine, [...engine.printId, name]);
-    if (id) return setAlias(name, exported(engine, id, name));
+    if (id) return setAlias(name, withRegistryDigest(exported(engine, id, name), engine, name));
   }
   return imageWithAlias(name) ?? setAlias(name, pulled(name));
 }
@@ -69,20 +70,61 @@ export function provenanceOf(name: string): 'absent' | 'built' | 'registry' {
   return 'absent';
 }
 
+/** Such as `docker.io/library/redis@sha256:…`. Undefined unless the image has come from a registry. */
+export function pullableNameOf(name: string, image: Image): string | undefined {
+  const digest = registryDigestOf(image, repositoryOf(name));
+  return digest && `${repositoryOf(name)}@${digest}`;
+}
+
+/** The commands after which `name` means the image `pullable`. There are none for an image of another repository. */
+export function pullCommands(name: string, pullable: string): readonly string[] {
+  if (name.includes('@') || pullable !== `${repositoryOf(name)}@${digestIn(pullable)}`) return [];
+  const tool = (engines.find(works) ?? docker).name;
+  return [`${tool} pull ${pullable}`, `${tool} tag ${pullable} ${name}`];
+}
+
+function withRegistryDigest(image: Image, engine: Engine, name: string): Image {
+  const repository = repositoryOf(name);
+  if (hostOf(name) === 'localhost' || registryDigestOf(image, repository) !== undefined) return image;
+  const origins = query(engine, [...engine.printOrigins, name])?.split('\n');
+  const digest = digestIn(origins?.find((origin) => repositoryOf(origin) === repository) ?? '');
+  if (digest !== undefined) setRegistryDigest(image, repository, digest);
+  return image;
+}
+
+function digestIn(name: string): string | undefined {
+  return /@(sha256:[\da-f]{64})$/.exec(name)?.[1];
+}
+
+/** Empty if the name leaves out Docker Hub. */
+function hostOf(name: string): string {
+  return /^([^/]*[.:][^/]*|localhost)\//.exec(name)?.[1] ?? '';
+}
+
+/** The full name without tag and digest: `docker.io/library/redis` for `redis:7`. */
+function repositoryOf(name: string): string {
+  const full = hostOf(name) === '' ? `docker.io/${name}` : name;
+  return full.replace(/(:[^:/@]+)?(@.*)?$/, '').replace(/^docker\.io\/(?=[^/]+$)/, '$&library/');
+}
+
 /** Tries each tool, because each has its own logins. */
 function pulled(name: string): Image {
-  const [, host = ''] = /^([^/]*[.:][^/]*|localhost)\//.exec(name) ?? [];
+  const host = hostOf(name);
   // Only docker assumes Docker Hub, accepts a tag beside a digest, and speaks plain HTTP on loopback.
   const reference = `${host ? '' : 'docker.io/'}${name.replace(/:[^:/]+@/, '@')}`;
   const verifiesTls = !/^(localhost|127(\.\d+){3})(:\d+)?$/.test(host);
   const pullWith = (engine: Engine, options: readonly string[]) => {
     run(engine.name, ['pull', '--platform', platform, ...options, reference], `pulling ${name}`);
-    return exported(engine, query(engine, [...engine.printId, reference]) ?? reference, name);
+    const id = query(engine, [...engine.printId, reference]) ?? reference;
+    return withRegistryDigest(exported(engine, id, name), engine, reference);
   };
   const copy = (work: string) => {
     const options = verifiesTls ? [] : ['--src-tls-verify=false'];
     run('skopeo', ['copy', ...options, `docker://${reference}`, `dir:${work}/image`], `pulling ${name}`);
-    return addToCache(readSkopeoFolder(join(work, 'image')), name);
+    const image = addToCache(readSkopeoFolder(join(work, 'image')), name);
+    const manifest = readFileSync(join(work, 'image/manifest.json'));
+    setRegistryDigest(image, repositoryOf(name), `sha256:${createHash('sha256').update(manifest).digest('hex')}`);
+    return image;
   };
   const attempts = [
     () => works(docker) && pullWith(docker, []),

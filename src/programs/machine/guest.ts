@@ -6,6 +6,7 @@
 import type { ExecRequest } from '../../simulator/index.ts';
 import type { FileCalls, FileEvent } from './files/calls.ts';
 import type { InodeCalls } from './files/inode-calls.ts';
+import type { MovedFiles } from './files/source-tree.ts';
 import type { LinkCalls, LinkEvent, SocketCalls, SocketEvent, UdpCalls } from './network/calls.ts';
 import type { InterfaceCounters } from './network/interface-counters.ts';
 import type { PreemptionBudget } from './preemption-budget.ts';
@@ -164,6 +165,8 @@ export interface ProcessSpec {
   readonly mountPoint: string;
   /** Binaries outside of the project, whose installed files a Linux guest sees where the real machine has them. */
   readonly binaries: readonly string[];
+  /** The commands from the real PATH, at their fixed paths. */
+  readonly moved: readonly MovedFiles[];
   /** The real folder with the files of the guest's image. The guest then sees neither the project nor `binaries`. */
   readonly imageRoot?: string | undefined;
   /** The project also appears at `sourceRoot`, because installed scripts name that path. */

@@ -86,6 +86,7 @@ describe('another finding in variations', () => {
       now,
       isInterrupted: false,
       isRegression: false,
+      isOnlyEnvironment: false,
     }).verdict;
   }
 

@@ -27,8 +27,8 @@ it('the project of a command holds its files, but not the home folder', () => {
     sourceRoot: join(home, 'chat'),
     file: '/app/server',
     cwd: '/app/test',
-    binaries: [join(home, 'tools/store')],
-    searchPath: expect.arrayContaining([join(home, 'tools')]),
+    setupFile: '/installed/store/bin/store',
+    binaries: [],
   });
 });
 

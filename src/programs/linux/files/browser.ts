@@ -1,17 +1,17 @@
 /**
- * Finds Chromium on the real machine, for `tutti/browser`. Playwright's downloads lie in the home folder, so a program
- * sees only the folder of the chosen one, at a path that is equal for all users.
+ * Finds Chromium on the real machine, for `tutti/browser`. A program sees the folder of the chosen browser at a path
+ * that is equal for all users, and nothing else of the home folder, where Playwright's downloads lie.
  */
 import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { homedir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import { getOrCreate } from '../../../base/maps.ts';
-import { orUndefined } from '../../machine/files/source-tree.ts';
+import { type MovedFiles, orUndefined } from '../../machine/files/source-tree.ts';
 
 /** `tutti/browser` follows this link. */
 const browserLink = '/var/lib/tutti/chromium';
-const downloadMount = '/var/lib/tutti/download';
+const browserMount = '/var/lib/tutti/browser';
 
 export const chromeFolder = '/opt/google/chrome';
 
@@ -25,24 +25,19 @@ const systemBrowsers = [
 ];
 const downloadedNames = ['chrome-headless-shell', 'headless_shell', 'chrome'];
 
-interface BrowserFiles {
+interface BrowserFiles extends MovedFiles {
   /** On the real machine. */
   readonly binary?: string;
-  readonly mounts: readonly (readonly [path: string, realPath: string])[];
-  readonly links: readonly (readonly [path: string, target: string])[];
 }
 
 const byProject = new Map<string, BrowserFiles>();
 
 export function browserFilesOf(project: string): BrowserFiles {
   return getOrCreate(byProject, project, () => {
-    const download = findDownload(project);
-    if (download !== undefined) {
-      const links = [[browserLink, `${downloadMount}/${basename(download)}`] as const];
-      return { binary: download, mounts: [[downloadMount, realpathSync(dirname(download))]], links };
-    }
-    const binary = systemBrowsers.find(existsSync);
-    return binary === undefined ? { mounts: [], links: [] } : { binary, mounts: [], links: [[browserLink, binary]] };
+    const binary = findDownload(project) ?? systemBrowsers.find(existsSync);
+    if (binary === undefined) return { mounts: [], links: [], linkFolders: [] };
+    const links = [[browserLink, `${browserMount}/${basename(binary)}`] as const];
+    return { binary, mounts: [[browserMount, realpathSync(dirname(binary))]], links, linkFolders: [] };
   });
 }
 

@@ -22,6 +22,7 @@ export interface PackageFiles {
 
 interface Package {
   readonly name: string;
+  readonly version: string | undefined;
   readonly source: string;
   readonly dependencies: readonly string[];
   /** The MD5 hash of each configuration file, as the package ships it. */
@@ -82,15 +83,22 @@ function findPackageFiles(binaries: readonly string[]): PackageFiles {
  */
 function packagesOf(binaries: readonly string[]): readonly Package[] {
   const installed = installedPackages();
-  // With a merged /usr, a package may list /bin/x for /usr/bin/x.
-  const lines = binaries.flatMap((path) => [`\n${path}\n`, `\n${path.replace(/^\/usr/, '')}\n`]);
-  const owners = installed.filter(({ info }) => {
-    const list = orUndefined(() => readFileSync(`${info}.list`));
-    return lines.some((line) => list?.includes(line));
-  });
+  const owners = installed.filter((each) => hasAny(each, binaries));
   const related = installed.filter(({ source }) => owners.some((owner) => owner.source === source));
   const common = related.flatMap(({ dependencies }) => dependencies.filter((name) => name.endsWith('-common')));
   return installed.filter((each) => related.includes(each) || common.includes(each.name));
+}
+
+/** `PACKAGE=VERSION`, as apt-get(8) takes it. Undefined if no package has the binary. */
+export function debianReleaseOf(binary: string): string | undefined {
+  const owner = installedPackages().find((each) => hasAny(each, [binary]));
+  return owner?.version && `${owner.name}=${owner.version}`;
+}
+
+function hasAny({ info }: Package, binaries: readonly string[]): boolean {
+  const list = orUndefined(() => readFileSync(`${info}.list`));
+  // With a merged /usr, a package may list /bin/x for /usr/bin/x.
+  return binaries.flatMap((path) => [path, path.replace(/^\/usr/, '')]).some((path) => list?.includes(`\n${path}\n`));
 }
 
 function installedPackages(): readonly Package[] {
@@ -102,6 +110,7 @@ function installedPackages(): readonly Package[] {
     const conffiles = paragraph.matchAll(/^ (\/etc\/\S+) ([0-9a-f]{32})$/gm);
     return {
       name,
+      version: field('Version'),
       source: field('Source')?.split(' ')[0] ?? name,
       dependencies: field('Depends')?.split(/[\s,]+/) ?? [],
       hashes: new Map(Array.from(conffiles, ([, path, hash]) => [defined(path, 'a path'), defined(hash, 'a hash')])),

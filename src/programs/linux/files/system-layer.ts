@@ -35,6 +35,11 @@ export function systemMounts(binaries: readonly string[]): readonly string[] {
   return getOrCreate(knownMounts, binaries.join('\0'), () => findMounts(binaries));
 }
 
+/** Whether every Linux program without an image sees this real path. */
+export function isSystemFile(path: string): boolean {
+  return systemFolders.some((folder) => isWithin(path, folder));
+}
+
 function findMounts(binaries: readonly string[]): readonly string[] {
   const settings = readdirSync('/etc').flatMap((name) => (publicSettings.test(name) ? `/etc/${name}` : []));
   const installed = binaries.filter(existsSync).flatMap((path) => [path, realpathSync(path)].flatMap(installationOf));
@@ -47,12 +52,12 @@ function findMounts(binaries: readonly string[]): readonly string[] {
  * subfolders are mounted, because the rest may be private: nvm keeps npm's token in `etc`. `~/.local` has private files
  * even in `share`.
  */
-function installationOf(binary: string): readonly string[] {
+export function installationOf(binary: string): readonly string[] {
   const prefix = dirname(dirname(binary));
   if (!/^s?bin$/.test(basename(dirname(binary))) || !existsSync(join(prefix, 'lib'))) return [binary];
   const shared = [homedir(), join(homedir(), '.local'), tmpdir()];
   if (shared.some((folder) => contains(prefix, folder))) return [binary];
-  return contains(homedir(), prefix) ? standardParts.map((name) => join(prefix, name)) : [prefix];
+  return contains(homedir(), prefix) ? standardParts.map((name) => join(prefix, name)).filter(existsSync) : [prefix];
 }
 
 /** Compares real paths, because `/home` is a symbolic link on some systems. */
@@ -61,7 +66,10 @@ function contains(folder: string, path: string): boolean {
   return real(path).startsWith(real(folder));
 }
 
-type Placement = Pick<ProcessSpec, 'binaries' | 'hostName' | 'address' | 'sourceRoot' | 'mountPoint' | 'needsRealPath'>;
+type Placement = Pick<
+  ProcessSpec,
+  'binaries' | 'moved' | 'hostName' | 'address' | 'sourceRoot' | 'mountPoint' | 'needsRealPath'
+>;
 
 export function systemLayer(placement: Placement, packages: PackageFiles): SystemLayer {
   const { binaries, sourceRoot, mountPoint, needsRealPath } = placement;
@@ -69,14 +77,12 @@ export function systemLayer(placement: Placement, packages: PackageFiles): Syste
   const isUnmounted = ([path]: readonly [string, unknown]) => !mounts.some((mount) => isWithin(path, mount));
   const hasAlias = needsRealPath && !isWithin(sourceRoot, mountPoint) && isUnmounted([sourceRoot, mountPoint]);
   const lines = (records: readonly string[]) => records.map((record) => `${record}\n`).join('');
-  const browser = browserFilesOf(sourceRoot);
   return {
     mounts,
-    movedMounts: browser.mounts,
+    moved: [browserFilesOf(sourceRoot), ...placement.moved],
     directories: packages.directories.filter(isUnmounted),
     links: [
       ['/var/run', '/run'],
-      ...browser.links,
       ...packages.links.filter(isUnmounted),
       ...(hasAlias ? [[sourceRoot, mountPoint] as const] : []),
     ],

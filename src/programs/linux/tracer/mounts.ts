@@ -10,14 +10,14 @@ import { imageMounts, systemMounts } from '../files/system-layer.ts';
 
 /** As options of bwrap(1): the image, or the system's folders and the user's project. */
 export function sandboxMounts(
-  spec: Pick<ProcessSpec, 'binaries' | 'sourceRoot' | 'mountPoint' | 'imageRoot'>,
+  spec: Pick<ProcessSpec, 'binaries' | 'moved' | 'sourceRoot' | 'mountPoint' | 'imageRoot'>,
 ): readonly string[] {
   const { binaries, sourceRoot, mountPoint, imageRoot } = spec;
   if (imageRoot !== undefined) return mountOptions(imageRoot, imageMounts(imageRoot));
-  const moved = [...browserFilesOf(sourceRoot).mounts, [mountPoint, sourceRoot] as const];
+  const moved = new Map([browserFilesOf(sourceRoot), ...spec.moved].flatMap(({ mounts }) => mounts));
   return [
     ...mountOptions('/', systemMounts(binaries)),
-    ...moved.flatMap(([path, realPath]) => ['--ro-bind', realPath, path]),
+    ...[...moved, [mountPoint, sourceRoot] as const].flatMap(([path, realPath]) => ['--ro-bind', realPath, path]),
   ];
 }
 

@@ -3,9 +3,9 @@
  * and the project at its mount point. `/node_modules` merges the `node_modules` above the project, so that packages
  * resolve as they really do. A symbolic link that leaves the project appears as its target, like a bind mount. Nothing
  * else of the real disk is visible, and neither are its times, owners and inode numbers, nor tutti's own output. A
- * Linux program also gets a `SystemLayer`, whose files keep their mtime. An image takes the place of the project.
+ * Linux program also gets a `SystemLayer`, whose `mounts` keep their mtime. An image takes the place of the project.
  */
-import { dirname, isAbsolute, join, posix, relative, sep } from 'node:path';
+import { dirname, isAbsolute, join, posix, relative, resolve, sep } from 'node:path';
 import { assert, defined } from '../../../base/assert.ts';
 import { markerName, tempName, wholeFolder } from '../../../files/output-names.ts';
 import { sourceOfBytecode, withSourceTime } from './bytecode.ts';
@@ -22,6 +22,14 @@ export interface RealFiles {
   readlink?(path: string): string;
 }
 
+/** Installed files at other paths than on the real machine. Their times are fixed, because a copy has new times. */
+export interface MovedFiles {
+  readonly mounts: readonly (readonly [path: string, realPath: string])[];
+  readonly links: readonly (readonly [path: string, target: string])[];
+  /** Each of these directories also has a link to every entry of a system directory. */
+  readonly linkFolders: readonly (readonly [path: string, systemPath: string])[];
+}
+
 /** The operating system's files. */
 export interface SystemLayer {
   /** If undefined, `mounts` are those of the real machine. */
@@ -31,8 +39,7 @@ export interface SystemLayer {
   };
   /** Files, directories and symbolic links that appear unchanged at their own paths. */
   readonly mounts: readonly string[];
-  /** Like `mounts`, but at other paths than on the real machine. */
-  readonly movedMounts?: readonly (readonly [path: string, realPath: string])[];
+  readonly moved?: readonly MovedFiles[];
   readonly directories: readonly (readonly [path: string, owner: Owner])[];
   /** Paths with their text. A path that ends with a slash is a directory. */
   readonly files: readonly (readonly [path: string, text: string])[];
@@ -89,6 +96,10 @@ export class SourceNode {
   mode: number;
   /** `system`: it lies in one of the `mounts` of the `SystemLayer`. `volume`: in one of its `volumes`. */
   origin: 'project' | 'system' | 'volume' = 'project';
+  /** Set within one of the `mounts` of these files. */
+  moved: MovedFiles | undefined;
+  /** See `MovedFiles.linkFolders`. */
+  isLinkFolder = false;
   /** The files below a tmpfs never reach the disk, get no disk faults, and are gone after a power loss. */
   isTmpfs = false;
   /** If undefined, the owner of the disk image. */
@@ -155,11 +166,11 @@ export class SourceTree {
     for (const name of system ? [...devices, 'ptmx', 'tty'] : devices) this.#add(`/dev/${name}`, 'device');
     this.#addTmpfs(sharedMemoryDirectory);
     for (const path of system?.mounts ?? []) this.#mount(path, join(image?.root ?? '/', path), 'system');
-    for (const [path, realPath] of system?.movedMounts ?? []) this.#mount(path, realPath, 'system');
+    // If two installations link the same command, the first one counts.
+    for (const moved of system?.moved?.toReversed() ?? []) this.#addMoved(moved);
     for (const [path, owner] of system?.directories ?? []) this.#directory(path).owner = owner;
     for (const [path, text] of system?.files ?? []) this.#addText(path, text);
-    for (const [path, target] of system?.links ?? [])
-      attach(linkTo(target, this.#directory(posix.dirname(path)), posix.basename(path)));
+    for (const [path, target] of system?.links ?? []) this.#addLink(path, target);
     if (image === undefined) this.#addProject(real.realpath(sourceRoot), mountPoint);
     this.#addVolumes(system?.volumes ?? []);
   }
@@ -228,6 +239,22 @@ export class SourceTree {
     node.size = node.bytes.length;
   }
 
+  #addLink(path: string, target: string): void {
+    attach(linkTo(target, this.#directory(posix.dirname(path)), posix.basename(path)));
+  }
+
+  #addMoved(moved: MovedFiles): void {
+    for (const [path, realPath] of moved.mounts) this.#mount(path, realPath, 'system', moved);
+    for (const [path, target] of moved.links) this.#addLink(path, target);
+    for (const [path, systemPath] of moved.linkFolders)
+      Object.assign(this.#directory(path), {
+        realPaths: [systemPath],
+        origin: 'system',
+        isLinkFolder: true,
+        owner: rootOwner,
+      });
+  }
+
   #addVolumes(volumes: NonNullable<SystemLayer['volumes']>): void {
     const kept = volumes.map(([path, realPath]) => (realPath === fromImage ? this.#directory(path) : undefined));
     for (const [index, [path, realPath]] of volumes.entries()) {
@@ -250,21 +277,22 @@ export class SourceTree {
     this.#projectRoots.push(project, packages);
   }
 
-  #mount(path: string, realPath: string, origin: SourceNode['origin']): void {
+  #mount(path: string, realPath: string, origin: SourceNode['origin'], moved?: MovedFiles): void {
     const directory = this.#directory(posix.dirname(path));
     const name = posix.basename(path);
-    directory.children.set(name, this.#nodeOfRealPath(directory, name, realPath, origin));
+    directory.children.set(name, this.#nodeOfRealPath(directory, name, realPath, origin, moved));
   }
 
   #load(directory: SourceNode, name: string): SourceNode | undefined {
     if (name.includes(sep)) return undefined;
     const found = directory.realPaths.flatMap((path) => {
       const node = this.#nodeOfRealPath(directory, name, join(path, name));
+      if (node !== undefined && directory.isLinkFolder) return linkTo(join(path, name), directory, name);
       return node === undefined || this.#isOutput(node, path) ? [] : node;
     });
     const [first] = found;
-    if (first?.kind === 'file' && first.origin !== 'system' && this.#system !== undefined)
-      this.#keepBytecodeValid(first);
+    const hasFixedTime = first?.origin !== 'system' || first.moved !== undefined;
+    if (first?.kind === 'file' && hasFixedTime && this.#system !== undefined) this.#keepBytecodeValid(first);
     // The packages of one scope may lie in several `node_modules`.
     if (first?.kind === 'directory' && name.startsWith('@')) first.realPaths = found.flatMap((each) => each.realPaths);
     return first;
@@ -297,6 +325,7 @@ export class SourceTree {
     name: string,
     realPath: string,
     origin = directory.origin,
+    moved = directory.moved,
   ): SourceNode | undefined {
     const { mode = 0, size = 0, mtimeMs = 0 } = orUndefined(() => this.#real.lstat(realPath)) ?? {};
     const bits = mode & kindMask;
@@ -304,7 +333,13 @@ export class SourceTree {
     if (bits === kindBits.symlink) {
       if (origin === 'project') return this.#nodeOfRealLink(directory, name, realPath);
       assert(this.#real.readlink !== undefined, 'the links of system files can be read');
-      node = linkTo(this.#real.readlink(realPath), directory, name);
+      const target = this.#real.readlink(realPath);
+      const isMoved = moved !== undefined && origin === 'system';
+      node = linkTo(
+        isMoved ? movedTarget(moved, resolve(dirname(realPath), target), directory) : target,
+        directory,
+        name,
+      );
     } else if (bits === kindBits.file || bits === kindBits.directory) {
       node = new SourceNode(directory, name, bits === kindBits.file ? 'file' : 'directory');
       node.realPaths = [realPath];
@@ -317,8 +352,9 @@ export class SourceTree {
       return node;
     }
     if (node.kind !== 'symlink') node.owner = rootOwner;
+    node.moved = moved;
     // Python and Java compare these times with those in their compiled files. OS packages have equal times everywhere.
-    if (node.kind === 'file') node.mtimeUs = Math.floor(mtimeMs / 1_000) * 1_000_000;
+    if (node.kind === 'file' && moved === undefined) node.mtimeUs = Math.floor(mtimeMs / 1_000) * 1_000_000;
     this.#applyImage(node);
     return node;
   }
@@ -375,6 +411,14 @@ export class SourceTree {
     const above = dirname(directory) === directory ? [] : this.#packageDirectories(dirname(directory));
     return own === undefined ? above : [own, ...above];
   }
+}
+
+/** The target of a link in `directory`. A link that leaves the moved files still leads to its real target. */
+function movedTarget({ mounts }: MovedFiles, realTarget: string, directory: SourceNode): string {
+  const mount = mounts.find(([, realPath]) => isWithin(realTarget, realPath));
+  if (mount === undefined) return realTarget;
+  const [path, realPath] = mount;
+  return posix.relative(directory.path, path + realTarget.slice(realPath.length)) || '.';
 }
 
 function attach(node: SourceNode): SourceNode {
