@@ -62,5 +62,7 @@ export function simulate(scenario: ScenarioSource, options: SimulateOptions = {}
   const schedule =
     givenSchedule ?? scheduleOfSeed(seed === undefined ? prepared.scenario.seed : parseSeed('seed', seed));
   const result = withInputErrors(prepared, () => runPrepared(prepared, schedule, { keepGoing }));
-  return { ...result, schedule, prepared, failure: () => failureOf(prepared, schedule, toolVersion) };
+  const run = { ...result, schedule, prepared, failure: () => failureOf(prepared, schedule, toolVersion) };
+  // It has the variables of the compose file, which a printed run or a failed assertion must not show.
+  return Object.defineProperty(run, 'prepared', { enumerable: false });
 }

@@ -5,6 +5,7 @@
  */
 
 import { type Command, Option } from 'commander';
+import { setShowsSecrets } from '../harness/show-secrets.ts';
 import type { ExitCode } from '../judge/exit-codes.ts';
 import { optionFlag } from '../report/command.ts';
 import { InputError } from '../scenario/errors.ts';
@@ -78,8 +79,11 @@ export function defineCommand<const Arguments extends readonly ArgumentSpec[], c
     }
     const details = definition.details === undefined ? '' : `\n\n${definition.details}`;
     command.addHelpText('after', `\nExample:\n  ${definition.example}${details}`).action(async (...given) => {
+      const { showSecrets = false, ...own } = command.opts();
+      // This option goes with all others, and no command reads it.
+      setShowsSecrets(showSecrets);
       // Commander passes the options and the command last. Its defaults are dropped, or `allowOnly` would reject them.
-      const typed = Object.entries(command.opts()).filter(([name]) => command.getOptionValueSource(name) === 'cli');
+      const typed = Object.entries(own).filter(([name]) => command.getOptionValueSource(name) === 'cli');
       const values = given.slice(0, -2) as ArgumentValues<Arguments>;
       onExit(await definition.action(...values, Object.fromEntries(typed) as OptionValues<Options>, terminal));
     });
@@ -153,6 +157,8 @@ export const verboseOption = { short: 'v', help: 'print all details, such as the
 
 export const jsonOption = { help: 'print one JSON object instead of text' } as const;
 
+export const showSecretsOption = { help: 'do not mask credentials in the output and in files' } as const;
+
 export const workersOption = {
   short: 'w',
   value: 'count',
@@ -191,7 +197,12 @@ export const runAndExploreOptions = {
     },
   }),
   ...scenarioOptions,
-  ...optionGroup('Output:', { out: folderOption, json: jsonOption, verbose: verboseOption }),
+  ...optionGroup('Output:', {
+    out: folderOption,
+    json: jsonOption,
+    verbose: verboseOption,
+    showSecrets: showSecretsOption,
+  }),
 } as const;
 
 /** The upper limit of `--seeds`. */

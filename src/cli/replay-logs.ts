@@ -1,5 +1,7 @@
 /** `tutti replay --logs`: executes a run once, and prints only its log. */
+
 import { InputError } from '../api/inputs.ts';
+import { masked } from '../base/secrets.ts';
 import { withExplanations } from '../explain/index.ts';
 import { type EventFilter, isUntil } from '../explain/trace/event-list.ts';
 import { RunLog } from '../explain/trace/run-log.ts';
@@ -46,8 +48,10 @@ function record(options: RunOptions, { logs }: LogsRequest, until: Until) {
   const chosen = new Set(typeof logs === 'string' ? nodesOf(logs, names, options) : names);
   const log = new RunLog(options);
   const tracer = { record: (entry: TraceEntry) => isUntil(entry, until) && log.record(entry) };
-  const { result } = withExplanations(runWithDetails(options, { tracer }));
-  const entries = log.entries.filter(({ entry, output }) => output === undefined || chosen.has(nameOf(entry.node)));
+  const { result, details } = withExplanations(runWithDetails(options, { tracer }));
+  const entries = log.entries
+    .filter(({ entry, output }) => output === undefined || chosen.has(nameOf(entry.node)))
+    .map((logged) => masked(details.secrets, logged));
   const findings = findingLogLines(result).filter((finding) => isUntil(finding, until));
   const printing = new Set(entries.flatMap(({ entry, output }) => (output === undefined ? [] : nameOf(entry.node))));
   return {

@@ -1,14 +1,19 @@
-/** The files of `--trace` and `--pcap`. They are written while the run happens, and survive a crash of this process. */
+/**
+ * The files of `--trace` and `--pcap`. They are written while the run happens, and survive a crash of this process. But
+ * masking needs whole streams, so masked entries are written when the run ends or is interrupted.
+ */
 
+import type { Secrets } from '../base/secrets.ts';
 import { describeEvent } from '../explain/trace/describe.ts';
+import { maskedEntries } from '../explain/trace/masked-trace.ts';
 import { openStream } from '../files/write.ts';
 import { traceEndLine, traceHeaderLine, traceLine } from '../report/index.ts';
 import { nodeNamesOf, type RunOptions, type RunResult } from '../run/index.ts';
 import { InputError } from '../scenario/errors.ts';
 import type { ScenarioError } from '../scenario/index.ts';
-import type { SystemUnderTest, Tracer } from '../simulator/index.ts';
+import type { SystemUnderTest, TraceEntry, Tracer } from '../simulator/index.ts';
 import { describeSeed } from '../simulator/random/index.ts';
-import { fileProblem } from './errors.ts';
+import { fileProblem, usageError } from './errors.ts';
 import type { OptionValues } from './options.ts';
 import { toolVersion } from './terminal.ts';
 
@@ -72,27 +77,58 @@ export function openTrace(request: TraceRequest, { name, captureTraffic }: Syste
   const lines = request.trace === undefined ? undefined : openBuffered(request.trace, 'the trace is incomplete');
   const capture = request.pcap === undefined ? undefined : openBuffered(request.pcap, 'the capture is incomplete');
   const writeLine = (line: string) => lines?.write(Buffer.from(`${line}\n`));
-  const close = () => [lines?.close(), capture?.close()].find((problem) => problem !== undefined);
+  let tracer: MaskingTracer | undefined;
+  const close = () => [tracer?.flush(), lines?.close(), capture?.close()].find((problem) => problem !== undefined);
   return {
     begin({ mutant = null, seed, ...run }) {
       const nodes = nodeNamesOf(run);
       const nameOf = (node: number) => nodes[node - 1] ?? 'the environment';
       writeLine(traceHeaderLine({ toolVersion, scenario: run.scenario.name, protocol: name, mutant, seed, nodes }));
       const traffic = capture && captureTraffic?.(nodes, capture.write);
-      return {
-        record(entry) {
-          if (lines !== undefined) writeLine(traceLine(entry, nameOf, describeEvent));
-          traffic?.record(entry);
-        },
-      };
+      tracer = new MaskingTracer((entry) => {
+        if (lines !== undefined) writeLine(traceLine(entry, nameOf, describeEvent));
+        traffic?.record(entry);
+      });
+      return tracer;
     },
     end(result) {
-      writeLine(traceEndLine(result));
+      if (tracer?.flush() === undefined) writeLine(traceEndLine(result));
       // Closes before results are printed, because printing to a closed pipe ends the process.
       close();
     },
     close,
   };
+}
+
+const maxHeldEntries = 2_000_000;
+
+class MaskingTracer implements Tracer {
+  readonly #write: (entry: TraceEntry) => void;
+  readonly #held: TraceEntry[] = [];
+  #secrets: Secrets | undefined;
+  #isCutShort = false;
+
+  constructor(write: (entry: TraceEntry) => void) {
+    this.#write = write;
+  }
+
+  readonly onSecrets = (secrets: Secrets | undefined): void => {
+    this.#secrets = secrets;
+  };
+
+  record(entry: TraceEntry): void {
+    if (this.#secrets === undefined) this.#write(entry);
+    else if (this.#held.length < maxHeldEntries) this.#held.push(entry);
+    else this.#isCutShort = true;
+  }
+
+  /** Returns an error if entries are missing. */
+  flush(): ScenarioError | undefined {
+    for (const entry of maskedEntries(this.#held.splice(0), this.#secrets)) this.#write(entry);
+    if (!this.#isCutShort) return undefined;
+    const message = `the trace or capture is incomplete: tutti masks at most ${maxHeldEntries} entries`;
+    return usageError('tutti', message, 'add --show-secrets to write all of them');
+  }
 }
 
 const maxPendingBytes = 1 << 18;

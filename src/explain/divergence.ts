@@ -1,10 +1,12 @@
 /** Finds the first event in which two executions of a run differ, and describes it. */
+
 import { getOrCreate } from '../base/maps.ts';
 import { nodeNamerOf, type RunDetails, runUnjudged } from '../run/index.ts';
 import type { DescribedEvent, FirstDifference } from '../run/non-determinism.ts';
 import type { ExecutionOptions, RunOptions } from '../run/options.ts';
 import { findDivergence, type TraceEntry } from '../simulator/index.ts';
 import { describeEvent } from './trace/describe.ts';
+import { maskedEntries } from './trace/masked-trace.ts';
 
 export function findFirstDifference(options: RunOptions, isShared: boolean): FirstDifference | undefined {
   const executeWith = (isolateProcesses: boolean) => (executionOptions: ExecutionOptions) =>
@@ -88,7 +90,7 @@ function traceWindow(run: Execute, { after, by }: EventWindow, described?: Event
   };
   const details = run({ checkpoints: { every: 1, after, until: by }, tracer: described && { record } });
   const descriptions = new Map<number, DescribedEvent[]>();
-  for (const entry of entries) {
+  for (const entry of maskedEntries(entries, details.secrets)) {
     const description = {
       atUs: entry.atUs,
       text: describeEvent(entry, nodeNamerOf(details)),

@@ -1,5 +1,7 @@
 /** Names the most frequent traffic of a run that has reached its timeout or its limit of events. */
+
 import { groupBy, lastOf } from '../base/lists.ts';
+import { masked } from '../base/secrets.ts';
 import type { SampledPacket, TrafficSample } from '../run/counters/traffic-sampler.ts';
 import { decodeBytes, toLine } from './trace/traffic/describe-bytes.ts';
 import { shapeOf } from './trace/transfer-text.ts';
@@ -12,7 +14,14 @@ const maxCharacters = 60;
 /** Fewer samples give no useful estimate. */
 const minSamples = 20;
 
-export function frequentTrafficLines({ packets, weight, virtualUs, hasFaults, nodeNames }: TrafficSample): string[] {
+export function frequentTrafficLines({
+  packets,
+  weight,
+  virtualUs,
+  hasFaults,
+  nodeNames,
+  secrets,
+}: TrafficSample): string[] {
   const namesOf = (nodes: readonly number[]) => {
     const names = [...new Set(nodes)].sort((one, other) => one - other).map((id) => nodeNames[id]);
     return `${names.slice(0, maxNames).join(', ')}${names.length > maxNames ? ' and others' : ''}`;
@@ -28,7 +37,8 @@ export function frequentTrafficLines({ packets, weight, virtualUs, hasFaults, no
       const earlyCount = group.filter(({ atUs }) => atUs < halfUs).length;
       const early = `about ${rateOf(earlyCount)} a second in the first half of the run`;
       const late = `then ${rateOf(group.length - earlyCount)}${hasFaults ? '' : ', without a fault'}`;
-      return `most frequent traffic: \`${textOf(lastOf(group))}\` ${route}, ${early}, ${late}`;
+      // A decoder may reveal more, such as the content of a WebSocket frame.
+      return `most frequent traffic: \`${masked(secrets, textOf(masked(secrets, lastOf(group))))}\` ${route}, ${early}, ${late}`;
     });
 }
 

@@ -83,7 +83,8 @@ function decidingRulesOf(failure: Failure, neededFaults: readonly string[], { fa
 
 function tracedMessageOf(details: RunDetails, rule: FaultRule, failure: Failure): TracedMessage | undefined {
   const { workloadStartUs = 0, phaseStarts: starts } = details.times;
-  const graph = HopGraph.of(traceOf(details));
+  // This graph chooses faults, so a mask must not hide a message from it.
+  const graph = HopGraph.of({ ...traceOf(details), secrets: undefined });
   const workload: PhaseStart = { place: {}, startUs: workloadStartUs };
   const ofRule = starts.find(({ place }) => place.situation === rule.situation && place.phase === rule.phase);
   const path = messageNear((ofRule ?? workload).startUs + startOf(rule), failure, graph);

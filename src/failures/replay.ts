@@ -4,9 +4,11 @@
  */
 
 import { defined } from '../base/assert.ts';
+import { isSameExceptMasks } from '../base/secrets.ts';
 import { type FindingKey, isSameKey } from '../contract/finding-key.ts';
 import { withExplanations, withTimeline } from '../explain/index.ts';
 import { stepOf } from '../explain/trace/event-list.ts';
+import { maskedEntries } from '../explain/trace/masked-trace.ts';
 import { controlsOf } from '../harness/controls.ts';
 import { type PreparedScenario, runOptionsOf, withLeadingKey } from '../harness/prepare.ts';
 import type { ControlRuns } from '../judge/control-runs.ts';
@@ -311,7 +313,7 @@ export function withVariations(replayed: Replay, tried: readonly TriedVariation[
 
 /** For runs aborted because a handler did not return, which have no digest. The description names node and packet. */
 function isSameViolation(found: Replay['violation'], { key, description }: Finding): boolean {
-  return isSameKey(found?.key, key) && found?.description === description;
+  return found !== undefined && isSameKey(found.key, key) && isSameExceptMasks(found.description, description);
 }
 
 type DivergenceRange = Omit<ReplayDivergence, 'steps'>;
@@ -355,8 +357,8 @@ function stepsAt(
   const record = (entry: TraceEntry) => {
     if (entry.event === by) entries.push(entry);
   };
-  const nameOf = nodeNamerOf(runUnjudged(options, { tracer: { record } }));
-  return entries.map((entry) => stepOf(entry, nameOf, violatingEvent));
+  const details = runUnjudged(options, { tracer: { record } });
+  return maskedEntries(entries, details.secrets).map((entry) => stepOf(entry, nodeNamerOf(details), violatingEvent));
 }
 
 /**

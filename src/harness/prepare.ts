@@ -44,12 +44,13 @@ import { type Build, buildsOf } from './builds.ts';
 import { registry } from './built-in-protocols.ts';
 import { readCompose } from './compose.ts';
 import { controlsOf, withKnownWaivers } from './controls.ts';
+import { credentialFinder, withMaskedErrors } from './credentials.ts';
 import { unlessAborted } from './deadline.ts';
 import { builtInProtocolFingerprint, programsFingerprint } from './fingerprint.ts';
 import { chaosOf, completeProfile, profileOf, withGenerated } from './generated.ts';
 import { loadProtocol } from './load-protocol.ts';
 import { missingPartOf } from './program-files.ts';
-import { refusalOfCompose, refusalOfProgram, trustFile, trustProgram } from './trust.ts';
+import { isTrustedPath, refusalOfCompose, refusalOfProgram, trustFile, trustProgram } from './trust.ts';
 
 /** A protocol that replaces the one that the scenario names. */
 export interface ChosenProtocol {
@@ -141,13 +142,15 @@ export function prepare(
   const options = { protocol: chosen?.protocol.name, set: input.set, absolutePath: resolve(file), readCompose: reader };
   const namesAllowedInScenario = knownNamesOf(protocols.values());
   const parsed = parseScenario(input.text, file, namesAllowedInScenario, options);
-  if ('errors' in parsed) return parsed;
+  // A stranger's file must not choose the `.env` that tutti reads.
+  const trustedFolder = () => (isUntrusted && !isTrustedPath(folder) ? '.' : folder);
+  if ('errors' in parsed) return withMaskedErrors(parsed, {}, trustedFolder());
   const { scenario } = parsed;
   const loaded =
     scenario.programs === undefined
       ? loadedProtocol(defined(protocols.get(scenario.protocol), 'the protocol'), chosen)
       : loadedPrograms(scenario.programs, { ...parsed, file, folder, isUntrusted }, chosen);
-  if ('errors' in loaded) return loaded;
+  if ('errors' in loaded) return withMaskedErrors(loaded, parsed, trustedFolder());
   const errors = input.mutant === undefined ? [] : unknownMutantErrors(input.mutant, loaded.system);
   if (errors.length > 0) return { errors };
   const mutant = input.mutant ?? scenario.mutant;
@@ -199,7 +202,10 @@ function loadedPrograms(
   if (!source.isUntrusted) for (const program of programs) trustProgram(program, source.folder);
   try {
     return {
-      system: programSystem(programs, source.folder, source.scenario.guarantees.to),
+      system: {
+        ...programSystem(programs, source.folder, source.scenario.guarantees.to),
+        findCredentials: credentialFinder(source, source.folder),
+      },
       fingerprint: programsFingerprint(programs, source.folder, source.services),
       folder: source.folder,
       binaries: () => buildsOf(programs, source.folder),

@@ -2,8 +2,10 @@
  * The facts that tools need about an ended run, besides its result. They are plain data, so they keep no simulator
  * alive. They share their lists with the execution; a record for each node is made only on request.
  */
+
 import { defined } from '../base/assert.ts';
 import { itemAt } from '../base/lists.ts';
+import { masked, type Secrets } from '../base/secrets.ts';
 import type { MessageId, NodeId, Role } from '../contract/index.ts';
 import type { Scenario } from '../scenario/index.ts';
 import type { Checkpoints, EndReason, ProgramStatus, SimNode, SimNodeSpec, Simulator } from '../simulator/index.ts';
@@ -55,6 +57,8 @@ export interface RunDetails extends Pick<RunResult, 'digest' | 'events' | 'virtu
   readonly traffic: TrafficSample | undefined;
   /** Undefined unless the system or `keepsTrace` asks for it. */
   readonly trace: Trace | undefined;
+  /** For the entries that a tracer has got. */
+  readonly secrets: Secrets | undefined;
   /** In the order of their ids. Undefined without `keepsTrace`. */
   readonly nodes: readonly RunNode[] | undefined;
   /** Undefined without `recordDecisions`. */
@@ -128,7 +132,7 @@ export function nodeNamerOf({ nodeNames }: RunDetails): NameOf {
 }
 
 export function detailsOf(execution: Execution, { keepsTrace }: ExecutionOptions): RunDetails {
-  const { simulator, checker, phases, nemesis, diagnosis } = execution;
+  const { simulator, checker, phases, nemesis, diagnosis, secrets } = execution;
   const { setupStartUs, workloadStartUs, recoveryEndUs, situations } = phases;
   const { recorded, determined = [] } = simulator.decisions;
   return {
@@ -146,7 +150,7 @@ export function detailsOf(execution: Execution, { keepsTrace }: ExecutionOptions
     times: { setupStartUs, workloadStartUs, phaseStarts: situations.phaseStarts, recoveryEndUs },
     nodeNames: simulator.nodes.map((node) => node?.name),
     nodeCounts: nodeCountsOf(simulator),
-    pages: pagesOf(simulator).map((node) => describePage(node, simulator)),
+    pages: pagesOf(simulator).map((node) => describePage(node, simulator, secrets)),
     operations: execution.operations,
     faultRules: nemesis.labels.map((label, rule) => ({ label, count: itemAt(nemesis.faultCounts, rule) })),
     injectedFaults: nemesis.injectedFaults,
@@ -158,8 +162,9 @@ export function detailsOf(execution: Execution, { keepsTrace }: ExecutionOptions
     systemCallCount: diagnosis.systemCallCount(),
     longestTimerUs: simulator.longestTimerUs,
     hasStates: simulator.nodeControl.hasStates,
-    traffic: execution.end === 'events' ? execution.traffic.sample() : undefined,
+    traffic: execution.end === 'events' ? execution.traffic.sample(secrets) : undefined,
     trace: execution.trace,
+    secrets,
     nodes: keepsTrace ? simulator.nodes.flatMap((node) => (node ? describeNode(node, simulator) : [])) : undefined,
     decisions: recorded && { recorded, determined, schedule: materializeExecution(execution) },
   };
@@ -171,10 +176,10 @@ function nodeCountsOf({ participantsAndUsers }: Simulator): RunDetails['nodeCoun
   return counts;
 }
 
-function describePage(node: SimNode, { standbyNodes }: Simulator): PageNode {
+function describePage(node: SimNode, { standbyNodes }: Simulator, secrets: Secrets | undefined): PageNode {
   const program = defined(node.spec.program, 'the program of a page');
   const failureOfOpen = standbyNodes.includes(node) ? undefined : program.persistentFailures.get('open');
-  return { name: node.name, program: program.name, failureOfOpen };
+  return { name: node.name, program: program.name, failureOfOpen: masked(secrets, failureOfOpen) };
 }
 
 function describeNode(node: SimNode, { standbyNodes }: Simulator): RunNode {

@@ -1,7 +1,8 @@
 /** Repeats a run up to a moment, for a look into its machines. */
+import { masked } from '../base/secrets.ts';
 import type { NodeId } from '../contract/index.ts';
-import type { EndReason, ExecEnd, ExecRequest, SimNode, Simulator, TraceEntry } from '../simulator/index.ts';
-import { execute } from './execution.ts';
+import type { ExecEnd, ExecRequest, SimNode, Simulator, TraceEntry } from '../simulator/index.ts';
+import { type Execution, execute } from './execution.ts';
 import type { LiveRun, RunOptions } from './options.ts';
 
 /** The end of an event, or of all events up to a time. Events that one fault causes at once are not separated. */
@@ -13,7 +14,7 @@ export function executeUntil(
   moment: Moment,
   epilogue?: (simulator: Simulator) => void,
   onEntry?: (entry: TraceEntry) => void,
-): { readonly simulator: Simulator; readonly end: EndReason } {
+): Pick<Execution, 'simulator' | 'end' | 'secrets'> {
   let stop: () => void;
   const record = (entry: TraceEntry) => {
     if ('event' in moment && entry.event === moment.event) stop();
@@ -35,8 +36,8 @@ export function executeUntil(
       else epilogue(simulator);
     });
   };
-  const { simulator, end } = execute(options, { tracer: { record }, onStart });
-  return { simulator, end };
+  const { simulator, end, secrets } = execute(options, { tracer: { record }, onStart });
+  return { simulator, end, secrets };
 }
 
 export type ExecOutcome =
@@ -83,7 +84,7 @@ export function execAt(
   };
   const stopped = executeUntil(options, moment, epilogue, onEntry);
   const reason = stopped.simulator.exhaustedResource ?? `the run reaches its limit (${stopped.end})`;
-  return outcome ?? { type: 'limit', reason };
+  return masked(stopped.secrets, outcome ?? { type: 'limit', reason });
 }
 
 /** The node of a program that has exited without a supervisor stays `up`. */

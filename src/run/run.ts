@@ -1,6 +1,7 @@
 /** Runs a scenario with a system, and makes its result. */
 
 import { defined } from '../base/assert.ts';
+import { masked } from '../base/secrets.ts';
 import { isSameKey } from '../contract/finding-key.ts';
 import { nameOfReceiver } from '../contract/guarantees.ts';
 import { changeKinds } from '../contract/index.ts';
@@ -17,6 +18,7 @@ import { allowedExitsOf, findingsOf } from './facts/findings.ts';
 import { type RunCounts, skippedFaultWarnings, smallClusterWarnings, unmetExpectations } from './facts/unmet.ts';
 import type { ExecutionOptions, RunOptions } from './options.ts';
 import { type Histogram, type Percentiles, type RunResult, withKeyFirst } from './result.ts';
+import { maskedResult, maskingErrors } from './secrets.ts';
 import { SetupError } from './setup/layout.ts';
 import { covers, type Trace } from './trace.ts';
 
@@ -29,8 +31,8 @@ import { covers, type Trace } from './trace.ts';
 export function run(options: RunOptions): RunResult {
   const execution = execute(options, { tracer: options.tracer });
   const result = resultOf(options, execution, allowedExitsOf(execution));
-  rejectMisuse(result, execution);
-  return result;
+  maskingErrors(execution.secrets, () => rejectMisuse(result, execution));
+  return maskedResult(execution.secrets, result);
 }
 
 /** A run that has ended and was judged, as plain data. */
@@ -49,9 +51,10 @@ export function runWithDetails(
   const execution = execute(options, executionOptions);
   const allowedExits = allowedExitsOf(execution);
   const result = resultOf(options, execution, allowedExits);
-  if (executionOptions.rejectsMisuse) rejectMisuse(result, execution);
+  const { secrets } = execution;
+  if (executionOptions.rejectsMisuse) maskingErrors(secrets, () => rejectMisuse(result, execution));
   const details = withRepeatableTrace(detailsOf(execution, executionOptions), options, executionOptions);
-  return { result, details, allowedExits };
+  return { result: maskedResult(secrets, result), details, allowedExits: masked(secrets, allowedExits) };
 }
 
 /** Only the trace of the latest repetition stays in memory. */
@@ -104,7 +107,7 @@ export function runBranch(
 ): BranchOutcome {
   const execution = execute(options, executionOptions);
   const { end, simulator, checker } = execution;
-  const finding = isAbandoned() ? undefined : findingsOf(execution).findings[0];
+  const finding = isAbandoned() ? undefined : masked(execution.secrets, findingsOf(execution).findings[0]);
   return { end, events: simulator.events, virtualUs: simulator.nowUs, hasViolation: checker.hasViolation, finding };
 }
 

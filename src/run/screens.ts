@@ -1,6 +1,8 @@
 /** Repeats a run for a look into its browsers: their screens at a moment, or their traces for Playwright's viewer. */
+
 import { itemAt } from '../base/lists.ts';
 import { getOrCreate } from '../base/maps.ts';
+import { masked } from '../base/secrets.ts';
 import type { MessageId, NodeId, Violation } from '../contract/index.ts';
 import {
   broadcastOf,
@@ -76,8 +78,11 @@ export function screensAt(options: RunOptions, moment: Moment, finding: Marked =
       }),
     );
   };
-  executeUntil(options, moment, epilogue, (entry) => messages.record(entry));
-  return screens;
+  const { secrets } = executeUntil(options, moment, epilogue, (entry) => messages.record(entry));
+  return {
+    ...screens,
+    pages: screens.pages.map((page) => (page.remark ? { ...page, remark: masked(secrets, page.remark) } : page)),
+  };
 }
 
 /** The audit pauses a client when it needs no more from it. That is no fault, so the client may go on. */

@@ -2,9 +2,11 @@
  * Records the trace of an execution, for the titles and the timelines of its findings. A long run keeps only its
  * start. Many findings are known only when the run has ended, so a repetition records the events around a later one.
  */
+
 import { defined } from '../base/assert.ts';
 import { getOrCreate } from '../base/maps.ts';
 import { Queue } from '../base/queue.ts';
+import type { Secrets } from '../base/secrets.ts';
 import type { NodeId } from '../contract/index.ts';
 import {
   isFault,
@@ -18,6 +20,8 @@ import {
 /** The record of one execution. */
 export interface Trace {
   readonly entries: readonly TraceEntry[];
+  /** The entries are not masked yet. */
+  readonly secrets?: Secrets | undefined;
   /** The entries are complete from this event on; 0 if from the start. Earlier events have only an `Outline`. */
   readonly firstEvent: number;
   /** The entries of later events were not kept. */
@@ -78,6 +82,10 @@ export class TraceRecorder implements Tracer {
     this.#firstEvent = this.lastEvent - maxEvents;
   }
 
+  get entries(): readonly TraceEntry[] {
+    return this.#entries.toArray();
+  }
+
   record(entry: TraceEntry): void {
     if (entry.event < this.#firstEvent) this.#outline.add(entry);
     else if (entry.event <= this.lastEvent) this.#keep(entry);
@@ -100,7 +108,7 @@ export class TraceRecorder implements Tracer {
     this.#firstEvent++;
   }
 
-  traceOf(simulator: Pick<Simulator, 'nodes' | 'standbyNodes'>): Trace {
+  traceOf(simulator: Pick<Simulator, 'nodes' | 'standbyNodes'>, secrets?: Secrets): Trace {
     const newReaders = new Set(simulator.standbyNodes.map(({ id }) => id));
     const describe = ({ id, name, spec, runsOn }: SimNode): TracedNode => ({
       name,
@@ -110,9 +118,9 @@ export class TraceRecorder implements Tracer {
       machine: runsOn.otherUsers.length > 0 ? runsOn.id : undefined,
     });
     const nodes = simulator.nodes.map((node) => node && describe(node));
-    const kept = this.#entries.toArray();
+    const kept = this.entries;
     const entries = this.#firstEvent === 0 ? kept : this.#outline.followedBy(kept);
-    return { entries, firstEvent: this.#firstEvent, lastEvent: this.lastEvent, nodes };
+    return { entries, firstEvent: this.#firstEvent, lastEvent: this.lastEvent, nodes, secrets };
   }
 }
 

@@ -41,6 +41,8 @@ export interface SystemUnderTest extends Declarations {
   readonly enforcesHandlerLimit?: boolean;
   /** Set if its packets are TCP segments. The tracer writes them as a pcapng file. `names` are those of the nodes. */
   readonly captureTraffic?: (names: readonly string[], write: (block: Uint8Array) => void) => Tracer;
+  /** The values to mask in the reports of a run that has read these files. Without it, nothing is masked. */
+  readonly findCredentials?: ((filesRead: Iterable<string>) => readonly string[]) | undefined;
   /** The likely cause, on this machine, of a run that does not repeat. */
   readonly explainDivergence?: () => string | undefined;
   /** The real folders whose files its nodes can read. */

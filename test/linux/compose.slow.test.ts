@@ -55,6 +55,7 @@ services:
 /** A second start ends with exit code 42. */
 const db = `
 test "$PASSWORD $LOGIN $(cat /run/secrets/key /run/secrets/token)" = 'hunter1 hunter2 hunter3hunter$4'
+echo "$PASSWORD $(cat /run/secrets/key /run/secrets/token)"
 echo "[db is $(id -u) on $(hostname) in $MODE, with $(nslookup -type=a site | grep -c '^Address: 10') copies]"
 echo "[$(wget -qO- http://site/page), $(wget -qO- http://Web_1/lib/page)]"
 test -f mark && test ! -f /scratch/mark && exit 42
@@ -108,6 +109,7 @@ describeLinux('a compose file', [...imageTools, ...(hasPlugin ? [] : ['docker-co
     const first = await run('run', 'tutti.yaml', '--trace', 'trace.jsonl');
     expect(first.out + first.err).toMatch(/code 42.*networks back, default/s);
     const trace = readFileSync(join(folder, 'trace.jsonl'), 'utf8').split('\n');
+    expect(trace.join()).toContain('prints: ******* ***************');
     const lines = trace.flatMap((entry) => /"printed".* prints: \[(.*?)\]/.exec(entry)?.[1] ?? []);
     const start = ['db is 70 on primary in development, with 2 copies', 'of the project, of the image'];
     const web = ['web starts', 'web starts', 'early starts', 'web is healthy', 'web is healthy', 'late starts'];

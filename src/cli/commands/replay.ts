@@ -34,6 +34,7 @@ import {
   optionGroup,
   protocolOption,
   setOption,
+  showSecretsOption,
   verboseOption,
 } from '../options.ts';
 import {
@@ -72,6 +73,7 @@ const replayOptions = {
     ...traceOptions,
     ...pictureOptions,
     json: jsonOption,
+    showSecrets: showSecretsOption,
     verbose: verboseOption,
   }),
 } as const;

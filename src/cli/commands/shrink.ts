@@ -14,7 +14,15 @@ import { changesSinceRecordingSection, commandLine, pluralize, shortDuration, sh
 import { formatError } from '../../scenario/index.ts';
 import { openFailure, type PreparedFailure, scenarioRunSyntax, withErrorsInFile } from '../inputs.ts';
 import { type InterruptibleRuns, watchInterruptsDuringRuns } from '../interruptible-runs.ts';
-import { defineCommand, jsonOption, maxRuns, type OptionValues, parseCount, protocolOption } from '../options.ts';
+import {
+  defineCommand,
+  jsonOption,
+  maxRuns,
+  type OptionValues,
+  parseCount,
+  protocolOption,
+  showSecretsOption,
+} from '../options.ts';
 import { fileWithSameFailure, tryWrite, unusedFileName } from '../output-folder.ts';
 import { type Terminal, toolVersion } from '../terminal.ts';
 
@@ -23,6 +31,7 @@ const shrinkOptions = {
   out: { short: 'o', value: 'file', help: 'file for the result (default: NAME-shrunk.json beside the given file)' },
   protocol: protocolOption,
   json: jsonOption,
+  showSecrets: showSecretsOption,
 } as const;
 
 export type ShrinkRequest = OptionValues<typeof shrinkOptions>;

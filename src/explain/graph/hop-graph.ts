@@ -2,11 +2,13 @@
  * A trace as a graph. Its nodes are processes, and each edge is a hop: a write or a packet that carries a message. The
  * title, the timeline and the diagram of a finding all read this graph. Each `index` and `…Index` points into `entries`.
  */
+
 import { itemAt, partitionPoint } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { Message, MessageId, NodeId, RoomId } from '../../contract/index.ts';
 import type { Trace } from '../../run/trace.ts';
 import { broadcastOf, changeOf, isObservation, type TraceEntry } from '../../simulator/index.ts';
+import { maskedEntries } from '../trace/masked-trace.ts';
 import { idFinder } from '../trace/mentions.ts';
 import { attributeToUsers, processOf } from '../trace/shared-processes.ts';
 import { type Transfer, transfersOf } from '../trace/transfers.ts';
@@ -62,10 +64,11 @@ export class HopGraph {
   }
 
   private constructor(trace: Trace) {
-    const { entries, nodes } = trace;
+    const { entries, nodes, secrets } = trace;
     const isShared = nodes.some((node) => node?.machine !== undefined);
     this.trace = trace;
-    this.entries = isShared ? attributeToUsers(entries, (id) => nodes[id]?.machine) : entries;
+    const unmasked = isShared ? attributeToUsers(entries, (id) => nodes[id]?.machine) : entries;
+    this.entries = maskedEntries(unmasked, secrets);
     const auditIndex = this.entries.findIndex(({ node }) => this.isNewReader(node));
     this.auditIndex = auditIndex < 0 ? entries.length : auditIndex;
     for (const [index, entry] of this.entries.entries()) {
@@ -74,7 +77,7 @@ export class HopGraph {
       if (entry.what === 'observe') this.#addReport(entry, index);
     }
     this.idsIn = idFinder(this.paths.keys());
-    this.transfers = transfersOf(this.entries, this.messages, this.isClient);
+    this.transfers = transfersOf(unmasked, this.messages, this.isClient, secrets);
     const quotes = this.#findQuotes();
     for (const transfer of this.transfers) {
       if (quotes.size > 0) transfer.ids = withoutQuoted(transfer.ids, quotes);

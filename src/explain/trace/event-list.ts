@@ -1,4 +1,5 @@
 /** Lists the events of a run in words. */
+
 import type { NodeId } from '../../contract/index.ts';
 import { runUnjudged } from '../../run/index.ts';
 import type { Moment } from '../../run/moment.ts';
@@ -7,6 +8,7 @@ import type { TimelineStep } from '../../run/result.ts';
 import type { NameOf } from '../../run/trace.ts';
 import { eventKinds, isFault, sidesOf, type TraceEntry } from '../../simulator/index.ts';
 import { describeEvent } from './describe.ts';
+import { maskedEntries } from './masked-trace.ts';
 import { mentions } from './mentions.ts';
 
 /** A trace of twice this length drops its older half. */
@@ -58,11 +60,11 @@ export function eventListOf(
     entries.push(entry);
     if (entries.length >= 2 * keptEntries) entries = entries.slice(keptEntries);
   };
-  const { nodeNames } = runUnjudged(options, { tracer: { record } });
+  const { nodeNames, secrets } = runUnjudged(options, { tracer: { record } });
   const nodes = nodeNames.filter((name) => name !== undefined);
   const isFollowed = follow === undefined ? () => true : followFilter(follow, nodes, entries);
   const nameOf = (id: NodeId) => nodes[id - 1] ?? 'the environment';
-  const steps = entries
+  const steps = maskedEntries(entries, secrets)
     .filter((entry) => isUntil(entry, until) && isFollowed(entry))
     .map((entry) => stepOf(entry, nameOf, violating));
   return { steps, nodes, isCutShort: (entries[0]?.event ?? 0) > 1 };

@@ -42,6 +42,8 @@ export function mentions(value: unknown, messageId: MessageId): boolean {
 }
 
 interface Segment extends TcpPacket {
+  readonly epoch: number;
+  readonly sequence: number;
   readonly bytes: Uint8Array;
 }
 

@@ -15,6 +15,8 @@ const maxDecodedCharacters = 4_096;
 const headCharacters = 56;
 const tailCharacters = 40;
 
+/** The mask of a token would fill the line. */
+const longMask = /\*{4,}/g;
 /** A UUID, a hash or a session id. */
 const randomId = /(?<![\w-])(?=[\w-]*\d)(?=[\w-]*[a-z])[\w-]{20,}/gi;
 
@@ -46,6 +48,7 @@ export function commandsOf(graph: Messages, transfer: Transfer): readonly Comman
         const text = [...new Set(ids)]
           .reduce((rest, id) => withoutBody(rest, id, graph), line)
           .replace(/\ufffd(\.{3}|$)/g, '…')
+          .replace(longMask, '***')
           .replace(randomId, (token) =>
             ids.some((id) => token.includes(id)) ? token : `${token.slice(0, 4)}…${token.slice(-3)}`,
           );

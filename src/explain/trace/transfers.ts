@@ -5,6 +5,7 @@
 
 import { itemAt, lastOf } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
+import { masked, type Secrets } from '../../base/secrets.ts';
 import type { AnyPacket, Message, MessageId, NodeId } from '../../contract/index.ts';
 import { type EntryOf, isPacketEntry, type PacketEntry, type TraceEntry } from '../../simulator/index.ts';
 import { isTcpPacket } from '../../simulator/network/tcp-packet.ts';
@@ -59,9 +60,10 @@ export function transfersOf(
   entries: readonly TraceEntry[],
   messages: ReadonlyMap<MessageId, Message>,
   isClient: (node: NodeId) => boolean,
+  secrets?: Secrets,
 ): readonly Transfer[] {
   const idsIn = idFinderWithoutTls(messages);
-  const plainWrites = plainWritesOf(entries);
+  const plainWrites = plainWritesOf(entries, secrets);
   const transfers: Transfer[] = [];
   const openers = new Map<string, NodeId>();
   const streams = new Map<string, Stream>();
@@ -84,7 +86,7 @@ export function transfersOf(
     const known = what === 'send' ? undefined : sent.get(detail);
     if (isArrival && known === undefined) return;
     // A packet that is lost at once has no `send`.
-    const transfer = known ?? add(index, detail);
+    const transfer = known ?? add(index, masked(secrets, detail));
     if (known === undefined) sent.set(detail, transfer);
     if (what !== 'send' && what !== 'receive') transfer.faults.push(index);
     if (what === 'receive') transfer.readIndex ??= index;

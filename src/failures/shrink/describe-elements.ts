@@ -1,6 +1,7 @@
 /** Puts the elements of a run into words. */
 
 import { describeEvent } from '../../explain/trace/describe.ts';
+import { maskedEntries } from '../../explain/trace/masked-trace.ts';
 import { summaryOf } from '../../explain/trace/traffic/summary.ts';
 import type { NameOf } from '../../run/index.ts';
 import { nodeNamerOf } from '../../run/index.ts';
@@ -20,11 +21,8 @@ import { elementOf, operationName, type ScheduleElement } from './elements.ts';
 import type { RecordedRun } from './trials.ts';
 
 /** Returns a function that says what an element does in this run. */
-export function describeElements({
-  schedule,
-  details,
-  trace: { entries },
-}: RecordedRun): (element: ScheduleElement) => string {
+export function describeElements({ schedule, details, trace }: RecordedRun): (element: ScheduleElement) => string {
+  const entries = maskedEntries(trace.entries, trace.secrets);
   const nodeName = nodeNamerOf(details);
   const { workloadStartUs = 0 } = details.times;
   const descriptions = new Map<string, string>();

@@ -145,7 +145,9 @@ export class LastWords {
 
 /** A line that is short, and cannot control a terminal. Tabs mark the frames of a stack, and NUL a damaged file. */
 export function quotable(line: string): string {
-  const text = stripVTControlCharacters(line).slice(0, maxLineLength);
+  const whole = stripVTControlCharacters(line);
+  // The mark also lets masking recognize a secret that is cut.
+  const text = whole.length > maxLineLength ? whole.slice(0, maxLineLength - 1) + omission : whole;
   return text.replace(/(?![\t\0])[\p{Cc}\p{Bidi_Control}]/gu, ' ').trimEnd();
 }
 

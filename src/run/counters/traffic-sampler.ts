@@ -1,4 +1,5 @@
 /** Keeps a uniform sample of the packets of a whole run, to name the traffic of a run that does not finish. */
+import type { Secrets } from '../../base/secrets.ts';
 import type { AnyPacket, NodeId } from '../../contract/index.ts';
 import type { Simulator } from '../../simulator/index.ts';
 import { isTcpPacket } from '../../simulator/network/tcp-packet.ts';
@@ -20,6 +21,7 @@ export interface TrafficSample {
   readonly weight: number;
   readonly virtualUs: number;
   readonly hasFaults: boolean;
+  readonly secrets?: Secrets | undefined;
   /** By node id. */
   readonly nodeNames: readonly (string | undefined)[];
 }
@@ -47,11 +49,12 @@ export class TrafficSampler {
     this.#packets = this.#packets.filter((each) => this.#isSampled(each.hash));
   }
 
-  sample(): TrafficSample {
+  sample(secrets?: Secrets): TrafficSample {
     const { nowUs, counters, nodes } = this.#simulator;
     return {
       packets: this.#packets,
       weight: this.#weight,
+      secrets,
       virtualUs: nowUs,
       hasFaults: Number.isFinite(counters.firstFaultEvent),
       nodeNames: nodes.map((node) => node?.name),

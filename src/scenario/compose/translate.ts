@@ -29,6 +29,8 @@ export interface Translation {
   readonly programs: readonly TranslatedService[];
   /** The secrets and environment files that exist, from the folder of the scenario. */
   readonly secretFiles: readonly string[];
+  /** The content of each entry of `secrets`. */
+  secretTexts(): readonly string[];
   readonly warnings: readonly string[];
   readonly errors: readonly ScenarioError[];
 }
@@ -87,9 +89,19 @@ export function translate(file: string, input: Input): Translation {
       settings: () => settingsOf(draft),
     })),
     secretFiles: [...new Set(secretFiles)].sort(),
+    secretTexts: () => secretTextsOf(input),
     warnings: [...new Set(warnings)],
     errors: errorsOf(issues, fileOf),
   };
+}
+
+function secretTextsOf({ project, placeOf, textOf }: Context): readonly string[] {
+  return sortedEntries(project.secrets).flatMap(([, { file, content, environment }]) => {
+    if (environment !== undefined) return project['x-variables']?.[environment] ?? [];
+    if (file === undefined) return content ?? [];
+    const { path, isInProject } = placeOf(file);
+    return (isInProject && textOf(path)) || [];
+  });
 }
 
 /**

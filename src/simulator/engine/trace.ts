@@ -1,4 +1,5 @@
 /** The entries of a trace. `what` is the kind of an entry, and decides the types of its `name` and its `detail`. */
+import type { Secrets } from '../../base/secrets.ts';
 import type { ErrorOrigin } from '../../contract/finding-key.ts';
 import {
   type AnyPacket,
@@ -176,6 +177,8 @@ export type EntryOf<What extends Happening['what']> = Extract<TraceEntry, { read
 export interface Tracer {
   /** Soon after this event it gets no more entries, so that the rest of a long run has its full speed. */
   readonly lastEvent?: number | undefined;
+  /** The entries are not masked. A tracer that shows them applies these secrets, after the end of the run. */
+  readonly onSecrets?: ((secrets: Secrets | undefined) => void) | undefined;
   record(entry: TraceEntry): void;
 }
 

@@ -39,7 +39,7 @@ it('has only whole packets after an interrupt', async () => {
   const folder = chat('plain', { workload: { broadcasts: 20_000, size: '4KiB' } });
   const file = join(folder, 'run.pcapng');
   const interruptAt = () => (statSync(file, { throwIfNoEntry: false })?.size ?? 0) > 0;
-  expect((await tutti(folder, ['run', 'chat.yaml', '--pcap', file], { interruptAt })).code).toBe(130);
+  expect((await tutti(folder, ['run', 'chat.yaml', '--pcap', file, '--show-secrets'], { interruptAt })).code).toBe(130);
   expect(countBlocks(file)).toBeGreaterThan(20);
 });
 

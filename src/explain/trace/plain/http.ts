@@ -60,7 +60,10 @@ function inflateChunks(stream: WrittenStream, encoding: string, chunks: readonly
   const outputs = encoding === 'identity' ? inputs : stream.inflater.inflateBody(encoding, inputs);
   return parts.flatMap((part, nth) => {
     const framing = splitAtWrites(stream, { start: parts[nth - 1]?.end ?? part.start, end: part.start });
-    return [...framing.map((range) => ({ ...range, plain: noBytes })), { ...part, plain: outputs[nth] }];
+    return [
+      ...framing.map((range) => ({ ...range, plain: noBytes })),
+      { ...part, plain: outputs[nth], isVerbatim: encoding === 'identity' },
+    ];
   });
 }
 

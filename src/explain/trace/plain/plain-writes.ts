@@ -2,11 +2,14 @@
  * Gives the writes of programs the form that they would have without compression, and marks those that are unreadable.
  * A WebSocket message or a TLS record moves to the write that completes it, because the receiver needs all of it.
  */
+
 import { groupBy, itemAt, partitionPoint } from '../../../base/lists.ts';
+import type { Secrets } from '../../../base/secrets.ts';
 import type { TraceEntry } from '../../../simulator/index.ts';
 import { tlsRecordLength } from '../traffic/tls.ts';
 import { readHttpMessage } from './http.ts';
 import { Inflater } from './inflater.ts';
+import { type DecodedStream, maskStream } from './masked-stream.ts';
 import type { Replacement, Section, WrittenStream } from './section.ts';
 import { consistsOfFrames, readFrames } from './websocket.ts';
 
@@ -18,28 +21,44 @@ export interface PlainWrite {
   readonly isIncomplete?: boolean;
 }
 
-/** By the index of the entry. Lacks the streams that are plain already. */
-export function plainWritesOf(entries: readonly TraceEntry[]): ReadonlyMap<number, PlainWrite> {
+/** By the index of the entry. Lacks the streams that are plain already, and have no secret. */
+export function plainWritesOf(entries: readonly TraceEntry[], secrets?: Secrets): ReadonlyMap<number, PlainWrite> {
   const inflater = new Inflater();
   const plainWrites = new Map<number, PlainWrite>();
   const all = entries.flatMap(({ what, name, node, detail }, index) =>
     what === 'socket' && name === 'write' ? { index, node, ...detail } : [],
   );
   for (const writes of groupBy(all, ({ connection, node }) => `${connection} ${node}`)) {
-    const bytes = Buffer.concat(writes.map((write) => write.bytes));
+    const written = Buffer.concat(writes.map((write) => write.bytes));
     const ends: number[] = [];
     for (const write of writes) ends.push((ends.at(-1) ?? 0) + write.bytes.length);
-    const endOfWriteAt = (offset: number) => ends[partitionPoint(ends, (end) => end <= offset)] ?? bytes.length;
-    const replacements = replacementsIn({ bytes, inflater, endOfWriteAt });
-    if (replacements.length === 0) continue;
+    const { bytes, replacements } = decodeStream(written, ends, inflater, secrets);
+    if (replacements.length === 0 && bytes === written) continue;
     for (const [nth, plain] of replace(bytes, ends, replacements).entries())
       plainWrites.set(itemAt(writes, nth).index, plain);
   }
   return plainWrites;
 }
 
+/** `ends` are those of the writes. */
+export function decodeStream(
+  bytes: Buffer,
+  ends: readonly number[],
+  inflater: Inflater,
+  secrets: Secrets | undefined,
+): DecodedStream {
+  const endOfWriteAt = (offset: number) => ends[partitionPoint(ends, (end) => end <= offset)] ?? bytes.length;
+  const sections = sectionsOf({ bytes, inflater, endOfWriteAt });
+  const replacements = sections.flatMap((section) => section.replacements);
+  if (secrets === undefined) return { bytes, replacements };
+  const searched = sections.flatMap((section) => section.unmaskFrames?.() ?? section.replacements);
+  const masked = maskStream({ bytes, replacements: searched }, secrets);
+  const starts = new Set(replacements.map(({ start }) => start));
+  return { bytes: masked.bytes, replacements: masked.replacements.filter(({ start }) => starts.has(start)) };
+}
+
 /** After unknown bytes, the search goes on with the next write: Postgres and NATS begin TLS after a plain greeting. */
-function replacementsIn(stream: WrittenStream): readonly Replacement[] {
+function sectionsOf(stream: WrittenStream): readonly Section[] {
   const sections: Section[] = [];
   let expectsFrames = consistsOfFrames(stream.bytes);
   for (let offset = 0; offset < stream.bytes.length; ) {
@@ -49,17 +68,17 @@ function replacementsIn(stream: WrittenStream): readonly Replacement[] {
     expectsFrames = section?.upgradesToWebSocket === true;
     offset = section?.end ?? stream.endOfWriteAt(offset);
   }
-  return sections.flatMap(({ replacements }) => replacements);
+  return sections;
 }
 
 function readTlsRecord({ bytes }: WrittenStream, start: number): Section | undefined {
   const length = tlsRecordLength(bytes.subarray(start));
   if (length === undefined) return undefined;
   const end = Math.min(start + length, bytes.length);
-  return { end, replacements: [{ start, end, plain: undefined }] };
+  return { end, replacements: [{ start, end, plain: undefined, payloadStart: end }] };
 }
 
-function replace(stream: Buffer, writeEnds: readonly number[], replacements: readonly Replacement[]): PlainWrite[] {
+function replace(stream: Uint8Array, writeEnds: readonly number[], replacements: readonly Replacement[]): PlainWrite[] {
   let offset = 0;
   let doneCount = 0;
   return writeEnds.map((writeEnd) => {

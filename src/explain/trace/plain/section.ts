@@ -19,6 +19,10 @@ export interface Replacement extends Range {
   readonly plain: Uint8Array | undefined;
   /** Its content is part of a later replacement. */
   readonly isFragment?: boolean;
+  /** The range ends with the content of `plain`, at most with the masking key of a WebSocket frame applied. */
+  readonly isVerbatim?: boolean;
+  /** The bytes before this offset reveal no content. Default: `start`. */
+  readonly payloadStart?: number;
 }
 
 export interface Section {
@@ -26,6 +30,8 @@ export interface Section {
   /** In order, not empty and without overlap. */
   readonly replacements: readonly Replacement[];
   readonly upgradesToWebSocket?: boolean;
+  /** In place of `replacements`, for the search for secrets. All other readers unmask simple frames themselves. */
+  readonly unmaskFrames?: () => readonly Replacement[];
 }
 
 export const noBytes = Buffer.alloc(0);

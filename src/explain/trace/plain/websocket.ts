@@ -32,7 +32,19 @@ export function readFrames(stream: WrittenStream, start: number): Section | unde
   const dataFrames = frames.filter(({ firstByte }) => (firstByte & bits.control) === 0);
   // Two fragments may split an id.
   const hidesIds = (frame: Frame) => isCompressed(frame) || (frame.firstByte & bits.final) === 0;
-  return { end: last.end, replacements: dataFrames.some(hidesIds) ? inflateMessages(stream, dataFrames) : [] };
+  if (dataFrames.some(hidesIds)) return { end: last.end, replacements: inflateMessages(stream, dataFrames) };
+
+  return {
+    end: last.end,
+    replacements: [],
+    unmaskFrames: () => dataFrames.flatMap((frame) => unmask(frame, stream.bytes)),
+  };
+}
+
+function unmask(frame: Frame, bytes: Buffer): readonly Replacement[] {
+  const start = frame.payloadStart;
+  const end = Math.min(frame.end, bytes.length);
+  return frame.isMasked && start < end ? [{ start, end, plain: payloadOf(frame, bytes), isVerbatim: true }] : [];
 }
 
 function isCompressed({ firstByte }: Frame): boolean {
@@ -65,7 +77,7 @@ function inflateMessages({ bytes, inflater }: WrittenStream, frames: readonly Fr
     window = output === undefined ? noBytes : Buffer.concat([window, output]).subarray(-windowBytes);
     return output;
   };
-  const unreadable = ({ start, end }: Frame) => ({ start, end: Math.min(end, bytes.length), plain: undefined });
+  const unreadable = (frame: Frame) => ({ ...frame, end: Math.min(frame.end, bytes.length), plain: undefined });
   const pending: Frame[] = [];
   const replacements = frames.flatMap((frame): readonly Replacement[] => {
     pending.push(frame);
@@ -76,7 +88,8 @@ function inflateMessages({ bytes, inflater }: WrittenStream, frames: readonly Fr
     const content = isCompressed(first) ? inflate(payload) : payload;
     if (content === undefined) return fragments.map(unreadable);
     const earlier = fragments.slice(0, -1).map((fragment) => ({ ...fragment, plain: noBytes, isFragment: true }));
-    return [...earlier, { ...frame, plain: plainFrame(first.firstByte & bits.opcode, content) }];
+    const isVerbatim = fragments.length === 1 && !isCompressed(first);
+    return [...earlier, { ...frame, isVerbatim, plain: plainFrame(first.firstByte & bits.opcode, content) }];
   });
   return [...replacements, ...pending.map(unreadable)];
 }

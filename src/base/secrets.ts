@@ -1,0 +1,138 @@
+/**
+ * Finds credentials in texts and bytes, and replaces each of their characters with `*`. The length stays, so that
+ * offsets, length fields and sequence numbers remain valid. A credential is a known value, or is recognized by its
+ * place in a header or a URL.
+ */
+
+import { groupsIn, type Range, ValueSearch } from './value-search.ts';
+
+export const maskByte = '*'.charCodeAt(0);
+
+const scheme = '(?:bearer|basic|token) +';
+
+/** The value of a header is the one group that has matched. */
+const header = new RegExp(
+  `(?:authorization|cookie|api-key|auth-token)(?:${[
+    // A line of HTTP.
+    String.raw`(?<=^[\w-]{1,40}): *(?:${scheme})?([ -~]+)`,
+    // A printed object, or JSON, which may be within JSON.
+    String.raw`\\*["']? ?(?:=>|[:=]) ?(?:\[\s*)?\\*["'](?:${scheme})?((?:[ !#-&(-[\]-~]|\\/)+)`,
+    // Within a sentence, only the form of the value shows that it is a header.
+    String.raw`[:=] ?\[?(?:${scheme}([\w.~+/=-]+)|((?:[\w.-]+=[\w.~+/=%:-]+(?:; )?){1,100}))`,
+  ].join('|')})`,
+  'dgim',
+);
+
+/** `://user:password@`. An excerpt may end before the `@`. */
+const userInfo = /:\\?\/\\?\/[\w.%+@-]{0,100}:(?:([\w!$%&()*+.:;=@^~-]+)@|(?!\d+…)([\w%.~-]+)…)/dg;
+const queryParameter =
+  /[?&](?:password|passwd|pwd|(?:client_)?secret|(?:access_|auth_?)?token|api_?key)=([\w%.~+/-]+)/dgi;
+
+/** V8 limits the length of a string, so bytes are searched in windows that overlap. */
+const windowBytes = 1 << 24;
+const overlapBytes = 1 << 16;
+
+/** Code reads these fields, so they stay as they are, even if a password is one of their words. */
+const identifierFields = new Set(
+  'key causedBy kind check property cause situation faults waiver comparison where file room node nodes program what'.split(
+    ' ',
+  ),
+);
+
+export class Secrets {
+  readonly #findValues: () => readonly string[];
+  #search: ValueSearch | undefined;
+
+  /** `findValues` is called at the first search, so a run with nothing to show costs nothing. */
+  constructor(findValues: () => readonly string[]) {
+    this.#findValues = findValues;
+  }
+
+  /** Masks the strings and bytes in plain data. A part without a secret keeps its identity. */
+  mask<Value>(value: Value): Value;
+  mask(value: unknown): unknown {
+    if (typeof value === 'string') return this.#maskText(value);
+    if (value instanceof Uint8Array) return withMaskedRanges(value, this.#rangesIn(value));
+    if (typeof value !== 'object' || value === null) return value;
+    const changes = Object.keys(value)
+      .sort()
+      .flatMap((field) => {
+        const inner: unknown = Reflect.get(value, field);
+        const masked = identifierFields.has(field) ? inner : this.mask(inner);
+        return Object.is(masked, inner) ? [] : [[field, masked]];
+      });
+    if (changes.length === 0) return value;
+    return Object.assign(Array.isArray(value) ? [...value] : { ...value }, Object.fromEntries(changes));
+  }
+
+  /** The ranges may overlap, and have no order. */
+  #rangesIn({ buffer, byteOffset, length }: Uint8Array): readonly Range[] {
+    const bytes = Buffer.from(buffer, byteOffset, length);
+    const ranges: Range[] = [];
+    for (let offset = 0; offset < length; offset += windowBytes) {
+      const text = bytes.toString('latin1', offset, offset + windowBytes + overlapBytes);
+      for (const { start, end } of this.#rangesInText(text)) ranges.push({ start: offset + start, end: offset + end });
+    }
+    return ranges;
+  }
+
+  #maskText(text: string): string {
+    const ranges = [...this.#rangesInText(text), ...this.#values.cutRangesIn(text)];
+    let masked = '';
+    for (const { start, end } of ranges.sort((one, other) => one.start - other.start))
+      masked = (masked + text.slice(masked.length, start)).padEnd(end, '*');
+    return masked + text.slice(masked.length);
+  }
+
+  #rangesInText(text: string): readonly Range[] {
+    return [header, userInfo, queryParameter]
+      .flatMap((pattern) => groupsIn(text, pattern))
+      .concat(this.#values.rangesIn(text));
+  }
+
+  get #values(): ValueSearch {
+    if (this.#search !== undefined) return this.#search;
+    // Reports split a private key into its lines, and V8 limits the size of a pattern.
+    const lines = this.#findValues().flatMap((value) => value.match(/.{1,1000}/g) ?? []);
+    this.#search = new ValueSearch(lines.map((line) => line.trim()).filter((line) => !isCommon(line)));
+    return this.#search;
+  }
+}
+
+/** `secrets` is undefined for a protocol, and with `--show-secrets`. */
+export function masked<Value>(secrets: Secrets | undefined, value: Value): Value {
+  return secrets === undefined ? value : secrets.mask(value);
+}
+
+/** Whether two texts are equal wherever neither is masked. */
+export function isSameExceptMasks(one: string, other: string): boolean {
+  const agrees = (unit: string, index: number) => unit === '*' || other[index] === '*' || unit === other[index];
+  return one.length === other.length && one.split('').every(agrees);
+}
+
+function withMaskedRanges(bytes: Uint8Array, ranges: readonly Range[]): Uint8Array {
+  if (ranges.length === 0) return bytes;
+  const copy = new Uint8Array(bytes);
+  for (const { start, end } of ranges) copy.fill(maskByte, start, end);
+  return copy;
+}
+
+/** The tokens and session ids in the head of an HTTP message. They also occur elsewhere, such as in a login's answer. */
+export function tokensInHeaders(head: string): readonly string[] {
+  return groupsIn(head, header).flatMap(({ start, end }) =>
+    head
+      .slice(start, end)
+      .split(/[ ;,="]/)
+      .filter(looksRandom),
+  );
+}
+
+/** A UUID, a hash or a generated key, unlike `eu-central-1`. */
+export function looksRandom(word: string): boolean {
+  return word.length >= 12 && /[a-z\d]{10}/i.test(word) && /\d/.test(word) && /[a-z]/i.test(word);
+}
+
+/** A mask on each `postgres` or `3000` would garble a report, and its places would reveal the value. */
+function isCommon(value: string): boolean {
+  return /^(.{0,5}|[a-z]{1,8}|\d{1,7})$/.test(value);
+}

@@ -1,0 +1,50 @@
+/** Finds secrets in the plain form of a stream, and masks them there and in the bytes on the wire. */
+
+import { itemAt } from '../../../base/lists.ts';
+import { maskByte, type Secrets } from '../../../base/secrets.ts';
+import type { Replacement } from './section.ts';
+
+export interface DecodedStream {
+  /** As on the wire. */
+  readonly bytes: Uint8Array;
+  readonly replacements: readonly Replacement[];
+}
+
+export function maskStream({ bytes, replacements }: DecodedStream, secrets: Secrets): DecodedStream {
+  if (replacements.length === 0) return { bytes: secrets.mask(bytes), replacements };
+  const gapBefore = (nth: number) => bytes.subarray(replacements[nth - 1]?.end, replacements[nth]?.start);
+  const parts = replacements.flatMap(({ plain }, nth) => (plain ? [gapBefore(nth), plain] : [gapBefore(nth)]));
+  const whole = Buffer.concat([...parts, gapBefore(replacements.length)]);
+  let rest = secrets.mask<Uint8Array>(whole);
+  const take = ({ length }: Uint8Array) => {
+    const part = rest.subarray(0, length);
+    rest = rest.subarray(length);
+    return part;
+  };
+  const wire = new Uint8Array(bytes);
+  const fragments: Replacement[] = [];
+  const masked = replacements.map((replacement, nth) => {
+    wire.set(take(gapBefore(nth)), replacements[nth - 1]?.end);
+    const plain = replacement.plain && take(replacement.plain);
+    if (replacement.isFragment) fragments.push(replacement);
+    else maskOnWire(wire, fragments.splice(0), replacement, plain);
+    return { ...replacement, plain };
+  });
+  wire.set(rest, replacements.at(-1)?.end);
+  return { bytes: wire, replacements: masked };
+}
+
+/** A part of compressed data cannot be replaced, so all of it is. Data that tutti cannot inflate may hold a secret too. */
+function maskOnWire(wire: Uint8Array, fragments: readonly Replacement[], last: Replacement, masked?: Uint8Array): void {
+  const { plain, isVerbatim } = last;
+  if (plain !== undefined && masked !== undefined) {
+    if (Buffer.compare(plain, masked) === 0) return;
+    if (isVerbatim) {
+      // XOR keeps the masking key of a WebSocket frame valid.
+      const part = wire.subarray(last.end - plain.length, last.end);
+      part.set(part.map((byte, index) => byte ^ itemAt(plain, index) ^ itemAt(masked, index)));
+      return;
+    }
+  }
+  for (const { start, payloadStart = start, end } of [...fragments, last]) wire.fill(maskByte, payloadStart, end);
+}

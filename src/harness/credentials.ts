@@ -1,0 +1,81 @@
+/** Collects the values to mask: from environment files, from a compose project, and from the keys of programs. */
+
+import { readFileSync, statSync } from 'node:fs';
+import { basename, resolve } from 'node:path';
+import { unescape as decodePercent } from 'node:querystring';
+import { parseEnv } from 'node:util';
+import { looksRandom, Secrets } from '../base/secrets.ts';
+import type { InvalidScenario, ParsedScenario, ProgramPlan } from '../scenario/index.ts';
+import { versionsOf } from '../scenario/programs.ts';
+import type { SystemUnderTest } from '../simulator/index.ts';
+import { showsSecrets } from './show-secrets.ts';
+
+type Setting = readonly [name: string, value: string | undefined];
+type Sources = Partial<Pick<ParsedScenario, 'scenario' | 'services'>>;
+
+const credentialName = /(pass(w(or)?d|phrase)?|pwd?|secret|token|key|auth|credential|salt|cookie)s?(?![a-z])/i;
+/** `TOKEN_TTL` and `ROUTING_KEY` are no credentials. */
+const harmlessName =
+  /[._-](file|path|dir|ur[il]|host|user(name)?|name|method|type|mode|prefix|ttl|ms|timeout)$|(routing|stream|partition|cache|public).?key/i;
+const envFileName = /^\.env(\.|$)|\.env$|^\.dev\.vars$/;
+/** `--name value` of a command, and `name=value` of a command, a query or a connection string. */
+const innerSetting = /(?<![\w.-])(?:--([\w.-]+) +(?!-)|([\w.-]+)=)(?:"([^"]*)"|'([^']*)'|([^\s;&]+))/g;
+const passwordInUrl = /:\/\/[^\s:/]*:((?:(?!:\/\/)\S)+)@/g;
+const maxFileBytes = 1 << 20;
+
+/** Paths start in `folder`. Undefined with `--show-secrets`. */
+export function credentialFinder({ scenario, services }: Sources, folder: string): SystemUnderTest['findCredentials'] {
+  if (showsSecrets()) return undefined;
+  return (filesRead) => {
+    const programs = (scenario?.programs ?? []).flatMap(versionsOf);
+    const envFiles = [...filesRead].filter((file) => envFileName.test(basename(file)));
+    const texts = ['.env', ...envFiles, ...(services?.secretFiles ?? [])].map((file) => textOf(resolve(folder, file)));
+    const settings = [
+      ...texts.flatMap((text) => Object.entries(parseEnv(text))),
+      ...(services?.programs ?? []).flatMap((service) => [...service.settings()]),
+      ...programs.flatMap(settingsOf),
+    ];
+    // Many projects use their own name as a password.
+    const names = [...programs, ...(scenario?.topology.rooms ?? [])].map(({ name }) => name);
+    const values = [...settings.flatMap(credentialsIn), ...(services?.secretTexts() ?? [])];
+    return values.filter((value) => !names.includes(value));
+  };
+}
+
+/** An error may quote a wrong value, a line of `.env`, or the output of `setup`. */
+export function withMaskedErrors({ errors }: InvalidScenario, sources: Sources, folder: string): InvalidScenario {
+  const find = credentialFinder(sources, folder);
+  return { errors: find === undefined ? errors : new Secrets(() => find([])).mask(errors) };
+}
+
+function settingsOf({ env, exec, args, setup, commands }: ProgramPlan): readonly Setting[] {
+  const lines = [exec, args, setup, ...commands.map(({ words }) => words)].map((words) => words?.join(' ') ?? '');
+  return [...Object.entries(env), ...lines.flatMap(settingsIn)];
+}
+
+function settingsIn(text: string): readonly Setting[] {
+  return Array.from(text.matchAll(innerSetting), ([, option, name = '', ...values]) => [
+    option ?? name,
+    values.find((value) => value !== undefined),
+  ]);
+}
+
+function credentialsIn([name, value = '']: Setting): readonly string[] {
+  const isPath = /^\.{0,2}\/[a-z\d_.-]+(\/|$)/.test(value) && !/[A-Z]/.test(value);
+  if (isPath) return [];
+  const named = [[name, value] as const, ...settingsIn(value)]
+    .filter(([each]) => credentialName.test(each) && !harmlessName.test(each))
+    .map(([, text = '']) => text);
+  const passwords = Array.from(value.matchAll(passwordInUrl), ([, password = '']) => password);
+  return [...named, ...passwords, ...passwords.map(decodePercent), ...value.split(/[^\w+-]/).filter(looksRandom)];
+}
+
+/** Empty for a file that cannot be read. */
+function textOf(path: string): string {
+  try {
+    const stats = statSync(path);
+    return stats.isFile() && stats.size <= maxFileBytes ? readFileSync(path, 'utf8') : '';
+  } catch {
+    return '';
+  }
+}

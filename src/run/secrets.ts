@@ -1,0 +1,52 @@
+/**
+ * Masks the secrets in all that leaves a run, so that no report, worker or file ever has them. The programs, the digest
+ * and the judge see the real data. A trace is too large to mask for each run: it carries its `secrets`, and
+ * `explain/trace/masked-trace.ts` applies them when somebody reads it.
+ */
+
+import { masked, Secrets, tokensInHeaders } from '../base/secrets.ts';
+import type { SystemUnderTest, TraceEntry } from '../simulator/index.ts';
+import type { RunResult } from './result.ts';
+import { SetupError } from './setup/layout.ts';
+import type { TraceRecorder } from './trace.ts';
+
+const maxHeadBytes = 16_384;
+/** Each token slows the search. In a crowd, the later ones are masked only in headers and URLs. */
+const maxTokens = 100;
+
+/** The values are those that the run has met when the result is first used. */
+export function secretsOf(
+  { findCredentials }: SystemUnderTest,
+  filesRead: ReadonlySet<string>,
+  recorder: TraceRecorder | undefined,
+): Secrets | undefined {
+  return findCredentials && new Secrets(() => [...findCredentials(filesRead), ...tokensIn(recorder?.entries ?? [])]);
+}
+
+function tokensIn(entries: readonly TraceEntry[]): ReadonlySet<string> {
+  const tokens = new Set<string>();
+  for (const { what, name, detail } of entries) {
+    if (what !== 'socket' || name !== 'write' || tokens.size >= maxTokens) continue;
+    const { buffer, byteOffset, length } = detail.bytes;
+    const head = Buffer.from(buffer, byteOffset, Math.min(length, maxHeadBytes));
+    if (head.includes('HTTP/1.')) for (const token of tokensInHeaders(head.toString('latin1'))) tokens.add(token);
+  }
+  return tokens;
+}
+
+/** These fields may quote a program. */
+export function maskedResult(secrets: Secrets | undefined, result: RunResult): RunResult {
+  const { findings, questions, stuck, limit, unchecked, warnings, crashes, uncheckedEntries } = result;
+  const texts = { findings, questions, stuck, limit, unchecked, warnings, crashes };
+  return { ...result, ...masked(secrets, { ...texts, ...(uncheckedEntries && { uncheckedEntries }) }) };
+}
+
+export function maskingErrors<Value>(secrets: Secrets | undefined, action: () => Value): Value {
+  try {
+    return action();
+  } catch (error) {
+    if (error instanceof SetupError)
+      Object.assign(error, masked(secrets, { message: error.message, stack: error.stack }));
+    throw error;
+  }
+}

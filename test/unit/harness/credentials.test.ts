@@ -1,0 +1,36 @@
+import { expect, it } from 'vitest';
+import { credentialFinder, withMaskedErrors } from '../../../src/harness/credentials.ts';
+import { translate } from '../../../src/scenario/compose/translate.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
+
+it('finds the credentials of a compose project, and no other settings', () => {
+  const environment = {
+    PGPASSWORD: 'of-variable',
+    URL: 'amqp://app:of%2Furl@broker',
+    CONNECTION: 'Host=db;Password=of-string',
+    TOKEN_TTL: '86400000',
+    ROUTING_KEY: 'chat.messages',
+    TLS_KEY: '/etc/key.pem',
+    REGION: 'eu-central-1',
+  };
+  const services = translate('compose.yaml', {
+    project: {
+      services: { db: { image: 'db', environment, command: ['db', '--requirepass', 'of-option'] } },
+      secrets: { one: { file: 'one.txt' }, two: { environment: 'TWO' } },
+      'x-variables': { TWO: 'of-shell' },
+    },
+    placeOf: (path) => ({ path, isInProject: true, kind: 'file' }),
+    textOf: () => 'of-file',
+    counts: new Map(),
+    envFiles: ['variables'],
+    unsetVariables: [],
+  });
+  const found = credentialFinder({ services }, temporaryFolder({ variables: 'export TOKEN="of-env"\n' }))!([]);
+  expect(found.toSorted().join(' ')).toBe('of%2Furl of-env of-file of-option of-shell of-string of-variable of/url');
+});
+
+it('masks an error that quotes .env', () => {
+  const errors = [{ file: 'tutti.yaml', line: 1, column: 1, message: 'invalid port: hunter22' }];
+  const masked = withMaskedErrors({ errors }, {}, temporaryFolder({ '.env': 'PASS=hunter22\n' }));
+  expect(masked.errors[0]!.message).toBe('invalid port: ********');
+});
