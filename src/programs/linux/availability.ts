@@ -1,7 +1,6 @@
 /** Finds out whether the real machine can run Linux programs (`exec`), by building an empty sandbox. */
 import { readFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { shippedPath } from '../../installation/shipped-files.ts';
 import { CallFailure, ProgramViolation } from './kernel/errno.ts';
 import { processors } from './processor/index.ts';
 import { libc } from './tracer/libc.ts';
@@ -13,15 +12,13 @@ interface Obstacle {
   readonly remedy: string;
 }
 
-const dockerOptions = '--security-opt seccomp=unconfined --security-opt apparmor=unconfined';
-const inDocker = `in Docker: ${dockerOptions}`;
-const packageFolder = resolve(fileURLToPath(import.meta.url), '../../../..');
-const containerfile = join(packageFolder, 'scenarios/examples/linux/Containerfile');
+const inDocker = 'in Docker: --security-opt seccomp=unconfined --security-opt apparmor=unconfined';
+const composeFile = shippedPath('scenarios/container/tutti.compose');
 
 const obstacles = {
   platform: {
     message: `\`exec\` needs Linux on x86-64 or arm64, and this is ${process.platform} on ${process.arch}`,
-    remedy: `run tutti in a container: docker build -t tutti -f "${containerfile}" "${packageFolder}" && docker run --rm -v .:/work ${dockerOptions} tutti explore`,
+    remedy: `open a container from the root of your project, and install and run tutti there: docker compose -f "${composeFile}" run --build --rm -v "\${PWD}:/work" shell`,
   },
   koffi: { message: '`exec` needs the optional package koffi, which cannot be loaded', remedy: 'npm install koffi' },
   bubblewrap: {
