@@ -96,13 +96,14 @@ function localImportsOf({ path, text }: SourceFile): { from: string; to: string 
 const packages: ReadonlyMap<string, readonly string[]> = new Map([
   ['seedrandom', ['simulator/random/hash.ts']],
   ['jsonc-parser', ['failures/file.ts', 'harness/checkouts.ts']],
-  ['yaml', ['scenario', 'cli/add-known.ts']],
+  ['yaml', ['scenario', 'cli/add-known.ts', 'cli/init/project.ts']],
   [
     'zod',
     [
       'scenario',
       'values',
       'harness',
+      'cli/init/project.ts',
       'faults',
       'programs/linux/user-device.ts',
       'programs/images/formats.ts',

@@ -170,15 +170,18 @@ export const initCommand = defineCommand({
     }
     const projectFolders = compose === undefined ? [] : ['.', ...[compose].flat().map((path) => dirname(path))];
     const folder = projectFolders.some((each) => relative(given, each) === '') ? join(given, 'tutti') : given;
-    let start: Start = { templates: [], next: 'Commit it, with package-lock.json and the archive of tutti.' };
+    let start: Start = { templates: [], next: 'Commit it, with your lock file and the archive of tutti.' };
     if (ci === undefined || !exists(join(folder, 'tutti.yaml'))) {
       if (compose) start = await composeStart(compose, folder, { service, client }, terminal);
       else if (isPage) start = pageStart(folder);
       else start = (program ? programStart : protocolStart)(folder);
     }
-    const workflow =
-      ci === undefined ? [] : [githubWorkflow(folder, preparationOf(client, folder), hasChaos(start, folder))];
-    writeTemplates([...start.templates, ...workflow], terminal);
+    const templates = [...start.templates];
+    if (ci !== undefined) {
+      const prepare = preparationOf(client, folder);
+      templates.push(githubWorkflow(folder, { templates, prepare, hasChaos: hasChaos(start, folder) }));
+    }
+    writeTemplates(templates, terminal);
     terminal.print(`\n${start.next}`);
     return ExitCode.ok;
   },

@@ -1,24 +1,60 @@
 /** The workflow for GitHub Actions: a short comparison with the base for pull requests, and a long search at night. */
 import { join, relative, resolve } from 'node:path';
-import { repositoryOf } from '../../files/folders.ts';
+import { ancestorsOf, contains, repositoryOf } from '../../files/folders.ts';
+import { kindOf, readText } from '../../files/read.ts';
+import { installationsOf, nodeVersionFileOf, portablePath, type ReadFile } from './project.ts';
 import type { Template } from './template.ts';
 
-/** `folder` has the scenario. `prepare` is a command that its client needs after `npm ci`. Only `chaos` has a core. */
-export function githubWorkflow(folder: string, prepare: string | undefined, hasChaos: boolean): Template {
-  const root = repositoryOf(resolve(folder)) ?? '.';
-  const inRepository = (path: string) => JSON.stringify(relative(root, join(folder, path)) || '.');
-  const setUp = `      - uses: actions/setup-node@v4
-        with: { node-version: ${Number.parseInt(process.versions.node, 10)} }
+interface WorkflowOptions {
+  /** The other files that `init` is about to write. */
+  readonly templates: readonly Template[];
+  /** A command that the client needs after its packages. */
+  readonly prepare: string | undefined;
+  /** Only `chaos` has a core. */
+  readonly hasChaos: boolean;
+}
+
+/** The parts of the workflow that depend on the project's package manager and its version of Node. */
+function toolchainOf(root: string, folder: string, { templates, prepare }: WorkflowOptions) {
+  const folders = ancestorsOf(resolve(folder)).filter((each) => contains(root, each));
+  const planned = new Map(templates.map(({ path, text }) => [resolve(path), text]));
+  const read: ReadFile = (path) => planned.get(path) ?? (kindOf(path) === 'file' ? readText(path) : undefined);
+  const versionFile = nodeVersionFileOf(folders, read);
+  const node = versionFile
+    ? `node-version-file: ${JSON.stringify(portablePath(root, versionFile))}`
+    : `node-version: ${Number.parseInt(process.versions.node, 10)}`;
+  const installations = installationsOf(folders, read);
+  const managers = [...new Set(installations.flatMap(({ setUp }) => setUp ?? []))];
+  const binaryRoots = folders.map((each) => `"$PWD/${portablePath(folder, each)}"`).reverse();
+  // The paths are relative, because the same commands run in the checkout of the base.
+  const build = installations.map((each) => {
+    const path = portablePath(folder, each.folder);
+    return path === '.' ? each.install : `(cd ${path} && ${each.install})`;
+  });
+  if (build.length === 0) build.push('npm ci');
+  if (prepare !== undefined) build.push(prepare.replace(/^npx /, ''));
+  return { node, managers, build, binaryRoots };
+}
+
+/** `folder` has the scenario. */
+export function githubWorkflow(folder: string, options: WorkflowOptions): Template {
+  const root = repositoryOf(resolve(folder)) ?? resolve('.');
+  const inRepository = (path: string) => JSON.stringify(portablePath(root, join(folder, path)));
+  const { node, managers, build, binaryRoots } = toolchainOf(root, folder, options);
+  const setUp = `      - uses: actions/setup-node@v7
+        with: { ${node} }${managers.map((command) => `\n      - run: ${command}`).join('')}
+      # Finds tutti with each package manager. In a workspace, npx may change the folder.
+      - run: printf '%s/node_modules/.bin\\n' ${binaryRoots.join(' ')} >> "$GITHUB_PATH"
       # Linux programs run in user namespaces, which AppArmor restricts since Ubuntu 24.04.
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
-      - run: sudo apt-get update && sudo apt-get install -y $PACKAGES
+      - run: sudo apt-get update && echo "$PACKAGES" | xargs sudo apt-get install -y
       - name: Build
         run: bash -ec "$BUILD"`;
-  const keepFailures = `      - uses: actions/upload-artifact@v4
+  const keepFailures = `      - uses: actions/upload-artifact@v7
         if: failure()
         with: { name: tutti-failures, path: ${inRepository('failures')} }`;
-  const selection = hasChaos ? ' --situation core' : '';
-  const hint = hasChaos ? '' : '\n      # When the scenario has chaos, add --situation core.';
+  const selection = options.hasChaos ? ' --situation core' : '';
+  const hint = options.hasChaos ? '' : '\n      # When the scenario has chaos, add --situation core.';
   const text = `name: tutti
 on:
   pull_request:
@@ -32,7 +68,7 @@ env:
   # Runs in each checkout. Add the commands that build your programs, and keep their output inside the checkout.
   # tutti builds each image that has a build: key. For another image of yours: docker build -t "app:latest$TAG_SUFFIX" .
   BUILD: |
-    npm ci${prepare === undefined ? '' : `\n    ${prepare}`}
+    ${build.join('\n    ')}
 jobs:
   pull-request:
     if: github.event_name == 'pull_request'
@@ -40,7 +76,7 @@ jobs:
     timeout-minutes: 60
     steps:
       # Checks out the merge commit, whose first parent is the base.
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with: { fetch-depth: 2 }
 ${setUp}
       - name: Check out and build the base
@@ -53,17 +89,17 @@ ${setUp}
           TAG_SUFFIX=-base bash -ec "$BUILD"
           echo "BASE=$base" >> "$GITHUB_ENV"
       # Fails for a regression, and for findings that are new or worse than in the base.${hint}
-      - run: npx tutti explore tutti.yaml${selection} \${BASE:+--base "$BASE"} --reporter html
+      - run: tutti explore tutti.yaml${selection} \${BASE:+--base "$BASE"} --reporter html
 ${keepFailures}
   nightly:
     if: github.event_name != 'pull_request'
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
 ${setUp}
       # Fails for each finding that tutti accept has not added to known.
-      - run: npx tutti explore tutti.yaml --for 1h --reporter html
+      - run: tutti explore tutti.yaml --for 1h --reporter html
 ${keepFailures}
 `;
   const path = relative('.', join(root, '.github/workflows/tutti.yml'));
