@@ -1,8 +1,15 @@
+import { realpathSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { defineConfig, type Plugin } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
-const source = (file: string) => fileURLToPath(new URL(`./src/${file}`, import.meta.url));
+/** The ids of Vite have forward slashes on every platform. */
+const source = (file: string) => fileURLToPath(new URL(`./src/${file}`, import.meta.url)).replaceAll(sep, '/');
+
+// Tests compare paths, but the temporary folder is a symbolic link on macOS, and may have a short name on Windows.
+process.env[process.platform === 'win32' ? 'TEMP' : 'TMPDIR'] = realpathSync.native(tmpdir());
 
 /** With `--mode build` tests run the build in `dist`: that is what users get, and it is faster. */
 const built: Plugin = {
@@ -18,6 +25,14 @@ const built: Plugin = {
 const slow = 'test/**/*.slow.test.ts';
 /** These tests mock modules, install the guard or send signals. They always run the source, where mocks work. */
 const isolated = 'test/**/*.isolated.test.ts';
+
+/** These tests compare the simulated Linux with the real machine, or test images, servers and workflows for Linux. */
+const linuxOnly = [
+  'test/{differential,linux}/**',
+  'test/unit/programs/{images,processor}.test.ts',
+  'test/e2e/server/**',
+  'test/unit/cli/init-workflow.test.ts',
+];
 
 /** These short files run whole tables of scenarios, mutants or pages. */
 const longTests =
@@ -62,7 +77,7 @@ export default defineConfig(({ mode }) => {
           test: {
             name: 'shared',
             include: ['test/**/*.test.ts'],
-            exclude: [slow, isolated],
+            exclude: [slow, isolated, ...(process.platform === 'linux' ? [] : linuxOnly)],
             setupFiles,
             isolate: false,
           },

@@ -5,6 +5,7 @@
  */
 
 import { type Command, Option } from 'commander';
+import { expandPattern } from '../files/patterns.ts';
 import { setShowsSecrets } from '../harness/show-secrets.ts';
 import type { ExitCode } from '../judge/exit-codes.ts';
 import { optionFlag } from '../report/command.ts';
@@ -84,10 +85,22 @@ export function defineCommand<const Arguments extends readonly ArgumentSpec[], c
       setShowsSecrets(showSecrets);
       // Commander passes the options and the command last. Its defaults are dropped, or `allowOnly` would reject them.
       const typed = Object.entries(own).filter(([name]) => command.getOptionValueSource(name) === 'cli');
-      const values = given.slice(0, -2) as ArgumentValues<Arguments>;
+      const values = given.slice(0, -2).map(expandArgument) as ArgumentValues<Arguments>;
       onExit(await definition.action(...values, Object.fromEntries(typed) as OptionValues<Options>, terminal));
     });
   };
+}
+
+/** @throws InputError if a pattern matches several files, but the argument takes one. */
+function expandArgument(given: string | readonly string[] | undefined): typeof given {
+  if (typeof given !== 'string') return given?.flatMap(expandPattern);
+  const paths = expandPattern(given);
+  if (paths.length === 1) return paths[0];
+  throw InputError.of(
+    given,
+    `matches ${paths.length} files, but this command takes one`,
+    `name one, such as ${paths[0]}`,
+  );
 }
 
 function appendValue(value: string, earlier: readonly string[] = []): string[] {

@@ -7,6 +7,7 @@ import { isAbsolute, relative } from 'node:path';
 import { type FindingKey, isSameKey } from '../contract/finding-key.ts';
 import type { Role } from '../contract/index.ts';
 import { withExplanations } from '../explain/index.ts';
+import { withForwardSlashes } from '../files/folders.ts';
 import { describeMachine, idsOf } from '../harness/builds.ts';
 import { controlsOf, withKnownWaivers } from '../harness/controls.ts';
 import { fileHashes, folderListings } from '../harness/fingerprint.ts';
@@ -239,7 +240,7 @@ export function serviceCountsOf({ programs }: Translation): Record<string, numbe
 
 /** Makes absolute paths relative, so that the file fits other machines. */
 export function relativeToFolder(path: string): string {
-  return isAbsolute(path) ? relative('.', path) : path;
+  return withForwardSlashes(isAbsolute(path) ? relative('.', path) : path);
 }
 
 /** One fault, operation, latency or random value that the failure needs. */

@@ -353,7 +353,8 @@ export function findProtocolFolder({ file, failure }: RunFile, path: string): st
 function findProtocolFile(failureFile: RunFile, protocolSpecifier: string): ChosenProtocol {
   const { file, text } = failureFile;
   if (!isProtocolFile(protocolSpecifier)) return chooseProtocol(protocolSpecifier);
-  const base = findProtocolFolder(failureFile, protocolSpecifier);
+  const isOnOtherDrive = isAbsolute(protocolSpecifier) && existsSync(protocolSpecifier);
+  const base = isOnOtherDrive ? '.' : findProtocolFolder(failureFile, protocolSpecifier);
   const location = locationOfValue(text, file, ['protocol']);
   if (base !== undefined) {
     const path = base === '.' ? protocolSpecifier : join(base, protocolSpecifier);
@@ -376,6 +377,7 @@ export function findProgramsFolder(failure: RunSource, file: string): string | u
   if (folder === undefined) return undefined;
   if (expect === 'held' && scenarioFile !== undefined && isInRegressionFolder(file))
     return dirname(findScenarioFile(failure, file) ?? join(dirname(file), '..', basename(scenarioFile)));
+  if (isAbsolute(folder)) return folder;
   const programs = Object.values((scenario.programs ?? {}) as Readonly<Record<string, { readonly run?: string }>>);
   const paths = [...programs.map((program) => program?.run), scenario.compose].flat();
   const known = paths.find((path): path is string => typeof path === 'string' && !isAbsolute(path));
@@ -396,7 +398,8 @@ export function findScenarioFile({ scenarioFile, expect }: RunSource, file: stri
     const paths = scenarioFoldersOf(file).map((folder) => join(folder, basename(scenarioFile)));
     return paths.find(isFile);
   }
-  const path = join(findBaseFolder(file, scenarioFile) ?? '.', scenarioFile);
+  // Windows has no relative path to another drive.
+  const path = isAbsolute(scenarioFile) ? scenarioFile : join(findBaseFolder(file, scenarioFile) ?? '.', scenarioFile);
   return isFile(path) && isTrustedPath(dirname(path)) ? path : undefined;
 }
 

@@ -1,6 +1,6 @@
 /** Relations among real folders. All paths are absolute. */
 import { existsSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, sep } from 'node:path';
 
 /** The folder itself comes first. */
 export function ancestorsOf(folder: string): readonly string[] {
@@ -18,4 +18,9 @@ export function nearestWith(name: string, folders: readonly string[]): string | 
 
 export function repositoryOf(path: string): string | undefined {
   return nearestWith('.git', ancestorsOf(path));
+}
+
+/** The form of a path that every platform reads, for files that travel. The path may be relative. */
+export function withForwardSlashes(path: string): string {
+  return path.replaceAll(sep, '/');
 }

@@ -4,7 +4,7 @@
  */
 import { type Dirent, existsSync, readdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
-import { ancestorsOf, contains, nearestWith, repositoryOf } from '../files/folders.ts';
+import { ancestorsOf, contains, nearestWith, repositoryOf, withForwardSlashes } from '../files/folders.ts';
 import { kindOf, readText } from '../files/read.ts';
 import { locate, mountsOf, pathsOfImage } from '../programs/index.ts';
 import { InputError } from '../scenario/errors.ts';
@@ -121,9 +121,9 @@ const installedPackage = /\/node_modules\/(@[^/]+\/)?[^@/][^/]*$/;
 function linksIn(folder: string, checkouts: Checkouts): readonly string[] {
   return entriesOf(folder).flatMap((entry) => {
     const path = join(folder, entry.name);
-    if (sharedPath.test(path) || path === checkouts.change) return [];
+    if (sharedPath.test(withForwardSlashes(path)) || path === checkouts.change) return [];
     if (entry.isSymbolicLink()) return path;
-    return entry.isDirectory() && !installedPackage.test(path) ? linksIn(path, checkouts) : [];
+    return entry.isDirectory() && !installedPackage.test(withForwardSlashes(path)) ? linksIn(path, checkouts) : [];
   });
 }
 

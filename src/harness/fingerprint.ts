@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, isAbsolute, join, relative, resolve } from 'node:path';
+import { withForwardSlashes } from '../files/folders.ts';
 import { kindOf } from '../files/read.ts';
 import { basePythonOf, commandsOf, mountsOf, visibleNamesIn } from '../programs/index.ts';
 import type { Translation } from '../scenario/compose/translate.ts';
@@ -11,8 +12,9 @@ import { versionsOf } from '../scenario/programs.ts';
 /** 16 hex digits. The order of the sources makes no difference. */
 export function fingerprintOf(sources: readonly (readonly [name: string, text: string])[]): string {
   const hash = createHash('sha256');
-  for (const [name, text] of [...sources].sort(([a], [b]) => (a < b ? -1 : 1))) {
-    hash.update(JSON.stringify([name.replaceAll('\\', '/'), text]));
+  const portable = sources.map(([name, text]) => [name.replaceAll('\\', '/'), text] as const);
+  for (const [name, text] of portable.sort(([a], [b]) => (a < b ? -1 : 1))) {
+    hash.update(JSON.stringify([name, text]));
   }
   return hash.digest('hex').slice(0, 16);
 }
@@ -48,7 +50,9 @@ export function fileHashes(files: Iterable<string>, folder: string, services?: T
     .map((file) => realpathSync(file))
     .filter((file) => basename(file) !== 'pyvenv.cfg' && !(file.includes('/bin/') && basePythonOf(file)))
     .filter((file) => !secrets.includes(file) && !/^\.env(\.|$)/.test(basename(file)));
-  return Object.fromEntries(paths.sort().map((file) => [relative(base, file), hashOfFile(file).slice(0, 8)]));
+  return Object.fromEntries(
+    paths.sort().map((file) => [withForwardSlashes(relative(base, file)), hashOfFile(file).slice(0, 8)]),
+  );
 }
 
 /** No file name contains it. */
@@ -59,7 +63,9 @@ export function folderListings(paths: Iterable<string>, folder: string): Record<
   const base = realpathSync(folder);
   const folders = [...paths].filter((path) => kindOf(path) === 'folder').map((path) => realpathSync(path));
   return Object.fromEntries(
-    folders.sort().map((each) => [relative(base, each) || '.', visibleNamesIn(each).join(nameSeparator)]),
+    folders
+      .sort()
+      .map((each) => [withForwardSlashes(relative(base, each)) || '.', visibleNamesIn(each).join(nameSeparator)]),
   );
 }
 

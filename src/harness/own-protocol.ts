@@ -4,6 +4,7 @@
  */
 import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { withForwardSlashes } from '../files/folders.ts';
 import { errorAt, InputError } from '../scenario/errors.ts';
 import { readSource, SourceDocument } from '../scenario/source.ts';
 import { type ChosenProtocol, chooseProtocol, isProtocolFile, type ScenarioInput } from './prepare.ts';
@@ -22,7 +23,7 @@ function findOwnProtocol({ file, text }: ScenarioInput) {
   const node = source.nodeAt(['protocol']);
   const name: unknown = node?.toJSON();
   if (typeof name !== 'string' || !isProtocolFile(name)) return undefined;
-  const path = join(dirname(file), name);
+  const path = withForwardSlashes(join(dirname(file), name));
   const [from = 0, to = 0] = node?.range ?? [];
   return { path: path.includes('/') ? path : `./${path}`, from, to, location: source.locationOf(['protocol']) };
 }

@@ -121,7 +121,7 @@ export class Thread {
     if (!/^file:\/\/\/(?!.*%(?:2f|(?![\da-f]{2})))/i.test(url)) return undefined;
     if (this.program === undefined) return fileURLToPath(url);
     const { mountPoint, sourceRoot } = this.program;
-    const path = fileURLToPath(url);
+    const path = fileURLToPath(url, { windows: false });
     return path.startsWith(`${mountPoint}/`) ? join(sourceRoot, path.slice(mountPoint.length)) : undefined;
   }
 }

@@ -1,6 +1,6 @@
 /** The platform of the command and of the library. */
 import { createRequire, syncBuiltinESMExports } from 'node:module';
-import { isAbsolute, relative, resolve, sep } from 'node:path';
+import { isAbsolute, posix, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promiseHooks } from 'node:v8';
 import { Script } from 'node:vm';
@@ -58,10 +58,12 @@ function hasCode(error: unknown, code: string): boolean {
   return typeof error === 'object' && error !== null && 'code' in error && error.code === code;
 }
 
+/** On Windows, a location without a drive belongs to a simulated machine. */
 function pathOfFrame(location: string): string {
+  if (location.startsWith('/')) return posix.resolve(location);
   if (!location.startsWith('file:')) return isAbsolute(location) ? resolve(location) : location;
   try {
-    return fileURLToPath(location);
+    return fileURLToPath(location, /^file:\/\/\/(?![a-z]:)/i.test(location) ? { windows: false } : undefined);
   } catch {
     return location;
   }

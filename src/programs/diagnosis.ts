@@ -136,6 +136,16 @@ export class ProgramDiagnosis implements Diagnosis {
     return undefined;
   }
 
+  unstartedPrograms(): readonly string[] {
+    const hasDelivered = this.#programs.some(({ status }) => status.deliveredIds.size > 0);
+    const unstarted = this.#programs.filter(({ isClient, status }) => {
+      const isUp = isClient ? status.loginCount > 0 : status.isReady;
+      const hasWorked = hasDelivered && status.hasUsedNetwork;
+      return !isUp && !hasWorked;
+    });
+    return unstarted.map(({ status }) => status.name);
+  }
+
   #hasEverWorked(program: string, step: string): boolean {
     return this.#nodes.some(({ status }) => status.name === program && status.hasEverSucceededIn(step));
   }

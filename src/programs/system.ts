@@ -16,6 +16,7 @@ import { Dependencies } from './dependencies.ts';
 import { ProgramDiagnosis } from './diagnosis.ts';
 import { trimCache } from './images/cache.ts';
 import type { Image } from './images/image.ts';
+import { tryKnownGood } from './known-good.ts';
 import { type PackageFiles, packageFilesOf } from './linux/files/debian-packages.ts';
 import { imageLayer, systemLayer } from './linux/files/system-layer.ts';
 import { LinuxGuest } from './linux/linux-guest.ts';
@@ -45,7 +46,7 @@ import { type Placed, place } from './placement.ts';
 import { ProgramError } from './program-error.ts';
 import { locate, mountsOf, type ProgramPaths } from './project.ts';
 import { programReadBack } from './read-back.ts';
-import type { Setup } from './setup/run-setup.ts';
+import { failureOfCommand, type Setup } from './setup/run-setup.ts';
 import { cachedSetupResult, type SetupResult } from './setup/setup-cache.ts';
 import { changesSharedFiles, SharedVolumes, type VolumeUse, volumeUsesOf } from './shared-volumes.ts';
 import { sometimesNamesOf } from './sometimes-names.ts';
@@ -103,6 +104,14 @@ export function programSystem(
     captureTraffic: (names, write) => new Capture(names, write),
     projects: programs.map(({ paths }) => paths.sourceRoot),
     explainDivergence: () => (programs.some(({ run }) => run === undefined) ? processor.untrapped() : undefined),
+    findOwnFailure: (name) =>
+      ownFailureOf(
+        defined(
+          programs.find((each) => each.name === name),
+          'the program',
+        ),
+        scenarioFolder,
+      ),
     // Each process has its own thread, so none shares a variable.
     instantiate: () => system,
     layout: ({ clients, rooms }, needMachines) =>
@@ -114,6 +123,16 @@ export function programSystem(
       ),
   };
   return system;
+}
+
+/** The known good program gets the project of the failed one, but none of its settings. */
+function ownFailureOf(failed: Program, scenarioFolder: string): string | undefined {
+  return tryKnownGood(failed, (plan) => {
+    const { name, run } = plan;
+    const program = programOf(plan, scenarioFolder, run === undefined ? undefined : { ...failed.paths, file: run });
+    const machine = { ...withUser(program, processSpecOf(program, name, 1)), createGuest: guestOf(program, name) };
+    return failureOfCommand({ program: name, node: name, id: 1, firstStart: undefined, ...machine });
+  });
 }
 
 /** `setups` are by the name of a copy. */

@@ -3,6 +3,9 @@
 import type { RunIdentity } from '../run/index.ts';
 import type { TestCase } from '../search/results.ts';
 
+/** A browser has no `process`. */
+const isWindows = Reflect.get(globalThis, 'process')?.platform === 'win32';
+
 /** Values of a command's options by name: `stopOnFirst: true` is `--stop-on-first`. */
 type OptionValues = Readonly<Record<string, string | boolean | readonly string[] | undefined>>;
 
@@ -43,7 +46,9 @@ export function optionFlag(name: string, isOn = true): string {
 
 /** A path that commander does not take for an option: `./-a.yaml` for `-a.yaml`. */
 function fileArgument(file: string): string {
-  return file.startsWith('-') ? `./${file}` : file;
+  // Backslashes would need quotes in Git Bash.
+  const path = isWindows ? file.replaceAll('\\', '/') : file;
+  return path.startsWith('-') ? `./${path}` : path;
 }
 
 /** The path of a file in a folder. */
@@ -51,7 +56,8 @@ export function pathInFolder(folder: string, name: string): string {
   return folder === '.' ? name : `${folder.replace(/[/\\]+$/, '')}/${name}`;
 }
 
-/** One word for a POSIX shell. */
+/** One word for a shell. On Windows, only double quotes work in cmd, PowerShell and Git Bash alike. */
 export function shellQuoted(word: string): string {
-  return /^[A-Za-z0-9_@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
+  if (/^[A-Za-z0-9_@%+=:,./-]+$/.test(word)) return word;
+  return isWindows ? `"${word.replaceAll('"', '\\"')}"` : `'${word.replaceAll("'", `'\\''`)}'`;
 }

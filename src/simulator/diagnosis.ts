@@ -53,6 +53,8 @@ export interface Diagnosis {
   ): Mistake | undefined;
   /** A client program with a step, such as `send`, that keeps failing and has never succeeded. */
   findBrokenClient(): Mistake | undefined;
+  /** The names of the programs that have a copy whose start may have failed. */
+  unstartedPrograms(): readonly string[];
   /** The failures before this event that a user should see at once. Each is returned only once. */
   takeNotices(beforeEvent: number): readonly string[];
   judgeExits(isAllowed: ExitRule): JudgedExits;
@@ -117,6 +119,7 @@ export const noDiagnosis: Diagnosis = {
   lastExitOf: () => undefined,
   explainMisuse: () => undefined,
   findBrokenClient: () => undefined,
+  unstartedPrograms: () => [],
   takeNotices: () => [],
   judgeExits: () => ({ fatal: [], allowed: [] }),
   usage: () => undefined,

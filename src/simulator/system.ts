@@ -45,6 +45,8 @@ export interface SystemUnderTest extends Declarations {
   readonly findCredentials?: ((filesRead: Iterable<string>) => readonly string[]) | undefined;
   /** The likely cause, on this machine, of a run that does not repeat. */
   readonly explainDivergence?: () => string | undefined;
+  /** For a program that has not started: a message with a remedy, if tutti can start no program of its kind here. */
+  readonly findOwnFailure?: (program: string) => string | undefined;
   /** The real folders whose files its nodes can read. */
   readonly projects?: readonly string[];
   /** The system for one execution, without state from earlier ones. @throws SetupError */

@@ -1,7 +1,7 @@
 import { describe, it } from 'vitest';
 import { expectSameOutput } from './compare.ts';
 
-describe.runIf(process.platform === 'linux')('node:fs', () => {
+describe('node:fs', () => {
   it('gives the results of real Node', () => {
     expectSameOutput('files.cjs');
   });

@@ -10,7 +10,10 @@ import { temporaryFolder } from '../support/temporary-folder.ts';
 it('the types of scenarios are up to date (UPDATE_TRANSCRIPTS=1 records them)', () => {
   const path = 'src/api/scenario-types.ts';
   const words = ['format', '--colors=off', `--stdin-file-path=${path}`];
-  const generated = execFileSync('node_modules/.bin/biome', words, { input: scenarioTypes(), encoding: 'utf8' });
+  const generated = execFileSync(process.execPath, ['node_modules/@biomejs/biome/bin/biome', ...words], {
+    input: scenarioTypes(),
+    encoding: 'utf8',
+  });
   if (process.env.UPDATE_TRANSCRIPTS === '1') writeFileSync(path, generated);
   expect(readFileSync(path, 'utf8')).toBe(generated);
 });
@@ -48,9 +51,12 @@ it('the compiler takes each shipped scenario as an object, and explains mistakes
   };
   const folder = temporaryFolder(files);
   mkdirSync(join(folder, 'node_modules'));
-  symlinkSync(resolve('.'), join(folder, 'node_modules/tutti'));
+  symlinkSync(resolve('.'), join(folder, 'node_modules/tutti'), 'junction');
   const words = ['--strict', '--noEmit', '--pretty', 'false', ...Object.keys(files)];
-  const { stdout } = spawnSync(resolve('node_modules/.bin/tsc'), words, { cwd: folder, encoding: 'utf8' });
+  const { stdout } = spawnSync(process.execPath, [resolve('node_modules/typescript/bin/tsc'), ...words], {
+    cwd: folder,
+    encoding: 'utf8',
+  });
   const errors = stdout.split(/^(?=\S)/m);
   expect(errors).toEqual(mistakes.map(([, text]) => expect.stringContaining(text)));
 });

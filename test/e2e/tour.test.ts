@@ -1,4 +1,4 @@
-import { execFileSync } from 'node:child_process';
+import { execFileSync, execSync } from 'node:child_process';
 import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
@@ -7,9 +7,9 @@ import { temporaryFolder } from '../support/temporary-folder.ts';
 it('`npm start` shows the table of a plan, a lost message, its replay, a fix that works, and a large room', () => {
   // The folder has no source, so a second build would fail.
   const folder = temporaryFolder({ 'package.json': readFileSync('package.json', 'utf8') });
-  symlinkSync(resolve('dist'), join(folder, 'dist'));
-  const env = { PATH: process.env.PATH, HOME: process.env.HOME, TMPDIR: folder, NO_COLOR: '1' };
-  const out = execFileSync('npm', ['start'], { cwd: folder, env, encoding: 'utf8' });
+  symlinkSync(resolve('dist'), join(folder, 'dist'), 'junction');
+  const env = { PATH: process.env.PATH, HOME: process.env.HOME, TMPDIR: folder, TEMP: folder, NO_COLOR: '1' };
+  const out = execSync('npm start', { cwd: folder, env, encoding: 'utf8' });
 
   expect(out).toMatch(/crashes +✓/);
   expect(out).toMatch(/loses power +#1/);
@@ -22,6 +22,6 @@ it('`npm start` shows the table of a plan, a lost message, its replay, a fix tha
 
   const [, options, server = ''] = /pass (.*) to appendFileSync in (.*)\./.exec(out)!;
   writeFileSync(server, readFileSync(server, 'utf8').replace('(log, record)', `(log, record, ${options})`));
-  const words = ['dist/cli/main.js', 'replay', /npx tutti replay (.*)/.exec(out)![1]!];
+  const words = ['dist/cli/main.js', 'replay', /npx tutti replay "?([^"\n]*)/.exec(out)![1]!];
   expect(execFileSync('node', words, { env, encoding: 'utf8' })).toMatch(/✓ +held +no longer fails/);
 });

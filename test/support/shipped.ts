@@ -1,5 +1,6 @@
 import { relative, resolve } from 'node:path';
 import { prepareScenario } from '../../src/api/inputs.ts';
+import { withForwardSlashes } from '../../src/files/folders.ts';
 import { scenarioForSchedule } from '../../src/harness/prepare.ts';
 import { linuxExamplesFolder, shippedScenarios } from '../../src/installation/shipped-scenarios.ts';
 import type { Scenario } from '../../src/scenario/index.ts';
@@ -7,7 +8,7 @@ import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 
 /** The shipped scenario files, from the top folder of the project, by name. */
 export const shippedFiles: ReadonlyMap<string, string> = new Map(
-  [...shippedScenarios()].map(([name, file]) => [name, relative('.', file)]),
+  [...shippedScenarios()].map(([name, file]) => [name, withForwardSlashes(relative('.', file))]),
 );
 
 /** Without the examples that need Linux and installed servers. */

@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { withForwardSlashes } from '../../src/files/folders.ts';
 import {
   cyclicImports,
   type Exemption,
@@ -254,5 +255,5 @@ it('no file outside the judge writes a verdict', () => {
   const paths = readdirSync('src', { recursive: true, encoding: 'utf8' }).filter((path) => path.endsWith('.ts'));
   const writesVerdict = (path: string) =>
     /\bverdict(: | = )'(held|violated|unknown)'/.test(readFileSync(`src/${path}`, 'utf8'));
-  expect(paths.filter(writesVerdict)).toEqual(['judge/verdict.ts']);
+  expect(paths.filter(writesVerdict).map(withForwardSlashes)).toEqual(['judge/verdict.ts']);
 });

@@ -7,7 +7,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { replay } from '../../api/failures.ts';
 import { prepareScenario, type ScenarioData } from '../../api/inputs.ts';
 import { simulate } from '../../api/simulate.ts';
-import { defined } from '../../base/assert.ts';
+import { assert, defined } from '../../base/assert.ts';
 import type { Failure } from '../../failures/failure.ts';
 import { Deadline } from '../../harness/deadline.ts';
 import { withGenerated } from '../../harness/generated.ts';
@@ -16,6 +16,7 @@ import { ExitCode } from '../../judge/exit-codes.ts';
 import { entryLines } from '../../report/entries.ts';
 import { formatCount, foundTexts, replayHeadline, resultTable, shortDuration, tableText } from '../../report/index.ts';
 import { verdictText } from '../../report/verdict.ts';
+import { InputError } from '../../scenario/errors.ts';
 import { worstFirst } from '../../search/entries.ts';
 import { defaultOptions, explore } from '../../search/explore.ts';
 import { defineCommand } from '../options.ts';
@@ -78,11 +79,13 @@ async function showPlan(folder: string, terminal: Terminal): Promise<Failure> {
     { regressions: [], scenarios: [{ input: prepared.input, prepared }] },
     { ...defaultOptions, situations, shrinkRuns: 0, deadline: new Deadline() },
   );
+  if (results.errors.length > 0) throw new InputError(results.errors);
   const output = new OutputFolder(join(folder, 'failures'), ({ message }) => terminal.log(message), [folder]);
   const exploration = saveExploration(results, output);
   const { tables, failures, known } = exploration;
   const loss = defined(worstFirst(failures)[0], 'the lost message of the tour');
   const { failure } = loss.file.recorded;
+  assert(failure.violation.kind === 'lost', `the tour finds a lost message, and not: ${failure.violation.description}`);
   const table = resultTable(defined(tables[0], 'the plan of the tour'), output.path);
   const options = { colors, out: output.path, unwritten: output.failedFiles };
   for (const text of foundTexts({ ...exploration, failures: [loss] }, options)) terminal.print(text);

@@ -3,7 +3,6 @@
  * decides what the exit of a process means: a restart, a finished job, or a failure of the run.
  */
 
-import { constants } from 'node:os';
 import { defined } from '../../base/assert.ts';
 import type { ErrorOrigin } from '../../contract/finding-key.ts';
 import type { NodeId, Operation } from '../../contract/index.ts';
@@ -33,6 +32,7 @@ import type { PreemptionBudget } from './preemption-budget.ts';
 import { ReadyChecks } from './ready-checks.ts';
 import { commandEvent, execEvent } from './run-command.ts';
 import type { SharedSetup } from './shared-setup.ts';
+import { signalNumbers } from './signal-numbers.ts';
 import type { StackFrame } from './stack-frames.ts';
 import type { UserAdapter } from './user-adapter.ts';
 import type { UserReport } from './user-messages.ts';
@@ -463,5 +463,5 @@ export class ProgramMachine implements Machine<Packet> {
 
 /** A shell or a JVM reports a fatal signal as the exit code 128 + its number. */
 function isEndedBy({ code, signal }: Exit, name: string): boolean {
-  return signal === name || code === 128 + constants.signals[name as NodeJS.Signals];
+  return signal === name || code - 128 === signalNumbers[name];
 }

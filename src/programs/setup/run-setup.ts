@@ -63,17 +63,28 @@ export function runSetup(setup: Setup): SavedNode | undefined {
 
 function runCommand(setup: Setup): SavedNode {
   const { program } = setup;
-  const { simulator, diagnostics, violations, save } = loneMachine(setup);
+  const machine = loneMachine(setup);
+  const failure = runToExit(machine);
+  if (failure === undefined) return machine.save();
+  const remedy = 'the command runs alone on its machine, and must end with exit code 0';
+  throw new ProgramError(program, 'setup', `the setup of ${program} ${failure}`, remedy);
+}
+
+/** Runs a command for its outcome only, and describes its failure. Undefined after exit code 0. */
+export function failureOfCommand(setup: Setup): string | undefined {
+  return runToExit(loneMachine(setup));
+}
+
+function runToExit({ simulator, diagnostics, violations }: ReturnType<typeof loneMachine>): string | undefined {
   simulator.run();
   const violation = violations[0]?.description ?? simulator.exhaustedResource;
   const { hasSucceeded, exitReason, output } = diagnostics;
-  if (hasSucceeded && violation === undefined) return save();
+  if (hasSucceeded && violation === undefined) return undefined;
   const end =
     exitReason === undefined ? `does not end within ${maxMinutes} virtual minutes` : `ends with ${exitReason}`;
   const cause = violation === undefined ? end : `fails: ${violation}`;
   const printed = output.length === 0 ? '' : ` after it printed "${output.join(' / ')}"`;
-  const remedy = 'the command runs alone on its machine, and must end with exit code 0';
-  throw new ProgramError(program, 'setup', `the setup of ${program} ${cause}${printed}`, remedy);
+  return cause + printed;
 }
 
 /** The server must become ready, look for no other host, and answer its stop signal with exit code 0. */

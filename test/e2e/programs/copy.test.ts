@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, readFileSync, readlinkSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { isWindows } from '../../support/platform.ts';
 import { scenarioFolder } from '../../support/scenario-folder.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
@@ -45,7 +46,7 @@ describe('replay --copy', () => {
     expect(readdirSync(out)).toEqual(['copy']);
   });
 
-  it('overwrites nothing, and writes through no link', async () => {
+  it.skipIf(isWindows)('overwrites nothing, and writes through no link', async () => {
     const { replay } = writer();
     const out = temporaryFolder({ state: 'mine' });
     symlinkSync('elsewhere', join(out, 'link'));

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { latencyDistribution } from '../../../src/simulator/index.ts';
 import { overrideOf } from '../../support/decisions.ts';
+import { isWindows } from '../../support/platform.ts';
 import { type SimulatedProgram, simulatedProgram } from '../../support/simulated-program.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
@@ -186,7 +187,7 @@ describe('files of programs', () => {
     expect(before!.length).toBeGreaterThan(5);
   });
 
-  it('include linked packages with their dependencies, and nothing beside them', () => {
+  it.skipIf(isWindows)('include linked packages with their dependencies, and nothing beside them', () => {
     const folder = temporaryFolder({
       'project/package.json': '{}',
       'project/main.cjs': `

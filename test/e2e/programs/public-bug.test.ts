@@ -11,7 +11,7 @@ async function searchWith(clientPackage: string) {
   const folder = temporaryFolder({ 'package.json': '{}' });
   for (const path of ['shared/log.mjs', 'sio-5258/tutti.yaml', 'sio-5258/client.mjs', 'sio-5258/server.mjs'])
     cpSync(join('test/bugs', path), join(folder, path));
-  symlinkSync(resolve('node_modules'), join(folder, 'node_modules'));
+  symlinkSync(resolve('node_modules'), join(folder, 'node_modules'), 'junction');
   const version = `programs.client.env.VERSION=${clientPackage}`;
   const options = ['--situation', 'reconnects', '--stop-on-first', '--workers', '1', '--no-shrink', '--json'];
   const { out } = await tutti(folder, ['explore', 'sio-5258/tutti.yaml', '--set', version, ...options]);

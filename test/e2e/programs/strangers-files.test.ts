@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { loadFailure, replay } from '../../../src/api/index.ts';
 import { tutti } from '../../support/command.ts';
+import { isWindows } from '../../support/platform.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const scenario = {
@@ -33,7 +34,7 @@ function projects(main = failingProgram) {
 }
 
 describe('a failure file', () => {
-  it('cannot choose another project', async () => {
+  it.skipIf(isWindows)('cannot choose another project', async () => {
     const { home, write, command, record } = projects();
     const { failure } = await record();
     symlinkSync('../other', join(home, 'mine/link'));

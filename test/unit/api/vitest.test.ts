@@ -2,6 +2,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, type RunnerTestCase, TestRunner, vi } from 'vitest';
 import { explore, loadFailure, replay, simulate } from '../../../src/api/index.ts';
+import { withForwardSlashes } from '../../../src/files/folders.ts';
 import '../../../src/api/vitest.ts';
 import { judgementOf } from '../../../src/judge/index.ts';
 import { summarize } from '../../../src/search/summary.ts';
@@ -60,7 +61,7 @@ describe('toHold()', () => {
     expect(complaint).toContain('✗ lost');
     expect(complaint).toMatch(/\n {2}shrunk {6}from \d+ elements to \d, and each one is needed\n/);
     expect(complaint).toContain('(without this: held)');
-    expect(complaint).toContain(`repeat      npx tutti replay ${path}`);
+    expect(complaint).toContain(`repeat      npx tutti replay ${withForwardSlashes(path)}`);
     expect(replay(path).isReproduced).toBe(true);
     expect(loadFailure(path).counterexample?.isMinimal).toBe(true);
   });
@@ -109,7 +110,7 @@ describe('toHold()', () => {
     const complaint = complaintOf(() => expect(explored).toHold({ failureFolder: failures }));
     expect(complaint).toMatch(/✓ {2}held +two-people /);
     expect(complaint).toMatch(/✗ {2}violated +forgets /);
-    expect(complaint).toContain(`repeat      npx tutti replay ${failures}/forgets-`);
+    expect(complaint).toContain(`repeat      npx tutti replay ${withForwardSlashes(failures)}/forgets-`);
     expect(readdirSync(failures)).toHaveLength(1);
     expect(readFileSync(join(failures, readdirSync(failures)[0] ?? ''), 'utf8')).toContain('"counterexample"');
   });

@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { runCommandLine } from '../../../src/cli/commands.ts';
 import { twoPeople } from '../../support/failures.ts';
 import { fakeTerminal } from '../../support/fake-terminal.ts';
+import { isWindows } from '../../support/platform.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 async function told(...words: readonly string[]) {
@@ -42,7 +43,7 @@ const commands: Readonly<Record<string, (file: string, good: string) => readonly
 };
 
 describe('a broken input is reported with its name', () => {
-  it.each(Object.entries(commands))('by %s', async (_, wordsFor) => {
+  it.skipIf(isWindows).each(Object.entries(commands))('by %s', async (_, wordsFor) => {
     const folder = temporaryFolder({ ...texts, 'good.yaml': scenario });
     for (const [name, target] of Object.entries(links)) symlinkSync(target, join(folder, name));
     for (const name of [
@@ -60,7 +61,7 @@ describe('a broken input is reported with its name', () => {
 });
 
 describe('a folder of scenarios', () => {
-  it('may have what editors and systems leave there', async () => {
+  it.skipIf(isWindows)('may have what editors and systems leave there', async () => {
     const folder = temporaryFolder({ 'good.yaml': scenario, '._good.yaml': '\0', 'sub.yaml/deep.yaml': scenario });
     symlinkSync('somebody@machine.1234', join(folder, '.#good.yaml'));
     symlinkSync('latest', join(folder, 'latest'));
@@ -69,7 +70,7 @@ describe('a folder of scenarios', () => {
     expect([code, printed.split('\n').map((line) => line.split(' ')[0])]).toEqual([0, ['good', 'deep']]);
   });
 
-  it('reports all files that cannot be read, each with its reason', async () => {
+  it.skipIf(isWindows)('reports all files that cannot be read, each with its reason', async () => {
     const folder = temporaryFolder({ 'good.yaml': scenario });
     symlinkSync('nowhere', join(folder, 'broken.yaml'));
     symlinkSync('.', join(folder, 'folder.yaml'));

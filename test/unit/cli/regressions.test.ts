@@ -5,6 +5,7 @@ import { replayFailure } from '../../../src/cli/commands/replay.ts';
 import { runScenarios } from '../../../src/cli/commands/run.ts';
 import type { Failure } from '../../../src/failures/failure.ts';
 import { failureText } from '../../../src/failures/file.ts';
+import { withForwardSlashes } from '../../../src/files/folders.ts';
 import { ackBeforeSync, failing, powerLoss, twoPeople } from '../../support/failures.ts';
 import { fakeTerminal } from '../../support/fake-terminal.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
@@ -34,7 +35,9 @@ describe('a regression', () => {
     const { terminal, printed } = fakeTerminal();
     expect(await runScenarios([folder], {}, terminal)).toBe(1);
     expect(printed[0]).toContain('✗  violated  old  chat-server+ack-before-sync  9 runs');
-    expect(printed[0]).toContain(`repeat      npx tutti replay ${join(folder, 'regressions/old.json')}`);
+    expect(printed[0]).toContain(
+      `repeat      npx tutti replay ${withForwardSlashes(join(folder, 'regressions/old.json'))}`,
+    );
   });
 
   it.each([

@@ -2,6 +2,7 @@ import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { kindOf, readCompleteLines, readLines, readText } from '../../../src/files/read.ts';
+import { isWindows } from '../../support/platform.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 describe('the lines of a file', () => {
@@ -22,7 +23,7 @@ describe('the lines of a file', () => {
 });
 
 describe('a file that cannot be read', () => {
-  it('is an error with its path and the reason', () => {
+  it.skipIf(isWindows)('is an error with its path and the reason', () => {
     const folder = temporaryFolder({ file: '' });
     const path = (name: string) => join(folder, name);
     symlinkSync('nowhere', path('broken'));
@@ -41,7 +42,7 @@ describe('a file that cannot be read', () => {
   });
 });
 
-it('tells files, folders and missing ones apart', () => {
+it.skipIf(isWindows)('tells files, folders and missing ones apart', () => {
   const folder = temporaryFolder({ file: '' });
   symlinkSync('nowhere', join(folder, 'broken'));
   expect(['file', '.', 'none', 'broken'].map((name) => kindOf(join(folder, name)))).toEqual([

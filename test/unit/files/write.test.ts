@@ -2,6 +2,7 @@ import { chmodSync, lstatSync, readdirSync, readFileSync, symlinkSync } from 'no
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { createFolder, requireWritable, writeAtomically } from '../../../src/files/write.ts';
+import { isWindows } from '../../support/platform.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 describe('writing a whole file', () => {
@@ -23,7 +24,7 @@ describe('writing a whole file', () => {
     expect(readFileSync(join(folder, 'f'), 'utf8')).toBe('old');
   });
 
-  it.each(['600', '666'])('keeps the permissions %s of the old one, despite the umask', (mode) => {
+  it.skipIf(isWindows).each(['600', '666'])('keeps the permissions %s of the old one, despite the umask', (mode) => {
     const file = join(temporaryFolder({ f: 'old' }), 'f');
     chmodSync(file, mode);
     writeAtomically(file, ['new']);
@@ -41,7 +42,7 @@ describe('writing a whole file', () => {
     expect(readFileSync(file, 'utf8')).toBe('ab');
   });
 
-  it('writes to where a link leads, and keeps the link', () => {
+  it.skipIf(isWindows)('writes to where a link leads, and keeps the link', () => {
     const folder = temporaryFolder({ f: 'old' });
     symlinkSync('f', join(folder, 'link'));
     writeAtomically(join(folder, 'link'), ['new']);
@@ -61,7 +62,7 @@ describe('writing a whole file', () => {
 });
 
 describe('the check whether a file can be written', () => {
-  it('changes nothing', () => {
+  it.skipIf(isWindows)('changes nothing', () => {
     const folder = temporaryFolder({ f: 'old' });
     symlinkSync('nowhere', join(folder, 'link'));
     for (const name of ['f', 'new', 'link']) requireWritable(join(folder, name));

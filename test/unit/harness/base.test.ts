@@ -6,6 +6,7 @@ import { loadBase } from '../../../src/harness/base.ts';
 import { planOf } from '../../../src/harness/generated.ts';
 import { loadOwnProtocol } from '../../../src/harness/own-protocol.ts';
 import { prepare, type ScenarioInput } from '../../../src/harness/prepare.ts';
+import { isWindows } from '../../support/platform.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 type Files = Readonly<Record<string, string>>;
@@ -107,13 +108,16 @@ faults: [{ after: { sent: data, from: ${copy} }, partition: { between: [[${copy}
     expect(() => load({ ...app, 'package.json': '{ "dependencies": { "ws": "8" } }' })).toThrow('run npm ci in');
   });
 
-  it.each(['lib/store.mjs', 'node_modules', 'node_modules/@chat/store'])('may not link %s to the change', (path) => {
-    const change = temporaryFolder({ ...app, 'lib/store.mjs': '', 'node_modules/@chat/store/index.js': '' });
-    const base = temporaryFolder(app);
-    mkdirSync(dirname(join(base, path)), { recursive: true });
-    symlinkSync(join(change, path), join(base, path));
-    expect(() => loadBase(base, open(change))).toThrow(`would use ${join(change, path)} of the change`);
-  });
+  it.skipIf(isWindows).each(['lib/store.mjs', 'node_modules', 'node_modules/@chat/store'])(
+    'may not link %s to the change',
+    (path) => {
+      const change = temporaryFolder({ ...app, 'lib/store.mjs': '', 'node_modules/@chat/store/index.js': '' });
+      const base = temporaryFolder(app);
+      mkdirSync(dirname(join(base, path)), { recursive: true });
+      symlinkSync(join(change, path), join(base, path));
+      expect(() => loadBase(base, open(change))).toThrow(`would use ${join(change, path)} of the change`);
+    },
+  );
 
   it('may not name a file of the change', () => {
     const change = temporaryFolder(app);

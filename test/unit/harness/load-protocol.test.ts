@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { InvalidTopologyError, type Topology } from '../../../src/contract/index.ts';
+import { withForwardSlashes } from '../../../src/files/folders.ts';
 import { loadProtocol } from '../../../src/harness/load-protocol.ts';
 import { InputError } from '../../../src/scenario/errors.ts';
 import { guard } from '../../../src/simulator/sandbox/guard.ts';
@@ -13,7 +14,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 /** Writes a file into the test's own folder. */
 function write(name: string, ...lines: readonly string[]): string {
-  const file = join(folder, name);
+  const file = withForwardSlashes(join(folder, name));
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(file, lines.join('\n'));
   return file;

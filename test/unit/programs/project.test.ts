@@ -5,6 +5,7 @@ import { missingPartOf } from '../../../src/harness/program-files.ts';
 import { locate } from '../../../src/programs/project.ts';
 import { programsSchema } from '../../../src/scenario/programs.ts';
 import { describeLinux } from '../../linux/compare.ts';
+import { isWindows } from '../../support/platform.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const planOf = (server: object) => programsSchema.parse({ server })[0]!;
@@ -21,7 +22,7 @@ function makeHome(): string {
 
 afterEach(() => void vi.unstubAllEnvs());
 
-it('the project of a command holds its files, but not the home folder', () => {
+it.skipIf(isWindows)('the project of a command holds its files, but not the home folder', () => {
   const home = makeHome();
   expect(locate(planOf({ exec: '../server', setup: 'store init' }), join(home, 'chat/test'))).toMatchObject({
     sourceRoot: join(home, 'chat'),

@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import { commandLine, optionFlag, shellQuoted } from '../../../src/report/command.ts';
+import { isWindows } from '../../support/platform.ts';
 
 describe('commandLine', () => {
   it('contains the given file and options', () => {
@@ -28,7 +29,10 @@ describe('commandLine', () => {
     expect(optionFlag(name)).toBe(flag);
   });
 
-  it.each(['', 'a b', "it's", '$HOME', '`ls`', 'a\nb', '*', '~', '!', 'é'])('quotes %j for a shell', (word) => {
-    expect(execFileSync('sh', ['-c', `printf %s ${shellQuoted(word)}`], { encoding: 'utf8' })).toBe(word);
-  });
+  it.skipIf(isWindows).each(['', 'a b', "it's", '$HOME', '`ls`', 'a\nb', '*', '~', '!', 'é'])(
+    'quotes %j for a shell',
+    (word) => {
+      expect(execFileSync('sh', ['-c', `printf %s ${shellQuoted(word)}`], { encoding: 'utf8' })).toBe(word);
+    },
+  );
 });

@@ -11,6 +11,16 @@ export interface Scope {
 
 const { compileFunction } = binding('builtins');
 
+/** The program sees `linux` instead. */
+export const realPlatform = process.platform;
+
+/** Sets `process.platform`, and returns its previous value. */
+export function switchPlatform(platform: string): string {
+  const previous = process.platform;
+  if (platform !== previous) Object.defineProperty(process, 'platform', { value: platform });
+  return previous;
+}
+
 /** Node's private copies of the globals. Modules that load later see what is replaced here. */
 export const primordials: NodeInternal = Object.create(internal('internal/test/binding').primordials);
 
@@ -18,11 +28,14 @@ export const primordials: NodeInternal = Object.create(internal('internal/test/b
 export function loadBuiltin(module: NodeInternal, scope: Scope): NodeInternal {
   if (module.loaded || module.loading) return module.exports;
   module.loading = true;
+  // The importer may be the package of an addon, which sees the real platform.
+  const platform = switchPlatform('linux');
   try {
     compileFunction(module.id)(module.exports, scope.require, module, process, scope.binding, primordials);
     module.loaded = true;
   } finally {
     module.loading = false;
+    switchPlatform(platform);
   }
   return module.exports;
 }

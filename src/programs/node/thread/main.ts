@@ -3,6 +3,7 @@
  * program. This code adds to every process's startup, so do not import Node's modules: patch them when they load, with
  * the hooks `beforeBuiltinLoads` and `whenLoaded`.
  */
+import './linux-platform.ts';
 import { installClocks } from './clocks.ts';
 import { runEventLoop } from './event-loop.ts';
 import { installFiles } from './files/index.ts';

@@ -28,12 +28,18 @@ const { internalBinding } = internal('internal/test/binding');
 process.emitWarning = emitWarning;
 
 const bindingPatches = new Map<string, (() => void)[]>();
+// Node does not expose this binding. Only `v8.queryObjects` needs it, and that call is refused.
+const replacedBindings = new Map<string, NodeInternal>([['internal_only_v8', {}]]);
 
 /** A native binding, such as `tcp_wrap`. Node's modules copy from it when they load, so replace its parts before. */
 export function binding<Exports = NodeInternal>(name: string): Exports {
   for (const patch of bindingPatches.get(name)?.splice(0) ?? []) patch();
-  // Node does not expose this binding. Only `v8.queryObjects` needs it, and that call is refused.
-  return name === 'internal_only_v8' ? ({} as Exports) : internalBinding(name);
+  return replacedBindings.get(name) ?? internalBinding(name);
+}
+
+/** For a binding whose properties are read-only. Only the modules that load later get the replacement. */
+export function replaceBinding(name: string, exports: object): void {
+  replacedBindings.set(name, exports);
 }
 
 /** Calls `patch` once, just before the next module gets this binding, whichever module that is. */

@@ -6,6 +6,7 @@ import type { Failure } from '../../../../src/failures/failure.ts';
 import { failureText } from '../../../../src/failures/file.ts';
 import { allowedExitProperty } from '../../../../src/simulator/diagnosis.ts';
 import { ackBeforeSync, failing, powerLoss } from '../../../support/failures.ts';
+import { isWindows } from '../../../support/platform.ts';
 import { tuttiHere } from '../../../support/scenario-folder.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
@@ -72,7 +73,7 @@ it('skips the file of an allowed exit, unless it is the only one', async () => {
   expect(await project(exit).accept()).toMatchObject({ code: 2, err: expect.stringContaining('a fault allows') });
 });
 
-it('writes no file outside the project, also through a link', async () => {
+it.skipIf(isWindows)('writes no file outside the project, also through a link', async () => {
   const outside = join(temporaryFolder({ 'chat.yaml': scenario }), 'chat.yaml');
   const { folder, accept } = project({});
   symlinkSync(outside, join(folder, 'link.yaml'));

@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { InputError } from '../../../../src/api/inputs.ts';
 import { type ExhaustiveRequest, exploreExhaustively } from '../../../../src/cli/commands/explore-exhaustive.ts';
 import { replayFailure } from '../../../../src/cli/commands/replay.ts';
+import { withForwardSlashes } from '../../../../src/files/folders.ts';
 import { reportSchema } from '../../../../src/report/index.ts';
 import { fakeTerminal } from '../../../support/fake-terminal.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
@@ -36,7 +37,7 @@ describe('tutti explore --exhaustive', () => {
     const file = join(folder, 'out', name);
     expect(code).toBe(1);
     expect(name).toMatch(/^a-chat-server\+ack-before-sync-lost-[0-9a-f]{6}-overwritten\.json$/);
-    expect(printed[0]).toContain(`npx tutti replay ${file}`);
+    expect(printed[0]).toContain(`npx tutti replay ${withForwardSlashes(file)}`);
     expect(printed[0]).toContain('with no deviation everything holds');
     const { terminal, printed: replayed } = fakeTerminal();
     expect(await replayFailure(file, {}, terminal)).toBe(1);

@@ -3,6 +3,7 @@ import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { type ExploreRequest, exploreScenarios } from '../../../../src/cli/commands/explore.ts';
 import { mergeReports } from '../../../../src/cli/commands/merge.ts';
+import { withForwardSlashes } from '../../../../src/files/folders.ts';
 import { type Report, reportSchema } from '../../../../src/report/index.ts';
 import { fakeTerminal } from '../../../support/fake-terminal.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
@@ -44,7 +45,9 @@ describe('tutti explore', () => {
     expect(names.length).toBeGreaterThan(0);
     // Each kind of failure is printed when it is found, before the summary.
     for (const [at, name] of names.entries()) {
-      expect(printed.slice(0, names.length).join()).toContain(`npx tutti replay ${join(folder, 'out', name)}`);
+      expect(printed.slice(0, names.length).join()).toContain(
+        `npx tutti replay ${withForwardSlashes(join(folder, 'out', name))}`,
+      );
       expect(printed[at]).toMatch(/✗ \d\.\d+s {2}c\d/);
     }
   });

@@ -9,6 +9,7 @@ import { type RunRequest, runScenarios } from '../../../../src/cli/commands/run.
 import { type Report, reportSchema } from '../../../../src/report/index.ts';
 import { forgets, powerLoss } from '../../../support/failures.ts';
 import { fakeTerminal } from '../../../support/fake-terminal.ts';
+import { isWindows } from '../../../support/platform.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 const small = `
@@ -142,7 +143,7 @@ describe('tutti run', () => {
     expect((await digests({ seeds: '3' }))[2]).toBe((await digests({ seed: '3' }))[0]);
   });
 
-  it.each(['SIGINT', 'SIGTERM'] as const)(
+  it.skipIf(isWindows).each(['SIGINT', 'SIGTERM'] as const)(
     'stops at an interrupt, and reports the results so far (%s)',
     async (signal) => {
       const interrupt = (progress: string) => {
@@ -159,7 +160,7 @@ describe('tutti run', () => {
     },
   );
 
-  it.runIf(isMainThread)('ends the current run at an interrupt, and says how far it was', async () => {
+  it.runIf(!isWindows && isMainThread)('ends the current run at an interrupt, and says how far it was', async () => {
     const { terminal, printed } = fakeTerminal((progress) => {
       if (progress.includes('events')) interruptNow();
     });
@@ -168,22 +169,25 @@ describe('tutti run', () => {
     expect(printed[0]).toMatch(/^interrupted after 0 of 1 run; the next run had reached \S+s of virtual time$/);
   });
 
-  it.runIf(isMainThread)('saves and prints a violation after one execution, before the self-check', async () => {
-    const { terminal, printed } = fakeTerminal((progress) => {
-      if (progress.includes('seed 1 again')) interruptNow();
-    });
-    const trace = join(temporaryFolder(), 'trace.jsonl');
-    const out = temporaryFolder();
-    executions.count = 0;
-    expect(await runScenarios([powerLoss], { mutant: 'ack-before-sync', trace, out }, terminal)).toBe(130);
-    expect(executions.count).toBe(1);
-    expect(printed[0]).toMatch(/✗ lost {2}c2-3.*loses power/s);
-    expect(replay(join(out, readdirSync(out)[0]!)).isReproduced).toBe(true);
-    expect(printed.at(-1)).toBe('interrupted after 1 of 1 run');
-    expect(readFileSync(trace, 'utf8')).toMatch(/"tutti-trace-end","verdict":"violated".*\n$/);
-  });
+  it.runIf(!isWindows && isMainThread)(
+    'saves and prints a violation after one execution, before the self-check',
+    async () => {
+      const { terminal, printed } = fakeTerminal((progress) => {
+        if (progress.includes('seed 1 again')) interruptNow();
+      });
+      const trace = join(temporaryFolder(), 'trace.jsonl');
+      const out = temporaryFolder();
+      executions.count = 0;
+      expect(await runScenarios([powerLoss], { mutant: 'ack-before-sync', trace, out }, terminal)).toBe(130);
+      expect(executions.count).toBe(1);
+      expect(printed[0]).toMatch(/✗ lost {2}c2-3.*loses power/s);
+      expect(replay(join(out, readdirSync(out)[0]!)).isReproduced).toBe(true);
+      expect(printed.at(-1)).toBe('interrupted after 1 of 1 run');
+      expect(readFileSync(trace, 'utf8')).toMatch(/"tutti-trace-end","verdict":"violated".*\n$/);
+    },
+  );
 
-  it('begins no other scenario after an interrupt', async () => {
+  it.skipIf(isWindows)('begins no other scenario after an interrupt', async () => {
     const folder = temporaryFolder({ 'a.yaml': small, 'b.yaml': small, 'c.yaml': small });
     const { terminal, printed } = fakeTerminal((progress) => {
       expect(progress).not.toMatch(/^c /);

@@ -9,6 +9,7 @@ import { shrinkAndExplain } from '../../../../src/failures/shrink/index.ts';
 import { shrinkAndSave } from '../../../../src/failures/shrink-and-save.ts';
 import { ackBeforeSync, failing, powerLoss } from '../../../support/failures.ts';
 import { fakeTerminal } from '../../../support/fake-terminal.ts';
+import { isWindows } from '../../../support/platform.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 // These tests cover what the command does with the result.
@@ -56,19 +57,22 @@ describe('tutti shrink', () => {
     expect(mended).toMatchObject({ code: 4, printed: expect.stringContaining(`\n${changed}`) });
   });
 
-  it.each(['SIGINT', 'SIGTERM'] as const)('ends at %s, and keeps the smallest failure so far', async (signal) => {
-    vi.mocked(shrinkAndSave).mockImplementation((_prepared, _failure, _limits, save) => {
-      save(minimal);
-      process.kill(process.pid, signal);
-      for (;;);
-    });
-    const { code, folder, printed } = await shrunk(failure);
-    expect(code).toBe(130);
-    expect(printed).toContain('interrupted: shrunk');
-    expect(readFileSync(join(folder, 'f-shrunk.json'), 'utf8')).toBe(failureText(minimal));
-  });
+  it.skipIf(isWindows).each(['SIGINT', 'SIGTERM'] as const)(
+    'ends at %s, and keeps the smallest failure so far',
+    async (signal) => {
+      vi.mocked(shrinkAndSave).mockImplementation((_prepared, _failure, _limits, save) => {
+        save(minimal);
+        process.kill(process.pid, signal);
+        for (;;);
+      });
+      const { code, folder, printed } = await shrunk(failure);
+      expect(code).toBe(130);
+      expect(printed).toContain('interrupted: shrunk');
+      expect(readFileSync(join(folder, 'f-shrunk.json'), 'utf8')).toBe(failureText(minimal));
+    },
+  );
 
-  it('says that nothing has changed if a signal arrives before the first run', async () => {
+  it.skipIf(isWindows)('says that nothing has changed if a signal arrives before the first run', async () => {
     const shrinking = shrunk(failure);
     process.kill(process.pid, 'SIGINT');
     const { code, folder, printed } = await shrinking;

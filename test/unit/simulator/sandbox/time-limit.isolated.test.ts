@@ -7,6 +7,7 @@ import {
   runWithSharedTimeLimit,
   runWithTimeLimit,
 } from '../../../../src/simulator/sandbox/time-limit.ts';
+import { isWindows } from '../../../support/platform.ts';
 
 /** Read before a guard bans that. */
 const { pid } = process;
@@ -165,7 +166,7 @@ describe('runInterruptible', () => {
     ).toThrow(bug);
   });
 
-  it.runIf(isMainThread)('is ended by an interrupt whatever it is at, and leaves nothing behind', () => {
+  it.runIf(!isWindows && isMainThread)('is ended by an interrupt whatever it is at, and leaves nothing behind', () => {
     const symbols = () => Object.getOwnPropertySymbols(globalThis).map(String);
     const batch = () => {
       process.kill(pid, 'SIGINT');

@@ -50,7 +50,7 @@ export function machineFile(fd: number): number {
   return machineFiles.get(fd) ?? -1;
 }
 
-/** `fs.constants` has the values of the real operating system. */
+/** `fs.constants` has other values on arm64. */
 export function linuxFlags(flags: number): number {
   const constants = binding('constants').fs;
   const isSet = (name: string) => (flags & constants[name]) === constants[name];

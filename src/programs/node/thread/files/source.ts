@@ -3,6 +3,7 @@
  * simulator for each would be slow. The results are the same.
  */
 
+import { toNamespacedPath } from 'node:path';
 import { type Failure, isFailure } from '../../../machine/failure.ts';
 import { find } from '../../../machine/files/resolve-path.ts';
 import { childPath, type RealFiles, type SourceNode, SourceTree } from '../../../machine/files/source-tree.ts';
@@ -15,15 +16,16 @@ const real = { ...binding('fs') };
 const modeField = 1;
 const sizeField = 8;
 
+/** Windows limits a path without a namespace to 260 characters. */
 const realFiles: RealFiles = {
   lstat(path) {
-    const fields = real.lstat(path, false, undefined, false);
+    const fields = real.lstat(toNamespacedPath(path), false, undefined, false);
     return fields && { mode: fields[modeField], size: fields[sizeField] };
   },
-  readdir: (path) => real.readdir(path, 'utf8', false),
-  realpath: (path) => real.realpath(path, 'utf8'),
+  readdir: (path) => real.readdir(toNamespacedPath(path), 'utf8', false),
+  realpath: (path) => real.realpath(toNamespacedPath(path), 'utf8'),
   read(path) {
-    const fd = real.open(path, 0, 0);
+    const fd = real.open(toNamespacedPath(path), 0, 0);
     try {
       const bytes = Buffer.allocUnsafeSlow(real.fstat(fd, false, undefined, false)[sizeField]);
       return bytes.subarray(0, bytes.length === 0 ? 0 : real.read(fd, bytes, 0, bytes.length, 0));

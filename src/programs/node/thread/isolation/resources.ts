@@ -24,6 +24,7 @@ const processorUs = (): number => Math.floor((monotonicUs() - startUs) / 100);
 
 export function installResources(): void {
   const userInfo = () => ({ uid: 0, gid: 0, username: 'root', homedir: processSpec.env.HOME, shell: '/bin/sh' });
+  replace(process, { getuid: () => 0, geteuid: () => 0, getgid: () => 0, getegid: () => 0, getgroups: () => [0] });
   replaceOs();
   whenLoaded('os', (os) => replace(os, { userInfo }));
   replaceUsage();
@@ -106,11 +107,6 @@ function replaceUsage(): void {
     resourceUsage: () => ({ ...noUsage, userCPUTime: processorUs(), maxRSS: memory.rss / 1_024 }),
     availableMemory: () => freeBytes,
     constrainedMemory: () => 0,
-    getuid: () => 0,
-    geteuid: () => 0,
-    getgid: () => 0,
-    getegid: () => 0,
-    getgroups: () => [0],
     execPath,
     argv: process.argv.with(0, execPath),
   };

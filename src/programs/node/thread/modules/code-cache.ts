@@ -2,8 +2,12 @@
  * Compiles modules with V8's code cache from earlier processes of the same program, and leaves a cache for later ones.
  * The simulator's thread keeps the caches.
  */
+
+import { posix } from 'node:path';
 import type { CachedCode } from '../../modules/calls.ts';
+import { realPlatform } from '../builtins.ts';
 import { beforeEachWaitForEvent, binding, internal, type NodeInternal, simulator, simulatorOneWay } from '../system.ts';
+import { pathOf } from './packages.ts';
 import { withTypeScriptDefaultExport } from './typescript.ts';
 
 const { compileFunctionForCJSLoader } = binding('contextify');
@@ -80,11 +84,23 @@ export function compileCommonJs(source: string, name: string, ...options: unknow
 /** `ModuleWrap` takes either cached code or the id by which Node finds the loader. `import.meta` needs that id. */
 const needsLoader = /\bimport\s*\.\s*meta\b/;
 
+/**
+ * Node computes `import.meta.filename` and `dirname` in C++, which aborts on Windows for a URL without a drive. Node 26
+ * has no hook for that, so the module itself replaces both. Its lines keep their numbers.
+ */
+function withMetaPaths(source: string, url: string): string {
+  if (realPlatform !== 'win32') return source;
+  const filename = pathOf(url);
+  const statements = Object.entries({ dirname: posix.dirname(filename), filename }).map(
+    ([key, path]) => `delete import.meta.${key}; import.meta.${key} = ${JSON.stringify(path)};`,
+  );
+  return statements.join('') + source.replace(/^#!/, '//');
+}
+
 function compileEsModule(args: NodeInternal[]): object {
   const [name, context, source, line, column] = args;
-  if (typeof source !== 'string' || !name.startsWith('file:') || needsLoader.test(source)) {
-    return new ModuleWrap(...args);
-  }
+  if (typeof source !== 'string' || !name.startsWith('file:')) return new ModuleWrap(...args);
+  if (needsLoader.test(source)) return new ModuleWrap(...args.with(2, withMetaPaths(source, name)));
   const checksum = crc32(source, 0);
   const bytes = cachedCode(name, checksum)?.bytes;
   try {

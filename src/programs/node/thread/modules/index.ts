@@ -3,12 +3,12 @@
  * tutti from the real disk. This one sees the simulated disk, reads synchronously, and finds TypeScript already
  * compiled. It also finds the modules that tutti provides without an installation, such as `tutti/user`.
  */
-import { resetBuiltin } from '../builtins.ts';
-import { BuiltinModule, binding, internal, type NodeInternal, processSpec, whenLoaded } from '../system.ts';
+import { realPlatform, resetBuiltin, switchPlatform } from '../builtins.ts';
+import { BuiltinModule, binding, internal, type NodeInternal, processSpec, replace, whenLoaded } from '../system.ts';
 import { compileCommonJs, installCodeCache, moduleWrapBinding } from './code-cache.ts';
 import { readNodeOptions } from './node-options.ts';
 import { cjsLexer, memoize, parseExports, readText } from './package-cache.ts';
-import { fsBinding, modulesBinding, pathOf, realPathOf } from './packages.ts';
+import { fsBinding, isInAddonPackage, modulesBinding, pathOf, realPathOf } from './packages.ts';
 import { providedModules } from './provided.ts';
 import { compile, importsLikeTypeScript, isTypeScript, resolveTypeScript, withExtension } from './typescript.ts';
 
@@ -88,6 +88,28 @@ function extendRequire({ Module }: NodeInternal): void {
   };
 }
 
+/** A package chooses the binary of its addon while it loads. Only a binary for the real platform can run. */
+function showRealPlatformToAddons({ Module }: NodeInternal): void {
+  const { _compile } = Module.prototype;
+  function compileOnRealPlatform(this: NodeJS.Module, ...args: unknown[]): unknown {
+    const platform = switchPlatform(realPlatform);
+    try {
+      return _compile.apply(this, args);
+    } finally {
+      switchPlatform(platform);
+    }
+  }
+  // A wrapper around all modules would add a frame to each stack trace, which then differs from that on Linux.
+  Object.defineProperty(Module.prototype, '_compile', {
+    get(this: NodeJS.Module) {
+      return this.filename && isInAddonPackage(this.filename) ? compileOnRealPlatform : _compile;
+    },
+    set(value) {
+      replace(this, { _compile: value });
+    },
+  });
+}
+
 function extendImport(resolver: NodeInternal): void {
   const { defaultResolve } = resolver;
   const resolveFile = (path: string, context: object) => {
@@ -135,6 +157,7 @@ export function installModules(): () => void {
     '--experimental-strip-types': false,
   });
   whenLoaded('internal/modules/cjs/loader', extendRequire);
+  if (realPlatform !== 'linux') whenLoaded('internal/modules/cjs/loader', showRealPlatformToAddons);
   whenLoaded('internal/modules/esm/resolve', extendImport);
   whenLoaded('internal/modules/esm/get_format', extendFormats);
   const { Module, initializeCJS } = internal('internal/modules/cjs/loader');

@@ -71,6 +71,14 @@ function nearestPackage(location: string): PackageConfig | undefined {
 
 export const packageNameOf = (path: string): string | undefined => nearestPackage(path)?.[0];
 
+/** A `package.json` names one of these if the package builds or loads a native addon. */
+const addonTools = /node-gyp|node-pre-gyp|node-addon-api|"napi"|"gypfile"/;
+
+export function isInAddonPackage(path: string): boolean {
+  const manifest = path.includes('/node_modules/') ? nearestPackage(path)?.[5] : undefined;
+  return manifest !== undefined && addonTools.test(readManifest(manifest) ?? '');
+}
+
 export function packageTypeOf(location: string): string | undefined {
   const type = nearestPackage(location)?.[2];
   return type === 'none' ? undefined : type;
