@@ -11,6 +11,7 @@ it('`npm start` shows the table of a plan, a lost message, its replay, a fix tha
   const env = { PATH: process.env.PATH, HOME: process.env.HOME, TMPDIR: folder, TEMP: folder, NO_COLOR: '1' };
   const out = execSync('npm start', { cwd: folder, env, encoding: 'utf8' });
 
+  expect(out).toMatch(/atomic broadcast.*newsfeed +✗ +violated.*rooms +✓ +held/s);
   expect(out).toMatch(/crashes +✓/);
   expect(out).toMatch(/loses power +#1/);
   expect(out).toMatch(/✗ lost .*\(persisted\)/);

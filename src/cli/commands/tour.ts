@@ -1,4 +1,4 @@
-/** `tutti tour`, which `npm start` runs: finds a bug in a Node service, replays it, and runs a large room. */
+/** `tutti tour`, which `npm start` runs: a newsfeed beside a chat, a large room, and a bug in a Node service. */
 
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -25,6 +25,16 @@ import { failureToDraw, runPage } from '../pictures.ts';
 import { saveExploration } from '../reporters.ts';
 import type { Terminal } from '../terminal.ts';
 
+const introduction = `A newsfeed may reorder posts, or miss one. A chat needs atomic broadcast: every message is ordered, delivered
+exactly once, all-or-nothing and persisted. tutti checks these guarantees while simulated machines fail.
+`;
+
+const gatewayCrash: ScenarioData = {
+  topology: { clients: 4, rooms: 1 },
+  workload: { broadcasts: 10, every: '100ms' },
+  faults: [{ at: '500ms', crash: 'gateway', restart: '200ms' }],
+};
+
 const chatScenario = `name: chat
 programs:
   server: { run: ./server.mjs, restart: 1s }
@@ -49,14 +59,26 @@ export const tourCommand = defineCommand({
   options: {},
   example: 'tutti tour',
   action: async (_options, terminal) => {
+    terminal.print(introduction);
+    await showNewsfeed(terminal);
+    await showLargeRoom(terminal);
     const folder = writeChat();
     const failure = await showPlan(folder, terminal);
     await showReplay(folder, failure, terminal);
-    await showLargeRoom(terminal);
     terminal.print(nextSteps);
     return ExitCode.ok;
   },
 });
+
+async function showNewsfeed(terminal: Terminal): Promise<void> {
+  await showTitle('1. A gateway crashes under a gossip newsfeed, and under rooms, a chat on Raft.', terminal);
+  for (const protocol of ['newsfeed', 'rooms']) {
+    const run = simulate({ ...gatewayCrash, protocol });
+    const result = run.findings[0]?.description ?? `${formatCount(run.deliveries)} deliveries checked`;
+    terminal.print(`  ${protocol.padEnd(10)}${verdictText(run, terminal.colors)}  ${result}`);
+  }
+  terminal.print('');
+}
 
 /** Returns a new folder. It stays, so that the user can read it. */
 function writeChat(): string {
@@ -73,7 +95,7 @@ function writeChat(): string {
 
 async function showPlan(folder: string, terminal: Terminal): Promise<Failure> {
   const { colors } = terminal;
-  await showTitle('1. An ordinary Node chat server runs on a simulated machine. What does it survive?', terminal);
+  await showTitle('3. An ordinary Node chat server runs on a simulated machine. What does it survive?', terminal);
   const prepared = prepareScenario(join(folder, 'tutti.yaml'), {});
   const results = await explore(
     { regressions: [], scenarios: [{ input: prepared.input, prepared }] },
@@ -101,7 +123,7 @@ async function showPlan(folder: string, terminal: Terminal): Promise<Failure> {
 }
 
 async function showReplay(folder: string, failure: Failure, terminal: Terminal): Promise<void> {
-  await showTitle('2. A replay repeats the failure exactly.', terminal);
+  await showTitle('4. A replay repeats the failure exactly.', terminal);
   terminal.print(`  ${replayHeadline(replay(failure), terminal.colors)}\n`);
   terminal.print(`  To try a fix, pass { flush: true } to appendFileSync in ${join(folder, 'server.mjs')}.`);
   terminal.print('  Then run the replay command above. It also tries other timing.\n');
@@ -109,7 +131,7 @@ async function showReplay(folder: string, failure: Failure, terminal: Terminal):
 
 async function showLargeRoom(terminal: Terminal): Promise<void> {
   const { colors } = terminal;
-  await showTitle("3. A chat on Raft, written against tutti's API, has 10,000 members. Its leader crashes.", terminal);
+  await showTitle('2. The same chat has 10,000 members, and its leader crashes.', terminal);
   const startedMs = performance.now();
   const run = simulate(largeRoom);
   const duration = shortDuration((performance.now() - startedMs) * 1_000);
@@ -123,6 +145,9 @@ async function showTitle(title: string, terminal: Terminal): Promise<void> {
 }
 
 const nextSteps = `Next:
+  npx tutti compare                 which guarantees each of ten protocols keeps
+  npx tutti play                    a web page where you inject the faults by hand
+  npx tutti run room-100k           the chat with 100,000 members
   npx tutti init                    beside a compose file: a scenario and a client for your own services
   npx tutti init --program my-chat  a Node service and its scenario, to try all of this
   scenarios/manual/tutorial.md      from a compose file to a proven fix and a regression
