@@ -104,6 +104,7 @@ export default defineConfig([
     input: Object.fromEntries(typeEntries),
     platform: 'node',
     external: peers,
+    checks: { bundlerTimings: false },
     plugins: [dts({ dtsInput: true, tsconfig: false })],
     output: { dir: 'dist/types', cleanDir: true },
   },

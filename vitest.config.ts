@@ -22,6 +22,12 @@ const built: Plugin = {
   },
 };
 
+/** `npm test`: the unit tests, and one end-to-end test of each main use. */
+const quick = [
+  'test/unit/**/*.test.ts',
+  'test/e2e/{gate,mutants,textbook}.test.ts',
+  'test/e2e/programs/{public-bug,replay}.test.ts',
+];
 const slow = 'test/**/*.slow.test.ts';
 /** These tests mock modules, install the guard or send signals. They always run the source, where mocks work. */
 const isolated = 'test/**/*.isolated.test.ts';
@@ -55,6 +61,10 @@ const report = process.env.TUTTI_TEST_REPORT;
 export default defineConfig(({ mode }) => {
   const plugins = mode === 'build' ? [built] : [];
   const setupFiles = process.env.NODE_V8_COVERAGE ? ['test/support/save-coverage.ts'] : [];
+  const inSharedProcess = (name: string, include: string[], others: string[]) => {
+    const exclude = [...others, slow, isolated, ...(process.platform === 'linux' ? [] : linuxOnly)];
+    return { extends: true as const, plugins, test: { name, include, exclude, setupFiles, isolate: false } };
+  };
   return {
     // Protocols in test/fixtures import the package by its name.
     resolve: {
@@ -71,17 +81,8 @@ export default defineConfig(({ mode }) => {
       projects: [
         { extends: true, test: { name: 'isolated', include: [isolated], setupFiles } },
         { extends: true, plugins, test: { name: 'slow', include: [slow], setupFiles } },
-        {
-          extends: true,
-          plugins,
-          test: {
-            name: 'shared',
-            include: ['test/**/*.test.ts'],
-            exclude: [slow, isolated, ...(process.platform === 'linux' ? [] : linuxOnly)],
-            setupFiles,
-            isolate: false,
-          },
-        },
+        inSharedProcess('quick', quick, []),
+        inSharedProcess('integration', ['test/**/*.test.ts'], quick),
       ],
       exclude: ['**/node_modules/**'],
       server: { deps: { external: [/\/dist\//] } },

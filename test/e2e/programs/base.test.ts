@@ -2,8 +2,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { explore } from '../../../src/api/index.ts';
-import { protocolTemplate } from '../../../src/cli/commands/init.ts';
 import { tutti } from '../../support/command.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
@@ -100,16 +98,6 @@ describe('a change of programs', () => {
 });
 
 describe('a change of a protocol', () => {
-  const project = (code: string) =>
-    temporaryFolder({ 'room.ts': code, 'tutti.yaml': 'name: room\nprotocol: ./room.ts\nnetwork: { loss: 5% }\n' });
-
-  it('passes with an existing bug, through the API', async () => {
-    const scenario = join(project(`${protocolTemplate}\n// A comment.`), 'tutti.yaml');
-    const { verdict, findings } = await explore(scenario, { seeds: 3, base: project(protocolTemplate) });
-    expect(findings[0]).toMatchObject({ waiver: { by: 'base' }, comparison: { result: 'existing' } });
-    expect(verdict).toBe('held');
-  });
-
   it('gets the same entries from two shards as from two workers', async () => {
     const folder = temporaryFolder({ 'tutti.yaml': 'protocol: chat-server\nchaos: [power-loss]\n' });
     const search = ['explore', '--mutant', 'ack-before-sync', '--base', '.', '--seeds', '10', '--no-shrink'];

@@ -1,0 +1,51 @@
+import { expect, it } from 'vitest';
+import { prepareScenario } from '../../src/api/inputs.ts';
+import { Deadline } from '../../src/harness/deadline.ts';
+import { type Claim, claimsRefutedBy } from '../../src/judge/claims.ts';
+import { defaultOptions, explore } from '../../src/search/explore.ts';
+import { summarize } from '../../src/search/summary.ts';
+import { causesOf } from './results.ts';
+import { counterexamples } from './textbook.ts';
+
+/** The first jobs of the default search, without shrinking. It ends when a run refutes `wanted`. */
+async function search(protocol: string, set: string, jobs: number, wanted?: Claim) {
+  const prepared = prepareScenario({ protocol, chaos: 'everything' }, { set: set.split(' ').filter(Boolean) });
+  const deadline = new Deadline();
+  const refuted = new Set<Claim | undefined>();
+  const results = await explore(
+    { regressions: [], scenarios: [{ input: prepared.input, prepared }] },
+    {
+      ...defaultOptions,
+      seeds: jobs,
+      shrinkRuns: 0,
+      deadline,
+      listener: {
+        onRun({ result }) {
+          for (const claim of causesOf(result.findings).flatMap(claimsRefutedBy)) refuted.add(claim);
+          if (refuted.has(wanted)) deadline.interrupt();
+        },
+      },
+    },
+  );
+  expect([results.bug, ...results.errors]).toEqual([undefined]);
+  const { findings, questions } = summarize(results);
+  return { findings, doubts: questions.filter(({ kind }) => kind !== 'no-core'), refuted: [...refuted] };
+}
+
+/** Each row has a protocol, and values of `--set`. */
+export function testTheorems(rows: readonly (readonly [string, string])[]): void {
+  it.each(rows)('%s holds %s', async (name, set) => {
+    expect(await search(name, set, 12)).toEqual({ findings: [], doubts: [], refuted: [] });
+  });
+}
+
+export function testCounterexamples(rows: typeof counterexamples): void {
+  it.each(rows)('%s with %s violates %s', async (name, set, claim) => {
+    expect((await search(name, set, 300, claim)).refuted).toContain(claim);
+  });
+}
+
+/** The first one of each protocol. */
+export const firstCounterexamples = counterexamples.filter(
+  (row) => row === counterexamples.find(([protocol]) => protocol === row[0]),
+);
