@@ -3,8 +3,9 @@
 import { join } from 'node:path';
 import { describeKey } from '../checker/index.ts';
 import type { Failure } from '../failures/failure.ts';
-import { failureText, findProgramsFolder, readFailure, withRenameHint } from '../failures/file.ts';
+import { findProgramsFolder, withRenameHint } from '../failures/file.ts';
 import { availableFileName } from '../failures/file-names.ts';
+import { failureText, readFailure } from '../failures/file-text.ts';
 import { withCurrentScenario } from '../failures/regressions.ts';
 import { needsVariations, type Replay, replay as replayOf, tryVariations, withVariations } from '../failures/replay.ts';
 import { type ShrinkOptions, shrink as shrinkFailure } from '../failures/shrink/index.ts';

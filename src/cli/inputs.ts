@@ -4,15 +4,13 @@ import { InputError, withInputErrors } from '../api/inputs.ts';
 import { asFound, type Failure, runToFailure } from '../failures/failure.ts';
 import {
   type FailureFile,
-  failureText,
-  isFailureText,
   prepareFailure,
   type RunFile,
-  readFailure,
   regressionFolderName,
   setupErrorIn,
 } from '../failures/file.ts';
 import { failureFileName, fileNamePartsOf } from '../failures/file-names.ts';
+import { failureText, isFailureText, readFailure } from '../failures/file-text.ts';
 import { loadRegression, type Regression, regressionFilesOf, withCurrentScenario } from '../failures/regressions.ts';
 import { openSavedRun, requireSavedDigest } from '../failures/saved-run.ts';
 import { kindOf, readFolder, readText } from '../files/read.ts';

@@ -5,7 +5,8 @@
 
 import { dirname } from 'node:path';
 import { InputError } from '../api/inputs.ts';
-import { failureText, prepareFailure } from '../failures/file.ts';
+import { prepareFailure } from '../failures/file.ts';
+import { failureText } from '../failures/file-text.ts';
 import { appendText } from '../files/write.ts';
 import type { Deadline } from '../harness/deadline.ts';
 import { isTrustedPath } from '../harness/trust.ts';

@@ -1,7 +1,8 @@
 /** The pictures of pages: beside each failure file of a search, and beside the error of a page that does not work. */
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
-import { failureText, prepareFailure } from '../failures/file.ts';
+import { prepareFailure } from '../failures/file.ts';
+import { failureText } from '../failures/file-text.ts';
 import { replayOptionsOf } from '../failures/replay.ts';
 import { screensFileOf } from '../report/entries.ts';
 import { findingTitle } from '../report/finding.ts';

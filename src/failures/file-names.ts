@@ -7,7 +7,7 @@ import { readText } from '../files/read.ts';
 import type { PreparedScenario } from '../harness/prepare.ts';
 import { hashText } from '../simulator/random/index.ts';
 import { asFound, type Failure, relativeToFolder } from './failure.ts';
-import { isFailureText, readFailure } from './file.ts';
+import { isFailureText, readFailure } from './file-text.ts';
 
 export interface FileNameParts {
   /** The name of the protocol. */

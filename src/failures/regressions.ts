@@ -17,15 +17,13 @@ import { systemSections } from './changes.ts';
 import { asFound, type Failure } from './failure.ts';
 import {
   type FailureFile,
-  failureText,
   findProtocolFolder,
   findScenarioFile,
-  isFailureText,
   isInRegressionFolder,
   prepareFailure,
-  readFailure,
   regressionFoldersOf,
 } from './file.ts';
+import { failureText, isFailureText, readFailure } from './file-text.ts';
 import { filesOfError, withCurrentNames, withoutKnownSuccessors } from './renames.ts';
 
 export interface Regression {

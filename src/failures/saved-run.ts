@@ -6,7 +6,9 @@ import { z } from 'zod';
 import type { PreparedScenario } from '../harness/prepare.ts';
 import { InputError } from '../scenario/errors.ts';
 import type { Schedule } from '../simulator/random/index.ts';
-import { failureSchema, isFailureText, prepareFailure, type RunFile, schemaError } from './file.ts';
+import { prepareFailure, type RunFile } from './file.ts';
+import { failureSchema } from './file-schema.ts';
+import { isFailureText, schemaError } from './file-text.ts';
 import { type ScheduleJson, scheduleFromJson } from './schedule-json.ts';
 
 const savedRunSchema = failureSchema

@@ -9,7 +9,7 @@ import { z } from 'zod';
 import { itemAt } from '../base/lists.ts';
 import { getOrCreate } from '../base/maps.ts';
 import type { ExplainedFailure } from '../failures/failure.ts';
-import { failureText, readFailure } from '../failures/file.ts';
+import { failureText, readFailure } from '../failures/file-text.ts';
 import { pathDifferenceSchema } from '../failures/finding-schema.ts';
 import { FileError } from '../files/file-error.ts';
 import { errorAt, InputError } from '../scenario/errors.ts';

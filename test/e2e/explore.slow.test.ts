@@ -6,7 +6,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { planScenarios } from '../../src/cli/inputs.ts';
-import { readFailure } from '../../src/failures/file.ts';
+import { readFailure } from '../../src/failures/file-text.ts';
 import { Deadline } from '../../src/harness/deadline.ts';
 import { type Report, reportSchema } from '../../src/report/index.ts';
 import { defaultOptions, explore as explorePlan } from '../../src/search/explore.ts';

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { replay } from '../../src/api/index.ts';
 import type { Protocol } from '../../src/contract/index.ts';
 import { asFound, type Failure } from '../../src/failures/failure.ts';
-import { failureText, readFailure } from '../../src/failures/file.ts';
+import { failureText, readFailure } from '../../src/failures/file-text.ts';
 import { shrink } from '../../src/failures/shrink/index.ts';
 import { Deadline } from '../../src/harness/deadline.ts';
 import { type PreparedScenario, prepare, prepareWith } from '../../src/harness/prepare.ts';

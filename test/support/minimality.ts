@@ -2,7 +2,7 @@ import { expect } from 'vitest';
 import type { Schedule } from '../../src/api/index.ts';
 import { describeKey } from '../../src/checker/index.ts';
 import type { Failure } from '../../src/failures/failure.ts';
-import { failureText, readFailure } from '../../src/failures/file.ts';
+import { failureText, readFailure } from '../../src/failures/file-text.ts';
 import { shrink } from '../../src/failures/shrink/index.ts';
 import { runOptionsOf } from '../../src/harness/prepare.ts';
 import { hasKey } from '../../src/judge/index.ts';

@@ -1,7 +1,7 @@
 /** `tutti compare`: one table of the guarantees that several protocols keep under three models, and of their costs. */
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
-import { failureText } from '../../failures/file.ts';
+import { failureText } from '../../failures/file-text.ts';
 import { registry } from '../../harness/built-in-protocols.ts';
 import { chooseProtocol } from '../../harness/prepare.ts';
 import { ExitCode } from '../../judge/exit-codes.ts';

@@ -3,8 +3,8 @@
 import { availableParallelism } from 'node:os';
 import { InputError } from '../../api/inputs.ts';
 import { itemAt } from '../../base/lists.ts';
-import { failureText } from '../../failures/file.ts';
 import { availableFileName, failureFileName, fileNamePartsOf } from '../../failures/file-names.ts';
+import { failureText } from '../../failures/file-text.ts';
 import { replay } from '../../failures/replay.ts';
 import { asScenarioError } from '../../harness/prepare.ts';
 import { type ExitCode, exitCodeOf } from '../../judge/exit-codes.ts';

@@ -1,8 +1,9 @@
 /** `tutti keep`: tests a fix with the scenario as it is now, and saves the failure as a regression. */
 import { basename, dirname, join, relative, sep } from 'node:path';
 import { changesSinceRecording } from '../../failures/changes.ts';
-import { failureText, isInRegressionFolder, regressionFolderName, regressionFoldersOf } from '../../failures/file.ts';
+import { isInRegressionFolder, regressionFolderName, regressionFoldersOf } from '../../failures/file.ts';
 import { availableFileName } from '../../failures/file-names.ts';
+import { failureText } from '../../failures/file-text.ts';
 import { asRegression } from '../../failures/regressions.ts';
 import { replay } from '../../failures/replay.ts';
 import { createFolder, writeAtomically } from '../../files/write.ts';

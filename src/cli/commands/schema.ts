@@ -1,4 +1,4 @@
-import { failureJsonSchema } from '../../failures/file.ts';
+import { failureJsonSchema } from '../../failures/file-schema.ts';
 import { ExitCode } from '../../judge/exit-codes.ts';
 import { historyJsonSchema } from '../../logs/line.ts';
 import { reportJsonSchema } from '../../report/index.ts';

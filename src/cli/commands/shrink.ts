@@ -3,7 +3,7 @@ import { InputError } from '../../api/inputs.ts';
 import { describeKey } from '../../checker/index.ts';
 import { changesSinceRecording } from '../../failures/changes.ts';
 import type { ExplainedFailure, Failure } from '../../failures/failure.ts';
-import { failureText } from '../../failures/file.ts';
+import { failureText } from '../../failures/file-text.ts';
 import { replay } from '../../failures/replay.ts';
 import { shrinkAndSave } from '../../failures/shrink-and-save.ts';
 import { withVariationCounts } from '../../failures/variations.ts';

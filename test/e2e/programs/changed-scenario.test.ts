@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { replayFailure } from '../../../src/cli/commands/replay.ts';
-import { failureText } from '../../../src/failures/file.ts';
+import { failureText } from '../../../src/failures/file-text.ts';
 import { type PreparedScenario, prepare } from '../../../src/harness/prepare.ts';
 import { failureOfSeed } from '../../support/failures.ts';
 import { fakeTerminal } from '../../support/fake-terminal.ts';

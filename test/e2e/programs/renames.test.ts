@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { loadFailure, replay, simulate } from '../../../src/api/index.ts';
 import type { Failure } from '../../../src/failures/failure.ts';
-import { failureText } from '../../../src/failures/file.ts';
+import { failureText } from '../../../src/failures/file-text.ts';
 import { asRegression } from '../../../src/failures/regressions.ts';
 import { tutti } from '../../support/command.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { loadFailure, shrink } from '../../../src/api/index.ts';
 import { describeKey } from '../../../src/checker/index.ts';
-import { failureText } from '../../../src/failures/file.ts';
+import { failureText } from '../../../src/failures/file-text.ts';
 import { tuttiHere } from '../../support/scenario-folder.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 

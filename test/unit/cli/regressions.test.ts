@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { replayFailure } from '../../../src/cli/commands/replay.ts';
 import { runScenarios } from '../../../src/cli/commands/run.ts';
 import type { Failure } from '../../../src/failures/failure.ts';
-import { failureText } from '../../../src/failures/file.ts';
+import { failureText } from '../../../src/failures/file-text.ts';
 import { withForwardSlashes } from '../../../src/files/folders.ts';
 import { ackBeforeSync, failing, powerLoss, twoPeople } from '../../support/failures.ts';
 import { fakeTerminal } from '../../support/fake-terminal.ts';

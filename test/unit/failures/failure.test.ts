@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { eventCount, type Failure, failureOf, firstDifference } from '../../../src/failures/failure.ts';
-import { failureText, readFailure } from '../../../src/failures/file.ts';
 import { failureFileName, fileNamePartsOf } from '../../../src/failures/file-names.ts';
+import { failureText, readFailure } from '../../../src/failures/file-text.ts';
 import { type PreparedScenario, prepare } from '../../../src/harness/prepare.ts';
 import { failing, failureOfSeed, forgets, preparedOf, twoPeople } from '../../support/failures.ts';
 import { materialize } from '../../support/schedules.ts';

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { blankAllButValue, locationOfValue } from '../../../src/failures/file.ts';
+import { blankAllButValue, locationOfValue } from '../../../src/failures/json-position.ts';
 
 const text = `{
   "a": { "b": [1, "x, ]}\\" \\\\", { "c": null }] },

@@ -3,7 +3,7 @@ import { join, relative, resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { stringify } from 'yaml';
 import type { Failure } from '../../../../src/failures/failure.ts';
-import { failureText } from '../../../../src/failures/file.ts';
+import { failureText } from '../../../../src/failures/file-text.ts';
 import { allowedExitProperty } from '../../../../src/simulator/diagnosis.ts';
 import { ackBeforeSync, failing, powerLoss } from '../../../support/failures.ts';
 import { isWindows } from '../../../support/platform.ts';

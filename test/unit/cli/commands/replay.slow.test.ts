@@ -8,7 +8,7 @@ import { type ReplayRequest, replayFailure, replayFailures } from '../../../../s
 import { runScenarios } from '../../../../src/cli/commands/run.ts';
 import { toolVersion } from '../../../../src/cli/terminal.ts';
 import type { Failure } from '../../../../src/failures/failure.ts';
-import { failureText } from '../../../../src/failures/file.ts';
+import { failureText } from '../../../../src/failures/file-text.ts';
 import { formatError } from '../../../../src/scenario/index.ts';
 import { idOf } from '../../../../src/simulator/random/index.ts';
 import soundRelay from '../../../fixtures/protocols/sound-relay.ts';

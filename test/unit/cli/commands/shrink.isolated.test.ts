@@ -4,7 +4,7 @@ import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { type ShrinkRequest, shrinkFailure } from '../../../../src/cli/commands/shrink.ts';
 import { toolVersion } from '../../../../src/cli/terminal.ts';
 import type { Failure } from '../../../../src/failures/failure.ts';
-import { failureText } from '../../../../src/failures/file.ts';
+import { failureText } from '../../../../src/failures/file-text.ts';
 import { shrinkAndExplain } from '../../../../src/failures/shrink/index.ts';
 import { shrinkAndSave } from '../../../../src/failures/shrink-and-save.ts';
 import { ackBeforeSync, failing, powerLoss } from '../../../support/failures.ts';

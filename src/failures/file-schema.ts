@@ -1,0 +1,123 @@
+/** The schema of a failure file. It validates files that are read, and generates their JSON Schema. */
+
+import { z } from 'zod';
+import { roles } from '../contract/index.ts';
+import { faultClasses } from '../scenario/index.ts';
+import { quoteValue } from '../values/wording.ts';
+import { failureFormat } from './failure.ts';
+import { findingKeySchema, findingSchema } from './finding-schema.ts';
+import { scheduleSchema } from './schedule-json.ts';
+
+const countSchema = z.int().nonnegative();
+
+const counterexampleSchema = z.strictObject({
+  elements: z.array(
+    z.strictObject({
+      kind: z.enum(['fault', 'operation', 'random']),
+      description: z.string(),
+      isMessage: z.literal(true).optional(),
+      resultWithout: z.string().optional(),
+    }),
+  ),
+  values: z.array(z.string()).optional(),
+  size: countSchema.optional(),
+  sizeBeforeShrinking: countSchema,
+  runs: countSchema,
+  isMinimal: z.boolean(),
+});
+
+const clusterSchema = z
+  .partialRecord(z.enum([...roles, 'server']), countSchema)
+  .describe('number of nodes of each role');
+const otherKeysSchema = z.array(findingKeySchema).describe("the keys of the run's other findings");
+const struckFaultsSchema = z.array(z.string()).describe('the faults that a variation must have too');
+const keepGoingSchema = z.literal(true).describe('the run continued to its end after the violation');
+const eventsSchema = countSchema.describe('length of the run, if it went on after the violating event');
+const digestSchema = z.string().describe('hash of the run: 16 hex digits');
+
+const variationsSchema = z
+  .strictObject({
+    tried: countSchema.max(100),
+    counted: countSchema,
+    failed: countSchema,
+    others: z.array(z.strictObject({ key: findingKeySchema, count: countSchema })),
+  })
+  .refine(({ counted, failed }) => failed <= counted, 'more variations have failed than were counted')
+  .refine(
+    ({ tried, counted, others }) => counted <= tried && others.every(({ count }) => count <= tried),
+    'more variations were counted than tried',
+  )
+  .describe('how many variations had the finding, and each other one, before any fix');
+
+export const failureSchema = z.strictObject({
+  format: z.literal(failureFormat).describe('version of this format'),
+  toolVersion: z.string().describe('name and version of tutti'),
+  scenario: z.record(z.string(), z.unknown()).describe('the data of the scenario file'),
+  scenarioFile: z.string().optional().describe('the file of the scenario, seen from where tutti ran'),
+  protocol: z.string().optional().describe('value of --protocol: a name or a file'),
+  folder: z.string().optional().describe('for programs: the folder of the scenario, seen from where tutti ran'),
+  mutant: z.string().optional(),
+  fingerprint: z.string().describe("hash of the protocol's code: 16 hex digits; empty if the protocol was not a file"),
+  files: z.record(z.string(), z.string()).optional().describe('hash of each file of the project that the run has read'),
+  folders: z
+    .record(z.string(), z.string())
+    .optional()
+    .describe('the names in each folder of the project that the run has listed, separated by slashes'),
+  binaries: z
+    .record(z.string(), z.string())
+    .optional()
+    .describe('hash or version of each binary of the programs, by name'),
+  releases: z
+    .record(z.string(), z.string())
+    .optional()
+    .describe('version of Node, pullable digest or Debian package of these binaries'),
+  machine: z.string().optional().describe('the distribution, kernel and processor on which Linux programs ran'),
+  architecture: z.string().optional().describe('the processor on which Linux programs ran: x64 or arm64'),
+  hasPages: z.literal(true).optional().describe('a client is a page, so the run has screens'),
+  secretFiles: z
+    .array(z.string())
+    .optional()
+    .describe('paths of the secrets and environment files that a replay reads'),
+  services: z
+    .record(z.string(), countSchema)
+    .optional()
+    .describe('number of copies of each service of the compose file'),
+  schedule: scheduleSchema.describe('the faults, operations and random decisions of the run'),
+  violation: findingSchema,
+  faults: z
+    .union([z.literal('any'), z.array(z.enum(faultClasses)).min(1)])
+    .optional()
+    .describe('the fault classes that the finding was tested to need; any if it needs no fault'),
+  otherKeys: otherKeysSchema.optional(),
+  struckFaults: struckFaultsSchema.optional(),
+  cluster: clusterSchema.optional(),
+  keepGoing: keepGoingSchema.optional(),
+  events: eventsSchema.optional(),
+  digest: digestSchema.optional(),
+  variations: variationsSchema.optional(),
+  harderKeys: z.array(findingKeySchema).optional().describe('the other findings of harder variations, before any fix'),
+  expect: z
+    .literal('held', { error: ({ input }) => `expected held, found ${quoteValue(input)}` })
+    .optional()
+    .describe('set by tutti keep: the file is a regression'),
+  counterexample: counterexampleSchema.optional(),
+  found: z
+    .strictObject({
+      scenario: z.record(z.string(), z.unknown()),
+      schedule: scheduleSchema,
+      violation: findingSchema,
+      otherKeys: otherKeysSchema.optional(),
+      struckFaults: struckFaultsSchema.optional(),
+      cluster: clusterSchema.optional(),
+      keepGoing: keepGoingSchema.optional(),
+      events: eventsSchema.optional(),
+      digest: digestSchema.optional(),
+    })
+    .optional()
+    .describe('the failure before it was shrunk'),
+  checkpoints: z.strictObject({ every: countSchema.min(1), digests: z.base64() }).optional(),
+});
+
+export function failureJsonSchema(): object {
+  return { title: 'A failure found by tutti', ...z.toJSONSchema(failureSchema) };
+}

@@ -1,0 +1,121 @@
+/** Converts a failure to the text of its file, and back. An error in the text is reported with its line. */
+
+import type { z } from 'zod';
+import { errorAt } from '../scenario/errors.ts';
+import type { ScenarioError } from '../scenario/index.ts';
+import { didYouMean } from '../values/wording.ts';
+import { type Failure, failureFormat } from './failure.ts';
+import { failureSchema } from './file-schema.ts';
+import { findingSchema } from './finding-schema.ts';
+import { locationOfValue } from './json-position.ts';
+import { scheduleFromJson, scheduleToJson } from './schedule-json.ts';
+
+export function failureText(failure: Failure): string {
+  const { found } = failure;
+  const json = {
+    ...failure,
+    schedule: scheduleToJson(failure.schedule),
+    violation: findingToJson(failure.violation),
+    ...(found && {
+      found: { ...found, schedule: scheduleToJson(found.schedule), violation: findingToJson(found.violation) },
+    }),
+  };
+  return `${jsonText(JSON.parse(JSON.stringify(json)), '')}\n`;
+}
+
+/** Indented JSON in which each decision and each fault takes one line. */
+function jsonText(value: unknown, indent: string, isOneLine = false): string {
+  if (typeof value !== 'object' || value === null || Object.keys(value).length === 0) return JSON.stringify(value);
+  const members = Object.entries(value).map(([key, inner]) => {
+    const text = jsonText(inner, `${indent}  `, isOneLine || key === 'decision' || key === 'fault');
+    return Array.isArray(value) ? text : `${JSON.stringify(key)}: ${text}`;
+  });
+  const inside = isOneLine ? ` ${members.join(', ')} ` : `\n${indent}  ${members.join(`,\n${indent}  `)}\n${indent}`;
+  return Array.isArray(value) ? `[${inside}]` : `{${inside}}`;
+}
+
+/** The schema orders the fields, so a failure has the same text before and after it is read. */
+function findingToJson(finding: Failure['violation']): object {
+  return findingSchema.safeParse(JSON.parse(JSON.stringify(finding))).data ?? finding;
+}
+
+/** The failure in a file, or the mistake in it. Never throws. */
+export function readFailure(text: string, file: string): Failure | ScenarioError {
+  const fileError = (message: string, remedy?: string) => errorAt({ file, line: 1, column: 1 }, message, remedy);
+  let data: unknown;
+  try {
+    data = JSON.parse(text);
+  } catch (error) {
+    return jsonSyntaxError(error, text, file);
+  }
+  if (typeof data !== 'object' || data === null || !('format' in data) || !('schedule' in data)) {
+    return fileError('is not a failure file', 'tutti explore writes failure files');
+  }
+  if ('savedBy' in data) return fileError('is a saved run of tutti play', 'repeat it with tutti replay');
+  const { format } = data;
+  if (typeof format === 'number' && format !== failureFormat) {
+    return fileError(
+      `is of format ${format}, but this version of tutti reads format ${failureFormat}`,
+      format > failureFormat ? 'update tutti' : 'find the failure again',
+    );
+  }
+  const parsed = failureSchema.safeParse(data);
+  if (!parsed.success) {
+    return schemaError(parsed.error.issues, text, file);
+  }
+  try {
+    return failureFromJson(parsed.data);
+  } catch (error) {
+    return fileError(`invalid message in the schedule: ${(error as Error).message}`);
+  }
+}
+
+/** A misspelled key is both unknown and missing. Reports the unknown key, and suggests the missing one. */
+export function schemaError(issues: readonly z.core.$ZodIssue[], text: string, file: string): ScenarioError {
+  const issue = issues.find(({ code }) => code === 'unrecognized_keys') ?? issues[0];
+  const path = (issue?.path ?? []).map((step) => (typeof step === 'symbol' ? String(step) : step));
+  const remedy = 'use the file as tutti wrote it';
+  if (issue?.code !== 'unrecognized_keys') {
+    return errorAt(locationOfValue(text, file, path), `${path.join('.') || 'the file'}: ${issue?.message}`, remedy);
+  }
+  const [key = ''] = issue.keys;
+  const missing = issues.flatMap(({ path: other }) => (other.length === path.length + 1 ? String(other.at(-1)) : []));
+  return errorAt(
+    locationOfValue(text, file, [...path, key]),
+    `unknown key "${key}"${didYouMean(key, missing)}`,
+    remedy,
+  );
+}
+
+type FileData = z.infer<typeof failureSchema>;
+
+function failureFromJson(data: FileData): Failure {
+  const { found } = data;
+  // The schema allows undefined for optional keys, and the type does not. JSON has no undefined.
+  return {
+    ...data,
+    schedule: scheduleFromJson(data.schedule),
+    ...(found && { found: { ...found, schedule: scheduleFromJson(found.schedule) } }),
+  } as Failure;
+}
+
+/** The position is as exact as the message of `JSON.parse`. */
+function jsonSyntaxError(error: unknown, text: string, file: string): ScenarioError {
+  const { message } = error as Error;
+  const offset = Number(/position (\d+)/.exec(message)?.[1] ?? (/end of JSON/.test(message) ? text.length : 0));
+  const before = text.slice(0, offset).split('\n');
+  const location = { file, line: before.length, column: (before.at(-1)?.length ?? 0) + 1 };
+  const isTruncated = /end of JSON|Unterminated/.test(message) || offset >= text.trimEnd().length;
+  const problem = isTruncated ? 'the file is incomplete' : 'is not JSON';
+  return errorAt(location, problem, 'use the file as tutti wrote it');
+}
+
+/** Distinguishes failure files from scenarios in JSON. */
+export function isFailureText(text: string): boolean {
+  try {
+    const data: unknown = JSON.parse(text);
+    return typeof data === 'object' && data !== null && 'format' in data && 'schedule' in data;
+  } catch {
+    return false;
+  }
+}
