@@ -3,91 +3,32 @@
  * each key as soon as it is found, and each scenario as soon as it is done.
  */
 
-import { dirname } from 'node:path';
-import { InputError } from '../../api/inputs.ts';
-import { defined } from '../../base/assert.ts';
-import { itemAt } from '../../base/lists.ts';
-import { isSameKey } from '../../contract/finding-key.ts';
 import { markOutputFile } from '../../files/output-marker.ts';
-import { runOptionsOf } from '../../harness/prepare.ts';
 import type { ExitCode } from '../../judge/exit-codes.ts';
-import { linkLines, screensLines } from '../../report/entries.ts';
-import { allowedExitsSection, variantTexts } from '../../report/explore-text.ts';
-import {
-  batchesSummary,
-  batchText,
-  batchWidths,
-  type CommandCall,
-  commandLine,
-  formatCount,
-  pluralize,
-  repeatCall,
-  shortDuration,
-} from '../../report/index.ts';
-import type { PageRun } from '../../report/pictures/findings.ts';
 import type { Markup } from '../../report/pictures/markup.ts';
-import { section } from '../../report/sections.ts';
-import { type Batch, firstKeyOf, labelOfRun, type RunResult, withEachKeyFirst } from '../../run/index.ts';
 import { formatError, type ScenarioError } from '../../scenario/index.ts';
-import type { FoundFailure } from '../../search/entries.ts';
-import { listedEntries, withVariants } from '../../search/entries.ts';
 import { defaultOptions, type ExplorationOptions, explore } from '../../search/explore.ts';
-import { inBlocks } from '../../search/first-failures.ts';
 import { joinSummaries } from '../../search/join-summaries.ts';
 import type { ExplorationResults } from '../../search/results.ts';
 import { type ExplorationSummary, savedFileNames, summarize } from '../../search/summary.ts';
 import { largeRunFlags } from '../../search/workers/engine-options.ts';
-import { scenarioOfRun } from '../../search/workers/seed-tasks.ts';
-import { scheduleOfSeed } from '../../simulator/random/index.ts';
 import { errorJson, fileProblem } from '../errors.ts';
 import { rerunWithMoreHeap } from '../heap.ts';
 import { orDefaultScenarios, planScenarios } from '../inputs.ts';
 import { watchInterruptsDuringRuns } from '../interruptible-runs.ts';
-import {
-  defaultFolder,
-  defineCommand,
-  type OptionValues,
-  optionGroup,
-  runAndExploreOptions,
-  scenarioOptions,
-  scenariosArgument,
-} from '../options.ts';
+import { defaultFolder, defineCommand, scenariosArgument } from '../options.ts';
 import { OutputFolder, saveFailure } from '../output-folder.ts';
-import {
-  inputFilesOf,
-  pictureFiles,
-  pictureOptions,
-  type RunToDraw,
-  requireDistinctFiles,
-  writePictures,
-} from '../pictures.ts';
-import {
-  type Environment,
-  type Reporter,
-  reporterOption,
-  reportersOf,
-  reportFiles,
-  writeReports,
-} from '../reporters.ts';
+import { pictureFiles } from '../pictures.ts';
+import { type Environment, reportersOf, writeReports } from '../reporters.ts';
+import { checkOutputs, type RunRequest, runOptions } from '../run-options.ts';
+import { type DrawnRun, drawOnlyRun, runsToDraw, runsWithoutEntry } from '../run-pictures.ts';
 import { planRuns, type ScenarioRuns } from '../run-plan.ts';
+import { batchPrinter, countRuns, printEnd } from '../run-text.ts';
 import { withSavedScreenshot, writeScreensOfFailures } from '../screens.ts';
 import { awaitDuplicateSignal, type Terminal } from '../terminal.ts';
-import { openTrace, traceFiles, traceOptions } from '../trace-file.ts';
+import { openTrace, traceFiles } from '../trace-file.ts';
 import { watchFailures } from '../watch-failures.ts';
 import { watchRuns } from '../watch-runs.ts';
-
-const runOptions = {
-  ...runAndExploreOptions,
-  ...optionGroup('Output:', {
-    reporter: reporterOption,
-  }),
-  ...optionGroup('Files of a single run:', {
-    ...traceOptions,
-    ...pictureOptions,
-  }),
-} as const;
-
-export type RunRequest = OptionValues<typeof runOptions>;
 
 export const runCommand = defineCommand({
   arguments: [scenariosArgument],
@@ -107,7 +48,7 @@ export const runCommand = defineCommand({
 /** The results so far. */
 interface RunOutcome {
   readonly summaries: ExplorationSummary[];
-  readonly toDraw: (PageRun & RunToDraw)[];
+  readonly toDraw: DrawnRun[];
   readonly screens: Map<string, Markup>;
   /** Traces and pictures that could not be written. */
   readonly errors: ScenarioError[];
@@ -186,15 +127,16 @@ export async function runScenarios(
   }
   const { isInterrupted } = deadline;
   try {
-    if (!isInterrupted) drawOnlyRun(outcome, options, output, terminal);
+    if (!isInterrupted) drawOnlyRun(outcome.toDraw, outcome.summaries, options, output, terminal);
   } catch (error) {
     addError(fileProblem(error));
   }
   const timing = { wallMs: performance.now() - startedMs, workers: 0 };
   const joined = joinSummaries(outcome.summaries, { ended: isInterrupted ? 'interrupted' : 'done', timing });
   const request = { reporters, json, output, terminal, environment, knownErrors: outcome.errors.map(errorJson) };
-  return writeReports(joined, { ...request, ...picturesOf(joined, outcome) }, () =>
-    printEnd(joined, outcome, scenarios, terminal),
+  const pictures = { screens: outcome.screens, otherRuns: runsWithoutEntry(outcome.toDraw, joined) };
+  return writeReports(joined, { ...request, ...pictures }, () =>
+    printEnd(joined, outcome.reachedUs, scenarios, terminal),
   );
 }
 
@@ -202,47 +144,6 @@ export async function runScenarios(
 function flagsIfLarge(all: readonly ScenarioRuns['prepared'][]): readonly string[] | undefined {
   if (!all.some(({ scenario }) => scenario.large === true)) return undefined;
   return all.some(({ system }) => system.cost.needsCodeCache) ? [] : largeRunFlags;
-}
-
-function drawOnlyRun(
-  { toDraw, summaries }: RunOutcome,
-  request: RunRequest,
-  output: OutputFolder,
-  terminal: Terminal,
-): void {
-  const [run] = toDraw;
-  if (run === undefined) return;
-  const entry = summaries[0]?.failures.find(({ key }) => isSameKey(key, run.key));
-  writePictures({ ...run, file: entry && output.pathOf(entry.file.name) }, request, terminal);
-}
-
-function picturesOf({ failures }: ExplorationSummary, { toDraw, screens }: RunOutcome) {
-  const hasEntry = ({ key, result }: PageRun & RunToDraw) =>
-    failures.some((entry) => isSameKey(entry.key, key) && entry.testCase.name === result.scenario);
-  return { screens, otherRuns: toDraw.filter((run) => !hasEntry(run)) };
-}
-
-/** Each scenario was printed when it was done. */
-function printEnd(
-  summary: ExplorationSummary,
-  { reachedUs }: RunOutcome,
-  scenarios: readonly ScenarioRuns[],
-  terminal: Terminal,
-): void {
-  const { ended, timing } = summary.results;
-  const batches = summary.batches.map(({ batch }) => batch);
-  if (ended === 'interrupted') terminal.print(interruptedLine(batches, countRuns(scenarios), reachedUs));
-  if (scenarios.length > 1 && batches.length > 0)
-    terminal.print(batchesSummary(batches, timing.wallMs, terminal.colors));
-}
-
-function countRuns(scenarios: readonly (ScenarioRuns | Batch)[]): number {
-  return scenarios.reduce((total, { runs }) => total + runs.length, 0);
-}
-
-function interruptedLine(batches: readonly Batch[], runs: number, reachedUs: number): string {
-  const within = reachedUs ? `; the next run had reached ${shortDuration(reachedUs)} of virtual time` : '';
-  return `interrupted after ${countRuns(batches)} of ${pluralize(runs, 'run')}${within}`;
 }
 
 function runScenario(
@@ -262,108 +163,4 @@ function runScenario(
     timeoutMs: Number.POSITIVE_INFINITY,
     ...hooks,
   });
-}
-
-function writtenFiles(failures: readonly FoundFailure[], output: OutputFolder): readonly string[] {
-  return failures.flatMap(({ file }) => (output.failedFiles.has(file.name) ? [] : output.pathOf(file.name)));
-}
-
-/**
- * @throws InputError if an output file holds one run and the command makes several, or if it would overwrite another
- * file.
- */
-function checkOutputs(
-  planned: readonly ScenarioRuns[],
-  runs: number,
-  options: RunRequest,
-  reporters: ReadonlySet<Reporter>,
-  output: OutputFolder,
-): void {
-  if (options.out !== undefined) output.requireWritable();
-  const outputs = [...traceFiles(options), ...pictureFiles(options)];
-  const [option] = outputs[0] ?? [];
-  if (option !== undefined && runs !== 1) {
-    const message = `${option === 'trace' ? 'a trace' : 'this file'} holds one run, and this command makes ${formatCount(runs)}`;
-    throw InputError.of(
-      `--${option}`,
-      message,
-      `give one scenario and one seed${option === 'html' ? ', or use --reporter html' : ''}`,
-    );
-  }
-  const reports = [...reporters].flatMap((reporter) => reportFiles()[reporter] ?? []);
-  requireDistinctFiles(
-    [...outputs, ...reports.map((name) => ['reporter', output.pathOf(name)] as const)],
-    planned.flatMap(({ prepared }) => inputFilesOf(prepared)),
-  );
-}
-
-/** The first run of each key. If the command makes only one run, that one. */
-function runsToDraw(one: ScenarioRuns, { runs }: Batch, isOnlyRun: boolean, request: RunRequest): RunOutcome['toDraw'] {
-  // A variation has another scenario and schedule. `tutti replay` saves it as a failure, which can be drawn.
-  const drawable = one.regression === undefined ? runs : runs.filter(({ seed }) => seed === one.runs[0]?.seed);
-  const findings = drawable.flatMap((run, nth) => {
-    const planned = defined(one.runs[nth], 'the plan of a run');
-    return withEachKeyFirst(run).map((result) => ({ result, key: firstKeyOf(result), planned }));
-  });
-  const keys = findings.map(({ key }) => key);
-  return findings.flatMap(({ result, key, planned }, nth) => {
-    if (!isOnlyRun && (key === undefined || keys.findIndex((each) => isSameKey(each, key)) < nth)) return [];
-    const schedule = one.regression?.failureFile.failure.schedule ?? scheduleOfSeed(planned.seed);
-    const options = runOptionsOf(scenarioOfRun(one.prepared, planned), schedule);
-    const command = commandLine(rerunOf(one, result, request));
-    const folder = one.prepared.folder ?? dirname(one.prepared.file);
-    return { options, folder, result, key, command };
-  });
-}
-
-function rerunOf(
-  { prepared: { file }, regression }: ScenarioRuns,
-  result: RunResult,
-  options: RunRequest,
-): CommandCall {
-  if (regression !== undefined) return { command: 'replay', file };
-  const repeated = Object.entries(options).filter(([name]) => name in scenarioOptions);
-  return repeatCall(file, result, Object.fromEntries(repeated));
-}
-
-function batchPrinter(planned: readonly ScenarioRuns[], options: RunRequest, output: OutputFolder, terminal: Terminal) {
-  const { colors } = terminal;
-  const { verbose: isVerbose = false } = options;
-  const widths = batchWidths(
-    planned.map(({ name, prepared: { system, scenario, mutant = null }, runs, regression }) => {
-      return {
-        scenario: name,
-        protocol: system.name,
-        mutant,
-        seeds: runs.map(labelOfRun),
-        expectsViolation: scenario.expect.kind !== 'held',
-        unit: runs[0]?.planned || regression ? 'run' : 'seed',
-      };
-    }),
-  );
-  const detail = isVerbose || planned.length === 1 ? 'full' : 'line';
-  return (
-    batch: Batch,
-    one: ScenarioRuns,
-    { failures, allowedExits }: ExplorationSummary,
-    screens: ReadonlyMap<string, Markup>,
-  ) => {
-    const entryOptions = { colors, out: output.path, unwritten: output.failedFiles, screens };
-    const rerun = (result: RunResult) => rerunOf(one, result, options);
-    const leading = inBlocks(failures, ({ file }) => file.recorded).map((block) => itemAt(block, 0));
-    const shrink = writtenFiles(withVariants(leading), output).map((file) => commandLine({ command: 'shrink', file }));
-    const text = [
-      ...variantTexts(failures, entryOptions),
-      batchText(batch, { colors, widths, detail, isVerbose, rerun, hasShownFailures: failures.length > 0 }),
-      ...section('related', listedEntries(leading).flatMap(linkLines), colors.strong),
-      ...allowedExitsSection(allowedExits, entryOptions),
-      ...section(
-        'screens',
-        failures.flatMap((found) => screensLines(found, entryOptions)),
-        colors.strong,
-      ),
-      ...section('shrink', shrink, colors.strong),
-    ].join('\n');
-    terminal.print(text.includes('\n\n') && planned.length > 1 ? `${text}\n` : text);
-  };
 }

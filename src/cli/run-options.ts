@@ -1,0 +1,52 @@
+/** The options of `tutti run`, and the check that the files they name can be written. */
+
+import { InputError } from '../api/inputs.ts';
+import { formatCount } from '../report/index.ts';
+import { type OptionValues, optionGroup, runAndExploreOptions } from './options.ts';
+import type { OutputFolder } from './output-folder.ts';
+import { inputFilesOf, pictureFiles, pictureOptions, requireDistinctFiles } from './pictures.ts';
+import { type Reporter, reporterOption, reportFiles } from './reporters.ts';
+import type { ScenarioRuns } from './run-plan.ts';
+import { traceFiles, traceOptions } from './trace-file.ts';
+
+export const runOptions = {
+  ...runAndExploreOptions,
+  ...optionGroup('Output:', {
+    reporter: reporterOption,
+  }),
+  ...optionGroup('Files of a single run:', {
+    ...traceOptions,
+    ...pictureOptions,
+  }),
+} as const;
+
+export type RunRequest = OptionValues<typeof runOptions>;
+
+/**
+ * @throws InputError if an output file holds one run and the command makes several, or if it would overwrite another
+ * file.
+ */
+export function checkOutputs(
+  planned: readonly ScenarioRuns[],
+  runs: number,
+  options: RunRequest,
+  reporters: ReadonlySet<Reporter>,
+  output: OutputFolder,
+): void {
+  if (options.out !== undefined) output.requireWritable();
+  const outputs = [...traceFiles(options), ...pictureFiles(options)];
+  const [option] = outputs[0] ?? [];
+  if (option !== undefined && runs !== 1) {
+    const message = `${option === 'trace' ? 'a trace' : 'this file'} holds one run, and this command makes ${formatCount(runs)}`;
+    throw InputError.of(
+      `--${option}`,
+      message,
+      `give one scenario and one seed${option === 'html' ? ', or use --reporter html' : ''}`,
+    );
+  }
+  const reports = [...reporters].flatMap((reporter) => reportFiles()[reporter] ?? []);
+  requireDistinctFiles(
+    [...outputs, ...reports.map((name) => ['reporter', output.pathOf(name)] as const)],
+    planned.flatMap(({ prepared }) => inputFilesOf(prepared)),
+  );
+}

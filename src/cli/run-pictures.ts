@@ -1,0 +1,58 @@
+/** Chooses the runs that `tutti run` draws, in the HTML report or in the picture files of a single run. */
+
+import { dirname } from 'node:path';
+import { defined } from '../base/assert.ts';
+import { isSameKey } from '../contract/finding-key.ts';
+import { runOptionsOf } from '../harness/prepare.ts';
+import { commandLine } from '../report/index.ts';
+import type { PageRun } from '../report/pictures/findings.ts';
+import { type Batch, firstKeyOf, withEachKeyFirst } from '../run/index.ts';
+import type { ExplorationSummary } from '../search/summary.ts';
+import { scenarioOfRun } from '../search/workers/seed-tasks.ts';
+import { scheduleOfSeed } from '../simulator/random/index.ts';
+import type { OutputFolder } from './output-folder.ts';
+import { type RunToDraw, writePictures } from './pictures.ts';
+import type { RunRequest } from './run-options.ts';
+import type { ScenarioRuns } from './run-plan.ts';
+import { rerunOf } from './run-text.ts';
+import type { Terminal } from './terminal.ts';
+
+export type DrawnRun = PageRun & RunToDraw;
+
+/** The first run of each key. If the command makes only one run, that one. */
+export function runsToDraw(one: ScenarioRuns, { runs }: Batch, isOnlyRun: boolean, request: RunRequest): DrawnRun[] {
+  // A variation has another scenario and schedule. `tutti replay` saves it as a failure, which can be drawn.
+  const drawable = one.regression === undefined ? runs : runs.filter(({ seed }) => seed === one.runs[0]?.seed);
+  const findings = drawable.flatMap((run, nth) => {
+    const planned = defined(one.runs[nth], 'the plan of a run');
+    return withEachKeyFirst(run).map((result) => ({ result, key: firstKeyOf(result), planned }));
+  });
+  const keys = findings.map(({ key }) => key);
+  return findings.flatMap(({ result, key, planned }, nth) => {
+    if (!isOnlyRun && (key === undefined || keys.findIndex((each) => isSameKey(each, key)) < nth)) return [];
+    const schedule = one.regression?.failureFile.failure.schedule ?? scheduleOfSeed(planned.seed);
+    const options = runOptionsOf(scenarioOfRun(one.prepared, planned), schedule);
+    const command = commandLine(rerunOf(one, result, request));
+    const folder = one.prepared.folder ?? dirname(one.prepared.file);
+    return { options, folder, result, key, command };
+  });
+}
+
+export function drawOnlyRun(
+  toDraw: readonly DrawnRun[],
+  summaries: readonly ExplorationSummary[],
+  request: RunRequest,
+  output: OutputFolder,
+  terminal: Terminal,
+): void {
+  const [run] = toDraw;
+  if (run === undefined) return;
+  const entry = summaries[0]?.failures.find(({ key }) => isSameKey(key, run.key));
+  writePictures({ ...run, file: entry && output.pathOf(entry.file.name) }, request, terminal);
+}
+
+export function runsWithoutEntry(toDraw: readonly DrawnRun[], { failures }: ExplorationSummary): readonly DrawnRun[] {
+  const hasEntry = ({ key, result }: DrawnRun) =>
+    failures.some((entry) => isSameKey(entry.key, key) && entry.testCase.name === result.scenario);
+  return toDraw.filter((run) => !hasEntry(run));
+}
