@@ -14,9 +14,10 @@ import { type Deadline, nowMs } from '../harness/deadline.ts';
 import { fingerprintOf } from '../harness/fingerprint.ts';
 import type { PreparedScenario, ScenarioInput } from '../harness/prepare.ts';
 import { toolVersion } from '../installation/version.ts';
+import { isSameJob, type Job, type JobRunner } from './job.ts';
 import { type JobOptions, Jobs, type PlanListener } from './jobs.ts';
 import { type ExplorationResults, isInShard, type Shard, type TestCase, testCaseOf, unsharded } from './results.ts';
-import { isSameJob, type Job, type JobRunner, type SeedListener, SeedLoop, type SeedLoopOptions } from './seed-loop.ts';
+import { type SeedListener, SeedLoop, type SeedLoopOptions } from './seed-loop.ts';
 import { countVariations, type ShrinkListener, shrinkFailures } from './shrink-failures.ts';
 import { type TestedCode, testedCodeOf } from './tested-code.ts';
 import { openPool, type PoolOptions } from './workers/pool.ts';
@@ -114,9 +115,10 @@ export async function explore(plan: ExplorePlan, given: ExplorationOptions): Pro
   } finally {
     await pool.close();
   }
-  const { runs, runsWithoutResult, runsCutOff, bug, setupErrors } = loop;
+  const { runs, runsWithoutResult, runsCutOff, setupErrors } = loop.log;
+  const { bug } = loop.dispatcher;
   const missing = missingJobs(searches, options, loop);
-  const ended = loop.isInterrupted ? 'interrupted' : loop.isStoppedByFailure ? 'first-failure' : 'done';
+  const ended = loop.isInterrupted ? 'interrupted' : loop.order.isStoppedByFailure ? 'first-failure' : 'done';
   const hasError = bug !== undefined || setupErrors.size > 0;
   return {
     toolVersion: options.toolVersion,
@@ -126,13 +128,13 @@ export async function explore(plan: ExplorePlan, given: ExplorationOptions): Pro
     isTimeLimited: missing > 0 || options.seeds === undefined,
     plans: searches
       .flatMap((jobs) => jobs.results() ?? [])
-      .map((each) => ({ ...each, outcomes: loop.counted(each.outcomes) })),
+      .map((each) => ({ ...each, outcomes: loop.order.counted(each.outcomes) })),
     shard: options.shard,
     runs,
     runsWithoutResult,
     runsCutOff,
     runsNotStarted: missing > 0 && ended === 'done' && !hasError ? Math.max(0, missing - runsCutOff.length) : 0,
-    recorded: loop.recorded,
+    recorded: loop.failures.recorded,
     errors: [...setupErrors].sort(([one], [other]) => one - other).map(([, error]) => error),
     testCasesEndedByError: [...setupErrors.keys()].sort((one, other) => one - other),
     bug,
@@ -162,8 +164,9 @@ function sourcesOf({ regressions, scenarios }: ExplorePlan, workers: number): re
 }
 
 /** The runs of shown failures that shrinking has not repeated, and the first run of each plan without a self-check. */
-function runsToRepeat({ runs, shown }: SeedLoop, searches: readonly Jobs[], { selfCheckPpm }: ExplorationOptions) {
-  const unshrunk = shown.filter(({ failure }) => failure.counterexample === undefined);
+function runsToRepeat({ log, failures }: SeedLoop, searches: readonly Jobs[], { selfCheckPpm }: ExplorationOptions) {
+  const { runs } = log;
+  const unshrunk = failures.shown.filter(({ failure }) => failure.counterexample === undefined);
   const failed = unshrunk.flatMap(
     (found) =>
       runs.find((ran) => isSameJob(ran, found) && ran.result.digest === (found.failure.digest ?? ran.result.digest)) ??
@@ -181,7 +184,7 @@ function runsToRepeat({ runs, shown }: SeedLoop, searches: readonly Jobs[], { se
 function missingJobs(searches: readonly Jobs[], options: ExplorationOptions, loop: SeedLoop): number {
   const { forMs, seeds, shard = unsharded } = options;
   if (seeds === undefined || forMs === undefined) return 0;
-  const made = [...loop.runs, ...loop.runsWithoutResult];
+  const made = [...loop.log.runs, ...loop.log.runsWithoutResult];
   const missing = searches.map((jobs) => {
     const done = new Set(made.filter(({ testCase }) => testCase === jobs.testCase).map(({ jobIndex }) => jobIndex));
     const shared = jobs.sharesFirstJob && !isInShard(0, shard) ? 1 : 0;
@@ -190,9 +193,9 @@ function missingJobs(searches: readonly Jobs[], options: ExplorationOptions, loo
   return missing.reduce((sum, count) => sum + count, 0);
 }
 
-function codeOf({ regressions, scenarios }: ExplorePlan, { filesRead }: SeedLoop): readonly TestedCode[] {
+function codeOf({ regressions, scenarios }: ExplorePlan, { log }: SeedLoop): readonly TestedCode[] {
   const testCases = [...regressions, ...scenarios];
-  return testCases.map(({ prepared }, testCase) => testedCodeOf(prepared, filesRead.get(testCase) ?? new Set()));
+  return testCases.map(({ prepared }, testCase) => testedCodeOf(prepared, log.filesRead.get(testCase) ?? new Set()));
 }
 
 /** A hash of scenarios and options. Shards with the same hash belong together. */
@@ -223,9 +226,9 @@ function testCasesOf({ regressions, scenarios }: ExplorePlan): readonly TestCase
 }
 
 /** Screens and diagram each take a run, which is rarely longer than the longest one of the search. */
-function drawingMs({ shown, longestRunMs }: SeedLoop, { forMs = 0, isDrawn }: ExplorationOptions): number {
-  const count = shown.filter(({ failure }) => isDrawn?.(failure)).length;
-  return Math.min(forMs / 4, 2 * count * Math.max(longestRunMs, minDrawingMs));
+function drawingMs({ log, failures }: SeedLoop, { forMs = 0, isDrawn }: ExplorationOptions): number {
+  const count = failures.shown.filter(({ failure }) => isDrawn?.(failure)).length;
+  return Math.min(forMs / 4, 2 * count * Math.max(log.longestRunMs, minDrawingMs));
 }
 
 function* jobsOf(
@@ -238,14 +241,15 @@ function* jobsOf(
   const leftMs = () =>
     deadline.leftMs -
     drawingMs(loop, options) -
-    (forMs && shrinkRuns > 0 ? Math.min(forMs / 3, loop.shown.length * shrinkMs) : 0);
+    (forMs && shrinkRuns > 0 ? Math.min(forMs / 3, loop.failures.shown.length * shrinkMs) : 0);
   let open = searches;
   for (let jobIndex = 0; open.length > 0; jobIndex++) {
     for (const jobs of open) {
       // Each idle worker resumes this generator, so a single `yield` is not enough.
       while (jobs.profiling !== undefined) yield jobs.profiling;
       const isOwn = isInShard(jobIndex, shard) || (jobIndex === 0 && jobs.sharesFirstJob);
-      if (jobIndex >= jobs.count || loop.setupErrors.has(jobs.testCase)) open = open.filter((other) => other !== jobs);
+      if (jobIndex >= jobs.count || loop.log.setupErrors.has(jobs.testCase))
+        open = open.filter((other) => other !== jobs);
       else if (isOwn) {
         const allowedMs = jobIndex < shard.of ? Math.max(leftMs(), firstRunMs) : leftMs();
         if (allowedMs <= 0) return;

@@ -24,8 +24,8 @@ import {
   unaudited,
 } from '../judge/index.ts';
 import { auditCrashName, type RunResult } from '../run/index.ts';
+import type { Attempt } from './job.ts';
 import type { JobId, SituationOutcome } from './results.ts';
-import type { Attempt } from './seed-loop.ts';
 
 export type Outcome = Omit<SituationOutcome, keyof JobId>;
 

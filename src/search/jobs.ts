@@ -9,8 +9,8 @@ import { chaosOf, unknownSituationError } from '../harness/generated.ts';
 import { asScenarioError, type PreparedScenario } from '../harness/prepare.ts';
 import { SetupError } from '../run/index.ts';
 import { decideGroup, type GroupContext } from './group-runs.ts';
+import type { Attempt, Job, JobRunner } from './job.ts';
 import type { PlannedRun, PlanResults, SituationOutcome } from './results.ts';
-import type { Attempt, Job, JobRunner } from './seed-loop.ts';
 import type { RunRequest } from './workers/seed-tasks.ts';
 
 /**

@@ -3,8 +3,8 @@
 import type { Deadline } from '../harness/deadline.ts';
 import { isWorseThanBase } from './first-failures.ts';
 import type { RecordedFailure } from './results.ts';
-import { onEachWorker, type SeedLoop } from './seed-loop.ts';
-import type { Pool } from './workers/pool.ts';
+import type { SeedLoop } from './seed-loop.ts';
+import { onEachWorker, type Pool } from './workers/pool.ts';
 
 export interface ShrinkListener {
   onShrinkProgress?(done: number, total: number): void;
@@ -27,15 +27,15 @@ const fewElements = 5;
  * is needed. So that work begins only when every failure has had its turn.
  */
 export async function shrinkFailures(loop: SeedLoop, pool: Pool, limits: ShrinkLimits): Promise<void> {
-  const shrinkable = loop.shown.filter((found) => !isWorseThanBase(found));
+  const shrinkable = loop.failures.shown.filter((found) => !isWorseThanBase(found));
   await shrinkEach(shrinkable, fewElements, loop, pool, limits);
-  const unfinished = loop.shown.filter(({ failure }) => failure.counterexample?.isMinimal === false);
+  const unfinished = loop.failures.shown.filter(({ failure }) => failure.counterexample?.isMinimal === false);
   await shrinkEach(unfinished, undefined, loop, pool, limits);
 }
 
 /** Records for each shown failure how many of its variations fail. Each gets an equal share of the time. */
 export async function countVariations(loop: SeedLoop, pool: Pool, { deadline, listener }: ShrinkLimits): Promise<void> {
-  const queue = [...loop.shown];
+  const queue = [...loop.failures.shown];
   const count = async (recorded: RecordedFailure, worker: number) => {
     const share = deadline.within(deadline.leftMs * Math.min(1, pool.size / (queue.length + 1)));
     listener.onVariations?.();
@@ -43,11 +43,11 @@ export async function countVariations(loop: SeedLoop, pool: Pool, { deadline, li
       { kind: 'vary', testCase: recorded.testCase, failure: recorded.failure, deadline: share },
       worker,
     );
-    if (reply.kind === 'bug') loop.bug = reply;
-    if (reply.kind === 'varied') loop.replace({ ...recorded, failure: reply.failure });
+    if (reply.kind === 'bug') loop.dispatcher.bug = reply;
+    if (reply.kind === 'varied') loop.failures.replace({ ...recorded, failure: reply.failure });
   };
   await onEachWorker(pool.size, (worker) => {
-    const recorded = deadline.hasPassed || loop.bug !== undefined ? undefined : queue.shift();
+    const recorded = deadline.hasPassed || loop.dispatcher.bug !== undefined ? undefined : queue.shift();
     return recorded && count(recorded, worker);
   });
 }
@@ -70,14 +70,14 @@ async function shrinkEach(
     const task = { testCase, failure, runs, enoughElements, deadline: share };
     const reply = await pool.run({ kind: 'shrink', ...task }, worker, (status) => {
       if (status.kind === 'shrink-run') listener.onShrinkRun?.();
-      if (status.kind === 'smaller') loop.replace({ ...recorded, failure: status.failure });
+      if (status.kind === 'smaller') loop.failures.replace({ ...recorded, failure: status.failure });
     });
     listener.onShrinkProgress?.(++done, total);
-    if (reply.kind === 'bug') loop.bug = reply;
-    if (reply.kind === 'shrunk' && reply.shrunk !== undefined) loop.replace({ ...recorded, ...reply.shrunk });
+    if (reply.kind === 'bug') loop.dispatcher.bug = reply;
+    if (reply.kind === 'shrunk' && reply.shrunk !== undefined) loop.failures.replace({ ...recorded, ...reply.shrunk });
   };
   await onEachWorker(pool.size, (worker) => {
-    const recorded = deadline.hasPassed || loop.bug !== undefined ? undefined : queue.shift();
+    const recorded = deadline.hasPassed || loop.dispatcher.bug !== undefined ? undefined : queue.shift();
     return recorded && shrink(recorded, worker);
   });
 }

@@ -197,3 +197,14 @@ function heapPerWorkerMb(workers: number): number {
   const partMb = Math.floor(availableHeapMb() / workers);
   return Math.min(4096, Math.max(256, partMb));
 }
+
+/** Keeps each worker busy until `startTask` has no task for it. */
+export async function onEachWorker(
+  workers: number,
+  startTask: (worker: number) => Promise<unknown> | undefined,
+): Promise<void> {
+  const work = async (_: unknown, worker: number) => {
+    for (let task = startTask(worker); task !== undefined; task = startTask(worker)) await task;
+  };
+  await Promise.all(Array.from({ length: workers }, work));
+}

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { Deadline } from '../../../src/harness/deadline.ts';
+import type { Job, JobRunner } from '../../../src/search/job.ts';
 import type { RunRecord } from '../../../src/search/results.ts';
-import { type Job, type JobRunner, type SeedListener, SeedLoop } from '../../../src/search/seed-loop.ts';
+import { type SeedListener, SeedLoop } from '../../../src/search/seed-loop.ts';
 import { shrinkFailures } from '../../../src/search/shrink-failures.ts';
 import type { Pool } from '../../../src/search/workers/pool.ts';
 import type { Task, TaskResult } from '../../../src/search/workers/tasks.ts';
@@ -106,7 +107,7 @@ describe('a seed loop', () => {
     await pool.answer(0, replyTo);
     while (pool.open.length > 0) await pool.answer(0, replyTo);
     await done;
-    expect(loop.runs.map(({ result }) => result.seed)).toEqual(['1', '2', '3']);
+    expect(loop.log.runs.map(({ result }) => result.seed)).toEqual(['1', '2', '3']);
   });
 
   it('drops runs after the first failure, even if they are complete', async () => {
@@ -119,8 +120,8 @@ describe('a seed loop', () => {
     await pool.answer(0, replyTo);
     while (pool.open.length > 0) await pool.answer(0, replyTo);
     await done;
-    expect(loop.isStoppedByFailure).toBe(true);
-    expect(loop.runs.map(({ result }) => result.seed)).toEqual(['1', '2', '3']);
+    expect(loop.order.isStoppedByFailure).toBe(true);
+    expect(loop.log.runs.map(({ result }) => result.seed)).toEqual(['1', '2', '3']);
   });
 
   it('drops a failure if an earlier seed fails later', async () => {
@@ -133,7 +134,7 @@ describe('a seed loop', () => {
     await pool.answer(0, replyTo);
     while (pool.open.length > 0) await pool.answer(0, replyTo);
     await done;
-    expect(loop.runs.map(({ result }) => result.seed)).toEqual(['3']);
+    expect(loop.log.runs.map(({ result }) => result.seed)).toEqual(['3']);
   });
 
   it('saves a failure at once, and shows it when no earlier seed can fail in the same way', async () => {
@@ -150,7 +151,7 @@ describe('a seed loop', () => {
     expect(heard).toEqual(['saves 4', 'saves 3', 'shows 3']);
     while (pool.open.length > 0) await pool.answer(0, replyTo);
     await done;
-    expect([heard.length, loop.recorded.map(({ seed }) => seed)]).toEqual([3, ['3']]);
+    expect([heard.length, loop.failures.recorded.map(({ seed }) => seed)]).toEqual([3, ['3']]);
   });
 
   it('shows a failure when an earlier run is given up', async () => {
@@ -203,7 +204,7 @@ describe('a seed loop', () => {
     await done;
     expect(runs).toEqual(['cd', 'ab', 'b']);
     expect(shown).toEqual(['#1 b ordered/alone', '#2 ba ordered/alone']);
-    expect(loop.runs).toHaveLength(2);
+    expect(loop.log.runs).toHaveLength(2);
   });
 
   it('gives each failure an equal share of the time for shrinking', async () => {
@@ -251,7 +252,7 @@ describe('a seed loop', () => {
     await pool.answer(0, () => ({ kind: 'worker-died', why: 'out of memory' }));
     await pool.answer(0, replyTo);
     await done;
-    expect(loop.runsWithoutResult).toEqual([{ testCase: 0, jobIndex: 0, seed: '1', why: 'out of memory' }]);
-    expect(loop.runs.map(({ jobIndex }) => jobIndex)).toEqual([1]);
+    expect(loop.log.runsWithoutResult).toEqual([{ testCase: 0, jobIndex: 0, seed: '1', why: 'out of memory' }]);
+    expect(loop.log.runs.map(({ jobIndex }) => jobIndex)).toEqual([1]);
   });
 });

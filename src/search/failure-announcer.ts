@@ -1,0 +1,74 @@
+/**
+ * Shows the first failure of each key during a search, in the order of jobs. Before a failure is shown, its situation
+ * runs alone.
+ */
+
+import { itemAt } from '../base/lists.ts';
+import type { FailureLog } from './failure-log.ts';
+import { inBlocks, keyOfFailure } from './first-failures.ts';
+import type { JobOrder } from './job-order.ts';
+import type { JobId, RecordedFailure, TestCase } from './results.ts';
+import type { RunDispatcher } from './run-dispatcher.ts';
+import { RunsAlone } from './runs-alone.ts';
+
+export interface ShowListener {
+  /** One of `inBlocks`, after the `onFailure` of each part. It waits for the earlier jobs that are in progress. */
+  onShow?(block: readonly NumberedFailure[]): void;
+}
+
+/** The first failure of a key. */
+export interface NumberedFailure {
+  readonly recorded: RecordedFailure;
+  readonly testCase: TestCase;
+  readonly number: number;
+}
+
+export class FailureAnnouncer {
+  readonly #failures: FailureLog;
+  readonly #order: JobOrder;
+  readonly #dispatcher: RunDispatcher;
+  readonly #listener: ShowListener;
+  readonly #shownKeys = new Set<string>();
+  /** Resolves once all failures that are due have been shown. */
+  #showing: Promise<void> = Promise.resolve();
+
+  constructor(failures: FailureLog, order: JobOrder, dispatcher: RunDispatcher, listener: ShowListener) {
+    this.#failures = failures;
+    this.#order = order;
+    this.#dispatcher = dispatcher;
+    this.#listener = listener;
+  }
+
+  /** Shows the failures that no job in progress can precede. Jobs start in order, so no later job can either. */
+  async showDue(worker: number, inProgress: Iterable<JobId>): Promise<void> {
+    const oldest = Math.min(...Array.from(inProgress, (job) => this.#order.placeOf(job)));
+    const due = this.#failures.shown
+      .filter((found) => !this.#shownKeys.has(keyOfFailure(found)) && this.#order.placeOf(found) < oldest)
+      .sort((one, other) => this.#order.placeOf(one) - this.#order.placeOf(other));
+    if (due.length === 0) return;
+    for (const found of due) {
+      this.#shownKeys.add(keyOfFailure(found));
+      this.#order.markShown(found);
+    }
+    const earlier = this.#showing;
+    const show = async () => {
+      const runsAlone = new RunsAlone(this.#dispatcher, worker);
+      for (const block of inBlocks(due, (found) => found)) {
+        const numbered: NumberedFailure[] = [];
+        for (const found of block) {
+          const recorded = await runsAlone.tryAlone(found, this.#failures.jobOf(found));
+          if (recorded !== found) this.#failures.replace(recorded);
+          numbered.push({
+            recorded,
+            testCase: itemAt(this.#dispatcher.testCases, found.testCase),
+            number: this.#failures.numberOf(found),
+          });
+        }
+        await earlier;
+        this.#listener.onShow?.(numbered);
+      }
+    };
+    this.#showing = show();
+    await this.#showing;
+  }
+}

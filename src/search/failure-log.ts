@@ -1,0 +1,85 @@
+/**
+ * Collects the failures of a search that get a file. A failure of an earlier job replaces that of a later one,
+ * whichever worker is faster.
+ */
+
+import { itemAt } from '../base/lists.ts';
+import { failuresToKeep } from './fault-files.ts';
+import { firstFailures, isFinding, numberOf } from './first-failures.ts';
+import type { Job } from './job.ts';
+import type { JobOrder } from './job-order.ts';
+import type { FilePurpose, JobId, RecordedFailure, TestCase } from './results.ts';
+import type { RanReply, RunRequest } from './workers/seed-tasks.ts';
+
+export interface FailureListener {
+  /** A failure needs a file, or was shrunk. */
+  onFailure?(recorded: RecordedFailure, testCase: TestCase): void;
+}
+
+export class FailureLog {
+  readonly #testCases: readonly TestCase[];
+  readonly #order: JobOrder;
+  readonly #listener: FailureListener;
+  #recorded: readonly RecordedFailure[] = [];
+  /** The job of each failure that is not shown yet. */
+  readonly #jobsOfFailures = new WeakMap<RecordedFailure, Job>();
+
+  constructor(testCases: readonly TestCase[], order: JobOrder, listener: FailureListener) {
+    this.#testCases = testCases;
+    this.#order = order;
+    this.#listener = listener;
+  }
+
+  get recorded(): readonly RecordedFailure[] {
+    return this.#order.sorted(this.#recorded);
+  }
+
+  get shown(): readonly RecordedFailure[] {
+    return firstFailures(this.recorded).filter(isFinding);
+  }
+
+  /** The purposes that have a file from this job, or from an earlier job of its test case. */
+  purposesUpTo({ testCase, jobIndex }: JobId): readonly FilePurpose[] {
+    const earlier = this.#recorded.filter((known) => known.testCase === testCase && known.jobIndex <= jobIndex);
+    return earlier.map(({ purpose }) => purpose);
+  }
+
+  jobOf(found: RecordedFailure): Job | undefined {
+    return this.#jobsOfFailures.get(found);
+  }
+
+  numberOf(found: RecordedFailure): number {
+    return numberOf(found, this.#recorded);
+  }
+
+  /** Ignores the failure if an earlier job has one for its purpose. */
+  add(job: Job, found: RecordedFailure): void {
+    this.#recorded = failuresToKeep([...this.#recorded, found]);
+    if (!firstFailures(this.#recorded).includes(found)) return;
+    this.#jobsOfFailures.set(found, job);
+    this.#listener.onFailure?.(found, itemAt(this.#testCases, found.testCase));
+  }
+
+  /** Replaces the failure of the same purpose with a smaller one. */
+  replace(smaller: RecordedFailure): void {
+    this.#recorded = this.#recorded.map((known) => {
+      if (known.purpose !== smaller.purpose) return known;
+      const { failure, report, planned } = known.original ?? known;
+      return { ...smaller, original: { failure, report, planned } };
+    });
+    this.#listener.onFailure?.(smaller, itemAt(this.#testCases, smaller.testCase));
+  }
+}
+
+export function recordOf(found: RanReply['failures'][number], request: RunRequest): RecordedFailure {
+  const { testCase, jobIndex, seed, planned = [] } = request;
+  const situation = found.report.findings[0]?.situation;
+  const failedFirst = planned.toSorted((one, other) => Number(other === situation) - Number(one === situation));
+  return {
+    ...found,
+    testCase,
+    jobIndex,
+    seed,
+    planned: failedFirst,
+  };
+}

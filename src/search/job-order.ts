@@ -1,0 +1,55 @@
+/**
+ * Orders jobs by index, then by test case. If a search stops at its first failure, this order decides which jobs count,
+ * so that the speed of the workers does not.
+ */
+
+import { assert } from '../base/assert.ts';
+import type { JobId } from './results.ts';
+
+export class JobOrder {
+  readonly #testCaseCount: number;
+  readonly #stopOnFirst: boolean;
+  /** The place of the first failure, if `stopOnFirst` is set. */
+  #firstFailure = Number.POSITIVE_INFINITY;
+  /** The place of the latest shown failure. */
+  #lastShown = -1;
+
+  constructor(testCaseCount: number, stopOnFirst: boolean) {
+    this.#testCaseCount = testCaseCount;
+    this.#stopOnFirst = stopOnFirst;
+  }
+
+  get isStoppedByFailure(): boolean {
+    return this.#firstFailure < Number.POSITIVE_INFINITY;
+  }
+
+  placeOf({ testCase, jobIndex }: JobId): number {
+    assert(testCase < this.#testCaseCount, 'a job belongs to a test case of the search');
+    return jobIndex * this.#testCaseCount + testCase;
+  }
+
+  /** Whether the search has stopped at this job or at an earlier one. */
+  hasStopped(job: JobId): boolean {
+    return this.placeOf(job) >= this.#firstFailure;
+  }
+
+  markShown(failure: JobId): void {
+    this.#lastShown = this.placeOf(failure);
+  }
+
+  /** A failure that was shown stays in the results. */
+  stopAt(run: JobId): void {
+    if (!this.#stopOnFirst) return;
+    this.#firstFailure = Math.max(this.#lastShown, Math.min(this.#firstFailure, this.placeOf(run)));
+  }
+
+  /** Leaves out the jobs after the first failure if that ended the loop. */
+  counted<Item extends JobId>(items: readonly Item[]): readonly Item[] {
+    return items.filter((item) => this.placeOf(item) <= this.#firstFailure);
+  }
+
+  /** The counted items in the order of reports: by test case, then by job. */
+  sorted<Item extends JobId>(items: readonly Item[]): Item[] {
+    return this.counted(items).toSorted((one, other) => one.testCase - other.testCase || one.jobIndex - other.jobIndex);
+  }
+}

@@ -1,0 +1,38 @@
+/** A job is the unit of work of a search: one or more runs, made in sequence on one worker. */
+
+import type { Profile } from '../chaos/index.ts';
+import type { Deadline } from '../harness/deadline.ts';
+import type { RunResult } from '../run/index.ts';
+import type { ScenarioError } from '../scenario/index.ts';
+import type { JobId } from './results.ts';
+import type { RunRequest } from './workers/seed-tasks.ts';
+
+export interface Attempt {
+  readonly request: RunRequest;
+  /** Undefined if the run has reached its timeout, or its worker has died. */
+  readonly result: RunResult | undefined;
+  /** Why it has no result. */
+  readonly why?: string;
+  readonly profile?: Profile | undefined;
+}
+
+/** Makes the runs of one job on its worker. */
+export interface JobRunner {
+  /** Undefined if the search has ended before or during the run. */
+  attempt(request: RunRequest): Promise<Attempt | undefined>;
+  /** Ends the runs of the test case. */
+  reject(error: ScenarioError): void;
+}
+
+export interface Job extends JobId {
+  readonly deadline: Deadline;
+  /** It is the first job of a plan. */
+  readonly measuresProfile?: boolean;
+  run(runner: JobRunner): Promise<unknown>;
+  /** The run that has only this one of its situations. */
+  requestAlone?(situation: string): RunRequest | undefined;
+}
+
+export function isSameJob(one: JobId, other: JobId): boolean {
+  return one.testCase === other.testCase && one.jobIndex === other.jobIndex;
+}

@@ -1,0 +1,105 @@
+/** Sends single runs to workers, each with its timeout, and reports their progress. It keeps no results. */
+
+import { itemAt } from '../base/lists.ts';
+import type { Deadline } from '../harness/deadline.ts';
+import type { FilePurpose, PlannedRun, RunRecord, TestCase } from './results.ts';
+import type { Pool } from './workers/pool.ts';
+import type { RunRequest } from './workers/seed-tasks.ts';
+import type { TaskResult } from './workers/tasks.ts';
+
+/** A run with more situations than this gets a multiple of the default timeout. */
+const situationsPerTimeout = 7;
+
+export interface RunListener {
+  onRunStart?(request: RunRequest, testCase: TestCase): void;
+  /** Called also if the run has no result. */
+  onRunEnd?(request: RunRequest, testCase: TestCase): void;
+  /**
+   * A program has failed at its start, a client keeps failing, or the first run has reached a milestone. Called during
+   * the run, once for each text.
+   */
+  onNotice?(text: string, testCase: TestCase): void;
+}
+
+export interface DispatchOptions {
+  /** Name and version, for failure files. */
+  readonly toolVersion: string;
+  /** Whether control runs test which fault classes each new finding needs. */
+  readonly testsFaults: boolean;
+  /** Whether every run keeps its trace, and every failed result gets its timeline. Regressions always do. */
+  readonly buildsTimelines: boolean;
+  /** The longest real time for one run. Default: that of the system under test. */
+  readonly timeoutMs?: number | undefined;
+  readonly listener: RunListener;
+}
+
+export class RunDispatcher {
+  /** A bug in tutti that a worker has reported. It ends the search. */
+  bug: { readonly message: string; readonly stack: string } | undefined;
+  readonly testCases: readonly TestCase[];
+  readonly #pool: Pool;
+  readonly #options: DispatchOptions;
+  readonly #notices = new Set<string>();
+
+  constructor(testCases: readonly TestCase[], pool: Pool, options: DispatchOptions) {
+    this.testCases = testCases;
+    this.#pool = pool;
+    this.#options = options;
+  }
+
+  /** `isJudged` is false for a run that is no part of the results. */
+  async run(worker: number, request: RunRequest, seen: readonly FilePurpose[], isJudged: boolean) {
+    const explored = itemAt(this.testCases, request.testCase);
+    const { toolVersion, buildsTimelines: buildsTimeline, listener } = this.#options;
+    const asksBase = isJudged && explored.hasBase === true;
+    const testsFaults = isJudged && !asksBase && this.#options.testsFaults;
+    const recording = { toolVersion, seen, testsFaults };
+    const timeoutMs = this.timeoutMsOf(request);
+    const reportsMilestones = explored.hasPrograms && this.#isFirstRun(request);
+    listener.onRunStart?.(request, explored);
+    const reply = await this.#pool.run(
+      { kind: 'run', ...request, buildsTimeline, timeoutMs, recording, reportsMilestones, asksBase },
+      worker,
+      (status) => {
+        if (status.kind === 'notice') this.#notify(status.text, explored);
+      },
+    );
+    listener.onRunEnd?.(request, explored);
+    if (reply.kind === 'bug') this.bug = reply;
+    return reply;
+  }
+
+  /** Repeats a run, to check that it is deterministic. */
+  async repeat(
+    worker: number,
+    ran: RunRecord,
+    generated: PlannedRun['generated'],
+    deadline: Deadline,
+  ): Promise<TaskResult> {
+    const { testCase, jobIndex } = ran;
+    const { seed, planned, digest, findings, limit, endedEarly } = ran.result;
+    const timeoutMs = this.timeoutMsOf({ testCase, planned });
+    const run = { testCase, jobIndex, seed, planned, generated };
+    const task = { ...run, digest, findings, limit, endedEarly, deadline, timeoutMs };
+    const reply = await this.#pool.run({ kind: 'self-check', ...task }, worker);
+    if (reply.kind === 'bug') this.bug = reply;
+    return reply;
+  }
+
+  timeoutMsOf({ testCase, planned = [] }: Pick<RunRequest, 'testCase' | 'planned'>): number | undefined {
+    const usualMs = itemAt(this.testCases, testCase).cost.timeoutMs;
+    const factor = Math.max(1, Math.ceil(planned.length / situationsPerTimeout));
+    return this.#options.timeoutMs ?? (usualMs === undefined ? undefined : factor * usualMs);
+  }
+
+  /** The first runs of later scenarios overlap other runs, so the order of their lines would depend on the workers. */
+  #isFirstRun({ testCase, beginsPlan = false }: RunRequest): boolean {
+    return beginsPlan && testCase === this.testCases.findIndex(({ isRegression }) => !isRegression);
+  }
+
+  #notify(text: string, testCase: TestCase): void {
+    const key = `${testCase.file} ${text}`;
+    if (!this.#notices.has(key)) this.#options.listener.onNotice?.(text, testCase);
+    this.#notices.add(key);
+  }
+}

@@ -1,0 +1,102 @@
+/** Collects the runs of a search and its setup errors. They arrive in any order, and are read in a fixed one. */
+
+import { assert } from '../base/assert.ts';
+import { getOrCreate } from '../base/maps.ts';
+import type { RunResult } from '../run/index.ts';
+import type { ScenarioError } from '../scenario/index.ts';
+import { isSameJob } from './job.ts';
+import type { JobOrder } from './job-order.ts';
+import type { JobId, PlannedRun, RunRecord, RunWithoutResult } from './results.ts';
+import type { RanReply, RunRequest } from './workers/seed-tasks.ts';
+
+export class RunLog {
+  /** By test case. A test case with an error gets no more runs. */
+  readonly setupErrors = new Map<number, ScenarioError>();
+  /** By test case, the real paths of the files and folders that its runs have read. */
+  readonly filesRead = new Map<number, Set<string>>();
+  longestRunMs = 0;
+  readonly #order: JobOrder;
+  readonly #runs: RunRecord[] = [];
+  /** Runs without a result, because their worker died or they reached their timeout. */
+  readonly #runsWithoutResult: RunWithoutResult[] = [];
+  readonly #runsCutOff: RunWithoutResult[] = [];
+  /** By test case, the index of the job that has its setup error. */
+  readonly #setupErrorJobs = new Map<number, number>();
+  /** The first result of each test case. */
+  readonly #firstResults = new Map<number, RunResult>();
+  /** The scenarios of the runs that a worker cannot generate from their seed. */
+  readonly #generated = new WeakMap<RunResult, PlannedRun['generated']>();
+
+  constructor(order: JobOrder) {
+    this.#order = order;
+  }
+
+  /** In order of test case and job. Leaves out runs after the first failure if that ended the loop. */
+  get runs(): readonly RunRecord[] {
+    return this.#order.sorted(this.#runs);
+  }
+
+  get runsWithoutResult(): readonly RunWithoutResult[] {
+    return this.#order.sorted(this.#runsWithoutResult);
+  }
+
+  /** Runs that the end of the time for all runs has aborted. They count as not run. */
+  get runsCutOff(): readonly RunWithoutResult[] {
+    return this.#order.sorted(this.#runsCutOff);
+  }
+
+  lastRunOf(job: JobId): RunRecord | undefined {
+    return this.#runs.findLast((each) => isSameJob(each, job));
+  }
+
+  generatedOf({ result }: RunRecord): PlannedRun['generated'] {
+    return this.#generated.get(result);
+  }
+
+  addRun({ testCase, jobIndex, generated }: RunRequest, reply: RanReply): RunRecord {
+    const result = shareEqualLists(reply.result, this.#firstResults.get(testCase));
+    if (!this.#firstResults.has(testCase)) this.#firstResults.set(testCase, result);
+    if (generated !== undefined) this.#generated.set(result, generated);
+    const ran = { testCase, jobIndex, result, selfCheck: undefined };
+    this.#runs.push(ran);
+    this.longestRunMs = Math.max(this.longestRunMs, result.wallMs);
+    const filesRead = getOrCreate(this.filesRead, testCase, () => new Set());
+    for (const path of reply.filesRead) filesRead.add(path);
+    return ran;
+  }
+
+  addSelfCheck(ran: RunRecord, selfCheck: RunRecord['selfCheck']): void {
+    const index = this.#runs.lastIndexOf(ran);
+    assert(index >= 0, 'a repeated run is in the log');
+    this.#runs[index] = { ...ran, selfCheck };
+  }
+
+  addRunWithoutResult(run: RunWithoutResult): void {
+    this.#runsWithoutResult.push(run);
+  }
+
+  addRunCutOff(run: RunWithoutResult): void {
+    this.#runsCutOff.push(run);
+  }
+
+  /** Keeps the error of the earliest job, whichever worker is faster. */
+  addSetupError({ testCase, jobIndex }: JobId, error: ScenarioError): void {
+    if (jobIndex > (this.#setupErrorJobs.get(testCase) ?? jobIndex)) return;
+    this.#setupErrorJobs.set(testCase, jobIndex);
+    this.setupErrors.set(testCase, error);
+  }
+}
+
+/** Runs of a scenario have equal lists. Sharing them saves most of the memory. */
+function shareEqualLists(result: RunResult, first: RunResult | undefined): RunResult {
+  if (first === undefined) return result;
+  const shared = (list: readonly string[], like: readonly string[]) =>
+    list.length === like.length && list.every((text, index) => text === like[index]) ? like : list;
+  const { skippedChecks, notes, unreachedCoveragePoints } = result;
+  return {
+    ...result,
+    skippedChecks: shared(skippedChecks, first.skippedChecks),
+    notes: shared(notes, first.notes),
+    unreachedCoveragePoints: shared(unreachedCoveragePoints, first.unreachedCoveragePoints),
+  };
+}
