@@ -1,6 +1,6 @@
 /** The entries of a report: one for each key without a waiver, with its variants, and one for each entry of `known`. */
 
-import { itemAt } from '../base/lists.ts';
+import { groupBy, itemAt } from '../base/lists.ts';
 import { distinctKeys, type FindingKey, includesKey, isSameKey } from '../contract/finding-key.ts';
 import {
   differenceOf,
@@ -203,14 +203,9 @@ export function isOfVariant({ key, difference }: FilePurpose): (finding: Finding
 /** Entries and variants in the order of a report: worst first, each followed by those that are related to it. */
 export function listedEntries(failures: readonly FoundFailure[]): readonly FoundFailure[] {
   const sorted = withVariants(worstFirst(failures));
-  const grouped = [...new Set(sorted.map(({ testCase }) => testCase))].flatMap((testCase) => {
-    const own = sorted.filter((found) => found.testCase === testCase);
-    return inGroups(
-      own,
-      shownFinding,
-      (one, other) => showsWithItsMessage(one, other) || showsWithItsMessage(other, one),
-    );
-  });
+  const grouped = groupBy(sorted, ({ testCase }) => testCase).flatMap((own) =>
+    inGroups(own, shownFinding, (one, other) => showsWithItsMessage(one, other) || showsWithItsMessage(other, one)),
+  );
   const rankOf = ({ item, link }: (typeof grouped)[number]) => sorted.indexOf(link?.first ?? item);
   return grouped.sort((one, other) => rankOf(one) - rankOf(other)).map(({ item, link }) => ({ ...item, link }));
 }

@@ -3,7 +3,7 @@
  * faster.
  */
 
-import { getOrCreate } from '../base/maps.ts';
+import { groupBy } from '../base/lists.ts';
 import { idOfKey } from '../contract/finding-key.ts';
 import { inGroups, isAboutSameMessage } from '../explain/groups.ts';
 import { isAllowedExit } from '../run/allowed-exits.ts';
@@ -13,7 +13,8 @@ import type { RecordedFailure } from './results.ts';
 /** `kept` are in order of test case and job. */
 export function firstFailures(kept: readonly RecordedFailure[]): readonly RecordedFailure[] {
   const causes = kept.filter(({ purpose }) => purpose.causeKey === undefined);
-  return inBlocks(firstOfEach(causes, keyOfFailure), (found) => found).flat();
+  const firsts = groupBy(causes, keyOfFailure).map(([first]) => first);
+  return inBlocks(firsts, (found) => found).flat();
 }
 
 /**
@@ -26,14 +27,12 @@ export function inBlocks<Item>(
 ): readonly (readonly Item[])[] {
   const findingOf = (item: Item) => asFound(recordOf(item)).failure.violation;
   const shareMessage = (one: Item, other: Item) => isAboutSameMessage(findingOf(one), findingOf(other));
-  const byOrigin = new Map<string, Item[]>();
-  for (const item of items.toSorted((one, other) => rankOfKind(findingOf(one)) - rankOfKind(findingOf(other))))
-    getOrCreate(byOrigin, originOf(recordOf(item)), () => []).push(item);
-  const blocks = new Map<Item, Item[]>();
-  for (const { item, link } of [...byOrigin.values()].flatMap((each) => inGroups(each, findingOf, shareMessage)))
-    getOrCreate(blocks, link?.first ?? item, () => []).push(item);
+  const worstFirst = items.toSorted((one, other) => rankOfKind(findingOf(one)) - rankOfKind(findingOf(other)));
+  const byOrigin = groupBy(worstFirst, (item) => originOf(recordOf(item)));
+  const linked = byOrigin.flatMap((each) => inGroups(each, findingOf, shareMessage));
+  const blocks = groupBy(linked, ({ item, link }) => link?.first ?? item).map((block) => block.map(({ item }) => item));
   const placeOf = (block: readonly Item[]) => items.findIndex((item) => block.includes(item));
-  return [...blocks.values()].sort((one, other) => placeOf(one) - placeOf(other));
+  return blocks.sort((one, other) => placeOf(one) - placeOf(other));
 }
 
 function asFound(found: RecordedFailure) {
@@ -57,12 +56,6 @@ export function isFinding({ failure }: RecordedFailure): boolean {
 export function numberOf(found: RecordedFailure, all: readonly RecordedFailure[]): number {
   const own = firstFailures(all).filter((each) => each.testCase === found.testCase && isFinding(each));
   return own.map(keyOfFailure).indexOf(keyOfFailure(found)) + 1;
-}
-
-function firstOfEach<Item>(items: readonly Item[], keyOf: (item: Item) => string): readonly Item[] {
-  const first = new Map<string, Item>();
-  for (const item of items) getOrCreate(first, keyOf(item), () => item);
-  return [...first.values()];
 }
 
 /** A smaller run with the same key might show only the bug that the base has too. */

@@ -6,7 +6,7 @@
 
 import { createHash } from 'node:crypto';
 import { z } from 'zod';
-import { itemAt } from '../base/lists.ts';
+import { groupBy, itemAt } from '../base/lists.ts';
 import { getOrCreate } from '../base/maps.ts';
 import type { ExplainedFailure } from '../failures/failure.ts';
 import { failureText, readFailure } from '../failures/file-text.ts';
@@ -137,8 +137,7 @@ function onceEach<Item extends JobId>(byShard: readonly (readonly Item[])[]): It
 }
 
 function joinPlans(all: readonly PlanResults[]): readonly PlanResults[] {
-  return [...new Set(all.map(({ testCase }) => testCase))].map((testCase) => {
-    const own = all.filter((plan) => plan.testCase === testCase);
+  return groupBy(all, ({ testCase }) => testCase).map((own) => {
     const plan = own.find(({ totals }) => totals !== undefined) ?? itemAt(own, 0);
     const outcomes = onceEach(own.map((each) => each.outcomes));
     const byName = new Map(outcomes.map((outcome) => [outcome.name, outcome]));

@@ -4,7 +4,7 @@
  */
 
 import { defined } from '../../base/assert.ts';
-import { getOrCreate } from '../../base/maps.ts';
+import { groupBy } from '../../base/lists.ts';
 import { leadsWithStuck, nodeNamerOf } from '../../run/index.ts';
 import { isObservation } from '../../simulator/index.ts';
 import { type Decision, faultName, idOf, isPattern, patternOf } from '../../simulator/random/index.ts';
@@ -45,15 +45,11 @@ export const removeChoices: Pass = (run, needed) => removals(run, run.elements.f
 
 /** Decisions go by category, such as all lost packets, until that category is known to be needed. */
 function removals(run: FailingRun, elements: readonly ScheduleElement[], needed: ReadonlySet<string>): readonly Edit[] {
-  const categories = new Map<string, ScheduleElement[]>();
-  let singles: ScheduleElement[] = [];
-  for (const element of elements) {
-    const isDecision = element.kind !== 'operation' && element.fault === undefined;
-    if (isDecision) getOrCreate(categories, element.category, () => []).push(element);
-    else singles.push(element);
-  }
+  const isDecision = ({ kind, fault }: ScheduleElement) => kind !== 'operation' && fault === undefined;
+  let singles = elements.filter((element) => !isDecision(element));
   const groups: Edit[] = [];
-  for (const [name, members] of categories) {
+  for (const members of groupBy(elements.filter(isDecision), ({ category }) => category)) {
+    const name = members[0].category;
     // A category that weighs as much as its members would be part of every trial.
     const weight = Math.sqrt(faultWeight * weightOf(members));
     if (needed.has(name)) singles = singles.concat(members);

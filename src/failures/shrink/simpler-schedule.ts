@@ -1,7 +1,7 @@
 /** The pass that makes the remaining elements simpler: default values, empty messages, round times, an early heal. */
 
 import { defined } from '../../base/assert.ts';
-import { getOrCreate } from '../../base/maps.ts';
+import { groupBy } from '../../base/lists.ts';
 import { makeMessage } from '../../contract/index.ts';
 import { nodeNamerOf } from '../../run/index.ts';
 import type { InjectedFault } from '../../run/nemesis/nemesis.ts';
@@ -54,16 +54,15 @@ function defaultDetails({ schedule: { overrides } }: FailingRun): readonly Edit[
 /** Replaces similar decisions by one pattern, such as "every packet of this kind on this link is lost". */
 function mergedDecisions({ schedule: { overrides } }: FailingRun): readonly Edit[] {
   const patternIdOf = ({ decision }: Override) => idOf(patternOf(decision));
-  const similar = new Map<string, Override[]>();
-  for (const override of overrides) {
+  const mergeable = overrides.filter(({ decision }) => {
     // To preempt a thread after each of its calls would take too many single steps.
-    if (override.decision.about === 'preemption') continue;
-    if (!isOfFault(override.decision) && isPattern(patternOf(override.decision)))
-      getOrCreate(similar, patternIdOf(override), () => []).push(override);
-  }
-  return [...similar].flatMap(([id, matches]) => {
-    const [first, second] = matches;
-    if (first === undefined || second === undefined) return [];
+    if (decision.about === 'preemption') return false;
+    return !isOfFault(decision) && isPattern(patternOf(decision));
+  });
+  return groupBy(mergeable, patternIdOf).flatMap((matches) => {
+    if (matches.length === 1) return [];
+    const [first] = matches;
+    const id = patternIdOf(first);
     const value = Math.max(...matches.map((match) => Number(match.value)));
     const merged = { decision: patternOf(first.decision), value };
     return detail(id, (schedule) => ({

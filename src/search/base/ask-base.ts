@@ -2,8 +2,7 @@
  * Judges the findings of one run by the base. The worker of the run does this, and uses nothing from other runs, so
  * workers and shards agree.
  */
-import { itemAt } from '../../base/lists.ts';
-import { getOrCreate } from '../../base/maps.ts';
+import { groupBy } from '../../base/lists.ts';
 import { type FindingKey, includesKey } from '../../contract/finding-key.ts';
 import { unlessAborted } from '../../harness/deadline.ts';
 import {
@@ -39,7 +38,9 @@ export function askBase(options: AskOptions): RunResult {
   const comparisons = new Map<Finding, BaseComparison>();
   const questions: OpenQuestion[] = [];
   const failingKeys: FindingKey[] = [];
-  const groups = groupsOf(result.findings);
+  // A certain consequence gets the waiver of its cause.
+  const toCompare = result.findings.filter(({ waiver, causedBy }) => waiver?.by !== 'expect' && !causedBy?.isCertain);
+  const groups = groupBy(toCompare, symptomIdOf);
   const symptomOfGroup = (group: readonly Finding[]) => symptomOf(group, result, options.base.renames);
   let hasAborted = false;
   if (options.provesBase || groups.length > 0) unlessAborted(() => runs.rejectBrokenBase());
@@ -65,7 +66,7 @@ export function askBase(options: AskOptions): RunResult {
   let hasFailed = unlessAborted(() => groups.some(failsCheaply)) ?? false;
 
   for (const group of groups) {
-    const first = itemAt(group, 0);
+    const [first] = group;
     const answer: ReturnType<typeof compare> | undefined = hasAborted
       ? undefined
       : unlessAborted(() => compare(group, hasFailed));
@@ -82,16 +83,6 @@ export function askBase(options: AskOptions): RunResult {
 }
 
 const aborted = 'a timeout or an interrupt has ended the comparison';
-
-/** By symptom. A certain consequence gets the waiver of its cause. */
-function groupsOf(findings: readonly Finding[]): readonly (readonly Finding[])[] {
-  const groups = new Map<string, Finding[]>();
-  for (const finding of findings) {
-    if (finding.waiver?.by === 'expect' || finding.causedBy?.isCertain) continue;
-    getOrCreate(groups, symptomIdOf(finding), () => []).push(finding);
-  }
-  return [...groups.values()];
-}
 
 function withComparisons(result: RunResult, comparisons: ReadonlyMap<Finding, BaseComparison>): RunResult {
   const findings = result.findings.map((finding): Finding => {
