@@ -6,6 +6,7 @@
  * It varies the run as it was found. A shrunk run has only the one message that hit the race, and misses it after an edit.
  */
 
+import { assert } from '../base/assert.ts';
 import type { FindingKey } from '../contract/finding-key.ts';
 import { type Deadline, unlessAborted } from '../harness/deadline.ts';
 import {
@@ -166,14 +167,18 @@ export function withVariationCounts(
     for (const { result } of harderRuns(failure, prepared, { onProgress: poll })) harder.push(judgementOf(result));
     return true;
   });
+  assert(harder.length === 0 || all.length === variationCount, 'harder variations follow all ordinary ones');
   if (!isComplete && all.length <= (failure.variations?.tried ?? 0)) return failure;
   // `checkpoints` stay the last key of the failure file.
   const { checkpoints, ...fields } = failure;
   const { key } = failure.violation;
   const harderKeys = countsOfVariations(harder, key).others.map((other) => other.key);
+  const variations = countsOfVariations(all, key);
+  // `readFailure` would reject the file otherwise.
+  assert(variations.failed <= variations.counted, 'each failed variation is counted');
   return {
     ...fields,
-    variations: countsOfVariations(all, key),
+    variations,
     ...(isComplete && { harderKeys }),
     ...(checkpoints && { checkpoints }),
   };

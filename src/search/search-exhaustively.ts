@@ -9,7 +9,8 @@
  * is not part of the state.
  */
 
-import { defined } from '../base/assert.ts';
+import { assert, defined } from '../base/assert.ts';
+import { itemAt } from '../base/lists.ts';
 import { getOrCreate } from '../base/maps.ts';
 import { describeKey } from '../checker/index.ts';
 import { idOfKey, isSameKey } from '../contract/finding-key.ts';
@@ -260,13 +261,12 @@ async function searchInParallel(
   const work = async (_: unknown, worker: number) => {
     while (!isOver && !deadline.hasPassed && startedCount < branches.length) {
       const index = startedCount++;
-      const branch = branches[index] as Branch;
+      const branch = itemAt(branches, index);
       // `testCase` is the index of the pool's only scenario.
       const reply = await pool.run({ kind: 'expand', testCase: 0, branch, options, deadline }, worker);
       if (reply.kind === 'given-up') return;
       if (reply.kind === 'bug') throw Object.assign(new Error(reply.message), { stack: reply.stack });
-      if (reply.kind !== 'expanded' && reply.kind !== 'worker-died')
-        throw new Error(`a branch is not answered by ${reply.kind}`);
+      assert(reply.kind === 'expanded' || reply.kind === 'worker-died', `a branch is not answered by ${reply.kind}`);
       finished.set(index, reply.kind === 'expanded' ? reply.expansion : reply.why);
       for (
         let expansion = finished.get(takenCount);

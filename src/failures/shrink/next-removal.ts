@@ -4,7 +4,7 @@
  * each item. The gain is the logarithm of the factor by which a run shrinks. So the first trials keep only a few items,
  * and are short.
  */
-import { defined } from '../../base/assert.ts';
+import { assert, defined } from '../../base/assert.ts';
 
 export interface Removable {
   readonly name: string;
@@ -50,5 +50,9 @@ export function nextRemoval<Item extends Removable>(
     const gain = success * Math.log(total / left);
     if (gain > best.gain) best = { count: chosen.length, gain };
   }
+  assert(
+    notChosen.every((names, nth) => names.size > 0 || suspects[nth]?.length === 0),
+    'a removal does not include a failed one',
+  );
   return chosen.slice(0, best.count);
 }

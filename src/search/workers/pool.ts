@@ -5,6 +5,7 @@
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
+import { assert } from '../../base/assert.ts';
 import type { Deadline } from '../../harness/deadline.ts';
 import { availableHeapMb } from './memory.ts';
 import type { TaskWrapper } from './seed-tasks.ts';
@@ -135,6 +136,7 @@ class WorkerThread {
   }
 
   run(task: Task, onStatus: OnStatus | undefined): Promise<TaskResult> {
+    assert(this.#onReply === undefined, 'a worker has one task at a time');
     return new Promise((resolve) => {
       this.#onStatus = onStatus;
       this.#onReply = resolve;
