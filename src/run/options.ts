@@ -1,7 +1,6 @@
 /** The inputs of a run, and the hooks for tools that watch or stop it. */
 import type { HistoryEvent } from '../checker/index.ts';
 import type { FindingKey } from '../contract/finding-key.ts';
-import type { DiskReader } from '../contract/index.ts';
 import type { Scenario } from '../scenario/index.ts';
 import type { CheckpointOptions, Diagnosis, Simulator, SystemUnderTest, Tracer } from '../simulator/index.ts';
 import type { Schedule } from '../simulator/random/index.ts';
@@ -82,8 +81,6 @@ export interface ExecutionOptions {
 /** A run in progress, for the tools that stop it or look into its machines. */
 export interface LiveRun {
   readonly simulator: Simulator;
-  /** By node id. */
-  readonly diskReaders: readonly (DiskReader | undefined)[];
   /** From now on, no fault begins or ends. */
   freezeFaults(): void;
 }
