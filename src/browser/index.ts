@@ -62,8 +62,8 @@ function runPage(definition: PageDefinition, isReader: boolean): void {
       return pageUser;
     },
     receive: (connection, subscription) => connection.follow(subscription),
-    edit: definition.edit && ((connection, message) => connection.edit(message)),
-    delete: definition.delete && ((connection, request) => connection.delete({ versions: [], ...request })),
+    edit: definition.edit && ((connection, message) => connection.typist.edit(message)),
+    delete: definition.delete && ((connection, request) => connection.typist.delete({ versions: [], ...request })),
     close() {},
   });
 }

@@ -1,0 +1,127 @@
+/**
+ * Performs the faults of tabs, and opens the room: at the first visit, and whenever a fault or the page has closed it.
+ * A failed attempt to reopen the room is retried with a backoff.
+ */
+
+import { user } from '../user/index.ts';
+import type { PageDefinition, Visit } from './definition.ts';
+import type { ListReporter } from './list-reporter.ts';
+import type { Entry } from './sightings.ts';
+import { report, reportFailure } from './simulation.ts';
+import type { Tabs } from './tabs.ts';
+
+export type TabAction = 'reload' | 'open' | 'close' | 'hide' | 'show' | 'quit' | 'launch';
+
+/** The delay before the user tries again to open the room. It doubles. */
+const retryMs = { min: 1_000, max: 4_000 };
+
+/** The time in which a room that the page has closed may come back by itself. */
+const closedRoomWaitMs = 1_000;
+
+/**
+ * `needs` is the next step toward an open room. `room`: the page has closed the room within its document. The user
+ * never reloads then, because that would cure a page that has crashed.
+ */
+interface Opening {
+  readonly needs: 'address' | 'reload' | 'login' | 'room';
+  readonly dueMs: number;
+  readonly delayMs: number;
+  /** The fault that has its effect once the room is open. */
+  readonly action?: TabAction | undefined;
+}
+
+function firstTry(needs: Opening['needs']): Opening {
+  return { needs, dueMs: 0, delayMs: retryMs.min };
+}
+
+export class RoomOpener {
+  #opening: Opening | undefined;
+  #openingOfFirstTab: Opening | undefined;
+  #hasQuit = false;
+  readonly #definition: PageDefinition;
+  readonly #visit: Visit;
+  readonly #tabs: Tabs;
+  readonly #list: ListReporter;
+
+  constructor(definition: PageDefinition, visit: Visit, tabs: Tabs, list: ListReporter) {
+    this.#definition = definition;
+    this.#visit = visit;
+    this.#tabs = tabs;
+    this.#list = list;
+  }
+
+  /** Undefined while the room is open. */
+  get opening(): Opening | undefined {
+    return this.#opening;
+  }
+
+  get hasQuit(): boolean {
+    return this.#hasQuit;
+  }
+
+  async perform(action: TabAction): Promise<void> {
+    this.#hasQuit = action === 'quit';
+    switch (action) {
+      case 'open':
+        this.#openingOfFirstTab = this.#opening;
+        await this.#tabs.openSecond();
+        // An application may refuse a second tab.
+        this.#opening = { ...firstTry('address'), action };
+        return;
+      case 'close':
+        await this.#tabs.closeSecond(() => this.#onReturnToFirstTab());
+        break;
+      case 'reload':
+        this.#opening = firstTry('reload');
+        break;
+      default:
+        await this.#tabs[action]();
+        if (action === 'launch') this.#opening = firstTry('address');
+    }
+    report({ type: 'tab', action });
+  }
+
+  #onReturnToFirstTab(): void {
+    this.#opening = this.#openingOfFirstTab;
+    if (this.#opening === undefined) user.subscribed(this.#visit.room);
+  }
+
+  async reopen({ needs, delayMs, action }: Opening): Promise<void> {
+    try {
+      await this.open(needs);
+      user.subscribed(this.#visit.room);
+      if (action !== undefined) report({ type: 'tab', action });
+    } catch (error) {
+      reportFailure('open', error);
+      if (this.#opening === undefined) return;
+      const dueMs = performance.now() + delayMs;
+      const next = this.#opening.needs === 'room' ? 'room' : 'address';
+      this.#opening = { needs: next, dueMs, delayMs: Math.min(2 * delayMs, retryMs.max), action };
+    }
+  }
+
+  async open(needs: Opening['needs']): Promise<void> {
+    await this.#tabs.launch();
+    const page = this.#tabs.front;
+    if (page === undefined) throw new Error('the browser has closed');
+    if (needs === 'reload' && page.url().startsWith('http')) await page.reload();
+    else if (needs === 'reload' || needs === 'address') await page.goto(this.#definition.url);
+    await this.#definition.open?.(page, this.#visit);
+    this.#opening = undefined;
+    this.#list.seekAfterOpening();
+  }
+
+  /** The application may also replace its document by itself, for example with its login form. */
+  onDocument(): void {
+    if (this.#opening?.needs === 'room') this.#opening = undefined;
+    this.#opening ??= firstTry(this.#tabs.front?.url().startsWith('http') ? 'login' : 'address');
+  }
+
+  onRoomClosed(): void {
+    this.#opening ??= { ...firstTry('room'), dueMs: performance.now() + closedRoomWaitMs };
+  }
+
+  onList(entries: readonly Entry[]): void {
+    if (this.#opening?.needs === 'room' && entries.length > 0) this.#opening = undefined;
+  }
+}

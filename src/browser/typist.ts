@@ -1,0 +1,145 @@
+/**
+ * Queues the user's messages, edits and deletions, and types them into the page one by one. Each is confirmed once the
+ * list shows its result.
+ */
+
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Page } from 'playwright-core';
+import { Refused, user } from '../user/index.ts';
+import type { Alarm } from './alarm.ts';
+import { Confirmations, type DeletedMessage, type Expectation, isGone, isSettled } from './confirmations.ts';
+import type { PageDefinition, TypedMessage } from './definition.ts';
+import { whyUnconfirmed } from './selectors.ts';
+import type { Entry } from './sightings.ts';
+import { reportFailure } from './simulation.ts';
+import { stepLimitMs, type Tabs } from './tabs.ts';
+import { idOf } from './texts.ts';
+
+/** The user types on once a message is confirmed, or after this time. */
+const patienceMs = 1_000;
+
+export class Typist {
+  readonly #confirmations = new Confirmations();
+  readonly #steps: ((page: Page) => Promise<void>)[] = [];
+  /** Aborts when the document in front is replaced. */
+  #document = new AbortController();
+  #dueMs = 0;
+  #hasConfirmed = false;
+  readonly #definition: PageDefinition;
+  readonly #tabs: Tabs;
+  readonly #alarm: Alarm;
+
+  constructor(definition: PageDefinition, tabs: Tabs, alarm: Alarm) {
+    this.#definition = definition;
+    this.#tabs = tabs;
+    this.#alarm = alarm;
+  }
+
+  get hasSteps(): boolean {
+    return this.#steps.length > 0;
+  }
+
+  /** The earliest time of the next step, by `performance.now`. */
+  get dueMs(): number {
+    return this.#dueMs;
+  }
+
+  performStep(page: Page): Promise<void> | undefined {
+    return this.#steps.shift()?.(page);
+  }
+
+  send(text: string): void {
+    this.#type((page) => this.#send(page, text));
+  }
+
+  edit({ id, text }: TypedMessage): Promise<void> {
+    return this.#change(async (page) => {
+      await this.#definition.edit?.(page, { id, text, message: this.#tabs.locate(page, id).first() });
+      return isSettled(text);
+    });
+  }
+
+  delete({ id, versions }: DeletedMessage): Promise<void> {
+    return this.#change(async (page) => {
+      const message = this.#tabs.locate(page, id).first();
+      await message.waitFor();
+      const isDone = isGone({ id, versions }, this.#tabs.entries);
+      await this.#definition.delete?.(page, { id, message });
+      return isDone;
+    });
+  }
+
+  onList(entries: readonly Entry[]): void {
+    this.#confirmations.onList(entries);
+  }
+
+  /** The new list confirms no edit or deletion that began in the old one. */
+  onListRestarted(): void {
+    this.#document.abort();
+    this.#document = new AbortController();
+  }
+
+  #type(step: (page: Page) => Promise<void>): void {
+    this.#steps.push(step);
+    this.#alarm.wake();
+  }
+
+  /** An outbox may deliver a message much later, so even one with an unknown outcome may still be confirmed. */
+  async #send(page: Page, text: string): Promise<void> {
+    let timer: NodeJS.Timeout | undefined;
+    try {
+      await this.#definition.send?.(page, { id: idOf(text), text });
+      timer = setTimeout(() => this.#giveUp(page, text), stepLimitMs);
+    } catch (error) {
+      if (error instanceof Refused) {
+        user.refused(text, error.message);
+        return;
+      }
+      reportFailure('send', error);
+      user.unknown(text);
+    }
+    void this.#expect(isSettled(text)).then(() => {
+      clearTimeout(timer);
+      this.#hasConfirmed = true;
+      user.accepted(text);
+    });
+  }
+
+  /** Once a message was confirmed, the selectors are right. */
+  async #giveUp(page: Page, text: string): Promise<void> {
+    user.unknown(text);
+    if (this.#hasConfirmed) return;
+    const reason = await whyUnconfirmed(text, this.#definition, this.#tabs, page).catch(() => undefined);
+    if (reason !== undefined) reportFailure('send', `after ${stepLimitMs} ms, ${reason}`);
+  }
+
+  /** Resolves once the page shows the result of the step. The empty list of a new document shows no deletion. */
+  #change(step: (page: Page) => Promise<Expectation>): Promise<void> {
+    return new Promise((resolve, reject) => {
+      this.#type(async (page) => {
+        const { signal } = this.#document;
+        try {
+          const isDone = await step(page);
+          const expectation: Expectation = (entries) => !signal.aborted && isDone(entries);
+          void this.#expect(expectation).then(resolve);
+          void sleep(stepLimitMs).then(() => {
+            this.#confirmations.giveUp(expectation);
+            reject(new Error(`the page does not show the change within ${stepLimitMs} ms`));
+          });
+        } catch (error) {
+          reject(error);
+          // An open editor would hide the message.
+          await page.keyboard.press('Escape').catch(() => {});
+        }
+      });
+    });
+  }
+
+  async #expect(expectation: Expectation): Promise<void> {
+    const dueMs = performance.now() + patienceMs;
+    this.#dueMs = dueMs;
+    await this.#confirmations.expect(expectation, this.#tabs.entries);
+    if (this.#dueMs === dueMs) this.#dueMs = 0;
+    this.#alarm.wake();
+  }
+}
