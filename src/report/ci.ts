@@ -8,13 +8,13 @@ import { type FoundFailure, listedEntries, shownFinding } from '../search/entrie
 import { entriesOf, type PlanTable, type TriedSituation } from '../search/plan-table.ts';
 import type { TestCase } from '../search/results.ts';
 import { type ExplorationSummary, isOutOfTime, questionOfUnfinished } from '../search/summary.ts';
+import { checkedText, uncheckedEntryLines } from './checked-lines.ts';
 import { commandLine, pathInFolder } from './command.ts';
 import { entryLabel, entryLines, entryTitle, existingLines, linkLines, sidesLines, struckText } from './entries.ts';
 import { explanationLines, findingHeadline } from './finding.ts';
 import { colorsAt, pluralize } from './format.ts';
 import type { ErrorJson } from './json-schema.ts';
 import { protocolLabel } from './run-text.ts';
-import { checkedText, uncheckedEntryLines } from './sections.ts';
 import { extentText, type ResultTable, resultTable } from './table.ts';
 import { findingLabel, questionText, verdictInWords, verdictStyles } from './verdict.ts';
 import { checkedSection, counterexampleSection, failureTitle, violationLines } from './violation.ts';

@@ -17,10 +17,12 @@ import { type CommandCall, commandLine, pathInFolder, repeatCall, scenarioOption
 import { type EntryOptions, entryLabel, entryLines, existingLines } from './entries.ts';
 import { explanationLines, findingHeadline } from './finding.ts';
 import { pluralize } from './format.ts';
+import { faultsSection, formatCounts, slowestLines } from './run-sections.ts';
 import { batchesSummary, batchText, batchWidths } from './run-text.ts';
-import { faultsSection, formatCounts, section, slowestLines, sumCounts, wrapItems } from './sections.ts';
+import { section, wrapItems } from './sections.ts';
 import { slownessLines } from './slowness.ts';
 import { extentText, resultTable, tableText } from './table.ts';
+import { sumCounts } from './totals.ts';
 import { verdictInWords, violatedAsExpected } from './verdict.ts';
 import { findingLines } from './violation.ts';
 

@@ -1,5 +1,6 @@
 /** Formats results as text, JSON and reports for CI. Returns strings, and does no I/O. */
 
+export { changesSinceRecordingSection } from './changes-text.ts';
 export { checkText } from './check-text.ts';
 export { annotations, jobSummary, junitText } from './ci.ts';
 export { type CommandCall, commandLine, pathInFolder, repeatCall } from './command.ts';
@@ -17,6 +18,5 @@ export {
   passText,
   runText,
 } from './run-text.ts';
-export { changesSinceRecordingSection } from './sections.ts';
 export { resultTable, tableText } from './table.ts';
 export { type TraceEntry, traceEndLine, traceHeaderLine, traceLine } from './trace.ts';

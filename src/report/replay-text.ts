@@ -7,12 +7,14 @@ import type { Replay } from '../failures/replay.ts';
 import { unwaivedKeys, type VariationCounts } from '../judge/index.ts';
 import { firstKeyOf, type TimelineStep } from '../run/index.ts';
 import { describeSeed, seedOf } from '../simulator/random/index.ts';
+import { type ChangesSinceRecording, changesSinceRecordingSection } from './changes-text.ts';
+import { checkedLines } from './checked-lines.ts';
 import { commandLine } from './command.ts';
 import { restoreCommands } from './environment-text.ts';
 import { type Colors, columnWidths, formatCount, formatRow, formatTimestamp, pluralize } from './format.ts';
 import { otherFindingLines } from './other-findings.ts';
 import { runTitle } from './run-text.ts';
-import { type ChangesSinceRecording, changesSinceRecordingSection, checkedLines, section } from './sections.ts';
+import { section } from './sections.ts';
 import { questionLines, verdictStyles } from './verdict.ts';
 import { checkedSection, counterexampleSection, countsSection, findingLines, violationLines } from './violation.ts';
 

@@ -15,18 +15,11 @@ import {
   withoutCoverageGaps,
 } from '../judge/index.ts';
 import { type Batch, firstKeyOf, labelOfRun, nameOfRun, type RunResult } from '../run/index.ts';
+import { checkedLines, checkedText } from './checked-lines.ts';
 import { type CommandCall, commandLine } from './command.ts';
 import { type Colors, type Column, colorsAt, formatCount, formatRow, pluralize, shortDuration } from './format.ts';
-import {
-  briefSections,
-  checkedLines,
-  checkedText,
-  crashLines,
-  exercisedSections,
-  faultsSection,
-  remarkSections,
-  section,
-} from './sections.ts';
+import { briefSections, crashLines, exercisedSections, faultsSection, remarkSections } from './run-sections.ts';
+import { section } from './sections.ts';
 import {
   findingLabel,
   findingTexts,

@@ -1,10 +1,11 @@
 /** The replay of a scenario's run that has no failure file, as text. */
 import { escapeLineBreaks } from '../base/escape.ts';
 import type { RunResult, TimelineStep } from '../run/index.ts';
+import { checkedLines } from './checked-lines.ts';
 import type { Colors } from './format.ts';
 import { timelineStepLines } from './replay-text.ts';
 import { runTitle } from './run-text.ts';
-import { checkedLines, section } from './sections.ts';
+import { section } from './sections.ts';
 import { questionLines, verdictText } from './verdict.ts';
 import { findingLines, timelineLines } from './violation.ts';
 

@@ -12,11 +12,13 @@ import { type Judgement, merge, type Verdict } from '../judge/index.ts';
 import type { RunResult } from '../run/index.ts';
 import { entriesOf, type PlanTable, roomsRow, type Stage, stages, type TriedSituation } from '../search/plan-table.ts';
 import { triedLines } from './bounds.ts';
+import { checkedLines } from './checked-lines.ts';
 import { type CommandCall, commandLine, pathInFolder, scenarioOptionsOf } from './command.ts';
 import { entryLabel, entryLines, knownLabel } from './entries.ts';
 import { kindInWords } from './finding.ts';
 import { type Colors, colorsAt, columnWidths, formatCount, pluralize, roughTime, shortDuration } from './format.ts';
-import { checkedLines, crashLines, section, slowestLines } from './sections.ts';
+import { crashLines, slowestLines } from './run-sections.ts';
+import { section } from './sections.ts';
 import { slownessLines } from './slowness.ts';
 
 export interface ResultTable {

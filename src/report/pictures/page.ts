@@ -6,7 +6,7 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import type { RunResult } from '../../run/index.ts';
-import { exercisedSections } from '../sections.ts';
+import { exercisedSections } from '../run-sections.ts';
 import type { DiagramData } from './diagram-data.ts';
 import { cardOf, findingPageOf, type PageRun } from './findings.ts';
 import { Markup, markup } from './markup.ts';

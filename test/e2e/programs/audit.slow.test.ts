@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { simulate } from '../../../src/api/index.ts';
-import { checkedLines } from '../../../src/report/sections.ts';
+import { checkedLines } from '../../../src/report/checked-lines.ts';
 import { batchOf } from '../../../src/run/batch.ts';
 import { chatProgram, lateCrash, outcomeOf, runChat } from '../../support/fixture-chat.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';

@@ -4,7 +4,7 @@ import { readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { simulate } from '../../../src/api/index.ts';
-import { checkedLines } from '../../../src/report/sections.ts';
+import { checkedLines } from '../../../src/report/checked-lines.ts';
 import { tutti } from '../../support/command.ts';
 import { outcomeOf } from '../../support/fixture-chat.ts';
 import { causesOf, withNotes } from '../../support/results.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { checkedLines } from '../../../src/report/sections.ts';
+import { checkedLines } from '../../../src/report/checked-lines.ts';
 import { resultWith } from '../../support/results.ts';
 
 const deadlineLines = (...deadlinesUs: (number | null)[]) =>

@@ -1,0 +1,46 @@
+/** Prints the scenario that `chaos` generated for a seed. */
+
+import type { RunResult } from '../run/index.ts';
+import { wrapItems } from './sections.ts';
+
+const generatedSections = [
+  'topology',
+  'settings',
+  'network',
+  'disk',
+  'clocks',
+  'workload',
+  'phases',
+  'operations',
+  'faults',
+];
+
+/** The main sections of a scenario that `chaos` generated, as YAML. */
+export function generatedLines(scenario: NonNullable<RunResult['generatedScenario']>): string[] {
+  return generatedSections.flatMap((key) => {
+    const value = key === 'workload' ? generatedWorkload(scenario[key]) : scenario[key];
+    if (value === undefined) return [];
+    // Each fault of a random run has `at-least: 0` (it need not happen), so that key is left out.
+    if (Array.isArray(value))
+      return [`${key}:`, ...value.map(({ 'at-least': _, ...entry }) => `  - ${flowYaml(entry)}`)];
+    return wrapItems(`${key}: ${flowYaml(value)}`.split(', ')).map((line, nth) => (nth === 0 ? line : `  ${line}`));
+  });
+}
+
+/**
+ * Leaves out two keys that only switch a default off: `refused: 100%` (no limit on refused messages) and `broadcasts:
+ * 0` (no random messages).
+ */
+function generatedWorkload(workload: unknown = {}): object | undefined {
+  const isOff = (key: string, value: unknown) =>
+    (key === 'refused' && value === '100%') || (key === 'broadcasts' && value === 0);
+  const entries = Object.entries(workload as object).filter(([key, value]) => !isOff(key, value));
+  return entries.length === 0 ? undefined : Object.fromEntries(entries);
+}
+
+function flowYaml(value: unknown): string {
+  if (Array.isArray(value)) return `[${value.map(flowYaml).join(', ')}]`;
+  if (typeof value !== 'object' || value === null) return String(value);
+  const entries = Object.entries(value).map(([key, item]) => `${key}: ${flowYaml(item)}`);
+  return `{ ${entries.join(', ')} }`;
+}
