@@ -408,7 +408,7 @@ export class RunHistory implements Property {
   #beyondHead(log: RoomLog, head: number, items: readonly MessageCopy[]): readonly MessageId[] {
     const upToHead = new Set([...log.messagesBetween(1, head), ...items.map(({ message }) => message)]);
     if (upToHead.size < head) return log.messagesBetween(head + 1, log.length);
-    return this.checker.committed(log.name).filter((message) => !upToHead.has(message));
+    return this.checker.queries.committed(log.name).filter((message) => !upToHead.has(message));
   }
 
   #logOf(room: RoomId): RoomLog | undefined {

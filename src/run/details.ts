@@ -154,7 +154,7 @@ export function detailsOf(execution: Execution, { keepsTrace }: ExecutionOptions
     operations: execution.operations,
     faultRules: nemesis.labels.map((label, rule) => ({ label, count: itemAt(nemesis.faultCounts, rule) })),
     injectedFaults: nemesis.injectedFaults,
-    arrivedMessages: checker.messages.arrivedMessages(),
+    arrivedMessages: checker.messages.queries.arrivedMessages(),
     filesRead: execution.filesRead,
     endsOutsideModel: execution.replicas?.damage.isExceeded ?? false,
     hasBrokenClient: diagnosis.findBrokenClient() !== undefined,
@@ -200,7 +200,7 @@ export function pagesOf({ nodes }: Simulator): readonly SimNode[] {
 }
 
 export function lacksSecondReceiver(execution: Execution): boolean {
-  return needsTwoReceivers(execution) && !execution.checker.messages.hasTwoCorrectReceivers;
+  return needsTwoReceivers(execution) && !execution.checker.messages.queries.hasTwoCorrectReceivers;
 }
 
 /** One client can test a server, and the consumers of a queue need not agree. Peers have only each other. */

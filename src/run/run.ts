@@ -137,7 +137,7 @@ function resultOf(options: RunOptions, execution: Execution, allowedExits: reado
     audit,
     limit: limitReached(execution),
     stuck: phases.stuck?.details ?? null,
-    unchecked: checker.messages.unchecked(),
+    unchecked: checker.messages.queries.unchecked(),
     situations: phases.situations.results(),
     unmet,
     endedEarly: isEarlyEnd(end),

@@ -138,3 +138,6 @@ export interface Causes extends Moment {
 }
 
 export type EventOf<Type extends HistoryEvent['type']> = HistoryEvent & { readonly type: Type };
+
+/** An event that shows a message at a node. */
+export type Receipt = EventOf<'applied' | 'delivered' | 'listed' | 'read'>;

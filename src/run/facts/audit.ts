@@ -7,12 +7,12 @@ export function auditOf({ phases, checker, simulator, scenario, sparedVolumes }:
   const { audit, quietUs = 0 } = phases;
   if (!audit.hasBegun) return null;
   const { messages } = checker;
-  const restarted = messages.restartedServers;
+  const restarted = messages.queries.restartedServers;
   const servers = simulator.participants.filter(({ spec }) => spec.role !== 'client');
   // A one-off job, such as a migration, keeps no messages.
   const others = servers.filter(({ id, spec }) => !restarted.has(id) && !spec.program?.hasCompleted);
   const copies = (isRead: boolean) => servers.filter(({ id }) => audit.copies.get(id) === isRead);
-  const lacksRead = messages.isHistoryUnchecked || audit.crash === 'unread';
+  const lacksRead = messages.queries.isHistoryUnchecked || audit.crash === 'unread';
   const isDefined = (kind: string) =>
     simulator.participants.some(({ spec }) => spec.program?.handledRequests.has(kind));
   const spared = sparedVolumes();

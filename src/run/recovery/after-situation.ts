@@ -54,7 +54,9 @@ export function* recoverBetweenSituations(options: AfterSituationOptions, situat
 export function* awaitTimeToHeal(options: RecoveryOptions): Steps {
   const { checker, stall } = options;
   const awaitsRetry = () =>
-    !checker.messages.hasWriteOffs && checker.history.pendingMessages().awaited.length > 0 && isPatient(options);
+    !checker.messages.queries.hasWriteOffs &&
+    checker.history.pendingMessages().awaited.length > 0 &&
+    isPatient(options);
   stall.begin();
   yield* waitWhile(options, () => !needsHeal(options) && (hasFaults(options) || awaitsRetry()));
 }
@@ -89,7 +91,7 @@ function rulesOf(options: RecoveryOptions, { startEvent, createProbes }: EndedSi
     createProbes,
     // A run that has lost a message before expects no slow retry.
     mayProbeEarly: () =>
-      checker.messages.hasWriteOffs
+      checker.messages.queries.hasWriteOffs
         ? stall.faultFreeUs >= briefDrainUs && hasCostItsShare()
         : stall.faultFreeUs >= patience.us + briefDrainUs && stall.events >= patience.events,
     givesUp: () => !isPatient(options),

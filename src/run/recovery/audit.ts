@@ -89,7 +89,9 @@ export class HistoryAudit {
   *#readHistory(): Steps<boolean> {
     const { checker, guarantees, finalRead } = this.#context;
     if (guarantees.history === 'none') return false;
-    const rooms = [...checker.messages.rooms.keys()].filter((room) => checker.messages.committed(room).length > 0);
+    const rooms = [...checker.messages.rooms.keys()].filter(
+      (room) => checker.messages.queries.committed(room).length > 0,
+    );
     if (rooms.length === 0) return false;
     const unread = () => rooms.filter((room) => !this.#readRooms.has(room));
     yield* this.#readCopies(rooms);
@@ -235,7 +237,7 @@ export class HistoryAudit {
   /** A run that has given up does not wait again for a message that nobody got, once a later one has come. */
   #awaitedHistory(room: RoomId): readonly MessageId[] {
     const { messages } = this.#context.checker;
-    const history = messages.committed(room);
+    const history = messages.queries.committed(room);
     return history.filter((id) => {
       const { firstReceiver, writtenOffSeq } = defined(messages.messages.get(id), 'a committed message');
       const isGivenUp = !this.#awaitsMessages || Number.isFinite(writtenOffSeq);

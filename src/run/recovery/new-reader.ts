@@ -132,7 +132,7 @@ export class NewReader {
     if (this.answersReads) return this.#asking.get(room)?.isWhole === true;
     const received = this.#receivedIn(room);
     const hasMessages = this.#context.awaitedHistory(room).every((id) => received.has(id));
-    return hasMessages && !this.#context.checker.messages.isOutdated(this.node, room);
+    return hasMessages && !this.#context.checker.messages.queries.isOutdated(this.node, room);
   }
 
   #isUnderWay(room: RoomId, patience: Patience): boolean {

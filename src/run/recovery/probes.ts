@@ -110,7 +110,7 @@ export class Probes {
   /** Without another sender, only a blocked one can show that the room works. Nothing waits for its probe. */
   #tryBlockedSenders(probed: ProbedRoom): void {
     if (probed.probers.length > 0) return;
-    const blocked = new Set(this.#context.checker.messages.blockedClients);
+    const blocked = new Set(this.#context.checker.messages.queries.blockedClients);
     for (const node of blocked) if (probed.room.senders.has(node)) this.#sendOne(probed, node, 1);
   }
 
@@ -128,9 +128,10 @@ export class Probes {
     for (const waiting of rooms) {
       const { probed, cannotSend, cannotReceive } = waiting;
       // If the replicas are known and accept probes, nothing is left to wait for, and missing messages are violations.
-      const mayRecover = messages.hasFaults && this.#context.replicas === undefined;
+      const mayRecover = messages.queries.hasFaults && this.#context.replicas === undefined;
       // The ledger would otherwise show nothing for a receiver that is owed no probe, such as an unsubscribed one.
-      const isOwedNoProbe = (member: Receiver) => !probed.probes.some((probe) => messages.isAwaited(probe, member));
+      const isOwedNoProbe = (member: Receiver) =>
+        !probed.probes.some((probe) => messages.queries.isAwaited(probe, member));
       const unowed = this.#context.guarantees.to === 'one' ? [] : cannotReceive.filter(isOwedNoProbe);
       const stuck = mayRecover ? [...cannotSend, ...cannotReceive] : unowed;
       for (const { node, state } of new Set(acceptsNothing(waiting) ? probed.members : stuck)) {
@@ -144,8 +145,8 @@ export class Probes {
     const { checker } = this.#context;
     // A fault may have lost a request to join, and only a declared receiver is known to repeat it.
     const mayBeOutside = (member: Receiver) =>
-      !this.#isDeclaredReceiver(member) && checker.messages.mayHaveLostJoin(member);
-    const blocked = checker.messages.blockedClients;
+      !this.#isDeclaredReceiver(member) && checker.messages.queries.mayHaveLostJoin(member);
+    const blocked = checker.messages.queries.blockedClients;
     const members = room.clients
       .filter((node) => !blocked.includes(node))
       .map((node) => defined(room.receiverOf(node), 'the receiver'))

@@ -25,11 +25,11 @@ export function* compareStates(context: Context): Steps<Audit['states']> {
   const users = readBack.newDevices().filter((user) => pairsOf(user, user.node, context).length > 0);
   if (users.length === 0) return 'none';
   // A wrong or missing message may be the reason for any difference.
-  if (messages.hasViolation || messages.hasWriteOffs || checker.pending() !== undefined) return 'skipped';
+  if (messages.hasViolation || messages.queries.hasWriteOffs || checker.pending() !== undefined) return 'skipped';
   const hasHistory = guarantees.history !== 'none';
   const pairsByUser = users.map((user) => pairsOf(user, hasHistory ? user.node : itemAt(user.devices, 0), context));
   const agree = (pairs: readonly Pair[]) =>
-    pairs.every(({ node, peer, room }) => messages.haveEqualStates(node, peer, room));
+    pairs.every(({ node, peer, room }) => messages.queries.haveEqualStates(node, peer, room));
   const readers = (hasHistory ? users : []).map((user, index) => {
     const pairs = itemAt(pairsByUser, index);
     return new NewReader(context, user, [...new Set(pairs.map(({ room }) => room))], () => agree(pairs));
@@ -42,7 +42,7 @@ export function* compareStates(context: Context): Steps<Audit['states']> {
     yield pollIntervalUs;
     for (const reader of readers) reader.poll('once-begun');
   }
-  const answered = pairs.filter(({ peer, room }) => messages.stateOf(peer, room) !== undefined);
+  const answered = pairs.filter(({ peer, room }) => messages.queries.stateOf(peer, room) !== undefined);
   for (const pair of answered) checker.history.add({ type: 'compared', ...pair });
   if (answered.length < pairs.length) return 'unanswered';
   return pairs.length > 0 ? 'compared' : 'skipped';
@@ -54,7 +54,7 @@ function pairsOf({ devices }: NewDevice, peer: NodeId, { checker: { messages } }
   return rooms.flatMap((room) =>
     devices
       .filter((node) => node !== peer && room.receiverOf(node)?.state === 'member')
-      .filter((node) => messages.stateOf(node, room.name) !== undefined)
+      .filter((node) => messages.queries.stateOf(node, room.name) !== undefined)
       .map((node) => ({ node, peer, room: room.name })),
   );
 }

@@ -168,7 +168,7 @@ export class Phase {
     const { simulator, checker } = this.#context;
     const message = checker.messages.messages.get(id);
     if (message?.outcome !== 'accepted') return false;
-    const lacking = message.room.receivers.filter((receiver) => checker.messages.isAwaited(message, receiver));
+    const lacking = message.room.receivers.filter((receiver) => checker.messages.queries.isAwaited(message, receiver));
     return lacking.length > 0 && lacking.every(({ node }) => simulator.node(node).runsOn.state !== 'up');
   }
 }

@@ -31,7 +31,7 @@ function factsOf(server: object, keys: object = {}) {
       .map(({ kind }) => kind)
       .sort(),
     stuck: phases.stuck?.details.cause,
-    oversized: checker.messages.unchecked()[0]?.reason,
+    oversized: checker.messages.queries.unchecked()[0]?.reason,
   };
 }
 

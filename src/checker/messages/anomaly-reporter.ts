@@ -1,0 +1,100 @@
+/** Records and describes the anomalies that a single event shows, such as a duplicate or an altered message. */
+
+import type { MessageId, NodeId } from '../../contract/index.ts';
+import type { Anomalies, Anomaly } from './anomalies.ts';
+import { describeDifference, firstDifference } from './difference.ts';
+import type { EventOf, Receipt } from './events.ts';
+import { type MessageCheckerOptions, type MessageName, type MessageRecord, nameOfMessage, never } from './records.ts';
+
+/** The client that shows an anomaly, and the copy of a server to which its read was confined. */
+interface Witnesses {
+  readonly node: NodeId | undefined;
+  readonly copy?: NodeId;
+  readonly extent?: EventOf<'read'>['extent'];
+}
+
+export class AnomalyReporter {
+  readonly #options: MessageCheckerOptions;
+  readonly #anomalies: Anomalies;
+
+  constructor(options: MessageCheckerOptions, anomalies: Anomalies) {
+    this.#options = options;
+    this.#anomalies = anomalies;
+  }
+
+  /** `firstNode` got the message before. */
+  reportDuplicate(message: MessageRecord, receipt: Receipt, firstNode: NodeId): void {
+    if (this.#options.guarantees.delivery === 'at-least-once') {
+      message.hasCopies ||= receipt.type === 'read';
+      this.#anomalies.excuse('duplicated', message, 'at-least-once');
+      return;
+    }
+    this.report('delivered-twice', message, receipt, (name, who) => {
+      if (receipt.type === 'read')
+        return `${receipt.extent === 'final' ? 'the final' : 'a'} read of ${who} returns ${name} twice`;
+      if (firstNode === receipt.node) return `${who} got ${name} twice`;
+      return `both ${this.#options.nameOfNode(firstNode)} and ${who} got ${name}`;
+    });
+  }
+
+  reportNonMember(message: MessageRecord, receipt: Receipt): void {
+    const lack = message.appliedSeq === never ? 'is no member' : 'was no member at its position';
+    const text = (name: string, who: string) => `${who} got ${name} in ${receipt.room}, but ${lack}`;
+    this.report('delivered-to-non-member', message, receipt, text);
+  }
+
+  /** `message` has this id, and was sent in another room. */
+  reportUnsent(id: MessageId, message: MessageRecord | undefined, receipt: Receipt): void {
+    const origin = message === undefined ? 'nobody sent it' : `it was sent in ${message.room.name}`;
+    const text = (name: string, who: string) => `${who} ${verbOf(receipt)} ${name} in ${receipt.room}, but ${origin}`;
+    this.report('never-broadcast', message ?? { id, isProbe: false }, receipt, text);
+  }
+
+  reportAltered(message: MessageRecord, content: string, receipt: Receipt): void {
+    const { node, room, seq } = receipt;
+    const describe = () => {
+      const differences = [message, ...message.changes].flatMap((version) =>
+        version.content === undefined ? [] : firstDifference(version.content, content),
+      );
+      // The version that the text follows for longest is the one that was altered.
+      const difference = differences.reduce((best, each) => (each.offset > best.offset ? each : best));
+      const action = `${this.#options.nameOfNode(node)} ${verbOf(receipt)} ${nameOfMessage(message.id)}`;
+      return { description: `${action} as ${describeDifference(difference)}`, nodes: [node], difference };
+    };
+    this.#anomalies.add({ check: 'bytes-changed', message, room, seq, describe });
+  }
+
+  reportRefused(message: MessageRecord, receipt: Pick<Receipt, 'type' | 'node' | 'room' | 'seq'>): void {
+    const text = (name: string, who: string) => `${who} ${verbOf(receipt)} ${name}, which was refused`;
+    this.report('refused-yet-delivered', message, receipt, text);
+  }
+
+  report(
+    check: Anomaly['check'],
+    message: MessageName,
+    { node, copy, extent, room, seq, takenSeq }: Pick<Anomaly, 'room' | 'seq' | 'takenSeq'> & Witnesses,
+    text: (message: string, node: string) => string,
+    note?: string,
+  ): void {
+    const describe = () => ({
+      description: text(nameOfMessage(message.id), node === undefined ? '' : this.#options.nameOfNode(node)),
+      ...(note !== undefined && { notes: [note] }),
+      nodes: [node, copy],
+    });
+    const reader = copy === undefined ? 'new-reader' : 'one-copy';
+    this.#anomalies.add({
+      check,
+      message,
+      room,
+      seq,
+      takenSeq,
+      read: extent === 'final' ? reader : undefined,
+      describe,
+    });
+  }
+}
+
+function verbOf({ type }: Pick<Receipt, 'type'>): string {
+  if (type === 'listed') return 'shows';
+  return type === 'applied' ? type : 'got';
+}

@@ -1,0 +1,133 @@
+/**
+ * Answers questions about the history so far, such as which messages a client still awaits. A run uses the answers to
+ * steer its recovery, and to say what it has tested. No query reports an anomaly.
+ */
+
+import type { MessageId, NodeId, RoomId } from '../../contract/index.ts';
+import { deletionOf } from './changes.ts';
+import { type Facts, isUnanswered } from './excuses.ts';
+import type { ListCheck } from './lists.ts';
+import type { LossCheck } from './losses.ts';
+import type { MessageStore } from './message-store.ts';
+import type { PersistenceEvidence } from './persistence.ts';
+import { type MessageRecord, never, type Receiver, type Room } from './records.ts';
+import { type Unchecked, uncheckedSizes } from './size-limit.ts';
+import { differenceOfStates } from './states.ts';
+import type { VersionCheck } from './versions.ts';
+
+interface Parts {
+  readonly store: MessageStore;
+  readonly lists: ListCheck;
+  readonly losses: LossCheck;
+  readonly versions: VersionCheck;
+  readonly persistence: PersistenceEvidence;
+}
+
+export class HistoryQueries {
+  readonly #facts: Facts;
+  readonly #store: MessageStore;
+  readonly #lists: ListCheck;
+  readonly #losses: LossCheck;
+  readonly #versions: VersionCheck;
+  readonly #persistence: PersistenceEvidence;
+
+  constructor(facts: Facts, parts: Parts) {
+    this.#facts = facts;
+    this.#store = parts.store;
+    this.#lists = parts.lists;
+    this.#losses = parts.losses;
+    this.#versions = parts.versions;
+    this.#persistence = parts.persistence;
+  }
+
+  get hasWriteOffs(): boolean {
+    return [...this.#store.rooms.values()].some(({ hasWriteOffs }) => hasWriteOffs);
+  }
+
+  get hasFaults(): boolean {
+    return this.#facts.faults.count > 0;
+  }
+
+  /** Whether a room with messages has had no final read, or a final reader's list has left out a part of the history. */
+  get isHistoryUnchecked(): boolean {
+    const { hasShortList, readRooms } = this.#persistence;
+    const isUnread = (room: RoomId) => !readRooms.has(room) && this.committed(room).length > 0;
+    return hasShortList || [...this.#store.rooms.keys()].some(isUnread);
+  }
+
+  /** Whether some room with messages has two correct clients, which can agree or disagree. */
+  get hasTwoCorrectReceivers(): boolean {
+    const countIn = ({ clients }: Room) => clients.filter((node) => !this.#facts.clients.isStopped(node)).length;
+    return [...this.#store.rooms.values()].some((room) => room.messages.length > 0 && countIn(room) > 1);
+  }
+
+  /** The servers that restarted after a message was confirmed or delivered. */
+  get restartedServers(): ReadonlySet<NodeId> {
+    const firstSeq = [...this.#store.messages.values()].reduce(
+      (seq, { committedSeq }) => Math.min(seq, committedSeq),
+      never,
+    );
+    return new Set(
+      this.#facts.faults.crashes.filter(({ startSeq }) => startSeq > firstSeq).flatMap(({ node }) => node ?? []),
+    );
+  }
+
+  /** The clients that may retry an oversized message for ever. They need not send, receive or read anything more. */
+  get blockedClients(): readonly NodeId[] {
+    return [...this.#store.oversized.keys()].filter(isUnanswered).flatMap(({ sender }) => sender ?? []);
+  }
+
+  unchecked(): readonly Unchecked[] {
+    return uncheckedSizes(this.#store.oversized, (message) => this.#losses.isTurnedDown(message));
+  }
+
+  /** Whether the receiver lacks the message, and nothing excuses that. */
+  isAwaited(message: MessageRecord, receiver: Receiver): boolean {
+    return this.#losses.isAwaited(message, receiver);
+  }
+
+  /** Whether the client's list shows a version that a confirmed change has replaced. */
+  isOutdated(node: NodeId, room: RoomId): boolean {
+    return this.#versions.isOutdated(this.#store.room(room), node);
+  }
+
+  /** The `state` that the client has reported last, as JSON. */
+  stateOf(node: NodeId, room: RoomId): string | undefined {
+    return this.#lists.find(this.#store.room(room), node)?.state;
+  }
+
+  haveEqualStates(node: NodeId, peer: NodeId, room: RoomId): boolean {
+    return differenceOfStates(this.stateOf(node, room), this.stateOf(peer, room)) === undefined;
+  }
+
+  /** The messages that a client got, and that no stuck client lacks. */
+  arrivedMessages(): readonly MessageId[] {
+    const isQueue = this.#facts.guarantees.to === 'one';
+    return [...this.#store.rooms.values()].flatMap(({ messages, receivers }) => {
+      const stuck = isQueue ? [] : receivers.filter(({ state }) => state === 'stuck');
+      const hasArrived = (message: MessageRecord) =>
+        message.firstReceiver !== undefined && stuck.every(({ deliveries }) => deliveries.has(message));
+      return messages.filter(hasArrived).map(({ id }) => id);
+    });
+  }
+
+  /**
+   * Whether the join is unconfirmed, and a fault was near the client while its request was under way. A fault no longer
+   * counts once the client has got a message that another client sent after the fault.
+   */
+  mayHaveLostJoin({ node, joinedSeq, requestedUs, previous }: Receiver): boolean {
+    if (joinedSeq !== never) return false;
+    let recoveredSeq = -1;
+    previous?.deliveries.forEach(({ sender, sentSeq }) => {
+      if (sender !== node) recoveredSeq = Math.max(recoveredSeq, sentSeq);
+    });
+    const timesUs = [requestedUs, requestedUs + this.#facts.latencyLimitUs];
+    return timesUs.some((atUs) => this.#facts.faults.near(node, atUs, recoveredSeq) !== undefined);
+  }
+
+  /** The messages of a room that were confirmed or delivered before an event, unless they may be deleted. */
+  committed(room: RoomId, beforeSeq = never): readonly MessageId[] {
+    const { messages } = this.#store.room(room);
+    return messages.filter((each) => each.committedSeq < beforeSeq && !deletionOf(each)).map(({ id }) => id);
+  }
+}

@@ -1,0 +1,64 @@
+/**
+ * Checks that a message at a node was sent in that room, and with that content. The placeholder of a deleted message
+ * may have any content.
+ */
+
+import type { MessageId, RoomId } from '../../contract/index.ts';
+import type { AnomalyReporter } from './anomaly-reporter.ts';
+import { versionWith } from './changes.ts';
+import type { MessageCopy, Receipt } from './events.ts';
+import type { MessageStore } from './message-store.ts';
+import type { Change, MessageCheckerOptions, MessageRecord, Room } from './records.ts';
+
+export class IntegrityCheck {
+  /** Direct references to the maps of the store, because each delivery reads both. */
+  readonly #messages: ReadonlyMap<MessageId, MessageRecord>;
+  readonly #changes: ReadonlyMap<MessageId, Change>;
+  readonly #options: MessageCheckerOptions;
+  readonly #store: MessageStore;
+  readonly #reporter: AnomalyReporter;
+
+  constructor(options: MessageCheckerOptions, store: MessageStore, reporter: AnomalyReporter) {
+    this.#options = options;
+    this.#store = store;
+    this.#reporter = reporter;
+    this.#messages = store.messages;
+    this.#changes = store.changes;
+  }
+
+  /** Returns the message, unless nobody sent it in this room, or the copy is a placeholder. */
+  check(copy: MessageCopy, receipt: Receipt): MessageRecord | undefined {
+    const { message: id, content } = copy;
+    const message = this.#messages.get(id);
+    if (this.#changes.size > 0 && this.isPlaceholder(copy, receipt.room)) return undefined;
+    if (message?.room.name !== receipt.room) {
+      this.#reporter.reportUnsent(id, message, receipt);
+      return undefined;
+    }
+    if (content === undefined || content === message.content) return message;
+    const version = versionWith(content, message);
+    if (version === message) message.content = content;
+    if (version === undefined) this.#reporter.reportAltered(message, content, receipt);
+    return message;
+  }
+
+  checkPlaceholders(ids: readonly MessageId[], receipt: Receipt): void {
+    const strangers = ids.filter((id) => !this.#messages.has(id));
+    const surplus = strangers.at(this.#maxPlaceholdersIn(this.#store.room(receipt.room)));
+    if (surplus !== undefined) this.#reporter.reportUnsent(surplus, undefined, receipt);
+  }
+
+  /** Any text may stand for a deleted message, with or without its id. */
+  isPlaceholder({ message: id, content }: MessageCopy, room: RoomId): boolean {
+    const message = this.#messages.get(id);
+    if (message === undefined) return this.#maxPlaceholdersIn(this.#store.room(room)) > 0;
+    const hasDeletion = message.room.name === room && message.changes.some(({ kind }) => kind === 'delete');
+    return hasDeletion && content !== undefined && versionWith(content, message) === undefined;
+  }
+
+  /** A deletion may be optimistic, so a refused one counts too. Under at-least-once, it may hit a second copy. */
+  #maxPlaceholdersIn({ changed }: Room): number {
+    const copies = this.#options.guarantees.delivery === 'at-least-once' ? 2 : 1;
+    return copies * changed.filter(({ changes }) => changes.some(({ kind }) => kind === 'delete')).length;
+  }
+}

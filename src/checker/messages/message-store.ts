@@ -1,0 +1,81 @@
+/**
+ * Keeps the rooms, messages and changes of a history, and links each message to the earlier ones of its sender. It
+ * checks no guarantee.
+ */
+
+import { assert, defined } from '../../base/assert.ts';
+import { getOrCreate } from '../../base/maps.ts';
+import type { MessageId, NodeId, RoomId } from '../../contract/index.ts';
+import { setCauses, takeCauses } from './causality.ts';
+import type { Clients } from './clients.ts';
+import type { Causes, EventOf } from './events.ts';
+import { Change, type MessageCheckerOptions, MessageRecord, Room } from './records.ts';
+
+export class MessageStore {
+  readonly messages = new Map<MessageId, MessageRecord>();
+  readonly changes = new Map<MessageId, Change>();
+  readonly rooms = new Map<RoomId, Room>();
+  readonly oversized = new Map<MessageRecord, number>();
+  readonly #lastSent = new Map<NodeId, MessageRecord>();
+  readonly #options: MessageCheckerOptions;
+  readonly #clients: Clients;
+
+  constructor(options: MessageCheckerOptions, clients: Clients) {
+    this.#options = options;
+    this.#clients = clients;
+  }
+
+  room(name: RoomId): Room {
+    return getOrCreate(this.rooms, name, () => new Room(name, this.#options.isCompressed ?? true));
+  }
+
+  sent(event: EventOf<'sent'>): void {
+    const { node, room: name, message: id, content, isProbe = false, oversizedBytes, seq, atUs } = event;
+    if (this.messages.has(id)) return;
+    const room = this.room(name);
+    const message = new MessageRecord(id, room);
+    room.messages.push(message);
+    this.messages.set(id, message);
+    message.content = content;
+    message.isProbe = isProbe;
+    if (oversizedBytes !== undefined) this.oversized.set(message, oversizedBytes);
+    if (node === undefined) return;
+    assert((room.messages.at(-2)?.sentSeq ?? -1) <= seq, 'messages are recorded in the order of sending');
+    message.previousInOutbox = this.#lastSent.get(node);
+    this.#lastSent.set(node, message);
+    message.sender = node;
+    message.sentSeq = seq;
+    message.sentUs = atUs;
+    const previous = room.lastSent.get(node);
+    room.senders.add(node);
+    room.lastSent.set(node, message);
+    const { happensBefore, guarantees } = this.#options;
+    if (previous !== undefined && happensBefore?.(previous.sentSeq, seq) !== false) {
+      message.previousOfSender = previous;
+      message.firstOfSender = previous.firstOfSender;
+    }
+    if (happensBefore !== undefined || !guarantees.order.includes('causal')) return;
+    const receiver = room.receiverOf(node);
+    setCauses(message, receiver ? takeCauses(receiver, this.#clients.crashSeqs.get(node) ?? -1) : []);
+  }
+
+  caused({ message, causes }: Causes): void {
+    if (!this.#options.guarantees.order.includes('causal')) return;
+    const got = causes.flatMap((id) => this.messages.get(id) ?? []);
+    setCauses(defined(this.messages.get(message), 'a message with causes'), got);
+  }
+
+  addChange(target: MessageRecord, event: EventOf<'edit' | 'delete'>): void {
+    const { type, node, change: id, content, seq, atUs } = event;
+    const change = new Change(id, type, target);
+    target.changes = [...target.changes, change];
+    this.changes.set(id, change);
+    change.content = content;
+    change.sender = node;
+    change.sentSeq = seq;
+    change.sentUs = atUs;
+    change.previousOfSender = target.room.lastSent.get(node);
+    change.previousInOutbox = this.#lastSent.get(node);
+    this.#lastSent.set(node, change);
+  }
+}

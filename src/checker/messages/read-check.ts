@@ -1,0 +1,216 @@
+/**
+ * Checks each read of a room's history: its content, duplicates and order, and the messages that it lacks. Only final
+ * reads have entries in the ledger.
+ */
+
+import { allowsMissedMessages } from '../../contract/index.ts';
+import type { Anomalies } from './anomalies.ts';
+import type { AnomalyReporter } from './anomaly-reporter.ts';
+import { type Version, versionWith } from './changes.ts';
+import type { EventOf } from './events.ts';
+import { type Excuse, excuseByFault, type Facts, mayBeRetried } from './excuses.ts';
+import type { HistoryLosses } from './history-losses.ts';
+import type { IntegrityCheck } from './integrity.ts';
+import { LedgerBuilder } from './ledger.ts';
+import type { ListCheck } from './lists.ts';
+import { describeCommit, type LossCheck } from './losses.ts';
+import type { MessageStore } from './message-store.ts';
+import type { OrderCheck } from './order.ts';
+import type { PersistenceEvidence } from './persistence.ts';
+import { mayHaveRetries, ReadGaps } from './reads.ts';
+import { commit, type MessageRecord, never, Sequence } from './records.ts';
+import type { VersionCheck } from './versions.ts';
+
+interface Parts {
+  readonly store: MessageStore;
+  readonly anomalies: Anomalies;
+  readonly reporter: AnomalyReporter;
+  readonly integrity: IntegrityCheck;
+  readonly order: OrderCheck;
+  readonly lists: ListCheck;
+  readonly losses: LossCheck;
+  readonly versions: VersionCheck;
+  readonly persistence: PersistenceEvidence;
+  readonly historyLosses: HistoryLosses;
+}
+
+export class ReadCheck {
+  /** The entries of the final reads. */
+  readonly ledger: LedgerBuilder;
+  /** The size that `ledger` must have. */
+  pairCount = 0;
+  readonly #facts: Facts;
+  readonly #store: MessageStore;
+  readonly #anomalies: Anomalies;
+  readonly #reporter: AnomalyReporter;
+  readonly #integrity: IntegrityCheck;
+  readonly #order: OrderCheck;
+  readonly #lists: ListCheck;
+  readonly #losses: LossCheck;
+  readonly #versions: VersionCheck;
+  readonly #persistence: PersistenceEvidence;
+  readonly #historyLosses: HistoryLosses;
+
+  constructor(facts: Facts, parts: Parts) {
+    this.#facts = facts;
+    this.#store = parts.store;
+    this.#anomalies = parts.anomalies;
+    this.#reporter = parts.reporter;
+    this.#integrity = parts.integrity;
+    this.#order = parts.order;
+    this.#lists = parts.lists;
+    this.#losses = parts.losses;
+    this.#versions = parts.versions;
+    this.#persistence = parts.persistence;
+    this.#historyLosses = parts.historyLosses;
+    this.ledger = new LedgerBuilder(facts);
+  }
+
+  check(read: EventOf<'read'>): void {
+    const { guarantees } = this.#facts;
+    const sequence = new Sequence(read.node);
+    const isFinal = read.extent === 'final';
+    const items: MessageRecord[] = [];
+    const versions = new Map<MessageRecord, Version | undefined>();
+    const ids = read.items.map(({ message }) => message);
+    if (this.#store.changes.size > 0) this.#integrity.checkPlaceholders(ids, read);
+    for (const item of read.items) {
+      const message = this.#integrity.check(item, read);
+      if (message === undefined) continue;
+      items.push(message);
+      if (message.changes.length > 0 && !versions.has(message))
+        versions.set(message, versionWith(item.content, message));
+      if (message.outcome === 'refused') this.#reporter.reportRefused(message, read);
+      if (isFinal) this.#losses.stored.set(message, undefined);
+      // Members get nothing after the audit's crash, so a message that appears only then is not owed to them.
+      if (read.seq < this.#facts.faults.auditCrashSeq) message.wasRead = !message.isProbe;
+      // A later read must not go back behind an entry of the log that this one has shown.
+      if (message.appliedSeq !== never) commit(message, read);
+      if (sequence.deliveries.has(message)) this.#reporter.reportDuplicate(message, read, read.node);
+      else if (mayHaveRetries(read, guarantees)) sequence.deliveries.add(message, read.seq);
+      else this.#order.append(sequence, message, read.seq);
+    }
+    const mayLackAny = allowsMissedMessages(guarantees) || guarantees.to === 'one';
+    if (guarantees.history === 'none' && mayLackAny) return;
+    const room = this.#store.room(read.room);
+    const gaps = this.gapsOf(read);
+    if (isFinal) this.#persistence.read(room.name, [...items, ...gaps.owed], [...gaps.beforeList]);
+    if (isFinal) this.#historyLosses.add(read, gaps.owed, items);
+    const advice = isFinal ? this.#retentionAdvice(gaps, items) : undefined;
+    for (const message of gaps.missing) {
+      if (gaps.owed.has(message)) this.#reportUnread(message, read, gaps, advice);
+      else if (gaps.beforeList.has(message)) this.#anomalies.excuse('not-delivered', message, 'before-list');
+      else if (isFinal) this.#anomalies.excuse('lost', message, 'retention');
+    }
+    if (!isFinal) return;
+    this.pairCount += room.messages.length;
+    for (const message of room.messages) {
+      if (!gaps.owed.has(message)) this.ledger.add(sequence.deliveries.has(message) ? 'delivered' : 'notOwed');
+    }
+    for (const deletion of gaps.deletions) versions.set(deletion.target, deletion);
+    this.pairCount += room.changed.length;
+    for (const version of room.changed.map((message) => versions.get(message))) {
+      if (version === undefined) this.ledger.add('notOwed');
+      else this.ledger.add(this.#versions.read(version, read) ? 'findings' : 'delivered');
+    }
+  }
+
+  /** The messages that a read lacks. Changes nothing. */
+  gapsOf(read: EventOf<'read'>): ReadGaps {
+    const room = this.#store.room(read.room);
+    const items = read.items.flatMap((item) =>
+      this.#integrity.isPlaceholder(item, room.name) ? [] : (this.#store.messages.get(item.message) ?? []),
+    );
+    const ofRoom = this.#withoutUnexplainedCopies(items.filter((message) => message.room === room));
+    const isOfNewReader = read.extent === 'final' && room.receiverOf(read.node) === undefined;
+    const list = isOfNewReader ? this.#lists.find(room, read.node) : undefined;
+    const isShortList = list?.isFromStart === false && ofRoom.length > 0;
+    const isInList = isShortList ? this.#lists.rangeOf(room, ofRoom) : undefined;
+    return new ReadGaps(room, read, ofRoom, this.#facts.guarantees, isInList);
+  }
+
+  /** The copy of a retry takes a place in a bounded history. A copy that no fault explains does not count for that. */
+  #withoutUnexplainedCopies(items: readonly MessageRecord[]): readonly MessageRecord[] {
+    const seen = new Set<MessageRecord>();
+    return items.filter((message) => {
+      const isCopy = seen.has(message);
+      seen.add(message);
+      return !isCopy || mayBeRetried(message, this.#facts);
+    });
+  }
+
+  /** A history that begins at a crash looks like a loss of memory, and gets no advice. */
+  #retentionAdvice(gaps: ReadGaps, items: readonly MessageRecord[]): string | undefined {
+    const newest = gaps.missing.at(-1);
+    if (newest === undefined || gaps.owed.size === 0) return undefined;
+    if (!gaps.looksLikeRetention || !gaps.lacksOlderMessage) return undefined;
+    const beginsAtCrash = this.#facts.faults.crashes.some(
+      ({ startSeq, endSeq }) => newest.sentSeq < endSeq && items.every(({ confirmedSeq }) => confirmedSeq > startSeq),
+    );
+    if (beginsAtCrash) return undefined;
+    return `if only the newest messages are kept, claim \`guarantees: { history: ${new Set(items).size} }\`, or their age`;
+  }
+
+  /** A message may expire early. A history in memory may also lose it at any later restart of a server on its path. */
+  #excuseOfUnread(message: MessageRecord, read: EventOf<'read'>): Excuse | undefined {
+    const { guarantees, listsAllFaults } = this.#facts;
+    const step = this.#facts.faults.findEarlyExpiry({ message, receivers: [] }, read);
+    if (step !== undefined) return { reason: 'clock-step', fault: step };
+    if (guarantees.persisted) return undefined;
+    const faults = this.#facts.faults.on({ message, receivers: [] });
+    const crashes = faults.filter(({ scope, endSeq }) => scope === 'crash' && endSeq > message.sentSeq);
+    const crash = crashes.find(({ isSpontaneous }) => !isSpontaneous) ?? crashes[0];
+    if (crash !== undefined) return excuseByFault('not-persisted', crash, message);
+    return listsAllFaults ? undefined : { reason: 'faults-unknown' };
+  }
+
+  #reportUnread(message: MessageRecord, read: EventOf<'read'>, gaps: ReadGaps, advice: string | undefined): void {
+    const commit = describeCommit(message, this.#facts);
+    const excuse = this.#excuseOfUnread(message, read);
+    if (excuse !== undefined) {
+      this.#anomalies.excuse('lost', message, excuse.reason);
+      if (read.extent === 'final') this.ledger.addExcused(message, read.node, excuse);
+    } else if (read.extent === 'final') {
+      this.ledger.add('findings');
+      this.#reportMissingFromHistory(message, read, gaps, advice);
+    } else {
+      this.#reporter.report(
+        'stale',
+        message,
+        read,
+        (name, who) => `a read of ${who} lacks ${name}, which ${commit} before`,
+      );
+    }
+  }
+
+  /** A copy lags if it lacks only the newest messages of another copy, and differs if it has skipped one. */
+  #reportMissingFromHistory(
+    message: MessageRecord,
+    read: EventOf<'read'>,
+    gaps: ReadGaps,
+    advice: string | undefined,
+  ): void {
+    const { nameOfNode } = this.#facts;
+    const commit = describeCommit(message, this.#facts);
+    const holder = read.source?.holders.get(message.id);
+    if (read.source !== undefined && holder !== undefined) {
+      const differs = gaps.skips(message);
+      const state = `${nameOfNode(read.source.copy)} ${differs ? 'differs' : 'lags'}`;
+      const text = (name: string) => `${state}: it lacks ${name}, which ${commit}, and which ${nameOfNode(holder)} has`;
+      this.#reporter.report(differs ? 'accepted-lost' : 'stale', message, { ...read, copy: read.source.copy }, text);
+      return;
+    }
+    const isAfterAuditCrash = read.seq > this.#facts.faults.auditCrashSeq;
+    const when = isAfterAuditCrash ? ' after the audit crashed all servers' : '';
+    const lack = `the final read of ${nameOfNode(read.node)} lacks it${when}`;
+    const remedy = isAfterAuditCrash ? undefined : advice;
+    const takenSeq = this.#historyLosses.takenSeqOf(message);
+    this.#reporter.report(
+      'accepted-lost',
+      message,
+      { ...read, takenSeq },
+      (name) => `${name} ${commit}, but ${lack}`,
+      remedy,
+    );
+  }
+}
