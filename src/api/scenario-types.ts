@@ -37,6 +37,8 @@ export interface ScenarioKeys {
       readonly setup?: string | readonly string[];
       /** With exec or image: the user, as USER or USER:GROUP, by name or number. Default: app (1000), or the image's. */
       readonly user?: string | number;
+      /** With exec or image. true: an init is process 1, and forwards signals. false: the program is process 1. Default: false with image, and otherwise true. */
+      readonly init?: boolean;
       /** Number of processors that the program sees. Default: 2. */
       readonly cpus?: number;
       /** Memory of each copy. More ends the run. Default: 512MB of heap with run, and otherwise 2GB. */
@@ -451,6 +453,8 @@ export interface ScenarioKeys {
     /** Largest drift of a clock, fast or slow. Default: 0ppm. */
     readonly drift?: Fraction;
   };
+  /** The date on which each run begins, at 00:00 UTC. Default: 2026-01-01. */
+  readonly 'start-date'?: string;
   /** Generated operations: broadcasts, reads, joins and leaves. */
   readonly workload?: {
     /** Number of generated messages. With a broadcast in operations and no `every`, the default is 0. Default: 100. */

@@ -50,7 +50,7 @@ export interface ChangedScenario {
 }
 
 /** The sections that describe the programs and their claims. `chaos` changes the other sections for each run. */
-export const systemSections = ['compose', 'programs', 'guarantees', 'deadlines', 'heal'];
+export const systemSections = ['compose', 'programs', 'start-date', 'guarantees', 'deadlines', 'heal'];
 
 /** `filesRead` are those of a new run of the failure, if there is one. */
 export function changesSinceRecording(

@@ -40,7 +40,8 @@ export function fileNamePartsOf({ system, data, protocolSpecifier }: PreparedSce
 
 /** Distinguishes scenarios of the same name that `--set` has changed, and protocol files. */
 export function inputHashOf(data: Failure['scenario'], protocolSpecifier: string | undefined): string {
-  const { known: _, ...scenario } = data;
+  // A renewed start date must not add a second file for the same bug.
+  const { known: _known, 'start-date': _date, ...scenario } = data;
   const protocol = protocolSpecifier === undefined ? null : relativeToFolder(protocolSpecifier);
   return shortHash(JSON.stringify([scenario, protocol]));
 }

@@ -203,7 +203,7 @@ function loadedPrograms(
   try {
     return {
       system: {
-        ...programSystem(programs, source.folder, source.scenario.guarantees.to),
+        ...programSystem(programs, source.folder, source.scenario.startDateUs, source.scenario.guarantees.to),
         findCredentials: credentialFinder(source, source.folder),
       },
       fingerprint: programsFingerprint(programs, source.folder, source.services),
@@ -375,8 +375,8 @@ export interface ExecutedRun extends FinishedRun {
 
 /** The same programs and rooms with another script, on a sound network. */
 function controlOptionsOf(prepared: PreparedScenario, script: PreparedScenario['data']): RunOptions | undefined {
-  const { compose, programs, topology, guarantees } = prepared.data;
-  const control = prepareWith(prepared, { compose, programs, topology, guarantees, ...script });
+  const { compose, programs, topology, guarantees, 'start-date': date } = prepared.data;
+  const control = prepareWith(prepared, { compose, programs, topology, guarantees, 'start-date': date, ...script });
   return control && runOptionsOf(control, scheduleOfSeed(control.scenario.seed));
 }
 

@@ -82,13 +82,17 @@ function costOf(plans: readonly ProgramPlan[]): RunCost {
 export function programSystem(
   plans: readonly ProgramPlan[],
   scenarioFolder: string,
+  startDateUs: number,
   to: Guarantees['to'] = 'members',
 ): SystemUnderTest {
   const programs = programsOf(plans, scenarioFolder);
   const setups = new Map(
     place(programs, { clients: clientCopiesOf(programs), rooms: [], to }).map((copy) => [
       copy.name,
-      { saved: filesAfterSetup(copy, volumeUsesOf(copy.program, programs)), savedOfNext: filesOfNextContainer(copy) },
+      {
+        saved: filesAfterSetup(copy, volumeUsesOf(copy.program, programs), startDateUs),
+        savedOfNext: filesOfNextContainer(copy, startDateUs),
+      },
     ]),
   );
   const system: SystemUnderTest = {
@@ -104,14 +108,10 @@ export function programSystem(
     captureTraffic: (names, write) => new Capture(names, write),
     projects: programs.map(({ paths }) => paths.sourceRoot),
     explainDivergence: () => (programs.some(({ run }) => run === undefined) ? processor.untrapped() : undefined),
-    findOwnFailure: (name) =>
-      ownFailureOf(
-        defined(
-          programs.find((each) => each.name === name),
-          'the program',
-        ),
-        scenarioFolder,
-      ),
+    findOwnFailure(name) {
+      const failed = programs.find((each) => each.name === name);
+      return ownFailureOf(defined(failed, 'the program'), scenarioFolder, startDateUs);
+    },
     // Each process has its own thread, so none shares a variable.
     instantiate: () => system,
     layout: ({ clients, rooms }, needMachines) =>
@@ -126,12 +126,12 @@ export function programSystem(
 }
 
 /** The known good program gets the project of the failed one, but none of its settings. */
-function ownFailureOf(failed: Program, scenarioFolder: string): string | undefined {
+function ownFailureOf(failed: Program, scenarioFolder: string, startDateUs: number): string | undefined {
   return tryKnownGood(failed, (plan) => {
     const { name, run } = plan;
     const program = programOf(plan, scenarioFolder, run === undefined ? undefined : { ...failed.paths, file: run });
     const machine = { ...withUser(program, processSpecOf(program, name, 1)), createGuest: guestOf(program, name) };
-    return failureOfCommand({ program: name, node: name, id: 1, firstStart: undefined, ...machine });
+    return failureOfCommand({ program: name, node: name, id: 1, startDateUs, firstStart: undefined, ...machine });
   });
 }
 
@@ -339,6 +339,7 @@ function processSpecOf(program: Program, node: string, id: NodeId): MachineOptio
     needsRealPath,
     addons: program.addons,
     cpus: program.cpus,
+    hasInit: program.init ?? program.unpacked === undefined,
     memoryMb: program.memory,
     hostName,
     address: addressOf(id),
@@ -382,7 +383,11 @@ function readyCheckOf({ ready, hostname }: Program, node: string): ReadyCheck | 
 }
 
 /** The program runs alone, so it has only its own files at the paths of shared volumes. */
-function filesAfterSetup({ id, name, program }: Copy, uses: readonly VolumeUse[]): SetupResult | undefined {
+function filesAfterSetup(
+  { id, name, program }: Copy,
+  uses: readonly VolumeUse[],
+  startDateUs: number,
+): SetupResult | undefined {
   const { setup, paths, mounts } = program;
   const isBindMount = ({ path }: VolumeUse) => Object.keys(mounts).some((each) => posix.resolve(each) === path);
   const firstStart = uses.every(isBindMount) ? firstStartOf(program, name) : undefined;
@@ -394,15 +399,23 @@ function filesAfterSetup({ id, name, program }: Copy, uses: readonly VolumeUse[]
   };
   const machine = withUser(program, processSpecOf({ ...program, ...command }, name, id));
   const createGuest = guestOf(program, name);
-  const result = cachedSetupResult({ program: program.name, node: name, id, firstStart, ...machine, createGuest });
+  const result = cachedSetupResult({
+    program: program.name,
+    node: name,
+    id,
+    startDateUs,
+    firstStart,
+    ...machine,
+    createGuest,
+  });
   return firstStart && result.tree && changesSharedFiles(result.tree, machine.diskImage, uses) ? undefined : result;
 }
 
 /** A new container has no first start: its volumes are those of the old one. */
-function filesOfNextContainer(copy: Copy): SetupResult | undefined {
+function filesOfNextContainer(copy: Copy, startDateUs: number): SetupResult | undefined {
   const { next } = copy.program;
   if (next?.unpacked === undefined || next.setup === undefined) return undefined;
-  return blamingUpgrade(() => filesAfterSetup({ ...copy, program: next }, []));
+  return blamingUpgrade(() => filesAfterSetup({ ...copy, program: next }, [], startDateUs));
 }
 
 /** An image that declares a volume usually fills it at its first start, which can take longer than the rest of a run. */

@@ -7,7 +7,7 @@ import { nameOfReceiver } from '../contract/guarantees.ts';
 import { changeKinds } from '../contract/index.ts';
 import { type Finding, judgeRun, type ReachedLimit } from '../judge/index.ts';
 import { classOfFault } from '../scenario/fault-catalogue.ts';
-import { clientNumber, formatDuration } from '../scenario/index.ts';
+import { clientNumber, formatDuration, startDateHint } from '../scenario/index.ts';
 import type { SimNode } from '../simulator/index.ts';
 import { describeSeed } from '../simulator/random/index.ts';
 import { detailsOf, lacksSecondReceiver, type RunDetails } from './details.ts';
@@ -157,7 +157,7 @@ function resultOf(options: RunOptions, execution: Execution, allowedExits: reado
     deliveryDeadlineUs: scenario.deadlines.hasDeliveryDeadline ? scenario.deadlines.deliveryUs : null,
     persistence,
     backlogs: phases.backlogs,
-    ...diagnosisOf(execution, judgement.verdict === 'held' && findings.length === 0),
+    ...diagnosisOf(execution, findings, judgement.verdict === 'held' && findings.length === 0),
     failedChecks,
     digest: simulator.digest.hex(),
     events: simulator.events,
@@ -199,10 +199,20 @@ function unmetOf(execution: Execution, gaps: Pick<RunCounts, 'isSilent' | 'isPer
   });
 }
 
-function diagnosisOf({ diagnosis, scenario, nemesis, simulator }: Execution, isFlawless: boolean) {
+/** Whether a program has ended or has not become ready, before any delivery and without a fault in the workload. */
+function hasFailedStart({ scenario, simulator, checker, phases }: Execution, findings: readonly Finding[]): boolean {
+  const followsFault = phases.stage === 'workload' && Number.isFinite(simulator.counters.firstFaultEvent);
+  if (scenario.programs === undefined || followsFault || checker.messages.deliveryCount > 0) return false;
+  const isDown = ['crash-loop', 'exited', 'not-ready'].includes(phases.stuck?.details.cause ?? '');
+  return isDown || findings.some(({ check }) => check === 'threw');
+}
+
+function diagnosisOf(execution: Execution, findings: readonly Finding[], isFlawless: boolean) {
+  const { diagnosis, scenario, nemesis, simulator } = execution;
   const { warnings: ofPrograms, crashes, uncheckedEntries } = diagnosis.remarks();
   const warnings = [
     ...ofPrograms,
+    ...(hasFailedStart(execution, findings) ? [startDateHint(scenario.startDateUs)] : []),
     ...skippedFaultWarnings(scenario, nemesis),
     ...smallClusterWarnings(scenario, simulator.participants),
   ];
@@ -269,7 +279,10 @@ function rejectBrokenClient({ verdict, findings, stuck, crashes }: RunResult, ex
   const mistake = isFlawless || hasOtherCause ? undefined : execution.diagnosis.findBrokenClient();
   if (mistake === undefined) return;
   const remedy = 'The run had no fault, so check the client, and the address and credentials that it uses';
-  throw new SetupError(`${mistake.message}. ${remedy}`, mistake.path);
+  throw new SetupError(
+    `${mistake.message}. ${remedy} (${startDateHint(execution.scenario.startDateUs)})`,
+    mistake.path,
+  );
 }
 
 function quantilesOf(durations: Histogram): Percentiles {

@@ -12,4 +12,5 @@ export { formatError, type ScenarioError, type SourceLocation } from './errors.t
 export { type InvalidScenario, type ParsedScenario, parseScenario } from './parse.ts';
 export { targetsOf, triggerEventsOf } from './rule-targets.ts';
 export { describeKeys, type KeyDescription, scenarioKeys, scenarioSchema, seedError } from './schema.ts';
+export { formatDate, startDateHint } from './start-date.ts';
 export type * from './types.ts';

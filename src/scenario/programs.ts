@@ -126,6 +126,11 @@ const programSchema = mapping({
     .describe(
       "With exec or image: the user, as USER or USER:GROUP, by name or number. Default: app (1000), or the image's.",
     ),
+  init: flag()
+    .optional()
+    .describe(
+      'With exec or image. true: an init is process 1, and forwards signals. false: the program is process 1. Default: false with image, and otherwise true.',
+    ),
   cpus: count(1, maxCpus).prefault(2).describe('Number of processors that the program sees.'),
   memory: quantity(memory)
     .refine((megabytes) => megabytes >= minMemoryMb, `a program needs at least ${minMemoryMb}MB`)
@@ -371,6 +376,7 @@ function commandProblem(
     return `a line in commands needs exec; write request in its place, or exec: node ${run}`;
   const linuxKeys = {
     user: program.user,
+    init: program.init,
     setup: program.setup,
     mounts: sortedKeys(mounts)[0],
     tmpfs: tmpfs[0],

@@ -30,6 +30,7 @@ import { knownSchema } from './known.ts';
 import { modelSchema } from './model.ts';
 import { phaseSchema } from './phases.ts';
 import { healWithinOfPrograms, programsSchema } from './programs.ts';
+import { startDateSchema } from './start-date.ts';
 import { topologySchema } from './topology.ts';
 import { operationSchema, workloadSchema } from './workload.ts';
 
@@ -150,6 +151,7 @@ export const sections = {
   network: networkSchema.prefault({}).describe('Latency and random faults of the network.'),
   disk: diskSchema.prefault({}).describe('Latency and random faults of the disks.'),
   clocks: clocksSchema.prefault({}).describe('Errors of the clocks.'),
+  'start-date': startDateSchema.prefault('2026-01-01').describe('The date on which each run begins, at 00:00 UTC.'),
   workload: workloadSchema.prefault({}).describe('Generated operations: broadcasts, reads, joins and leaves.'),
   situations: list('names', text())
     .prefault([])

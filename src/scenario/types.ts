@@ -26,7 +26,7 @@ type Sections = Readonly<z.output<typeof fileSchema>>;
 
 /** A scenario with every default filled in. Times are in microseconds, and fractions in parts per million. */
 export interface Scenario
-  extends Omit<Sections, 'at-least' | 'event-order' | 'guarantees' | 'model' | 'topology' | 'workload'> {
+  extends Omit<Sections, 'at-least' | 'event-order' | 'guarantees' | 'model' | 'start-date' | 'topology' | 'workload'> {
   readonly name: string;
   readonly summary: string;
   readonly protocol: string;
@@ -34,6 +34,7 @@ export interface Scenario
   readonly workload: WorkloadPlan;
   readonly guarantees: Guarantees;
   readonly model: ModelPlan;
+  readonly startDateUs: number;
   readonly eventOrder: Sections['event-order'];
   /** For programs, `deliveryUs` is checked only if the file sets it. */
   readonly deadlines: Deadlines & { readonly hasDeliveryDeadline?: true };

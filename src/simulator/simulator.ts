@@ -395,6 +395,8 @@ export interface SimulatorOptions {
   readonly network: NetworkModel;
   readonly disk: DiskModel;
   readonly clocks: ClockModel;
+  /** Virtual time 0 on a perfect wall clock, since 1970. */
+  readonly startDateUs: number;
   readonly limits: Limits;
   readonly observer: RunObserver;
   readonly durableChangeListener?: DiskContext['durableChangeListener'];
@@ -422,7 +424,7 @@ export interface SimulatorOptions {
 export type EndReason = 'stopped' | 'violation' | 'events' | 'virtual-time' | 'resources' | 'idle' | 'event-timeout';
 
 function buildNodes(options: SimulatorOptions, context: DiskContext): SimNodes {
-  const { layout, initialFiles = [], clocks, decisions } = options;
+  const { layout, initialFiles = [], clocks, startDateUs, decisions } = options;
   const nodes: (SimNode | undefined)[] = [undefined];
   const users = new Map<SimNode, SimNode[]>();
   for (const [index, spec] of layout.entries()) {
@@ -430,7 +432,7 @@ function buildNodes(options: SimulatorOptions, context: DiskContext): SimNodes {
     if (spec.runsOn === undefined) {
       const model = spec.isReliable ? { ...options.disk, faults: noFaults } : options.disk;
       const disk = new SimDisk({ node: { id, name: spec.name }, model, initial: initialFiles[index], context });
-      nodes.push(new SimNode(id, spec, new NodeClock(spec.name, clocks, decisions), disk));
+      nodes.push(new SimNode(id, spec, new NodeClock(spec.name, clocks, startDateUs, decisions), disk));
     } else {
       const machine = nodeWithId(nodes, spec.runsOn);
       const user = new SimNode(id, spec, machine.clock, machine.disk, machine);

@@ -48,6 +48,7 @@ function kernelNs(events: number, pending: number, fresh: boolean): number {
     network: { 'client-server': link, 'gateway-replica': link, 'server-server': link, stragglerUs },
     disk: { latency: latencyDistribution('ssd'), sectorBytes: 512 },
     clocks: { skewUs: 0, driftPpm: 0 },
+    startDateUs: Date.UTC(2026, 0) * 1_000,
     limits: { events, virtualUs: Number.MAX_SAFE_INTEGER, handlerMs: 60_000 },
     observer: silentWitness(),
   });

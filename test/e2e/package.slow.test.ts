@@ -6,6 +6,7 @@ import { dirname, join, resolve } from 'node:path';
 import { chromium } from 'playwright-core';
 import { beforeAll, expect, it, onTestFinished } from 'vitest';
 import { describeLinux } from '../linux/compare.ts';
+import { fixedToday } from '../support/command.ts';
 import { chromiumPath } from '../support/executables.ts';
 import { openPlayPage } from '../support/play-page.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
@@ -29,7 +30,7 @@ beforeAll(() => {
 function shell(command: string, cwd = project): string {
   return execFileSync('sh', ['-c', command], {
     cwd,
-    env: { ...process.env, NO_COLOR: '1' },
+    env: { ...process.env, NO_COLOR: '1', ...(command.includes(' init ') && fixedToday) },
     encoding: 'utf8',
   });
 }

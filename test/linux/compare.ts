@@ -35,6 +35,8 @@ export function compile(file: string, { files, flags = [] }: CompileOptions = {}
 interface CompareOptions extends CompileOptions, Pick<LoneOptions, 'within' | 'program'> {
   /** The simulator must print the same with each of them. */
   readonly seeds?: readonly number[];
+  /** A command that starts the program on the real kernel. */
+  readonly launcher?: readonly string[];
 }
 
 /** Expects that the program prints the same lines in both, and exits with 0. It may write to its working directory. */
@@ -42,8 +44,8 @@ export function expectSameOutput(file: string, options: CompareOptions = {}): re
   const folder = compile(file, options);
   // The simulator goes first, because the real run changes the folder.
   const runs = (options.seeds ?? [1]).map((seed) => runAlone(folder, 'main', { ...options, key: 'exec', seed }));
-  const real = spawnSync(`${folder}/main`, {
-    argv0: './main',
+  const [command, ...args] = [...(options.launcher ?? []), './main'];
+  const real = spawnSync(command, args, {
     cwd: folder,
     env: {},
     encoding: 'utf8',

@@ -155,6 +155,7 @@ describeLinux('a program with an image', ['busybox', 'musl-gcc', 'gcc'], () => {
     const change = 'busybox rm /app/own; for d in /app /data /mnt /var/db; do echo > $d/new; done; sync';
     const main = {
       image: busyboxImage({ Volumes: { '/data': {} } }),
+      init: true,
       setup: 'echo > /app/set',
       exec: `if [ -e /data/new ]; then echo /app/* /data/* /mnt/n* /var/db/*; else ${change}; fi; sleep 1000`,
       mounts: { '/mnt': '.' },
@@ -215,6 +216,16 @@ describeLinux('a program with an image', ['busybox', 'musl-gcc', 'gcc'], () => {
       'QUIT',
       '2 /data/1 /data/2 /run/old newer built-2',
     ]);
+  });
+
+  it.each([
+    [{}, ['1 0', '1 11']],
+    [{ 'stop-signal': 'SIGKILL' }, ['1 0', '1 1']],
+    [{ init: true }, ['2 0', '2 1']],
+  ])('without a signal handler and with %j, has these pids and start times in a deploy: %j', (keys, starts) => {
+    const main = { image: busyboxImage(), exec: 'echo $$ $(($(busybox date +%s) % 60)); exec sleep 1000', ...keys };
+    const { lines } = runProgram(main, undefined, { faults: [{ at: '1s', deploy: 'main', restart: '100ms' }] });
+    expect(lines.map((line) => line.replace(/^\D+/, ''))).toEqual(starts);
   });
 
   it('is ready when the health check of its image passes', () => {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { type LoneOptions, runAlone } from '../support/single-program.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
-import { describeLinux, expectSameOutput } from './compare.ts';
+import { compile, describeLinux, expectSameOutput } from './compare.ts';
 
 function outputOf(script: string, options: LoneOptions = {}): readonly string[] {
   const folder = temporaryFolder({ 'package.json': '{}' });
@@ -22,6 +22,16 @@ describeLinux('/proc', ['gcc'], () => {
     expect(outputOf(script, { program: { cpus } })).toEqual([...Array(5).fill(`${count}`), list, '1', '1', 'no']);
   });
 
+  it('lists the features of each processor', () => {
+    expect(outputOf(`grep -cE '^(flags.* sse2|Features.* asimd)' /proc/cpuinfo`)).toEqual(['2']);
+  });
+
+  it('names a process after its link or its script', () => {
+    const script = `ln -s /bin/cat a-daemon-with-a-long-name; ./a-daemon* /proc/self/comm
+      printf '#!/bin/sh\\ncat /proc/$$/comm; true' > script; chmod +x script; ./script`;
+    expect(outputOf(script)).toEqual(['a-daemon-with-a', 'script']);
+  });
+
   it('shows the address of eth0', () => {
     expect(outputOf('cat /sys/class/net/eth0/address')).toEqual([expect.stringMatching(/^02:42:0a(:\w\w){3}$/)]);
   });
@@ -37,7 +47,20 @@ describeLinux('/proc', ['gcc'], () => {
   });
 });
 
-describeLinux('process 1', [], () => {
+describeLinux('a program without an init', ['gcc', 'unshare'], () => {
+  const program = { init: false };
+
+  it('is process 1, as on Linux', () => {
+    expectSameOutput('process-1.c', { program, launcher: ['unshare', '-Urpf', '--mount-proc', 'setsid'] });
+  });
+
+  it('can abort', () => {
+    const options = { key: 'exec', program: { ...program, args: ['abort'] } } as const;
+    expect(runAlone(compile('process-1.c'), 'main', options).ending).toContain('SIGABRT');
+  });
+});
+
+describeLinux('the init', [], () => {
   it('keeps the output that the program has redirected', () => {
     expect(outputOf('exec >/dev/null 2>&1; echo hidden; printf logged >> /proc/1/fd/1')).toEqual(['logged']);
   });

@@ -42,7 +42,7 @@ describeLinux('a shared volume', ['busybox', 'gcc'], () => {
     const image = imageWith({ 'app/modules/own': '' });
     const keys = { image, mounts: { '/app': '.' }, volumes: ['/app/modules'], shared: { '/app': 'code' } };
     const programs = {
-      main: { ...keys, exec: 'sleep 1; cd /app/modules; echo * ../*; touch ../main; sleep 1000' },
+      main: { ...keys, init: true, exec: 'sleep 1; cd /app/modules; echo * ../*; touch ../main; sleep 1000' },
       job: { ...keys, exec: 'touch /app/job /app/modules/job' },
     };
     const faults = [{ at: '5s', deploy: 'main', restart: '1s' }];

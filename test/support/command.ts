@@ -7,6 +7,9 @@ import { expect } from 'vitest';
 
 const command = resolve('dist/cli/main.js');
 
+/** `init` writes tomorrow's date. With these variables, that is always 2026-01-01. */
+export const fixedToday = { NODE_OPTIONS: `--import=data:text/javascript,Date.now=()=>${Date.UTC(2025, 11, 31, 12)}` };
+
 export interface CommandResult {
   readonly code: number | null;
   readonly out: string;
@@ -42,6 +45,7 @@ export function startTutti(
 ) {
   expect(existsSync(command), 'these tests run the build: npm run build').toBe(true);
   const env = { PATH: process.env.PATH ?? '', HOME: process.env.HOME ?? '', NO_COLOR: '1', ...environment };
+  if (words[0] === 'init') Object.assign(env, fixedToday);
   const all = [process.execPath, command, ...words];
   const limited = ['sh', '-c', `ulimit -f ${maxFileBlocks} && exec "$@"`, 'sh', ...all];
   const [program = '', ...given] = maxFileBlocks === undefined ? all : limited;

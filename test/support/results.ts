@@ -159,6 +159,7 @@ export function scenarioWith(expect: Scenario['expect'], seed = '1'): Scenario {
       tearPpm: 0,
     },
     clocks: { skewUs: 0, driftPpm: 0 },
+    startDateUs: Date.UTC(2026, 0) * 1_000,
     workload: {
       broadcasts: 400,
       everyUs: { min: 5_000, max: 5_000 },

@@ -46,7 +46,7 @@ export function simulatedProgram(
     newDevices: [],
   };
   const program: ProgramPlan = { ...defaults, run: basename(file), restartUs: undefined, ...plan };
-  const layout = programSystem([program], dirname(file)).layout(topology).nodes;
+  const layout = programSystem([program], dirname(file), Date.UTC(2026, 0) * 1_000).layout(topology).nodes;
   const initialFiles = layout.map((node) => node.initialFiles?.());
   const printed: string[] = [];
   const tracer = {

@@ -71,6 +71,7 @@ export function testSimulator(
     network: { 'client-server': link, 'gateway-replica': link, 'server-server': link, stragglerUs },
     disk: { latency: steady, sectorBytes: 16 },
     clocks: { skewUs: 0, driftPpm: 0 },
+    startDateUs: Date.UTC(2026, 0) * 1_000,
     limits: { events: 100_000, virtualUs: 1_000_000_000, handlerMs: 2_000 },
     observer,
     ...rest,

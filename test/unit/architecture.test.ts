@@ -59,6 +59,7 @@ const exemptions: readonly Exemption[] = [
   exempt('src/protocols/rooms/mutants.ts', 'Object.entries', 'makes each mutant of a table'),
   exempt('src/values/fields.ts', 'Object.keys', 'lists keys in the order of the schema'),
   exempt('src/scenario/schema.ts', 'Object.entries', 'lists keys in the order of the schema'),
+  exempt('src/scenario/start-date.ts', 'Date', 'converts a stated date in UTC, and reads no clock'),
   exempt('src/scenario/checks.ts', 'Object.values', 'asks whether any argument of a command names a room'),
   exempt('src/checker/key-phrases.ts', 'Object.keys', 'lists checks in the order of their tables'),
   exempt('src/checker/properties.ts', 'Object.entries', 'lists checks in the order of their tables'),

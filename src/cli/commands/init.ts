@@ -10,7 +10,7 @@ import { installBrowser, skeletons } from '../init/clients.ts';
 import { composeFilesFor } from '../init/compose-files.ts';
 import { composeStart } from '../init/compose-start.ts';
 import { pageStart } from '../init/page-start.ts';
-import { type Start, shippedText, type Template } from '../init/template.ts';
+import { type Start, shippedText, startDateLine, type Template } from '../init/template.ts';
 import { githubWorkflow } from '../init/workflow.ts';
 import { conflictError, defineCommand } from '../options.ts';
 import type { Terminal } from '../terminal.ts';
@@ -83,7 +83,7 @@ const echoRoom: Protocol<Packet> = {
 export default echoRoom;
 `;
 
-const programScenarioTemplate = `# Three people talk in a chat, and one of them is away for a second. Run it with
+const programScenarioTemplate = () => `# Three people talk in a chat, and one of them is away for a second. Run it with
 #   npx tutti run tutti.yaml
 summary: Three people talk, and nobody may miss a message.
 programs:
@@ -93,6 +93,7 @@ programs:
   client: { run: ./client.mjs, role: client, count: 3 }
 topology: { rooms: [general] }
 workload: { broadcasts: 30, every: 100ms }
+${startDateLine()}
 
 # The default is atomic broadcast: ordered, exactly once, to all members, persisted. If your service claims less:
 # guarantees: { to: connected, delivery: at-least-once }
@@ -110,7 +111,11 @@ function protocolStart(folder: string): Start {
   const scenario = shellQuoted(path);
   return {
     templates: [
-      { path, text: scenarioTemplate, about: 'a scenario: what clients do, and what goes wrong' },
+      {
+        path,
+        text: `${scenarioTemplate}${startDateLine()}\n`,
+        about: 'a scenario: what clients do, and what goes wrong',
+      },
       { path: join(folder, 'echo-room.ts'), text: protocolTemplate, about: 'a protocol: one server and its clients' },
     ],
     next: `Run it. Then change "loss: 0%" to "loss: 1%" in ${scenario}, and watch it fail:\n  npx tutti run ${scenario}`,
@@ -126,7 +131,7 @@ function programStart(folder: string): Start {
   });
   return {
     templates: [
-      { path, text: programScenarioTemplate, about: 'a scenario: who takes part, and what goes wrong' },
+      { path, text: programScenarioTemplate(), about: 'a scenario: who takes part, and what goes wrong' },
       copy('server.mjs', 'examples/node/http-chat/server.mjs', 'a chat server: replace it with your own service'),
       copy('client.mjs', 'clients/sse.mjs', 'a person who uses it'),
     ],

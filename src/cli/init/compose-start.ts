@@ -15,7 +15,7 @@ import { browserHint, type Client, pageSkeleton, serverOf } from './clients.ts';
 import type { ComposeFiles } from './compose-files.ts';
 import { type Proposal, proposalFor, type Wishes } from './proposal.ts';
 import { type Services, servicesOf } from './services.ts';
-import { type Start, shippedText, type Template } from './template.ts';
+import { type Start, shippedText, startDateLine, type Template } from './template.ts';
 
 const profilesNote = 'A service with a profile runs only if COMPOSE_PROFILES names it. Set that in .env, before init.';
 const otherwise = 'To choose otherwise, delete these files, and repeat the command with --service NAME.';
@@ -123,6 +123,7 @@ function scenarioOf(project: string, compose: string, all: Services, proposal: P
       ? ['      # The browser reaches published ports as on your machine.', `      HOST_RULES: ${hostRules}`]
       : [],
     'topology: { rooms: [general] }',
+    startDateLine(),
     '',
     '# What the system claims. The default is atomic broadcast: ordered, exactly once, to all members, persisted.',
     guarantees !== undefined

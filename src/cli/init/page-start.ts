@@ -2,11 +2,11 @@
 import { join } from 'node:path';
 import { shellQuoted } from '../../report/command.ts';
 import { browserHint, except, pageSkeleton } from './clients.ts';
-import { type Start, shippedText } from './template.ts';
+import { type Start, shippedText, startDateLine } from './template.ts';
 
 const todo = 'name your server, and adapt user.mjs to its page';
 
-const scenario = `# yaml-language-server: $schema=node_modules/tutti/scenarios/scenario.schema.json
+const scenario = () => `# yaml-language-server: $schema=node_modules/tutti/scenarios/scenario.schema.json
 todo: ${todo}
 programs:
   # Your service, as it is. \`run\` takes a Node program, and \`exec\` any Linux command.
@@ -21,6 +21,7 @@ programs:
       # If the page calls its server under another address:
       # HOST_RULES: MAP localhost:3000 server:3000
 topology: { rooms: [general] }
+${startDateLine()}
 
 # What the system claims. The default is atomic broadcast: ordered, exactly once, to all members, persisted.
 # guarantees: { to: connected, delivery: at-least-once, order: per-sender, persisted: false }
@@ -40,7 +41,7 @@ export function pageStart(folder: string): Start {
   ];
   return {
     templates: [
-      { path, text: scenario, about: 'a scenario: your server, two browsers, and what goes wrong' },
+      { path, text: scenario(), about: 'a scenario: your server, two browsers, and what goes wrong' },
       { path: join(folder, 'user.mjs'), text: user, about: 'a user of your page, to adapt' },
     ],
     next: next.join('\n'),

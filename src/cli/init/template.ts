@@ -1,5 +1,6 @@
 import { readText } from '../../files/read.ts';
 import { shippedPath } from '../../installation/shipped-files.ts';
+import { formatDate } from '../../scenario/index.ts';
 
 /** A file that `init` writes. */
 export interface Template {
@@ -18,4 +19,12 @@ export interface Start {
 /** `path` starts at the root of the package. */
 export function shippedText(path: string): string {
   return readText(shippedPath(path));
+}
+
+const dayMs = 86_400_000;
+
+/** A run begins at 00:00 UTC, so tomorrow is the first date on which a certificate from today is valid. */
+export function startDateLine(): string {
+  const tomorrow = formatDate((Date.now() + dayMs) * 1_000);
+  return `start-date: ${tomorrow}  # each run begins on this date; your certificates must be valid then`;
 }

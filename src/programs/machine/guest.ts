@@ -153,6 +153,8 @@ export interface ProcessSpec {
   readonly cwd: string;
   /** The user that a Linux guest starts as. */
   readonly account: Account;
+  /** Whether a Linux guest runs below an init, as with `docker run --init`. If not, it is process 1. */
+  readonly hasInit: boolean;
   readonly hostName: string;
   /** The number of the machine's processors. */
   readonly cpus: number;

@@ -29,6 +29,9 @@ const errorStart = new RegExp(
     .map(({ source }) => source)
     .join('|'),
 );
+/** Node prints an error without a stack in brackets, as after a failed `fetch`. The next line has its cause. */
+const stacklessError = /^\[\w*Error: .*\] \{$/;
+const causeStart = /(?<=^ +\[cause\]: )/;
 /** The first line without indentation after this one names the exception. */
 const pythonTraceback = 'Traceback (most recent call last):';
 /** The frames of Node, Java and Go. There are too many to keep as last lines. */
@@ -114,7 +117,8 @@ export class LastWords {
     const isIndented = /^\s/.test(text);
     const endsTraceback = this.#traceback !== undefined && !isIndented;
     const role = this.#traceback === 'uncaught' ? 'fatal' : 'latest';
-    const errorAt = endsTraceback ? 0 : text.search(errorStart);
+    const start = stacklessError.test(this.#previousText) ? causeStart : errorStart;
+    const errorAt = endsTraceback ? 0 : text.search(start);
     if (!isIndented) this.#traceback = text.endsWith(pythonTraceback) ? 'caught' : undefined;
     else if (this.#previousText === pythonTraceback && topOfPython.test(text)) this.#traceback = 'uncaught';
     if (errorAt >= 0) this.#error = { text: text.slice(errorAt), lines: [line], frame: this.#pendingFrame, role };

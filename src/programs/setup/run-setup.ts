@@ -5,6 +5,7 @@
 
 import { defined } from '../../base/assert.ts';
 import type { ContractViolation, NodeId } from '../../contract/index.ts';
+import { startDateHint } from '../../scenario/start-date.ts';
 import type { ReadyCheck } from '../../scenario/types.ts';
 import { latencyDistribution, type ProgramNodeSpec, type RunObserver, Simulator } from '../../simulator/index.ts';
 import { Decisions, hashText } from '../../simulator/random/index.ts';
@@ -25,6 +26,7 @@ export type Setup = Pick<MachineOptions, 'processSpec' | 'diskImage' | 'createGu
   readonly node: string;
   /** The same as in a run, because a server may store its address. */
   readonly id: NodeId;
+  readonly startDateUs: number;
   /** Defined if the process is the program itself, and not its `setup` command. */
   readonly firstStart: FirstStart | undefined;
 };
@@ -66,7 +68,7 @@ function runCommand(setup: Setup): SavedNode {
   const machine = loneMachine(setup);
   const failure = runToExit(machine);
   if (failure === undefined) return machine.save();
-  const remedy = 'the command runs alone on its machine, and must end with exit code 0';
+  const remedy = `the command runs alone on its machine, and must end with exit code 0; ${startDateHint(setup.startDateUs)}`;
   throw new ProgramError(program, 'setup', `the setup of ${program} ${failure}`, remedy);
 }
 
@@ -111,7 +113,7 @@ function runFirstStart(setup: Setup, { stopSignal }: FirstStart): SavedNode | un
 }
 
 /** The simulation ends when the process exits, or at a contract violation or a limit. */
-function loneMachine({ program, node: name, id, processSpec, diskImage, createGuest, firstStart }: Setup) {
+function loneMachine({ program, node: name, id, startDateUs, processSpec, diskImage, createGuest, firstStart }: Setup) {
   // The nodes with lower ids stay powered off, and their names are no valid host names.
   const names = [...Array.from({ length: id - 1 }, (_, index) => `#${index}`), name];
   const aliases = [processSpec.hostName, ...(firstStart?.aliases ?? [])];
@@ -159,6 +161,7 @@ function loneMachine({ program, node: name, id, processSpec, diskImage, createGu
     },
     disk: { latency, sectorBytes: blockBytes },
     clocks: { skewUs: 0, driftPpm: 0 },
+    startDateUs,
     observer: ignoringAllBut({
       contractBroken: (_, violation) => void violations.push(violation),
       // True ends the simulation.

@@ -36,7 +36,8 @@ export type SetupResult = Omit<Entry, 'inputs'>;
 /** `tree` is the root of the file tree after the command has run. @throws ProgramError */
 export function cachedSetupResult(setup: Setup): SetupResult {
   codeHash ??= hashOfCode();
-  const key = hashOf(JSON.stringify([codeHash, setup.node, setup.processSpec, setup.diskImage, setup.firstStart]));
+  const { node, processSpec, diskImage, firstStart, startDateUs } = setup;
+  const key = hashOf(JSON.stringify([codeHash, node, processSpec, diskImage, firstStart, startDateUs]));
   const isValid = ({ inputs }: Entry) =>
     inputs.every(([access, path, known]) => fingerprintOf(setup, access, path) === known);
   const cached = entries.get(key) ?? load(key);

@@ -48,6 +48,7 @@ export interface Service {
   readonly volumes_from?: readonly string[];
   /** `PATH` or `PATH:OPTIONS`. */
   readonly tmpfs?: readonly string[];
+  readonly init?: boolean;
   readonly read_only?: boolean;
   readonly configs?: readonly FileUse[];
   readonly secrets?: readonly FileUse[];

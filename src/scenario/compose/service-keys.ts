@@ -50,6 +50,7 @@ export const serviceRules: Rules<Service> = {
   },
   environment: (draft, variables) => copyTo('env')(draft, setValuesOf(variables)),
   user: copyTo('user'),
+  init: copyTo('init'),
   working_dir: copyTo('cwd'),
   hostname: copyTo('hostname'),
   container_name: (draft, name) => draft.aliases.push(name),
@@ -104,7 +105,7 @@ export const serviceRules: Rules<Service> = {
   ports: ignore,
   expose: ignore,
   labels: ignore,
-  ...ignored(`annotations logging attach develop pull_policy pull_refresh_after stdin_open tty init
+  ...ignored(`annotations logging attach develop pull_policy pull_refresh_after stdin_open tty
     dns dns_opt dns_search domainname mac_address cgroup cgroup_parent isolation userns_mode storage_opt`),
   // Limits of resources and of privileges are not simulated.
   ...ignored(`cpus cpu_count cpu_percent cpu_period cpu_quota cpu_rt_period cpu_rt_runtime cpu_shares cpuset mem_limit

@@ -7,9 +7,6 @@ export interface ClockModel {
   readonly driftPpm: number;
 }
 
-/** Virtual time 0 on a perfect wall clock: 2026-01-01T00:00:00Z. */
-const wallStartUs = 1_767_225_600_000_000;
-
 /** The rate of a frozen clock. */
 const frozenPpm = -1_000_000;
 
@@ -22,10 +19,10 @@ export class NodeClock {
   readonly #wall: LinearClock;
   readonly #monotonic: LinearClock;
 
-  constructor(node: string, model: ClockModel, decisions: Decisions) {
+  constructor(node: string, model: ClockModel, startDateUs: number, decisions: Decisions) {
     const skewUs = drawOffset({ about: 'clock', node, what: 'skew' }, model.skewUs, decisions);
     this.#driftPpm = drawOffset({ about: 'clock', node, what: 'drift' }, model.driftPpm, decisions);
-    this.#wall = new LinearClock(wallStartUs + skewUs, this.#driftPpm);
+    this.#wall = new LinearClock(startDateUs + skewUs, this.#driftPpm);
     this.#monotonic = new LinearClock(0, this.#driftPpm);
   }
 

@@ -201,6 +201,8 @@ describe('within a section', () => {
       '3:18: expected ssd or hdd, or { p50, p90, p99, max }, found "sdd"; did you mean "ssd"?',
     ],
     ['disk: { sector: 0 }', '3:17: a sector holds at least 1B'],
+    ['start-date: 2027-02-30', '3:13: expected a date such as 2027-03-31, found "2027-02-30"'],
+    ['start-date: 2300-01-01', '3:13: expected a date from 1980-01-01 to 2199-12-31, found 2300-01-01'],
     ['clocks: { skew: 20 parsecs }', '3:17: unknown unit "parsecs" in "20 parsecs"'],
     ['workload: { every: 900ms..400ms }', '3:20: the range "900ms..400ms" is reversed; did you mean "400ms..900ms"?'],
     ['workload: { broadcasts: -1 }', '3:25: expected a whole number of at least 0, found -1'],

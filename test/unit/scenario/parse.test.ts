@@ -55,6 +55,7 @@ describe('a scenario file', () => {
         tearPpm: 0,
       },
       clocks: { skewUs: 0, driftPpm: 0 },
+      startDateUs: Date.UTC(2026, 0) * 1_000,
       workload: {
         broadcasts: 100,
         everyUs: { min: 10_000, max: 10_000 },

@@ -26,7 +26,7 @@ export class Descriptors implements Subsystem {
   #program: Process | undefined;
   #outputs: readonly StandardOutput[] = [];
 
-  /** Process 1 keeps the standard streams, so /proc/1/fd/1 works after the program has redirected its own. */
+  /** An init keeps the standard streams, so /proc/1/fd/1 works after the program has redirected its own. */
   onProcessStart(process: Process): void {
     const { kernel } = process;
     const descriptors = descriptorsOf(process);
@@ -35,7 +35,7 @@ export class Descriptors implements Subsystem {
     const print = (text: string) => kernel.machine.process.print(text);
     this.#outputs = [new StandardOutput(print), new StandardOutput(print)];
     for (const stream of [new StandardInput(), ...this.#outputs]) {
-      descriptorsOf(kernel.init).add(stream);
+      if (kernel.init !== undefined) descriptorsOf(kernel.init).add(stream);
       descriptors.add(stream);
     }
   }
@@ -50,7 +50,8 @@ export class Descriptors implements Subsystem {
   onProcessExit(process: Process): void {
     const descriptors = descriptorsOf(process);
     for (const descriptor of descriptors.numbers) descriptors.close(descriptor);
-    if (process === this.#program) this.onProcessExit(process.kernel.init);
+    const { init } = process.kernel;
+    if (process === this.#program && init !== undefined) this.onProcessExit(init);
   }
 
   onKill(): void {

@@ -1,6 +1,6 @@
 /**
  * The types of the emulated kernel: its subsystems, processes and threads. Pids and tids are those of the sandbox's pid
- * namespace, and start at 2.
+ * namespace, and start at 2. The exception is a program without an init: it sees its real pid 2 as 1.
  */
 
 import { defined } from '../../../base/assert.ts';
@@ -20,8 +20,11 @@ export interface Kernel {
   readonly clock: Clock;
   /** The live processes by pid. The first is the program itself: when it ends, all end, as in a container. */
   readonly processes: ReadonlyMap<number, Process>;
-  /** Process 1, as with `docker run --init`. It runs no code, and is not among `processes`. */
-  readonly init: Process;
+  /**
+   * Process 1, as with `docker run --init`. It runs no code, and is not among `processes`. Undefined if the program
+   * itself is process 1.
+   */
+  readonly init: Process | undefined;
   /** Derived from the seed of the run. */
   randomBytes(length: number): Buffer;
   /** Ends a process. The caller's own process ends after the handler of its system call has returned or blocked. */
@@ -65,7 +68,7 @@ export type ExitStatus = { readonly code: number } | { readonly signal: number }
 export class Process {
   readonly kernel: Kernel;
   readonly pid: number;
-  /** Undefined for the first process, for commands and for orphans. */
+  /** Undefined for the first process, for commands and for the orphans that `Kernel.init` has adopted. */
   parent: Process | undefined;
   /** The live threads, oldest first. */
   readonly threads = new Set<Thread>();
@@ -95,6 +98,11 @@ export class Process {
     this.executable = parent?.executable ?? kernel.processSpec.file;
     this.args = parent?.args ?? [];
     this.credentials = parent?.credentials ?? firstCredentials(kernel.processSpec.account);
+  }
+
+  /** 0 stands for a parent outside the container. */
+  get parentId(): number {
+    return this.pid === initPid ? 0 : ((this.parent ?? this.kernel.init)?.pid ?? 0);
   }
 }
 

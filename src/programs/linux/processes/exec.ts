@@ -1,5 +1,6 @@
 /** execve(2). The simulator finds the file and follows `#!` lines; the real kernel loads the binary. */
 
+import { posix } from 'node:path';
 import type { ProcessSpec } from '../../machine/guest.ts';
 import { copyIntoMemfd, findExecutable, findOnPath } from '../files/executable.ts';
 import { sandboxPathOf } from '../files/mappings.ts';
@@ -12,6 +13,7 @@ import type { Memory } from '../kernel/memory.ts';
 import { i64 } from '../kernel/struct.ts';
 import { processor } from '../processor/index.ts';
 import { auxvRandomBytes, prepareProgram } from '../tracer/new-program.ts';
+import { PR_SET_NAME } from './prctl.ts';
 import { ProcessTable } from './process-table.ts';
 
 const AT_EMPTY_PATH = 0x1000;
@@ -82,6 +84,8 @@ export function execute(call: Call, path: string, givenArgs: ExecStrings, env: E
   thread.credentials = afterExec(thread.credentials);
   prepareProgram(thread.tracee, kernel.randomBytes(auxvRandomBytes), thread.credentials);
   processor.setTraps(thread);
+  // Linux names a process after the link or the script, but the real kernel has seen only the binary.
+  thread.tracee.injectSyscall('prctl', PR_SET_NAME, posix.basename(path));
   process.executable = file.path;
   process.args = texts;
   kernel.get(ProcessTable).replaceProgram(thread);

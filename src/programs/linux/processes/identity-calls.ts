@@ -1,13 +1,13 @@
 /** Ids of processes, process groups and sessions. */
 import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { errno, fail } from '../kernel/errno.ts';
-import { initPid, type Process } from '../kernel/kernel.ts';
+import type { Process } from '../kernel/kernel.ts';
 import { ProcessTree } from './process-tree.ts';
 
 export const identityCalls: CallTable = {
   getpid: 'passed',
   gettid: 'passed',
-  getppid: (call) => call.process.parent?.pid ?? initPid,
+  getppid: (call) => call.process.parentId,
   getpgrp: (call) => call.kernel.get(ProcessTree).of(call.process).groupId,
   getpgid: (call) => call.kernel.get(ProcessTree).of(targetProcess(call)).groupId,
   getsid: (call) => call.kernel.get(ProcessTree).of(targetProcess(call)).sessionId,
@@ -15,11 +15,20 @@ export const identityCalls: CallTable = {
   setsid,
 };
 
+/**
+ * For a machine whose program is process 1. The real process 1 is always the sandbox's stub, so the real kernel would
+ * answer 2. Other machines save these ptrace stops.
+ */
+export const emulatedIdCalls: CallTable = {
+  getpid: (call) => call.process.pid,
+  gettid: (call) => call.thread.tid,
+};
+
 /** The process that the first argument names. 0 is the caller. */
 export function targetProcess(call: Call): Process {
   const pid = call.int(0) || call.process.pid;
   if (pid < 0) fail('ESRCH');
-  if (pid === initPid) return call.kernel.init;
+  if (pid === call.kernel.init?.pid) return call.kernel.init;
   return call.kernel.get(ProcessTree).select(call.process, pid)[0] ?? fail('ESRCH');
 }
 

@@ -15,7 +15,7 @@ export class MachineKernel implements Kernel {
   readonly processSpec: ProcessSpec;
   readonly machine: MachineCalls;
   readonly clock: Clock;
-  readonly init: Process;
+  readonly init: Process | undefined;
   readonly #instances = new Map<unknown, object>();
   #random: Cipher | undefined;
 
@@ -23,6 +23,7 @@ export class MachineKernel implements Kernel {
     this.processSpec = processSpec;
     this.machine = machine;
     this.clock = clock;
+    if (!processSpec.hasInit) return;
     this.init = new Process(this, initPid, undefined);
     this.init.executable = '/sbin/tutti-init';
     this.init.args = [this.init.executable];

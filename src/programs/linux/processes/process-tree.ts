@@ -37,14 +37,16 @@ export class ProcessTree implements Subsystem {
   readonly #init = relationsBelow(undefined);
 
   of(process: Process): Relations {
-    return process.pid === initPid ? this.#init : defined(this.#processes.get(process), 'the process in the tree');
+    return process === process.kernel.init
+      ? this.#init
+      : defined(this.#processes.get(process), 'the process in the tree');
   }
 
-  /** `pid` is as in kill(2): one process, the caller's group (0), all others (-1), or a group. */
+  /** `pid` is as in kill(2): one process, the caller's group (0), all others but process 1 (-1), or a group. */
   select(caller: Process, pid: number): Process[] {
     const all = [...this.#processes.keys()];
     if (pid > 0) return all.filter((process) => process.pid === pid);
-    if (pid === -1) return all.filter((process) => process !== caller);
+    if (pid === -1) return all.filter((process) => process !== caller && process.pid !== initPid);
     return this.group(-pid || this.of(caller).groupId);
   }
 
@@ -64,7 +66,7 @@ export class ProcessTree implements Subsystem {
     if (this.#processes.size - process.kernel.processes.size >= maxZombies)
       throw new ProgramViolation(
         'limit-exceeded',
-        `has more than ${maxZombies} zombies: it does not wait for its child processes`,
+        `has more than ${maxZombies} zombies: it does not wait for its child processes, or it needs \`init: true\` for orphans`,
       );
     this.#processes.set(process, relationsBelow(process.parent && this.of(process.parent)));
     // The wait queue `jobControl` is woken when the process stops or continues.
@@ -74,6 +76,7 @@ export class ProcessTree implements Subsystem {
   onProcessExit(process: Process): void {
     let reaper = process.parent;
     while (reaper !== undefined && !this.of(reaper).isSubreaper) reaper = reaper.parent;
+    reaper ??= process.kernel.processes.get(initPid);
     for (const [child, { parentDeathSignal }] of this.#processes) {
       if (child.parent !== process) continue;
       child.parent = reaper;

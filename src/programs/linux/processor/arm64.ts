@@ -242,6 +242,11 @@ export const arm64: Processor = {
 
   // The newer features include the random number generator.
   featureMasks: { [AT_HWCAP]: ~hiddenFeatures, [AT_HWCAP2]: 0, [AT_HWCAP3]: 0 },
+  // Those of the Neoverse N1, which implements Armv8.2.
+  commonFeatures: {
+    label: 'Features\t:',
+    names: 'fp asimd aes pmull sha1 sha2 crc32 atomics fphp asimdhp asimdrdm lrcpc dcpop asimddp',
+  },
   setTraps,
   emulateInstruction,
   untrapped: () => (canTrapCounter() ? undefined : realCounter),

@@ -80,6 +80,8 @@ export interface Processor {
 
   /** By type, the bits that a program may see in an entry of getauxval(3). */
   readonly featureMasks: Readonly<Record<number, number>>;
+  /** The line of features in /proc/cpuinfo: its start, and the names that it may have, separated by white space. */
+  readonly commonFeatures: { readonly label: string; readonly names: string };
   /** Makes the instructions trap whose results would differ between runs. Call these after execve(2) and mmap(2). */
   setTraps(thread: Thread): void;
   setTrapsInMapping?(thread: Thread, mapping: CodeMapping, binary: Binary): void;

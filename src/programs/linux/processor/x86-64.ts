@@ -195,6 +195,12 @@ export const x86_64: Processor = {
   stateOf: withoutArithmeticFlags,
 
   featureMasks: {},
+  // The level x86-64-v3, and the instructions for AES.
+  commonFeatures: {
+    label: 'flags\t\t:',
+    names: `fpu tsc cx8 cmov mmx fxsr sse sse2 syscall nx lm pni pclmulqdq ssse3 fma cx16 sse4_1 sse4_2 movbe popcnt aes
+      xsave avx f16c lahf_lm abm bmi1 avx2 bmi2`,
+  },
   setTraps(thread) {
     thread.tracee.injectSyscall('prctl', PR_SET_TSC, PR_TSC_SIGSEGV);
     trapCpuidInProgram(thread);

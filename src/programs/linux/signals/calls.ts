@@ -3,7 +3,7 @@
 import { defined } from '../../../base/assert.ts';
 import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { errno, fail } from '../kernel/errno.ts';
-import { initPid } from '../kernel/kernel.ts';
+import type { Process } from '../kernel/kernel.ts';
 import { encode, u64 } from '../kernel/struct.ts';
 import type { Blocking } from '../kernel/wait.ts';
 import { ProcessTree } from '../processes/process-tree.ts';
@@ -120,17 +120,18 @@ function* takeSignal(call: Call, awaited: bigint): Blocking<Result> {
 /** kill(2) */
 function kill(call: Call, info: Buffer): Result {
   const pid = call.int(0);
-  if (pid === initPid) return signalInit(call, siginfo.decode(info).signal);
+  const { init } = call.kernel;
+  if (pid === init?.pid) return signalInit(init, siginfo.decode(info).signal);
   const targets = call.kernel.get(ProcessTree).select(call.process, pid);
   for (const target of targets) signalsOf(target).send(info);
   return targets.length > 0 ? 0 : -errno.ESRCH;
 }
 
-/** Like tini, process 1 forwards each signal that it can catch to the program. */
-function signalInit({ kernel }: Call, signal: number): Result {
-  const [program] = kernel.processes.values();
+/** Like tini, the init forwards each signal that it can catch to the program. */
+function signalInit(init: Process, signal: number): Result {
+  const [program] = init.kernel.processes.values();
   if (signal !== 0 && signal !== SIGCHLD && !maskHas(unblockable, signal))
-    signalsOf(defined(program, 'the first process')).send(siginfoFrom(kernel.init, signal));
+    signalsOf(defined(program, 'the first process')).send(siginfoFrom(init, signal));
   return 0;
 }
 

@@ -3,7 +3,7 @@
  * and no signal is blocked there. The reason: tutti makes `rdtsc` raise SIGSEGV in order to emulate it, and if SIGSEGV
  * were blocked, the kernel would reset the program's handler for it.
  */
-import type { Process, Thread } from '../kernel/kernel.ts';
+import { initPid, type Process, type Thread } from '../kernel/kernel.ts';
 import type { ValueOf } from '../kernel/struct.ts';
 import { WaitQueue } from '../kernel/wait.ts';
 import {
@@ -15,6 +15,7 @@ import {
   SA_RESTART,
   SIG_DFL,
   SIG_IGN,
+  SIGABRT,
   SIGCONT,
   SIGKILL,
   SIGRTMIN,
@@ -40,6 +41,8 @@ export class ProcessSignals {
   readonly jobControl = new WaitQueue();
   /** The signal that has stopped or continued the process, until wait(2) reports it. */
   jobControlSignal: number | undefined;
+  /** Whether process 1 has survived a SIGABRT for one of its threads, as abort(3) sends it. */
+  isAborting = false;
   readonly #process: Process;
   /** Woken by each signal, for sigtimedwait(2) and signalfd(2). */
   readonly #arrivals: WaitQueue;
@@ -187,7 +190,9 @@ export class ProcessSignals {
     const { signal } = pending;
     this.#discard((other) => other === pending);
     if (this.#ignores(signal) || this.#process.isDying) return;
-    if (maskHas(stopByDefault, signal)) this.#changeJobState(signal);
+    // No signal has a default action for process 1: see pid_namespaces(7).
+    if (this.#process.pid === initPid) this.isAborting ||= signal === SIGABRT && pending.thread !== undefined;
+    else if (maskHas(stopByDefault, signal)) this.#changeJobState(signal);
     else this.#process.kernel.terminate(this.#process, { signal });
   }
 

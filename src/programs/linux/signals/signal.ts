@@ -5,6 +5,7 @@ import { chars, encode, i32, struct, u32, u64 } from '../kernel/struct.ts';
 export const SIGHUP = 1;
 export const SIGINT = 2;
 export const SIGQUIT = 3;
+export const SIGABRT = 6;
 export const SIGKILL = 9;
 export const SIGPIPE = 13;
 export const SIGALRM = 14;

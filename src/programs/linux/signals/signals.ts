@@ -8,7 +8,7 @@ import type { Kernel, Process, Subsystem, Thread } from '../kernel/kernel.ts';
 import { encode, u64 } from '../kernel/struct.ts';
 import { type Blocking, WaitQueue } from '../kernel/wait.ts';
 import { ProcessSignals } from './process-signals.ts';
-import { maskHas, SI_USER, SIGPIPE, siginfo, siginfoFrom } from './signal.ts';
+import { maskHas, SI_USER, SIGABRT, SIGKILL, SIGPIPE, siginfo, siginfoFrom } from './signal.ts';
 
 export class Signals implements Subsystem {
   /** Woken by each signal to any process: a signalfd may be shared between processes. */
@@ -28,7 +28,10 @@ export class Signals implements Subsystem {
     if (event.type !== 'signal') return;
     const [program] = this.#kernel.processes.values();
     const signal = constants.signals[event.name as NodeJS.Signals];
-    if (program !== undefined) this.of(program).send(encode(siginfo, { signal, code: SI_USER }));
+    if (program === undefined) return;
+    // From outside its container, SIGKILL also ends process 1.
+    if (signal === SIGKILL) this.#kernel.terminate(program, { signal });
+    else this.of(program).send(encode(siginfo, { signal, code: SI_USER }));
   }
 
   onProcessStart(process: Process): void {
@@ -55,11 +58,14 @@ export class Signals implements Subsystem {
     this.of(thread.process).runHandlers(thread, isRestartable);
   }
 
-  /** A signal from a CPU fault can be neither blocked nor ignored. */
+  /**
+   * A signal from a CPU fault can be neither blocked nor ignored. In process 1, abort(3) survives its SIGABRT and then
+   * faults on purpose. That exit counts as SIGABRT, because a database may abort after a disk error, but never segfault.
+   */
   onCpuFault(thread: Thread, signal: number, info: Buffer): void {
     const signals = this.of(thread.process);
     if (signals.catches(signal) && !maskHas(signals.mask(thread), signal)) signals.enterHandler(thread, signal, info);
-    else this.#kernel.terminate(thread.process, { signal });
+    else this.#kernel.terminate(thread.process, { signal: signals.isAborting ? SIGABRT : signal });
   }
 }
 

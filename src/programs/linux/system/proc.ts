@@ -1,4 +1,4 @@
-/** The parts of proc(5) and sysfs(5) that runtimes and databases read. Nothing in them describes the real machine. */
+/** The parts of proc(5) and sysfs(5) that runtimes and databases read. Only CPU features come from the real machine. */
 
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
@@ -30,12 +30,14 @@ export type Content = string | readonly string[] | { readonly target: string };
 type Files = Readonly<Record<string, string | ((process: Process) => Content)>>;
 
 const residentPages = residentBytes / processor.pageBytes;
-const maxNameLength = 15;
 /** A random UUID has two more digits, which are fixed. */
 const uuidBytes = 15;
 
 const machineFiles: Files = {
-  '/proc': ({ kernel }) => [...namesIn(machineFiles, '/proc'), ...[initPid, ...kernel.processes.keys()].map(String)],
+  '/proc': ({ kernel }) => [
+    ...namesIn(machineFiles, '/proc'),
+    ...new Set([initPid, ...kernel.processes.keys()].map(String)),
+  ],
   '/proc/self': ({ pid }) => ({ target: `${pid}` }),
   '/proc/cpuinfo': ({ kernel }) => cpuInfo(kernel.processSpec.cpus),
   '/proc/loadavg': '0.00 0.00 0.00 1/1 1\n',
@@ -133,7 +135,7 @@ export function processAt(reader: Process, path: string): Process | undefined {
 }
 
 function processWithId({ init, processes }: Kernel, pid: number): Process | undefined {
-  return pid === initPid ? init : processes.get(pid);
+  return pid === init?.pid ? init : processes.get(pid);
 }
 
 function find(files: Files, process: Process, path: string): Content | undefined {
@@ -162,10 +164,6 @@ function uuidOf(bytes: Buffer): string {
   return bytes.toString('hex', 0, uuidBytes).replace(/(.{8})(.{4})(.{3})(.{3})(.*)/, '$1-$2-4$3-8$4-$5\n');
 }
 
-function parentIdOf({ pid, parent }: Process): number {
-  return pid === initPid ? 0 : (parent?.pid ?? initPid);
-}
-
 /** proc_pid_environ(5). The real kernel reads it from the memory of the process. */
 function environment({ kernel, threads: [thread] }: Process): string {
   if (thread !== undefined) return readFileSync(`/proc/${thread.tracee.realTid}/environ`, 'utf8');
@@ -174,15 +172,27 @@ function environment({ kernel, threads: [thread] }: Process): string {
     .join('');
 }
 
-function nameOf(process: Process): string {
-  return posix.basename(process.executable).slice(0, maxNameLength);
+function nameOf({ executable, threads: [thread] }: Process): string {
+  return thread?.tracee.name ?? posix.basename(executable);
+}
+
+let featuresLine: string | undefined;
+
+/** Lists only common features, so that the line is the same on nearly all real machines. */
+function readFeaturesLine(): string {
+  const { label, names } = processor.commonFeatures;
+  const realLines = readFileSync('/proc/cpuinfo', 'utf8').split('\n');
+  const real = realLines.find((line) => line.startsWith(label))?.split(' ') ?? [];
+  const present = names.split(/\s+/).filter((name) => real.includes(name));
+  return [label, ...present].join(' ');
 }
 
 /** proc_cpuinfo(5) */
 function cpuInfo(count: number): string {
+  featuresLine ??= readFeaturesLine();
   const entryOf = (cpu: number) =>
     `processor\t: ${cpu}\nmodel name\t: tutti\ncpu MHz\t\t: 1000.000\nphysical id\t: 0\n` +
-    `siblings\t: ${count}\ncore id\t\t: ${cpu}\ncpu cores\t: ${count}\n\n`;
+    `siblings\t: ${count}\ncore id\t\t: ${cpu}\ncpu cores\t: ${count}\n${featuresLine}\n\n`;
   return allCpus(count).map(entryOf).join('');
 }
 
@@ -200,7 +210,7 @@ function processStat(process: Process): string {
     1: process.pid,
     2: `(${nameOf(process)})`,
     3: process.isStopped ? 'T' : 'R',
-    4: parentIdOf(process),
+    4: process.parentId,
     5: groupId,
     6: sessionId,
     20: process.threads.size || 1,
@@ -225,7 +235,7 @@ function processStatus(process: Process): string {
     State: process.isStopped ? 'T (stopped)' : 'R (running)',
     Tgid: process.pid,
     Pid: process.pid,
-    PPid: parentIdOf(process),
+    PPid: process.parentId,
     TracerPid: 0,
     Uid: idsOf(credentials.uid),
     Gid: idsOf(credentials.gid),

@@ -41,6 +41,11 @@ describe.each([
     `Exception in thread "main" java.lang.Error: x\n${javaFrames}\nCaused by: java.io.IOException: closed\n${javaFrames}`,
     'Exception in thread',
   ],
+  [
+    'Error: not yet valid',
+    '[TypeError: fetch failed] {\n  [cause]: Error: not yet valid\n      at a.js:1:1\n}\n\nNode.js v24.1.0',
+    'a.js:1:1',
+  ],
   ['FATAL:  could not write', `00:00:01 UTC [2] FATAL:  could not write\n${log}`, 'request 19'],
 ])('last words with %s', (error, words, context) => {
   const text = `${log}\n${words}\n`;

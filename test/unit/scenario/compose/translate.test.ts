@@ -91,6 +91,7 @@ describe('a service', () => {
       { stop_signal: 'quit', stop_grace_period: '1m30.5s' },
       { 'stop-signal': 'SIGQUIT', 'stop-grace': '90.5s' },
     ],
+    [{ init: true }, { init: true }],
     [volume('data'), { volumes: ['/data'] }],
     [
       { ...volume(), scale: 2 },
@@ -100,7 +101,7 @@ describe('a service', () => {
     [
       {
         ...bind('/etc/localtime', { read_only: true }),
-        init: true,
+        tty: true,
         extra_hosts: ['host.docker.internal=host-gateway'],
       },
       {},

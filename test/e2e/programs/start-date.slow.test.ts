@@ -1,0 +1,43 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { describeLinux } from '../../linux/compare.ts';
+import { tutti } from '../../support/command.ts';
+import { runAlone } from '../../support/single-program.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
+
+const scenario = { 'start-date': '2040-02-29' };
+const projectWith = (source: string) => temporaryFolder({ 'package.json': '{}', 'main.cjs': source });
+
+it('sets the clock and the times of new files', () => {
+  const folder = projectWith(`const fs = require('node:fs');
+    fs.writeFileSync('new', '');
+    for (const date of [new Date(), fs.statSync('new').mtime]) console.log(date.toISOString().slice(0, 16));`);
+  const { lines, result } = runAlone(folder, 'main.cjs', { scenario });
+  expect(lines).toEqual(['2040-02-29T00:00', '2040-02-29T00:00']);
+  expect(result.warnings.join()).not.toContain('start-date');
+});
+
+it.each([
+  ['process.exit(1)', {}],
+  ['process.exit(1)', { restart: '1s', ready: 80 }],
+  ['setInterval(() => {}, 1e6)', { ready: 80 }],
+])('is named if the start fails: %s with %j', (source, program) => {
+  const { result } = runAlone(projectWith(source), 'main.cjs', { scenario, program });
+  expect(result.warnings).toContainEqual(expect.stringMatching(/2040-02-29.*`start-date`/));
+});
+
+it.each([[[]], [['--program']], [['--client', 'page']]])('is tomorrow after init %j', async (options) => {
+  const folder = temporaryFolder();
+  await tutti(folder, ['init', ...options]);
+  expect(readFileSync(join(folder, 'tutti.yaml'), 'utf8')).toMatch(/^start-date: 2026-01-01 /m);
+});
+
+describeLinux('a Linux program', [], () => {
+  it('has the date, also in its cached setup', () => {
+    const folder = projectWith('');
+    const options = { key: 'exec', program: { setup: 'date +%F > built', exec: 'cat built; date +%F' } } as const;
+    expect(runAlone(folder, '', options).lines).toEqual(['2025-12-31', '2026-01-01']);
+    expect(runAlone(folder, '', { ...options, scenario }).lines).toEqual(['2040-02-28', '2040-02-29']);
+  });
+});
