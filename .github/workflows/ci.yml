@@ -29,7 +29,7 @@ jobs:
       matrix: { part: [test, slow, versions] }
     runs-on: ubuntu-24.04
     # The tests use Debian's packages: Ubuntu has Chromium only as a snap. .ci/run fetches the newer versions of Node.
-    container: { image: 'node:20-bookworm', options: --privileged --init }
+    container: { image: "node:20-bookworm", options: --privileged --init }
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v7
