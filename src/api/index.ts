@@ -8,7 +8,7 @@ export type { AnomalyCounts, ExcusedCount, MessageCounts, Persistence } from '..
 export type { Ledger, LedgerEntry } from '../checker/messages/ledger.ts';
 export type { Outage } from '../checker/messages/outages.ts';
 export type { Unchecked } from '../checker/messages/size-limit.ts';
-export type { ChangedScenario, Changes } from '../failures/changes.ts';
+export type { ChangedBinary, ChangedScenario, Changes } from '../failures/changes.ts';
 export type {
   Counterexample,
   CounterexampleElement,

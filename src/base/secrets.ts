@@ -4,6 +4,7 @@
  * place in a header or a URL.
  */
 
+import { getOrCreate } from './maps.ts';
 import { groupsIn, type Range, ValueSearch } from './value-search.ts';
 
 export const maskByte = '*'.charCodeAt(0);
@@ -39,13 +40,28 @@ const identifierFields = new Set(
   ),
 );
 
-export class Secrets {
-  readonly #findValues: () => readonly string[];
+/** The known credentials of a run. Like the rest of a finished run, they survive `structuredClone`. */
+export interface Secrets {
+  readonly values: readonly string[];
+}
+
+/** `findValues` is called at the first search, so a run with nothing to show costs nothing. */
+export function lazySecrets(findValues: () => readonly string[]): Secrets {
+  let values: readonly string[] | undefined;
+  return {
+    get values() {
+      values ??= findValues();
+      return values;
+    },
+  };
+}
+
+class Masker {
+  readonly #secrets: Secrets;
   #search: ValueSearch | undefined;
 
-  /** `findValues` is called at the first search, so a run with nothing to show costs nothing. */
-  constructor(findValues: () => readonly string[]) {
-    this.#findValues = findValues;
+  constructor(secrets: Secrets) {
+    this.#secrets = secrets;
   }
 
   /** Masks the strings and bytes in plain data. A part without a secret keeps its identity. */
@@ -93,15 +109,17 @@ export class Secrets {
   get #values(): ValueSearch {
     if (this.#search !== undefined) return this.#search;
     // Reports split a private key into its lines, and V8 limits the size of a pattern.
-    const lines = this.#findValues().flatMap((value) => value.match(/.{1,1000}/g) ?? []);
+    const lines = this.#secrets.values.flatMap((value) => value.match(/.{1,1000}/g) ?? []);
     this.#search = new ValueSearch(lines.map((line) => line.trim()).filter((line) => !isCommon(line)));
     return this.#search;
   }
 }
 
+const maskers = new WeakMap<Secrets, Masker>();
+
 /** `secrets` is undefined for a protocol, and with `--show-secrets`. */
 export function masked<Value>(secrets: Secrets | undefined, value: Value): Value {
-  return secrets === undefined ? value : secrets.mask(value);
+  return secrets === undefined ? value : getOrCreate(maskers, secrets, () => new Masker(secrets)).mask(value);
 }
 
 /** Whether two texts are equal wherever neither is masked. */

@@ -4,7 +4,7 @@ import { readFileSync, statSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import { unescape as decodePercent } from 'node:querystring';
 import { parseEnv } from 'node:util';
-import { looksRandom, Secrets } from '../base/secrets.ts';
+import { lazySecrets, looksRandom, masked } from '../base/secrets.ts';
 import type { InvalidScenario, ParsedScenario, ProgramPlan } from '../scenario/index.ts';
 import { versionsOf } from '../scenario/programs.ts';
 import type { SystemUnderTest } from '../simulator/index.ts';
@@ -45,7 +45,15 @@ export function credentialFinder({ scenario, services }: Sources, folder: string
 /** An error may quote a wrong value, a line of `.env`, or the output of `setup`. */
 export function withMaskedErrors({ errors }: InvalidScenario, sources: Sources, folder: string): InvalidScenario {
   const find = credentialFinder(sources, folder);
-  return { errors: find === undefined ? errors : new Secrets(() => find([])).mask(errors) };
+  return {
+    errors:
+      find === undefined
+        ? errors
+        : masked(
+            lazySecrets(() => find([])),
+            errors,
+          ),
+  };
 }
 
 function settingsOf({ env, exec, args, setup, commands }: ProgramPlan): readonly Setting[] {

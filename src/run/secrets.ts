@@ -4,7 +4,7 @@
  * `explain/trace/masked-trace.ts` applies them when somebody reads it.
  */
 
-import { masked, Secrets, tokensInHeaders } from '../base/secrets.ts';
+import { lazySecrets, masked, type Secrets, tokensInHeaders } from '../base/secrets.ts';
 import type { SystemUnderTest, TraceEntry } from '../simulator/index.ts';
 import type { RunResult } from './result.ts';
 import { SetupError } from './setup/layout.ts';
@@ -20,7 +20,7 @@ export function secretsOf(
   filesRead: ReadonlySet<string>,
   recorder: TraceRecorder | undefined,
 ): Secrets | undefined {
-  return findCredentials && new Secrets(() => [...findCredentials(filesRead), ...tokensIn(recorder?.entries ?? [])]);
+  return findCredentials && lazySecrets(() => [...findCredentials(filesRead), ...tokensIn(recorder?.entries ?? [])]);
 }
 
 function tokensIn(entries: readonly TraceEntry[]): ReadonlySet<string> {

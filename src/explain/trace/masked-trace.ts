@@ -5,7 +5,7 @@
 
 import { groupBy } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
-import type { Secrets } from '../../base/secrets.ts';
+import { masked, type Secrets } from '../../base/secrets.ts';
 import { isObservation, isPacketEntry, type TraceEntry } from '../../simulator/index.ts';
 import { isTcpPacket } from '../../simulator/network/tcp-packet.ts';
 import { isSegment } from './mentions.ts';
@@ -19,7 +19,7 @@ export function maskedEntries(entries: readonly TraceEntry[], secrets: Secrets |
   const maskTraffic: MaskBytes = (bytes, ends) => decodeStream(bytes, ends, inflater, secrets).bytes;
   const writes = new Streams(maskTraffic);
   const segments = new Streams(maskTraffic);
-  const files = new Streams((bytes) => secrets.mask(bytes));
+  const files = new Streams((bytes) => masked(secrets, bytes));
   const outputs = maskedOutputs(entries, secrets);
   // The entries of one packet share their detail, which pairs its arrival with its departure.
   const packets = new Map<object, object>();
@@ -30,9 +30,9 @@ export function maskedEntries(entries: readonly TraceEntry[], secrets: Secrets |
       return name === 'write'
         ? withGetter(detail, 'bytes', writes.add(`${detail.connection} ${node}`, detail.bytes))
         : detail;
-    if (!isPacketEntry(entry)) return secrets.mask(detail);
+    if (!isPacketEntry(entry)) return masked(secrets, detail);
     const packet = entry.detail;
-    if (what === 'corrupt' || !isTcpPacket(packet)) return getOrCreate(packets, packet, () => secrets.mask(packet));
+    if (what === 'corrupt' || !isTcpPacket(packet)) return getOrCreate(packets, packet, () => masked(secrets, packet));
     if (!isSegment(packet)) return packet;
     const stream = `${packet.connection} ${packet.epoch} ${what === 'receive' ? other : node}`;
     return getOrCreate(packets, packet, () =>
@@ -66,7 +66,7 @@ function maskedOutputs(entries: readonly TraceEntry[], secrets: Secrets): Readon
     for (const [nth, { text }] of pieces.entries()) {
       if (!text.endsWith('\n') && nth < pieces.length - 1) continue;
       const ofLines = pieces.slice(first, nth + 1);
-      let rest = secrets.mask(ofLines.map((piece) => piece.text).join(''));
+      let rest = masked(secrets, ofLines.map((piece) => piece.text).join(''));
       for (const piece of ofLines) {
         outputs.set(piece.entry, rest.slice(0, piece.text.length));
         rest = rest.slice(piece.text.length);

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { Secrets } from '../../../src/base/secrets.ts';
+import { lazySecrets, masked } from '../../../src/base/secrets.ts';
 
-const secrets = new Secrets(() => [
+const secrets = lazySecrets(() => [
   'p@ss wörd/1',
   'hunter22',
   '#a/long+er',
@@ -25,13 +25,13 @@ it.each([
   const text = marked.replace(/[«»]/g, '');
   const expected = (lengthOf: (part: string) => number) =>
     marked.replace(/«(.*?)»/g, (_, part) => '*'.repeat(lengthOf(part)));
-  expect(secrets.mask(text)).toBe(expected((part) => part.length));
-  expect(Buffer.from(secrets.mask(Buffer.from(text))).toString()).toBe(expected(Buffer.byteLength));
+  expect(masked(secrets, text)).toBe(expected((part) => part.length));
+  expect(Buffer.from(masked(secrets, Buffer.from(text))).toString()).toBe(expected(Buffer.byteLength));
 });
 
 it('masks a value that an excerpt has cut, but no key', () => {
   const key = { check: 'undelivered' };
-  expect(secrets.mask({ key, notes: ['hunter, hunter… a://b:cd…'] })).toEqual({
+  expect(masked(secrets, { key, notes: ['hunter, hunter… a://b:cd…'] })).toEqual({
     key,
     notes: ['hunter, ******… a://b:**…'],
   });

@@ -1,7 +1,7 @@
 /** Finds secrets in the plain form of a stream, and masks them there and in the bytes on the wire. */
 
 import { itemAt } from '../../../base/lists.ts';
-import { maskByte, type Secrets } from '../../../base/secrets.ts';
+import { maskByte, masked, type Secrets } from '../../../base/secrets.ts';
 import type { Replacement } from './section.ts';
 
 export interface DecodedStream {
@@ -11,11 +11,11 @@ export interface DecodedStream {
 }
 
 export function maskStream({ bytes, replacements }: DecodedStream, secrets: Secrets): DecodedStream {
-  if (replacements.length === 0) return { bytes: secrets.mask(bytes), replacements };
+  if (replacements.length === 0) return { bytes: masked(secrets, bytes), replacements };
   const gapBefore = (nth: number) => bytes.subarray(replacements[nth - 1]?.end, replacements[nth]?.start);
   const parts = replacements.flatMap(({ plain }, nth) => (plain ? [gapBefore(nth), plain] : [gapBefore(nth)]));
   const whole = Buffer.concat([...parts, gapBefore(replacements.length)]);
-  let rest = secrets.mask<Uint8Array>(whole);
+  let rest = masked<Uint8Array>(secrets, whole);
   const take = ({ length }: Uint8Array) => {
     const part = rest.subarray(0, length);
     rest = rest.subarray(length);
@@ -23,7 +23,7 @@ export function maskStream({ bytes, replacements }: DecodedStream, secrets: Secr
   };
   const wire = new Uint8Array(bytes);
   const fragments: Replacement[] = [];
-  const masked = replacements.map((replacement, nth) => {
+  const maskedReplacements = replacements.map((replacement, nth) => {
     wire.set(take(gapBefore(nth)), replacements[nth - 1]?.end);
     const plain = replacement.plain && take(replacement.plain);
     if (replacement.isFragment) fragments.push(replacement);
@@ -31,18 +31,23 @@ export function maskStream({ bytes, replacements }: DecodedStream, secrets: Secr
     return { ...replacement, plain };
   });
   wire.set(rest, replacements.at(-1)?.end);
-  return { bytes: wire, replacements: masked };
+  return { bytes: wire, replacements: maskedReplacements };
 }
 
 /** A part of compressed data cannot be replaced, so all of it is. Data that tutti cannot inflate may hold a secret too. */
-function maskOnWire(wire: Uint8Array, fragments: readonly Replacement[], last: Replacement, masked?: Uint8Array): void {
+function maskOnWire(
+  wire: Uint8Array,
+  fragments: readonly Replacement[],
+  last: Replacement,
+  maskedReplacements?: Uint8Array,
+): void {
   const { plain, isVerbatim } = last;
-  if (plain !== undefined && masked !== undefined) {
-    if (Buffer.compare(plain, masked) === 0) return;
+  if (plain !== undefined && maskedReplacements !== undefined) {
+    if (Buffer.compare(plain, maskedReplacements) === 0) return;
     if (isVerbatim) {
       // XOR keeps the masking key of a WebSocket frame valid.
       const part = wire.subarray(last.end - plain.length, last.end);
-      part.set(part.map((byte, index) => byte ^ itemAt(plain, index) ^ itemAt(masked, index)));
+      part.set(part.map((byte, index) => byte ^ itemAt(plain, index) ^ itemAt(maskedReplacements, index)));
       return;
     }
   }

@@ -1,11 +1,11 @@
 import { constants, deflateRawSync } from 'node:zlib';
 import { expect, it } from 'vitest';
-import { Secrets } from '../../../../src/base/secrets.ts';
+import { lazySecrets, masked } from '../../../../src/base/secrets.ts';
 import { maskedEntries } from '../../../../src/explain/trace/masked-trace.ts';
 import { transfersOf } from '../../../../src/explain/trace/transfers.ts';
 import type { TraceEntry } from '../../../../src/simulator/index.ts';
 
-const secrets = new Secrets(() => ['hunter22']);
+const secrets = lazySecrets(() => ['hunter22']);
 const upgrade = 'GET / HTTP/1.1\r\nUpgrade: websocket\r\n\r\n';
 const chunked = 'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n';
 const textOf = (bytes: unknown) => Buffer.from(bytes as Uint8Array).toString('latin1');
