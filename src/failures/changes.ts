@@ -1,9 +1,9 @@
 /** Finds what has changed since a failure was recorded: the code, its environment, and the scenario file. */
-import { existsSync, realpathSync } from 'node:fs';
-import { basename, extname } from 'node:path';
+import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { basename, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { describeMachine, nodeVersionPattern, ownNodeName } from '../harness/builds.ts';
-import { type ChangedEntry, changedEntries, changedFiles, fileHashes } from '../harness/fingerprint.ts';
+import { type ChangedEntry, changedEntries, changedFiles, fileHashes, hashOfFile } from '../harness/fingerprint.ts';
 import type { PreparedScenario } from '../harness/prepare.ts';
 import { scenariosIn } from '../harness/scenarios-in.ts';
 import { isTrustedPath } from '../harness/trust.ts';
@@ -70,22 +70,23 @@ export function changesSinceRecording(
     changedScenario: sets.length > 0 || failure.expect === 'held' ? undefined : changedScenarioOf(failure, folder),
   };
   const isOtherEnvironment = changes.otherMachine !== undefined || changes.changedBinaries.length > 0;
-  const mayBeFixed = sets.length > 0 || hasOtherFingerprint(failure, prepared) || hasOwnChange(changes);
+  const mayBeFixed = sets.length > 0 || hasOtherFingerprint(failure, prepared) || hasOwnChange(changes, folder);
   return { ...changes, isOnlyEnvironment: isOtherEnvironment && !mayBeFixed };
 }
 
-const compiledExtensions = ['', '.so', '.node', '.jar', '.class', '.dll'];
-
 /**
- * Another machine builds other binaries and images from the same source, so only source files count there. Another
+ * Files that have only appeared or disappeared do not count, because each checkout and package manager has its own.
+ * Another machine builds other binaries and images from the same source, so only text files count there. Another
  * architecture also installs other npm packages.
  */
-function hasOwnChange(changes: Omit<Changes, 'isOnlyEnvironment'>): boolean {
+function hasOwnChange(changes: Omit<Changes, 'isOnlyEnvironment'>, folder = '.'): boolean {
+  const fileAt = (path: string) => resolve(realpathSync(folder), path);
+  const edited = changes.changedFiles.filter((path) => hashOfFile(fileAt(path)) !== '');
   if (changes.otherMachine === undefined)
-    return changes.isChanged || changes.changedBinaries.some(({ isOwn }) => isOwn);
-  return changes.changedFiles
-    .filter((path) => !compiledExtensions.includes(extname(path)))
-    .some((path) => !changes.isOtherArchitecture || !path.includes('node_modules/'));
+    return edited.length > 0 || changes.changedBinaries.some(({ isOwn }) => isOwn);
+  return edited
+    .filter((path) => !changes.isOtherArchitecture || !path.includes('node_modules/'))
+    .some((path) => !readFileSync(fileAt(path)).includes(0));
 }
 
 function otherMachineOf({ machine, architecture = process.arch }: Failure): Changes['otherMachine'] {

@@ -89,10 +89,13 @@ describeLinux('a replay in another environment', [], () => {
   });
 
   it('counts a change of the source as a possible fix', () => {
-    const folder = projectWith({ exec: 'sh main.sh' }, { 'main.sh': '. ./part.sh', 'part.sh': 'exit 1' });
+    const folder = projectWith({ exec: 'sh main.sh' }, { 'main.sh': 'echo *; . ./part', part: 'exit 1' });
     const failure = { ...simulate(join(folder, 'tutti.yaml')).failure()!, machine: 'Plan 9' };
     expect(replay(failure).isOnlyEnvironment).toBe(true);
-    writeFileSync(join(folder, 'part.sh'), 'false');
+    writeFileSync(join(folder, 'notes.txt'), '');
+    const { machine: _, ...local } = failure;
+    expect(replay({ ...local, binaries: { sh: 'other' } }).isOnlyEnvironment).toBe(true);
+    writeFileSync(join(folder, 'part'), 'false');
     expect(replay(failure).isOnlyEnvironment).toBe(false);
   });
 });

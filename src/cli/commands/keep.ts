@@ -54,7 +54,8 @@ async function keepFailure(given: string, { protocol }: KeepRequest, terminal: T
   const recorded = withErrorsInFile(opened, () => replay(failure, prepared));
   // A regression has no record of its environment, but another environment is no fix here either.
   const changes = changesSinceRecording(opened.original, prepared);
-  const isUnfixed = changes.isOnlyEnvironment && changes.changedScenario === undefined;
+  const hasOtherPrograms = changes.changedScenario?.sections.some((name) => name === 'programs' || name === 'compose');
+  const isUnfixed = changes.isOnlyEnvironment && !hasOtherPrograms;
   const { replayed, saved, exitCode } = await decideReplay(
     opened,
     { ...recorded, ...(isUnfixed && changes) },
