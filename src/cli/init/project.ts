@@ -131,8 +131,12 @@ export function nodeVersionFileOf(folders: readonly string[], read: ReadFile): s
   return isTooOld(version) ? undefined : file;
 }
 
-/** tutti needs Node 20.19, or 22.12 and newer. An alias or an open range stands for a recent version. */
+/**
+ * tutti needs Node 20.19, or 22.12 and newer. The names of LTS releases are in alphabetical order, and Node 20 is
+ * `lts/iron`. Another alias or an open range stands for a recent version.
+ */
 function isTooOld(version: string): boolean {
+  if (/^lts\/[a-h]/i.test(version) || /< ?(1?\d|20)[.0]*$/.test(version)) return true;
   const [, prefix, major, minor] = /^([~^]?)(\d+)(?:\.(\d+))?[.\dx]*$/.exec(version) ?? [];
   const newestMinor = prefix === '^' ? Infinity : Number(minor ?? Infinity);
   if (major === '20') return newestMinor < 19;
