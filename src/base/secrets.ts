@@ -10,14 +10,15 @@ import { groupsIn, type Range, ValueSearch } from './value-search.ts';
 export const maskByte = '*'.charCodeAt(0);
 
 const scheme = '(?:bearer|basic|token) +';
+const colour = String.raw`(?:\x1b\[\d+m)?`;
 
 /** The value of a header is the one group that has matched. */
 const header = new RegExp(
   `(?:authorization|cookie|api-key|auth-token)(?:${[
     // A line of HTTP.
     String.raw`(?<=^[\w-]{1,40}): *(?:${scheme})?([ -~]+)`,
-    // A printed object, or JSON, which may be within JSON.
-    String.raw`\\*["']? ?(?:=>|[:=]) ?(?:\[\s*)?\\*["'](?:${scheme})?((?:[ !#-&(-[\]-~]|\\/)+)`,
+    // A printed object or list, perhaps in colour, or JSON, which may be within JSON.
+    String.raw`\\*["']?${colour} ?(?:=>|[:=,])\s{0,20}(?:\[\s*)?${colour}\\*["'](?:${scheme})?((?:[ !#-&(-[\]-~]|\\/)+)`,
     // Within a sentence, only the form of the value shows that it is a header.
     String.raw`[:=] ?\[?(?:${scheme}([\w.~+/=-]+)|((?:[\w.-]+=[\w.~+/=%:-]+(?:; )?){1,100}))`,
   ].join('|')})`,
@@ -26,8 +27,7 @@ const header = new RegExp(
 
 /** `://user:password@`. An excerpt may end before the `@`. */
 const userInfo = /:\\?\/\\?\/[\w.%+@-]{0,100}:(?:([\w!$%&()*+.:;=@^~-]+)@|(?!\d+…)([\w%.~-]+)…)/dg;
-const queryParameter =
-  /[?&](?:password|passwd|pwd|(?:client_)?secret|(?:access_|auth_?)?token|api_?key)=([\w%.~+/-]+)/dgi;
+const queryParameter = /[?&][\w-]{0,30}(?:password|passwd|pwd|secret|token|api[_-]?key)=([\w%.~+/-]+)/dgi;
 
 /** V8 limits the length of a string, so bytes are searched in windows that overlap. */
 const windowBytes = 1 << 24;

@@ -16,11 +16,14 @@ type Sources = Partial<Pick<ParsedScenario, 'scenario' | 'services'>>;
 const credentialName = /(pass(w(or)?d|phrase)?|pwd?|secret|token|key|auth|credential|salt|cookie)s?(?![a-z])/i;
 /** `TOKEN_TTL` and `ROUTING_KEY` are no credentials. */
 const harmlessName =
-  /[._-](file|path|dir|ur[il]|host|user(name)?|name|method|type|mode|prefix|ttl|ms|timeout)$|(routing|stream|partition|cache|public).?key/i;
-const envFileName = /^\.env(\.|$)|\.env$|^\.dev\.vars$/;
+  /[._-](file|path|dir|ur[il]|host|user(name)?|name|method|type|mode|prefix|ttl|ms|timeout)$|(routing|stream|partition|cache|public).?key$/i;
+export const envFileName = /^\.env(\.|$)|\.env$|^\.dev\.vars$/;
 /** `--name value` of a command, and `name=value` of a command, a query or a connection string. */
 const innerSetting = /(?<![\w.-])(?:--([\w.-]+) +(?!-)|([\w.-]+)=)(?:"([^"]*)"|'([^']*)'|([^\s;&]+))/g;
-const passwordInUrl = /:\/\/[^\s:/]*:((?:(?!:\/\/)\S)+)@/g;
+/** The data source names of Go have no scheme: `user:password@tcp(db)`. */
+const passwordInUrl = /(?::\/\/|^)[^\s:/]*:(?!\/\/)((?:(?!:\/\/)\S)+)@/g;
+/** As in `NEO4J_AUTH=neo4j/password`. */
+const userBeforePassword = /^\w+[/:]/;
 const maxFileBytes = 1 << 20;
 
 /** Paths start in `folder`. Undefined with `--show-secrets`. */
@@ -31,14 +34,15 @@ export function credentialFinder({ scenario, services }: Sources, folder: string
     const envFiles = [...filesRead].filter((file) => envFileName.test(basename(file)));
     const texts = ['.env', ...envFiles, ...(services?.secretFiles ?? [])].map((file) => textOf(resolve(folder, file)));
     const settings = [
-      ...texts.flatMap((text) => Object.entries(parseEnv(text))),
+      // A shell and Compose keep a `#` within a value, whereas Node begins a comment there.
+      ...texts.flatMap((text) => [...Object.entries(parseEnv(text)), ...settingsIn(text)]),
       ...(services?.programs ?? []).flatMap((service) => [...service.settings()]),
       ...programs.flatMap(settingsOf),
     ];
     // Many projects use their own name as a password.
     const names = [...programs, ...(scenario?.topology.rooms ?? [])].map(({ name }) => name);
     const values = [...settings.flatMap(credentialsIn), ...(services?.secretTexts() ?? [])];
-    return values.filter((value) => !names.includes(value));
+    return [...new Set(values)].filter((value) => !names.includes(value));
   };
 }
 
@@ -72,8 +76,8 @@ function credentialsIn([name, value = '']: Setting): readonly string[] {
   const isPath = /^\.{0,2}\/[a-z\d_.-]+(\/|$)/.test(value) && !/[A-Z]/.test(value);
   if (isPath) return [];
   const named = [[name, value] as const, ...settingsIn(value)]
-    .filter(([each]) => credentialName.test(each) && !harmlessName.test(each))
-    .map(([, text = '']) => text);
+    .filter(([each]) => credentialName.test(each.replace(/[a-z](?=[A-Z])/g, '$&_')) && !harmlessName.test(each))
+    .flatMap(([, text = '']) => [text, text.replace(userBeforePassword, '')]);
   const passwords = Array.from(value.matchAll(passwordInUrl), ([, password = '']) => password);
   return [...named, ...passwords, ...passwords.map(decodePercent), ...value.split(/[^\w+-]/).filter(looksRandom)];
 }

@@ -8,6 +8,7 @@ import { basePythonOf, commandsOf, mountsOf, visibleNamesIn } from '../programs/
 import type { Translation } from '../scenario/compose/translate.ts';
 import type { ProgramPlan } from '../scenario/index.ts';
 import { versionsOf } from '../scenario/programs.ts';
+import { envFileName } from './credentials.ts';
 
 /** 16 hex digits. The order of the sources makes no difference. */
 export function fingerprintOf(sources: readonly (readonly [name: string, text: string])[]): string {
@@ -49,7 +50,7 @@ export function fileHashes(files: Iterable<string>, folder: string, services?: T
     .filter((file) => kindOf(file) === 'file')
     .map((file) => realpathSync(file))
     .filter((file) => basename(file) !== 'pyvenv.cfg' && !(file.includes('/bin/') && basePythonOf(file)))
-    .filter((file) => !secrets.includes(file) && !/^\.env(\.|$)/.test(basename(file)));
+    .filter((file) => !secrets.includes(file) && !envFileName.test(basename(file)));
   return Object.fromEntries(
     paths.sort().map((file) => [withForwardSlashes(relative(base, file)), hashOfFile(file).slice(0, 8)]),
   );

@@ -39,10 +39,14 @@ export function maskedEntries(entries: readonly TraceEntry[], secrets: Secrets |
       withGetter(packet, 'bytes', segments.add(stream, packet.bytes, packet.sequence)),
     );
   };
+  const maskedNames = new Map<string, string>();
   return entries.map((entry) => {
     if (entry.what === 'disk') {
-      const [file, offset, bytes] = entry.diskArguments;
-      if (!(bytes instanceof Uint8Array)) return entry;
+      const diskArguments = entry.diskArguments.map((each) =>
+        typeof each === 'string' ? getOrCreate(maskedNames, each, () => masked(secrets, each)) : each,
+      );
+      const [file, offset, bytes] = diskArguments;
+      if (!(bytes instanceof Uint8Array)) return { ...entry, diskArguments };
       const read = files.add(`${entry.node} ${file}`, bytes);
       return withGetter(entry, 'diskArguments', () => [file, offset, read()]);
     }

@@ -18,6 +18,8 @@ it.each([
   '«LINE-one»\\n«LINE-two»',
   'postgres://postgres:«postgres»@postgres:3000/a?b=c@d redis://:«a@b»@c http://host:3000/@ann',
   'GET /?since=c1-2&access_token=«abc»&room=a',
+  'GET /?refresh_token=«a»&accessToken=«b»&api-key=«c»',
+  "[ 'Authorization',\n  'Bearer «a»' ] { cookie: \x1b[32m'«a=b»' }",
   'Proxy-Authorization: Basic «YTpi»\r\nSet-Cookie: «a=b; Path=/»\r\nHost: a',
   `{ authorization: 'Bearer «a»', 'set-cookie': [ '«a=b»' ] } {\\"Cookie\\":\\"«a=b»\\"}`,
   'map[Authorization:[Bearer «a.b»]] with cookie: «a=b; c=d» after a failed authorization: unknown user',

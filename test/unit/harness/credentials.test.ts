@@ -34,3 +34,14 @@ it('masks an error that quotes .env', () => {
   const masked = withMaskedErrors({ errors }, {}, temporaryFolder({ '.env': 'PASS=hunter22\n' }));
   expect(masked.errors[0]!.message).toBe('invalid port: ********');
 });
+
+it.each([
+  'MYSQL_DSN=app:«my-horse»@tcp(db:3306)/chat',
+  'NEO4J_AUTH=neo4j/«my-horse»',
+  'clientSecretValue=«my-horse»',
+  'CACHE_KEY_SECRET=«my-horse»',
+  'DB_PASSWORD=«my#horse»',
+])('finds the marked part of %s', (marked) => {
+  const folder = temporaryFolder({ '.env': marked.replace(/[«»]/g, '') });
+  expect(credentialFinder({}, folder)!([])).toContain(marked.split(/[«»]/)[1]);
+});

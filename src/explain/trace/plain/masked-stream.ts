@@ -39,15 +39,15 @@ function maskOnWire(
   wire: Uint8Array,
   fragments: readonly Replacement[],
   last: Replacement,
-  maskedReplacements?: Uint8Array,
+  maskedPlain?: Uint8Array,
 ): void {
   const { plain, isVerbatim } = last;
-  if (plain !== undefined && maskedReplacements !== undefined) {
-    if (Buffer.compare(plain, maskedReplacements) === 0) return;
+  if (plain !== undefined && maskedPlain !== undefined) {
+    if (Buffer.compare(plain, maskedPlain) === 0) return;
     if (isVerbatim) {
       // XOR keeps the masking key of a WebSocket frame valid.
       const part = wire.subarray(last.end - plain.length, last.end);
-      part.set(part.map((byte, index) => byte ^ itemAt(plain, index) ^ itemAt(maskedReplacements, index)));
+      part.set(part.map((byte, index) => byte ^ itemAt(plain, index) ^ itemAt(maskedPlain, index)));
       return;
     }
   }
