@@ -54,6 +54,11 @@ export function withFileErrors<Value>(path: string, operation: 'read' | 'written
   }
 }
 
+/** An error for `withFileErrors`, for cases that only Linux reports by itself. */
+export function systemError(code: 'ENOTDIR' | 'EISDIR'): Error {
+  return Object.assign(new Error(code), { code });
+}
+
 function isLink(path: string): boolean {
   return lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() === true;
 }

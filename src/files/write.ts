@@ -21,7 +21,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { withFileErrors } from './file-error.ts';
+import { systemError, withFileErrors } from './file-error.ts';
 
 /** Creates the folder and its parents, unless they exist. @throws FileError */
 export function createFolder(path: string): void {
@@ -44,10 +44,10 @@ export function createFolder(path: string): void {
 export function requireWritableFolder(path: string): void {
   const parent = dirname(resolve(path));
   withFileErrors(path, 'written', () => {
-    const isMissing = statSync(path, { throwIfNoEntry: false }) === undefined;
-    if (isMissing && parent !== resolve(path)) requireWritableFolder(parent);
-    // The dot makes this fail for files.
-    else accessSync(`${path}/.`, constants.W_OK);
+    const stats = statSync(path, { throwIfNoEntry: false });
+    if (stats?.isDirectory() === false) throw systemError('ENOTDIR');
+    if (stats === undefined && parent !== resolve(path)) requireWritableFolder(parent);
+    else accessSync(path, constants.W_OK | constants.X_OK);
   });
 }
 
@@ -71,6 +71,7 @@ export function writeAtomically(path: string, chunks: Iterable<string | Uint8Arr
 export function requireWritable(path: string): void {
   withFileErrors(path, 'written', () => {
     const target = replaceableFile(path);
+    if (statSync(path, { throwIfNoEntry: false })?.isDirectory()) throw systemError('EISDIR');
     if (target === undefined) return closeSync(openSync(path, 'r+'));
     const temp = tempPathOf(target);
     writeChunks(temp, []);

@@ -22,7 +22,7 @@ export const envFileName = /^\.env(\.|$)|\.env$|^\.dev\.vars$/;
 const innerSetting = /(?<![\w.-])(?:--([\w.-]+) +(?!-)|([\w.-]+)=)(?:"([^"]*)"|'([^']*)'|([^\s;&]+))/g;
 /** The data source names of Go have no scheme: `user:password@tcp(db)`. */
 const passwordInUrl = /(?::\/\/|^)[^\s:/]*:(?!\/\/)((?:(?!:\/\/)\S)+)@/g;
-/** As in `NEO4J_AUTH=neo4j/password`. */
+/** Some settings begin with the user: `NEO4J_AUTH=neo4j/password`. */
 const userBeforePassword = /^\w+[/:]/;
 const maxFileBytes = 1 << 20;
 

@@ -188,5 +188,7 @@ function registerSourceMap(file: string, encodedMap: string): void {
 function syntaxError(file: string, details: string): InputError {
   const { line, column, message } = JSON.parse(details) as { line: number; column: number; message: string };
   const location = { file: displayPath(file), line, column: column + 1 };
-  return new InputError([errorAt(location, `syntax error: ${message.trim()}`, 'correct the syntax')]);
+  // On Windows, the compiler begins its message with the root of the drive.
+  const reason = message.replace(/^\w:\\: /, '').trim();
+  return new InputError([errorAt(location, `syntax error: ${reason}`, 'correct the syntax')]);
 }

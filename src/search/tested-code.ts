@@ -4,7 +4,7 @@
  */
 
 import { realpathSync } from 'node:fs';
-import { join, resolve, sep } from 'node:path';
+import { posix, resolve } from 'node:path';
 import { idsOf } from '../harness/builds.ts';
 import { fileHashes, folderListings, namesOfListing } from '../harness/fingerprint.ts';
 import type { PreparedScenario } from '../harness/prepare.ts';
@@ -70,7 +70,7 @@ interface Step {
  * above the scenario's folder.
  */
 function stepsTo(path: string): readonly Step[] {
-  const names = path.split(sep);
-  const steps = names.map((name, depth) => ({ parent: join('.', ...names.slice(0, depth)), name }));
+  const names = path.split('/');
+  const steps = names.map((name, depth) => ({ parent: posix.join('.', ...names.slice(0, depth)), name }));
   return names[0] === '..' ? steps.slice(-1) : steps;
 }

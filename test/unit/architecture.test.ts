@@ -113,7 +113,8 @@ describe('the architecture', () => {
     const ignored = readFileSync('.gitignore', 'utf8')
       .split('\n')
       .map((line) => line.replace(/^\/|\/$/g, ''));
-    const unexpected = readdirSync('.').filter((name) => !topLevel.includes(name) && !ignored.includes(name));
+    const isIgnored = (name: string) => ignored.includes(name) || ignored.includes(name.replace(/.*\./, '*.'));
+    const unexpected = readdirSync('.').filter((name) => !topLevel.includes(name) && !isIgnored(name));
     expect(unexpected).toEqual([]);
   });
 

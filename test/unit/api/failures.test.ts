@@ -11,6 +11,7 @@ import {
   simulate,
 } from '../../../src/api/index.ts';
 import { failureFileName } from '../../../src/failures/file-names.ts';
+import { withForwardSlashes } from '../../../src/files/folders.ts';
 import relay from '../../fixtures/protocols/sound-relay.ts';
 import { ackBeforeSync, forgets, powerLoss, twoPeople } from '../../support/failures.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
@@ -34,7 +35,7 @@ describe('replay()', () => {
       folder,
       failureFileName(failure, { protocol: 'chat-server', inputHash: '' }),
     );
-    expect(dirname(file)).toBe(folder);
+    expect(dirname(file)).toBe(withForwardSlashes(folder));
     expect(basename(file)).toMatch(/^forgets-chat-server\+ack-before-sync-[a-z-]+-[0-9a-f]{6}\.json$/);
     expect(loadFailure(file)).toEqual(failure);
     expect(replay(file)).toMatchObject({ isReproduced: true, isChanged: false });
@@ -85,7 +86,7 @@ describe('shrink()', () => {
     expect(printed).toMatch(
       /\n {2}shrunk {6}from \d+ elements to \d, .*\n(?: {14}.* \(without this: \w+\)\n)+ {2}cluster {5}1 replica and .*\n {2}unshrunk {4}c2-3 .*\n {2}repeat {6}/,
     );
-    expect(printed).toMatch(/npx tutti replay 'failures\/a b.json'$/);
+    expect(printed).toMatch(/npx tutti replay ['"]failures\/a b.json['"]$/);
     expect(
       counterexampleText(replay({ ...small, fingerprint: '' }, { protocol: 'chat-server' }), { file: 'a.json' }),
     ).toMatch(/npx tutti replay a.json --protocol FILE$/);

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { InputError, loadProtocol, loadScenario, replay, shrink, simulate } from '../../../src/api/index.ts';
 import { protocolTemplate, scenarioTemplate } from '../../../src/cli/commands/init.ts';
+import { withForwardSlashes } from '../../../src/files/folders.ts';
 import { registry } from '../../../src/harness/built-in-protocols.ts';
 import { protocolSystem, run } from '../../../src/run/index.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
@@ -90,7 +91,11 @@ describe('simulate()', () => {
     });
     const [scenario, protocol] = [join(folder, 'scenarios/a.yaml'), join(folder, 'protocols/echo-room.ts')];
     const run = simulate(scenario);
-    expect(run).toMatchObject({ verdict: 'held', protocol: 'echo-room', prepared: { protocolSpecifier: protocol } });
+    expect(run).toMatchObject({
+      verdict: 'held',
+      protocol: 'echo-room',
+      prepared: { protocolSpecifier: withForwardSlashes(protocol) },
+    });
     expect(simulate(loadScenario(scenario)).digest).toBe(run.digest);
     expect(simulate(scenario, { protocol }).digest).toBe(run.digest);
   });

@@ -84,7 +84,7 @@ describe('toHold()', () => {
     const run = simulate(forgets, { seed: 1, set: ['expect=held'] });
     const complaint = complaintOf(() => expect(run).toHold({ shrinkRuns: 0, failureFolder: 'package.json/failures' }));
     expect(complaint).toContain('✗ lost');
-    expect(complaint).toMatch(/\n\nno file was written: package.json\/failures: cannot be written/);
+    expect(complaint).toMatch(/\n\nno file was written: .*package.json\S*: cannot be written/);
   });
 
   it('fails, also with not, for a run that is unknown, unless allowed', () => {

@@ -8,8 +8,9 @@ import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 function enterFolder(files: Readonly<Record<string, string>>): void {
   const before = process.cwd();
-  onTestFinished(() => process.chdir(before));
   process.chdir(temporaryFolder(files));
+  // This runs before the removal of the folder, which Windows refuses for a working directory.
+  onTestFinished(() => process.chdir(before));
 }
 
 describe('the name of a scenario', () => {
@@ -31,7 +32,7 @@ describe('the name of a scenario', () => {
     [{ 'tutti.yaml': 'name: steady' }, 'tutti.yaml'],
   ])('means a local file first: %j', (files, expected) => {
     enterFolder(files);
-    expect(findScenarioFiles(['steady']).files).toEqual([expected]);
+    expect(findScenarioFiles(['steady']).files).toEqual([join(expected)]);
   });
 
   it('takes a mutant and a seed', () => {
@@ -41,7 +42,7 @@ describe('the name of a scenario', () => {
 
   it.each([
     ['newsfed', 'did you mean newsfeed?'],
-    ['twice', 'give one file: tutti.yaml, scenarios/twice.yaml'],
+    ['twice', `give one file: tutti.yaml, ${join('scenarios', 'twice.yaml')}`],
   ])('%s is an error: %s', (name, remedy) => {
     enterFolder({ 'tutti.yaml': 'name: twice', 'scenarios/twice.yaml': '' });
     expect(findScenarioFiles([name]).errors).toMatchObject([{ remedy }]);
@@ -109,7 +110,7 @@ describe('scenario files', () => {
   ])('that are missing, but ship with tutti: %s', (given, own) => {
     const folder = temporaryFolder({ 'power-losses.yaml': '', 'scenario/x.yaml': '' });
     const [error] = findScenarioFiles([join(folder, given)]).errors;
-    expect(error?.remedy).toBe(`tutti comes with one: ${own}`);
+    expect(error?.remedy).toBe(`tutti comes with one: ${join(own)}`);
   });
 
   it('that are missing and resemble no other file', () => {

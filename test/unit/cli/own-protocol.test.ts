@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { protocolTemplate, scenarioTemplate } from '../../../src/cli/commands/init.ts';
 import { planScenarios } from '../../../src/cli/inputs.ts';
+import { withForwardSlashes } from '../../../src/files/folders.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 it("loads a scenario's protocol file from the scenario's folder", () => {
@@ -12,7 +13,7 @@ it("loads a scenario's protocol file from the scenario's folder", () => {
   const [planned] = planScenarios([join(folder, 'scenarios')], {}).scenarios;
   expect(planned?.prepared).toMatchObject({
     system: { name: 'echo-room' },
-    protocolSpecifier: join(folder, 'protocols/echo-room.ts'),
+    protocolSpecifier: withForwardSlashes(join(folder, 'protocols/echo-room.ts')),
   });
 });
 

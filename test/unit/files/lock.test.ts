@@ -7,7 +7,7 @@ import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 it('waits for a live process, ignores a dead one, and leaves no file', () => {
   const live = `.a.lock-${process.ppid}`;
-  const folder = temporaryFolder({ [live]: '', [`.a.lock-${spawnSync('true').pid}`]: '' });
+  const folder = temporaryFolder({ [live]: '', [`.a.lock-${spawnSync(process.execPath, ['--version']).pid}`]: '' });
   const wait = vi.spyOn(Atomics, 'wait').mockImplementation(() => {
     rmSync(join(folder, live));
     return 'timed-out';

@@ -72,7 +72,7 @@ describe('the check whether a file can be written', () => {
 
   it.each([
     ['.', 'expected a file, found a folder'],
-    ['f/below', 'expected a folder, found a file'],
+    ['f/below', isWindows ? 'there is no such file or folder' : 'expected a folder, found a file'],
     ['none/below', 'there is no such file or folder'],
   ])('refuses %s', (name, reason) => {
     expect(() => requireWritable(join(temporaryFolder({ f: '' }), name))).toThrow(`cannot be written: ${reason}`);

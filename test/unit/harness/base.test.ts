@@ -132,7 +132,7 @@ faults: [{ after: { sent: data, from: ${copy} }, partition: { between: [[${copy}
     mkdirSync(join(base, 'node_modules'));
     expect(loadBase(base, open(change)).prepared.folder).toBe(base);
     writeFileSync(join(base, 'package.json'), '{ "dependencies": { "ws": "8" } }');
-    expect(() => loadBase(base, open(change))).toThrow('node_modules/ws of the change');
+    expect(() => loadBase(base, open(change))).toThrow(/node_modules.ws of the change/);
   });
 });
 

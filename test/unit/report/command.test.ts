@@ -7,14 +7,16 @@ describe('commandLine', () => {
   it('contains the given file and options', () => {
     const options = { seed: '7', mutant: undefined, protocol: './my room.ts', stopOnFirst: true, shrink: false };
     expect(commandLine({ command: 'run', file: 'scenarios/a.yaml', options })).toBe(
-      `npx tutti run scenarios/a.yaml --seed 7 --protocol './my room.ts' --stop-on-first --no-shrink`,
+      `npx tutti run scenarios/a.yaml --seed 7 --protocol ${shellQuoted('./my room.ts')} --stop-on-first --no-shrink`,
     );
   });
 
   it('repeats the flag of an option with several values', () => {
     const options = { set: ['a=1%', "b={ c: 'd' }"] };
     expect(commandLine({ command: 'run', file: 'a.yaml', options })).toBe(
-      `npx tutti run a.yaml --set a=1% --set 'b={ c: '\\''d'\\'' }'`,
+      isWindows
+        ? `npx tutti run a.yaml --set a=1% --set "b={ c: 'd' }"`
+        : `npx tutti run a.yaml --set a=1% --set 'b={ c: '\\''d'\\'' }'`,
     );
   });
 

@@ -1,5 +1,6 @@
 import { stripVTControlCharacters } from 'node:util';
 import { describe, expect, it } from 'vitest';
+import { shellQuoted } from '../../../src/report/command.ts';
 import { batchesSummary, batchText, batchWidths, colorsAt, runText } from '../../../src/report/index.ts';
 import { type Batch, batchOf, type RunResult } from '../../../src/run/index.ts';
 import { resultWith, scenarioWith, stuckFor, violationOf, withoutDeliveries } from '../../support/results.ts';
@@ -103,7 +104,7 @@ describe('a batch that held', () => {
         '  sometimes   leader-changed 3',
         '  never       retry-after-failover',
         '  digest      9f31c2d40b77aa01',
-        "  repeat      npx tutti run 'x y.yaml' --seed 1 --set network.loss=5%",
+        `  repeat      npx tutti run ${shellQuoted('x y.yaml')} --seed 1 --set network.loss=5%`,
       ),
     );
   });
@@ -195,7 +196,7 @@ describe('a batch that has not held', () => {
       ),
     );
     expect(text(batchOf(held, [violation]))).toMatch(
-      /repeat {6}npx tutti run 'x y.yaml' --seed 7 --set network.loss=5%$/,
+      /repeat {6}npx tutti run ['"]x y.yaml['"] --seed 7 --set network.loss=5%$/,
     );
   });
 

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { withForwardSlashes } from '../../../src/files/folders.ts';
 import { registry } from '../../../src/harness/built-in-protocols.ts';
 import { knownNamesOf } from '../../../src/run/index.ts';
 import { formatError, parseScenario } from '../../../src/scenario/index.ts';
@@ -19,6 +20,6 @@ describe.each([...shippedFiles])('the scenario %s', (name, file) => {
 
   it('names its schema for editors', () => {
     const schema = relative(dirname(file), 'scenarios/scenario.schema.json').replace(/^(?!\.)/, './');
-    expect(text.split('\n')[0]).toBe(`# yaml-language-server: $schema=${schema}`);
+    expect(text.split('\n')[0]).toBe(`# yaml-language-server: $schema=${withForwardSlashes(schema)}`);
   });
 });

@@ -62,7 +62,7 @@ describe('tutti explore', () => {
     for (const _ of ['writes', 'finds']) {
       const { terminal, printed } = fakeTerminal();
       await exploreScenarios([join(folder, 'a.yaml')], { seeds: '1', workers: '0', shrink: false, out }, terminal, {});
-      expect(printed[0]).toContain(`replay ${join(out, name)}`);
+      expect(printed[0]).toContain(`replay ${withForwardSlashes(join(out, name))}`);
       expect(readdirSync(out)).toEqual([name]);
       expect(readFileSync(join(out, name), 'utf8')).toBe(text);
     }
@@ -71,7 +71,7 @@ describe('tutti explore', () => {
   it('exits with 3 if too little happened, but not for a coverage point that no scenario expects', async () => {
     expect((await explored(`${small}at-least: { drop: 1 }`)).code).toBe(3);
     const relay = resolve('test/fixtures/protocols/relay.ts');
-    const rare = `import { relay } from '${relay}';\nexport default { ...relay('rare'), sometimes: ['never'] };`;
+    const rare = `import { relay } from ${JSON.stringify(relay)};\nexport default { ...relay('rare'), sometimes: ['never'] };`;
     const protocol = join(temporaryFolder({ 'rare.ts': rare }), 'rare.ts');
     expect((await explored(small, { protocol, seeds: '1' })).code).toBe(0);
   });
