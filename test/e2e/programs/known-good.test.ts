@@ -32,7 +32,8 @@ function runWith(damage: keyof typeof damages, words: readonly string[], server:
 async function expectOwnFailure(kind: string, ...given: Parameters<typeof runWith>): Promise<void> {
   const { code, out, err } = await runWith(...given);
   expect(out + err).toMatch(new RegExp(`tutti cannot start ${kind} programs.*known good.*To fix this`, 's'));
-  expect(out).not.toMatch(/violated|flush/);
+  // The tour begins with a protocol that is meant to fail.
+  expect(out.replace(/^ +newsfeed .*/m, '')).not.toMatch(/violated|flush/);
   expect(code).toBe(2);
 }
 
