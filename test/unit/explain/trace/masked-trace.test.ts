@@ -1,6 +1,6 @@
 import { constants, deflateRawSync } from 'node:zlib';
 import { expect, it } from 'vitest';
-import { lazySecrets, masked } from '../../../../src/base/secrets.ts';
+import { lazySecrets } from '../../../../src/base/secrets.ts';
 import { maskedEntries } from '../../../../src/explain/trace/masked-trace.ts';
 import { transfersOf } from '../../../../src/explain/trace/transfers.ts';
 import type { TraceEntry } from '../../../../src/simulator/index.ts';
