@@ -8,7 +8,7 @@ import { tutti } from '../../support/command.ts';
 import { isWindows } from '../../support/platform.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
-/** Runs a copy, so that the packages of `npm run bugs` play no part. */
+/** Runs a copy, so that the packages of `npm run bugs` play no part. Its symbolic link rules out Windows. */
 async function searchWith(clientPackage: string) {
   const folder = temporaryFolder({ 'package.json': '{}' });
   for (const path of ['shared/log.mjs', 'sio-5258/tutti.yaml', 'sio-5258/client.mjs', 'sio-5258/server.mjs'])
