@@ -137,7 +137,7 @@ function regressionsOf(
 }
 
 function explorationOf(summary: ExplorationSummary): Exploration {
-  const { testCases, ended, runsWithoutResult, runsCutOff, runsNotStarted } = summary.results;
+  const { suites, ended, runsWithoutResult, runsCutOff, runsNotStarted } = summary.results;
   const batches = summary.batches.map(({ batch }) => batch);
   const isInterrupted = ended === 'interrupted' || runsCutOff.length + runsNotStarted > 0;
   return {
@@ -146,12 +146,12 @@ function explorationOf(summary: ExplorationSummary): Exploration {
     isInterrupted,
     batches,
     failures: summary.failures.map(({ file }) => file.recorded.failure),
-    plans: summary.tables.map(({ testCase, situations }) => ({
-      scenario: testCase.name,
+    plans: summary.tables.map(({ suite, situations }) => ({
+      scenario: suite.name,
       situations: situations.map((situation) => ({ name: situation.name, ...judgementOf(situation) })),
     })),
-    runsWithoutResult: runsWithoutResult.map(({ testCase, seed, why }) => {
-      return { scenario: testCases[testCase]?.name ?? '', seed, why };
+    runsWithoutResult: runsWithoutResult.map(({ suite, seed, why }) => {
+      return { scenario: suites[suite]?.name ?? '', seed, why };
     }),
     summary,
   };

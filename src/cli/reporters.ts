@@ -184,8 +184,8 @@ function htmlPages(
 ): Iterable<string> {
   const notes = [...errors, ...results.runsWithoutResult.map((run) => `No result for ${nameOfRun(run)}: ${run.why}`)];
   const runs = listedEntries(failures).map((entry): ReportedRun => {
-    const { file: saved, report, testCase, seed, planned } = entry;
-    const { name, protocol, mutant } = testCase;
+    const { file: saved, report, suite, seed, planned } = entry;
+    const { name, protocol, mutant } = suite;
     const { failure } = saved.recorded;
     const file = pathInFolder(out, saved.name);
     const command = commandLine({ command: 'replay', file });
@@ -196,13 +196,13 @@ function htmlPages(
     return { ...failureToDraw(failure, prepared, command), ...run };
   });
   const tables = new Map(
-    batches.flatMap(({ batch, testCase }) =>
-      planTables.filter((one) => one.testCase === testCase).map((one) => [batch, resultTable(one, out)] as const),
+    batches.flatMap(({ batch, suite }) =>
+      planTables.filter((one) => one.suite === suite).map((one) => [batch, resultTable(one, out)] as const),
     ),
   );
   const overview = { batches: batches.map(({ batch }) => batch), notes, tables, known, results };
   // A shard may name any folder.
-  const folder = dirname(results.testCases.at(-1)?.file ?? '.');
+  const folder = dirname(results.suites.at(-1)?.file ?? '.');
   return reportPages([...runs, ...otherRuns], overview, {
     folder: isTrustedPath(folder) ? folder : '.',
     terminal,

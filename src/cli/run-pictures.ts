@@ -53,6 +53,6 @@ export function drawOnlyRun(
 
 export function runsWithoutEntry(toDraw: readonly DrawnRun[], { failures }: ExplorationSummary): readonly DrawnRun[] {
   const hasEntry = ({ key, result }: DrawnRun) =>
-    failures.some((entry) => isSameKey(entry.key, key) && entry.testCase.name === result.scenario);
+    failures.some((entry) => isSameKey(entry.key, key) && entry.suite.name === result.scenario);
   return toDraw.filter((run) => !hasEntry(run));
 }

@@ -6,7 +6,7 @@
 import { findingsToReport, type OpenQuestion, outOfTime, withoutCoverageGaps } from '../judge/index.ts';
 import { type FoundFailure, listedEntries, shownFinding } from '../search/entries.ts';
 import { entriesOf, type PlanTable, type TriedSituation } from '../search/plan-table.ts';
-import type { TestCase } from '../search/results.ts';
+import type { Suite } from '../search/results.ts';
 import { type ExplorationSummary, isOutOfTime, questionOfUnfinished } from '../search/summary.ts';
 import { checkedText, uncheckedEntryLines } from './checked-lines.ts';
 import { commandLine, pathInFolder } from './command.ts';
@@ -25,9 +25,9 @@ export function annotations(
   errors: readonly ErrorJson[],
   out: string,
 ): readonly string[] {
-  const problemCommands = problemsOf(exploration, out).map(({ testCase, title, description, details }) => {
+  const problemCommands = problemsOf(exploration, out).map(({ suite, title, description, details }) => {
     return workflowCommand(
-      { file: testCase.file, title: `${testCase.name}: ${title}` },
+      { file: suite.file, title: `${suite.name}: ${title}` },
       [description, ...details].join('\n'),
     );
   });
@@ -44,13 +44,13 @@ export function annotations(
 export function jobSummary(exploration: ExplorationSummary, errors: readonly ErrorJson[], out: string): string {
   const { batches, results } = exploration;
   const problems = problemsOf(exploration, out);
-  const rows = batches.map(({ testCase, batch }) => {
+  const rows = batches.map(({ suite, batch }) => {
     const mark = cellMarks[verdictStyles[batch.verdict].color];
-    const table = exploration.tables.find((each) => each.testCase === testCase);
+    const table = exploration.tables.find((each) => each.suite === suite);
     const cells = [
       mark,
-      testCase.name,
-      protocolLabel(testCase),
+      suite.name,
+      protocolLabel(suite),
       verdictInWords(batch),
       table ? extentText(table) : pluralize(batch.runs.length, 'seed'),
       checkedText(batch.runs),
@@ -68,7 +68,7 @@ export function jobSummary(exploration: ExplorationSummary, errors: readonly Err
     ...rows,
     '',
     ...exploration.tables.flatMap((table) =>
-      tableMarkdown({ ...resultTable(table, out), ...(table.testCase.hasBase && { entries: [] }) }),
+      tableMarkdown({ ...resultTable(table, out), ...(table.suite.hasBase && { entries: [] }) }),
     ),
     ...errors.map(({ file, message }) => `- ${escapeMarkdown(`${file}: ${message}`)}`),
     ...problems.flatMap(problemMarkdown),
@@ -78,7 +78,7 @@ export function jobSummary(exploration: ExplorationSummary, errors: readonly Err
 
 /** Empty without a base, or without findings. */
 function differenceMarkdown({ failures, batches, results }: ExplorationSummary, out: string): string[] {
-  const compared = failures.filter(({ testCase }) => testCase.hasBase);
+  const compared = failures.filter(({ suite }) => suite.hasBase);
   const lines = [
     ...entryLines(compared, [], batches.length > 1, { colors: noColors, out, unwritten: new Set() }),
     ...existingLines(results, noColors),
@@ -110,8 +110,8 @@ function tableMarkdown({ title, columns, rows, facts, advice, entries }: ResultT
   ];
 }
 
-function problemMarkdown({ testCase, title, description, details }: TestCaseProblem): string[] {
-  const heading = `${testCase.name}, ${protocolLabel(testCase)}: ${title}`;
+function problemMarkdown({ suite, title, description, details }: SuiteProblem): string[] {
+  const heading = `${suite.name}, ${protocolLabel(suite)}: ${title}`;
   const lines = ['', `### ${escapeMarkdown(heading)}`, '', escapeMarkdown(description)];
   return details.length === 0 ? lines : [...lines, '', '```text', ...details.map(escapeFence), '```'];
 }
@@ -164,19 +164,19 @@ interface JUnitCase {
 export function junitText(exploration: ExplorationSummary, errors: readonly ErrorJson[], out: string): string {
   const { batches, results } = exploration;
   const problems = problemsOf(exploration, out);
-  const of = (testCase: TestCase) => problems.filter((one) => one.testCase === testCase);
-  const cases: JUnitCase[] = batches.map(({ testCase, batch }) => ({
-    name: testCase.name,
-    classname: protocolLabel(testCase),
+  const of = (suite: Suite) => problems.filter((one) => one.suite === suite);
+  const cases: JUnitCase[] = batches.map(({ suite, batch }) => ({
+    name: suite.name,
+    classname: protocolLabel(suite),
     wallMs: batch.runs.reduce((total, { wallMs }) => total + wallMs, 0),
-    problems: of(testCase),
+    problems: of(suite),
   }));
   cases.push(...exploration.tables.flatMap((table) => situationCases(table, results.shard !== undefined, out)));
-  const ran = new Set(batches.map(({ testCase }) => testCase));
-  for (const testCase of results.testCases) {
-    const all = ran.has(testCase) ? [] : of(testCase);
+  const ran = new Set(batches.map(({ suite }) => suite));
+  for (const suite of results.suites) {
+    const all = ran.has(suite) ? [] : of(suite);
     if (all.length > 0)
-      cases.push({ name: testCase.name, classname: protocolLabel(testCase), wallMs: 0, problems: all });
+      cases.push({ name: suite.name, classname: protocolLabel(suite), wallMs: 0, problems: all });
   }
   for (const { file, message } of errors) {
     const problem = { kind: 'error', title: 'unknown', description: message, details: [] } as const;
@@ -187,19 +187,19 @@ export function junitText(exploration: ExplorationSummary, errors: readonly Erro
 
 /** The gaps in coverage that have no test case. */
 function gapLines({ batches, tables }: ExplorationSummary): readonly string[] {
-  return batches.flatMap(({ testCase, batch }) => {
-    const { omissions = [] } = tables.find((table) => table.testCase === testCase) ?? {};
+  return batches.flatMap(({ suite, batch }) => {
+    const { omissions = [] } = tables.find((table) => table.suite === suite) ?? {};
     const lines = [...omissions.map((omission) => `reduced: ${omission}`), ...uncheckedEntryLines(batch.runs)];
-    return lines.map((line) => `${testCase.name}: ${line}`);
+    return lines.map((line) => `${suite.name}: ${line}`);
   });
 }
 
 /** A shard leaves out the situations that it has not run, because they are those of other shards. */
 function situationCases(table: PlanTable, isShard: boolean, out: string): readonly JUnitCase[] {
-  const { testCase, situations } = table;
+  const { suite, situations } = table;
   const caseOf = (situation: TriedSituation): JUnitCase => {
     const { name, verdict, findings, questions, wallMs } = situation;
-    const own = { name, classname: testCase.name, wallMs, problems: [] };
+    const own = { name, classname: suite.name, wallMs, problems: [] };
     const labels = (verdict === 'violated' ? findingsToReport(situation) : findings).map(findingLabel);
     const title = [...new Set(labels)].join(', ');
     if (verdict === 'unknown') return { ...own, skipped: `unknown: ${questions.map(questionText).join('. ')}` };
@@ -275,8 +275,8 @@ interface Problem {
   readonly details: readonly string[];
 }
 
-interface TestCaseProblem extends Problem {
-  readonly testCase: TestCase;
+interface SuiteProblem extends Problem {
+  readonly suite: Suite;
 }
 
 function problemOfQuestion({ reason, remedy }: OpenQuestion): Problem {
@@ -286,7 +286,7 @@ function problemOfQuestion({ reason, remedy }: OpenQuestion): Problem {
 const noColors = colorsAt(0);
 
 function numberedTitle(found: FoundFailure): string {
-  return `${entryLabel(found)} ${entryTitle(found, found.testCase)}`;
+  return `${entryLabel(found)} ${entryTitle(found, found.suite)}`;
 }
 
 function replayLine(file: string): string {
@@ -294,11 +294,11 @@ function replayLine(file: string): string {
 }
 
 /** In the order of the scenarios. */
-function problemsOf(exploration: ExplorationSummary, out: string): readonly TestCaseProblem[] {
+function problemsOf(exploration: ExplorationSummary, out: string): readonly SuiteProblem[] {
   const { batches, failures, results } = exploration;
-  const problems: TestCaseProblem[] = [];
-  for (const { testCase, batch } of batches) {
-    const own = failures.filter((failure) => failure.testCase === testCase);
+  const problems: SuiteProblem[] = [];
+  for (const { suite, batch } of batches) {
+    const own = failures.filter((failure) => failure.suite === suite);
     for (const found of listedEntries(own)) {
       const { report, file: failureFile } = found;
       const finding = shownFinding(found);
@@ -307,7 +307,7 @@ function problemsOf(exploration: ExplorationSummary, out: string): readonly Test
       const shrunk = counterexampleSection(failureFile.recorded.failure, noColors);
       const reportLines = [...timeline, ...checkedSection(report, noColors), ...shrunk].map((line) => line.slice(2));
       problems.push({
-        testCase,
+        suite,
         kind: 'failure',
         title: failureTitle(report),
         description: finding.description,
@@ -322,12 +322,12 @@ function problemsOf(exploration: ExplorationSummary, out: string): readonly Test
         ],
       });
     }
-    const replayLines = testCase.isRegression ? [replayLine(testCase.file)] : [];
+    const replayLines = suite.isRegression ? [replayLine(suite.file)] : [];
     // A regression has no new file.
     for (const finding of own.length === 0 ? findingsToReport(batch) : []) {
       const { description } = finding;
       problems.push({
-        testCase,
+        suite,
         kind: 'failure',
         title: findingLabel(finding),
         description,
@@ -336,13 +336,13 @@ function problemsOf(exploration: ExplorationSummary, out: string): readonly Test
     }
     // A finding can end its run early, and so leave gaps in coverage.
     const { questions } = batch.verdict === 'violated' ? withoutCoverageGaps(batch) : batch;
-    for (const question of questions) problems.push({ testCase, ...problemOfQuestion(question) });
+    for (const question of questions) problems.push({ suite, ...problemOfQuestion(question) });
   }
-  for (const [index, testCase] of results.testCases.entries()) {
-    if (batches.some((each) => each.testCase === testCase)) continue;
-    const unfinished = results.runsWithoutResult.filter((run) => run.testCase === index).map(questionOfUnfinished);
+  for (const [index, suite] of results.suites.entries()) {
+    if (batches.some((each) => each.suite === suite)) continue;
+    const unfinished = results.runsWithoutResult.filter((run) => run.suite === index).map(questionOfUnfinished);
     const questions = unfinished.length === 0 && isOutOfTime(results) ? [outOfTime] : unfinished;
-    for (const question of questions) problems.push({ testCase, ...problemOfQuestion(question) });
+    for (const question of questions) problems.push({ suite, ...problemOfQuestion(question) });
   }
   return problems;
 }

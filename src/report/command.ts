@@ -1,7 +1,7 @@
 /** Command lines that users can paste into a shell, such as the one that repeats a run. */
 
 import type { RunIdentity } from '../run/index.ts';
-import type { TestCase } from '../search/results.ts';
+import type { Suite } from '../search/results.ts';
 
 /** A browser has no `process`. */
 const isWindows = Reflect.get(globalThis, 'process')?.platform === 'win32';
@@ -17,7 +17,7 @@ export interface CommandCall {
 }
 
 /** The options that give another command the same scenario. */
-export function scenarioOptionsOf({ protocolSpecifier, mutant, sets }: TestCase): OptionValues {
+export function scenarioOptionsOf({ protocolSpecifier, mutant, sets }: Suite): OptionValues {
   return { protocol: protocolSpecifier ?? undefined, mutant: mutant ?? undefined, set: sets };
 }
 

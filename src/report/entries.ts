@@ -12,7 +12,7 @@ import {
   listedEntries,
   shownFinding,
 } from '../search/entries.ts';
-import type { ExplorationResults, TestCase } from '../search/results.ts';
+import type { ExplorationResults, Suite } from '../search/results.ts';
 import { resultInWords, sidesText } from './base.ts';
 import { commandLine, pathInFolder, repeatCall } from './command.ts';
 import { relationText } from './finding.ts';
@@ -70,22 +70,22 @@ export function entryLines(
   options: EntryOptions,
 ): string[] {
   const { colors } = options;
-  const scenarioOf = ({ name }: TestCase) => (namesScenarios ? `   ${colors.strong(name)}` : '');
+  const scenarioOf = ({ name }: Suite) => (namesScenarios ? `   ${colors.strong(name)}` : '');
   const block = (label: string, paint: Colors['bad'], [first, ...rest]: readonly string[]) => [
     `  ${paint(`${label} `.padEnd(labelWidth))}${first}`,
     ...rest.map((line) => `  ${' '.repeat(labelWidth)}${line}`),
   ];
   const ofKnown = known.flatMap((entry) => {
-    const title = escapeLineBreaks(describeKeyUnder(entry.testCase.to, entry.finding)) + scenarioOf(entry.testCase);
+    const title = escapeLineBreaks(describeKeyUnder(entry.suite.to, entry.finding)) + scenarioOf(entry.suite);
     return block(knownLabel(entry.number), colors.warn, [title, knownText(entry, colors)]);
   });
   const ofFailures = listedEntries(failures).flatMap((found) => {
-    const title = colors.strong(escapeLineBreaks(entryTitle(found, found.testCase))) + scenarioOf(found.testCase);
+    const title = colors.strong(escapeLineBreaks(entryTitle(found, found.suite))) + scenarioOf(found.suite);
     const lines = block(entryLabel(found), colors.bad, [title, ...detailLines(found, known, options)]);
     return found.link === undefined ? lines : lines.map((line) => ' '.repeat(labelWidth) + line);
   });
   const accept = `${commandLine({ command: 'accept', file: 'FILE' })} --reason TEXT`;
-  const hasBase = failures.some(({ testCase }) => testCase.hasBase);
+  const hasBase = failures.some(({ suite }) => suite.hasBase);
   const heading = hasBase ? 'New or worse than in the base:' : `Findings, worst first. To live with one: ${accept}`;
   return [
     ...(known.length === 0 ? [] : ['Known findings:', ...ofKnown]),
@@ -98,7 +98,7 @@ const labelWidth = 4;
 /** `a client gets a message twice`. With a base, `worse: a client gets a message twice`. */
 export function entryTitle(
   { key, comparison }: Pick<FoundFailure, 'key' | 'comparison'>,
-  { to }: Pick<TestCase, 'to'>,
+  { to }: Pick<Suite, 'to'>,
 ): string {
   const phrase = describeKeyUnder(to, key);
   return comparison === undefined ? phrase : `${resultInWords(comparison)}: ${phrase}`;
@@ -111,11 +111,11 @@ export function sidesLines({ comparison, key }: FoundFailure): string[] {
 
 /** A line for each key that the base has waived, under a heading. Empty if there is none. */
 export function existingLines(results: ExplorationResults, colors: Colors): string[] {
-  const namesScenarios = results.testCases.filter(({ hasBase }) => hasBase).length > 1;
+  const namesScenarios = results.suites.filter(({ hasBase }) => hasBase).length > 1;
   const lines = existingEntriesOf(results).map((entry) => {
-    const { testCase, comparison } = entry;
-    const scenario = namesScenarios ? ` of ${testCase.name}` : '';
-    const text = `  ${escapeLineBreaks(entryTitle(entry, testCase))}, ${extentText(entry, testCase)}${scenario}`;
+    const { suite, comparison } = entry;
+    const scenario = namesScenarios ? ` of ${suite.name}` : '';
+    const text = `  ${escapeLineBreaks(entryTitle(entry, suite))}, ${extentText(entry, suite)}${scenario}`;
     return comparison.result === 'existing' ? text : colors.warn(`${text}; ${sidesText(comparison, entry.key)}`);
   });
   return lines.length === 0 ? [] : ['Not attributed to this change:', ...lines];
@@ -127,7 +127,7 @@ function detailLines(found: FoundFailure, known: readonly KnownEntry[], options:
   const { counterexample } = recorded.failure;
   const file = pathInFolder(out, name);
   const namesakes = known.filter(
-    ({ testCase, finding }) => testCase === found.testCase && isSameKey(finding, found.key),
+    ({ suite, finding }) => suite === found.suite && isSameKey(finding, found.key),
   );
   const remarks = [
     struckText(found),
@@ -167,12 +167,12 @@ function furtherFileLines({ furtherFiles, variants }: FoundFailure, { out, unwri
     });
 }
 
-function onlyAloneLines({ onlyAlone, testCase, planned, seed }: FoundFailure): string[] {
+function onlyAloneLines({ onlyAlone, suite, planned, seed }: FoundFailure): string[] {
   if (onlyAlone.length === 0) return [];
-  const call = repeatCall(testCase.file, { seed, planned: planned.slice(0, 1) }, { set: testCase.sets });
+  const call = repeatCall(suite.file, { seed, planned: planned.slice(0, 1) }, { set: suite.sets });
   return [
     ...onlyAlone.map(
-      (key) => `alone, its situation also shows: ${escapeLineBreaks(describeKeyUnder(testCase.to, key))}`,
+      (key) => `alone, its situation also shows: ${escapeLineBreaks(describeKeyUnder(suite.to, key))}`,
     ),
     `for the file: ${commandLine(call)}`,
   ];
@@ -181,13 +181,13 @@ function onlyAloneLines({ onlyAlone, testCase, planned, seed }: FoundFailure): s
 /** `in 12 situations and 3 random runs, under crashes, power-loss` */
 export function struckText(found: FoundFailure): string {
   const { faults, number, letter } = found;
-  if (letter !== '') return `a variant of ${entryLabel({ number })}, ${extentText(found, found.testCase)}`;
-  if (faults === null) return extentText(found, found.testCase);
+  if (letter !== '') return `a variant of ${entryLabel({ number })}, ${extentText(found, found.suite)}`;
+  if (faults === null) return extentText(found, found.suite);
   const cause = faults === 'any' ? 'and needs no fault' : `under ${faults.join(', ')}`;
-  return `${extentText(found, found.testCase)}, ${cause}`;
+  return `${extentText(found, found.suite)}, ${cause}`;
 }
 
-function extentText({ situations, seeds }: Extent, { hasChaos }: TestCase): string {
+function extentText({ situations, seeds }: Extent, { hasChaos }: Suite): string {
   const counts = [
     ...(situations.length === 0 ? [] : [`${pluralize(situations.length, 'situation')} (${firstNames(situations)})`]),
     ...(seeds.length === 0 ? [] : [pluralize(seeds.length, hasChaos ? 'random run' : 'run')]),
@@ -203,9 +203,9 @@ function firstNames(names: readonly string[]): string {
 }
 
 function knownText(entry: KnownEntry, colors: Colors): string {
-  const { situations, seeds, testCase, isStale } = entry;
-  if (isStale) return colors.warn(`warning: stale, it did not strike. If it is fixed, remove it from ${testCase.file}`);
+  const { situations, seeds, suite, isStale } = entry;
+  if (isStale) return colors.warn(`warning: stale, it did not strike. If it is fixed, remove it from ${suite.file}`);
   const extent =
-    situations.length + seeds.length === 0 ? 'not in this part of the search' : extentText(entry, testCase);
+    situations.length + seeds.length === 0 ? 'not in this part of the search' : extentText(entry, suite);
   return `${extent}: ${entry.reason.replace(/\s+/g, ' ').trim()}`;
 }

@@ -60,7 +60,7 @@ export function exhaustiveJson(
 ): Report {
   const { result, scenario, protocol, mutant, deviations, found } = search;
   const { runs, states, hasMoreStates, isComplete, isInterrupted } = result;
-  const testCase = { scenario, protocol, mutant };
+  const suite = { scenario, protocol, mutant };
   const report = reportOf({
     ...outcome,
     judgement: search,
@@ -73,7 +73,7 @@ export function exhaustiveJson(
     failures: found.map(({ replay: { failure }, file }, index) => {
       const { key } = failure.violation;
       return {
-        ...testCase,
+        ...suite,
         number: index + 1,
         key,
         faults: failure.faults ?? null,
@@ -90,7 +90,7 @@ export function exhaustiveJson(
         counterexample: counterexampleJson(failure.counterexample),
       };
     }),
-    search: { ...testCase, deviations, runs: [...runs], states, hasMoreStates, isComplete },
+    search: { ...suite, deviations, runs: [...runs], states, hasMoreStates, isComplete },
     measured: searchTiming(search),
   };
 }

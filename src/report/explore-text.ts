@@ -11,7 +11,7 @@ import { nameOfRun, type RunIdentity, type RunResult } from '../run/index.ts';
 import { type FoundFailure, shownFinding } from '../search/entries.ts';
 import type { NumberedFailure } from '../search/failure-announcer.ts';
 import { inBlocks } from '../search/first-failures.ts';
-import type { RunWithoutResult, TestCase } from '../search/results.ts';
+import type { RunWithoutResult, Suite } from '../search/results.ts';
 import { type ExplorationSummary, questionOfUnfinished } from '../search/summary.ts';
 import { type CommandCall, commandLine, pathInFolder, repeatCall, scenarioOptionsOf } from './command.ts';
 import { type EntryOptions, entryLabel, entryLines, existingLines } from './entries.ts';
@@ -41,10 +41,10 @@ export function explorationText(exploration: ExplorationSummary, options: EntryO
       expectsViolation: verdictInWords(batch) === violatedAsExpected,
     })),
   );
-  const scenarios = exploration.batches.map(({ batch, testCase }) => {
-    const own = tables.find((each) => each.testCase === testCase);
-    const rerun = (run: RunResult) => rerunOf(testCase, run);
-    const detail = own ? 'title' : testCase.isRegression ? 'line' : 'headline';
+  const scenarios = exploration.batches.map(({ batch, suite }) => {
+    const own = tables.find((each) => each.suite === suite);
+    const rerun = (run: RunResult) => rerunOf(suite, run);
+    const detail = own ? 'title' : suite.isRegression ? 'line' : 'headline';
     const table = own && tableText(resultTable(own, out, isVerbose), colors);
     const extent = own && extentText(own);
     const wallMs = batches.length === 1 ? results.timing.wallMs : undefined;
@@ -93,12 +93,12 @@ interface SavedFailure extends NumberedFailure {
 
 /** One block of related failures, and a blank line. Only the first failure shows its timeline. */
 export function foundText(block: readonly SavedFailure[], { colors, out, unwritten }: EntryOptions): string {
-  const repeatOf = ({ name, testCase, recorded }: SavedFailure): CommandCall =>
-    unwritten.has(name) ? rerunOf(testCase, recorded) : { command: 'replay', file: pathInFolder(out, name) };
-  const titleOf = ({ testCase, recorded }: SavedFailure) =>
-    escapeLineBreaks(describeKeyUnder(testCase.to, recorded.failure.violation.key));
+  const repeatOf = ({ name, suite, recorded }: SavedFailure): CommandCall =>
+    unwritten.has(name) ? rerunOf(suite, recorded) : { command: 'replay', file: pathInFolder(out, name) };
+  const titleOf = ({ suite, recorded }: SavedFailure) =>
+    escapeLineBreaks(describeKeyUnder(suite.to, recorded.failure.violation.key));
   const first = itemAt(block, 0);
-  const source = `${first.testCase.name}, ${nameOfRun(first.recorded)}`;
+  const source = `${first.suite.name}, ${nameOfRun(first.recorded)}`;
   const others = block
     .slice(1)
     .flatMap((other) => [
@@ -116,7 +116,7 @@ export function foundText(block: readonly SavedFailure[], { colors, out, unwritt
 
 /** For a report that nobody has watched while it was made. */
 export function foundTexts({ failures }: Pick<ExplorationSummary, 'failures'>, options: EntryOptions): string[] {
-  const saved = failures.map(({ testCase, number, letter, file }) => ({ testCase, number, letter, ...file }));
+  const saved = failures.map(({ suite, number, letter, file }) => ({ suite, number, letter, ...file }));
   return inBlocks(saved, ({ recorded }) => recorded).map((block) => foundText(block, options));
 }
 
@@ -126,9 +126,9 @@ export function variantTexts(failures: readonly FoundFailure[], options: EntryOp
 }
 
 /** The call that repeats a run. */
-function rerunOf(testCase: TestCase, run: RunIdentity): CommandCall {
-  const { file, isRegression } = testCase;
-  return isRegression ? { command: 'replay', file } : repeatCall(file, run, scenarioOptionsOf(testCase));
+function rerunOf(suite: Suite, run: RunIdentity): CommandCall {
+  const { file, isRegression } = suite;
+  return isRegression ? { command: 'replay', file } : repeatCall(file, run, scenarioOptionsOf(suite));
 }
 
 function summaryLines(
@@ -137,15 +137,15 @@ function summaryLines(
   { colors, isVerbose }: EntryOptions,
 ): string[] {
   const { results, coverage } = exploration;
-  const { testCases, runsWithoutResult, runsCutOff, runsNotStarted, shard } = results;
+  const { suites, runsWithoutResult, runsCutOff, runsNotStarted, shard } = results;
   const { protocols, scenarios } = coverage;
   const reached = sumCounts(protocols.map((one) => one.reached));
   const never = [
     ...protocols.flatMap((one) => neverLines(`${one.protocol}:`, one.never)),
-    ...scenarios.flatMap((one) => neverLines(`${testCases[one.testCase]?.name} expects`, one.never)),
+    ...scenarios.flatMap((one) => neverLines(`${suites[one.suite]?.name} expects`, one.never)),
   ];
-  const linesOfRun = ({ testCase, why, output = [], traffic = [], spent, ...run }: RunWithoutResult) => [
-    `${testCases[testCase]?.name} ${nameOfRun(run)}: ${why}`,
+  const linesOfRun = ({ suite, why, output = [], traffic = [], spent, ...run }: RunWithoutResult) => [
+    `${suites[suite]?.name} ${nameOfRun(run)}: ${why}`,
     ...traffic.map((line) => `  ${line}`),
     ...slownessLines(spent === undefined ? [] : [spent]).map((line) => `  ${line}`),
     ...output.flatMap(({ node, lines }) => [`  last output of ${node}:`, ...lines.map((line) => `    ${line}`)]),

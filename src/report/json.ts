@@ -117,13 +117,13 @@ export interface ReportContext {
 export function explorationReport(exploration: ExplorationSummary, context: ReportContext): Report {
   const { exitCode, errors } = context;
   const { results, batches, failures, known, allowedExits, coverage } = exploration;
-  const { toolVersion, ended, testCases, runsWithoutResult, shard } = results;
-  const scenarioFieldsOf = (testCase: number) => {
-    const { name = '', protocol = '', mutant = null } = testCases[testCase] ?? {};
+  const { toolVersion, ended, suites, runsWithoutResult, shard } = results;
+  const scenarioFieldsOf = (suite: number) => {
+    const { name = '', protocol = '', mutant = null } = suites[suite] ?? {};
     return { scenario: name, protocol, mutant };
   };
-  const unfinishedJson = ({ testCase, seed, planned = [], why }: RunWithoutResult) => {
-    return { ...scenarioFieldsOf(testCase), seed, planned, why };
+  const unfinishedJson = ({ suite, seed, planned = [], why }: RunWithoutResult) => {
+    return { ...scenarioFieldsOf(suite), seed, planned, why };
   };
   const report = reportOf({
     toolVersion,
@@ -133,17 +133,17 @@ export function explorationReport(exploration: ExplorationSummary, context: Repo
     errors,
     batches: batches.map(({ batch }) => batch),
   });
-  const related = listedEntries(failures).flatMap(({ testCase, link, ...found }) =>
-    link ? { scenario: testCase.name, entry: entryLabel(found), to: entryLabel(link.first), by: link.by } : [],
+  const related = listedEntries(failures).flatMap(({ suite, link, ...found }) =>
+    link ? { scenario: suite.name, entry: entryLabel(found), to: entryLabel(link.first), by: link.by } : [],
   );
   return {
     ...report,
     failures: failures.map((failure) => failureJson(failure, context)),
     ...(related.length > 0 && { related }),
     ...(allowedExits.length > 0 && { allowedExits: allowedExits.map((exit) => failureJson(exit, context)) }),
-    ...(known.length > 0 && { known: known.map(({ testCase, ...entry }) => ({ scenario: testCase.name, ...entry })) }),
+    ...(known.length > 0 && { known: known.map(({ suite, ...entry }) => ({ scenario: suite.name, ...entry })) }),
     plans: exploration.tables.map((table) => ({
-      scenario: table.testCase.name,
+      scenario: table.suite.name,
       situations: table.situations.map((situation) => {
         const { name, row, program, stage, job, hasRun, refused } = situation;
         const failures = [...new Set(entriesOf(table, situation).map(({ number }) => number))];
@@ -157,8 +157,8 @@ export function explorationReport(exploration: ExplorationSummary, context: Repo
       protocols: coverage.protocols.map(({ reached, never, ...names }) => {
         return { ...names, reached: Object.fromEntries([...reached].sort()), notReached: [...never] };
       }),
-      scenarios: coverage.scenarios.map(({ testCase, never }) => ({
-        ...scenarioFieldsOf(testCase),
+      scenarios: coverage.scenarios.map(({ suite, never }) => ({
+        ...scenarioFieldsOf(suite),
         notReached: [...never],
       })),
     },
@@ -172,7 +172,7 @@ export function explorationReport(exploration: ExplorationSummary, context: Repo
 
 function failureJson(
   {
-    testCase,
+    suite,
     number,
     key,
     faults,
@@ -194,9 +194,9 @@ function failureJson(
     return { letter, ...sentencesOf(file.recorded.failure.violation), situations, seeds, file: pathOf(file) };
   };
   return {
-    scenario: testCase.name,
-    protocol: testCase.protocol,
-    mutant: testCase.mutant,
+    scenario: suite.name,
+    protocol: suite.protocol,
+    mutant: suite.mutant,
     number,
     key,
     faults,

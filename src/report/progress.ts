@@ -16,7 +16,7 @@ export class ExplorationProgress {
   readonly #forMs: number | undefined;
   readonly #nowMs: () => number;
   readonly #startMs: number;
-  /** By test case, the situations that this machine is to decide. */
+  /** By suite, the situations that this machine is to decide. */
   readonly #plans = new Map<number, Pick<PlanResults, 'entries' | 'outcomes'>>();
   #runs = 0;
   #last = '';
@@ -52,8 +52,8 @@ export class ExplorationProgress {
     this.#startsMs.delete(name);
   }
 
-  setPlan(plan: Pick<PlanResults, 'testCase' | 'entries' | 'outcomes'>): void {
-    this.#plans.set(plan.testCase, plan);
+  setPlan(plan: Pick<PlanResults, 'suite' | 'entries' | 'outcomes'>): void {
+    this.#plans.set(plan.suite, plan);
   }
 
   addResult(result: RunResult): void {

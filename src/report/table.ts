@@ -70,7 +70,7 @@ const maxReasons = 4;
 
 /** `out` is the folder of failure files. */
 export function resultTable(table: PlanTable, out: string, isVerbose = true): ResultTable {
-  const { testCase, runs, situations } = table;
+  const { suite, runs, situations } = table;
   const programs = [null, ...new Set(situations.flatMap(({ program }) => program ?? []))];
   const rows = table.rows.flatMap((row) => {
     const own = situations.filter((situation) => situation.row === row);
@@ -89,7 +89,7 @@ export function resultTable(table: PlanTable, out: string, isVerbose = true): Re
     return [{ name, cells: [cellOfResults(results, table, out), ...emptyCells] }];
   };
   return {
-    title: `What ${testCase.name} survives`,
+    title: `What ${suite.name} survives`,
     columns: programs.map((program) => program ?? wholeSystem),
     rows: [...rows, ...rowOfRuns(auditRow, table.auditCrashes), ...rowOfRuns(randomRow, table.randomRuns)],
     facts: [
@@ -228,10 +228,10 @@ function slowestWithoutFaults(situations: readonly TriedSituation[]): string[] {
     : [`without faults, slowest delivery ${shortDuration(slowest.slowestDeliveryUs)} (${slowest.name})`];
 }
 
-function adviceOf({ testCase, runs, situations, totals, randomRuns, weakerGuarantees }: PlanTable): Advice[] {
+function adviceOf({ suite, runs, situations, totals, randomRuns, weakerGuarantees }: PlanTable): Advice[] {
   const withCommand = (text: string, command: CommandCall['command'], options: CommandCall['options']) => ({
     text,
-    command: commandLine({ command, file: testCase.file, options: { ...options, ...scenarioOptionsOf(testCase) } }),
+    command: commandLine({ command, file: suite.file, options: { ...options, ...scenarioOptionsOf(suite) } }),
   });
   const unknown = withVerdict(situations, 'unknown').find(({ stage }) => stage === 'core');
   const unknownRuns = randomRuns.filter(({ verdict }) => verdict === 'unknown');

@@ -14,7 +14,7 @@ import { type BaseComparison, comparisonResults } from '../judge/comparison.ts';
 import { type Finding, isUnwaived, type Judgement } from '../judge/index.ts';
 import { auditCrashName, type FailureReport, labelOfRun } from '../run/index.ts';
 import type { AcceptedFaults, KnownFinding } from '../scenario/index.ts';
-import type { ExplorationResults, FilePurpose, RecordedFailure, TestCase } from './results.ts';
+import type { ExplorationResults, FilePurpose, RecordedFailure, Suite } from './results.ts';
 
 /** Where the findings of an entry have struck. */
 export interface Extent {
@@ -26,8 +26,8 @@ export interface Extent {
 
 /** The findings of one key that have no waiver, and their file. An allowed exit has the same form. */
 export interface FoundFailure extends Extent {
-  readonly testCase: TestCase;
-  /** From 1 in each test case, in the order of the search. 0 for an allowed exit. */
+  readonly suite: Suite;
+  /** From 1 in each suite, in the order of the search. 0 for an allowed exit. */
   readonly number: number;
   /** `b` or `c` for a variant, which has the number of its entry. Else empty. */
   readonly letter: string;
@@ -54,7 +54,7 @@ export interface FoundFailure extends Extent {
 }
 
 export interface KnownEntry extends KnownFinding, Extent {
-  readonly testCase: TestCase;
+  readonly suite: Suite;
   /** Its place in `known`, from 1. */
   readonly number: number;
   /** The whole search has run, and has not needed it. */
@@ -63,7 +63,7 @@ export interface KnownEntry extends KnownFinding, Extent {
 
 /** The findings of one key that the comparison with the base has waived. */
 export interface ExistingEntry extends Extent {
-  readonly testCase: TestCase;
+  readonly suite: Suite;
   readonly key: FindingKey;
   /** The worst result among them. */
   readonly comparison: BaseComparison;
@@ -73,15 +73,15 @@ type Searched = Pick<ExplorationResults, 'runs' | 'plans'>;
 
 export function extentOf(
   { runs, plans }: Searched,
-  testCase: number,
+  suite: number,
   isOfEntry: (finding: Finding) => boolean,
 ): Extent {
   const hasStruck = ({ findings }: Judgement) => findings.some(isOfEntry);
-  const plan = plans.find((each) => each.testCase === testCase);
-  const others = runs.filter((ran) => ran.testCase === testCase && (!plan || ran.result.planned.length === 0));
+  const plan = plans.find((each) => each.suite === suite);
+  const others = runs.filter((ran) => ran.suite === suite && (!plan || ran.result.planned.length === 0));
   const names = plan?.outcomes.filter(hasStruck).map(({ name }) => name) ?? [];
   const isInAudit = runs
-    .filter((ran) => ran.testCase === testCase && plan !== undefined && ran.result.planned.length > 0)
+    .filter((ran) => ran.suite === suite && plan !== undefined && ran.result.planned.length > 0)
     .some(({ result }) => result.findings.some((each) => each.situation === auditCrashName && isOfEntry(each)));
   return {
     situations: isInAudit ? [...names, auditCrashName] : names,
@@ -90,12 +90,12 @@ export function extentOf(
 }
 
 export function factsOfRunAlone(
-  { testCase, failure, keysAlone }: RecordedFailure,
+  { suite, failure, keysAlone }: RecordedFailure,
   { recorded }: Pick<ExplorationResults, 'recorded'>,
 ): Pick<FoundFailure, 'needsOthers' | 'onlyAlone'> {
   // The later findings of a mutant follow from its first.
   if (keysAlone === undefined || failure.mutant !== undefined) return { needsOthers: false, onlyAlone: [] };
-  const listed = recorded.flatMap((each) => (each.testCase === testCase ? each.failure.violation.key : []));
+  const listed = recorded.flatMap((each) => (each.suite === suite ? each.failure.violation.key : []));
   return {
     needsOthers: !includesKey(keysAlone, failure.violation.key),
     onlyAlone: keysAlone.filter((key) => !includesKey(listed, key)),
@@ -106,17 +106,17 @@ export function isNewWith(key: FindingKey): (finding: Finding) => boolean {
   return (finding) => isSameKey(finding.key, key) && isUnwaived(finding) && !finding.causedBy?.isCertain;
 }
 
-function findingsOf({ runs }: Searched, testCase: number): readonly Finding[] {
-  return runs.flatMap((ran) => (ran.testCase === testCase ? ran.result.findings : []));
+function findingsOf({ runs }: Searched, suite: number): readonly Finding[] {
+  return runs.flatMap((ran) => (ran.suite === suite ? ran.result.findings : []));
 }
 
 /** Undefined without a base. */
 export function worstComparisonOf(
   results: Searched,
-  testCase: number,
+  suite: number,
   isOfEntry: (finding: Finding) => boolean,
 ): BaseComparison | undefined {
-  const comparisons = findingsOf(results, testCase)
+  const comparisons = findingsOf(results, suite)
     .filter(isOfEntry)
     .flatMap(({ comparison }) => comparison ?? []);
   const rankOf = ({ result }: BaseComparison) => comparisonResults.indexOf(result);
@@ -125,35 +125,35 @@ export function worstComparisonOf(
 
 export function existingEntriesOf(results: ExplorationResults): readonly ExistingEntry[] {
   const isExisting = ({ waiver, comparison }: Finding) => waiver !== null && comparison !== undefined;
-  return results.testCases.flatMap((testCase, index) =>
+  return results.suites.flatMap((suite, index) =>
     distinctKeys(findingsOf(results, index).filter(isExisting)).flatMap((key) => {
       const isOfEntry = (finding: Finding) => isExisting(finding) && isSameKey(finding.key, key);
       const comparison = worstComparisonOf(results, index, isOfEntry);
-      return comparison === undefined ? [] : { testCase, key, comparison, ...extentOf(results, index, isOfEntry) };
+      return comparison === undefined ? [] : { suite, key, comparison, ...extentOf(results, index, isOfEntry) };
     }),
   );
 }
 
-export function knownEntriesOf(results: ExplorationResults, testCase: TestCase): readonly KnownEntry[] {
+export function knownEntriesOf(results: ExplorationResults, suite: Suite): readonly KnownEntry[] {
   // A regression has only one run of its scenario, and no say about the scenario's entries.
-  if (testCase.isRegression) return [];
+  if (suite.isRegression) return [];
   // The base has judged the findings instead.
-  if (testCase.hasBase) return [];
-  const index = results.testCases.indexOf(testCase);
+  if (suite.hasBase) return [];
+  const index = results.suites.indexOf(suite);
   const isComplete = isSearchComplete(results, index);
-  return testCase.known.map((known, entry) => {
+  return suite.known.map((known, entry) => {
     const isAccepted = ({ waiver }: Finding) => waiver?.by === 'known' && waiver.entry === entry;
     const extent = extentOf(results, index, isAccepted);
     const isUsed = extent.situations.length + extent.seeds.length > 0;
-    return { ...known, ...extent, testCase, number: entry + 1, isStale: isComplete && !isUsed };
+    return { ...known, ...extent, suite, number: entry + 1, isStale: isComplete && !isUsed };
   });
 }
 
-function isSearchComplete({ ended, shard, plans, runsWithoutResult }: ExplorationResults, testCase: number): boolean {
-  const plan = plans.find((each) => each.testCase === testCase);
+function isSearchComplete({ ended, shard, plans, runsWithoutResult }: ExplorationResults, suite: number): boolean {
+  const plan = plans.find((each) => each.suite === suite);
   // A whole plan takes hours. A search that has the default budget counts as whole.
   const hasWholePlan = plan === undefined || (plan.selection === undefined && plan.outcomes.length >= plan.defaultSize);
-  const hasAllResults = runsWithoutResult.every((run) => run.testCase !== testCase);
+  const hasAllResults = runsWithoutResult.every((run) => run.suite !== suite);
   return ended === 'done' && shard === undefined && hasWholePlan && hasAllResults;
 }
 
@@ -203,7 +203,7 @@ export function isOfVariant({ key, difference }: FilePurpose): (finding: Finding
 /** Entries and variants in the order of a report: worst first, each followed by those that are related to it. */
 export function listedEntries(failures: readonly FoundFailure[]): readonly FoundFailure[] {
   const sorted = withVariants(worstFirst(failures));
-  const grouped = groupBy(sorted, ({ testCase }) => testCase).flatMap((own) =>
+  const grouped = groupBy(sorted, ({ suite }) => suite).flatMap((own) =>
     inGroups(own, shownFinding, (one, other) => showsWithItsMessage(one, other) || showsWithItsMessage(other, one)),
   );
   const rankOf = ({ item, link }: (typeof grouped)[number]) => sorted.indexOf(link?.first ?? item);

@@ -16,12 +16,12 @@ import type { PreparedScenario, ScenarioInput } from '../harness/prepare.ts';
 import { toolVersion } from '../installation/version.ts';
 import { isSameJob, type Job, type JobRunner } from './job.ts';
 import { type JobOptions, Jobs, type PlanListener } from './jobs.ts';
-import { type ExplorationResults, isInShard, type Shard, type TestCase, testCaseOf, unsharded } from './results.ts';
+import { type ExplorationResults, isInShard, type Shard, type Suite, suiteOf, unsharded } from './results.ts';
 import { type SeedListener, SeedLoop, type SeedLoopOptions } from './seed-loop.ts';
 import { countVariations, type ShrinkListener, shrinkFailures } from './shrink-failures.ts';
 import { type TestedCode, testedCodeOf } from './tested-code.ts';
 import { openPool, type PoolOptions } from './workers/pool.ts';
-import type { TestCaseSource } from './workers/tasks.ts';
+import type { SuiteSource } from './workers/tasks.ts';
 
 export interface ExploredScenario {
   readonly input: ScenarioInput;
@@ -88,10 +88,10 @@ export async function explore(plan: ExplorePlan, given: ExplorationOptions): Pro
   const startedMs = nowMs();
   const options = { ...given, deadline: given.deadline.within(given.forMs) };
   const { shard = unsharded } = options;
-  const testCases = testCasesOf(plan);
+  const suites = suitesOf(plan);
   const isFirstShard = shard.index === 1;
   const pool = openPool(sourcesOf(plan, options.workers), options);
-  const loop = new SeedLoop(testCases, pool, options);
+  const loop = new SeedLoop(suites, pool, options);
   // `forMs` ends no regression.
   const untimed = given.deadline;
   const searches = plan.scenarios.map(
@@ -99,7 +99,7 @@ export async function explore(plan: ExplorePlan, given: ExplorationOptions): Pro
       new Jobs(plan.regressions.length + nth, prepared, { ...options, hasBase: base !== undefined }),
   );
   try {
-    const regressions = plan.regressions.flatMap((_, testCase) => regressionJobs(testCase, untimed));
+    const regressions = plan.regressions.flatMap((_, suite) => regressionJobs(suite, untimed));
     if (isFirstShard) await loop.run(regressions.values());
     await loop.run(jobsOf(searches, loop, options));
     const budgetMs = Math.max(minShrinkMs, nowMs() - startedMs);
@@ -124,7 +124,7 @@ export async function explore(plan: ExplorePlan, given: ExplorationOptions): Pro
     toolVersion: options.toolVersion,
     fingerprint: explorationFingerprint(plan, options),
     ...(options.shard && { code: codeOf(plan, loop) }),
-    testCases,
+    suites,
     isTimeLimited: missing > 0 || options.seeds === undefined,
     plans: searches
       .flatMap((jobs) => jobs.results() ?? [])
@@ -136,7 +136,7 @@ export async function explore(plan: ExplorePlan, given: ExplorationOptions): Pro
     runsNotStarted: missing > 0 && ended === 'done' && !hasError ? Math.max(0, missing - runsCutOff.length) : 0,
     recorded: loop.failures.recorded,
     errors: [...setupErrors].sort(([one], [other]) => one - other).map(([, error]) => error),
-    testCasesEndedByError: [...setupErrors.keys()].sort((one, other) => one - other),
+    suitesEndedByError: [...setupErrors.keys()].sort((one, other) => one - other),
     bug,
     ended,
     timing: { wallMs: nowMs() - startedMs, workers: options.workers },
@@ -144,19 +144,19 @@ export async function explore(plan: ExplorePlan, given: ExplorationOptions): Pro
 }
 
 /** The recorded run, and then its variations. */
-function regressionJobs(testCase: number, deadline: Deadline): readonly Job[] {
+function regressionJobs(suite: number, deadline: Deadline): readonly Job[] {
   return Array.from({ length: 1 + variationCount }, (_, jobIndex) => {
-    const request = { testCase, jobIndex, seed: '', deadline };
+    const request = { suite, jobIndex, seed: '', deadline };
     return { ...request, run: (runner: JobRunner) => runner.attempt(request) };
   });
 }
 
-/** In the order of the test cases. Worker threads get only text. */
-function sourcesOf({ regressions, scenarios }: ExplorePlan, workers: number): readonly TestCaseSource[] {
-  const toLoad = ({ input, prepared, base }: ExploredScenario): TestCaseSource => {
+/** In the order of the suites. Worker threads get only text. */
+function sourcesOf({ regressions, scenarios }: ExplorePlan, workers: number): readonly SuiteSource[] {
+  const toLoad = ({ input, prepared, base }: ExploredScenario): SuiteSource => {
     return { kind: 'scenario', input, protocol: prepared.protocolSpecifier, baseDir: base?.dir };
   };
-  if (workers === 0) return [...regressions, ...scenarios].map((testCase) => ({ kind: 'loaded', testCase }) as const);
+  if (workers === 0) return [...regressions, ...scenarios].map((suite) => ({ kind: 'loaded', suite }) as const);
   return [
     ...regressions.map(({ failureFile: { file, text } }) => ({ kind: 'regression', file, text }) as const),
     ...scenarios.map(toLoad),
@@ -172,8 +172,8 @@ function runsToRepeat({ log, failures }: SeedLoop, searches: readonly Jobs[], { 
       runs.find((ran) => isSameJob(ran, found) && ran.result.digest === (found.failure.digest ?? ran.result.digest)) ??
       [],
   );
-  const firsts = searches.flatMap(({ testCase, sharesFirstJob }) => {
-    const own = runs.filter((ran) => ran.testCase === testCase);
+  const firsts = searches.flatMap(({ suite, sharesFirstJob }) => {
+    const own = runs.filter((ran) => ran.suite === suite);
     const isUnchecked = own.every((ran) => ran.selfCheck === undefined && !failed.includes(ran));
     return sharesFirstJob && selfCheckPpm > 0 && isUnchecked ? own.slice(0, 1) : [];
   });
@@ -186,7 +186,7 @@ function missingJobs(searches: readonly Jobs[], options: ExplorationOptions, loo
   if (seeds === undefined || forMs === undefined) return 0;
   const made = [...loop.log.runs, ...loop.log.runsWithoutResult];
   const missing = searches.map((jobs) => {
-    const done = new Set(made.filter(({ testCase }) => testCase === jobs.testCase).map(({ jobIndex }) => jobIndex));
+    const done = new Set(made.filter(({ suite }) => suite === jobs.suite).map(({ jobIndex }) => jobIndex));
     const shared = jobs.sharesFirstJob && !isInShard(0, shard) ? 1 : 0;
     return Math.ceil((jobs.count - shard.index + 1) / shard.of) + shared - done.size;
   });
@@ -194,8 +194,8 @@ function missingJobs(searches: readonly Jobs[], options: ExplorationOptions, loo
 }
 
 function codeOf({ regressions, scenarios }: ExplorePlan, { log }: SeedLoop): readonly TestedCode[] {
-  const testCases = [...regressions, ...scenarios];
-  return testCases.map(({ prepared }, testCase) => testedCodeOf(prepared, log.filesRead.get(testCase) ?? new Set()));
+  const suites = [...regressions, ...scenarios];
+  return suites.map(({ prepared }, suite) => testedCodeOf(prepared, log.filesRead.get(suite) ?? new Set()));
 }
 
 /** A hash of scenarios and options. Shards with the same hash belong together. */
@@ -210,18 +210,18 @@ function explorationFingerprint({ regressions, scenarios }: ExplorePlan, options
   return fingerprintOf([['', optionsText], ...texts.map((text, index) => [`${index}`, JSON.stringify(text)] as const)]);
 }
 
-function testCasesOf({ regressions, scenarios }: ExplorePlan): readonly TestCase[] {
+function suitesOf({ regressions, scenarios }: ExplorePlan): readonly Suite[] {
   return [
     ...regressions.map(({ failureFile, prepared, name }) => {
       return {
-        ...testCaseOf(prepared),
+        ...suiteOf(prepared),
         file: failureFile.file,
         name,
         isRegression: true,
         ...regressionExpectation,
       };
     }),
-    ...scenarios.map(({ prepared, base }) => ({ ...testCaseOf(prepared), ...(base && { hasBase: true as const }) })),
+    ...scenarios.map(({ prepared, base }) => ({ ...suiteOf(prepared), ...(base && { hasBase: true as const }) })),
   ];
 }
 
@@ -248,7 +248,7 @@ function* jobsOf(
       // Each idle worker resumes this generator, so a single `yield` is not enough.
       while (jobs.profiling !== undefined) yield jobs.profiling;
       const isOwn = isInShard(jobIndex, shard) || (jobIndex === 0 && jobs.sharesFirstJob);
-      if (jobIndex >= jobs.count || loop.log.setupErrors.has(jobs.testCase))
+      if (jobIndex >= jobs.count || loop.log.setupErrors.has(jobs.suite))
         open = open.filter((other) => other !== jobs);
       else if (isOwn) {
         const allowedMs = jobIndex < shard.of ? Math.max(leftMs(), firstRunMs) : leftMs();

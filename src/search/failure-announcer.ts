@@ -7,7 +7,7 @@ import { itemAt } from '../base/lists.ts';
 import type { FailureLog } from './failure-log.ts';
 import { inBlocks, keyOfFailure } from './first-failures.ts';
 import type { JobOrder } from './job-order.ts';
-import type { JobId, RecordedFailure, TestCase } from './results.ts';
+import type { JobId, RecordedFailure, Suite } from './results.ts';
 import type { RunDispatcher } from './run-dispatcher.ts';
 import { RunsAlone } from './runs-alone.ts';
 
@@ -19,7 +19,7 @@ export interface ShowListener {
 /** The first failure of a key. */
 export interface NumberedFailure {
   readonly recorded: RecordedFailure;
-  readonly testCase: TestCase;
+  readonly suite: Suite;
   readonly number: number;
 }
 
@@ -60,7 +60,7 @@ export class FailureAnnouncer {
           if (recorded !== found) this.#failures.replace(recorded);
           numbered.push({
             recorded,
-            testCase: itemAt(this.#dispatcher.testCases, found.testCase),
+            suite: itemAt(this.#dispatcher.suites, found.suite),
             number: this.#failures.numberOf(found),
           });
         }

@@ -8,24 +8,24 @@ import { failuresToKeep } from './fault-files.ts';
 import { firstFailures, isFinding, numberOf } from './first-failures.ts';
 import type { Job } from './job.ts';
 import type { JobOrder } from './job-order.ts';
-import type { FilePurpose, JobId, RecordedFailure, TestCase } from './results.ts';
+import type { FilePurpose, JobId, RecordedFailure, Suite } from './results.ts';
 import type { RanReply, RunRequest } from './workers/seed-tasks.ts';
 
 export interface FailureListener {
   /** A failure needs a file, or was shrunk. */
-  onFailure?(recorded: RecordedFailure, testCase: TestCase): void;
+  onFailure?(recorded: RecordedFailure, suite: Suite): void;
 }
 
 export class FailureLog {
-  readonly #testCases: readonly TestCase[];
+  readonly #suites: readonly Suite[];
   readonly #order: JobOrder;
   readonly #listener: FailureListener;
   #recorded: readonly RecordedFailure[] = [];
   /** The job of each failure that is not shown yet. */
   readonly #jobsOfFailures = new WeakMap<RecordedFailure, Job>();
 
-  constructor(testCases: readonly TestCase[], order: JobOrder, listener: FailureListener) {
-    this.#testCases = testCases;
+  constructor(suites: readonly Suite[], order: JobOrder, listener: FailureListener) {
+    this.#suites = suites;
     this.#order = order;
     this.#listener = listener;
   }
@@ -38,9 +38,9 @@ export class FailureLog {
     return firstFailures(this.recorded).filter(isFinding);
   }
 
-  /** The purposes that have a file from this job, or from an earlier job of its test case. */
-  purposesUpTo({ testCase, jobIndex }: JobId): readonly FilePurpose[] {
-    const earlier = this.#recorded.filter((known) => known.testCase === testCase && known.jobIndex <= jobIndex);
+  /** The purposes that have a file from this job, or from an earlier job of its suite. */
+  purposesUpTo({ suite, jobIndex }: JobId): readonly FilePurpose[] {
+    const earlier = this.#recorded.filter((known) => known.suite === suite && known.jobIndex <= jobIndex);
     return earlier.map(({ purpose }) => purpose);
   }
 
@@ -57,7 +57,7 @@ export class FailureLog {
     this.#recorded = failuresToKeep([...this.#recorded, found]);
     if (!firstFailures(this.#recorded).includes(found)) return;
     this.#jobsOfFailures.set(found, job);
-    this.#listener.onFailure?.(found, itemAt(this.#testCases, found.testCase));
+    this.#listener.onFailure?.(found, itemAt(this.#suites, found.suite));
   }
 
   /** Replaces the failure of the same purpose with a smaller one. */
@@ -67,17 +67,17 @@ export class FailureLog {
       const { failure, report, planned } = known.original ?? known;
       return { ...smaller, original: { failure, report, planned } };
     });
-    this.#listener.onFailure?.(smaller, itemAt(this.#testCases, smaller.testCase));
+    this.#listener.onFailure?.(smaller, itemAt(this.#suites, smaller.suite));
   }
 }
 
 export function recordOf(found: RanReply['failures'][number], request: RunRequest): RecordedFailure {
-  const { testCase, jobIndex, seed, planned = [] } = request;
+  const { suite, jobIndex, seed, planned = [] } = request;
   const situation = found.report.findings[0]?.situation;
   const failedFirst = planned.toSorted((one, other) => Number(other === situation) - Number(one === situation));
   return {
     ...found,
-    testCase,
+    suite,
     jobIndex,
     seed,
     planned: failedFirst,

@@ -49,11 +49,11 @@ function testUnlessCovered(finding: Finding, covered: Finding['faults'], control
   return isSubset(finding.faults, covered) ? faultsOfBaseline(finding, controls) : neededFaults(finding, controls);
 }
 
-/** In order of test case and job, whichever worker is faster. */
+/** In order of suite and job, whichever worker is faster. */
 export function failuresToKeep(found: readonly RecordedFailure[]): readonly RecordedFailure[] {
-  const inOrder = found.toSorted((one, other) => one.testCase - other.testCase || one.jobIndex - other.jobIndex);
-  return inOrder.filter(({ testCase, purpose }, index) => {
-    const earlier = inOrder.slice(0, index).flatMap((each) => (each.testCase === testCase ? each.purpose : []));
+  const inOrder = found.toSorted((one, other) => one.suite - other.suite || one.jobIndex - other.jobIndex);
+  return inOrder.filter(({ suite, purpose }, index) => {
+    const earlier = inOrder.slice(0, index).flatMap((each) => (each.suite === suite ? each.purpose : []));
     return needsFile(purpose, earlier);
   });
 }
@@ -89,7 +89,7 @@ export function furtherFailuresOf(first: RecordedFailure, all: readonly Recorded
   const isOfEntry = (key: FindingKey | undefined) => isSameKey(key, first.purpose.key);
   // Shrinking may have shown that the finding needs no fault.
   const needsFault = first.failure.faults !== 'any';
-  const own = all.filter(({ testCase }) => testCase === first.testCase);
+  const own = all.filter(({ suite }) => suite === first.suite);
   return own.flatMap((each, index): FurtherFailure[] => {
     const { purpose } = each;
     if (each === first || !isOfEntry(purpose.causeKey ?? purpose.key)) return [];

@@ -1,5 +1,5 @@
 /**
- * A search shows and shrinks one failure for each key of a test case: the first in the order of jobs, whichever worker is
+ * A search shows and shrinks one failure for each key of a suite: the first in the order of jobs, whichever worker is
  * faster.
  */
 
@@ -10,7 +10,7 @@ import { isAllowedExit } from '../run/allowed-exits.ts';
 import { rankOfKind } from './entries.ts';
 import type { RecordedFailure } from './results.ts';
 
-/** `kept` are in order of test case and job. */
+/** `kept` are in order of suite and job. */
 export function firstFailures(kept: readonly RecordedFailure[]): readonly RecordedFailure[] {
   const causes = kept.filter(({ purpose }) => purpose.causeKey === undefined);
   const firsts = groupBy(causes, keyOfFailure).map(([first]) => first);
@@ -40,11 +40,11 @@ function asFound(found: RecordedFailure) {
 }
 
 function originOf(found: RecordedFailure): string {
-  return JSON.stringify([found.testCase, found.jobIndex, found.seed, asFound(found).planned, isFinding(found)]);
+  return JSON.stringify([found.suite, found.jobIndex, found.seed, asFound(found).planned, isFinding(found)]);
 }
 
-export function keyOfFailure({ testCase, failure }: RecordedFailure): string {
-  return `${testCase} ${idOfKey(failure.violation.key)}`;
+export function keyOfFailure({ suite, failure }: RecordedFailure): string {
+  return `${suite} ${idOfKey(failure.violation.key)}`;
 }
 
 /** An allowed exit has a file, but is no finding. */
@@ -52,9 +52,9 @@ export function isFinding({ failure }: RecordedFailure): boolean {
   return !isAllowedExit(failure.violation);
 }
 
-/** Counts from 1 in each test case. */
+/** Counts from 1 in each suite. */
 export function numberOf(found: RecordedFailure, all: readonly RecordedFailure[]): number {
-  const own = firstFailures(all).filter((each) => each.testCase === found.testCase && isFinding(each));
+  const own = firstFailures(all).filter((each) => each.suite === found.suite && isFinding(each));
   return own.map(keyOfFailure).indexOf(keyOfFailure(found)) + 1;
 }
 

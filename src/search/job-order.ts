@@ -1,5 +1,5 @@
 /**
- * Orders jobs by index, then by test case. If a search stops at its first failure, this order decides which jobs count,
+ * Orders jobs by index, then by suite. If a search stops at its first failure, this order decides which jobs count,
  * so that the speed of the workers does not.
  */
 
@@ -7,15 +7,15 @@ import { assert } from '../base/assert.ts';
 import type { JobId } from './results.ts';
 
 export class JobOrder {
-  readonly #testCaseCount: number;
+  readonly #suiteCount: number;
   readonly #stopOnFirst: boolean;
   /** The place of the first failure, if `stopOnFirst` is set. */
   #firstFailure = Number.POSITIVE_INFINITY;
   /** The place of the latest shown failure. */
   #lastShown = -1;
 
-  constructor(testCaseCount: number, stopOnFirst: boolean) {
-    this.#testCaseCount = testCaseCount;
+  constructor(suiteCount: number, stopOnFirst: boolean) {
+    this.#suiteCount = suiteCount;
     this.#stopOnFirst = stopOnFirst;
   }
 
@@ -23,9 +23,9 @@ export class JobOrder {
     return this.#firstFailure < Number.POSITIVE_INFINITY;
   }
 
-  placeOf({ testCase, jobIndex }: JobId): number {
-    assert(testCase < this.#testCaseCount, 'a job belongs to a test case of the search');
-    return jobIndex * this.#testCaseCount + testCase;
+  placeOf({ suite, jobIndex }: JobId): number {
+    assert(suite < this.#suiteCount, 'a job belongs to a suite of the search');
+    return jobIndex * this.#suiteCount + suite;
   }
 
   /** Whether the search has stopped at this job or at an earlier one. */
@@ -48,8 +48,8 @@ export class JobOrder {
     return items.filter((item) => this.placeOf(item) <= this.#firstFailure);
   }
 
-  /** The counted items in the order of reports: by test case, then by job. */
+  /** The counted items in the order of reports: by suite, then by job. */
   sorted<Item extends JobId>(items: readonly Item[]): Item[] {
-    return this.counted(items).toSorted((one, other) => one.testCase - other.testCase || one.jobIndex - other.jobIndex);
+    return this.counted(items).toSorted((one, other) => one.suite - other.suite || one.jobIndex - other.jobIndex);
   }
 }

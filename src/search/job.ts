@@ -20,7 +20,7 @@ export interface Attempt {
 export interface JobRunner {
   /** Undefined if the search has ended before or during the run. */
   attempt(request: RunRequest): Promise<Attempt | undefined>;
-  /** Ends the runs of the test case. */
+  /** Ends the runs of the suite. */
   reject(error: ScenarioError): void;
 }
 
@@ -34,5 +34,5 @@ export interface Job extends JobId {
 }
 
 export function isSameJob(one: JobId, other: JobId): boolean {
-  return one.testCase === other.testCase && one.jobIndex === other.jobIndex;
+  return one.suite === other.suite && one.jobIndex === other.jobIndex;
 }

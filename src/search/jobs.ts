@@ -37,7 +37,7 @@ export interface PlanListener {
 }
 
 export class Jobs {
-  readonly testCase: number;
+  readonly suite: number;
   readonly #prepared: PreparedScenario;
   readonly #options: JobOptions;
   /** Undefined without a plan. */
@@ -52,8 +52,8 @@ export class Jobs {
   #onProfiled = () => {};
   #profiling: Promise<void> | undefined;
 
-  constructor(testCase: number, prepared: PreparedScenario, options: JobOptions) {
-    this.testCase = testCase;
+  constructor(suite: number, prepared: PreparedScenario, options: JobOptions) {
+    this.suite = suite;
     this.#prepared = prepared;
     this.#options = options;
     const hasPlan = prepared.scenario.chaos !== undefined && typeof options.seeds !== 'object';
@@ -84,16 +84,16 @@ export class Jobs {
     const { entries, defaultJobCount, coreBeyondLimits } = this.#plan;
     const defaultSize = entries.filter(({ job }) => job < defaultJobCount).length;
     const outcomes = entries.flatMap(({ name }) => this.#outcomes.get(name) ?? []);
-    const { testCase, count } = this;
+    const { suite, count } = this;
     const selection = this.#options.situations;
     const ofWholePlan = { totals: this.#totals, omissions: this.#omissions };
     const jobCount = Number.isFinite(count) ? count : undefined;
-    return { testCase, entries, outcomes, coreBeyondLimits, ...ofWholePlan, selection, defaultSize, jobCount };
+    return { suite, entries, outcomes, coreBeyondLimits, ...ofWholePlan, selection, defaultSize, jobCount };
   }
 
   jobAt(jobIndex: number, limits: Pick<RunRequest, 'deadline' | 'finishesIfHealed'>): Job {
     const { seeds, firstSeed = 1 } = this.#options;
-    const id = { testCase: this.testCase, jobIndex, ...limits };
+    const id = { suite: this.suite, jobIndex, ...limits };
     if (typeof seeds === 'object')
       return { ...id, run: (runner) => runner.attempt({ ...itemAt(seeds, jobIndex), ...id }) };
     if (this.#chaos !== undefined && jobIndex === 0) return this.#firstJob(id, this.#chaos);
@@ -217,7 +217,7 @@ export class Jobs {
       isInStartup: (name) => plan.isInStartup(name),
       attempt: (planned) => runner.attempt(this.#requestOf(planned, id)),
       settle: (outcome) => {
-        this.#outcomes.set(outcome.name, { ...outcome, testCase: id.testCase, jobIndex: id.jobIndex });
+        this.#outcomes.set(outcome.name, { ...outcome, suite: id.suite, jobIndex: id.jobIndex });
         this.#report();
       },
     };

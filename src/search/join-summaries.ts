@@ -1,4 +1,4 @@
-/** Joins explorations of different test cases that ran one after another, as those of `tutti run` do. */
+/** Joins explorations of different suites that ran one after another, as those of `tutti run` do. */
 
 import { toolVersion } from '../installation/version.ts';
 import { incomplete, merge } from '../judge/index.ts';
@@ -12,13 +12,13 @@ export function joinSummaries(
   const parts: ExplorationResults[] = [];
   let offset = 0;
   for (const { results } of summaries) {
-    parts.push(withShiftedTestCases(results, offset));
-    offset += results.testCases.length;
+    parts.push(withShiftedSuites(results, offset));
+    offset += results.suites.length;
   }
   const results: ExplorationResults = {
     toolVersion,
     fingerprint: parts.map((part) => part.fingerprint).join(),
-    testCases: parts.flatMap((part) => part.testCases),
+    suites: parts.flatMap((part) => part.suites),
     isTimeLimited: false,
     plans: [],
     shard: undefined,
@@ -27,7 +27,7 @@ export function joinSummaries(
     runsCutOff: parts.flatMap((part) => part.runsCutOff),
     recorded: parts.flatMap((part) => part.recorded),
     errors: parts.flatMap((part) => part.errors),
-    testCasesEndedByError: parts.flatMap((part) => part.testCasesEndedByError),
+    suitesEndedByError: parts.flatMap((part) => part.suitesEndedByError),
     runsNotStarted: parts.reduce((total, part) => total + part.runsNotStarted, 0),
     bug: parts.find((part) => part.bug !== undefined)?.bug,
     ended,
@@ -45,14 +45,14 @@ export function joinSummaries(
   };
 }
 
-function withShiftedTestCases(results: ExplorationResults, offset: number): ExplorationResults {
-  const shifted = <Item extends { testCase: number }>(item: Item) => ({ ...item, testCase: item.testCase + offset });
+function withShiftedSuites(results: ExplorationResults, offset: number): ExplorationResults {
+  const shifted = <Item extends { suite: number }>(item: Item) => ({ ...item, suite: item.suite + offset });
   return {
     ...results,
     runs: results.runs.map(shifted),
     runsWithoutResult: results.runsWithoutResult.map(shifted),
     runsCutOff: results.runsCutOff.map(shifted),
     recorded: results.recorded.map(shifted),
-    testCasesEndedByError: results.testCasesEndedByError.map((testCase) => testCase + offset),
+    suitesEndedByError: results.suitesEndedByError.map((suite) => suite + offset),
   };
 }

@@ -5,7 +5,7 @@ import { type Finding, type Judgement, merge, notRun, unaudited } from '../judge
 import { auditCrashName, type RunResult } from '../run/index.ts';
 import { type FoundFailure, isNewWith, isOfVariant, type KnownEntry } from './entries.ts';
 import { withoutFigures } from './group-runs.ts';
-import type { JobId, PlanResults, SituationOutcome, TestCase } from './results.ts';
+import type { JobId, PlanResults, SituationOutcome, Suite } from './results.ts';
 import { weakerGuarantees } from './weaker-guarantees.ts';
 
 export { roomsRow, type Stage, stages } from '../chaos/index.ts';
@@ -15,7 +15,7 @@ export interface TriedSituation extends PlanEntry, Omit<SituationOutcome, keyof 
 }
 
 export interface PlanTable extends Pick<PlanResults, 'totals' | 'omissions' | 'selection'> {
-  readonly testCase: TestCase;
+  readonly suite: Suite;
   /** All runs, of the plan and random. */
   readonly runs: readonly RunResult[];
   /** In order. */
@@ -32,7 +32,7 @@ export interface PlanTable extends Pick<PlanResults, 'totals' | 'omissions' | 's
 }
 
 export function planTableOf(
-  testCase: TestCase,
+  suite: Suite,
   { entries, outcomes, totals, omissions, selection }: PlanResults,
   runs: readonly RunResult[],
   { failures, known }: Pick<PlanTable, 'failures' | 'known'>,
@@ -44,7 +44,7 @@ export function planTableOf(
     return [{ ...entry, ...(outcome ?? withoutFigures(entry.name, notRun)), hasRun: outcome !== undefined }];
   });
   return {
-    testCase,
+    suite,
     runs,
     rows: rowNames,
     situations,
@@ -53,8 +53,8 @@ export function planTableOf(
     selection,
     auditCrashes: runs.filter(({ planned }) => planned.length > 0).flatMap((run) => auditCrashOf(run) ?? []),
     randomRuns: runs.filter(({ planned }) => planned.length === 0),
-    failures: failures.filter((found) => found.testCase === testCase),
-    known: known.filter((entry) => entry.testCase === testCase),
+    failures: failures.filter((found) => found.suite === suite),
+    known: known.filter((entry) => entry.suite === suite),
     weakerGuarantees: weakerGuarantees(runs.filter(({ verdict }) => verdict === 'violated')),
   };
 }

@@ -14,7 +14,7 @@ import type { RunCost } from '../simulator/index.ts';
 import type { TestedCode } from './tested-code.ts';
 
 /** A scenario or a regression that is explored. */
-export interface TestCase {
+export interface Suite {
   readonly isRegression: boolean;
   readonly expect: Expectation;
   /** The scenario's own seed. */
@@ -28,7 +28,7 @@ export interface TestCase {
   readonly protocolSpecifier: string | null;
   /** The values of `--set`. */
   readonly sets: readonly string[];
-  /** A hash of the scenario's data and the protocol's file. Distinguishes test cases of the same name. */
+  /** A hash of the scenario's data and the protocol's file. Distinguishes suites of the same name. */
   readonly inputHash: string;
   /** The coverage points that the scenario expects some seed to reach. */
   readonly sometimes: readonly string[];
@@ -43,7 +43,7 @@ export interface TestCase {
   readonly cost: RunCost;
 }
 
-export function testCaseOf(prepared: PreparedScenario): TestCase {
+export function suiteOf(prepared: PreparedScenario): Suite {
   const { file, data, scenario, system, mutant, sets, protocolSpecifier } = prepared;
   return {
     file,
@@ -73,9 +73,9 @@ export interface PlannedRun extends RunIdentity {
 
 /** A seed, or a group of the plan with all its runs. Workers and shards take whole jobs. */
 export interface JobId {
-  /** An index into the test cases. */
-  readonly testCase: number;
-  /** Orders the jobs of a test case. */
+  /** An index into the suites. */
+  readonly suite: number;
+  /** Orders the jobs of a suite. */
   readonly jobIndex: number;
 }
 
@@ -107,7 +107,7 @@ export interface SituationOutcome extends JobId, Judgement {
 }
 
 export interface PlanResults {
-  readonly testCase: number;
+  readonly suite: number;
   readonly entries: readonly PlanEntry[];
   /** A situation without an outcome has not run. */
   readonly outcomes: readonly SituationOutcome[];
@@ -159,16 +159,16 @@ export interface ExplorationResults {
   readonly toolVersion: string;
   /** A hash of scenarios and options, equal for all shards of an exploration. */
   readonly fingerprint: string;
-  /** Only for a shard: the code of each test case. */
+  /** Only for a shard: the code of each suite. */
   readonly code?: readonly TestedCode[];
-  readonly testCases: readonly TestCase[];
+  readonly suites: readonly Suite[];
   /** Whether a time limit decided the number of runs. */
   readonly isTimeLimited: boolean;
-  /** One for each test case under `chaos`, unless the runs were given. */
+  /** One for each suite under `chaos`, unless the runs were given. */
   readonly plans: readonly PlanResults[];
   /** Undefined if all seeds were run. */
   readonly shard: Shard | undefined;
-  /** In order of test case and seed index. */
+  /** In order of suite and seed index. */
   readonly runs: readonly RunRecord[];
   /** Runs without a result, because their worker died or they reached `--timeout`. The exploration is no pass. */
   readonly runsWithoutResult: readonly RunWithoutResult[];
@@ -176,11 +176,11 @@ export interface ExplorationResults {
   readonly runsCutOff: readonly RunWithoutResult[];
   /** The number of jobs that `--seeds` asks for, and that `--for` left no time to start. */
   readonly runsNotStarted: number;
-  /** The failures that have files, in order of test case and seed index. */
+  /** The failures that have files, in order of suite and seed index. */
   readonly recorded: readonly RecordedFailure[];
   readonly errors: readonly ScenarioError[];
-  /** The indexes of the test cases whose runs one of the `errors` has ended. */
-  readonly testCasesEndedByError: readonly number[];
+  /** The indexes of the suites whose runs one of the `errors` has ended. */
+  readonly suitesEndedByError: readonly number[];
   readonly bug: { readonly message: string; readonly stack: string } | undefined;
   /** Why runs may be missing: an interrupt, `--stop-on-first`, or missing shards. */
   readonly ended: 'done' | 'interrupted' | 'first-failure' | 'partial';

@@ -2,7 +2,7 @@
 
 import { itemAt } from '../base/lists.ts';
 import type { Deadline } from '../harness/deadline.ts';
-import type { FilePurpose, PlannedRun, RunRecord, TestCase } from './results.ts';
+import type { FilePurpose, PlannedRun, RunRecord, Suite } from './results.ts';
 import type { Pool } from './workers/pool.ts';
 import type { RunRequest } from './workers/seed-tasks.ts';
 import type { TaskResult } from './workers/tasks.ts';
@@ -11,14 +11,14 @@ import type { TaskResult } from './workers/tasks.ts';
 const situationsPerTimeout = 7;
 
 export interface RunListener {
-  onRunStart?(request: RunRequest, testCase: TestCase): void;
+  onRunStart?(request: RunRequest, suite: Suite): void;
   /** Called also if the run has no result. */
-  onRunEnd?(request: RunRequest, testCase: TestCase): void;
+  onRunEnd?(request: RunRequest, suite: Suite): void;
   /**
    * A program has failed at its start, a client keeps failing, or the first run has reached a milestone. Called during
    * the run, once for each text.
    */
-  onNotice?(text: string, testCase: TestCase): void;
+  onNotice?(text: string, suite: Suite): void;
 }
 
 export interface DispatchOptions {
@@ -36,20 +36,20 @@ export interface DispatchOptions {
 export class RunDispatcher {
   /** A bug in tutti that a worker has reported. It ends the search. */
   bug: { readonly message: string; readonly stack: string } | undefined;
-  readonly testCases: readonly TestCase[];
+  readonly suites: readonly Suite[];
   readonly #pool: Pool;
   readonly #options: DispatchOptions;
   readonly #notices = new Set<string>();
 
-  constructor(testCases: readonly TestCase[], pool: Pool, options: DispatchOptions) {
-    this.testCases = testCases;
+  constructor(suites: readonly Suite[], pool: Pool, options: DispatchOptions) {
+    this.suites = suites;
     this.#pool = pool;
     this.#options = options;
   }
 
   /** `isJudged` is false for a run that is no part of the results. */
   async run(worker: number, request: RunRequest, seen: readonly FilePurpose[], isJudged: boolean) {
-    const explored = itemAt(this.testCases, request.testCase);
+    const explored = itemAt(this.suites, request.suite);
     const { toolVersion, buildsTimelines: buildsTimeline, listener } = this.#options;
     const asksBase = isJudged && explored.hasBase === true;
     const testsFaults = isJudged && !asksBase && this.#options.testsFaults;
@@ -76,30 +76,30 @@ export class RunDispatcher {
     generated: PlannedRun['generated'],
     deadline: Deadline,
   ): Promise<TaskResult> {
-    const { testCase, jobIndex } = ran;
+    const { suite, jobIndex } = ran;
     const { seed, planned, digest, findings, limit, endedEarly } = ran.result;
-    const timeoutMs = this.timeoutMsOf({ testCase, planned });
-    const run = { testCase, jobIndex, seed, planned, generated };
+    const timeoutMs = this.timeoutMsOf({ suite, planned });
+    const run = { suite, jobIndex, seed, planned, generated };
     const task = { ...run, digest, findings, limit, endedEarly, deadline, timeoutMs };
     const reply = await this.#pool.run({ kind: 'self-check', ...task }, worker);
     if (reply.kind === 'bug') this.bug = reply;
     return reply;
   }
 
-  timeoutMsOf({ testCase, planned = [] }: Pick<RunRequest, 'testCase' | 'planned'>): number | undefined {
-    const usualMs = itemAt(this.testCases, testCase).cost.timeoutMs;
+  timeoutMsOf({ suite, planned = [] }: Pick<RunRequest, 'suite' | 'planned'>): number | undefined {
+    const usualMs = itemAt(this.suites, suite).cost.timeoutMs;
     const factor = Math.max(1, Math.ceil(planned.length / situationsPerTimeout));
     return this.#options.timeoutMs ?? (usualMs === undefined ? undefined : factor * usualMs);
   }
 
   /** The first runs of later scenarios overlap other runs, so the order of their lines would depend on the workers. */
-  #isFirstRun({ testCase, beginsPlan = false }: RunRequest): boolean {
-    return beginsPlan && testCase === this.testCases.findIndex(({ isRegression }) => !isRegression);
+  #isFirstRun({ suite, beginsPlan = false }: RunRequest): boolean {
+    return beginsPlan && suite === this.suites.findIndex(({ isRegression }) => !isRegression);
   }
 
-  #notify(text: string, testCase: TestCase): void {
-    const key = `${testCase.file} ${text}`;
-    if (!this.#notices.has(key)) this.#options.listener.onNotice?.(text, testCase);
+  #notify(text: string, suite: Suite): void {
+    const key = `${suite.file} ${text}`;
+    if (!this.#notices.has(key)) this.#options.listener.onNotice?.(text, suite);
     this.#notices.add(key);
   }
 }

@@ -10,9 +10,9 @@ import type { JobId, PlannedRun, RunRecord, RunWithoutResult } from './results.t
 import type { RanReply, RunRequest } from './workers/seed-tasks.ts';
 
 export class RunLog {
-  /** By test case. A test case with an error gets no more runs. */
+  /** By suite. A suite with an error gets no more runs. */
   readonly setupErrors = new Map<number, ScenarioError>();
-  /** By test case, the real paths of the files and folders that its runs have read. */
+  /** By suite, the real paths of the files and folders that its runs have read. */
   readonly filesRead = new Map<number, Set<string>>();
   longestRunMs = 0;
   readonly #order: JobOrder;
@@ -20,9 +20,9 @@ export class RunLog {
   /** Runs without a result, because their worker died or they reached their timeout. */
   readonly #runsWithoutResult: RunWithoutResult[] = [];
   readonly #runsCutOff: RunWithoutResult[] = [];
-  /** By test case, the index of the job that has its setup error. */
+  /** By suite, the index of the job that has its setup error. */
   readonly #setupErrorJobs = new Map<number, number>();
-  /** The first result of each test case. */
+  /** The first result of each suite. */
   readonly #firstResults = new Map<number, RunResult>();
   /** The scenarios of the runs that a worker cannot generate from their seed. */
   readonly #generated = new WeakMap<RunResult, PlannedRun['generated']>();
@@ -31,7 +31,7 @@ export class RunLog {
     this.#order = order;
   }
 
-  /** In order of test case and job. Leaves out runs after the first failure if that ended the loop. */
+  /** In order of suite and job. Leaves out runs after the first failure if that ended the loop. */
   get runs(): readonly RunRecord[] {
     return this.#order.sorted(this.#runs);
   }
@@ -53,14 +53,14 @@ export class RunLog {
     return this.#generated.get(result);
   }
 
-  addRun({ testCase, jobIndex, generated }: RunRequest, reply: RanReply): RunRecord {
-    const result = shareEqualLists(reply.result, this.#firstResults.get(testCase));
-    if (!this.#firstResults.has(testCase)) this.#firstResults.set(testCase, result);
+  addRun({ suite, jobIndex, generated }: RunRequest, reply: RanReply): RunRecord {
+    const result = shareEqualLists(reply.result, this.#firstResults.get(suite));
+    if (!this.#firstResults.has(suite)) this.#firstResults.set(suite, result);
     if (generated !== undefined) this.#generated.set(result, generated);
-    const ran = { testCase, jobIndex, result, selfCheck: undefined };
+    const ran = { suite, jobIndex, result, selfCheck: undefined };
     this.#runs.push(ran);
     this.longestRunMs = Math.max(this.longestRunMs, result.wallMs);
-    const filesRead = getOrCreate(this.filesRead, testCase, () => new Set());
+    const filesRead = getOrCreate(this.filesRead, suite, () => new Set());
     for (const path of reply.filesRead) filesRead.add(path);
     return ran;
   }
@@ -80,10 +80,10 @@ export class RunLog {
   }
 
   /** Keeps the error of the earliest job, whichever worker is faster. */
-  addSetupError({ testCase, jobIndex }: JobId, error: ScenarioError): void {
-    if (jobIndex > (this.#setupErrorJobs.get(testCase) ?? jobIndex)) return;
-    this.#setupErrorJobs.set(testCase, jobIndex);
-    this.setupErrors.set(testCase, error);
+  addSetupError({ suite, jobIndex }: JobId, error: ScenarioError): void {
+    if (jobIndex > (this.#setupErrorJobs.get(suite) ?? jobIndex)) return;
+    this.#setupErrorJobs.set(suite, jobIndex);
+    this.setupErrors.set(suite, error);
   }
 }
 

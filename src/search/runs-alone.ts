@@ -18,7 +18,7 @@ import type { TaskResult } from './workers/tasks.ts';
 export class RunsAlone {
   readonly #dispatcher: RunDispatcher;
   readonly #worker: number;
-  /** By test case and situation, because the findings of one situation share a run. */
+  /** By suite and situation, because the findings of one situation share a run. */
   readonly #replies = new Map<string, TaskResult>();
 
   constructor(dispatcher: RunDispatcher, worker: number) {
@@ -34,14 +34,14 @@ export class RunsAlone {
     const ofJob = job?.requestAlone?.(situation);
     if (ofJob === undefined || ofJob.deadline.hasPassed) return found;
     const request = { ...ofJob, seed: found.seed };
-    const key = `${found.testCase} ${situation}`;
+    const key = `${found.suite} ${situation}`;
     const reply = this.#replies.get(key) ?? (await this.#dispatcher.run(this.#worker, request, [], false));
     this.#replies.set(key, reply);
     if (reply.kind !== 'ran') return found;
     const alone = reply.failures.map((each) => recordOf(each, request));
     const smaller = alone.find((each) => keyOfFailure(each) === keyOfFailure(found));
     // The base has not judged this run, so its other findings may be existing ones.
-    const { hasBase } = itemAt(this.#dispatcher.testCases, found.testCase);
+    const { hasBase } = itemAt(this.#dispatcher.suites, found.suite);
     const keysAlone = unwaivedKeys(reply.result).filter((each) => !hasBase || isSameKey(each, found.purpose.key));
     const { purpose } = found;
     if (smaller === undefined || hasOtherCause(smaller.failure.violation, purpose.needs))

@@ -262,8 +262,8 @@ async function searchInParallel(
     while (!isOver && !deadline.hasPassed && startedCount < branches.length) {
       const index = startedCount++;
       const branch = itemAt(branches, index);
-      // `testCase` is the index of the pool's only scenario.
-      const reply = await pool.run({ kind: 'expand', testCase: 0, branch, options, deadline }, worker);
+      // `suite` is the index of the pool's only scenario.
+      const reply = await pool.run({ kind: 'expand', suite: 0, branch, options, deadline }, worker);
       if (reply.kind === 'given-up') return;
       if (reply.kind === 'bug') throw Object.assign(new Error(reply.message), { stack: reply.stack });
       assert(reply.kind === 'expanded' || reply.kind === 'worker-died', `a branch is not answered by ${reply.kind}`);

@@ -12,7 +12,7 @@ import { FailureAnnouncer, type ShowListener } from './failure-announcer.ts';
 import { type FailureListener, FailureLog, recordOf } from './failure-log.ts';
 import type { Attempt, Job, JobRunner } from './job.ts';
 import { JobOrder } from './job-order.ts';
-import type { RunRecord, RunWithoutResult, TestCase } from './results.ts';
+import type { RunRecord, RunWithoutResult, Suite } from './results.ts';
 import { type DispatchOptions, RunDispatcher, type RunListener } from './run-dispatcher.ts';
 import { RunLog } from './run-log.ts';
 import { onEachWorker, type Pool } from './workers/pool.ts';
@@ -37,18 +37,18 @@ export class SeedLoop {
   readonly failures: FailureLog;
   readonly dispatcher: RunDispatcher;
   readonly #announcer: FailureAnnouncer;
-  readonly #testCases: readonly TestCase[];
+  readonly #suites: readonly Suite[];
   readonly #workers: number;
   readonly #options: SeedLoopOptions;
   readonly #inProgress = new Set<Job>();
 
-  constructor(testCases: readonly TestCase[], pool: Pool, options: SeedLoopOptions) {
-    this.order = new JobOrder(testCases.length, options.stopOnFirst);
+  constructor(suites: readonly Suite[], pool: Pool, options: SeedLoopOptions) {
+    this.order = new JobOrder(suites.length, options.stopOnFirst);
     this.log = new RunLog(this.order);
-    this.failures = new FailureLog(testCases, this.order, options.listener);
-    this.dispatcher = new RunDispatcher(testCases, pool, options);
+    this.failures = new FailureLog(suites, this.order, options.listener);
+    this.dispatcher = new RunDispatcher(suites, pool, options);
     this.#announcer = new FailureAnnouncer(this.failures, this.order, this.dispatcher, options.listener);
-    this.#testCases = testCases;
+    this.#suites = suites;
     this.#workers = pool.size;
     this.#options = options;
   }
@@ -80,7 +80,7 @@ export class SeedLoop {
     while (!this.order.isStoppedByFailure) {
       const step = jobs.next();
       if (step.done === true) break;
-      if (step.value instanceof Promise || !this.log.setupErrors.has(step.value.testCase)) return step.value;
+      if (step.value instanceof Promise || !this.log.setupErrors.has(step.value.suite)) return step.value;
     }
     return undefined;
   }
@@ -89,7 +89,7 @@ export class SeedLoop {
     this.#inProgress.add(job);
     await job.run(this.#runnerOf(worker, job)).finally(() => this.#inProgress.delete(job));
     await this.#announcer.showDue(worker, this.#inProgress);
-    if (itemAt(this.#testCases, job.testCase).isRegression || !isSelfChecked(job.jobIndex, this.#options.selfCheckPpm))
+    if (itemAt(this.#suites, job.suite).isRegression || !isSelfChecked(job.jobIndex, this.#options.selfCheckPpm))
       return;
     const ran = this.log.lastRunOf(job);
     // The first run of a plan is repeated at the end of the search, so that it delays no finding.
@@ -102,7 +102,7 @@ export class SeedLoop {
     const hasEnded = ({ deadline }: RunRequest) =>
       deadline.hasPassed ||
       this.dispatcher.bug !== undefined ||
-      this.log.setupErrors.has(job.testCase) ||
+      this.log.setupErrors.has(job.suite) ||
       this.order.hasStopped(job);
     return {
       attempt: async (request) => (runs++ > 0 && hasEnded(request) ? undefined : this.#attempt(worker, job, request)),
@@ -111,12 +111,12 @@ export class SeedLoop {
   }
 
   async #attempt(worker: number, job: Job, request: RunRequest): Promise<Attempt | undefined> {
-    const { testCase, jobIndex, seed, planned } = request;
+    const { suite, jobIndex, seed, planned } = request;
     const reply = await this.dispatcher.run(worker, request, this.failures.purposesUpTo(request), true);
     if (reply.kind === 'ran') return this.#addRun(job, request, reply);
     if (reply.kind === 'timed-out') return this.#addTimedOut(request, reply);
     if (reply.kind === 'worker-died')
-      return this.#addRunWithoutResult(request, { testCase, jobIndex, seed, planned, why: reply.why });
+      return this.#addRunWithoutResult(request, { suite, jobIndex, seed, planned, why: reply.why });
     if (reply.kind === 'setup-error') this.log.addSetupError(request, reply.error);
     return undefined;
   }
@@ -140,12 +140,12 @@ export class SeedLoop {
     request: RunRequest,
     { wallMs, virtualUs, events, usage, output, traffic }: Extract<SeedReply, { kind: 'timed-out' }>,
   ): Attempt | undefined {
-    const { testCase, jobIndex, seed, planned } = request;
+    const { suite, jobIndex, seed, planned } = request;
     const timeoutMs = this.dispatcher.timeoutMsOf(request) ?? Number.POSITIVE_INFINITY;
     const seconds = (ms: number) => `${Math.round(ms / 1000)}s`;
     const reached = formatDuration(virtualUs - (virtualUs % 1000));
     const why = `unfinished after ${seconds(wallMs)}, at ${reached} of virtual time`;
-    const run = { testCase, jobIndex, seed, planned, why, spent: { wallMs, events, usage } };
+    const run = { suite, jobIndex, seed, planned, why, spent: { wallMs, events, usage } };
     if (wallMs >= timeoutMs)
       return this.#addRunWithoutResult(request, { ...run, why: `${why}; --timeout sets this limit`, output, traffic });
     this.log.addRunCutOff(run);

@@ -88,8 +88,8 @@ function requireSameCode(files: readonly ShardFile[]): void {
 }
 
 function differencesInCode(one: ExplorationResults, other: ExplorationResults): readonly string[] {
-  const differences = (one.code ?? []).flatMap((code, testCase) => {
-    const otherCode = other.code?.[testCase];
+  const differences = (one.code ?? []).flatMap((code, suite) => {
+    const otherCode = other.code?.[suite];
     return otherCode === undefined ? [] : differencesBetween(code, otherCode);
   });
   return [...new Set(differences)];
@@ -97,28 +97,28 @@ function differencesInCode(one: ExplorationResults, other: ExplorationResults): 
 
 function joinResults(
   all: readonly ExplorationResults[],
-  { testCases, toolVersion, fingerprint }: ExplorationResults,
+  { suites, toolVersion, fingerprint }: ExplorationResults,
   isPartial: boolean,
 ): ExplorationResults {
   const endings = new Set(all.map(({ ended }) => ended));
   const ended = (['interrupted', 'first-failure'] as const).find((one) => endings.has(one)) ?? 'done';
-  const byTestCaseAndSeed = (one: RunRecord | RunWithoutResult, other: RunRecord | RunWithoutResult) =>
-    one.testCase - other.testCase || one.jobIndex - other.jobIndex;
+  const bySuiteAndSeed = (one: RunRecord | RunWithoutResult, other: RunRecord | RunWithoutResult) =>
+    one.suite - other.suite || one.jobIndex - other.jobIndex;
   const errors = new Map(all.flatMap((one) => one.errors).map((error) => [JSON.stringify(error), error]));
   return {
     toolVersion,
     fingerprint,
-    testCases,
+    suites,
     isTimeLimited: all.some(({ isTimeLimited }) => isTimeLimited),
     plans: joinPlans(all.flatMap(({ plans }) => plans)),
     shard: undefined,
-    runs: onceEach(all.map(({ runs }) => runs)).sort(byTestCaseAndSeed),
-    runsWithoutResult: onceEach(all.map(({ runsWithoutResult }) => runsWithoutResult)).sort(byTestCaseAndSeed),
-    runsCutOff: all.flatMap(({ runsCutOff }) => runsCutOff).sort(byTestCaseAndSeed),
+    runs: onceEach(all.map(({ runs }) => runs)).sort(bySuiteAndSeed),
+    runsWithoutResult: onceEach(all.map(({ runsWithoutResult }) => runsWithoutResult)).sort(bySuiteAndSeed),
+    runsCutOff: all.flatMap(({ runsCutOff }) => runsCutOff).sort(bySuiteAndSeed),
     runsNotStarted: all.reduce((total, { runsNotStarted }) => total + runsNotStarted, 0),
     recorded: failuresToKeep(all.flatMap(({ recorded }) => recorded)),
     errors: [...errors.values()],
-    testCasesEndedByError: [...new Set(all.flatMap(({ testCasesEndedByError }) => testCasesEndedByError))],
+    suitesEndedByError: [...new Set(all.flatMap(({ suitesEndedByError }) => suitesEndedByError))],
     bug: all.find(({ bug }) => bug !== undefined)?.bug,
     ended: isPartial && ended === 'done' ? 'partial' : ended,
     timing: {
@@ -132,12 +132,12 @@ function joinResults(
 function onceEach<Item extends JobId>(byShard: readonly (readonly Item[])[]): Item[] {
   const owners = new Map<string, readonly Item[]>();
   return byShard.flatMap((items) =>
-    items.filter(({ testCase, jobIndex }) => getOrCreate(owners, `${testCase} ${jobIndex}`, () => items) === items),
+    items.filter(({ suite, jobIndex }) => getOrCreate(owners, `${suite} ${jobIndex}`, () => items) === items),
   );
 }
 
 function joinPlans(all: readonly PlanResults[]): readonly PlanResults[] {
-  return groupBy(all, ({ testCase }) => testCase).map((own) => {
+  return groupBy(all, ({ suite }) => suite).map((own) => {
     const plan = own.find(({ totals }) => totals !== undefined) ?? itemAt(own, 0);
     const outcomes = onceEach(own.map((each) => each.outcomes));
     const byName = new Map(outcomes.map((outcome) => [outcome.name, outcome]));
@@ -151,8 +151,8 @@ function mostCommonExploration(files: readonly [ShardFile, ...ShardFile[]]): Sha
   return files.reduce((best, one) => (sameExploration(one) > sameExploration(best) ? one : best), files[0]);
 }
 
-function explorationKey({ results: { fingerprint, toolVersion, shard, testCases } }: ShardFile): string {
-  return `${toolVersion} ${fingerprint} ${shard?.of ?? 1} ${testCases.length}`;
+function explorationKey({ results: { fingerprint, toolVersion, shard, suites } }: ShardFile): string {
+  return `${toolVersion} ${fingerprint} ${shard?.of ?? 1} ${suites.length}`;
 }
 
 /** Incremented when the format changes. */
@@ -226,18 +226,18 @@ type BlobHeader = Omit<ExplorationResults, 'runs'> & { readonly blob: number };
 
 /** Checks the fields that merging reads, and those that the JSON report lacks. `tutti merge` checks that report. */
 function mistakeInFrame(results: ExplorationResults): string | undefined {
-  const testCases = Array.isArray(results.testCases) ? results.testCases.length : 0;
-  const [issue] = frameSchema(testCases).safeParse(results).error?.issues ?? [];
+  const suites = Array.isArray(results.suites) ? results.suites.length : 0;
+  const [issue] = frameSchema(suites).safeParse(results).error?.issues ?? [];
   return issue && `${issue.path.join('.')}: ${issue.message}`;
 }
 
 /** As many as `--shard` allows. */
 const maxShards = 999_999;
 
-function frameSchema(testCases: number) {
+function frameSchema(suites: number) {
   const count = z.int().nonnegative();
-  const testCase = count.lt(testCases);
-  const job = z.object({ testCase, jobIndex: count });
+  const suite = count.lt(suites);
+  const job = z.object({ suite, jobIndex: count });
   const named = z.object({ name: z.string() });
   const timeline = z.array(z.object({ atUs: z.number(), text: z.string() }));
   const key = z.object({ check: z.string() });
@@ -257,18 +257,18 @@ function frameSchema(testCases: number) {
     .object({
       toolVersion: z.string(),
       fingerprint: z.string(),
-      testCases: z.array(named.extend({ file: z.string(), inputHash: z.string() })).min(1),
-      code: z.array(code).length(testCases).optional(),
+      suites: z.array(named.extend({ file: z.string(), inputHash: z.string() })).min(1),
+      code: z.array(code).length(suites).optional(),
       shard: shard.optional(),
       isTimeLimited: z.boolean(),
-      plans: z.array(z.object({ testCase, entries: z.array(named), outcomes: z.array(job.extend(named.shape)) })),
+      plans: z.array(z.object({ suite, entries: z.array(named), outcomes: z.array(job.extend(named.shape)) })),
       runs: z.array(job),
       runsWithoutResult: z.array(job),
       runsCutOff: z.array(job),
       runsNotStarted: count,
       recorded: z.array(job.extend({ ...explained, purpose, original })),
       errors: z.array(z.object({ file: z.string(), message: z.string(), screenshot: z.never().optional() })),
-      testCasesEndedByError: z.array(testCase),
+      suitesEndedByError: z.array(suite),
       bug: z.object({ message: z.string(), stack: z.string() }).optional(),
       ended: z.enum(['done', 'interrupted', 'first-failure', 'partial']),
       timing: z.object({ wallMs: z.number(), workers: count }),

@@ -40,7 +40,7 @@ export async function countVariations(loop: SeedLoop, pool: Pool, { deadline, li
     const share = deadline.within(deadline.leftMs * Math.min(1, pool.size / (queue.length + 1)));
     listener.onVariations?.();
     const reply = await pool.run(
-      { kind: 'vary', testCase: recorded.testCase, failure: recorded.failure, deadline: share },
+      { kind: 'vary', suite: recorded.suite, failure: recorded.failure, deadline: share },
       worker,
     );
     if (reply.kind === 'bug') loop.dispatcher.bug = reply;
@@ -64,10 +64,10 @@ async function shrinkEach(
   const total = queue.length;
   let done = 0;
   const shrink = async (recorded: RecordedFailure, worker: number) => {
-    const { testCase, failure } = recorded;
+    const { suite, failure } = recorded;
     listener.onShrinkProgress?.(done, total);
     const share = deadline.within(deadline.leftMs * Math.min(1, pool.size / (queue.length + 1)));
-    const task = { testCase, failure, runs, enoughElements, deadline: share };
+    const task = { suite, failure, runs, enoughElements, deadline: share };
     const reply = await pool.run({ kind: 'shrink', ...task }, worker, (status) => {
       if (status.kind === 'shrink-run') listener.onShrinkRun?.();
       if (status.kind === 'smaller') loop.failures.replace({ ...recorded, failure: status.failure });

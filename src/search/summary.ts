@@ -1,5 +1,5 @@
 /**
- * Summarizes the raw results of an exploration: the batch of each test case, its failures, the coverage points that
+ * Summarizes the raw results of an exploration: the batch of each suite, its failures, the coverage points that
  * were reached, and the tables of plans.
  */
 
@@ -47,16 +47,16 @@ import type {
   RecordedFailure,
   RunRecord,
   RunWithoutResult,
-  TestCase,
+  Suite,
 } from './results.ts';
 
 export interface ExplorationSummary extends Judgement {
   readonly results: ExplorationResults;
   /**
-   * One for each test case with runs. A test case that a scenario error aborted is left out, unless its runs failed.
+   * One for each suite with runs. A suite that a scenario error aborted is left out, unless its runs failed.
    */
-  readonly batches: readonly { readonly testCase: TestCase; readonly batch: Batch }[];
-  /** One for each key without a waiver, by test case and number. */
+  readonly batches: readonly { readonly suite: Suite; readonly batch: Batch }[];
+  /** One for each key without a waiver, by suite and number. */
   readonly failures: readonly FoundFailure[];
   readonly known: readonly KnownEntry[];
   /** They have files like failures, but fail no run. */
@@ -71,40 +71,40 @@ type SaveFailure = (preferredName: string, failure: Failure) => string;
 
 /** If only some of the seeds were run, a batch does not fail because of coverage points that no seed reached. */
 export function summarize(results: ExplorationResults, save: SaveFailure = (name) => name): ExplorationSummary {
-  const { testCases, runs, ended, shard, testCasesEndedByError } = results;
+  const { suites, runs, ended, shard, suitesEndedByError } = results;
   const isPartial = ended !== 'done' || shard !== undefined || results.bug !== undefined;
-  const batches = testCases.flatMap((testCase, index) => {
-    const own = runs.filter((ran) => ran.testCase === index);
+  const batches = suites.flatMap((suite, index) => {
+    const own = runs.filter((ran) => ran.suite === index);
     if (own.length === 0) return [];
-    const isAborted = testCasesEndedByError.includes(index);
-    const records = testCase.isRegression ? conclusiveRecords(own) : own;
+    const isAborted = suitesEndedByError.includes(index);
+    const records = suite.isRegression ? conclusiveRecords(own) : own;
     // Each conclusive run of a regression has its own coverage, so their batch needs none.
     const batch = batchOfRecords(
-      testCase,
+      suite,
       records,
-      testCase.isRegression ? records.length > 1 : isPartial || isAborted,
+      suite.isRegression ? records.length > 1 : isPartial || isAborted,
     );
     if (isAborted && batch.verdict === 'held') return [];
-    const unfinished = results.runsWithoutResult.filter((run) => run.testCase === index).map(questionOfUnfinished);
-    const plan = results.plans.find((each) => each.testCase === index);
+    const unfinished = results.runsWithoutResult.filter((run) => run.suite === index).map(questionOfUnfinished);
+    const plan = results.plans.find((each) => each.suite === index);
     // A shard, and a search that has stopped early, say that they are a part.
     const owesCore = plan !== undefined && (shard?.of ?? 1) === 1 && ended === 'done';
     const ofPlan = [...questionsOfPlan(plan?.outcomes ?? []), ...(owesCore ? questionsOfCore(coreFactsOf(plan)) : [])];
     const ofSelection = owesCore ? questionsOfSelection(selectedResultsOf(plan, batch)) : [];
     const lacksRuns = batch.verdict === 'held' && (ended === 'interrupted' || ended === 'partial');
     const questions = [...unfinished, ...ofPlan, ...ofSelection, ...(lacksRuns ? [incomplete] : [])];
-    return { testCase, batch: withQuestions(batch, questions) };
+    return { suite, batch: withQuestions(batch, questions) };
   });
   const saved = failuresOf(results, save);
   const allowedExits = saved.filter(({ file }) => !isFinding(file.recorded));
   const failures = saved.filter((each) => !allowedExits.includes(each));
-  const known = batches.flatMap(({ testCase }) => knownEntriesOf(results, testCase));
+  const known = batches.flatMap(({ suite }) => knownEntriesOf(results, suite));
   const tables = results.plans.flatMap((plan) => {
-    const { testCase, batch } = batches.find((each) => each.testCase === testCases[plan.testCase]) ?? {};
-    if (testCase === undefined || batch === undefined || testCasesEndedByError.includes(plan.testCase)) return [];
-    return planTableOf(testCase, plan, batch.runs, { failures, known });
+    const { suite, batch } = batches.find((each) => each.suite === suites[plan.suite]) ?? {};
+    if (suite === undefined || batch === undefined || suitesEndedByError.includes(plan.suite)) return [];
+    return planTableOf(suite, plan, batch.runs, { failures, known });
   });
-  const hasBatch = (run: RunWithoutResult) => batches.some(({ testCase }) => testCase === testCases[run.testCase]);
+  const hasBatch = (run: RunWithoutResult) => batches.some(({ suite }) => suite === suites[run.suite]);
   const judgement = judgeSearch({
     batches: batches.map(({ batch }) => batch),
     runsWithoutResult: results.runsWithoutResult.filter((run) => !hasBatch(run)).map(questionOfUnfinished),
@@ -133,15 +133,15 @@ function selectedResultsOf({ entries, outcomes, selection }: PlanResults, { runs
 }
 
 /** Each finding of each run has a waiver, or else fails the search and has a failure file of its key. */
-function assertEachFindingIsReported({ testCases, runs, recorded }: ExplorationResults, search: Judgement): void {
+function assertEachFindingIsReported({ suites, runs, recorded }: ExplorationResults, search: Judgement): void {
   const reported = distinctKeys(search.findings.filter(isUnwaived));
   const files = new Set(firstFailures(recorded).map(keyOfFailure));
   for (const ran of runs) {
-    const { testCase, result } = ran;
+    const { suite, result } = ran;
     // A regression is a failure file itself, and the findings of a mutant share one.
-    const needsFiles = testCases[testCase]?.isRegression === false && result.mutant === null;
+    const needsFiles = suites[suite]?.isRegression === false && result.mutant === null;
     for (const key of unwaivedKeys(result)) {
-      const isReported = includesKey(reported, key) && (!needsFiles || files.has(`${testCase} ${idOfKey(key)}`));
+      const isReported = includesKey(reported, key) && (!needsFiles || files.has(`${suite} ${idOfKey(key)}`));
       assert(isReported, `${idOfKey(key)} in ${labelOfRun(ran.result)} is reported or waived`);
     }
   }
@@ -153,11 +153,11 @@ export function questionOfUnfinished(run: RunWithoutResult): OpenQuestion {
 
 /** Whether the time limit has left a scenario without any run. */
 export function isOutOfTime(results: ExplorationResults): boolean {
-  const { testCases, runs, runsWithoutResult } = results;
+  const { suites, runs, runsWithoutResult } = results;
   const hasOtherCause = results.ended !== 'done' || results.errors.length > 0 || results.bug !== undefined;
   if (!results.isTimeLimited || hasOtherCause) return false;
-  const finished = new Set([...runs, ...runsWithoutResult].map(({ testCase }) => testCase));
-  return testCases.some(({ isRegression }, index) => !isRegression && !finished.has(index));
+  const finished = new Set([...runs, ...runsWithoutResult].map(({ suite }) => suite));
+  return suites.some(({ isRegression }, index) => !isRegression && !finished.has(index));
 }
 
 /** Drops a regression's inconclusive runs, and warns of them. */
@@ -172,11 +172,11 @@ function conclusiveRecords(records: readonly RunRecord[]): readonly RunRecord[] 
 }
 
 /** `records` has at least one. `isPartial`: some runs are missing. */
-function batchOfRecords(testCase: TestCase, records: readonly RunRecord[], isPartial: boolean): Batch {
+function batchOfRecords(suite: Suite, records: readonly RunRecord[], isPartial: boolean): Batch {
   const runs = records.map((ran) => ran.result);
-  return batchOf(testCase, runs, {
+  return batchOf(suite, runs, {
     isPartial,
-    unit: records[0]?.result.planned.length || testCase.isRegression ? 'run' : 'seed',
+    unit: records[0]?.result.planned.length || suite.isRegression ? 'run' : 'seed',
     selfChecks: records.flatMap((ran) =>
       ran.selfCheck ? { ...ran.selfCheck, seed: ran.result.seed, planned: ran.result.planned } : [],
     ),
@@ -192,14 +192,14 @@ export function savedFileNames({ failures, allowedExits }: ExplorationSummary): 
 /** The name of the failure file. */
 export function recordedFileName(
   { failure }: RecordedFailure,
-  { protocol, inputHash }: Pick<TestCase, 'protocol' | 'inputHash'>,
+  { protocol, inputHash }: Pick<Suite, 'protocol' | 'inputHash'>,
 ): string {
   return failureFileName(failure, { protocol, inputHash });
 }
 
 function furtherFileName(
   { failure, purpose }: RecordedFailure,
-  { protocol, inputHash }: TestCase,
+  { protocol, inputHash }: Suite,
   letter: string,
 ): string {
   const { causeKey, needs = [] } = purpose;
@@ -217,13 +217,13 @@ function faultsOfEntry({ faults = [] }: Failure, further: readonly FilePurpose[]
 function failuresOf(results: ExplorationResults, save: SaveFailure): readonly FoundFailure[] {
   return firstFailures(results.recorded).map((first) => {
     const { failure } = first;
-    const testCase = defined(results.testCases[first.testCase], 'the test case of a failure');
-    const file = { name: save(recordedFileName(first, testCase), failure), recorded: first };
+    const suite = defined(results.suites[first.suite], 'the suite of a failure');
+    const file = { name: save(recordedFileName(first, suite), failure), recorded: first };
     const variants: FoundFailure[] = [];
     const furtherFiles = furtherFailuresOf(first, results.recorded).map(({ isVariant, ...recorded }) => {
       const { purpose } = recorded;
       const letter = String.fromCharCode('b'.charCodeAt(0) + variants.length);
-      const name = save(furtherFileName(recorded, testCase, letter), recorded.failure);
+      const name = save(furtherFileName(recorded, suite, letter), recorded.failure);
       if (isVariant) variants.push({ ...entryOf({ name, recorded }, isOfVariant(purpose), results), letter });
       return { ...purpose, name };
     });
@@ -243,15 +243,15 @@ function entryOf(
   isOwn: (finding: Finding) => boolean,
   results: ExplorationResults,
 ): FoundFailure {
-  const { testCase, failure, report, seed, planned } = file.recorded;
+  const { suite, failure, report, seed, planned } = file.recorded;
   return {
-    testCase: defined(results.testCases[testCase], 'the test case of a failure'),
+    suite: defined(results.suites[suite], 'the suite of a failure'),
     number: numberOf(file.recorded, results.recorded),
     letter: '',
     key: failure.violation.key,
     faults: null,
-    comparison: worstComparisonOf(results, testCase, isOwn),
-    ...extentOf(results, testCase, isOwn),
+    comparison: worstComparisonOf(results, suite, isOwn),
+    ...extentOf(results, suite, isOwn),
     needsOthers: false,
     onlyAlone: [],
     report,
@@ -274,7 +274,7 @@ export interface ProtocolCoverage {
 
 /** Coverage points that a scenario expects and no seed reached. */
 export interface ScenarioCoverage {
-  readonly testCase: number;
+  readonly suite: number;
   readonly never: readonly string[];
 }
 
@@ -285,18 +285,18 @@ interface Coverage {
 }
 
 /** Leaves out regressions. */
-export function coverageOf({ testCases, runs }: Pick<ExplorationResults, 'testCases' | 'runs'>): Coverage {
-  const countsByTestCase = testCases.map(() => new Map<string, number>());
-  for (const { testCase, result } of runs) {
-    const counts = countsByTestCase[testCase];
-    if (counts === undefined || testCases[testCase]?.isRegression === true) continue;
+export function coverageOf({ suites, runs }: Pick<ExplorationResults, 'suites' | 'runs'>): Coverage {
+  const countsBySuite = suites.map(() => new Map<string, number>());
+  for (const { suite, result } of runs) {
+    const counts = countsBySuite[suite];
+    if (counts === undefined || suites[suite]?.isRegression === true) continue;
     for (const name of result.sometimes.keys()) counts.set(name, (counts.get(name) ?? 0) + 1);
   }
   const protocols = new Map<string, ProtocolCoverage>();
   const scenarios: ScenarioCoverage[] = [];
-  for (const [index, { protocol, mutant, reachable, sometimes, isRegression }] of testCases.entries()) {
+  for (const [index, { protocol, mutant, reachable, sometimes, isRegression }] of suites.entries()) {
     if (isRegression) continue;
-    const counts = countsByTestCase[index] ?? new Map<string, number>();
+    const counts = countsBySuite[index] ?? new Map<string, number>();
     const countsSoFar = protocols.get(`${protocol} ${mutant}`)?.reached ?? new Map<string, number>();
     const reached = new Map<string, number>();
     for (const name of new Set([...reachable, ...countsSoFar.keys(), ...counts.keys()])) {
@@ -307,7 +307,7 @@ export function coverageOf({ testCases, runs }: Pick<ExplorationResults, 'testCa
     const never = [...known].filter((name) => !reached.has(name));
     protocols.set(`${protocol} ${mutant}`, { protocol, mutant, reached, never });
     const missing = sometimes.filter((name) => !counts.has(name));
-    if (missing.length > 0) scenarios.push({ testCase: index, never: missing });
+    if (missing.length > 0) scenarios.push({ suite: index, never: missing });
   }
   return { protocols: [...protocols.values()], scenarios };
 }

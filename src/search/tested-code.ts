@@ -9,7 +9,7 @@ import { idsOf } from '../harness/builds.ts';
 import { fileHashes, folderListings, namesOfListing } from '../harness/fingerprint.ts';
 import type { PreparedScenario } from '../harness/prepare.ts';
 
-/** For one test case. Paths start in the folder of its scenario. */
+/** For one suite. Paths start in the folder of its scenario. */
 export interface TestedCode {
   /** A hash of the protocol, or of the programs' entry files. */
   readonly fingerprint: string;

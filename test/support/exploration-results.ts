@@ -1,11 +1,11 @@
 /** Results of explorations, for tests of summaries and reports. */
 
 import type { RunResult } from '../../src/api/index.ts';
-import type { ExplorationResults, RecordedFailure, RunRecord, TestCase } from '../../src/search/results.ts';
+import type { ExplorationResults, RecordedFailure, RunRecord, Suite } from '../../src/search/results.ts';
 import { faultOf } from './decisions.ts';
 import { resultWith, violationOf } from './results.ts';
 
-export function testCaseWith(given: Partial<TestCase> = {}): TestCase {
+export function suiteWith(given: Partial<Suite> = {}): Suite {
   return {
     file: 'scenarios/leader-crash.yaml',
     name: 'leader-crash',
@@ -29,13 +29,13 @@ export function testCaseWith(given: Partial<TestCase> = {}): TestCase {
 }
 
 /** A run at a place, whose seed is the next number. */
-export function ranAt(jobIndex: number, given: Partial<RunResult> = {}, testCase = 0): RunRecord {
-  return { testCase, jobIndex, result: resultWith({ seed: String(jobIndex + 1), ...given }), selfCheck: undefined };
+export function ranAt(jobIndex: number, given: Partial<RunResult> = {}, suite = 0): RunRecord {
+  return { suite, jobIndex, result: resultWith({ seed: String(jobIndex + 1), ...given }), selfCheck: undefined };
 }
 
 /** One that fails by `property/check` at an event. */
-export function failingAt(place: number, key: string, event: number, testCase = 0): RunRecord {
-  return ranAt(place, { findings: [{ ...violationOf(key), event }] }, testCase);
+export function failingAt(place: number, key: string, event: number, suite = 0): RunRecord {
+  return ranAt(place, { findings: [{ ...violationOf(key), event }] }, suite);
 }
 
 /** The situations of a run, a second apart. The run ends in `failing`. */
@@ -58,7 +58,7 @@ export function explorationWith(given: Partial<ExplorationResults> = {}): Explor
   return {
     toolVersion: 'tutti 0.1.0',
     fingerprint: '0123456789abcdef',
-    testCases: [testCaseWith()],
+    suites: [suiteWith()],
     isTimeLimited: false,
     plans: [],
     shard: undefined,
@@ -68,7 +68,7 @@ export function explorationWith(given: Partial<ExplorationResults> = {}): Explor
     runsNotStarted: 0,
     recorded: [],
     errors: [],
-    testCasesEndedByError: [],
+    suitesEndedByError: [],
     bug: undefined,
     ended: 'done',
     timing: { wallMs: 2_000, workers: 2 },
@@ -78,7 +78,7 @@ export function explorationWith(given: Partial<ExplorationResults> = {}): Explor
 
 /** The recorded failure of a run. With `acts` it was shrunk to these faults. */
 export function recordedAt(ran: RunRecord, acts?: readonly string[]): RecordedFailure {
-  const { result, testCase, jobIndex } = ran;
+  const { result, suite, jobIndex } = ran;
   const { property = '', check = '', description = '', event = 0, atUs = 0 } = result.findings[0] ?? {};
   const rule = `${property}/${check}`;
   const { key = { check: rule }, faults = [] } = result.findings[0] ?? {};
@@ -96,7 +96,7 @@ export function recordedAt(ran: RunRecord, acts?: readonly string[]): RecordedFa
     },
   };
   return {
-    testCase,
+    suite,
     jobIndex,
     seed: result.seed,
     planned: result.planned,

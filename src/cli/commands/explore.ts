@@ -12,7 +12,7 @@ import { nameOfRun } from '../../run/index.ts';
 import { formatError } from '../../scenario/index.ts';
 import { defaultOptions, type ExplorationOptions, explore, withBase } from '../../search/explore.ts';
 import { defaultSeeds } from '../../search/jobs.ts';
-import { isInShard, type TestCase, unsharded } from '../../search/results.ts';
+import { isInShard, type Suite, unsharded } from '../../search/results.ts';
 import type { ExplorationSummary } from '../../search/summary.ts';
 import { setV8Flags } from '../../search/workers/engine-options.ts';
 import type { RunRequest } from '../../search/workers/seed-tasks.ts';
@@ -154,8 +154,8 @@ export async function exploreScenarios(
           progress.addShrinkRun();
           show();
         },
-        onRunStart: (run, testCase) => progress.startRun(runName(run, testCase)),
-        onRunEnd: (run, testCase) => progress.endRun(runName(run, testCase)),
+        onRunStart: (run, suite) => progress.startRun(runName(run, suite)),
+        onRunEnd: (run, suite) => progress.endRun(runName(run, suite)),
         onRun: ({ result }) => {
           if (reporters.has('ndjson')) output.append(reportFiles(shardOption?.shard).ndjson, runLine(result));
           progress.addResult(result);
@@ -209,7 +209,7 @@ async function takeScreens(
   }
 }
 
-function runName(run: RunRequest, { name, isRegression }: TestCase): string {
+function runName(run: RunRequest, { name, isRegression }: Suite): string {
   return isRegression ? name : `${name} ${nameOfRun(run)}`;
 }
 

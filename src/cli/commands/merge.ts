@@ -79,7 +79,7 @@ function readShards(folder: string): ShardFiles {
   for (const file of findBlobs(folder)) {
     try {
       const resultsOrError = readShard(file);
-      if ('testCases' in resultsOrError) shards.push({ file, results: resultsOrError });
+      if ('suites' in resultsOrError) shards.push({ file, results: resultsOrError });
       else errors.push(resultsOrError);
     } catch (error) {
       errors.push(fileProblem(error));
@@ -91,7 +91,7 @@ function readShards(folder: string): ShardFiles {
 /** @throws FileError */
 function readShard(file: string): ExplorationResults | ScenarioError {
   const results = readBlob(readLines(file), file);
-  const mistake = 'testCases' in results ? whyNotReportable(results) : undefined;
+  const mistake = 'suites' in results ? whyNotReportable(results) : undefined;
   return mistake === undefined ? results : damagedShard(file, mistake);
 }
 

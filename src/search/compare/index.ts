@@ -120,7 +120,7 @@ async function runRound(scenarios: readonly ExploredScenario[], options: Compari
   if (results.bug !== undefined) throw Object.assign(new Error(), results.bug);
   if (results.errors.length > 0) throw new InputError(results.errors);
   return scenarios.map((_, index) => {
-    const isOwn = ({ testCase }: { readonly testCase: number }) => testCase === index;
+    const isOwn = ({ suite }: { readonly suite: number }) => suite === index;
     const records = results.runs.filter(isOwn);
     const questions = [
       ...(records.some(({ selfCheck }) => selfCheck?.divergence !== undefined) ? [diverged] : []),

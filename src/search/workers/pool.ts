@@ -9,7 +9,7 @@ import { assert } from '../../base/assert.ts';
 import type { Deadline } from '../../harness/deadline.ts';
 import { availableHeapMb } from './memory.ts';
 import type { TaskWrapper } from './seed-tasks.ts';
-import { openTaskRunner, type Task, type TaskResult, type TaskStatus, type TestCaseSource } from './tasks.ts';
+import { openTaskRunner, type Task, type TaskResult, type TaskStatus, type SuiteSource } from './tasks.ts';
 
 export interface PoolOptions {
   /** Number of threads. 0 runs tasks in the main thread. */
@@ -35,11 +35,11 @@ export interface Pool {
 }
 
 /** `sources` are the scenarios and failure files that tasks refer to by index. */
-export function openPool(sources: readonly TestCaseSource[], options: PoolOptions): Pool {
+export function openPool(sources: readonly SuiteSource[], options: PoolOptions): Pool {
   return options.workers === 0 ? singleThreadPool(sources, options) : new ThreadPool(sources, options);
 }
 
-function singleThreadPool(sources: readonly TestCaseSource[], options: PoolOptions): Pool {
+function singleThreadPool(sources: readonly SuiteSource[], options: PoolOptions): Pool {
   const { wrapTask, withInterrupts = (task) => task() } = options;
   const taskRunner = openTaskRunner(sources, wrapTask);
   return {
@@ -61,7 +61,7 @@ class ThreadPool implements Pool {
   readonly #start: () => WorkerThread;
   readonly #threads: (WorkerThread | undefined)[];
 
-  constructor(sources: readonly TestCaseSource[], options: PoolOptions) {
+  constructor(sources: readonly SuiteSource[], options: PoolOptions) {
     this.size = options.workers;
     this.#start = () => new WorkerThread(sources, options);
     this.#threads = Array.from({ length: options.workers });
@@ -101,7 +101,7 @@ class WorkerThread {
   #interruptTimer: NodeJS.Timeout | undefined;
   #checksWithoutHeartbeat = 0;
 
-  constructor(sources: readonly TestCaseSource[], options: PoolOptions) {
+  constructor(sources: readonly SuiteSource[], options: PoolOptions) {
     const { workers, heartbeatTimeoutMs, onOutput } = options;
     this.#heartbeatTimeoutMs = heartbeatTimeoutMs;
     this.#worker = new Worker(new URL('./worker.js', import.meta.url), {

@@ -59,7 +59,7 @@ interface RunTask extends RunRequest {
   readonly kind: 'run';
   /** Whether the run keeps its trace, and a failed result gets its timeline. */
   readonly buildsTimeline?: boolean;
-  /** Whether the base of the test case judges the findings. */
+  /** Whether the base of the suite judges the findings. */
   readonly asksBase?: boolean;
   /** Asks for a notice at each milestone of the run. */
   readonly reportsMilestones?: boolean;
@@ -104,7 +104,7 @@ export type SeedReply =
   | { readonly kind: 'bug'; readonly message: string; readonly stack: string };
 
 /** A loaded scenario or regression. */
-export type LoadedTestCase = (Regression | { readonly prepared: PreparedScenario }) & {
+export type LoadedSuite = (Regression | { readonly prepared: PreparedScenario }) & {
   readonly base?: Base | undefined;
 };
 
@@ -124,12 +124,12 @@ interface RunHooks extends TaskHooks {
 export type TaskWrapper = (task: SeedTask, perform: (hooks: TaskHooks) => SeedReply) => SeedReply;
 
 /** @throws SetupError if scenario and protocol do not fit each other. */
-export function runSeedTask(task: SeedTask, loaded: LoadedTestCase, hooks: TaskHooks): SeedReply {
+export function runSeedTask(task: SeedTask, loaded: LoadedSuite, hooks: TaskHooks): SeedReply {
   let startedMs = nowMs();
   // The end of the task. `timeoutMs` limits each of its runs.
   let end = task.deadline;
   let mayFinish = task.finishesIfHealed;
-  const testCase =
+  const suite =
     task.generated === undefined ? loaded : { ...loaded, prepared: scenarioOfRun(loaded.prepared, task) };
   let reached: Reached = { virtualUs: 0, events: 0, usage: undefined, output: [] };
   const onProgress = (progress: Progress) => {
@@ -160,7 +160,7 @@ export function runSeedTask(task: SeedTask, loaded: LoadedTestCase, hooks: TaskH
   };
   const limited = { ...hooks, onProgress, onControlRun, abortIfTimeIsOver, withinDeadline };
   const reply = unlessAborted(() =>
-    task.kind === 'run' ? run(task, testCase, limited) : selfCheck(task, testCase, limited),
+    task.kind === 'run' ? run(task, suite, limited) : selfCheck(task, suite, limited),
   );
   if (reply !== undefined) return reply;
   return end.isInterrupted ? { kind: 'given-up' } : { kind: 'timed-out', wallMs: nowMs() - startedMs, ...reached };
@@ -171,21 +171,21 @@ export function scenarioOfRun(prepared: PreparedScenario, { seed, generated }: P
   return generated ? withGenerated(prepared, generated) : scenarioForSchedule(prepared, scheduleOfSeed(seed));
 }
 
-function run(task: RunTask, testCase: LoadedTestCase, hooks: RunHooks): SeedReply {
+function run(task: RunTask, suite: LoadedSuite, hooks: RunHooks): SeedReply {
   const { seed, planned = [], buildsTimeline, measuresProfile, recording } = task;
-  if ('failureFile' in testCase) return runRegression(testCase, task.jobIndex, hooks);
+  if ('failureFile' in suite) return runRegression(suite, task.jobIndex, hooks);
   const schedule = scheduleOfSeed(seed);
   const onMilestone = task.reportsMilestones && hooks.onNotice ? firstRunReporter(hooks.onNotice) : undefined;
   const ran = withExplanations(
-    executePrepared(testCase.prepared, schedule, {
+    executePrepared(suite.prepared, schedule, {
       ...hooks,
-      onMilestone: onMilestone && (testCase.base ? withoutFindings(onMilestone) : onMilestone),
+      onMilestone: onMilestone && (suite.base ? withoutFindings(onMilestone) : onMilestone),
       keepsTrace: buildsTimeline || measuresProfile,
-      keepGoing: keepsGoingForBase(testCase),
+      keepGoing: keepsGoingForBase(suite),
       defersControls: true,
     }),
   );
-  const judged = judgeFindings(task, testCase, ran, hooks);
+  const judged = judgeFindings(task, suite, ran, hooks);
   const result = { ...(buildsTimeline ? ran.withTimeline(judged) : judged), planned };
   // The full report of a finding waits for the other runs of the first job.
   const finding = result.findings.find(isUnwaived);
@@ -211,7 +211,7 @@ function run(task: RunTask, testCase: LoadedTestCase, hooks: RunHooks): SeedRepl
 }
 
 /** Makes the further runs that the base or `known` needs. */
-function judgeFindings(task: RunTask, { base }: LoadedTestCase, ran: ExecutedRun, hooks: RunHooks): RunResult {
+function judgeFindings(task: RunTask, { base }: LoadedSuite, ran: ExecutedRun, hooks: RunHooks): RunResult {
   const { result, prepared, controls } = ran;
   if (base !== undefined && !task.asksBase) return result;
   const provesBase = task.measuresProfile ? task.beginsPlan === true : task.jobIndex === 0;
@@ -250,13 +250,13 @@ function runRegression(
 }
 
 /** An existing finding must not end the run before a new one. Programs go on by themselves, unless they are dead. */
-function keepsGoingForBase({ base, prepared }: LoadedTestCase): true | undefined {
+function keepsGoingForBase({ base, prepared }: LoadedSuite): true | undefined {
   return base !== undefined && prepared.scenario.programs === undefined ? true : undefined;
 }
 
-function selfCheck(task: SelfCheckTask, testCase: LoadedTestCase, { onProgress }: TaskHooks): SeedReply {
-  const { prepared } = testCase;
-  const keepGoing = keepsGoingForBase(testCase);
+function selfCheck(task: SelfCheckTask, suite: LoadedSuite, { onProgress }: TaskHooks): SeedReply {
+  const { prepared } = suite;
+  const keepGoing = keepsGoingForBase(suite);
   const schedule = scheduleOfSeed(task.seed);
   const options = runOptionsOf(scenarioForSchedule(prepared, schedule, onProgress), schedule);
   return { kind: 'checked', selfCheck: checkDeterminism({ ...options, keepGoing, onProgress }, task) };

@@ -23,11 +23,11 @@ import {
 import { SetupError } from '../../run/index.ts';
 import type { InvalidScenario, ScenarioError } from '../../scenario/index.ts';
 import { type Branch, type BranchOptions, type Expansion, expandBranch } from '../exhaustive/branch.ts';
-import { type LoadedTestCase, runSeedTask, type SeedReply, type SeedTask, type TaskWrapper } from './seed-tasks.ts';
+import { type LoadedSuite, runSeedTask, type SeedReply, type SeedTask, type TaskWrapper } from './seed-tasks.ts';
 
-/** Only the main thread takes a test case or a protocol that is already loaded. */
-export type TestCaseSource =
-  | { readonly kind: 'loaded'; readonly testCase: LoadedTestCase }
+/** Only the main thread takes a suite or a protocol that is already loaded. */
+export type SuiteSource =
+  | { readonly kind: 'loaded'; readonly suite: LoadedSuite }
   | {
       readonly kind: 'scenario';
       readonly input: ScenarioInput;
@@ -39,7 +39,7 @@ export type TestCaseSource =
 /** Makes every run that adds one deviation to the run of `branch`. */
 interface ExpandTask {
   readonly kind: 'expand';
-  readonly testCase: number;
+  readonly suite: number;
   readonly branch: Branch;
   readonly options: BranchOptions;
   readonly deadline: Deadline;
@@ -47,7 +47,7 @@ interface ExpandTask {
 
 interface ShrinkTask {
   readonly kind: 'shrink';
-  readonly testCase: number;
+  readonly suite: number;
   readonly failure: Failure;
   readonly runs: number;
   readonly enoughElements: number | undefined;
@@ -56,11 +56,11 @@ interface ShrinkTask {
 }
 
 /** Counts the variations of a failure that fail too. At the time of its deadline, it returns the counts so far. */
-interface VaryTask extends Pick<ShrinkTask, 'testCase' | 'failure' | 'deadline'> {
+interface VaryTask extends Pick<ShrinkTask, 'suite' | 'failure' | 'deadline'> {
   readonly kind: 'vary';
 }
 
-/** `testCase` is an index into the list of sources. */
+/** `suite` is an index into the list of sources. */
 export type Task = SeedTask | ExpandTask | ShrinkTask | VaryTask;
 
 export type TaskResult =
@@ -84,10 +84,10 @@ export interface TaskRunner {
   run(task: Task, report: (status: TaskStatus) => void): TaskResult;
 }
 
-export function openTaskRunner(sources: readonly TestCaseSource[], wrapTask?: TaskWrapper): TaskRunner {
+export function openTaskRunner(sources: readonly SuiteSource[], wrapTask?: TaskWrapper): TaskRunner {
   const protocols = new Map<string, ChosenProtocol>();
-  const testCases = sources.map((source): (() => LoadedTestCase) => {
-    if (source.kind === 'loaded') return () => source.testCase;
+  const suites = sources.map((source): (() => LoadedSuite) => {
+    if (source.kind === 'loaded') return () => source.suite;
     if (source.kind === 'regression') {
       const regression = openRegression(source);
       return () => regression;
@@ -102,14 +102,14 @@ export function openTaskRunner(sources: readonly TestCaseSource[], wrapTask?: Ta
   });
   return {
     run(task, report) {
-      const testCase = testCases[task.testCase];
-      if (testCase === undefined) throw new Error(`there are ${testCases.length} test cases, and no ${task.testCase}`);
+      const suite = suites[task.suite];
+      if (suite === undefined) throw new Error(`there are ${suites.length} suites, and no ${task.suite}`);
       // The setup of a large run takes long, and polls no deadline.
       if (task.deadline.isInterrupted) return { kind: 'given-up' };
       try {
-        return runTask(task, testCase(), report, wrapTask);
+        return runTask(task, suite(), report, wrapTask);
       } catch (error) {
-        if (error instanceof SetupError) return { kind: 'setup-error', error: locate(error, testCase()) };
+        if (error instanceof SetupError) return { kind: 'setup-error', error: locate(error, suite()) };
         const { message, stack = message } = error instanceof Error ? error : new Error(String(error));
         return { kind: 'bug', message, stack };
       }
@@ -119,23 +119,23 @@ export function openTaskRunner(sources: readonly TestCaseSource[], wrapTask?: Ta
 
 function runTask(
   task: Task,
-  testCase: LoadedTestCase,
+  suite: LoadedSuite,
   report: (status: TaskStatus) => void,
   wrapTask: TaskWrapper = (_, perform) => perform({ onProgress: () => report({ kind: 'alive' }) }),
 ): TaskResult {
-  if (task.kind === 'shrink') return shrink(task, testCase, report);
+  if (task.kind === 'shrink') return shrink(task, suite, report);
   if (task.kind === 'vary') {
     const limits = { deadline: task.deadline, onProgress: () => report({ kind: 'alive' }) };
     // The scenario of the failure has the values of `--set` already.
-    return { kind: 'varied', failure: withVariationCounts(task.failure, { ...testCase.prepared, sets: [] }, limits) };
+    return { kind: 'varied', failure: withVariationCounts(task.failure, { ...suite.prepared, sets: [] }, limits) };
   }
   if (task.kind === 'expand')
-    return { kind: 'expanded', expansion: expandBranch(testCase.prepared, task.branch, task.options) };
+    return { kind: 'expanded', expansion: expandBranch(suite.prepared, task.branch, task.options) };
   const onNotice = (text: string) => report({ kind: 'notice', text });
-  return wrapTask(task, (hooks) => runSeedTask(task, testCase, { onNotice, ...hooks }));
+  return wrapTask(task, (hooks) => runSeedTask(task, suite, { onNotice, ...hooks }));
 }
 
-function shrink(task: ShrinkTask, { prepared }: LoadedTestCase, report: (status: TaskStatus) => void): TaskResult {
+function shrink(task: ShrinkTask, { prepared }: LoadedSuite, report: (status: TaskStatus) => void): TaskResult {
   let reportedRuns = 0;
   const onRunProgress = (runs: number) => {
     report({ kind: runs > reportedRuns ? 'shrink-run' : 'alive' });
@@ -149,12 +149,12 @@ function shrink(task: ShrinkTask, { prepared }: LoadedTestCase, report: (status:
 }
 
 /** Finds the file and line of the error. */
-function locate(error: SetupError, testCase: LoadedTestCase): ScenarioError {
-  const inFailureFile = 'failureFile' in testCase ? setupErrorIn(testCase.failureFile, error) : undefined;
-  return inFailureFile ?? asScenarioError(error, testCase.prepared);
+function locate(error: SetupError, suite: LoadedSuite): ScenarioError {
+  const inFailureFile = 'failureFile' in suite ? setupErrorIn(suite.failureFile, error) : undefined;
+  return inFailureFile ?? asScenarioError(error, suite.prepared);
 }
 
-function openRegression({ text, file }: Extract<TestCaseSource, { kind: 'regression' }>): Regression {
+function openRegression({ text, file }: Extract<SuiteSource, { kind: 'regression' }>): Regression {
   const failureFile = readRegression(text, file);
   if (!('failure' in failureFile))
     throw new Error(`${file} was read before, and cannot be read: ${failureFile.message}`);

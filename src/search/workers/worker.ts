@@ -6,13 +6,13 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { Deadline } from '../../harness/deadline.ts';
 import { ignoreSandboxRejections } from '../../harness/rejections.ts';
-import { openTaskRunner, type Task, type TestCaseSource } from './tasks.ts';
+import { openTaskRunner, type Task, type SuiteSource } from './tasks.ts';
 
 const port = parentPort;
 if (port === null) throw new Error('worker.ts is for worker threads');
 // The sandbox records a forbidden call and throws. In async code this rejects a promise; the thread must survive it.
 ignoreSandboxRejections();
-const taskRunner = openTaskRunner(workerData as readonly TestCaseSource[]);
+const taskRunner = openTaskRunner(workerData as readonly SuiteSource[]);
 port.on('message', (message: Task) => {
   const task = { ...message, deadline: new Deadline(message.deadline) };
   port.postMessage(taskRunner.run(task, (status) => port.postMessage(status)));

@@ -118,7 +118,7 @@ describe('toHold()', () => {
   it('fails if runs have no result or differ when repeated', async () => {
     const explored = await explore(twoPeople, { seeds: 2 });
     const { results } = explored.summary;
-    const lost = { testCase: 0, jobIndex: 2, seed: '3', why: 'out of memory' };
+    const lost = { suite: 0, jobIndex: 2, seed: '3', why: 'out of memory' };
     const summary = summarize({ ...results, runsWithoutResult: [lost] });
     const incomplete = {
       ...explored,

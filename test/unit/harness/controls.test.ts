@@ -61,7 +61,7 @@ it('the timeout is for each run, and a control run that exceeds it leaves the fi
       seconds += lengths.shift()!;
       return prepared.system.instantiate(options);
     };
-    const task = { testCase: 0, jobIndex: 0, seed: '1', deadline: new Deadline().within(searchMs), timeoutMs: 3_000 };
+    const task = { suite: 0, jobIndex: 0, seed: '1', deadline: new Deadline().within(searchMs), timeoutMs: 3_000 };
     const slow = { ...prepared, system: { ...prepared.system, instantiate } };
     return runSeedTask({ kind: 'run', ...task }, { prepared: slow }, { onProgress() {} });
   };

@@ -13,7 +13,7 @@ import {
 } from '../../../src/report/index.ts';
 import type { ExplorationResults } from '../../../src/search/results.ts';
 import { summarize } from '../../../src/search/summary.ts';
-import { explorationWith, failingAt, ranAt, recordedAt, testCaseWith } from '../../support/exploration-results.ts';
+import { explorationWith, failingAt, ranAt, recordedAt, suiteWith } from '../../support/exploration-results.ts';
 import { resultWith, stuckFor, violationOf } from '../../support/results.ts';
 
 const failing = failingAt(1, 'exactly-once/twice', 90);
@@ -22,10 +22,10 @@ const reachable = ['leader-changed', 'torn'];
 
 /** Two scenarios, of which one fails with one of two seeds, and what else may go wrong. */
 const bad: Partial<ExplorationResults> = {
-  testCases: [testCaseWith({ reachable }), testCaseWith({ name: 'steady', file: 's/steady.yaml', reachable })],
+  suites: [suiteWith({ reachable }), suiteWith({ name: 'steady', file: 's/steady.yaml', reachable })],
   runs: [ranAt(0), failing, ranAt(0, { scenario: 'steady' }, 1)],
   recorded: [recordedAt(failing, ['crash-leader #1'])],
-  runsWithoutResult: [{ testCase: 1, jobIndex: 1, seed: '2', why: 'out of memory, with 64 MB of heap' }],
+  runsWithoutResult: [{ suite: 1, jobIndex: 1, seed: '2', why: 'out of memory, with 64 MB of heap' }],
 };
 const strange = summarize(explorationWith(bad));
 const fine = summarize(explorationWith());

@@ -10,7 +10,7 @@ import { junitText } from '../../../src/report/index.ts';
 import type { ExplorationResults } from '../../../src/search/results.ts';
 import { mergeShards } from '../../../src/search/shards.ts';
 import { summarize } from '../../../src/search/summary.ts';
-import { explorationWith, failingAt, ranAt, recordedAt, testCaseWith } from '../../support/exploration-results.ts';
+import { explorationWith, failingAt, ranAt, recordedAt, suiteWith } from '../../support/exploration-results.ts';
 
 const require = createRequire(import.meta.url);
 const schema = readFileSync(require.resolve('mocha-junit-reporter/test/resources/jenkins-junit.xsd'), 'utf8');
@@ -31,15 +31,15 @@ const told = recordedAt(failing, [`crash-${hostile} #1`, 'pause-leader #1']);
  * Scenarios that hold, fail, are lost and cannot be run, and text that means harm.
  */
 const everything: Partial<ExplorationResults> = {
-  testCases: [testCaseWith({ name: hostile, file: hostile }), testCaseWith({ name: 'steady' }), testCaseWith()],
+  suites: [suiteWith({ name: hostile, file: hostile }), suiteWith({ name: 'steady' }), suiteWith()],
   runs: [ranAt(0), failing, ranAt(0, {}, 1), gap],
   recorded: [
     { ...told, failure: { ...told.failure, violation: { ...told.failure.violation, description: hostile } } },
     recordedAt(gap),
   ],
   runsWithoutResult: [
-    { testCase: 1, jobIndex: 2, seed: '3', why: hostile },
-    { testCase: 2, jobIndex: 0, seed: '1', why: 'out of memory' },
+    { suite: 1, jobIndex: 2, seed: '3', why: hostile },
+    { suite: 2, jobIndex: 0, seed: '1', why: 'out of memory' },
   ],
 };
 const errors = [{ file: hostile, line: 3, column: 7, message: hostile, remedy: null }];

@@ -18,7 +18,7 @@ import type { FaultClass } from '../../../src/scenario/index.ts';
 import { failuresToKeep, findingsToRecord } from '../../../src/search/fault-files.ts';
 import type { ExplorationResults, PlanResults } from '../../../src/search/results.ts';
 import { summarize } from '../../../src/search/summary.ts';
-import { explorationWith, ranAt, recordedAt, testCaseWith } from '../../support/exploration-results.ts';
+import { explorationWith, ranAt, recordedAt, suiteWith } from '../../support/exploration-results.ts';
 import { resultWith, stuckFor, violationOf, withoutDeliveries } from '../../support/results.ts';
 
 /** By the name of a situation, its state or its finding. */
@@ -47,7 +47,7 @@ function planWith(states: States): PlanResults {
       questions: isFinding || state === 'held' ? [] : [{ kind, reason: `it is ${state}`, remedy: 'try again' }],
     });
     return {
-      testCase: 0,
+      suite: 0,
       jobIndex,
       name,
       ...judgement,
@@ -64,7 +64,7 @@ function planWith(states: States): PlanResults {
   };
   const totals = { core: totalOf('core'), steps: totalOf('steps'), pairs: totalOf('pairs') };
   return {
-    testCase: 0,
+    suite: 0,
     entries,
     outcomes,
     totals,
@@ -97,8 +97,8 @@ function summaryOf(
     })),
   );
   const recorded = failuresToKeep(failed.map((ran) => recordedAt(ran)));
-  const testCases = [testCaseWith({ name: 'chat', file: 'chat.yaml', hasChaos: true })];
-  return summarize(explorationWith({ testCases, plans: [plan], runs, recorded, ...given }));
+  const suites = [suiteWith({ name: 'chat', file: 'chat.yaml', hasChaos: true })];
+  return summarize(explorationWith({ suites, plans: [plan], runs, recorded, ...given }));
 }
 
 const options = { colors: colorsAt(0), out: 'f', unwritten: new Set<string>(), isVerbose: true };
@@ -256,9 +256,9 @@ describe('the list of findings', () => {
 
   it('calls a known entry stale only after a whole search', () => {
     const known = [{ finding: { check: 'gone' }, faults: 'any', reason: 'old' }] as const;
-    const testCases = [testCaseWith({ name: 'chat', file: 'chat.yaml', hasChaos: true, known })];
-    expect(textOf(calm, [], { testCases })).toMatch(/k1 {2}a node violates gone\n +warning: stale/);
-    expect(textOf({ ...calm, 'is-paused/db': 'not run' }, [], { testCases })).not.toContain('stale');
+    const suites = [suiteWith({ name: 'chat', file: 'chat.yaml', hasChaos: true, known })];
+    expect(textOf(calm, [], { suites })).toMatch(/k1 {2}a node violates gone\n +warning: stale/);
+    expect(textOf({ ...calm, 'is-paused/db': 'not run' }, [], { suites })).not.toContain('stale');
   });
 
   it('follows a table in which many equal rows share a line', () => {

@@ -13,7 +13,7 @@ import { failuresToKeep, findingsToRecord } from '../../../src/search/fault-file
 import type { ExplorationResults, RunRecord } from '../../../src/search/results.ts';
 import { blobLines, mergeShards, readBlob } from '../../../src/search/shards.ts';
 import { summarize } from '../../../src/search/summary.ts';
-import { explorationWith, ranAt, recordedAt, testCaseWith } from '../../support/exploration-results.ts';
+import { explorationWith, ranAt, recordedAt, suiteWith } from '../../support/exploration-results.ts';
 import { resultWith, violationOf } from '../../support/results.ts';
 
 function findingOf(check: string, step: string | undefined, messageId = 'm1'): Finding {
@@ -93,6 +93,6 @@ it('the explanation follows the description, and the notes follow both', () => {
 });
 
 it('the title of a work queue names a job and a worker', () => {
-  const results = { ...resultsOf([findingOf('undelivered', 'x')]), testCases: [testCaseWith({ to: 'one' })] };
+  const results = { ...resultsOf([findingOf('undelivered', 'x')]), suites: [suiteWith({ to: 'one' })] };
   expect(explorationText(summarize(results), options)).toContain('#1  no worker completes a job');
 });

@@ -51,15 +51,15 @@ const held = (seed: string): TaskResult => ({
 });
 
 function seedsRun({ runs }: ExplorationResults): string[] {
-  return runs.map(({ testCase, result }) => `${testCase}:${result.seed}`);
+  return runs.map(({ suite, result }) => `${suite}:${result.seed}`);
 }
 
 describe('an exploration', () => {
   it('runs every scenario with every seed, and reports in this order', async () => {
     const heard: string[] = [];
     const listener = {
-      onRun: ({ testCase, jobIndex }: { testCase: number; jobIndex: number }) =>
-        heard.push(`${testCase}:${jobIndex + 1}`),
+      onRun: ({ suite, jobIndex }: { suite: number; jobIndex: number }) =>
+        heard.push(`${suite}:${jobIndex + 1}`),
     };
     const results = await runExploration(planOf({ a: 'protocol: newsfeed', b: 'protocol: newsfeed' }), {
       seeds: 2,
@@ -77,7 +77,7 @@ describe('an exploration', () => {
     const twice: string[] = [];
     await exploredWith(
       (task) => {
-        if (task.kind === 'self-check') twice.push(`${task.testCase}:${task.seed}`);
+        if (task.kind === 'self-check') twice.push(`${task.suite}:${task.seed}`);
         return task.kind === 'run' ? held(task.seed) : { kind: 'checked', selfCheck: undefined };
       },
       { seeds: 5, selfCheckPpm: 300_000 },
@@ -118,7 +118,7 @@ describe('an exploration', () => {
     const error = { file: 'a.yaml', line: 1, column: 1, message: 'there is no node "x"' };
     const results = await exploredWith((task) => {
       if (task.kind !== 'run') return undefined;
-      return task.testCase === 0 ? { kind: 'setup-error', error } : held(task.seed);
+      return task.suite === 0 ? { kind: 'setup-error', error } : held(task.seed);
     });
     expect(results.errors).toEqual([error]);
     expect(seedsRun(results)).toEqual(['1:1', '1:2', '1:3']);
@@ -128,9 +128,9 @@ describe('an exploration', () => {
     const error = { file: 'a.yaml', line: 1, column: 1, message: 'c1 has no listener' };
     const results = await exploredWith((task) => {
       if (task.kind !== 'run') return undefined;
-      return task.testCase === 0 && task.seed === '3' ? { kind: 'setup-error', error } : held(task.seed);
+      return task.suite === 0 && task.seed === '3' ? { kind: 'setup-error', error } : held(task.seed);
     });
-    expect(summarize(results).batches.map(({ testCase }) => testCase)).toEqual([results.testCases[1]]);
+    expect(summarize(results).batches.map(({ suite }) => suite)).toEqual([results.suites[1]]);
   });
 
   it('ends at an interrupt, and records the failures so far', async () => {
@@ -287,7 +287,7 @@ describe('regressions', () => {
   it('run first, with their variations, in the first shard, and get no failure file', async () => {
     const plan = { ...planOf({ a: 'protocol: newsfeed' }), regressions };
     const results = await runExploration(plan, { seeds: 2 });
-    expect(results.runs.map(({ testCase, result }) => [testCase, result.scenario, result.verdict])).toEqual([
+    expect(results.runs.map(({ suite, result }) => [suite, result.scenario, result.verdict])).toEqual([
       [0, 'old', 'violated'],
       ...Array.from({ length: 8 }, () => [0, 'old', expect.any(String)]),
       [1, 'a', 'held'],
@@ -297,7 +297,7 @@ describe('regressions', () => {
     expect(failures).toEqual([]);
     expect(batches.map(({ batch }) => batch.verdict)).toEqual(['violated', 'held']);
     const second = await runExploration(plan, { seeds: 2, shard: { index: 2, of: 2 } });
-    expect(second.runs.map(({ testCase }) => testCase)).toEqual([1]);
+    expect(second.runs.map(({ suite }) => suite)).toEqual([1]);
   });
 
   it('that fail again end an exploration that stops at the first failure', async () => {

@@ -19,7 +19,7 @@ async function decide(group: string, results: Results = {}, { needCrash = '', kn
       const given = results[planned.join('')];
       if (given === 'interrupt') return undefined;
       runs.push(planned.join(''));
-      const request = { testCase: 0, jobIndex: 1, seed: '1', planned, deadline: new Deadline() };
+      const request = { suite: 0, jobIndex: 1, seed: '1', planned, deadline: new Deadline() };
       if (given === 'timeout') return { request, result: undefined, why: 'unfinished' };
       const situations = situationsOf(planned).map((each) => ({
         ...each,

@@ -6,7 +6,7 @@ import { type SeedListener, SeedLoop } from '../../../src/search/seed-loop.ts';
 import { shrinkFailures } from '../../../src/search/shrink-failures.ts';
 import type { Pool } from '../../../src/search/workers/pool.ts';
 import type { Task, TaskResult } from '../../../src/search/workers/tasks.ts';
-import { failingAt, ranAt, recordedAt, testCaseWith } from '../../support/exploration-results.ts';
+import { failingAt, ranAt, recordedAt, suiteWith } from '../../support/exploration-results.ts';
 import { stopRealTime } from '../../support/real-time.ts';
 import { violationOf } from '../../support/results.ts';
 
@@ -31,7 +31,7 @@ class HeldPool implements Pool {
 }
 
 const deadline = new Deadline();
-const testCases = [testCaseWith()];
+const suites = [suiteWith()];
 
 const options = {
   buildsTimelines: false,
@@ -44,12 +44,12 @@ const options = {
 };
 
 function loopOn(pool: Pool, stopOnFirst: boolean, listener: SeedListener = {}): SeedLoop {
-  return new SeedLoop(testCases, pool, { ...options, stopOnFirst, listener });
+  return new SeedLoop(suites, pool, { ...options, stopOnFirst, listener });
 }
 
 function* seedJobs(count: number): Generator<Job> {
   for (let jobIndex = 0; jobIndex < count; jobIndex++) {
-    const request = { testCase: 0, jobIndex, seed: String(jobIndex + 1), deadline };
+    const request = { suite: 0, jobIndex, seed: String(jobIndex + 1), deadline };
     yield { ...request, run: (runner: JobRunner) => runner.attempt(request) };
   }
 }
@@ -88,10 +88,10 @@ describe('a seed loop', () => {
     { situations: 15, statedMs: 500, expectedMs: 500 },
   ])('scales only the default timeout by the situations of a run: %j', async ({ situations, statedMs, expectedMs }) => {
     const pool = new HeldPool();
-    const testCase = testCaseWith({ cost: { ...testCaseWith().cost, timeoutMs: 1_000 } });
-    const loop = new SeedLoop([testCase], pool, { ...options, timeoutMs: statedMs });
+    const suite = suiteWith({ cost: { ...suiteWith().cost, timeoutMs: 1_000 } });
+    const loop = new SeedLoop([suite], pool, { ...options, timeoutMs: statedMs });
     const planned = Array.from({ length: situations }, (_, nth) => `situation-${nth}`);
-    const request = { testCase: 0, jobIndex: 0, seed: '1', deadline, planned };
+    const request = { suite: 0, jobIndex: 0, seed: '1', deadline, planned };
     const done = loop.run([{ ...request, run: (runner: JobRunner) => runner.attempt(request) }].values());
     expect(pool.open).toMatchObject([{ task: { timeoutMs: expectedMs } }]);
     await pool.answer(0, replyTo);
@@ -178,7 +178,7 @@ describe('a seed loop', () => {
       },
     });
     const jobs = ['ab', 'cd'].map((group, jobIndex): Job => {
-      const request = { testCase: 0, jobIndex, seed: '1', deadline };
+      const request = { suite: 0, jobIndex, seed: '1', deadline };
       const run = (runner: JobRunner) => runner.attempt({ ...request, planned: [...group] });
       return { ...request, run, requestAlone: (name) => ({ ...request, planned: [name] }) };
     });
@@ -252,7 +252,7 @@ describe('a seed loop', () => {
     await pool.answer(0, () => ({ kind: 'worker-died', why: 'out of memory' }));
     await pool.answer(0, replyTo);
     await done;
-    expect(loop.log.runsWithoutResult).toEqual([{ testCase: 0, jobIndex: 0, seed: '1', why: 'out of memory' }]);
+    expect(loop.log.runsWithoutResult).toEqual([{ suite: 0, jobIndex: 0, seed: '1', why: 'out of memory' }]);
     expect(loop.log.runs.map(({ jobIndex }) => jobIndex)).toEqual([1]);
   });
 });

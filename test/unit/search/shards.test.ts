@@ -49,7 +49,7 @@ describe('a blob', () => {
 });
 
 describe('parts', () => {
-  it('are joined in order of test case and place', () => {
+  it('are joined in order of suite and place', () => {
     const { results, problems } = mergeShards([
       part(2, { runs: [ranAt(1), ranAt(3)] }),
       part(1, { runs: [ranAt(0), ranAt(2)] }),
