@@ -27,8 +27,8 @@ export interface ExploreOptions extends LoadOptions {
   readonly base?: string | undefined;
   /** The number of runs for each scenario, like `--seeds`. A list gives exactly these seeds, and no plan. Default: as for the command. */
   readonly seeds?: number | readonly (string | number)[] | undefined;
-  /** Of the plan, only its first run and these situations, like `--situation`. */
-  readonly situations?: readonly string[] | undefined;
+  /** Of the plan, only its first run and these tests, like `--test`. */
+  readonly tests?: readonly string[] | undefined;
   /**
    * Number of worker threads. Default: 0, which runs everything in this thread and lets timers fire between runs.
    * Worker threads load protocols from files, so a protocol that is passed as a value needs 0. Output of protocol code
@@ -46,7 +46,7 @@ const optionNames: Readonly<Record<keyof ExploreOptions, true>> = {
   seeds: true,
   set: true, // Overrides keys of the scenario, like `--set`.
   signal: true,
-  situations: true,
+  tests: true,
   workers: true,
 };
 
@@ -66,11 +66,11 @@ export interface Exploration extends Judgement {
   readonly summary: ExplorationSummary;
 }
 
-/** The plan of a scenario, with the verdict of each situation. */
+/** The plan of a scenario, with the verdict of each test. */
 export interface ExploredPlan {
   readonly scenario: string;
   /** A name is such as `crashes/server`. */
-  readonly situations: readonly (Judgement & { readonly name: string })[];
+  readonly tests: readonly (Judgement & { readonly name: string })[];
 }
 
 /**
@@ -86,7 +86,7 @@ export async function explore(
   options: ExploreOptions = {},
 ): Promise<Exploration> {
   rejectUnknownOptions('explore', options, optionNames);
-  const { set, mutant, workers = 0, signal, situations } = options;
+  const { set, mutant, workers = 0, signal, tests } = options;
   const timeLimit = currentTimeLimit();
   const protocol = options.protocol === undefined ? undefined : resolveProtocol(options.protocol);
   const planned = (isList(scenarios) ? scenarios : [scenarios]).map((scenario) => {
@@ -106,7 +106,7 @@ export async function explore(
   try {
     const forMs = timeLimit && timeToExploreMs(timeLimit);
     // vitest would end the test without a report. An aborted run sets `isInterrupted`, so it hides no failure.
-    const settings = { ...driver.defaultOptions, seeds, situations, workers, forMs, deadline, finishesIfHealed: false };
+    const settings = { ...driver.defaultOptions, seeds, tests, workers, forMs, deadline, finishesIfHealed: false };
     const plan = driver.withBase({ regressions, scenarios: planned }, options.base);
     const results = await driver.explore(plan, settings);
     if (results.errors.length > 0) throw new InputError(results.errors);
@@ -146,9 +146,9 @@ function explorationOf(summary: ExplorationSummary): Exploration {
     isInterrupted,
     batches,
     failures: summary.failures.map(({ file }) => file.recorded.failure),
-    plans: summary.tables.map(({ suite, situations }) => ({
+    plans: summary.tables.map(({ suite, tests }) => ({
       scenario: suite.name,
-      situations: situations.map((situation) => ({ name: situation.name, ...judgementOf(situation) })),
+      tests: tests.map((test) => ({ name: test.name, ...judgementOf(test) })),
     })),
     runsWithoutResult: runsWithoutResult.map(({ suite, seed, why }) => {
       return { scenario: suites[suite]?.name ?? '', seed, why };

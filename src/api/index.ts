@@ -52,7 +52,7 @@ export type {
   Percentiles,
   RunIdentity,
   RunResult,
-  SituationResult,
+  TestResult,
   Stuck,
   StuckCause,
   TimelineStep,

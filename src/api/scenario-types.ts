@@ -477,10 +477,10 @@ export interface ScenarioKeys {
     readonly membership?: number;
   };
   /** Parts of the run, one after another. Operations and faults name theirs with `in`. Each begins when the system has recovered from the one before. */
-  readonly situations?: readonly string[];
-  /** Parts of a situation. Each ends on an event, and only after its faults have met traffic. */
+  readonly tests?: readonly string[];
+  /** Parts of a test. Each ends on an event, and only after its faults have met traffic. */
   readonly phases?: readonly {
-    /** The situation. Its phases count from 1, in the order of this list. */
+    /** The test. Its phases count from 1, in the order of this list. */
     readonly in: string;
     /** Shortest length of the phase. Default: 0s. */
     readonly lasts?: Duration;
@@ -764,9 +764,9 @@ export type ScenarioCut =
     };
 
 export type ScenarioFault = {
-  /** One of the situations, or startup with after. Times and events then count from its start. */
+  /** One of the tests, or startup with after. Times and events then count from its start. */
   readonly in?: string;
-  /** One of the situation's phases. Times then count from its start. */
+  /** One of the test's phases. Times then count from its start. */
   readonly phase?: number;
   /** With phase: a further delay, in round trips. One is the run's fastest confirmation. */
   readonly trips?: number;
@@ -976,9 +976,9 @@ export type ScenarioFault = {
 );
 
 export type ScenarioOperation = {
-  /** One of the situations. Times then count from its start. */
+  /** One of the tests. Times then count from its start. */
   readonly in?: string;
-  /** One of the situation's phases. Times then count from its start. */
+  /** One of the test's phases. Times then count from its start. */
   readonly phase?: number;
   /** With phase: a further delay, in round trips. One is the run's fastest confirmation. */
   readonly trips?: number;

@@ -35,7 +35,7 @@ const overlapBytes = 1 << 16;
 
 /** Code reads these fields, so they stay as they are, even if a password is one of their words. */
 const identifierFields = new Set(
-  'key causedBy kind check property cause situation faults waiver comparison where file room node nodes program what'.split(
+  'key causedBy kind check property cause test faults waiver comparison where file room node nodes program what'.split(
     ' ',
   ),
 );

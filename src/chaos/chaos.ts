@@ -35,7 +35,7 @@ export class Chaos {
    * This plan has only the first run, which measures the profile. It takes every client for a sender,
    * unless an `earlier` run has shown which ones are.
    *
-   * @throws SetupError if the scenario does not fit its protocol, or its limits allow no situation.
+   * @throws SetupError if the scenario does not fit its protocol, or its limits allow no test.
    */
   firstPlan(earlier?: Profile): Plan {
     const plan = this.plan(this.#guess(earlier), []);
@@ -79,7 +79,7 @@ export class Chaos {
     return getOrCreate(this.#generators, profile, () => new Generator(this.#input, this.#scenario, profile));
   }
 
-  /** With a `selection` of names, only those situations follow the runs that measure the profile. */
+  /** With a `selection` of names, only those tests follow the runs that measure the profile. */
   plan(profile: Profile, selection?: readonly string[]): Plan {
     return new Plan(this.#generatorOf(profile), selection);
   }

@@ -1,4 +1,4 @@
-/** Turns situations into scripts, estimates their cost, and writes scripts as the data of a scenario file. */
+/** Turns tests into scripts, estimates their cost, and writes scripts as the data of a scenario file. */
 import { getOrCreate } from '../base/maps.ts';
 import {
   allowedClasses,
@@ -17,8 +17,8 @@ import { type Profile, smallBytes } from './profile.ts';
 import { duration, type ScenarioFragment } from './random-stream.ts';
 import { crashVerbs, type Fault, isAboutMessage, Script, type TimedOperation } from './script.ts';
 import { faultData, operationData, phaseData } from './script-data.ts';
-import type { Situation } from './situations/combine.ts';
-import { type Kind, keepSituations, kindsOf } from './situations/order.ts';
+import type { Test } from './situations/combine.ts';
+import { type Kind, keepTests, kindsOf } from './situations/order.ts';
 import { System } from './situations/system.ts';
 import { singleMessages } from './situations/traffic.ts';
 
@@ -28,7 +28,7 @@ export interface GeneratedScenario {
   readonly data: ScenarioFragment;
 }
 
-/** One entry of a scenario's `situations`. */
+/** One entry of a scenario's `tests`. */
 export interface NamedScript {
   readonly name: string;
   readonly script: Script;
@@ -120,12 +120,12 @@ export class Generator {
   readonly #scenario: Scenario;
   /** Undefined if the rooms are stated, or if there is only one. */
   readonly #rooms: Rooms | undefined;
-  readonly #scripts = new WeakMap<Situation, Script>();
+  readonly #scripts = new WeakMap<Test, Script>();
   #allKinds: readonly Kind[] | undefined;
   #kinds: readonly Kind[] | undefined;
 
   constructor(input: ChaosInput, scenario: Scenario, profile: Profile) {
-    // Situations need their messages, so an empty list of operations does not exclude them.
+    // Tests need their messages, so an empty list of operations does not exclude them.
     const { chaos: _, operations, ...others } = input.data;
     const data: ScenarioFragment = scenario.operations.length > 0 ? { ...others, operations } : others;
     const namesRooms = isStated(data, 'topology', 'rooms') || scenario.topology.rooms.length > 1;
@@ -165,15 +165,15 @@ export class Generator {
     };
   }
 
-  /** Also with the situations that exceed `limits`. */
+  /** Also with the tests that exceed `limits`. */
   get allKinds(): readonly Kind[] {
-    this.#allKinds ??= keepSituations(kindsOf(this.system), (situation) => this.isWithinModel(situation));
+    this.#allKinds ??= keepTests(kindsOf(this.system), (test) => this.isWithinModel(test));
     return this.#allKinds;
   }
 
   /** All that the scenario allows. */
   get kinds(): readonly Kind[] {
-    this.#kinds ??= keepSituations(this.allKinds, (situation) => this.isWithinLimits(situation));
+    this.#kinds ??= keepTests(this.allKinds, (test) => this.isWithinLimits(test));
     return this.#kinds;
   }
 
@@ -185,13 +185,13 @@ export class Generator {
     return claimsPersistence && mayRestartAll && this.system.allows('crashes');
   }
 
-  isWithinModel(situation: Situation): boolean {
-    return this.system.failures.allowsScript(this.scriptOf(situation));
+  isWithinModel(test: Test): boolean {
+    return this.system.failures.allowsScript(this.scriptOf(test));
   }
 
-  isWithinLimits(situation: Situation): boolean {
+  isWithinLimits(test: Test): boolean {
     const { virtualUs, events } = this.limits;
-    const script = this.scriptOf(situation);
+    const script = this.scriptOf(test);
     // The user has asked for a crowd. If it exceeds the limit, its run says so.
     return script.endUs <= virtualUs && (script.world.clients !== undefined || this.costOf(script) <= events);
   }
@@ -203,27 +203,27 @@ export class Generator {
   }
 
   /** With the usual parameters. */
-  scriptOf(situation: Situation): Script {
-    return getOrCreate(this.#scripts, situation, () => this.#write(situation, this.newScript()));
+  scriptOf(test: Test): Script {
+    return getOrCreate(this.#scripts, test, () => this.#write(test, this.newScript()));
   }
 
-  /** The script of a situation that begins a run. It must meet clients that are connected. */
-  firstScriptOf(situation: Situation): Script {
+  /** The script of a test that begins a run. It must meet clients that are connected. */
+  firstScriptOf(test: Test): Script {
     const { senders } = this.system;
-    const { world, faults } = this.scriptOf(situation);
+    const { world, faults } = this.scriptOf(test);
     const isInStartup = faults.some(({ trigger }) => trigger?.isInStartup);
-    const needsWarmUp = situation.row !== singleMessages.name && world.rooms === undefined && !isInStartup;
+    const needsWarmUp = test.row !== singleMessages.name && world.rooms === undefined && !isInStartup;
     const script = this.newScript();
     if (needsWarmUp) {
       script.talk(senders);
       // The first messages have waited for logins and elections, so they do not show the length of a round trip.
       script.talk(senders.slice(0, 1));
     }
-    return this.#write(situation, script);
+    return this.#write(test, script);
   }
 
-  #write(situation: Situation, script: Script): Script {
-    situation.write({ script, parameters: this.usual, system: this.system });
+  #write(test: Test, script: Script): Script {
+    test.write({ script, parameters: this.usual, system: this.system });
     return script;
   }
 
@@ -290,7 +290,7 @@ export class Generator {
       ...(scenario.programs === undefined && { deadlines: { response: within, delivery: within }, heal: { within } }),
       ...(this.#auditsCrash && { audit: { crash: true } }),
       limits: { virtual: duration(virtualUs) },
-      situations: scripts.map(({ name }) => name),
+      tests: scripts.map(({ name }) => name),
       phases: entriesOf(({ phases }) => phases.map(phaseData)),
       operations: entriesOf(({ operations }) => operations.map(operationData)),
       faults: entriesOf(({ faults }) => faults.map(faultData)),

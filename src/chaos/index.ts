@@ -1,4 +1,4 @@
-/** Generates scenarios for the key `chaos`: first a plan of situations, then random runs. */
+/** Generates scenarios for the key `chaos`: first a plan of tests, then random runs. */
 export { Chaos } from './chaos.ts';
 export type { GeneratedScenario } from './generator.ts';
 export { measureProfile, withTrial } from './measure-profile.ts';

@@ -1,4 +1,4 @@
-/** Reads the profile from the trace of the plan's first run. Each value comes from one situation of that run. */
+/** Reads the profile from the trace of the plan's first run. Each value comes from one test of that run. */
 
 import { itemAt } from '../base/lists.ts';
 import type { MessageId } from '../contract/index.ts';
@@ -38,7 +38,7 @@ interface TracedRun {
   readonly details: RunDetails;
 }
 
-/** `further` runs have the situations that the first has not reached. All runs need `keepsTrace`. */
+/** `further` runs have the tests that the first has not reached. All runs need `keepsTrace`. */
 export function measureProfile(first: RunDetails, further: readonly RunDetails[]): Profile {
   const { times, scenario, events, systemCallCount, longestTimerUs } = first;
   const runs = [first, ...further].map(withoutFilesOfBrowsers);
@@ -110,7 +110,7 @@ interface Trial {
   readonly profile?: Profile | undefined;
 }
 
-/** Adds what the trial of the situations `names` has shown: whether rooms work, or else the largest delivered size. */
+/** Adds what the trial of the tests `names` has shown: whether rooms work, or else the largest delivered size. */
 export function withTrial(profile: Profile, names: readonly string[], trial: Trial): Profile {
   if (names.includes(similarRooms.name)) return withTriedRooms(profile, trial.result);
   return { ...profile, maxBytes: trial.profile?.maxBytes ?? profile.maxBytes };
@@ -189,18 +189,18 @@ function profileOfNode(node: RunNode, trace: Trace, messages: Trace): Omit<Profi
   };
 }
 
-/** The part of the trace for each situation of this kind. */
+/** The part of the trace for each test of this kind. */
 function tracesOf(kind: string, { trace, details }: TracedRun): readonly Trace[] {
-  const { situations } = details;
+  const { tests } = details;
   const { recoveryEndUs = Number.POSITIVE_INFINITY } = details.times;
-  return situations.flatMap(({ name, startUs }, index) => {
-    const endUs = situations[index + 1]?.startUs ?? recoveryEndUs;
+  return tests.flatMap(({ name, startUs }, index) => {
+    const endUs = tests[index + 1]?.startUs ?? recoveryEndUs;
     return kindOf(name) === kind ? [trace.filter(({ atUs }) => atUs >= startUs && atUs < endUs)] : [];
   });
 }
 
-function kindOf(situation: string): string | undefined {
-  return situation.split('/')[0];
+function kindOf(test: string): string | undefined {
+  return test.split('/')[0];
 }
 
 function spanOf(entries: Trace): number {
@@ -239,8 +239,8 @@ function withoutProbes(entries: Trace): Trace {
 const afterAnswerUs = 3_000;
 
 /** All that happens from the sending of a message until it has arrived everywhere. `place` -1 is the last message. */
-function pathOf(situation: Trace, place: number): Trace {
-  const entries = withoutProbes(situation);
+function pathOf(test: Trace, place: number): Trace {
+  const entries = withoutProbes(test);
   const sending = entries.filter((entry) => sentIdOf(entry) !== undefined).at(place);
   const path = sending === undefined ? [] : entries.slice(entries.indexOf(sending));
   const id = path[0] && sentIdOf(path[0]);
@@ -250,9 +250,9 @@ function pathOf(situation: Trace, place: number): Trace {
     : path.filter(({ atUs }) => atUs <= lastAnswer.atUs + afterAnswerUs);
 }
 
-function idleEventsPerSecond(situation: Trace): number {
-  const endUs = withoutProbes(situation).findLast((entry) => sentIdOf(entry) !== undefined)?.atUs ?? 0;
-  const idle = situation.filter(({ atUs }) => atUs >= endUs - idleGapUs && atUs < endUs);
+function idleEventsPerSecond(test: Trace): number {
+  const endUs = withoutProbes(test).findLast((entry) => sentIdOf(entry) !== undefined)?.atUs ?? 0;
+  const idle = test.filter(({ atUs }) => atUs >= endUs - idleGapUs && atUs < endUs);
   return Math.ceil((eventsIn(idle) * secondUs) / idleGapUs);
 }
 
@@ -263,13 +263,13 @@ interface CatchUp {
   readonly offlineEvents: number;
 }
 
-function catchUpOf(situation: Trace): CatchUp {
-  const online = situation.findIndex(({ what, detail }) => what === 'operation' && detail.kind === 'connect');
-  const { node, atUs: onlineUs = 0 } = situation[online] ?? {};
-  const own = withoutProbes(situation.slice(online)).filter((entry) => entry.node === node);
+function catchUpOf(test: Trace): CatchUp {
+  const online = test.findIndex(({ what, detail }) => what === 'operation' && detail.kind === 'connect');
+  const { node, atUs: onlineUs = 0 } = test[online] ?? {};
+  const own = withoutProbes(test.slice(online)).filter((entry) => entry.node === node);
   const firstPacket = own.findIndex(({ what }) => what === 'send');
   const entries = own.slice(firstPacket, own.findLastIndex((entry) => answeredIdOf(entry) !== undefined) + 1);
-  const offline = situation.filter(({ atUs }) => atUs >= onlineUs - secondUs / 2 && atUs < onlineUs);
+  const offline = test.filter(({ atUs }) => atUs >= onlineUs - secondUs / 2 && atUs < onlineUs);
   return {
     // A client that is owed nothing has caught up when it has subscribed.
     entries: entries.length > 0 || firstPacket < 0 ? entries : own.slice(firstPacket),
@@ -278,8 +278,8 @@ function catchUpOf(situation: Trace): CatchUp {
 }
 
 /** From the first boot until a message that was sent after the crash is answered. */
-function recoveryOf(situation: Trace): Trace {
-  const afterCrash = situation.slice(situation.findIndex(({ what }) => what === 'crash'));
+function recoveryOf(test: Trace): Trace {
+  const afterCrash = test.slice(test.findIndex(({ what }) => what === 'crash'));
   const sent = new Set(afterCrash.flatMap((entry) => sentIdOf(entry) ?? []));
   const boot = afterCrash.findIndex(({ what }) => what === 'boot');
   const answer = afterCrash.findIndex((entry, index) => index > boot && sent.has(answeredIdOf(entry) ?? ''));

@@ -17,7 +17,7 @@ export function omissionsOf(generator: Generator): readonly string[] {
     ...omittedRooms(system),
     ...omittedSteps(system),
     ...omittedCopies(system),
-    ...(system.pages.length > 0 ? ['pages get a shorter core, and no situation waits for their timers'] : []),
+    ...(system.pages.length > 0 ? ['pages get a shorter core, and no test waits for their timers'] : []),
     ...beyondLimits(generator),
   ];
 }
@@ -53,12 +53,12 @@ function omittedSteps({ profile }: System): readonly string[] {
 function omittedCopies(system: System): readonly string[] {
   const programs = new Set([...system.servers, ...system.peers].map(({ program }) => program));
   const large = [...programs].filter((program) => system.copiesOf(program).length > maxCopies);
-  return large.length === 0 ? [] : [`only ${maxCopies} copies of ${large.join(', ')} have situations of their own`];
+  return large.length === 0 ? [] : [`only ${maxCopies} copies of ${large.join(', ')} have tests of their own`];
 }
 
 function beyondLimits(generator: Generator): readonly string[] {
-  const all = generator.allKinds.flatMap(({ situations }) => situations);
-  const [first, ...others] = all.filter((situation) => !generator.isWithinLimits(situation));
+  const all = generator.allKinds.flatMap(({ tests }) => tests);
+  const [first, ...others] = all.filter((test) => !generator.isWithinLimits(test));
   if (first === undefined) return [];
   const names = others.length === 0 ? first.name : `${first.name} and ${others.length} more`;
   return [`\`limits\` leave no room for ${names}`];

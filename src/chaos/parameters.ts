@@ -1,5 +1,5 @@
 /**
- * The durations and counts from which situations build their scripts. The plan takes them from fixed ladders, and the
+ * The durations and counts from which tests build their scripts. The plan takes them from fixed ladders, and the
  * profile's costs only choose the rung. So a small change of the tested code changes few scripts. A random run draws its own.
  */
 import { usualBodyBytes } from '../run/index.ts';
@@ -47,7 +47,7 @@ const extremeLadderUs = [12_000 * secondUs, 4_000 * secondUs, 1_000 * secondUs];
 
 const fullSizes = { count: 3, backlog: 120 };
 
-/** Where an event takes more processor time than this, situations get fewer messages. */
+/** Where an event takes more processor time than this, tests get fewer messages. */
 const cheapEventUs = 800;
 
 /** A system whose short message takes this much processor time gets shorter series. */
@@ -116,7 +116,7 @@ function timersWithin(maxEvents: number, { profile, scenario }: Timed): readonly
   return profile.timersUs.filter((us) => us >= secondUs / 2 && us <= scenario.limits.absenceUs && isAffordable(us));
 }
 
-/** The timers for which a situation may wait many times. */
+/** The timers for which a test may wait many times. */
 export function affordableTimers(system: Timed): readonly number[] {
   return timersWithin(500, system).slice(0, maxTimers);
 }

@@ -12,7 +12,7 @@ import type { Profile } from './profile.ts';
 import { maxRandomRunCost } from './random-run.ts';
 import type { Script } from './script.ts';
 import { changes } from './situations/changes.ts';
-import { causes, pairsRow, type Situation, situationsAt, strikesOf, trafficSituations } from './situations/combine.ts';
+import { causes, pairsRow, type Test, testsAt, strikesOf, trafficTests } from './situations/combine.ts';
 import { conditions } from './situations/conditions.ts';
 import type { PlanRecord } from './situations/define.ts';
 import { crashes, events, reconnects } from './situations/events.ts';
@@ -27,13 +27,13 @@ export type Stage = (typeof stages)[number];
 /** In a selection, this name means the random runs. */
 export const randomStage = 'random';
 
-/** A situation as reports know it. */
+/** A test as reports know it. */
 export interface PlanEntry {
   /** Such as `crashes-when-idle/db2`. */
   readonly name: string;
   /** Its row in the table. */
   readonly row: string;
-  /** Its column in the table. Null for a situation of several programs. */
+  /** Its column in the table. Null for a test of several programs. */
   readonly program: string | null;
   readonly stage: Stage;
   readonly hasFaults: boolean;
@@ -45,7 +45,7 @@ export interface PlanEntry {
   readonly costUs: number;
 }
 
-/** The situations of one run, or else the number of a random run. Both numbers count from 0, and add to the first seed. */
+/** The tests of one run, or else the number of a random run. Both numbers count from 0, and add to the first seed. */
 export type PlanJob =
   | { readonly names: readonly string[]; readonly seedOffset: number }
   | { readonly randomRun: number };
@@ -56,7 +56,7 @@ export const rowNames: readonly string[] = [...traffic, ...causes, changes].map(
 /** The row of the run that tries several rooms. */
 export const roomsRow = similarRooms.name;
 
-/** All records, by their part in a situation. */
+/** All records, by their part in a test. */
 export const records: Readonly<Record<string, readonly PlanRecord[]>> = {
   traffic,
   conditions,
@@ -70,9 +70,9 @@ const restartsPerRun = 4;
 /** Longer runs save boots and audits. But they report later, replay more slowly, and occupy fewer workers. */
 interface Grouping {
   readonly maxSize: number;
-  /** The situations of each group may cost so many boots and audits. The last number holds for all further groups. */
+  /** The tests of each group may cost so many boots and audits. The last number holds for all further groups. */
   readonly costsInRuns: readonly number[];
-  /** A situation that has to end a run joins the latest run whose end is free, even a full one. */
+  /** A test that has to end a run joins the latest run whose end is free, even a full one. */
   readonly fillsEnds: boolean;
 }
 
@@ -96,24 +96,24 @@ export class Plan {
   readonly entries: readonly PlanEntry[];
   /** The first job has the run that measures the profile, and those that try unstated sizes and several rooms. */
   readonly profilingGroups: readonly (readonly string[])[];
-  /** The core, and as many further jobs as the default budget buys. A small plan ends earlier, after its last situation. */
+  /** The core, and as many further jobs as the default budget buys. A small plan ends earlier, after its last test. */
   readonly defaultJobCount: number;
-  /** The names of the situations that the core would have, if `limits.virtual` and `limits.events` allowed them. */
+  /** The names of the tests that the core would have, if `limits.virtual` and `limits.events` allowed them. */
   readonly coreBeyondLimits: readonly string[];
   readonly #generator: Generator;
-  readonly #situations: ReadonlyMap<string, Situation>;
+  readonly #tests: ReadonlyMap<string, Test>;
   /** Random runs follow without end, unless the selection leaves them out. */
   readonly #jobs: readonly PlanJob[];
   readonly #hasRandomRuns: boolean;
 
-  /** A `selection` has names of situations or stages. It chooses among the situations after those of the first job. */
+  /** A `selection` has names of tests or stages. It chooses among the tests after those of the first job. */
   constructor(generator: Generator, selection?: readonly string[]) {
     const profiling = profilingGroupsOf(generator);
     const { core, rest, stageOf } = laterGroupsOf(generator, profiling.flat(), selection);
     this.#generator = generator;
     const hasCore = selection?.includes('core') ?? true;
     const wholeCore = hasCore ? coreOf(generator.allKinds, generator.system) : [];
-    this.coreBeyondLimits = namesOf(wholeCore.filter((situation) => !generator.isWithinLimits(situation)));
+    this.coreBeyondLimits = namesOf(wholeCore.filter((test) => !generator.isWithinLimits(test)));
     this.#hasRandomRuns = selection?.includes(randomStage) ?? true;
     const share = this.#hasRandomRuns ? randomJobsOfFour[generator.system.hasPrograms ? 'programs' : 'protocol'] : 0;
     const groups = [profiling.flat(), ...core, ...withGaps(rest, share)];
@@ -123,30 +123,30 @@ export class Plan {
       group === undefined ? { randomRun: randomRuns++ } : { names: namesOf(group), seedOffset: Math.max(0, job - 1) },
     );
     this.profilingGroups = profiling.map(namesOf);
-    this.#situations = new Map(groups.flatMap((group = []) => group.map((situation) => [situation.name, situation])));
+    this.#tests = new Map(groups.flatMap((group = []) => group.map((test) => [test.name, test])));
     this.entries = groups.flatMap((group = [], job) =>
-      group.map((situation) => {
-        const { name, row, program = null } = situation;
-        const script = generator.scriptOf(situation);
+      group.map((test) => {
+        const { name, row, program = null } = test;
+        const script = generator.scriptOf(test);
         const costUs = this.#usOf(generator.costOf(script) + this.#runCost / group.length);
         const traits = { hasFaults: script.faults.length > 0, hasCrowd: script.world.clients !== undefined };
-        return { name, row, program, stage: stageOf(situation), ...traits, job, costUs };
+        return { name, row, program, stage: stageOf(test), ...traits, job, costUs };
       }),
     );
     this.defaultJobCount = this.#countDefaultJobs();
   }
 
-  /** The names of the situations in each run. */
+  /** The names of the tests in each run. */
   get groups(): readonly (readonly string[])[] {
     return [...this.profilingGroups, ...this.#jobs.slice(1).flatMap((job) => ('names' in job ? [job.names] : []))];
   }
 
-  /** The records that the plan uses, each with the number of its situations. */
+  /** The records that the plan uses, each with the number of its tests. */
   get parts() {
-    const situations = [...this.#situations.values()];
+    const tests = [...this.#tests.values()];
     const counted = (record: PlanRecord) => ({
       ...record,
-      count: situations.filter((situation) => situation.records.includes(record)).length,
+      count: tests.filter((test) => test.records.includes(record)).length,
     });
     return Object.entries(records)
       .map(([title, all]) => ({ title, records: all.map(counted).filter(({ count }) => count > 0) }))
@@ -181,31 +181,31 @@ export class Plan {
     return this.#jobs[index] ?? { randomRun: randomRuns() + index - this.#jobs.length };
   }
 
-  /** The scenario in which these situations run, in this order. */
+  /** The scenario in which these tests run, in this order. */
   scenarioOf(names: readonly string[]): GeneratedScenario {
     const generator = this.#generator;
     const scripts = names.map((name, index) => {
-      const situation = this.#situation(name);
-      return { name, script: index === 0 ? generator.firstScriptOf(situation) : generator.scriptOf(situation) };
+      const test = this.#test(name);
+      return { name, script: index === 0 ? generator.firstScriptOf(test) : generator.scriptOf(test) };
     });
     return generator.scenarioOf(scripts);
   }
 
   /**
-   * The situations that inject the same fault into the same nodes, each at one step. `name` may come from the plan of
+   * The tests that inject the same fault into the same nodes, each at one step. `name` may come from the plan of
    * other code, with other steps.
    */
   stepsLike(name: string): readonly string[] {
-    const isAtStep = (situation: Situation) =>
-      this.#generator.scriptOf(situation).faults.some(({ trigger }) => trigger);
-    const alike = [...this.#situations.values()].filter(
+    const isAtStep = (test: Test) =>
+      this.#generator.scriptOf(test).faults.some(({ trigger }) => trigger);
+    const alike = [...this.#tests.values()].filter(
       (each) => !each.name.includes('#') && withoutVariant(each.name) === withoutVariant(name),
     );
     return namesOf(alike.filter(isAtStep));
   }
 
   isInStartup(name: string): boolean {
-    return this.#generator.scriptOf(this.#situation(name)).faults.some(({ trigger }) => trigger?.isInStartup);
+    return this.#generator.scriptOf(this.#test(name)).faults.some(({ trigger }) => trigger?.isInStartup);
   }
 
   get #runCost(): number {
@@ -221,8 +221,8 @@ export class Plan {
     return Math.ceil(events * this.#generator.system.profile.eventCostUs);
   }
 
-  #situation(name: string): Situation {
-    return defined(this.#situations.get(name), 'the situation of a name');
+  #test(name: string): Test {
+    return defined(this.#tests.get(name), 'the test of a name');
   }
 }
 
@@ -234,7 +234,7 @@ function runCostOf(profile: Profile): number {
 /** The most random runs of a search that has nothing else, and no stated budget. */
 const defaultRandomRuns = 100;
 
-/** Whether a name from the user means this situation: its stage, or its name, where each part may end at a slash. */
+/** Whether a name from the user means this test: its stage, or its name, where each part may end at a slash. */
 export function isMeant({ name, stage }: Pick<PlanEntry, 'name' | 'stage'>, given: string): boolean {
   const parts = name.split('+');
   const givenParts = given.split('+');
@@ -247,7 +247,7 @@ function withoutVariant(name: string): string {
   return name.replace(/#\d+/, '').replace(/^([^/+]+\/[^+]+)\/[^/+]+/, '$1/');
 }
 
-type Group = readonly Situation[];
+type Group = readonly Test[];
 
 function namesOf(group: Group): readonly string[] {
   return group.map(({ name }) => name);
@@ -259,21 +259,21 @@ function profilingGroupsOf(generator: Generator): readonly Group[] {
   const ofEachProgram = strikesOf(reconnects, system).filter(({ subject }) => subject.program !== undefined);
   const servers = system.servers.map(({ name }) => name).join();
   const ofAllServers = strikesOf(crashes, system).filter(({ subject }) => subject.nodes.join() === servers);
-  const sizes = trafficSituations(largeMessages, system);
+  const sizes = trafficTests(largeMessages, system);
   const first = [
-    ...trafficSituations(singleMessages, system),
-    ...situationsAt(ofEachProgram, whenIdle, system),
-    ...situationsAt(ofAllServers, whenIdle, system),
+    ...trafficTests(singleMessages, system),
+    ...testsAt(ofEachProgram, whenIdle, system),
+    ...testsAt(ofAllServers, whenIdle, system),
   ];
-  const rooms = trafficSituations(similarRooms, system);
+  const rooms = trafficTests(similarRooms, system);
   // A probe needs no confirmation, so only further messages show that the restarted servers work fully.
-  const again = trafficSituations(singleMessages, system).map((each) => ({ ...each, name: `${each.name}#2` }));
+  const again = trafficTests(singleMessages, system).map((each) => ({ ...each, name: `${each.name}#2` }));
   const groups = system.stated.size ? [[...first, ...again, ...sizes], rooms] : [[...first, ...again], sizes, rooms];
   // A crash for good would end the run, and has no restart to measure.
-  const isUsable = (situation: Situation) =>
-    generator.isWithinModel(situation) &&
-    generator.isWithinLimits(situation) &&
-    generator.scriptOf(situation).placeInRun !== 'last';
+  const isUsable = (test: Test) =>
+    generator.isWithinModel(test) &&
+    generator.isWithinLimits(test) &&
+    generator.scriptOf(test).placeInRun !== 'last';
   return groups.map((group) => group.filter(isUsable)).filter(({ length }) => length > 0);
 }
 
@@ -283,14 +283,14 @@ function laterGroupsOf(generator: Generator, profiling: Group, selection: readon
   const taken = new Set(namesOf(profiling));
   const core = coreOf(kinds, generator.system).filter(({ name }) => !taken.has(name));
   for (const { name } of core) taken.add(name);
-  const restartsOf = (situation: Situation) =>
-    generator.costOf(generator.scriptOf(situation)) / generator.system.profile.events.restart;
+  const restartsOf = (test: Test) =>
+    generator.costOf(generator.scriptOf(test)) / generator.system.profile.events.restart;
   const rest = restOf(kinds, generator.system, ({ name }) => taken.has(name), restartsOf);
-  const stageOf = ({ name, row }: Situation): Stage =>
+  const stageOf = ({ name, row }: Test): Stage =>
     taken.has(name) ? 'core' : row === pairsRow ? 'pairs' : 'steps';
-  const isWanted = (situation: Situation) =>
-    selection?.some((given) => isMeant({ name: situation.name, stage: stageOf(situation) }, given)) ?? true;
-  // The situations of any run of the plan must fit one run again, so that their names repeat it.
+  const isWanted = (test: Test) =>
+    selection?.some((given) => isMeant({ name: test.name, stage: stageOf(test) }, given)) ?? true;
+  // The tests of any run of the plan must fit one run again, so that their names repeat it.
   const hasOnlyNames = selection?.every((given) => stages.every((stage) => stage !== given)) ?? false;
   const wantedGroupsOf = (all: Group, part: 'core' | 'rest') => {
     const grouping = groupingOf(part, generator);
@@ -304,7 +304,7 @@ function laterGroupsOf(generator: Generator, profiling: Group, selection: readon
 function groupingOf(part: 'core' | 'rest', { system }: Generator): Grouping {
   if (system.pages.length > 0) return groupings.pages;
   const { history } = system.scenario.guarantees;
-  // The audit would not cover the early situations of a long run.
+  // The audit would not cover the early tests of a long run.
   const hasLimitedHistory = history !== 'all' && history !== 'none';
   return part === 'core' && !hasLimitedHistory ? groupings.long : groupings.short;
 }
@@ -318,7 +318,7 @@ function withGaps(groups: readonly Group[], gaps: number): readonly (Group | und
 }
 
 interface OpenGroup {
-  readonly situations: Situation[];
+  readonly tests: Test[];
   readonly world: string;
   readonly maxCost: number;
   cost: number;
@@ -326,17 +326,17 @@ interface OpenGroup {
   hasEnd: boolean;
 }
 
-/** An earlier group that has room takes a situation, unless the situation would overtake this many groups. */
+/** An earlier group that has room takes a test, unless the test would overtake this many groups. */
 const maxOvertakenGroups = 2;
 
 function groupsOf(
-  situations: Group,
+  tests: Group,
   generator: Generator,
   { maxSize, costsInRuns, fillsEnds }: Grouping,
 ): readonly Group[] {
   const { limits, system } = generator;
   const maxCostAt = (place: number) => (costsInRuns[place] ?? lastOf(costsInRuns)) * runCostOf(system.profile);
-  const hasRoom = (group: OpenGroup) => group.situations.length < maxSize && group.cost < group.maxCost;
+  const hasRoom = (group: OpenGroup) => group.tests.length < maxSize && group.cost < group.maxCost;
   const fits = (group: OpenGroup, script: Script) => {
     const isWithinLimits =
       group.cost + generator.costOf(script) <= limits.events && group.virtualUs + script.endUs <= limits.virtualUs;
@@ -345,27 +345,27 @@ function groupsOf(
   };
   const groups: OpenGroup[] = [];
   const shared: OpenGroup[] = [];
-  for (const situation of situations) {
-    const script = generator.scriptOf(situation);
+  for (const test of tests) {
+    const script = generator.scriptOf(test);
     let group =
       fillsEnds && script.placeInRun === 'last'
         ? shared.findLast((each) => fits(each, script))
         : shared.slice(-maxOvertakenGroups).find((each) => hasRoom(each) && fits(each, script));
     if (group === undefined) {
       const maxCost = maxCostAt(groups.length);
-      group = { situations: [], world: JSON.stringify(script.world), maxCost, cost: 0, virtualUs: 0, hasEnd: false };
+      group = { tests: [], world: JSON.stringify(script.world), maxCost, cost: 0, virtualUs: 0, hasEnd: false };
       groups.push(group);
       if (script.placeInRun !== 'alone') shared.push(group);
     }
-    group.situations.push(situation);
+    group.tests.push(test);
     group.cost += generator.costOf(script);
     group.virtualUs += script.endUs;
     group.hasEnd ||= script.placeInRun !== 'any';
   }
-  // An earlier fault would excuse the exit of a program, so situations without faults come first.
-  const placeOf = (situation: Situation) => {
-    const { placeInRun, faults } = generator.scriptOf(situation);
+  // An earlier fault would excuse the exit of a program, so tests without faults come first.
+  const placeOf = (test: Test) => {
+    const { placeInRun, faults } = generator.scriptOf(test);
     return placeInRun === 'last' ? 2 : Number(faults.length > 0);
   };
-  return groups.map((group) => group.situations.toSorted((one, other) => placeOf(one) - placeOf(other)));
+  return groups.map((group) => group.tests.toSorted((one, other) => placeOf(one) - placeOf(other)));
 }

@@ -55,7 +55,7 @@ export interface Profile {
   readonly restartUs: number;
   /** The durations of the system's own timers, the roundest first. Those of pages are unknown. */
   readonly timersUs: readonly number[];
-  /** The largest body that was delivered, and that later situations can afford. */
+  /** The largest body that was delivered, and that later tests can afford. */
   readonly maxBytes: number;
   /** True once a run has shown that the service takes rooms of tutti's choice, and keeps them apart. */
   readonly keepsRoomsApart: boolean;

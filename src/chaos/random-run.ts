@@ -1,5 +1,5 @@
 /**
- * A random run of programs draws the situations of the plan with random lengths, and overlaps them. It finds what needs
+ * A random run of programs draws the tests of the plan with random lengths, and overlaps them. It finds what needs
  * three faults, or luck. Each seed uses only a few kinds, because faults mask each other (swarm testing: Groce et al.,
  * ISSTA 2012).
  */
@@ -10,16 +10,16 @@ import { drawParameters } from './parameters.ts';
 import { metro } from './protocols/outages.ts';
 import { RandomStream, type ScenarioFragment } from './random-stream.ts';
 import type { Script, ScriptTime } from './script.ts';
-import type { Situation } from './situations/combine.ts';
-import { isBasic, keepSituations } from './situations/order.ts';
+import type { Test } from './situations/combine.ts';
+import { isBasic, keepTests } from './situations/order.ts';
 
-/** The processor time of a run's situations: a small share of a search. */
+/** The processor time of a run's tests: a small share of a search. */
 const maxCostUs = 3_000_000;
 
-/** Even a dear system gets situations that cost so many restarts. */
+/** Even a dear system gets tests that cost so many restarts. */
 const minCostRestarts = 12;
 
-const maxSituations = 8;
+const maxTests = 8;
 const maxKinds = 4;
 const overlapPercent = 50;
 
@@ -29,10 +29,10 @@ const patienceUs = 10_000_000;
 const crashPointPercent = 35;
 const maxCrashPoint = 40;
 
-/** The most events that the situations of one random run may cost. */
+/** The most events that the tests of one random run may cost. */
 export function maxRandomRunCost({ system: { profile }, limits }: Generator): number {
   const affordable = Math.max(maxCostUs / profile.eventCostUs, minCostRestarts * profile.events.restart);
-  // The situations must be worth the start of the browsers.
+  // The tests must be worth the start of the browsers.
   return Math.min(affordable + browserStartsOf(profile), limits.events);
 }
 
@@ -44,7 +44,7 @@ export function drawProgramRun(generator: Generator, seed: string): GeneratedSce
   const swarm = drawSwarm(random.fork('swarm'), generator, isFirst);
   const scripts: NamedScript[] = [];
   const left = { cost: maxRandomRunCost(generator), virtualUs: generator.limits.virtualUs };
-  for (let draws = 0; swarm.length > 0 && draws < 3 * maxSituations && scripts.length < maxSituations; draws++) {
+  for (let draws = 0; swarm.length > 0 && draws < 3 * maxTests && scripts.length < maxTests; draws++) {
     const { name, script } = drawScript(random, generator, swarm);
     if (!generator.system.failures.allowsScript(script)) continue;
     const cost = generator.costOf(script);
@@ -57,35 +57,35 @@ export function drawProgramRun(generator: Generator, seed: string): GeneratedSce
   return generator.scenarioOf(scripts, environment);
 }
 
-/** The situations of a few kinds. Kinds that come early in the plan are more likely. */
+/** The tests of a few kinds. Kinds that come early in the plan are more likely. */
 function drawSwarm(
   random: RandomStream,
   generator: Generator,
   isFaultless: boolean,
-): readonly (readonly Situation[])[] {
+): readonly (readonly Test[])[] {
   const maxCost = maxRandomRunCost(generator) / 2;
-  const isOrdinary = (situation: Situation) => {
-    const script = generator.scriptOf(situation);
+  const isOrdinary = (test: Test) => {
+    const script = generator.scriptOf(test);
     const hasOwnWorld = Object.keys(script.world).length > 0 || script.placeInRun === 'alone';
     const isPlain = script.faults.length === 0 && script.operations.every(({ kind }) => kind === 'broadcast');
     return !hasOwnWorld && !script.triesSizes && generator.costOf(script) <= maxCost && (isPlain || !isFaultless);
   };
-  const ordinary = keepSituations(generator.kinds, isOrdinary).toSorted((one, other) => one.rank - other.rank);
+  const ordinary = keepTests(generator.kinds, isOrdinary).toSorted((one, other) => one.rank - other.rank);
   const pools = [ordinary.filter(isBasic), ordinary.filter((kind) => !isBasic(kind))];
   const drawKind = () => {
     const pool = random.oneOf(pools.filter(({ length }) => length > 0));
-    return random.oneOf(pool.slice(0, random.integer(1, pool.length))).situations;
+    return random.oneOf(pool.slice(0, random.integer(1, pool.length))).tests;
   };
   return ordinary.length === 0 ? [] : Array.from({ length: random.integer(2, maxKinds) }, drawKind);
 }
 
-/** One situation, or two that overlap. One that ends the run happens only once. */
-function drawScript(random: RandomStream, generator: Generator, swarm: readonly (readonly Situation[])[]): NamedScript {
+/** One test, or two that overlap. One that ends the run happens only once. */
+function drawScript(random: RandomStream, generator: Generator, swarm: readonly (readonly Test[])[]): NamedScript {
   const { system, usual } = generator;
   const parameters = drawParameters(random, usual, system.profile);
-  const scriptOf = (situation: Situation) => {
+  const scriptOf = (test: Test) => {
     const script = generator.newScript(parameters);
-    situation.write({ script, parameters, system });
+    test.write({ script, parameters, system });
     return script;
   };
   const first = random.oneOf(random.oneOf(swarm));

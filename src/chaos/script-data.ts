@@ -3,7 +3,7 @@
  * hold this form. Nothing reads it back but the scenario's parser.
  */
 import { formatDuration, formatFraction } from '../scenario/index.ts';
-import { startupSituation } from '../values/timing.ts';
+import { startupTest } from '../values/timing.ts';
 import { formatSize } from '../values/units.ts';
 import type { ScenarioFragment } from './random-stream.ts';
 import type { Fault, ScriptPhase, ScriptTime, TimedFault, TimedOperation } from './script.ts';
@@ -72,7 +72,7 @@ function timingData(timed: TimedFault): ScenarioFragment {
   const { phase, atUs, trigger } = timed;
   if (trigger === undefined) return timeData(timed);
   const { event, nth, waitTrips = 0, windowUs, isInStartup } = trigger;
-  if (isInStartup) return { in: startupSituation, after: event, nth };
+  if (isInStartup) return { in: startupTest, after: event, nth };
   const window = {
     ...(atUs > 0 && { from: formatDuration(atUs) }),
     ...(windowUs && { until: formatDuration(Math.ceil(atUs + windowUs)) }),

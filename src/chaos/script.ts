@@ -1,5 +1,5 @@
 /**
- * The phases, operations and faults of one situation, and the world that they need. A script has no measured times: it
+ * The phases, operations and faults of one test, and the world that they need. A script has no measured times: it
  * waits for events, and spaces its traffic in round trips. It keeps each value within the limits and
  * the model that the scenario states.
  */
@@ -77,7 +77,7 @@ export interface TimedFault extends ScriptTime {
   readonly through?: number | undefined;
   /** Events count from `atUs`, or from the first boot. Without a window, the phase sends until one comes. */
   readonly trigger: (Trigger & { readonly windowUs?: number; readonly isInStartup?: true }) | undefined;
-  /** The situation has had its effect also without this fault. */
+  /** The test has had its effect also without this fault. */
   readonly isOptional: boolean;
 }
 
@@ -116,7 +116,7 @@ export interface Series {
   readonly isLoad?: true;
 }
 
-/** The differences from the default world. Situations share a run only if their worlds are equal. */
+/** The differences from the default world. Tests share a run only if their worlds are equal. */
 export interface World {
   readonly rooms?: readonly string[];
   /** The number of `users` that take part. Default: one for each copy. */
@@ -366,7 +366,7 @@ export class Script {
     this.#trigger = undefined;
   }
 
-  /** The faults of `write` are no part of the situation's effect. */
+  /** The faults of `write` are no part of the test's effect. */
   optional(write: () => void): void {
     const wasOptional = this.#isOptional;
     this.#isOptional = true;
@@ -374,7 +374,7 @@ export class Script {
     this.#isOptional = wasOptional;
   }
 
-  /** No other situation follows in the run. */
+  /** No other test follows in the run. */
   endRun(): void {
     if (this.placeInRun === 'any') this.placeInRun = 'last';
   }

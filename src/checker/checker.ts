@@ -127,7 +127,7 @@ export class Checker implements Events {
 
   /**
    * The result of a run that has ended. `isFinished`: the run has waited long enough for all pending messages. Each
-   * message has its own violations, so that the caller can merge them by situation.
+   * message has its own violations, so that the caller can merge them by test.
    */
   findings(isFinished: boolean): RunFindings {
     const {

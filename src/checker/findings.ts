@@ -102,18 +102,18 @@ export function asConsequence<Found extends Violation>(
 }
 
 /**
- * Keeps the first violation of each key, cause and situation, with the messages of all. The result is in order of
+ * Keeps the first violation of each key, cause and test, with the messages of all. The result is in order of
  * events, and consequences come last.
  */
-export function mergeViolations<Found extends Violation & { readonly situation?: string | null }>(
+export function mergeViolations<Found extends Violation & { readonly test?: string | null }>(
   violations: readonly Found[],
   firstOf = (group: readonly Found[]) => itemAt(group, 0),
 ): readonly Found[] {
   const groups = new Map<string, Found[]>();
   for (const violation of violations) {
-    const { key, kind, situation, causedBy } = violation;
+    const { key, kind, test, causedBy } = violation;
     const cause = causedBy && `${idOfKey(causedBy.key)} ${causedBy.isCertain}`;
-    getOrCreate(groups, `${idOfKey(key)} ${kind} ${cause} ${situation}`, () => []).push(violation);
+    getOrCreate(groups, `${idOfKey(key)} ${kind} ${cause} ${test}`, () => []).push(violation);
   }
   const merged = Array.from(groups.values(), (group) => {
     const first = firstOf(group);

@@ -57,7 +57,7 @@ const commands: readonly CommandEntry[] = [
   {
     name: 'plan',
     group: 'Simulate:',
-    summary: 'list the situations that explore tries, or print one as a scenario',
+    summary: 'list the tests that explore tries, or print one as a scenario',
     load: async () => (await import('./commands/plan.ts')).planCommand,
   },
   {

@@ -203,10 +203,10 @@ export const runAndExploreOptions = {
       help: 'number of runs for each scenario (default: 1 for run, 100 for explore); under chaos, explore counts the runs of the plan too',
     },
     seed: { short: 's', value: 'seed', help: "the first seed (default: 1; for a single run, the scenario's own)" },
-    situation: {
+    test: {
       value: 'name',
       isList: true,
-      help: 'only this situation, all that begin with NAME/, or core, steps, pairs or random; explore adds the first run (repeatable)',
+      help: 'only this test, all that begin with NAME/, or core, steps, pairs or random; explore adds the first run (repeatable)',
     },
   }),
   ...scenarioOptions,

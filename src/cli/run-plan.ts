@@ -1,8 +1,8 @@
-/** The runs that `tutti run` makes of each scenario: one for each seed or situation. */
+/** The runs that `tutti run` makes of each scenario: one for each seed or test. */
 
 import type { Regression } from '../failures/regressions.ts';
 import { variationCount, variationSeed } from '../failures/variations.ts';
-import { type ProfilingHooks, planOf, type SituationPlan, situationsMeant } from '../harness/generated.ts';
+import { type ProfilingHooks, planOf, type TestPlan, testsMeant } from '../harness/generated.ts';
 import { asScenarioError, type PreparedScenario } from '../harness/prepare.ts';
 import { SetupError } from '../run/index.ts';
 import { InputError } from '../scenario/errors.ts';
@@ -16,7 +16,7 @@ import { maxSeeds, parseCount } from './options.ts';
 interface RunSelection {
   readonly seed?: string;
   readonly seeds?: string;
-  readonly situation?: readonly string[];
+  readonly test?: readonly string[];
 }
 
 /** A scenario with its runs, or a regression with its recorded run and its variations. */
@@ -50,10 +50,10 @@ export function planRuns({ regressions, scenarios }: Plan, options: RunSelection
   ];
 }
 
-function runsOf(prepared: PreparedScenario, seed: string, { situation }: RunSelection): readonly PlannedRun[] {
-  if (situation === undefined) return [{ seed }];
-  const plan = measurePlan(prepared, '--situation');
-  return situationsMeant(situation, plan).map((name) => ({
+function runsOf(prepared: PreparedScenario, seed: string, { test }: RunSelection): readonly PlannedRun[] {
+  if (test === undefined) return [{ seed }];
+  const plan = measurePlan(prepared, '--test');
+  return testsMeant(test, plan).map((name) => ({
     seed,
     planned: [name],
     generated: plan.scenarioOf([name]),
@@ -66,7 +66,7 @@ export function requireChaos({ scenario, file }: PreparedScenario, what: string)
 }
 
 /** Makes the plan's first run. @throws InputError if the scenario has no plan, or does not fit its system. */
-export function measurePlan(prepared: PreparedScenario, what: string, hooks?: ProfilingHooks): SituationPlan {
+export function measurePlan(prepared: PreparedScenario, what: string, hooks?: ProfilingHooks): TestPlan {
   requireChaos(prepared, what);
   try {
     return planOf(prepared, hooks);

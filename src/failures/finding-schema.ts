@@ -33,7 +33,7 @@ const sideSchema = z.strictObject({
 
 export const comparisonSchema = z
   .strictObject({ result: z.enum(comparisonResults), change: sideSchema, base: sideSchema })
-  .describe('with --base: the counts of both sides in one situation');
+  .describe('with --base: the counts of both sides in one test');
 
 const differenceSchema = z
   .strictObject({
@@ -68,7 +68,7 @@ export const findingSchema = z.object({
   property: z.string(),
   check: z.string(),
   ...sentenceFields,
-  situation: z.string().nullable(),
+  test: z.string().nullable(),
   faults: z.array(z.enum(faultClasses)).readonly().describe('the fault classes that have struck before it'),
   waiver: waiverSchema.nullable(),
   comparison: comparisonSchema.exactOptional(),

@@ -52,7 +52,7 @@ export function* harderScenariosOf(
   };
   const { data, scenario } = prepared;
   for (const { rule, index, label } of decidingRulesOf(failure, neededFaults, scenario)) {
-    const patient = dataWithScript(data, withPatience(scenario, rule.situation));
+    const patient = dataWithScript(data, withPatience(scenario, rule.test));
     // With the same seed, a run with the fault equals this one up to that fault.
     const withoutFault = prepareWith(prepared, dataWithoutFault(patient, index));
     const message = withoutFault && tracedMessageOf(measure(withoutFault).details, rule, failure);
@@ -68,14 +68,14 @@ export function* harderScenariosOf(
   if (larger !== undefined) yield* ifValid('larger messages', dataWithScript(data, larger));
 }
 
-/** The latest single faults in the situation of the finding. If shrinking has kept some of them, only those. */
+/** The latest single faults in the test of the finding. If shrinking has kept some of them, only those. */
 function decidingRulesOf(failure: Failure, neededFaults: readonly string[], { faults }: Scenario) {
   if (failure.faults === 'any') return [];
   const { violation, struckFaults = [] } = failure;
   const labels = ruleIdsOf(faults).map(ruleName);
   const struck = faults
     .map((rule, index) => ({ rule, index, label: itemAt(labels, index) }))
-    .filter(({ rule, label }) => struckFaults.includes(label) && (rule.situation ?? null) === violation.situation)
+    .filter(({ rule, label }) => struckFaults.includes(label) && (rule.test ?? null) === violation.test)
     .sort((one, other) => (one.rule.phase ?? 0) - (other.rule.phase ?? 0) || startOf(one.rule) - startOf(other.rule));
   const needed = struck.filter(({ label }) => neededFaults.includes(label));
   return (needed.length > 0 ? needed : struck).filter(({ rule }) => rule.timing.kind !== 'every').slice(-maxMovedRules);
@@ -86,7 +86,7 @@ function tracedMessageOf(details: RunDetails, rule: FaultRule, failure: Failure)
   // This graph chooses faults, so a mask must not hide a message from it.
   const graph = HopGraph.of({ ...traceOf(details), secrets: undefined });
   const workload: PhaseStart = { place: {}, startUs: workloadStartUs };
-  const ofRule = starts.find(({ place }) => place.situation === rule.situation && place.phase === rule.phase);
+  const ofRule = starts.find(({ place }) => place.test === rule.test && place.phase === rule.phase);
   const path = messageNear((ofRule ?? workload).startUs + startOf(rule), failure, graph);
   if (path === undefined) return undefined;
   const atUs = graph.timeOf(path.sentIndex);

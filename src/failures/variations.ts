@@ -48,7 +48,7 @@ export function asRecordedRun(
     isMessageUntested: isMessageUntested(violation, { result, details }),
     isVariation: varied !== undefined,
     key: failure.violation.key,
-    situation: violation.situation,
+    test: violation.test,
     otherKeys,
     shownBefore: failure.expect === 'held' ? [] : keysShownBefore(failure),
     known: scenario.known,

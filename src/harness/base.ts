@@ -36,7 +36,7 @@ export interface Base {
   /** From the change's name of a program to the base's. It has only the names that differ. */
   readonly renames: ReadonlyMap<string, string>;
   /**
-   * A written or generated scenario of the change, on the base. Names of situations stay. `reason` says why it does not
+   * A written or generated scenario of the change, on the base. Names of tests stay. `reason` says why it does not
    * fit, as when a fault hits a program that the base lacks. A protocol's nodes are checked only by a run.
    */
   scenarioOf(data: Data): PreparedScenario | { readonly reason: string };

@@ -21,15 +21,15 @@ export function controlsOf(options: RunOptions, ran: JudgedRun, onControlRun?: (
     ...schedule.overrides.map(({ decision }) => classOfDecision(decision)),
     ...(schedule.operations ?? []).map(({ operation }) => classOfOperation(operation)),
   ]);
-  const situations = scenario.situations.map((name, index) => ({
+  const tests = scenario.tests.map((name, index) => ({
     name,
-    startUs: ran.result.situations[index]?.startUs ?? Number.POSITIVE_INFINITY,
+    startUs: ran.result.tests[index]?.startUs ?? Number.POSITIVE_INFINITY,
     classes: plannedClassesOf(scenario, name),
   }));
-  return new ControlRuns({ ...controlResultOf(ran), classes, situations }, (control) => {
+  return new ControlRuns({ ...controlResultOf(ran), classes, tests }, (control) => {
     onControlRun?.();
     const changed = {
-      scenario: controlScenarioOf(scenario, control.classes, control.skippedSituations),
+      scenario: controlScenarioOf(scenario, control.classes, control.skippedTests),
       schedule: controlScheduleOf(schedule, control),
     };
     return controlResultOf(

@@ -23,7 +23,7 @@ import { scheduleOfSeed } from '../simulator/random/index.ts';
 import { didYouMean } from '../values/wording.ts';
 import { registry } from './built-in-protocols.ts';
 
-export type { Plan as SituationPlan };
+export type { Plan as TestPlan };
 
 type OnProgress = RunOptions['onProgress'];
 
@@ -107,19 +107,19 @@ export function profileOf(prepared: Source, { onProgress, onNotice, onMilestone 
 
 /**
  * A finding ends the first run early, and may be waived. It must not shrink the plan, so further runs measure the
- * situations that have not begun. Nobody judges those runs, because the search tries their situations again.
+ * tests that have not begun. Nobody judges those runs, because the search tries their tests again.
  */
 export function completeProfile(first: RunDetails, options: RunOptions): Profile {
   const { scenario } = options;
   const hasWorked = first.deliveries > 0;
   const further: RunDetails[] = [];
-  let rest = scenario.situations.slice(first.situations.length);
+  let rest = scenario.tests.slice(first.tests.length);
   while (hasWorked && rest.length > 0) {
-    const situations = rest;
-    const operations = scenario.operations.filter(({ situation }) => !situation || situations.includes(situation));
-    const run = tracedRun({ ...options, scenario: { ...scenario, situations, operations, audit: { crash: false } } });
+    const tests = rest;
+    const operations = scenario.operations.filter(({ test }) => !test || tests.includes(test));
+    const run = tracedRun({ ...options, scenario: { ...scenario, tests, operations, audit: { crash: false } } });
     further.push(run);
-    rest = rest.slice(Math.max(1, run.situations.length));
+    rest = rest.slice(Math.max(1, run.tests.length));
   }
   return measureProfile(first, further);
 }
@@ -133,23 +133,23 @@ export function planOf(prepared: Source, hooks?: ProfilingHooks): Plan {
   return chaosOf(prepared).plan(profileOf(prepared, hooks));
 }
 
-/** In the order of the plan. @throws InputError if a name means no situation. */
-export function situationsMeant(given: readonly string[], plan: Plan): readonly string[] {
+/** In the order of the plan. @throws InputError if a name means no test. */
+export function testsMeant(given: readonly string[], plan: Plan): readonly string[] {
   if (given.includes(randomStage))
-    throw InputError.of('--situation', 'random runs have no names', 'use tutti explore, or tutti run --seed 7');
-  const error = unknownSituationError(given, plan);
+    throw InputError.of('--test', 'random runs have no names', 'use tutti explore, or tutti run --seed 7');
+  const error = unknownTestError(given, plan);
   if (error !== undefined) throw new InputError([error]);
   return plan.entries.filter((entry) => given.some((word) => isMeant(entry, word))).map(({ name }) => name);
 }
 
-/** For the first name that means no situation of the plan. */
-export function unknownSituationError(given: readonly string[], { entries }: Plan): ScenarioError | undefined {
+/** For the first name that means no test of the plan. */
+export function unknownTestError(given: readonly string[], { entries }: Plan): ScenarioError | undefined {
   const unknown = given.find((word) => word !== randomStage && !entries.some((entry) => isMeant(entry, word)));
   if (unknown === undefined) return undefined;
   const kindOf = (name: string) => name.replace(/\/[^+]*/g, '');
   const known = [...new Set(entries.flatMap(({ name }) => [name, kindOf(name)])), ...stages, randomStage];
-  const message = `the plan has no situation "${unknown}"${didYouMean(unknown, known)}`;
-  return errorAt({ file: '--situation', line: 0, column: 0 }, message, 'tutti plan lists the names');
+  const message = `the plan has no test "${unknown}"${didYouMean(unknown, known)}`;
+  return errorAt({ file: '--test', line: 0, column: 0 }, message, 'tutti plan lists the names');
 }
 
 /** Parses other data for the same system. */

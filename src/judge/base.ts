@@ -19,7 +19,7 @@ const minWorseVariations = 8;
 const maxBaseVariations = 30;
 
 /**
- * An old bug may reach one of many situations by rare luck. If the base has its key elsewhere, the finding fails the build
+ * An old bug may reach one of many tests by rare luck. If the base has its key elsewhere, the finding fails the build
  * only if more runs of the change have it than this, the original one included.
  */
 const maxRareHits = 2;
@@ -39,17 +39,17 @@ export interface Experiment {
 export interface Experiments {
   /** The run that has found it, and the same script and seed on the base. */
   readonly first: { readonly change: number; readonly base: Observed };
-  /** Its situation alone, or the whole run if that has no other situations. */
+  /** Its test alone, or the whole run if that has no other tests. */
   readonly alone: Experiment;
-  /** The whole run, if that has further situations. They may be a part of the cause. */
+  /** The whole run, if that has further tests. They may be a part of the cause. */
   readonly whole: Experiment | undefined;
   /** For a fault at a step: the base gets it at the worst of its own steps. Undefined if that would add nothing. */
   atOwnStep(): Experiment | undefined;
   /** Whether `known` accepts the finding. */
   isKnown(): boolean;
-  /** Whether the runs of the base so far have the keys of the finding, in any situation. */
+  /** Whether the runs of the base so far have the keys of the finding, in any test. */
   hasBaseItsKeys(): boolean;
-  /** Another finding of the run fails the build, so this one gets only the cheap variations of its own situation. */
+  /** Another finding of the run fails the build, so this one gets only the cheap variations of its own test. */
   readonly failsAnyway: boolean;
 }
 
@@ -85,7 +85,7 @@ export function compareWithBase(experiments: Experiments): BaseComparison {
 function vary(experiments: Experiments): { readonly series: readonly Series[]; readonly deciding: Series } {
   const decidedBy = (deciding: Series) => ({ series: [deciding], deciding });
   const alone = new Series(experiments.alone);
-  // If the base never comes near the damage of the original run, the other situations may be a part of the cause.
+  // If the base never comes near the damage of the original run, the other tests may be a part of the cause.
   const excuses = ({ base }: Series) => !isWorse(experiments.first.change, countsOf(base).messages);
   if (excuses(alone) && !alone.isClearlyWorse) return decidedBy(alone);
   const atOwnStep = experiments.atOwnStep();
@@ -171,11 +171,11 @@ function countsOf(observed: readonly Observed[]): SideCounts {
 }
 
 /** The question that the result `unknown` leaves open. `obstacle` says why the base has no answer. */
-export function notCompared({ description, situation }: Finding, obstacle: string): OpenQuestion {
+export function notCompared({ description, test }: Finding, obstacle: string): OpenQuestion {
   return {
     kind: 'base',
-    reason: `${description}${situation === null ? '' : `, in ${situation}`}; the base gives no answer (${obstacle})`,
+    reason: `${description}${test === null ? '' : `, in ${test}`}; the base gives no answer (${obstacle})`,
     remedy: 'search without --base for its failure file, and fix or accept the finding',
-    ...(situation !== null && { situation }),
+    ...(test !== null && { test }),
   };
 }

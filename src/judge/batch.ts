@@ -27,7 +27,7 @@ export interface BatchRun extends Judgement, RunFacts {
   readonly persistence: Persistence;
   /** By the kind of change. */
   readonly confirmedChanges: Readonly<Record<string, number>>;
-  /** Its seed, or its situations. */
+  /** Its seed, or its tests. */
   readonly label: string;
 }
 

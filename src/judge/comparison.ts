@@ -15,9 +15,9 @@ export interface BaseComparison {
    * - `new`: the base never shows the finding, and the change repeats it.
    * - `worse`: the change has it clearly more often, or for clearly more messages.
    * - `maybe-new`: the base never shows it, but the change hardly repeats it, so it may be older.
-   * - `unknown`: the base cannot run the situation.
+   * - `unknown`: the base cannot run the test.
    * - `rare`: one of the last two, and `known` accepts it. Or the change almost never repeats it, and the base has its
-   *   key in another situation.
+   *   key in another test.
    * - `existing`: the base has it about as badly.
    */
   readonly result: (typeof comparisonResults)[number];

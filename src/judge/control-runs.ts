@@ -14,7 +14,7 @@ export type Classes = readonly FaultClass[];
 
 export interface Control {
   readonly classes: Classes;
-  readonly skippedSituations: readonly string[];
+  readonly skippedTests: readonly string[];
   /** 0 has the random decisions of the original run. Each other number stands for another seed. */
   readonly variation: number;
 }
@@ -28,13 +28,13 @@ export interface ControlResult {
 }
 
 export interface OriginalRun extends ControlResult {
-  /** The classes that it plans outside of situations. */
+  /** The classes that it plans outside of tests. */
   readonly classes: Classes;
-  /** With the classes that each plans. `startUs` is infinite for a situation that has not begun. */
-  readonly situations: readonly { readonly name: string; readonly startUs: number; readonly classes: Classes }[];
+  /** With the classes that each plans. `startUs` is infinite for a test that has not begun. */
+  readonly tests: readonly { readonly name: string; readonly startUs: number; readonly classes: Classes }[];
 }
 
-/** `related` runs only the situations with a kept fault, and those of their findings. */
+/** `related` runs only the tests with a kept fault, and those of their findings. */
 type Scope = 'related' | 'all';
 
 const variationCount = 8;
@@ -53,13 +53,13 @@ export class ControlRuns {
     this.#execute = execute;
   }
 
-  /** The classes that are planned in the finding's situation, and those of the situation in which it showed. */
-  nearbyClassesOf({ situation, atUs, faults }: Finding): readonly Classes[] {
-    const names = new Set([situation, this.#situationAt(atUs)]);
+  /** The classes that are planned in the finding's test, and those of the test in which it showed. */
+  nearbyClassesOf({ test, atUs, faults }: Finding): readonly Classes[] {
+    const names = new Set([test, this.#testAt(atUs)]);
     return [...names].map((name) => this.#classesIn([name]).filter((faultClass) => faults.includes(faultClass)));
   }
 
-  /** The findings of the control run with the same key, and the same situation or a common message. */
+  /** The findings of the control run with the same key, and the same test or a common message. */
   similarTo(finding: Finding, classes: Classes): readonly Finding[] | 'cut-off' {
     const control = this.#run(classes, [], 0);
     return control.isCutOff ? 'cut-off' : similarIn(control, finding);
@@ -72,7 +72,7 @@ export class ControlRuns {
    * 2. A deploy takes m2.
    * 3. The control run without the deploy loses m1. That does not explain m2.
    *
-   * So each message must recur. In a situation that has kept all its faults, one of its messages is enough. Any
+   * So each message must recur. In a test that has kept all its faults, one of its messages is enough. Any
    * probe stands for any other, because the timing decides which probes a run sends.
    */
   recurs(finding: Finding, classes: Classes, scope: Scope): boolean {
@@ -82,9 +82,9 @@ export class ControlRuns {
     const again = new Set(similar.flatMap(messagesOf));
     const hasProbe = (ids: readonly MessageId[], { sentUs }: ControlResult) => ids.some((id) => !sentUs.has(id));
     if (hasProbe(messagesOf(finding), this.#original) && !hasProbe([...again], control)) return false;
-    return [...this.#messagesBySituation(finding)].every(([situation, messages]) => {
+    return [...this.#messagesByTest(finding)].every(([test, messages]) => {
       if (!messages.some((id) => again.has(id))) return false;
-      const hasAllFaults = situation !== null && isSubset(this.#classesIn([situation, finding.situation]), classes);
+      const hasAllFaults = test !== null && isSubset(this.#classesIn([test, finding.test]), classes);
       return hasAllFaults || messages.every((id) => again.has(id) || !control.sentUs.has(id));
     });
   }
@@ -118,49 +118,49 @@ export class ControlRuns {
     return true;
   }
 
-  #run(kept: Classes, skippedSituations: readonly string[], variation: number): ControlResult {
-    const planned = this.#classesWithout(skippedSituations);
-    const isUnchanged = isSubset(planned, kept) && skippedSituations.length === 0;
+  #run(kept: Classes, skippedTests: readonly string[], variation: number): ControlResult {
+    const planned = this.#classesWithout(skippedTests);
+    const isUnchanged = isSubset(planned, kept) && skippedTests.length === 0;
     if (isUnchanged && variation === 0) return this.#original;
-    const control = { classes: planned.filter((each) => kept.includes(each)), skippedSituations, variation };
+    const control = { classes: planned.filter((each) => kept.includes(each)), skippedTests, variation };
     return getOrCreate(this.#results, JSON.stringify(control), () => this.#execute(control));
   }
 
-  /** The first situation always runs, because it connects the clients. */
+  /** The first test always runs, because it connects the clients. */
   #unrelatedTo(finding: Finding, kept: Classes): readonly string[] {
-    const { situations, findings } = this.#original;
-    const withFault = situations.filter(({ classes }) => classes.some((each) => kept.includes(each)));
+    const { tests, findings } = this.#original;
+    const withFault = tests.filter(({ classes }) => classes.some((each) => kept.includes(each)));
     const names = new Set<string | null>(withFault.map(({ name }) => name));
-    const ofFindings = findings.map((each) => this.#situationsOf(each));
+    const ofFindings = findings.map((each) => this.#testsOf(each));
     const shared = ofFindings.filter((own) => own.some((name) => names.has(name))).flat();
-    const related = new Set([situations[0]?.name, ...names, ...shared, ...this.#situationsOf(finding)]);
-    return situations.map(({ name }) => name).filter((name) => !related.has(name));
+    const related = new Set([tests[0]?.name, ...names, ...shared, ...this.#testsOf(finding)]);
+    return tests.map(({ name }) => name).filter((name) => !related.has(name));
   }
 
-  #situationsOf(finding: Finding): readonly (string | null)[] {
-    return [finding.situation, ...this.#messagesBySituation(finding).keys()];
+  #testsOf(finding: Finding): readonly (string | null)[] {
+    return [finding.test, ...this.#messagesByTest(finding).keys()];
   }
 
-  #messagesBySituation(finding: Finding): ReadonlyMap<string | null, readonly MessageId[]> {
+  #messagesByTest(finding: Finding): ReadonlyMap<string | null, readonly MessageId[]> {
     const groups = new Map<string | null, MessageId[]>();
     for (const id of messagesOf(finding)) {
       const sentUs = this.#original.sentUs.get(id);
-      if (sentUs !== undefined) getOrCreate(groups, this.#situationAt(sentUs), () => []).push(id);
+      if (sentUs !== undefined) getOrCreate(groups, this.#testAt(sentUs), () => []).push(id);
     }
     return groups;
   }
 
-  #situationAt(atUs: number): string | null {
-    return this.#original.situations.findLast(({ startUs }) => startUs <= atUs)?.name ?? null;
+  #testAt(atUs: number): string | null {
+    return this.#original.tests.findLast(({ startUs }) => startUs <= atUs)?.name ?? null;
   }
 
   #classesWithout(skipped: readonly string[]): Classes {
-    return this.#classesIn(this.#original.situations.map(({ name }) => name).filter((name) => !skipped.includes(name)));
+    return this.#classesIn(this.#original.tests.map(({ name }) => name).filter((name) => !skipped.includes(name)));
   }
 
   #classesIn(names: readonly (string | null)[]): Classes {
-    const situations = this.#original.situations.filter(({ name }) => names.includes(name));
-    return distinctClasses([this.#original, ...situations].flatMap(({ classes }) => classes));
+    const tests = this.#original.tests.filter(({ name }) => names.includes(name));
+    return distinctClasses([this.#original, ...tests].flatMap(({ classes }) => classes));
   }
 }
 
@@ -170,7 +170,7 @@ function similarIn({ findings }: ControlResult, finding: Finding): readonly Find
     if (!isSameKey(other.key, finding.key)) return false;
     // A class that struck only after the finding cannot explain it.
     if (!isSubset(other.faults, finding.faults)) return false;
-    return other.situation === finding.situation || messagesOf(other).some((id) => messages.has(id));
+    return other.test === finding.test || messagesOf(other).some((id) => messages.has(id));
   });
 }
 

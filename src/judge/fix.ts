@@ -8,7 +8,7 @@ import type { ControlRuns } from './control-runs.ts';
 import { allRunsPpm, questionOfUnmet, type UnmetExpectation, unmet } from './expectations.ts';
 import { knownWaiver } from './known.ts';
 import { doubtsOf, isHalted, judgeRun, type RunFacts } from './run.ts';
-import { questionsOfScript } from './situation.ts';
+import { questionsOfScript } from './test.ts';
 import { hasBecomeFrequent, type VariationCounts } from './variation-counts.ts';
 import {
   type Finding,
@@ -34,7 +34,7 @@ export interface Recording {
   readonly isVariation: boolean;
   /** Of the recorded finding. */
   readonly key: FindingKey;
-  readonly situation?: string | null;
+  readonly test?: string | null;
   /** Of the other findings in the recorded run. */
   readonly otherKeys: readonly FindingKey[];
   /** The keys that the code with the bug showed in any run of the file. Empty for a regression. */
@@ -89,7 +89,7 @@ function coverageGapsOf(run: RunFacts, recording: Recording): readonly OpenQuest
     return schedule === 'seed';
   };
   // A script that has timed out may have stopped before the phase that exposes the finding.
-  const ofScript = run.situations.filter(({ name }) => name === recording.situation).flatMap(questionsOfScript);
+  const ofScript = run.tests.filter(({ name }) => name === recording.test).flatMap(questionsOfScript);
   const gaps = [...run.unmet.filter(isRequired).map(questionOfUnmet), ...ofScript];
   if (!isVariation || missedFault === undefined) return gaps;
   return [...gaps, unmet(`fault "${missedFault}" did not happen`, exploreAgain)];

@@ -1,4 +1,4 @@
-/** Turns the facts of runs, situations, searches, fixes and logs into verdicts. No other folder computes one. */
+/** Turns the facts of runs, tests, searches, fixes and logs into verdicts. No other folder computes one. */
 
 export { type BatchDimension, judgeBatch } from './batch.ts';
 export { allRunsPpm, anyRunPpm, type UnmetExpectation } from './expectations.ts';
@@ -32,7 +32,7 @@ export {
   questionsOfSelection,
   unaudited,
 } from './search.ts';
-export { judgeSituation, notRun, notStarted } from './situation.ts';
+export { judgeTest, notRun, notStarted } from './test.ts';
 export {
   countOfOther,
   countsOfVariations,

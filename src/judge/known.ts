@@ -26,12 +26,12 @@ export function knownWaiver(known: readonly KnownFinding[], finding: Finding, co
 }
 
 /** The question that is left if the control runs of `knownWaiver` do not finish. */
-export function untestedWaiver({ description, situation }: Finding): OpenQuestion {
+export function untestedWaiver({ description, test }: Finding): OpenQuestion {
   return {
     kind: 'no-result',
     reason: `${description}; this may be a known finding, but a timeout or an interrupt has ended its control runs`,
     remedy: 'search again, if necessary with a longer --timeout',
-    ...(situation !== null && { situation }),
+    ...(test !== null && { test }),
   };
 }
 

@@ -11,7 +11,7 @@ import {
   type UnmetExpectation,
 } from './expectations.ts';
 import { knownWaiver } from './known.ts';
-import { questionsOfScript, type SituationFacts } from './situation.ts';
+import { questionsOfScript, type TestFacts } from './test.ts';
 import { type Finding, type Judgement, merge, type OpenQuestion, type Waiver, waive } from './verdict.ts';
 
 /** The limit that has ended a run. `key` is the one in the scenario's `limits`; null for a real resource. */
@@ -34,7 +34,7 @@ export interface RunFacts {
   readonly stuck: { readonly stranded?: object } | null;
   /** The parts of the run that the checker could not check. */
   readonly unchecked: readonly Unchecked[];
-  readonly situations: readonly SituationFacts[];
+  readonly tests: readonly TestFacts[];
   readonly unmet: readonly UnmetExpectation[];
   /** Whether a violation or a real limit has ended the run, so that unmet expectations might still have been met. */
   readonly endedEarly: boolean;
@@ -102,7 +102,7 @@ export function isCutShort(run: RunFacts): boolean {
 
 /** A system that has stopped working explains the timeout of the last script. */
 function gapsOfScripts(run: RunFacts): readonly OpenQuestion[] {
-  return run.situations.filter(({ hasRecovered }) => hasRecovered || !isCutShort(run)).flatMap(questionsOfScript);
+  return run.tests.filter(({ hasRecovered }) => hasRecovered || !isCutShort(run)).flatMap(questionsOfScript);
 }
 
 function coverageGapsOf(run: RunFacts): readonly OpenQuestion[] {

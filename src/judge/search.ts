@@ -1,4 +1,4 @@
-/** Judges a search: the runs of each scenario with its situations, and then all scenarios together. */
+/** Judges a search: the runs of each scenario with its tests, and then all scenarios together. */
 
 import type { Expectation } from '../scenario/index.ts';
 import { missingFinding, nothingDelivered, untestedAgreement } from './expectations.ts';
@@ -18,11 +18,11 @@ export function divergence(reason: string): OpenQuestion {
   return { kind: 'diverged', reason, remedy: 'make the code depend only on the inputs that tutti simulates' };
 }
 
-/** The questions that its situations leave open for a scenario. One without effect, or not run, fails no search. */
+/** The questions that its tests leave open for a scenario. One without effect, or not run, fails no search. */
 export function questionsOfPlan(
-  situations: readonly (Judgement & { readonly name: string })[],
+  tests: readonly (Judgement & { readonly name: string })[],
 ): readonly OpenQuestion[] {
-  for (const { name, questions } of situations) {
+  for (const { name, questions } of tests) {
     // The batch has the doubts of all runs. But another run would close this gap, although the system was dead here.
     const silence = questions.find(({ kind }) => kind === 'no-delivery');
     if (silence !== undefined) return [{ ...silence, reason: `${silence.reason} in ${name}` }];
@@ -31,8 +31,8 @@ export function questionsOfPlan(
 }
 
 /**
- * A selection has tested nothing if each of its results is `unknown`. `selected` has its situations and random runs,
- * without the other situations of the first run.
+ * A selection has tested nothing if each of its results is `unknown`. `selected` has its tests and random runs,
+ * without the other tests of the first run.
  */
 export function questionsOfSelection(selected: readonly Judgement[]): readonly OpenQuestion[] {
   if (selected.some(({ verdict }) => verdict !== 'unknown')) return [];
@@ -44,11 +44,11 @@ export function questionsOfSelection(selected: readonly Judgement[]): readonly O
 export interface CoreFacts {
   readonly ran: number;
   readonly total: number;
-  /** The names of further situations, for which the scenario's limits leave no room. */
+  /** The names of further tests, for which the scenario's limits leave no room. */
   readonly beyondLimits: readonly string[];
 }
 
-/** The question that a search leaves open until each situation of its core has run. */
+/** The question that a search leaves open until each test of its core has run. */
 export function questionsOfCore({ ran, total, beyondLimits: [first, ...others] }: CoreFacts): readonly OpenQuestion[] {
   if (first !== undefined) {
     const reason = `the limits leave no room for ${first}${others.length > 0 ? ` and ${others.length} more` : ''} of the core`;
@@ -57,8 +57,8 @@ export function questionsOfCore({ ran, total, beyondLimits: [first, ...others] }
     ];
   }
   if (ran >= total) return [];
-  const reason = `only ${ran} of the ${total} situations of the core have run`;
-  return [{ kind: 'no-core', reason, remedy: 'raise --for or --seeds, or choose fewer with --situation' }];
+  const reason = `only ${ran} of the ${total} tests of the core have run`;
+  return [{ kind: 'no-core', reason, remedy: 'raise --for or --seeds, or choose fewer with --test' }];
 }
 
 export interface SearchFacts {
@@ -79,7 +79,7 @@ export function judgeSearch({ batches, runsWithoutResult, isOutOfTime, isIncompl
   return merge(...batches, { questions });
 }
 
-/** For the situations of a run that has ended in its audit. */
+/** For the tests of a run that has ended in its audit. */
 export const unaudited: OpenQuestion = {
   kind: 'no-effect',
   reason: "the history was not read after the audit's crash, so memory may hide a loss",

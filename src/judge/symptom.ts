@@ -14,7 +14,7 @@ interface ComparedRun {
 }
 
 export interface Symptom {
-  readonly situation: string | null;
+  readonly test: string | null;
   readonly kind: string;
   /** For the failure of a program, such as an exit or a crash loop: its names on both sides. Else empty. */
   readonly programs: readonly string[];
@@ -28,8 +28,8 @@ export interface Symptom {
 
 /** The findings of one run with the same id have one symptom. */
 export function symptomIdOf(finding: Finding): string {
-  const { situation, key } = finding;
-  return JSON.stringify([situation, kindOfFinding(finding), isHalt(finding), key.program, key.status]);
+  const { test, key } = finding;
+  return JSON.stringify([test, kindOfFinding(finding), isHalt(finding), key.program, key.status]);
 }
 
 /** `renames` leads from the change's name of a program to the base's. */
@@ -37,7 +37,7 @@ export function symptomOf(group: readonly Finding[], run: ComparedRun, renames: 
   const first = itemAt(group, 0);
   const { program, status } = first.key;
   return {
-    situation: first.situation,
+    test: first.test,
     kind: kindOfFinding(first),
     programs: program === undefined ? [] : [program, renames.get(program) ?? program],
     status,
@@ -56,8 +56,8 @@ export function countIn(run: ComparedRun, symptom: Symptom): number {
 }
 
 function isAlike(finding: Finding, run: ComparedRun, symptom: Symptom): boolean {
-  const { situation, kind, programs, status, haltsAfter } = symptom;
-  if (finding.situation !== situation || kindOfFinding(finding) !== kind) return false;
+  const { test, kind, programs, status, haltsAfter } = symptom;
+  if (finding.test !== test || kindOfFinding(finding) !== kind) return false;
   const isSameFailure = programs.some((name) => name === finding.key.program) && status === finding.key.status;
   if (programs.length > 0 && !isSameFailure) return false;
   // Neither a delayed message nor a much later halt excuses a halt.

@@ -18,8 +18,8 @@ export type Waiver = { readonly by: 'expect' | 'base' | 'recorded' } | { readonl
 
 /** A violation in its run, as plain data. Results, failure files and JSON reports all have this form. */
 export interface Finding extends Violation {
-  /** The situation that it belongs to. Null outside of situations. */
-  readonly situation: string | null;
+  /** The test that it belongs to. Null outside of tests. */
+  readonly test: string | null;
   /**
    * The fault classes that could be its cause: all that struck before the last of its messages showed it. Empty if it
    * showed before any fault.
@@ -27,7 +27,7 @@ export interface Finding extends Violation {
   readonly faults: readonly FaultClass[];
   /** For the kind `not-delivered`: the name of the client that lacks the message. */
   readonly missedBy?: string | undefined;
-  /** For an exit that has occurred several times in its situation. */
+  /** For an exit that has occurred several times in its test. */
   readonly exitCount?: number;
   /** Null if the finding fails its run. */
   readonly waiver: Waiver | null;
@@ -68,7 +68,7 @@ export const questionKinds = [
   'no-result',
   // A whole search has ended before its core.
   'no-core',
-  // The base cannot run the situation of a finding.
+  // The base cannot run the test of a finding.
   'base',
   // Two executions of one run differ.
   'diverged',
@@ -84,8 +84,8 @@ export interface OpenQuestion {
   /** Why there is no answer. Without a full stop, like `remedy`. */
   readonly reason: string;
   readonly remedy: string;
-  /** Set if the question concerns only this situation of its run. */
-  readonly situation?: string | undefined;
+  /** Set if the question concerns only this test of its run. */
+  readonly test?: string | undefined;
 }
 
 /** Only `merge` makes one. */

@@ -136,7 +136,7 @@ function withEvidence(recording: Recording, finding: Violation, isComplete: bool
   return {
     ...finding,
     event,
-    situation: null,
+    test: null,
     faults: [],
     waiver: null,
     nodeNames: finding.nodes.map((node) => recording.nodes.textOf(node)),

@@ -56,7 +56,7 @@ function listedScheduleOf(schedule: Schedule, details: RunDetails): Schedule {
   const recorded = decisionsOf(details).schedule;
   const nameOf = nodeNamerOf(details);
   // A script extends its faults, and a schedule with operations runs no script.
-  const hasScript = details.situations.length > 0;
+  const hasScript = details.tests.length > 0;
   const ofScript = hasScript ? recorded.overrides.filter(({ decision }) => decision.about === 'fault') : [];
   return {
     ...recorded,

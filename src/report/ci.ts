@@ -1,11 +1,11 @@
 /**
  * Reports of an exploration for CI: annotations and a job summary for GitHub Actions, and JUnit XML. Each scenario is
- * one test case, with a batch of runs, and so is each situation of a plan.
+ * one JUnit test case, with a batch of runs, and so is each test of a plan.
  */
 
 import { findingsToReport, type OpenQuestion, outOfTime, withoutCoverageGaps } from '../judge/index.ts';
 import { type FoundFailure, listedEntries, shownFinding } from '../search/entries.ts';
-import { entriesOf, type PlanTable, type TriedSituation } from '../search/plan-table.ts';
+import { entriesOf, type PlanTable, type TriedTest } from '../search/plan-table.ts';
 import type { Suite } from '../search/results.ts';
 import { type ExplorationSummary, isOutOfTime, questionOfUnfinished } from '../search/summary.ts';
 import { checkedText, uncheckedEntryLines } from './checked-lines.ts';
@@ -157,8 +157,8 @@ interface JUnitCase {
 }
 
 /**
- * JUnit XML with a test case for each scenario over all its runs, and for each situation of its plan. A scenario that is
- * `violated` is a `failure`, and one that is `unknown` an `error`. A situation that is `unknown` is `skipped`, because
+ * JUnit XML with a test case for each scenario over all its runs, and for each test of its plan. A scenario that is
+ * `violated` is a `failure`, and one that is `unknown` an `error`. A test that is `unknown` is `skipped`, because
  * its scenario says whether that matters. `out` is the folder of failure files.
  */
 export function junitText(exploration: ExplorationSummary, errors: readonly ErrorJson[], out: string): string {
@@ -171,7 +171,7 @@ export function junitText(exploration: ExplorationSummary, errors: readonly Erro
     wallMs: batch.runs.reduce((total, { wallMs }) => total + wallMs, 0),
     problems: of(suite),
   }));
-  cases.push(...exploration.tables.flatMap((table) => situationCases(table, results.shard !== undefined, out)));
+  cases.push(...exploration.tables.flatMap((table) => junitCasesOfTests(table, results.shard !== undefined, out)));
   const ran = new Set(batches.map(({ suite }) => suite));
   for (const suite of results.suites) {
     const all = ran.has(suite) ? [] : of(suite);
@@ -194,24 +194,24 @@ function gapLines({ batches, tables }: ExplorationSummary): readonly string[] {
   });
 }
 
-/** A shard leaves out the situations that it has not run, because they are those of other shards. */
-function situationCases(table: PlanTable, isShard: boolean, out: string): readonly JUnitCase[] {
-  const { suite, situations } = table;
-  const caseOf = (situation: TriedSituation): JUnitCase => {
-    const { name, verdict, findings, questions, wallMs } = situation;
+/** A shard leaves out the tests that it has not run, because they are those of other shards. */
+function junitCasesOfTests(table: PlanTable, isShard: boolean, out: string): readonly JUnitCase[] {
+  const { suite, tests } = table;
+  const caseOf = (test: TriedTest): JUnitCase => {
+    const { name, verdict, findings, questions, wallMs } = test;
     const own = { name, classname: suite.name, wallMs, problems: [] };
-    const labels = (verdict === 'violated' ? findingsToReport(situation) : findings).map(findingLabel);
+    const labels = (verdict === 'violated' ? findingsToReport(test) : findings).map(findingLabel);
     const title = [...new Set(labels)].join(', ');
     if (verdict === 'unknown') return { ...own, skipped: `unknown: ${questions.map(questionText).join('. ')}` };
     if (verdict === 'held') return findings.length === 0 ? own : { ...own, skipped: title };
-    const details = entriesOf(table, situation).flatMap((found) => [
+    const details = entriesOf(table, test).flatMap((found) => [
       numberedTitle(found),
       ...sidesLines(found),
       replayLine(pathInFolder(out, found.file.name)),
     ]);
     return { ...own, problems: [{ kind: 'failure', title, description: `${name} fails: ${title}`, details }] };
   };
-  return situations.filter(({ hasRun }) => hasRun || !isShard).map(caseOf);
+  return tests.filter(({ hasRun }) => hasRun || !isShard).map(caseOf);
 }
 
 function documentOf(cases: readonly JUnitCase[], output: readonly string[], wallMs: number): string {

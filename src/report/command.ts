@@ -21,12 +21,12 @@ export function scenarioOptionsOf({ protocolSpecifier, mutant, sets }: Suite): O
   return { protocol: protocolSpecifier ?? undefined, mutant: mutant ?? undefined, set: sets };
 }
 
-/** The call that makes a run again. `tutti run` gives each situation a run of its own, so a group needs `explore`. */
+/** The call that makes a run again. `tutti run` gives each test a run of its own, so a group needs `explore`. */
 export function repeatCall(file: string, { seed, planned = [] }: RunIdentity, options: OptionValues = {}): CommandCall {
-  if (planned.length <= 1) return { command: 'run', file, options: { situation: planned, seed, ...options } };
+  if (planned.length <= 1) return { command: 'run', file, options: { test: planned, seed, ...options } };
   // `explore --seed` takes only a count. Any other seed is the scenario's own, which is the default.
   const count = /^[1-9]\d{0,11}$/.test(seed) ? seed : undefined;
-  return { command: 'explore', file, options: { situation: planned, seed: count, ...options } };
+  return { command: 'explore', file, options: { test: planned, seed: count, ...options } };
 }
 
 /** The call as a line for a shell, with quotes where needed. */

@@ -132,7 +132,7 @@ function detailLines(found: FoundFailure, known: readonly KnownEntry[], options:
   const remarks = [
     struckText(found),
     ...namesakes.map(({ number }) => `${knownLabel(number)} accepts it only under other faults`),
-    ...(found.needsOthers ? ['its situation alone does not show it, so use the file'] : []),
+    ...(found.needsOthers ? ['its test alone does not show it, so use the file'] : []),
   ];
   const isPartlyShrunk = counterexample?.isMinimal === false;
   const fileLine = isPartlyShrunk ? `to shrink further: ${commandLine({ command: 'shrink', file })}` : file;
@@ -172,13 +172,13 @@ function onlyAloneLines({ onlyAlone, suite, planned, seed }: FoundFailure): stri
   const call = repeatCall(suite.file, { seed, planned: planned.slice(0, 1) }, { set: suite.sets });
   return [
     ...onlyAlone.map(
-      (key) => `alone, its situation also shows: ${escapeLineBreaks(describeKeyUnder(suite.to, key))}`,
+      (key) => `alone, its test also shows: ${escapeLineBreaks(describeKeyUnder(suite.to, key))}`,
     ),
     `for the file: ${commandLine(call)}`,
   ];
 }
 
-/** `in 12 situations and 3 random runs, under crashes, power-loss` */
+/** `in 12 tests and 3 random runs, under crashes, power-loss` */
 export function struckText(found: FoundFailure): string {
   const { faults, number, letter } = found;
   if (letter !== '') return `a variant of ${entryLabel({ number })}, ${extentText(found, found.suite)}`;
@@ -187,12 +187,12 @@ export function struckText(found: FoundFailure): string {
   return `${extentText(found, found.suite)}, ${cause}`;
 }
 
-function extentText({ situations, seeds }: Extent, { hasChaos }: Suite): string {
+function extentText({ tests, seeds }: Extent, { hasChaos }: Suite): string {
   const counts = [
-    ...(situations.length === 0 ? [] : [`${pluralize(situations.length, 'situation')} (${firstNames(situations)})`]),
+    ...(tests.length === 0 ? [] : [`${pluralize(tests.length, 'test')} (${firstNames(tests)})`]),
     ...(seeds.length === 0 ? [] : [pluralize(seeds.length, hasChaos ? 'random run' : 'run')]),
   ];
-  // The first run of a plan may be made again with other senders, and then decides no situation.
+  // The first run of a plan may be made again with other senders, and then decides no test.
   return `in ${counts.join(' and ') || 'the first run'}`;
 }
 
@@ -203,9 +203,9 @@ function firstNames(names: readonly string[]): string {
 }
 
 function knownText(entry: KnownEntry, colors: Colors): string {
-  const { situations, seeds, suite, isStale } = entry;
+  const { tests, seeds, suite, isStale } = entry;
   if (isStale) return colors.warn(`warning: stale, it did not strike. If it is fixed, remove it from ${suite.file}`);
   const extent =
-    situations.length + seeds.length === 0 ? 'not in this part of the search' : extentText(entry, suite);
+    tests.length + seeds.length === 0 ? 'not in this part of the search' : extentText(entry, suite);
   return `${extent}: ${entry.reason.replace(/\s+/g, ' ').trim()}`;
 }

@@ -81,7 +81,7 @@ export function exhaustiveJson(
         // The run has no seed: every random choice has its default value, except the deviations.
         seed: 'defaults',
         planned: [],
-        situations: [],
+        tests: [],
         seeds: ['defaults'],
         needsOthers: false,
         onlyAlone: [],

@@ -24,7 +24,7 @@ const questionsSchema = z
       kind: z.enum(questionKinds),
       reason: z.string(),
       remedy: z.string(),
-      situation: z.string().optional(),
+      test: z.string().optional(),
     }),
   )
   .readonly();
@@ -51,11 +51,11 @@ const scenarioFields = { scenario: z.string(), protocol: z.string(), mutant: mut
 const plannedSchema = z
   .array(z.string())
   .readonly()
-  .describe('the situations of the plan in the run; empty for a seed');
+  .describe('the tests of the plan in the run; empty for a seed');
 
 const acceptedFaultsSchema = z.union([z.literal('any'), faultClassesSchema]);
 const extentFields = {
-  situations: z.array(z.string()).readonly().describe('the situations of the plan in which it has struck'),
+  tests: z.array(z.string()).readonly().describe('the tests of the plan in which it has struck'),
   seeds: z.array(z.string()).readonly().describe('the other runs in which it has struck'),
 };
 
@@ -79,7 +79,7 @@ const failureSchema = z.strictObject({
   planned: plannedSchema,
   ...extentFields,
   comparison: comparisonSchema.optional(),
-  needsOthers: z.boolean().describe('its situation does not show it if it runs alone'),
+  needsOthers: z.boolean().describe('its test does not show it if it runs alone'),
   onlyAlone: z.array(findingKeySchema).readonly().describe('keys that only that run has shown'),
   file: z.string().nullable().describe('failure file; null if the seed did not fail again'),
   furtherFiles: z
@@ -121,22 +121,22 @@ const coverageSchema = z.strictObject({
 
 const planSchema = z.strictObject({
   scenario: z.string(),
-  situations: z
+  tests: z
     .array(
       z.strictObject({
         name: z.string(),
         row: z.string().describe('its row in the table'),
         program: z.string().nullable().describe('its column; null for the whole system'),
         stage: z.enum(stages),
-        job: countSchema.describe('the situations of one job share a run'),
+        job: countSchema.describe('the tests of one job share a run'),
         hasRun: z.boolean(),
         ...judgementFields,
         refused: countSchema.describe('how many of its messages were refused'),
         failures: z.array(countSchema).describe('the numbers of its `failures`'),
       }),
     )
-    .describe('those that have run, and the others of the core or of --situation'),
-  sizes: z.record(z.string(), countSchema).describe('by stage, the number of situations in the whole plan'),
+    .describe('those that have run, and the others of the core or of --test'),
+  sizes: z.record(z.string(), countSchema).describe('by stage, the number of tests in the whole plan'),
   omissions: z.array(z.string()).readonly().describe('each part of the plan that is shortened or left out'),
   randomRuns: countSchema,
 });
@@ -160,7 +160,7 @@ const explorationFields = {
     .array(failureSchema)
     .optional()
     .describe('failing exits of programs that fail no run, with their files'),
-  plans: z.array(planSchema).optional().describe('under `chaos`: the verdict of each situation'),
+  plans: z.array(planSchema).optional().describe('under `chaos`: the verdict of each test'),
   coverage: coverageSchema.optional(),
   runsWithoutResult: z
     .array(z.strictObject({ ...scenarioFields, seed: z.string(), planned: plannedSchema, why: z.string() }))
@@ -351,7 +351,7 @@ const runSchema = z.strictObject({
   skippedChecks: z.array(z.string()),
   failedCommands: countSchema.describe("how many of an operator's commands failed"),
   planned: plannedSchema,
-  situations: z
+  tests: z
     .array(
       z.strictObject({
         name: z.string(),

@@ -53,7 +53,7 @@ function runJson(result: RunResult): Report['runs'][number] {
     ...(crashes.length > 0 && { crashes: [...crashes] }),
     ...(backlogs.length > 0 && { backlogs }),
     timeline: result.timeline.map(({ mark, nodes: _, index: _index, ...step }) => ({ ...step, mark: mark ?? null })),
-    situations: result.situations.map((each) => ({ ...each, faults: Object.fromEntries([...each.faults].sort()) })),
+    tests: result.tests.map((each) => ({ ...each, faults: Object.fromEntries([...each.faults].sort()) })),
     wallMs: Math.round(result.wallMs),
     faults: Object.fromEntries([...result.faults].sort()),
     sometimes: Object.fromEntries([...result.sometimes].sort()),
@@ -144,10 +144,10 @@ export function explorationReport(exploration: ExplorationSummary, context: Repo
     ...(known.length > 0 && { known: known.map(({ suite, ...entry }) => ({ scenario: suite.name, ...entry })) }),
     plans: exploration.tables.map((table) => ({
       scenario: table.suite.name,
-      situations: table.situations.map((situation) => {
-        const { name, row, program, stage, job, hasRun, refused } = situation;
-        const failures = [...new Set(entriesOf(table, situation).map(({ number }) => number))];
-        return { name, row, program, stage, job, hasRun, ...judgementOf(situation), refused, failures };
+      tests: table.tests.map((test) => {
+        const { name, row, program, stage, job, hasRun, refused } = test;
+        const failures = [...new Set(entriesOf(table, test).map(({ number }) => number))];
+        return { name, row, program, stage, job, hasRun, ...judgementOf(test), refused, failures };
       }),
       sizes: Object.fromEntries(stages.map((stage) => [stage, table.totals?.[stage].count ?? 0])),
       omissions: table.omissions,
@@ -180,7 +180,7 @@ function failureJson(
     variants,
     seed,
     planned,
-    situations,
+    tests,
     seeds,
     needsOthers,
     onlyAlone,
@@ -190,8 +190,8 @@ function failureJson(
   { out, unwritten }: ReportContext,
 ): NonNullable<Report['failures']>[number] {
   const pathOf = ({ name }: { readonly name: string }) => (unwritten?.has(name) ? null : pathInFolder(out, name));
-  const variantJson = ({ letter, file, situations, seeds }: FoundFailure) => {
-    return { letter, ...sentencesOf(file.recorded.failure.violation), situations, seeds, file: pathOf(file) };
+  const variantJson = ({ letter, file, tests, seeds }: FoundFailure) => {
+    return { letter, ...sentencesOf(file.recorded.failure.violation), tests, seeds, file: pathOf(file) };
   };
   return {
     scenario: suite.name,
@@ -204,7 +204,7 @@ function failureJson(
     ...sentencesOf(file.recorded.failure.violation),
     seed,
     planned,
-    situations,
+    tests,
     seeds,
     needsOthers,
     onlyAlone,

@@ -16,7 +16,7 @@ export class ExplorationProgress {
   readonly #forMs: number | undefined;
   readonly #nowMs: () => number;
   readonly #startMs: number;
-  /** By suite, the situations that this machine is to decide. */
+  /** By suite, the tests that this machine is to decide. */
   readonly #plans = new Map<number, Pick<PlanResults, 'entries' | 'outcomes'>>();
   #runs = 0;
   #last = '';
@@ -102,21 +102,21 @@ export class ExplorationProgress {
     return [...parts, longRun ?? this.#last].join('  ');
   }
 
-  /** Undefined unless a plan is under way. The bar and the time left go by the estimated costs of the situations. */
+  /** Undefined unless a plan is under way. The bar and the time left go by the estimated costs of the tests. */
   #planParts(elapsedMs: number): string[] | undefined {
-    const situations = [...this.#plans.values()].flatMap(({ entries, outcomes }) => {
+    const tests = [...this.#plans.values()].flatMap(({ entries, outcomes }) => {
       const decided = new Set(outcomes.map(({ name }) => name));
       return entries.map(({ name, costUs }) => ({ costUs, isDone: decided.has(name) }));
     });
-    const done = situations.filter(({ isDone }) => isDone);
-    if (done.length === situations.length) return undefined;
-    const costOf = (list: typeof situations) => list.reduce((sum, { costUs }) => sum + costUs, 0);
-    const share = costOf(done) / costOf(situations);
+    const done = tests.filter(({ isDone }) => isDone);
+    if (done.length === tests.length) return undefined;
+    const costOf = (list: typeof tests) => list.reduce((sum, { costUs }) => sum + costUs, 0);
+    const share = costOf(done) / costOf(tests);
     const filled = Math.floor(share * barWidth);
     const leftMs = Math.min(elapsedMs / share - elapsedMs, (this.#forMs ?? Number.POSITIVE_INFINITY) - elapsedMs);
     return [
       `[${'#'.repeat(filled).padEnd(barWidth, '-')}]`,
-      `${done.length} of ${pluralize(situations.length, 'situation')}`,
+      `${done.length} of ${pluralize(tests.length, 'test')}`,
       ...(Number.isFinite(leftMs) ? timeLeft(leftMs) : []),
     ];
   }

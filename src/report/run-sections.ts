@@ -90,18 +90,18 @@ export function faultsSection(runs: readonly Pick<RunResult, 'faults'>[], colors
   return section('faults', counts.length === 0 ? ['none'] : wrapItems(counts), colors.strong);
 }
 
-/** The name of a shared run would blame its first situation. */
+/** The name of a shared run would blame its first test. */
 function placeOf(run: RunResult): string {
-  return run.planned.length > 1 ? `a run of ${run.planned.length} situations` : nameOfRun(run);
+  return run.planned.length > 1 ? `a run of ${run.planned.length} tests` : nameOfRun(run);
 }
 
-/** The slowest delivery and the longest outage, each with its situation or seed. Empty without a delivery. */
+/** The slowest delivery and the longest outage, each with its test or seed. Empty without a delivery. */
 export function slowestLines(runs: readonly RunResult[]): string[] {
   if (runs.every(({ deliveries }) => deliveries === 0)) return [];
   const run = worstOf(runs, ({ latencyUs }) => latencyUs.max);
-  const situation = run.situations.find(({ slowestDeliveryUs }) => slowestDeliveryUs === run.latencyUs.max);
+  const test = run.tests.find(({ slowestDeliveryUs }) => slowestDeliveryUs === run.latencyUs.max);
   return [
-    `slowest delivery ${shortDuration(run.latencyUs.max)} ${placeAmong(runs, run, situation)}`,
+    `slowest delivery ${shortDuration(run.latencyUs.max)} ${placeAmong(runs, run, test)}`,
     ...outageLines(runs),
   ];
 }
@@ -115,14 +115,14 @@ function outageLines(runs: readonly RunResult[]): string[] {
   const subject = outage.receiver ?? 'the consumers';
   const text = `after a fault, ${subject} got nothing for ${shortDuration(outage.durationUs)}`;
   if (runs.length === 1 && run.planned.length === 0) return [text];
-  const situation = run.situations.findLast(({ startUs }) => startUs <= outage.startUs);
-  return [`${text} ${placeAmong(runs, run, situation)}`];
+  const test = run.tests.findLast(({ startUs }) => startUs <= outage.startUs);
+  return [`${text} ${placeAmong(runs, run, test)}`];
 }
 
-/** `(crashes/db)`, or `(chat, seed 7)` among several scenarios. Only the situations of the plan have a name of use. */
-function placeAmong(runs: readonly RunResult[], run: RunResult, situation: { readonly name: string } | undefined) {
+/** `(crashes/db)`, or `(chat, seed 7)` among several scenarios. Only the tests of the plan have a name of use. */
+function placeAmong(runs: readonly RunResult[], run: RunResult, test: { readonly name: string } | undefined) {
   const hasSeveralScenarios = runs.some(({ scenario }) => scenario !== run.scenario);
-  const place = run.planned.length > 0 && situation !== undefined ? situation.name : placeOf(run);
+  const place = run.planned.length > 0 && test !== undefined ? test.name : placeOf(run);
   return hasSeveralScenarios ? `(${run.scenario}, ${place})` : `(${place})`;
 }
 

@@ -1,5 +1,5 @@
 /**
- * The table of a plan: situations by programs, with the bounds of what was tried, and advice. `resultTable` chooses the
+ * The table of a plan: tests by programs, with the bounds of what was tried, and advice. `resultTable` chooses the
  * words, so that the terminal, Markdown and HTML only lay them out.
  */
 
@@ -10,7 +10,7 @@ import { getOrCreate } from '../base/maps.ts';
 import { formatOrder } from '../contract/guarantees.ts';
 import { type Judgement, merge, type Verdict } from '../judge/index.ts';
 import type { RunResult } from '../run/index.ts';
-import { entriesOf, type PlanTable, roomsRow, type Stage, stages, type TriedSituation } from '../search/plan-table.ts';
+import { entriesOf, type PlanTable, roomsRow, type Stage, stages, type TriedTest } from '../search/plan-table.ts';
 import { triedLines } from './bounds.ts';
 import { checkedLines } from './checked-lines.ts';
 import { type CommandCall, commandLine, pathInFolder, scenarioOptionsOf } from './command.ts';
@@ -23,7 +23,7 @@ import { slownessLines } from './slowness.ts';
 
 export interface ResultTable {
   readonly title: string;
-  /** `all` for situations of the whole system, and then the programs. */
+  /** `all` for tests of the whole system, and then the programs. */
   readonly columns: readonly string[];
   /** Without the rows in which nothing has run. */
   readonly rows: readonly TableRow[];
@@ -42,7 +42,7 @@ interface TableRow {
 }
 
 interface TableCell {
-  /** Empty if no such situation applies. */
+  /** Empty if no such test applies. */
   readonly text: string;
   /** The number of runs behind a tick. 0 for any other text. */
   readonly runs: number;
@@ -70,13 +70,13 @@ const maxReasons = 4;
 
 /** `out` is the folder of failure files. */
 export function resultTable(table: PlanTable, out: string, isVerbose = true): ResultTable {
-  const { suite, runs, situations } = table;
-  const programs = [null, ...new Set(situations.flatMap(({ program }) => program ?? []))];
+  const { suite, runs, tests } = table;
+  const programs = [null, ...new Set(tests.flatMap(({ program }) => program ?? []))];
   const rows = table.rows.flatMap((row) => {
-    const own = situations.filter((situation) => situation.row === row);
+    const own = tests.filter((test) => test.row === row);
     const cells = programs.map((program) =>
       cellOf(
-        own.filter((situation) => situation.program === program),
+        own.filter((test) => test.program === program),
         table,
         out,
       ),
@@ -94,11 +94,11 @@ export function resultTable(table: PlanTable, out: string, isVerbose = true): Re
     rows: [...rows, ...rowOfRuns(auditRow, table.auditCrashes), ...rowOfRuns(randomRow, table.randomRuns)],
     facts: [
       { label: 'plan', lines: planLines(table) },
-      { label: 'unknown', lines: unknownLines(situations) },
+      { label: 'unknown', lines: unknownLines(tests) },
       { label: 'refused', lines: refusedLines(table) },
       { label: 'crashed', lines: crashLines(runs) },
       { label: 'checked', lines: checkedLines(runs, isVerbose) },
-      { label: 'waits', lines: isVerbose ? [...slowestLines(runs), ...slowestWithoutFaults(situations)] : [] },
+      { label: 'waits', lines: isVerbose ? [...slowestLines(runs), ...slowestWithoutFaults(tests)] : [] },
       { label: 'tried', lines: isVerbose ? triedLines(runs.filter(({ verdict }) => verdict === 'held')) : [] },
       { label: 'reduced', lines: table.omissions },
     ],
@@ -107,8 +107,8 @@ export function resultTable(table: PlanTable, out: string, isVerbose = true): Re
   };
 }
 
-function withVerdict(situations: readonly TriedSituation[], verdict: Verdict): readonly TriedSituation[] {
-  return situations.filter((situation) => situation.hasRun && situation.verdict === verdict);
+function withVerdict(tests: readonly TriedTest[], verdict: Verdict): readonly TriedTest[] {
+  return tests.filter((test) => test.hasRun && test.verdict === verdict);
 }
 
 function tickOf(runs: number): TableCell {
@@ -119,9 +119,9 @@ function otherCellOf(text: string, mark: TableCell['mark'], files: readonly stri
   return { text, runs: 0, unknown: 0, mark, files };
 }
 
-function cellOf(situations: readonly TriedSituation[], table: PlanTable, out: string): TableCell {
-  const ran = situations.filter(({ hasRun }) => hasRun);
-  if (ran.length === 0) return otherCellOf(situations.length === 0 ? '' : 'not run', 'faint');
+function cellOf(tests: readonly TriedTest[], table: PlanTable, out: string): TableCell {
+  const ran = tests.filter(({ hasRun }) => hasRun);
+  if (ran.length === 0) return otherCellOf(tests.length === 0 ? '' : 'not run', 'faint');
   return cellOfResults(ran, table, out);
 }
 
@@ -152,12 +152,12 @@ function cellOfFindings(cell: Judgement, table: PlanTable, out: string): TableCe
 }
 
 /**
- * Such as `core 58 of 58, steps 40 of 310, pairs 21 of 420, 3 random runs; the rest of the plan would take about 12m`. A situation
+ * Such as `core 58 of 58, steps 40 of 310, pairs 21 of 420, 3 random runs; the rest of the plan would take about 12m`. A test
  * without effect has run too. The line `plan` counts those.
  */
 export function extentText(table: PlanTable): string {
-  const { situations, totals, randomRuns, selection } = table;
-  const ranOf = (stage: Stage) => situations.filter((each) => each.hasRun && each.stage === stage).length;
+  const { tests, totals, randomRuns, selection } = table;
+  const ranOf = (stage: Stage) => tests.filter((each) => each.hasRun && each.stage === stage).length;
   const ofPlan = totals ? stages.map((stage) => `${stage} ${ranOf(stage)} of ${totals[stage].count}`) : ['no plan'];
   const parts = [...ofPlan, ...(randomRuns.length === 0 ? [] : [pluralize(randomRuns.length, 'random run')])];
   const seconds = restSecondsOf(table);
@@ -165,23 +165,23 @@ export function extentText(table: PlanTable): string {
   return `${selection === undefined ? '' : 'a selection: '}${parts.join(', ')}${rest}`;
 }
 
-/** The processor time of the situations that have not run, at the speed of those that have. 0 after a finding. */
-function restSecondsOf({ situations, totals, runs }: PlanTable): number {
+/** The processor time of the tests that have not run, at the speed of those that have. 0 after a finding. */
+function restSecondsOf({ tests, totals, runs }: PlanTable): number {
   if (totals === undefined || runs.some(({ verdict }) => verdict === 'violated')) return 0;
-  const doneUs = situations.reduce((sum, { hasRun, costUs }) => sum + (hasRun ? costUs : 0), 0);
+  const doneUs = tests.reduce((sum, { hasRun, costUs }) => sum + (hasRun ? costUs : 0), 0);
   const leftUs = stages.reduce((sum, stage) => sum + totals[stage].costUs, 0) - doneUs;
   const spentMs = runs.reduce((sum, { planned, wallMs }) => sum + (planned.length > 0 ? wallMs : 0), 0);
   return Math.ceil((leftUs * spentMs) / Math.max(1, doneUs) / 1_000);
 }
 
-function planLines({ situations, runs }: PlanTable): string[] {
-  const held = withVerdict(situations, 'held');
-  const notRun = situations.filter(({ hasRun }) => !hasRun);
+function planLines({ tests, runs }: PlanTable): string[] {
+  const held = withVerdict(tests, 'held');
+  const notRun = tests.filter(({ hasRun }) => !hasRun);
   const waived = held.filter(({ findings }) => findings.length > 0);
   const counts = [
     [held.length, waived.length === 0 ? 'held' : `held (${waived.length} with waived findings)`],
-    [withVerdict(situations, 'violated').length, 'violated'],
-    [withVerdict(situations, 'unknown').length, 'unknown'],
+    [withVerdict(tests, 'violated').length, 'violated'],
+    [withVerdict(tests, 'unknown').length, 'unknown'],
     [notRun.length, 'not run'],
   ] as const;
   const states = counts.flatMap(([count, words]) => (count === 0 ? [] : `${count} ${words}`));
@@ -190,19 +190,19 @@ function planLines({ situations, runs }: PlanTable): string[] {
 }
 
 /** `hard-texts and 2 more` */
-function nameSituations([first, ...others]: readonly TriedSituation[]): string {
+function nameTests([first, ...others]: readonly TriedTest[]): string {
   return others.length === 0 ? `${first?.name}` : `${first?.name} and ${others.length} more`;
 }
 
-/** Each reason with its situations, and then its remedy. */
-function unknownLines(situations: readonly TriedSituation[]): string[] {
-  const byReason = new Map<string, { readonly remedy: string; readonly own: TriedSituation[] }>();
-  for (const situation of withVerdict(situations, 'unknown')) {
-    const { reason, remedy } = itemAt(situation.questions, 0);
-    getOrCreate(byReason, reason, () => ({ remedy, own: [] as TriedSituation[] })).own.push(situation);
+/** Each reason with its tests, and then its remedy. */
+function unknownLines(tests: readonly TriedTest[]): string[] {
+  const byReason = new Map<string, { readonly remedy: string; readonly own: TriedTest[] }>();
+  for (const test of withVerdict(tests, 'unknown')) {
+    const { reason, remedy } = itemAt(test.questions, 0);
+    getOrCreate(byReason, reason, () => ({ remedy, own: [] as TriedTest[] })).own.push(test);
   }
   const lines = Array.from(byReason, ([reason, { remedy, own }]) => [
-    `${nameSituations(own)}: ${reason}`,
+    `${nameTests(own)}: ${reason}`,
     `  ${remedy}`,
   ]);
   const rest =
@@ -210,17 +210,17 @@ function unknownLines(situations: readonly TriedSituation[]): string[] {
   return [...lines.slice(0, maxReasons).flat(), ...rest];
 }
 
-function refusedLines({ situations, runs }: PlanTable): string[] {
+function refusedLines({ tests, runs }: PlanTable): string[] {
   const refused = runs.reduce((sum, { outcomes }) => sum + outcomes.refused, 0);
   if (refused === 0) return [];
   const sent = runs.reduce((sum, { broadcasts }) => sum + broadcasts, 0);
-  const own = situations.filter((situation) => situation.refused > 0).sort((one, other) => other.refused - one.refused);
-  const where = own.length === 0 ? '' : `, in ${nameSituations(own)}`;
+  const own = tests.filter((test) => test.refused > 0).sort((one, other) => other.refused - one.refused);
+  const where = own.length === 0 ? '' : `, in ${nameTests(own)}`;
   return [`${formatCount(refused)} of ${pluralize(sent, 'message')}${where}`];
 }
 
-function slowestWithoutFaults(situations: readonly TriedSituation[]): string[] {
-  const [slowest] = situations
+function slowestWithoutFaults(tests: readonly TriedTest[]): string[] {
+  const [slowest] = tests
     .filter(({ hasFaults, slowestDeliveryUs }) => !hasFaults && slowestDeliveryUs > 0)
     .sort((one, other) => other.slowestDeliveryUs - one.slowestDeliveryUs);
   return slowest === undefined
@@ -228,27 +228,27 @@ function slowestWithoutFaults(situations: readonly TriedSituation[]): string[] {
     : [`without faults, slowest delivery ${shortDuration(slowest.slowestDeliveryUs)} (${slowest.name})`];
 }
 
-function adviceOf({ suite, runs, situations, totals, randomRuns, weakerGuarantees }: PlanTable): Advice[] {
+function adviceOf({ suite, runs, tests, totals, randomRuns, weakerGuarantees }: PlanTable): Advice[] {
   const withCommand = (text: string, command: CommandCall['command'], options: CommandCall['options']) => ({
     text,
     command: commandLine({ command, file: suite.file, options: { ...options, ...scenarioOptionsOf(suite) } }),
   });
-  const unknown = withVerdict(situations, 'unknown').find(({ stage }) => stage === 'core');
+  const unknown = withVerdict(tests, 'unknown').find(({ stage }) => stage === 'core');
   const unknownRuns = randomRuns.filter(({ verdict }) => verdict === 'unknown');
   const claims = Object.entries(weakerGuarantees ?? {}).map(
     ([key, value]) => `\`${key}: ${Array.isArray(value) ? formatOrder(value) : value}\``,
   );
   const slowness = slownessLines(runs);
   const isGreen = runs.every(({ verdict }) => verdict !== 'violated');
-  const hasCore = situations.filter(({ hasRun, stage }) => hasRun && stage === 'core').length === totals?.core.count;
+  const hasCore = tests.filter(({ hasRun, stage }) => hasRun && stage === 'core').length === totals?.core.count;
   const hasPrograms = runs.some(({ protocol }) => protocol === 'programs');
-  const failsWithRooms = withVerdict(situations, 'violated').some(({ row }) => row === roomsRow);
+  const failsWithRooms = withVerdict(tests, 'violated').some(({ row }) => row === roomsRow);
   const advice = [
     claims.length > 0 && { text: `If these findings are by design, claim ${claims.join(' and ')} in \`guarantees\`.` },
     failsWithRooms && {
       text: 'If the service has only certain rooms, or ignores rooms, state them in `topology.rooms`.',
     },
-    unknown !== undefined && withCommand('To see an unknown situation:', 'run', { situation: unknown.name }),
+    unknown !== undefined && withCommand('To see an unknown test:', 'run', { test: unknown.name }),
     unknownRuns[0] !== undefined &&
       withCommand(`${pluralize(unknownRuns.length, 'random run is', 'random runs are')} unknown. See why:`, 'run', {
         seed: unknownRuns[0].seed,
@@ -258,11 +258,11 @@ function adviceOf({ suite, runs, situations, totals, randomRuns, weakerGuarantee
     isGreen &&
       hasCore &&
       hasPrograms &&
-      situations.every(({ hasCrowd }) => !hasCrowd) && {
+      tests.every(({ hasCrowd }) => !hasCrowd) && {
         text: 'Not tested: a crowd. Add `users: 1000` to a client of `defineClient`.',
       },
     isGreen &&
-      situations.some(({ hasCrowd }) => hasCrowd) &&
+      tests.some(({ hasCrowd }) => hasCrowd) &&
       hasPrograms &&
       runs.every(({ backlogs }) => backlogs.length === 0) && {
         text: 'Not tested: overload. Servers are infinitely fast, so each storm ends. Give one a `capacity`.',

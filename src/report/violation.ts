@@ -215,7 +215,7 @@ function otherFindingLines(run: FailureReport): string[] {
     (one, other) => isAboutSameMessage(one.finding, other.finding),
   );
   return grouped.slice(1).flatMap(({ item: { finding, count }, link }) => {
-    const others = count === 1 ? '' : ` (and in ${pluralize(count - 1, 'more situation')})`;
+    const others = count === 1 ? '' : ` (and in ${pluralize(count - 1, 'more test')})`;
     const result = finding.comparison === undefined ? '' : `${resultInWords(finding.comparison)}: `;
     const relation = link ? [`this ${relationText(link.by, `"${findingTitle(link.first.finding)}" above`)}`] : [];
     const below = [...explanationLines(finding), ...relation].map((line) => `  ${line}`);

@@ -19,7 +19,7 @@ import type { RunResult } from './result.ts';
 import type { PhaseStart } from './script/script-run.ts';
 import type { NameOf, Trace } from './trace.ts';
 
-export interface RunDetails extends Pick<RunResult, 'digest' | 'events' | 'virtualUs' | 'deliveries' | 'situations'> {
+export interface RunDetails extends Pick<RunResult, 'digest' | 'events' | 'virtualUs' | 'deliveries' | 'tests'> {
   readonly scenario: Scenario;
   readonly end: EndReason;
   /** Whether a violation would not have ended the run. */
@@ -35,7 +35,7 @@ export interface RunDetails extends Pick<RunResult, 'digest' | 'events' | 'virtu
   /** Without the new readers of the audit. */
   readonly nodeCounts: Readonly<Partial<Record<Role, number>>>;
   readonly pages: readonly PageNode[];
-  /** All planned operations, whether or not the run got to them. Of situations, only the performed ones. */
+  /** All planned operations, whether or not the run got to them. Of tests, only the performed ones. */
   readonly operations: readonly TimedOperation[];
   /** For each rule in `scenario.faults`: its name in decisions, and the number of its faults. */
   readonly faultRules: readonly { readonly label: string; readonly count: number }[];
@@ -133,7 +133,7 @@ export function nodeNamerOf({ nodeNames }: RunDetails): NameOf {
 
 export function detailsOf(execution: Execution, { keepsTrace }: ExecutionOptions): RunDetails {
   const { simulator, checker, phases, nemesis, diagnosis, secrets } = execution;
-  const { setupStartUs, workloadStartUs, recoveryEndUs, situations } = phases;
+  const { setupStartUs, workloadStartUs, recoveryEndUs, tests } = phases;
   const { recorded, determined = [] } = simulator.decisions;
   return {
     scenario: execution.scenario,
@@ -145,9 +145,9 @@ export function detailsOf(execution: Execution, { keepsTrace }: ExecutionOptions
     events: simulator.events,
     virtualUs: simulator.nowUs,
     deliveries: checker.messages.deliveryCount,
-    situations: situations.results(),
-    patienceNotes: situations.patienceNotes,
-    times: { setupStartUs, workloadStartUs, phaseStarts: situations.phaseStarts, recoveryEndUs },
+    tests: tests.results(),
+    patienceNotes: tests.patienceNotes,
+    times: { setupStartUs, workloadStartUs, phaseStarts: tests.phaseStarts, recoveryEndUs },
     nodeNames: simulator.nodes.map((node) => node?.name),
     nodeCounts: nodeCountsOf(simulator),
     pages: pagesOf(simulator).map((node) => describePage(node, simulator, secrets)),

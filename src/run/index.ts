@@ -30,7 +30,7 @@ export {
   type RunResult,
   type RunUsage,
   ruleOf,
-  type SituationResult,
+  type TestResult,
   type Stuck,
   type TimelineStep,
   withEachKeyFirst,

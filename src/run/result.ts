@@ -35,7 +35,7 @@ export type FailureReport = Pick<
   'verdict' | 'questions' | 'stuck' | 'backlogs' | 'findings' | 'timeline' | 'counts' | 'guarantees' | 'faults'
 >;
 
-export type FindingPlace = Partial<Pick<Finding, 'situation' | 'event'>>;
+export type FindingPlace = Partial<Pick<Finding, 'test' | 'event'>>;
 
 /** Moves a finding with this key to the front: the one at `place`, or else the first. */
 export function withKeyFirst(
@@ -44,8 +44,8 @@ export function withKeyFirst(
   place: FindingPlace = {},
 ): readonly Finding[] {
   const own = findings.filter((finding) => isSameKey(finding.key, key) && !finding.causedBy?.isCertain);
-  const inSituation = own.filter(({ situation }) => situation === place.situation);
-  const leading = inSituation.find(({ event }) => event === place.event) ?? inSituation[0] ?? own[0];
+  const inTest = own.filter(({ test }) => test === place.test);
+  const leading = inTest.find(({ event }) => event === place.event) ?? inTest[0] ?? own[0];
   return leading === undefined ? findings : [leading, ...findings.filter((other) => other !== leading)];
 }
 
@@ -144,8 +144,8 @@ export interface Audit {
 
 export type ChangeCounts = Readonly<Record<ChangeKind, number>>;
 
-/** A situation that has begun. */
-export interface SituationResult {
+/** A test that has begun. */
+export interface TestResult {
   readonly name: string;
   readonly startUs: number;
   /** By the name of the fault. */
@@ -165,7 +165,7 @@ export interface RunResult extends Judgement {
   readonly protocol: string;
   readonly mutant: string | null;
   readonly seed: string;
-  /** The situations of the plan that the run was to try. Empty for any other run. */
+  /** The tests of the plan that the run was to try. Empty for any other run. */
   readonly planned: readonly string[];
   readonly guarantees: Guarantees;
   readonly model: ModelPlan;
@@ -216,8 +216,8 @@ export interface RunResult extends Judgement {
   /** By the name of the fault. */
   readonly faults: ReadonlyMap<string, number>;
   readonly bounds: Bounds;
-  /** The scenario's `situations`, as far as the run has come. */
-  readonly situations: readonly SituationResult[];
+  /** The scenario's `tests`, as far as the run has come. */
+  readonly tests: readonly TestResult[];
   /** How often each coverage point was reached. */
   readonly sometimes: ReadonlyMap<string, number>;
   /** The protocol's coverage points (`sometimes`) that were never reached. */
@@ -246,7 +246,7 @@ export interface RunResult extends Judgement {
 
 export type RunIdentity = Pick<RunResult, 'seed'> & { readonly planned?: readonly string[] | undefined };
 
-/** The seed, or the situations of the plan: `7`, `crashes/db`, `long-silence and 7 more`. */
+/** The seed, or the tests of the plan: `7`, `crashes/db`, `long-silence and 7 more`. */
 export function labelOfRun({ seed, planned: [first, ...others] = [] }: RunIdentity): string {
   if (first === undefined) return seed;
   return others.length === 0 ? first : `${first} and ${others.length} more`;
@@ -369,5 +369,5 @@ export function endsAtRealLimit({ key }: Violation): boolean {
   return key.check === 'limit-exceeded';
 }
 
-/** The `situation` of a finding that belongs to the audit's crash of all servers. */
+/** The `test` of a finding that belongs to the audit's crash of all servers. */
 export const auditCrashName = 'audit-crash';

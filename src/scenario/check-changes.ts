@@ -4,7 +4,7 @@ import { errorAt, type ScenarioError } from './errors.ts';
 import type { SourceDocument } from './source.ts';
 import type { PlannedOperation } from './types.ts';
 
-/** A name counts within its situation. Invalid entries are undefined. */
+/** A name counts within its test. Invalid entries are undefined. */
 export function checkChanges(
   operations: readonly (PlannedOperation | undefined)[],
   source: SourceDocument,
@@ -15,7 +15,7 @@ export function checkChanges(
   });
   return operations.flatMap((planned, index) => {
     if (planned === undefined) return [];
-    const { operation, node, atUs, situation, phase = 1, trips = 0 } = planned;
+    const { operation, node, atUs, test, phase = 1, trips = 0 } = planned;
     const error = (key: string, message: string, remedy: string) =>
       errorAt(source.locationOf(['operations', index, key]), message, remedy);
     const { kind } = operation;
@@ -23,10 +23,10 @@ export function checkChanges(
       return error(kind, `${node} cannot kick itself`, 'name another member, or use leave');
     const name = kind !== 'command' && 'name' in operation ? operation.name : undefined;
     if (name === undefined) return [];
-    const inSituation = named.filter((each) => each.situation === situation);
-    const message = inSituation.find((each) => each.name === name);
+    const inTest = named.filter((each) => each.test === test);
+    const message = inTest.find((each) => each.name === name);
     if (message === undefined) {
-      const names = inSituation.map((each) => each.name);
+      const names = inTest.map((each) => each.name);
       return error(kind, `no broadcast has the name "${name}"${didYouMean(name, names)}`, 'add `name` to a broadcast');
     }
     if (kind === 'broadcast')

@@ -4,7 +4,7 @@ import { itemAt } from '../base/lists.ts';
 import { kindOf } from '../faults/index.ts';
 import { joinShortened } from '../values/fields.ts';
 import { targetKeywords, targetRemedy } from '../values/targets.ts';
-import { startupSituation } from '../values/timing.ts';
+import { startupTest } from '../values/timing.ts';
 import { formatDuration } from '../values/units.ts';
 import { didYouMean, nearest } from '../values/wording.ts';
 import { allowedClasses, appliesToProtocols } from './chaos.ts';
@@ -27,7 +27,7 @@ export interface UncheckedScenario {
   readonly workload: StatedWorkload | undefined;
   readonly limits: Scenario['limits'] | undefined;
   readonly network: NetworkPlan | undefined;
-  readonly situations: readonly string[] | undefined;
+  readonly tests: readonly string[] | undefined;
   readonly phases: Scenario['phases'] | undefined;
   readonly chaos: Scenario['chaos'];
   readonly operations: readonly (PlannedOperation | undefined)[];
@@ -41,7 +41,7 @@ export function checkSections(unchecked: UncheckedScenario, source: SourceDocume
   check.checkMembers();
   check.checkWorkload();
   check.checkNetwork();
-  check.checkSituations();
+  check.checkTests();
   check.checkChaos();
   for (const [index, planned] of unchecked.operations.entries()) {
     if (planned !== undefined) check.checkOperation(planned, ['operations', index]);
@@ -116,16 +116,16 @@ class SectionChecker {
     this.#addError(path, '`straggle-delay` has no effect without straggle', 'add straggle: 1%');
   }
 
-  checkSituations(): void {
-    const { situations = [], phases = [] } = this.#scenario;
-    for (const [index, { situation }] of phases.entries()) this.#checkSituation(situation, ['phases', index]);
-    for (const [index, name] of situations.entries()) {
-      if (situations.indexOf(name) < index) this.#addError(['situations', index], `"${name}" is listed twice`);
-      if (name === startupSituation)
-        this.#addError(['situations', index], `"${name}" means the first boot`, 'choose another name');
+  checkTests(): void {
+    const { tests = [], phases = [] } = this.#scenario;
+    for (const [index, { test }] of phases.entries()) this.#checkTest(test, ['phases', index]);
+    for (const [index, name] of tests.entries()) {
+      if (tests.indexOf(name) < index) this.#addError(['tests', index], `"${name}" is listed twice`);
+      if (name === startupTest)
+        this.#addError(['tests', index], `"${name}" means the first boot`, 'choose another name');
     }
-    if (situations.length > 0 && this.#source.has(['chaos']))
-      this.#addError(['situations'], '`chaos` chooses its own situations', 'remove one of the two keys');
+    if (tests.length > 0 && this.#source.has(['chaos']))
+      this.#addError(['tests'], '`chaos` chooses its own tests', 'remove one of the two keys');
   }
 
   checkChaos(): void {
@@ -138,7 +138,7 @@ class SectionChecker {
 
   checkOperation(planned: PlannedOperation, path: Path): void {
     const { operation } = planned;
-    this.#checkSituation(planned.situation, path);
+    this.#checkTest(planned.test, path);
     this.#checkTime(planned.atUs, [...path, 'at']);
     if (operation.kind === 'command') return;
     if (operation.kind === 'broadcast' && operation.everyUs && operation.count) {
@@ -153,7 +153,7 @@ class SectionChecker {
 
   checkFault(rule: FaultRule, path: Path): void {
     const { timing } = rule;
-    if (rule.situation !== startupSituation) this.#checkSituation(rule.situation, path);
+    if (rule.test !== startupTest) this.#checkTest(rule.test, path);
     else if (timing.kind !== 'after')
       this.#addError([...path, 'in'], 'a fault in the startup must wait for an event', 'add after: { synced: db }');
     if (timing.kind === 'at') this.#checkTime(timing.atUs, [...path, 'at']);
@@ -178,12 +178,12 @@ class SectionChecker {
     if ('cut' in rule && rule.cut.kind === 'zone') this.#checkZone(rule.cut.zone, [...path, rule.verb, 'zone']);
   }
 
-  /** Skipped if the list of situations is invalid. */
-  #checkSituation(name: string | undefined, path: Path): void {
-    const { situations } = this.#scenario;
-    if (name === undefined || situations === undefined || situations.includes(name)) return;
-    const message = `there is no situation "${name}"${didYouMean(name, situations)}`;
-    this.#addError([...path, 'in'], message, 'list each name under `situations`');
+  /** Skipped if the list of tests is invalid. */
+  #checkTest(name: string | undefined, path: Path): void {
+    const { tests } = this.#scenario;
+    if (name === undefined || tests === undefined || tests.includes(name)) return;
+    const message = `there is no test "${name}"${didYouMean(name, tests)}`;
+    this.#addError([...path, 'in'], message, 'list each name under `tests`');
   }
 
   #checkTarget(target: Target, path: Path): void {

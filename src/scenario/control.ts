@@ -1,9 +1,9 @@
 /**
- * The scenario of a control run, which has only the faults of some classes. Rules and situations stay in their lists,
+ * The scenario of a control run, which has only the faults of some classes. Rules and tests stay in their lists,
  * and the run skips them. So the others keep their names, their random decisions and the ids of their messages.
  */
 import { type FaultClass, type FaultRule, faultClasses } from '../faults/index.ts';
-import { startupSituation } from '../values/timing.ts';
+import { startupTest } from '../values/timing.ts';
 import { classOfFault, randomFaultRates } from './fault-catalogue.ts';
 import type { LinkPlan, PhasePlan, Scenario } from './types.ts';
 
@@ -27,12 +27,12 @@ export function hasWrongClocks({ clocks }: Scenario): boolean {
   return clocks.skewUs > 0 || clocks.driftPpm > 0;
 }
 
-/** The classes that the scenario plans for one situation. Without one: those that can strike at any time. */
-export function plannedClassesOf(scenario: Scenario, situation?: string): readonly FaultClass[] {
-  const rules = scenario.faults.filter((rule) => situationOfRule(rule, scenario) === situation);
-  const operations = scenario.operations.filter((planned) => planned.situation === situation);
+/** The classes that the scenario plans for one test. Without one: those that can strike at any time. */
+export function plannedClassesOf(scenario: Scenario, test?: string): readonly FaultClass[] {
+  const rules = scenario.faults.filter((rule) => testOfRule(rule, scenario) === test);
+  const operations = scenario.operations.filter((planned) => planned.test === test);
   const listed = [...rules.map(classOfRule), ...operations.map(({ operation }) => classOfOperation(operation))];
-  if (situation !== undefined) return distinctClasses(listed);
+  if (test !== undefined) return distinctClasses(listed);
   return distinctClasses([
     ...listed,
     ...randomFaultRates(scenario).map(([name, ppm]) => (ppm > 0 ? classOfFault(name) : undefined)),
@@ -41,8 +41,8 @@ export function plannedClassesOf(scenario: Scenario, situation?: string): readon
   ]);
 }
 
-function situationOfRule({ situation }: FaultRule, { situations }: Scenario): string | undefined {
-  return situation === startupSituation ? situations[0] : situation;
+function testOfRule({ test }: FaultRule, { tests }: Scenario): string | undefined {
+  return test === startupTest ? tests[0] : test;
 }
 
 export function isKept(faultClass: FaultClass | undefined, kept: readonly FaultClass[]): boolean {
@@ -53,7 +53,7 @@ export function isKept(faultClass: FaultClass | undefined, kept: readonly FaultC
 export function controlScenarioOf(
   scenario: Scenario,
   kept: readonly FaultClass[],
-  skippedSituations: readonly string[],
+  skippedTests: readonly string[],
 ): Scenario {
   const { network, disk, heal } = scenario;
   const faults = scenario.faults.map((rule) => (isKept(classOfRule(rule), kept) ? rule : { ...rule, isSkipped: true }));
@@ -64,7 +64,7 @@ export function controlScenarioOf(
   };
   return {
     ...scenario,
-    skippedSituations,
+    skippedTests,
     faults,
     operations: scenario.operations.filter(({ operation }) => isKept(classOfOperation(operation), kept)),
     phases: scenario.phases.map((phase) => controlPhaseOf(phase, scenario, kept)),
@@ -82,7 +82,7 @@ function soundLinkOf({ latency }: LinkPlan): LinkPlan {
 /** A phase may wait for a reconnect that only a skipped fault would cause. The script must go on without it. */
 function controlPhaseOf(phase: PhasePlan, scenario: Scenario, kept: readonly FaultClass[]): PhasePlan {
   if (typeof phase.until !== 'object') return phase;
-  const planned = [...plannedClassesOf(scenario), ...plannedClassesOf(scenario, phase.situation)];
+  const planned = [...plannedClassesOf(scenario), ...plannedClassesOf(scenario, phase.test)];
   const remaining = planned.filter((faultClass) => kept.includes(faultClass));
   if (remaining.length === planned.length) return phase;
   if (remaining.length === 0) return { ...phase, until: undefined };

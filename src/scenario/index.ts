@@ -1,7 +1,7 @@
 /** Reads and checks scenario files. */
 
 export { faultClasses } from '../faults/index.ts';
-export { startupSituation } from '../values/timing.ts';
+export { startupTest } from '../values/timing.ts';
 export { formatDuration, formatFraction } from '../values/units.ts';
 export { nearest } from '../values/wording.ts';
 export { allowedClasses, appliesToProtocols } from './chaos.ts';

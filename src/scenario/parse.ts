@@ -193,7 +193,7 @@ function readParts(data: unknown) {
     topology: read('topology', sections.topology),
     settings: read('settings', sections.settings) ?? {},
     workload: read('workload', sections.workload),
-    situations: read('situations', sections.situations),
+    tests: read('tests', sections.tests),
     phases: read('phases', sections.phases),
     chaos: read('chaos', sections.chaos),
     operations: entries('operations', operationSchema),

@@ -1,4 +1,4 @@
-/** `phases:` divides a situation into parts that end on events, as Jepsen's `phases` and `until-ok` do. */
+/** `phases:` divides a test into parts that end on events, as Jepsen's `phases` and `until-ok` do. */
 import type { z } from 'zod';
 import { type FaultRule, kindOf } from '../faults/index.ts';
 import { isMapping, keyword, list, mapping, oneOf, quantity, text } from '../values/fields.ts';
@@ -23,7 +23,7 @@ const reconnected: z.ZodType<PhaseEnd> = mapping({
 });
 
 export const phaseSchema = mapping({
-  in: text().describe('The situation. Its phases count from 1, in the order of this list.'),
+  in: text().describe('The test. Its phases count from 1, in the order of this list.'),
   lasts: quantity(duration).prefault('0s').describe('Shortest length of the phase.'),
   trips: tripsKey.describe('Round trips that add to lasts.'),
   until: oneOf([endWord, reconnected], (value) => (isMapping(value) ? reconnected : endWord))
@@ -35,7 +35,7 @@ export const phaseSchema = mapping({
       'After this time without progress, the script goes on without the event. Default: it ends after heal.within, and is unknown.',
     ),
 }).transform((input) => ({
-  situation: input.in,
+  test: input.in,
   lastsUs: input.lasts,
   trips: input.trips ?? 0,
   until: input.until,
@@ -62,15 +62,15 @@ export function checkPhases(
   const errors: ScenarioError[] = [];
   const addError = (path: Path, message: string, remedy: string) =>
     errors.push(errorAt(source.locationOf(path), message, remedy));
-  const countIn = (name: string | undefined) => phases.filter(({ situation }) => situation === name).length;
-  const checkExists = (phase: number, { situation }: ScriptPlace, path: Path) => {
-    if (situation === undefined) addError(path, 'only a situation has phases', 'name one with `in`');
-    else if (phase > countIn(situation)) addError(path, `"${situation}" has no phase ${phase}`, 'add it to `phases`');
+  const countIn = (name: string | undefined) => phases.filter(({ test }) => test === name).length;
+  const checkExists = (phase: number, { test }: ScriptPlace, path: Path) => {
+    if (test === undefined) addError(path, 'only a test has phases', 'name one with `in`');
+    else if (phase > countIn(test)) addError(path, `"${test}" has no phase ${phase}`, 'add it to `phases`');
   };
   const checkPlace = (place: ScriptPlace, path: Path) => {
     const key = keysOfPhases.find((each) => source.has([...path, each]));
     if (place.phase !== undefined) checkExists(place.phase, place, [...path, 'phase']);
-    else if (countIn(place.situation) > 0) addError([...path, 'in'], `"${place.situation}" has phases`, 'add phase: 1');
+    else if (countIn(place.test) > 0) addError([...path, 'in'], `"${place.test}" has phases`, 'add phase: 1');
     else if (key !== undefined) addError([...path, key], `\`${key}\` needs a phase`, 'add `phase`, or remove it');
   };
   for (const [index, planned] of operations.entries()) if (planned) checkPlace(planned, ['operations', index]);

@@ -67,7 +67,7 @@ const pathsOfGroups: readonly Path[] = [
 const rangeSeparator = '..';
 
 /**
- * A copy of a scenario's data whose script has the new names. `programs`, `known` and the names of situations stay.
+ * A copy of a scenario's data whose script has the new names. `programs`, `known` and the names of tests stay.
  * The data need not be valid.
  */
 export function renameInScript(data: Data, pairs: readonly ProgramPair[]): Data {

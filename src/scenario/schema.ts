@@ -153,14 +153,14 @@ export const sections = {
   clocks: clocksSchema.prefault({}).describe('Errors of the clocks.'),
   'start-date': startDateSchema.prefault('2026-01-01').describe('The date on which each run begins, at 00:00 UTC.'),
   workload: workloadSchema.prefault({}).describe('Generated operations: broadcasts, reads, joins and leaves.'),
-  situations: list('names', text())
+  tests: list('names', text())
     .prefault([])
     .describe(
       'Parts of the run, one after another. Operations and faults name theirs with `in`. Each begins when the system has recovered from the one before.',
     ),
   phases: list('phases', phaseSchema)
     .prefault([])
-    .describe('Parts of a situation. Each ends on an event, and only after its faults have met traffic.'),
+    .describe('Parts of a test. Each ends on an event, and only after its faults have met traffic.'),
   operations: list('operations', operationSchema)
     .prefault([])
     .describe('Scripted operations. Scripted broadcasts replace the default of workload.broadcasts.'),

@@ -41,6 +41,6 @@ export interface Scenario
   readonly atLeast: Sections['at-least'];
   /** `chaos` has drawn this scenario from a seed. */
   readonly isDrawn?: true;
-  /** A control run leaves out these of its `situations`. */
-  readonly skippedSituations?: readonly string[];
+  /** A control run leaves out these of its `tests`. */
+  readonly skippedTests?: readonly string[];
 }

@@ -19,7 +19,7 @@ import type { ExplorationResults, FilePurpose, RecordedFailure, Suite } from './
 /** Where the findings of an entry have struck. */
 export interface Extent {
   /** Of the plan. */
-  readonly situations: readonly string[];
+  readonly tests: readonly string[];
   /** The labels of the other runs. */
   readonly seeds: readonly string[];
 }
@@ -40,7 +40,7 @@ export interface FoundFailure extends Extent {
   readonly report: FailureReport;
   readonly seed: string;
   readonly planned: RecordedFailure['planned'];
-  /** Its situation does not show it if it runs alone. */
+  /** Its test does not show it if it runs alone. */
   readonly needsOthers: boolean;
   /** Keys that only that run has shown. They have no entries, because the run is no part of the results. */
   readonly onlyAlone: readonly FindingKey[];
@@ -82,9 +82,9 @@ export function extentOf(
   const names = plan?.outcomes.filter(hasStruck).map(({ name }) => name) ?? [];
   const isInAudit = runs
     .filter((ran) => ran.suite === suite && plan !== undefined && ran.result.planned.length > 0)
-    .some(({ result }) => result.findings.some((each) => each.situation === auditCrashName && isOfEntry(each)));
+    .some(({ result }) => result.findings.some((each) => each.test === auditCrashName && isOfEntry(each)));
   return {
-    situations: isInAudit ? [...names, auditCrashName] : names,
+    tests: isInAudit ? [...names, auditCrashName] : names,
     seeds: others.filter(({ result }) => hasStruck(result)).map(({ result }) => labelOfRun(result)),
   };
 }
@@ -144,7 +144,7 @@ export function knownEntriesOf(results: ExplorationResults, suite: Suite): reado
   return suite.known.map((known, entry) => {
     const isAccepted = ({ waiver }: Finding) => waiver?.by === 'known' && waiver.entry === entry;
     const extent = extentOf(results, index, isAccepted);
-    const isUsed = extent.situations.length + extent.seeds.length > 0;
+    const isUsed = extent.tests.length + extent.seeds.length > 0;
     return { ...known, ...extent, suite, number: entry + 1, isStale: isComplete && !isUsed };
   });
 }
@@ -181,7 +181,7 @@ export function rankOfKind({ kind = 'stuck' }: Finding): number {
 export function worstFirst(failures: readonly FoundFailure[]): readonly FoundFailure[] {
   const rankOf = (found: FoundFailure) => rankOfKind(shownFinding(found));
   const needsFault = ({ faults }: FoundFailure) => Number(faults !== 'any');
-  const countOf = ({ situations, seeds }: FoundFailure) => situations.length + seeds.length;
+  const countOf = ({ tests, seeds }: FoundFailure) => tests.length + seeds.length;
   return failures.toSorted(
     (one, other) => rankOf(one) - rankOf(other) || needsFault(one) - needsFault(other) || countOf(other) - countOf(one),
   );

@@ -200,8 +200,8 @@ function codeOf({ regressions, scenarios }: ExplorePlan, { log }: SeedLoop): rea
 
 /** A hash of scenarios and options. Shards with the same hash belong together. */
 function explorationFingerprint({ regressions, scenarios }: ExplorePlan, options: ExplorationOptions): string {
-  const { seeds, firstSeed, situations, forMs, selfCheckPpm, shrinkRuns, stopOnFirst } = options;
-  const optionsText = JSON.stringify({ seeds, firstSeed, situations, forMs, selfCheckPpm, shrinkRuns, stopOnFirst });
+  const { seeds, firstSeed, tests, forMs, selfCheckPpm, shrinkRuns, stopOnFirst } = options;
+  const optionsText = JSON.stringify({ seeds, firstSeed, tests, forMs, selfCheckPpm, shrinkRuns, stopOnFirst });
   const texts = [
     ...regressions.map(({ failureFile }) => failureFile.text),
     ...scenarios.map(({ input, prepared }) => [input.text, input.set, prepared.mutant, prepared.protocolSpecifier]),

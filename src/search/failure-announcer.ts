@@ -1,5 +1,5 @@
 /**
- * Shows the first failure of each key during a search, in the order of jobs. Before a failure is shown, its situation
+ * Shows the first failure of each key during a search, in the order of jobs. Before a failure is shown, its test
  * runs alone.
  */
 

@@ -73,8 +73,8 @@ export class FailureLog {
 
 export function recordOf(found: RanReply['failures'][number], request: RunRequest): RecordedFailure {
   const { suite, jobIndex, seed, planned = [] } = request;
-  const situation = found.report.findings[0]?.situation;
-  const failedFirst = planned.toSorted((one, other) => Number(other === situation) - Number(one === situation));
+  const test = found.report.findings[0]?.test;
+  const failedFirst = planned.toSorted((one, other) => Number(other === test) - Number(one === test));
   return {
     ...found,
     suite,

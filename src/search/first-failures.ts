@@ -18,7 +18,7 @@ export function firstFailures(kept: readonly RecordedFailure[]): readonly Record
 }
 
 /**
- * Joins the related failures of one run and situation, worst first, because one timeline explains them all. Blocks keep
+ * Joins the related failures of one run and test, worst first, because one timeline explains them all. Blocks keep
  * the order of `items`. They depend on the runs as they were found, so shrinking changes no block and no number.
  */
 export function inBlocks<Item>(

@@ -1,12 +1,12 @@
 /**
- * Decides each situation of one group of the plan. A run goes on after a finding, so a group needs one run unless the
+ * Decides each test of one group of the plan. A run goes on after a finding, so a group needs one run unless the
  * system stops working:
  *
  * 1. In the run [a, b, c], the system is dead after b.
  * 2. b has its finding. a has had no audit, and c has not begun.
  * 3. [a, c] run.
  *
- * A limit that ends a run has the same effect. Each run decides at least one situation, so no two runs are equal.
+ * A limit that ends a run has the same effect. Each run decides at least one test, so no two runs are equal.
  */
 
 import { assert } from '../base/assert.ts';
@@ -16,7 +16,7 @@ import {
   isCutShort,
   isHalted,
   type Judgement,
-  judgeSituation,
+  judgeTest,
   merge,
   noResult,
   notRun,
@@ -25,16 +25,16 @@ import {
 } from '../judge/index.ts';
 import { auditCrashName, type RunResult } from '../run/index.ts';
 import type { Attempt } from './job.ts';
-import type { JobId, SituationOutcome } from './results.ts';
+import type { JobId, TestOutcome } from './results.ts';
 
-export type Outcome = Omit<SituationOutcome, keyof JobId>;
+export type Outcome = Omit<TestOutcome, keyof JobId>;
 
 export interface GroupContext {
-  /** Whether the situation has a fault in the first boot. */
+  /** Whether the test has a fault in the first boot. */
   isInStartup(name: string): boolean;
   /** Undefined if the search has ended. */
   attempt(names: readonly string[]): Promise<Attempt | undefined>;
-  /** A later outcome of a situation replaces an earlier one. */
+  /** A later outcome of a test replaces an earlier one. */
   settle(outcome: Outcome): void;
 }
 
@@ -44,7 +44,7 @@ export async function decideGroup(
   first: Attempt | undefined,
   context: GroupContext,
 ): Promise<void> {
-  // A situation that runs again keeps what its earlier runs have found.
+  // A test that runs again keeps what its earlier runs have found.
   const found = new Map<string, readonly Finding[]>();
   let open = names;
   let attempt = first;
@@ -55,7 +55,7 @@ export async function decideGroup(
       found.set(outcome.name, judgement.findings);
       context.settle({ ...outcome, ...judgement });
     }
-    assert(again.length < open.length, 'each run decides a situation');
+    assert(again.length < open.length, 'each run decides a test');
     open = again;
     attempt = open.length === 0 ? undefined : await context.attempt(open);
   }
@@ -63,7 +63,7 @@ export async function decideGroup(
 
 interface Outcomes {
   readonly outcomes: readonly Outcome[];
-  /** The situations that need another run, in the order of the plan. */
+  /** The tests that need another run, in the order of the plan. */
   readonly again: readonly string[];
 }
 
@@ -72,7 +72,7 @@ function outcomesOf(names: readonly string[], { result, why }: Attempt, context:
     const judgement = merge({ questions: [noResult(`its run has no result: ${why}`)] });
     return { outcomes: names.map((name) => withoutFigures(name, judgement)), again: [] };
   }
-  const begun = result.situations.map(({ name }) => name);
+  const begun = result.tests.map(({ name }) => name);
   if (begun.length === 0 && isCutShort(result) && !context.isInStartup(itemAt(names, 0))) {
     // A system that fails at its start would do so in each further run.
     return { outcomes: [withoutFigures(itemAt(names, 0), merge(result, { questions: [notStarted] }))], again: [] };
@@ -87,7 +87,7 @@ function outcomesOf(names: readonly string[], { result, why }: Attempt, context:
   return { outcomes, again: names.filter((name) => !decided.includes(name)) };
 }
 
-/** The situations of `ran` for which this run is enough. */
+/** The tests of `ran` for which this run is enough. */
 function decidedBy(result: RunResult, ran: readonly string[]): readonly string[] {
   const isSpoiled = isCutShort(result) && !hasRecoveredFromAll(result);
   return isSpoiled ? [lastOf(ran)] : ran;
@@ -95,33 +95,33 @@ function decidedBy(result: RunResult, ran: readonly string[]): readonly string[]
 
 function hasDiedAtAuditCrash(result: RunResult): boolean {
   const hasDiedInAudit = isHalted(result) && hasRecoveredFromAll(result);
-  return hasDiedInAudit && result.findings.some(({ situation }) => situation === auditCrashName);
+  return hasDiedInAudit && result.findings.some(({ test }) => test === auditCrashName);
 }
 
-function hasRecoveredFromAll({ situations }: RunResult): boolean {
-  return situations.every(({ hasRecovered }) => hasRecovered);
+function hasRecoveredFromAll({ tests }: RunResult): boolean {
+  return tests.every(({ hasRecovered }) => hasRecovered);
 }
 
 /**
- * If the system stops working only at a final read, any situation may be the cause, and none has had its audit. So each
+ * If the system stops working only at a final read, any test may be the cause, and none has had its audit. So each
  * gets the findings of the last one, which include that one.
  */
 function findingsOf(name: string, result: RunResult, ran: readonly string[]): readonly Finding[] {
   const hasFailedAudit = isCutShort(result) && hasRecoveredFromAll(result) && !hasDiedAtAuditCrash(result);
   const owners = hasFailedAudit ? [name, lastOf(ran)] : [name];
-  return result.findings.filter(({ situation }) => owners.includes(situation ?? itemAt(ran, 0)));
+  return result.findings.filter(({ test }) => owners.includes(test ?? itemAt(ran, 0)));
 }
 
 function outcomeOf(name: string, result: RunResult, findings: readonly Finding[]): Outcome {
-  const { situations } = result;
+  const { tests } = result;
   const questions = hasDiedAtAuditCrash(result) ? [...result.questions, unaudited] : result.questions;
-  const { refused = 0, slowestDeliveryUs = 0 } = situations.find((each) => each.name === name) ?? {};
+  const { refused = 0, slowestDeliveryUs = 0 } = tests.find((each) => each.name === name) ?? {};
   return {
     name,
-    ...judgeSituation({ findings, questions }, name),
+    ...judgeTest({ findings, questions }, name),
     refused,
     slowestDeliveryUs,
-    wallMs: result.wallMs / Math.max(1, situations.length),
+    wallMs: result.wallMs / Math.max(1, tests.length),
   };
 }
 

@@ -29,8 +29,8 @@ export interface Job extends JobId {
   /** It is the first job of a plan. */
   readonly measuresProfile?: boolean;
   run(runner: JobRunner): Promise<unknown>;
-  /** The run that has only this one of its situations. */
-  requestAlone?(situation: string): RunRequest | undefined;
+  /** The run that has only this one of its tests. */
+  requestAlone?(test: string): RunRequest | undefined;
 }
 
 export function isSameJob(one: JobId, other: JobId): boolean {

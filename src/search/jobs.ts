@@ -5,12 +5,12 @@
 import { defined } from '../base/assert.ts';
 import { itemAt } from '../base/lists.ts';
 import { type Chaos, type Plan, type Profile, type Stage, withTrial } from '../chaos/index.ts';
-import { chaosOf, unknownSituationError } from '../harness/generated.ts';
+import { chaosOf, unknownTestError } from '../harness/generated.ts';
 import { asScenarioError, type PreparedScenario } from '../harness/prepare.ts';
 import { SetupError } from '../run/index.ts';
 import { decideGroup, type GroupContext } from './group-runs.ts';
 import type { Attempt, Job, JobRunner } from './job.ts';
-import type { PlannedRun, PlanResults, SituationOutcome } from './results.ts';
+import type { PlannedRun, PlanResults, TestOutcome } from './results.ts';
 import type { RunRequest } from './workers/seed-tasks.ts';
 
 /**
@@ -26,13 +26,13 @@ export interface JobOptions {
   readonly seeds: JobBudget;
   /** Default: 1 for seeds, and the scenario's own seed for the plan. */
   readonly firstSeed?: number | undefined;
-  /** Of the plan, only these situations or stages, and the situations of its first job. */
-  readonly situations?: readonly string[] | undefined;
+  /** Of the plan, only these tests or stages, and the tests of its first job. */
+  readonly tests?: readonly string[] | undefined;
   readonly listener: PlanListener;
 }
 
 export interface PlanListener {
-  /** The plan is known, or one more of its situations is decided. */
+  /** The plan is known, or one more of its tests is decided. */
   onPlan?(results: PlanResults): void;
 }
 
@@ -42,12 +42,12 @@ export class Jobs {
   readonly #options: JobOptions;
   /** Undefined without a plan. */
   readonly #chaos: Chaos | undefined;
-  readonly #outcomes = new Map<string, SituationOutcome>();
+  readonly #outcomes = new Map<string, TestOutcome>();
   #plan: Plan | undefined;
   #profile: Profile | undefined;
   #totals: PlanResults['totals'];
   #omissions: readonly string[] = [];
-  /** The system has failed before its first situation, or its first run has no result. */
+  /** The system has failed before its first test, or its first run has no result. */
   #isHopeless = false;
   #onProfiled = () => {};
   #profiling: Promise<void> | undefined;
@@ -85,7 +85,7 @@ export class Jobs {
     const defaultSize = entries.filter(({ job }) => job < defaultJobCount).length;
     const outcomes = entries.flatMap(({ name }) => this.#outcomes.get(name) ?? []);
     const { suite, count } = this;
-    const selection = this.#options.situations;
+    const selection = this.#options.tests;
     const ofWholePlan = { totals: this.#totals, omissions: this.#omissions };
     const jobCount = Number.isFinite(count) ? count : undefined;
     return { suite, entries, outcomes, coreBeyondLimits, ...ofWholePlan, selection, defaultSize, jobCount };
@@ -130,12 +130,12 @@ export class Jobs {
       for (const [index, attempt] of attempts.entries()) {
         const context = this.#contextOf(runner, request);
         const group = this.#plan?.profilingGroups[index] ?? [];
-        // The profile may rule out a situation of the first run, such as the crash of a job that has finished.
+        // The profile may rule out a test of the first run, such as the crash of a job that has finished.
         const isOfGroup = attempt.request.planned?.join() === group.join();
         await decideGroup(group, isOfGroup ? attempt : await context.attempt(group), context);
       }
     };
-    // The first run may have had a situation that its profile rules out.
+    // The first run may have had a test that its profile rules out.
     const requestAlone = (name: string) =>
       this.#plan?.profilingGroups.flat().includes(name) ? this.#requestOf([name], request) : undefined;
     return { ...id, measuresProfile: true, run, requestAlone };
@@ -164,7 +164,7 @@ export class Jobs {
       return [];
     }
     let first = await attemptGroup(this.#plan, 0);
-    const hasStarted = first?.result?.situations.length !== 0;
+    const hasStarted = first?.result?.tests.length !== 0;
     if (first?.profile !== undefined && hasStarted && chaos.hasGuessedWrong(first.profile)) {
       this.#plan = chaos.firstPlan(first.profile);
       first = await attemptGroup(this.#plan, 0);
@@ -179,22 +179,22 @@ export class Jobs {
       attempts.push(trial);
       profile = withTrial(profile, names, trial);
     }
-    this.#isHopeless = first.result?.situations.length === 0;
+    this.#isHopeless = first.result?.tests.length === 0;
     const whole = this.#adopt(profile, chaos);
-    // If the search has ended before a trial, the plan lacks the situations that depend on that trial.
+    // If the search has ended before a trial, the plan lacks the tests that depend on that trial.
     const isComplete = !this.#isHopeless && attempts.length === ofFirstJob.profilingGroups.length;
-    const { situations } = this.#options;
-    const error = situations && unknownSituationError(situations, whole);
+    const { tests } = this.#options;
+    const error = tests && unknownTestError(tests, whole);
     if (error !== undefined && isComplete) runner.reject(error);
     return attempts;
   }
 
   /** Returns the plan without a selection. */
   #adopt(profile: Profile, chaos: Chaos): Plan {
-    const { situations } = this.#options;
+    const { tests } = this.#options;
     const whole = chaos.plan(profile);
     this.#profile = profile;
-    this.#plan = situations ? chaos.plan(profile, situations) : whole;
+    this.#plan = tests ? chaos.plan(profile, tests) : whole;
     this.#totals = totalsOf(whole);
     this.#omissions = this.#isHopeless ? [] : whole.omissions;
     this.#report();

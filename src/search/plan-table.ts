@@ -1,16 +1,16 @@
-/** What a scenario under `chaos` has been through: each situation of its plan, and its random runs. */
+/** What a scenario under `chaos` has been through: each test of its plan, and its random runs. */
 import { type PlanEntry, rowNames } from '../chaos/index.ts';
 import type { Guarantees } from '../contract/index.ts';
 import { type Finding, type Judgement, merge, notRun, unaudited } from '../judge/index.ts';
 import { auditCrashName, type RunResult } from '../run/index.ts';
 import { type FoundFailure, isNewWith, isOfVariant, type KnownEntry } from './entries.ts';
 import { withoutFigures } from './group-runs.ts';
-import type { JobId, PlanResults, SituationOutcome, Suite } from './results.ts';
+import type { JobId, PlanResults, TestOutcome, Suite } from './results.ts';
 import { weakerGuarantees } from './weaker-guarantees.ts';
 
 export { roomsRow, type Stage, stages } from '../chaos/index.ts';
 
-export interface TriedSituation extends PlanEntry, Omit<SituationOutcome, keyof JobId> {
+export interface TriedTest extends PlanEntry, Omit<TestOutcome, keyof JobId> {
   readonly hasRun: boolean;
 }
 
@@ -21,7 +21,7 @@ export interface PlanTable extends Pick<PlanResults, 'totals' | 'omissions' | 's
   /** In order. */
   readonly rows: readonly string[];
   /** Those that have run, and the others of the core or of a selection. */
-  readonly situations: readonly TriedSituation[];
+  readonly tests: readonly TriedTest[];
   /** One for each run of the plan whose audit has crashed the servers, with the findings of that crash. */
   readonly auditCrashes: readonly Judgement[];
   readonly randomRuns: readonly RunResult[];
@@ -38,7 +38,7 @@ export function planTableOf(
   { failures, known }: Pick<PlanTable, 'failures' | 'known'>,
 ): PlanTable {
   const byName = new Map(outcomes.map((outcome) => [outcome.name, outcome]));
-  const situations = entries.flatMap((entry): TriedSituation[] => {
+  const tests = entries.flatMap((entry): TriedTest[] => {
     const outcome = byName.get(entry.name);
     if (outcome === undefined && entry.stage !== 'core' && selection === undefined) return [];
     return [{ ...entry, ...(outcome ?? withoutFigures(entry.name, notRun)), hasRun: outcome !== undefined }];
@@ -47,7 +47,7 @@ export function planTableOf(
     suite,
     runs,
     rows: rowNames,
-    situations,
+    tests,
     totals,
     omissions,
     selection,
@@ -60,9 +60,9 @@ export function planTableOf(
 }
 
 function auditCrashOf(run: RunResult): Judgement | undefined {
-  const findings = run.findings.filter(({ situation }) => situation === auditCrashName);
+  const findings = run.findings.filter(({ test }) => test === auditCrashName);
   if (findings.length > 0) return merge({ findings });
-  // A loss at the crash may belong to the situation of its message. That run is no pass for this row either.
+  // A loss at the crash may belong to the test of its message. That run is no pass for this row either.
   const hasLoss = run.findings.some(({ kind }) => kind === 'lost');
   if (!run.audit?.hasCrashedServers || hasLoss) return undefined;
   return merge({ questions: run.audit.isHistoryUnchecked ? [unaudited] : [] });

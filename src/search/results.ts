@@ -97,7 +97,7 @@ export interface RunWithoutResult extends JobId, RunIdentity {
   readonly spent?: RunUsage;
 }
 
-export interface SituationOutcome extends JobId, Judgement {
+export interface TestOutcome extends JobId, Judgement {
   readonly name: string;
   /** How many of its messages were refused. */
   readonly refused: number;
@@ -109,17 +109,17 @@ export interface SituationOutcome extends JobId, Judgement {
 export interface PlanResults {
   readonly suite: number;
   readonly entries: readonly PlanEntry[];
-  /** A situation without an outcome has not run. */
-  readonly outcomes: readonly SituationOutcome[];
-  /** The situations of the core for which the scenario's limits leave no room. */
+  /** A test without an outcome has not run. */
+  readonly outcomes: readonly TestOutcome[];
+  /** The tests of the core for which the scenario's limits leave no room. */
   readonly coreBeyondLimits: readonly string[];
   /** Of the whole plan, of which `entries` may be a selection. Undefined without a profile. */
   readonly totals: Readonly<Record<Stage, { readonly count: number; readonly costUs: number }>> | undefined;
   /** Each part of the whole plan that is shortened or left out. */
   readonly omissions: readonly string[];
-  /** The situations or stages that the user has chosen. The search is judged on those. */
+  /** The tests or stages that the user has chosen. The search is judged on those. */
   readonly selection: readonly string[] | undefined;
-  /** The number of situations within the default budget. */
+  /** The number of tests within the default budget. */
   readonly defaultSize: number;
   /** The number of jobs that the budget asks for. Undefined: no limit. */
   readonly jobCount: number | undefined;
@@ -140,9 +140,9 @@ export interface FilePurpose {
 export interface RecordedFailure extends ExplainedFailure, JobId {
   readonly purpose: FilePurpose;
   readonly seed: string;
-  /** The situations of the plan in its run. The one that has failed comes first. */
+  /** The tests of the plan in its run. The one that has failed comes first. */
   readonly planned: readonly string[];
-  /** Set if its situation has run alone: the keys without a waiver in that run. */
+  /** Set if its test has run alone: the keys without a waiver in that run. */
   readonly keysAlone?: readonly FindingKey[];
   /** Set once a smaller run has replaced it. The first failure of a shard may be a variant of the whole search. */
   readonly original?: Pick<RecordedFailure, 'failure' | 'report' | 'planned'>;

@@ -7,8 +7,8 @@ import type { Pool } from './workers/pool.ts';
 import type { RunRequest } from './workers/seed-tasks.ts';
 import type { TaskResult } from './workers/tasks.ts';
 
-/** A run with more situations than this gets a multiple of the default timeout. */
-const situationsPerTimeout = 7;
+/** A run with more tests than this gets a multiple of the default timeout. */
+const testsPerTimeout = 7;
 
 export interface RunListener {
   onRunStart?(request: RunRequest, suite: Suite): void;
@@ -88,7 +88,7 @@ export class RunDispatcher {
 
   timeoutMsOf({ suite, planned = [] }: Pick<RunRequest, 'suite' | 'planned'>): number | undefined {
     const usualMs = itemAt(this.suites, suite).cost.timeoutMs;
-    const factor = Math.max(1, Math.ceil(planned.length / situationsPerTimeout));
+    const factor = Math.max(1, Math.ceil(planned.length / testsPerTimeout));
     return this.#options.timeoutMs ?? (usualMs === undefined ? undefined : factor * usualMs);
   }
 

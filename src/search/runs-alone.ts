@@ -1,5 +1,5 @@
 /**
- * Runs the situation of a finding without the other situations of its group, to get a smaller failure. Like a trial of
+ * Runs the test of a finding without the other tests of its group, to get a smaller failure. Like a trial of
  * the shrinker, such a run is no part of the results: which failures are first differs between shards.
  */
 
@@ -18,7 +18,7 @@ import type { TaskResult } from './workers/tasks.ts';
 export class RunsAlone {
   readonly #dispatcher: RunDispatcher;
   readonly #worker: number;
-  /** By suite and situation, because the findings of one situation share a run. */
+  /** By suite and test, because the findings of one test share a run. */
   readonly #replies = new Map<string, TaskResult>();
 
   constructor(dispatcher: RunDispatcher, worker: number) {
@@ -26,15 +26,15 @@ export class RunsAlone {
     this.#worker = worker;
   }
 
-  /** The failure of a run with only the situation of the finding, if that run has it. */
+  /** The failure of a run with only the test of the finding, if that run has it. */
   async tryAlone(found: RecordedFailure, job: Job | undefined): Promise<RecordedFailure> {
     if (isWorseThanBase(found)) return found;
-    const [situation, ...others] = found.planned;
-    if (situation === undefined || others.length === 0) return found;
-    const ofJob = job?.requestAlone?.(situation);
+    const [test, ...others] = found.planned;
+    if (test === undefined || others.length === 0) return found;
+    const ofJob = job?.requestAlone?.(test);
     if (ofJob === undefined || ofJob.deadline.hasPassed) return found;
     const request = { ...ofJob, seed: found.seed };
-    const key = `${found.suite} ${situation}`;
+    const key = `${found.suite} ${test}`;
     const reply = this.#replies.get(key) ?? (await this.#dispatcher.run(this.#worker, request, [], false));
     this.#replies.set(key, reply);
     if (reply.kind !== 'ran') return found;

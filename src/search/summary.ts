@@ -115,7 +115,7 @@ export function summarize(results: ExplorationResults, save: SaveFailure = (name
   return { ...judgement, results, batches, failures, known, allowedExits, coverage: coverageOf(results), tables };
 }
 
-/** A selection owes the situations that it has of the core. It also owes its first run, so that it cannot pass without any. */
+/** A selection owes the tests that it has of the core. It also owes its first run, so that it cannot pass without any. */
 function coreFactsOf({ entries, outcomes, selection, coreBeyondLimits }: PlanResults): CoreFacts {
   const owed = entries.filter(({ stage, job }) => stage === 'core' || (selection !== undefined && job === 1));
   const names = new Set(owed.map(({ name }) => name));

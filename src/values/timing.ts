@@ -57,7 +57,7 @@ export const atLeastSchema = oneOf<AtLeast>([inEverySeed, inSomeSeeds], (value) 
   typeof value === 'object' && value !== null ? inSomeSeeds : inEverySeed,
 ).meta({ id: 'at-least' });
 
-const situationKey = text().optional().describe('One of the situations. Times then count from its start.');
+const testKey = text().optional().describe('One of the tests. Times then count from its start.');
 
 export const maxTrips = 100_000;
 
@@ -73,14 +73,14 @@ const phaseKey = count(1, 10_000).optional();
 
 /** The keys that place an operation or a fault in a script. */
 export const placeKeys = {
-  in: situationKey,
-  phase: phaseKey.describe("One of the situation's phases. Times then count from its start."),
+  in: testKey,
+  phase: phaseKey.describe("One of the test's phases. Times then count from its start."),
   trips: tripsKey.describe("With phase: a further delay, in round trips. One is the run's fastest confirmation."),
 };
 
 export interface ScriptPlace {
-  /** Times count from the start of the phase, or else of the situation, or else of the workload. */
-  readonly situation?: string;
+  /** Times count from the start of the phase, or else of the test, or else of the workload. */
+  readonly test?: string;
   /** From 1. */
   readonly phase?: number;
   readonly trips?: number;
@@ -88,17 +88,17 @@ export interface ScriptPlace {
 
 export type PlaceInput = z.output<z.ZodObject<typeof placeKeys>>;
 
-export function placeOf({ in: situation, phase, trips }: PlaceInput): ScriptPlace {
-  return { ...(situation !== undefined && { situation }), ...(phase && { phase }), ...(trips && { trips }) };
+export function placeOf({ in: test, phase, trips }: PlaceInput): ScriptPlace {
+  return { ...(test !== undefined && { test }), ...(phase && { phase }), ...(trips && { trips }) };
 }
 
 /** The value of `in` for a fault that waits for an event of the first boot. */
-export const startupSituation = 'startup';
+export const startupTest = 'startup';
 
 export const timingKeys = {
   ...placeKeys,
-  in: situationKey.describe(
-    'One of the situations, or startup with after. Times and events then count from its start.',
+  in: testKey.describe(
+    'One of the tests, or startup with after. Times and events then count from its start.',
   ),
   through: phaseKey.describe('With phase: the fault lasts at least until the end of this phase.'),
   at: quantity(duration).optional().describe('Once, at this virtual time.'),

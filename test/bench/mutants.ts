@@ -3,7 +3,7 @@
  * counts only if the sound protocol holds in the same run. Exits with 1 if it does not.
  *
  * Options after `--`: `--starts 3` searches from so many places, `--seconds 60` limits each search,
- * `--only REGEX` selects mutants by name, `--first 1` is the first seed, and `--situation` is that of `tutti explore`.
+ * `--only REGEX` selects mutants by name, `--first 1` is the first seed, and `--test` is that of `tutti explore`.
  */
 import { parseArgs } from 'node:util';
 import { type RunResult, simulate } from '../../src/api/index.ts';
@@ -20,7 +20,7 @@ const { values } = parseArgs({
     seconds: { type: 'string', default: '60' },
     only: { type: 'string', default: '' },
     first: { type: 'string', default: '1' },
-    situation: { type: 'string', multiple: true },
+    test: { type: 'string', multiple: true },
   },
 });
 
@@ -62,7 +62,7 @@ async function search(protocol: string, mutant: string, firstSeed: number): Prom
       deadline.interrupt();
     }
   };
-  const options = { ...defaultOptions, seeds: undefined, shrinkRuns: 0, selfCheckPpm: 0, situations: values.situation };
+  const options = { ...defaultOptions, seeds: undefined, shrinkRuns: 0, selfCheckPpm: 0, tests: values.test };
   await explore(
     { regressions: [], scenarios: [{ input: prepared.input, prepared }] },
     { ...options, firstSeed, deadline, listener: { onRun } },

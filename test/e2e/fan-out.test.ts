@@ -40,8 +40,8 @@ it('a crash that the model refuses cuts nothing', () => {
 });
 
 it('the core cuts a fan-out', async () => {
-  const { plans } = await explore({ ...bestEffort, chaos: ['crashes'] }, { situations: ['core'] });
-  expect(plans[0]?.situations).toContainEqual(
+  const { plans } = await explore({ ...bestEffort, chaos: ['crashes'] }, { tests: ['core'] });
+  expect(plans[0]?.tests).toContainEqual(
     expect.objectContaining({ name: 'crashes-at-each-step/c1/sent-data-to-client-2', verdict: 'violated' }),
   );
 });

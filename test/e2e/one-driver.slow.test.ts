@@ -18,12 +18,12 @@ function seedsAndDigests(runs: readonly { seed: string; digest: string }[] = [])
 
 it('explore() has the runs, the plan and the failures of the command', async () => {
   const folder = chaosChat('double no-dedupe', { chaos: [], workload: { size: '40B' } });
-  const report = await reportOf(folder, 'explore', 'chat.yaml', '--situation', 'long-silence', '--workers', '1');
-  const options = { situations: ['long-silence'] };
+  const report = await reportOf(folder, 'explore', 'chat.yaml', '--test', 'long-silence', '--workers', '1');
+  const options = { tests: ['long-silence'] };
   const { verdict, batches, plans, failures } = await explore(join(folder, 'chat.yaml'), options);
 
   expect(seedsAndDigests(batches[0]?.runs)).toEqual(seedsAndDigests(report.runs));
-  expect(plans[0]?.situations.map(({ name }) => name)).toContain('long-silence');
+  expect(plans[0]?.tests.map(({ name }) => name)).toContain('long-silence');
   expect(report.plans).toMatchObject(plans);
   expect([verdict, report.verdict]).toEqual(['violated', 'violated']);
   const saved = report.failures?.map(({ file }) => loadFailure(join(folder, file ?? ''))) ?? [];

@@ -9,13 +9,13 @@ import { temporaryFolder } from '../support/temporary-folder.ts';
 const files = { 'tutti.yaml': 'protocol: chat-server\nchaos: [power-loss]\n' };
 /** It loses the messages that a client misses. */
 const lossy = { 'tutti.yaml': 'protocol: newsfeed\nguarantees: { order: none }\nchaos: [disconnects]\n' };
-const situation = 'loses-power/chat1';
+const test = 'loses-power/chat1';
 
 async function reportOf(folder: string, ...words: readonly string[]): Promise<Report> {
   return reportSchema.parse(JSON.parse((await tutti(folder, [...words, '--json'])).out));
 }
 
-it('tutti plan lists the situations that explore tries, and random runs alternate with those after the core', async () => {
+it('tutti plan lists the tests that explore tries, and random runs alternate with those after the core', async () => {
   const folder = temporaryFolder(files);
   expect((await tutti(folder, ['plan'])).out).toMatch(
     /loses-power +\d+ +the server confirms a message before its sync/,
@@ -23,11 +23,11 @@ it('tutti plan lists the situations that explore tries, and random runs alternat
   const core = (await tutti(folder, ['plan', '--list', 'core'])).out.trimEnd().split('\n');
   const { exitCode, plans, runs } = await reportOf(folder, 'explore', '--seeds', '14', '--workers', '0');
   expect(exitCode).toBe(0);
-  const situations = plans?.[0]?.situations ?? [];
-  expect(situations.filter(({ stage }) => stage === 'core').map(({ name }) => name)).toEqual(core);
-  expect(situations.length).toBeGreaterThan(core.length);
-  expect(situations.flatMap(({ findings }) => findings)).toEqual([]);
-  expect(situations.flatMap(({ questions }) => questions).filter(({ kind }) => kind !== 'no-effect')).toEqual([]);
+  const tests = plans?.[0]?.tests ?? [];
+  expect(tests.filter(({ stage }) => stage === 'core').map(({ name }) => name)).toEqual(core);
+  expect(tests.length).toBeGreaterThan(core.length);
+  expect(tests.flatMap(({ findings }) => findings)).toEqual([]);
+  expect(tests.flatMap(({ questions }) => questions).filter(({ kind }) => kind !== 'no-effect')).toEqual([]);
   const second = runs.filter(({ planned }) => planned.length === 0)[1];
   expect((await reportOf(folder, 'run', '--seed', '2')).runs[0]?.digest).toBe(second?.digest);
 });
@@ -35,18 +35,18 @@ it('tutti plan lists the situations that explore tries, and random runs alternat
 it('a search is unknown until its core has run, unless it is a selection', async () => {
   const explore = (words: string) => tutti(temporaryFolder(files), `explore --workers 0 ${words}`.split(' '));
   expect(await explore('--seeds 2')).toMatchObject({ code: 3, out: expect.stringContaining('of the core have run') });
-  expect(await explore('--seeds 3 --situation random')).toMatchObject({
+  expect(await explore('--seeds 3 --test random')).toMatchObject({
     code: 0,
     out: expect.stringMatching(/a selection: .*, 2 random runs/),
   });
 });
 
-it('a situation is the same run in explore, in run, and as a printed scenario', async () => {
+it('a test is the same run in explore, in run, and as a printed scenario', async () => {
   const folder = temporaryFolder(files);
-  const { out } = await tutti(folder, ['plan', '--print', situation]);
+  const { out } = await tutti(folder, ['plan', '--print', test]);
   writeFileSync(join(folder, 'printed.yaml'), out);
-  const explored = await reportOf(folder, 'explore', '--situation', situation, '--workers', '0');
-  const ran = await reportOf(folder, 'run', '--situation', situation, '--seeds', '2');
+  const explored = await reportOf(folder, 'explore', '--test', test, '--workers', '0');
+  const ran = await reportOf(folder, 'run', '--test', test, '--seeds', '2');
   const printed = await reportOf(folder, 'run', 'printed.yaml');
   expect(out).not.toContain('chaos');
   expect(printed.runs).toMatchObject([{ verdict: 'held', faults: { 'power-loss': 1 } }]);
@@ -58,22 +58,22 @@ it('a situation is the same run in explore, in run, and as a printed scenario', 
 });
 
 it.each([
-  ['explore --workers 0 --situation long-silense', 'did you mean "long-silence"?'],
-  ['run --situation long-silense', 'did you mean "long-silence"?'],
+  ['explore --workers 0 --test long-silense', 'did you mean "long-silence"?'],
+  ['run --test long-silense', 'did you mean "long-silence"?'],
   ['plan --print loses-power-at-each-step', 'choose one, such as loses-power-at-each-step/'],
 ])('tutti %s is an error', async (words, message) => {
   const ended = await tutti(temporaryFolder(files), words.split(' '));
   expect(ended).toMatchObject({ code: 2, err: expect.stringContaining(message) });
 });
 
-it('one worker, two workers and three merged shards make the same runs, and decide the same situations', async () => {
+it('one worker, two workers and three merged shards make the same runs, and decide the same tests', async () => {
   const folder = temporaryFolder(lossy);
   const explore = (...words: readonly string[]) => reportOf(folder, 'explore', '--seeds', '9', '--no-shrink', ...words);
   const lasting = ({ exitCode, runs, plans, failures }: Report) => {
     return { exitCode, plans, failures, runs: runs.map(({ planned, seed, digest }) => `${planned} ${seed} ${digest}`) };
   };
   const one = lasting(await explore('--workers', '1'));
-  expect(one.plans?.[0]?.situations.map(({ verdict }) => verdict)).toEqual(
+  expect(one.plans?.[0]?.tests.map(({ verdict }) => verdict)).toEqual(
     expect.arrayContaining(['held', 'violated']),
   );
   expect(lasting(await explore('--workers', '2'))).toEqual(one);
@@ -82,9 +82,9 @@ it('one worker, two workers and three merged shards make the same runs, and deci
   expect(lasting(await reportOf(folder, 'merge', 'shards'))).toEqual(one);
 });
 
-it('the failure of a situation is shrunk, replays without a plan, and stays when `run` finds it again', async () => {
+it('the failure of a test is shrunk, replays without a plan, and stays when `run` finds it again', async () => {
   const folder = temporaryFolder(lossy);
-  const { failures = [] } = await reportOf(folder, 'explore', '--situation', 'line-breaks', '--workers', '0');
+  const { failures = [] } = await reportOf(folder, 'explore', '--test', 'line-breaks', '--workers', '0');
   expect(failures).toMatchObject(
     failures.map(() => ({ planned: ['reconnects-when-idle/client'], counterexample: { isMinimal: true } })),
   );
@@ -95,14 +95,14 @@ it('the failure of a situation is shrunk, replays without a plan, and stays when
   const saved = () =>
     readdirSync(join(folder, 'failures')).map((name) => readFileSync(join(folder, 'failures', name), 'utf8'));
   const before = saved();
-  expect(await tutti(folder, ['run', '--situation', 'reconnects-when-idle/client'])).toMatchObject({ code: 1 });
+  expect(await tutti(folder, ['run', '--test', 'reconnects-when-idle/client'])).toMatchObject({ code: 1 });
   expect(saved()).toEqual(expect.arrayContaining(before));
 });
 
-it('the failure of several situations in one run replays, and shrinks', async () => {
+it('the failure of several tests in one run replays, and shrinks', async () => {
   const scenario = `protocol: chat-server
 topology: { clients: 2, rooms: [general] }
-situations: [away, outage]
+tests: [away, outage]
 operations:
   - { in: away, at: 10ms, client: c1, broadcast: general, count: 3 }
   - { in: outage, at: 0s, client: c1, broadcast: general, count: 20, every: 1ms }
@@ -133,19 +133,19 @@ it('the first run is made again if it has taken a consumer for a sender', async 
   };
   const guarantees = { to: 'one', delivery: 'at-least-once', persisted: false };
   const folder = temporaryFolder({ 'tutti.yaml': JSON.stringify({ programs, guarantees, chaos: ['disconnects'] }) });
-  const { exitCode, plans } = await reportOf(folder, 'explore', '--situation', 'single-messages', '--workers', '0');
+  const { exitCode, plans } = await reportOf(folder, 'explore', '--test', 'single-messages', '--workers', '0');
   expect(exitCode).toBe(0);
-  expect(plans?.[0]?.situations).toContainEqual(
+  expect(plans?.[0]?.tests).toContainEqual(
     expect.objectContaining({ name: 'reconnects-when-idle/worker', verdict: 'held' }),
   );
 });
 
-it('an empty list of operations leaves the situations their messages', async () => {
+it('an empty list of operations leaves the tests their messages', async () => {
   const folder = temporaryFolder({ 'tutti.yaml': `${files['tutti.yaml']}operations: []\n` });
   expect((await tutti(folder, ['plan', '--print', 'line-breaks'])).out).toContain('alphabet: multiline');
 });
 
-it('random runs do not make up for situations that deliver nothing', async () => {
+it('random runs do not make up for tests that deliver nothing', async () => {
   const folder = temporaryFolder({ 'tutti.yaml': `${files['tutti.yaml']}topology: { members: none }\n` });
   const { exitCode, plans } = await reportOf(folder, 'explore', '--seeds', '15', '--workers', '0');
   expect([exitCode, plans?.[0]?.randomRuns]).toEqual([3, expect.any(Number)]);

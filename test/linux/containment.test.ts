@@ -25,7 +25,7 @@ describeLinux('a Linux guest', ['gcc'], () => {
     expect(reasonOf(result)).toMatch(new RegExp(`^main .*thread \\d+.*${description}`));
   });
 
-  it('leaves its situation unknown at a limit, and exits with 3', () => {
+  it('leaves its test unknown at a limit, and exits with 3', () => {
     const programs = { main: { exec: './main fork' }, client: { exec: 'sleep 9', role: 'client' } };
     const files = { 'tutti.yaml': JSON.stringify({ programs, chaos: ['crashes'] }) };
     const command = [resolve('dist/cli/main.js'), 'explore', 'tutti.yaml', '--seeds=1', '--workers=1', '--no-shrink'];

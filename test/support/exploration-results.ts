@@ -38,8 +38,8 @@ export function failingAt(place: number, key: string, event: number, suite = 0):
   return ranAt(place, { findings: [{ ...violationOf(key), event }] }, suite);
 }
 
-/** The situations of a run, a second apart. The run ends in `failing`. */
-export function situationsOf(planned: readonly string[], failing?: string): RunResult['situations'] {
+/** The tests of a run, a second apart. The run ends in `failing`. */
+export function testsOf(planned: readonly string[], failing?: string): RunResult['tests'] {
   const begun = failing === undefined ? planned : planned.slice(0, planned.indexOf(failing) + 1);
   return begun.map((name, place) => {
     return {

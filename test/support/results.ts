@@ -26,7 +26,7 @@ export function resultWith(given: Partial<RunResult> = {}, expect: Scenario['exp
     audit: null,
     seed: '1',
     planned: [],
-    situations: [],
+    tests: [],
     limit: null,
     unchecked: [],
     findings: [],
@@ -120,9 +120,9 @@ export function violationOf(
   return { property, check, description, ...place, ...identityOf(name) };
 }
 
-/** Of a finding without faults, outside of situations. */
-export function identityOf(check: string): Pick<Finding, 'key' | 'situation' | 'faults' | 'waiver'> {
-  return { key: { check }, situation: null, faults: [], waiver: null };
+/** Of a finding without faults, outside of tests. */
+export function identityOf(check: string): Pick<Finding, 'key' | 'test' | 'faults' | 'waiver'> {
+  return { key: { check }, test: null, faults: [], waiver: null };
 }
 
 /** Leaves out the consequences. */
@@ -170,7 +170,7 @@ export function scenarioWith(expect: Scenario['expect'], seed = '1'): Scenario {
       refusedPpm: 100_000,
       alphabet: 'ascii',
     },
-    situations: [],
+    tests: [],
     phases: [],
     operations: [],
     faults: [],

@@ -15,8 +15,8 @@ interface Sabotage {
   readonly bug: string;
   /** The finding that must be reported. Without one, no run can show the bug, and the verdict must be `unknown`. */
   readonly finding?: string;
-  /** The situation that the bug needs, and its class of faults. Default: the plan's first run is enough. */
-  readonly needs?: readonly [situation: string, faultClass: string];
+  /** The test that the bug needs, and its class of faults. Default: the plan's first run is enough. */
+  readonly needs?: readonly [test: string, faultClass: string];
   readonly hasShortList?: true;
   /** The other clients cannot send probes. */
   readonly hasOneSender?: true;
@@ -71,7 +71,7 @@ export async function exploreSabotaged(
   known: readonly object[] = [],
 ) {
   const { needs, hasShortList, hasOneSender } = sabotage;
-  const [situation = 'single-messages', faultClass = 'crashes'] = needs ?? [];
+  const [test = 'single-messages', faultClass = 'crashes'] = needs ?? [];
   const scriptOf = (name: string) => resolve(`test/fixtures/programs/sabotage/${name}.mjs`);
   const chaos = [...new Set(['crashes', faultClass])];
   const client = { run: scriptOf('client'), role: 'client', after: ['server'] };
@@ -89,7 +89,7 @@ export async function exploreSabotaged(
     known,
   };
   const folder = temporaryFolder({ 'tutti.yaml': JSON.stringify(scenario) });
-  const options = ['--situation', situation, '--workers', '0', '--no-shrink', '--self-check', '0', '--json'];
+  const options = ['--test', test, '--workers', '0', '--no-shrink', '--self-check', '0', '--json'];
   const { code, out } = await tutti(folder, ['explore', 'tutti.yaml', ...options]);
   return { code, report: reportSchema.parse(JSON.parse(out)) };
 }

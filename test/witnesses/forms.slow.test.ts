@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { type Form, forms, ReferenceSystem } from './systems.ts';
 
-/** By mistake, a situation that exposes it. */
+/** By mistake, a test that exposes it. */
 const exposures = {
   reconnects: 'reconnects/client',
   'with-a-backlog': 'is-away-with-a-backlog/client',
@@ -10,12 +10,12 @@ const exposures = {
 };
 
 describe.each(Object.keys(forms) as Form[])('the %s chat', (form) => {
-  it('holds, each situation has its effect, and mistakes are found', () => {
+  it('holds, each test has its effect, and mistakes are found', () => {
     const system = new ReferenceSystem(form);
-    const situations = ['connection-is-reset/front/client', ...Object.values(exposures)];
-    expect(system.run(situations)).toMatchObject({ verdict: 'held', questions: [] });
-    for (const [mistake, situation] of Object.entries(exposures)) {
-      const isFound = [1, 2, 3].some((seed) => system.run([situation], { mistake, seed }).verdict === 'violated');
+    const tests = ['connection-is-reset/front/client', ...Object.values(exposures)];
+    expect(system.run(tests)).toMatchObject({ verdict: 'held', questions: [] });
+    for (const [mistake, test] of Object.entries(exposures)) {
+      const isFound = [1, 2, 3].some((seed) => system.run([test], { mistake, seed }).verdict === 'violated');
       expect.soft(isFound, mistake).toBe(true);
     }
   });

@@ -1,4 +1,4 @@
-/** The shapes of the reference system, and runs of their situations with or without a mistake. */
+/** The shapes of the reference system, and runs of their tests with or without a mistake. */
 import { fileURLToPath } from 'node:url';
 import { prepareScenario } from '../../src/api/inputs.ts';
 import { chaosOf, planOf, profileOf, withGenerated } from '../../src/harness/generated.ts';
@@ -72,15 +72,15 @@ export class ReferenceSystem {
     this.plan = planOf(this.#correct);
   }
 
-  /** These situations in as few runs as the plan allows. */
-  groupsOf(situations: readonly string[]): readonly (readonly string[])[] {
-    const { groups } = chaosOf(this.#correct).plan(profileOf(this.#correct), situations);
-    return groups.filter((group) => group.some((name) => situations.includes(name)));
+  /** These tests in as few runs as the plan allows. */
+  groupsOf(tests: readonly string[]): readonly (readonly string[])[] {
+    const { groups } = chaosOf(this.#correct).plan(profileOf(this.#correct), tests);
+    return groups.filter((group) => group.some((name) => tests.includes(name)));
   }
 
-  run(situations: readonly string[], { mistake, seed = 1, auditsCrash = true }: RunOptions = {}): RunResult {
+  run(tests: readonly string[], { mistake, seed = 1, auditsCrash = true }: RunOptions = {}): RunResult {
     const prepared = prepare(this.#shape, mistake);
-    const { audit, ...generated } = this.plan.scenarioOf(situations).data;
+    const { audit, ...generated } = this.plan.scenarioOf(tests).data;
     const { programs } = prepared.data;
     const data = {
       ...generated,

@@ -1,4 +1,4 @@
-/** Each record of the plan exposes its witness, and the correct system holds in the same situations. */
+/** Each record of the plan exposes its witness, and the correct system holds in the same tests. */
 import { describe, expect, it } from 'vitest';
 import { getOrCreate } from '../../src/base/maps.ts';
 import { records } from '../../src/chaos/index.ts';
@@ -7,12 +7,12 @@ import { causes, kindAt } from '../../src/chaos/situations/combine.ts';
 import { moments } from '../../src/chaos/situations/moments.ts';
 import { traffic } from '../../src/chaos/situations/traffic.ts';
 import type { FindingKind } from '../../src/contract/index.ts';
-import { situationsMeant } from '../../src/harness/generated.ts';
+import { testsMeant } from '../../src/harness/generated.ts';
 import { describeLinux } from '../linux/compare.ts';
 import { ReferenceSystem, type Shape, shapes } from './systems.ts';
 
 interface Witness {
-  /** A name or a prefix, as for `--situation`. One of its situations must expose the mistake. */
+  /** A name or a prefix, as for `--test`. One of its tests must expose the mistake. */
   readonly in: string;
   readonly finds: FindingKind;
   /** Default: `plain`. */
@@ -117,21 +117,21 @@ function systemOf(shape: Shape): ReferenceSystem {
   return getOrCreate(systems, shape, () => new ReferenceSystem(shape));
 }
 
-/** The first situation that exposes the mistake of this record. Empty if none does. */
+/** The first test that exposes the mistake of this record. Empty if none does. */
 function exposureOf(record: string): readonly string[] {
   const { in: prefix, finds, shape = 'plain', needsAudit = false } = witnesses[record]!;
   const system = systemOf(shape);
   return getOrCreate(exposures, record, () => {
     for (let seed = 1; seed <= maxSeeds; seed++)
-      for (const situation of situationsMeant([prefix], system.plan)) {
-        const { verdict, findings } = system.run([situation], { mistake: record, seed, auditsCrash: needsAudit });
-        if (verdict === 'violated' && findings.some(({ kind }) => kind === finds)) return [situation];
+      for (const test of testsMeant([prefix], system.plan)) {
+        const { verdict, findings } = system.run([test], { mistake: record, seed, auditsCrash: needsAudit });
+        if (verdict === 'violated' && findings.some(({ kind }) => kind === finds)) return [test];
       }
     return [];
   });
 }
 
-/** The names of the situations that use this record, without their subjects and variants. */
+/** The names of the tests that use this record, without their subjects and variants. */
 function kindsWith(record: string): readonly string[] {
   const kinds = causes.flatMap((cause) =>
     moments.filter((moment) => [cause.name, moment.name].includes(record)).map((moment) => kindAt(cause, moment)),
@@ -146,7 +146,7 @@ it('each record has a witness', () => {
 
 it('the core cuts the fan-out of a server', () => {
   const system = systemOf('plain');
-  const core = situationsMeant(['core'], system.plan);
+  const core = testsMeant(['core'], system.plan);
   const cuts = core.filter((name) => name.startsWith('crashes-at-each-step/front/sent-'));
   const isExposedBy = (seed: number) =>
     system.run(cuts, { mistake: 'in-a-fan-out', seed, auditsCrash: false }).findings[0]?.kind === 'not-delivered';
@@ -169,11 +169,11 @@ function testWitnesses(shape: Shape): void {
     else expect(kindsWith(record)).toContain(exposure[0]!.split(/[/#]/)[0]);
   });
 
-  it('holds in the same situations without a mistake', () => {
+  it('holds in the same tests without a mistake', () => {
     const system = systemOf(shape);
-    const situations = own.flatMap(exposureOf);
-    const groups = system.groupsOf(situations);
-    expect(groups.flat()).toEqual(expect.arrayContaining(situations));
+    const tests = own.flatMap(exposureOf);
+    const groups = system.groupsOf(tests);
+    expect(groups.flat()).toEqual(expect.arrayContaining(tests));
     for (const group of groups) {
       const { verdict, findings, questions } = system.run(group);
       expect

@@ -1,11 +1,11 @@
 /**
- * Edits and deletions. They take the place of the messages of any other situation, and so meet each condition, event and
+ * Edits and deletions. They take the place of the messages of any other test, and so meet each condition, event and
  * moment: a receiver is away, restarts, or loads its pages. Each message has one pattern, because a later change would
  * hide a missed one.
  */
 import { itemAt } from '../../base/lists.ts';
 import type { Broadcasts, MessageChange, Script, ScriptTime, TimedOperation } from '../script.ts';
-import type { Situation } from './combine.ts';
+import type { Test } from './combine.ts';
 import type { Context, PlanRecord } from './define.ts';
 import type { System } from './system.ts';
 
@@ -16,7 +16,7 @@ export const changes: PlanRecord = {
 };
 
 interface Pattern {
-  /** Defined for a message that all have got before the situation: its changes at that time. */
+  /** Defined for a message that all have got before the test: its changes at that time. */
   readonly earlier?: readonly MessageChange[];
   /** They follow each other at once. A new message comes just before them, so receivers may not have it yet. */
   readonly now: readonly MessageChange[];
@@ -53,13 +53,13 @@ export function hasChanges(system: System): boolean {
   return system.talkers.some(({ client }) => patternsOf(client, patterns, system).length > 0);
 }
 
-export function withChanges(situation: Situation): Situation {
+export function withChanges(test: Test): Test {
   return {
-    ...situation,
-    name: `${situation.name}+${changes.name}`,
+    ...test,
+    name: `${test.name}+${changes.name}`,
     row: changes.name,
-    records: [...situation.records, changes],
-    write: (context) => writeWithChanges(context, situation),
+    records: [...test.records, changes],
+    write: (context) => writeWithChanges(context, test),
   };
 }
 
@@ -69,11 +69,11 @@ function patternsOf(client: string, all: readonly Pattern[], system: System): re
   return all.filter(({ earlier = [], now }) => [...earlier, ...now].every((kind) => requests.includes(kind)));
 }
 
-/** A draft shows which messages must exist before the situation begins. */
-function writeWithChanges(context: Context, situation: Situation): void {
+/** A draft shows which messages must exist before the test begins. */
+function writeWithChanges(context: Context, test: Test): void {
   const { script, parameters, system } = context;
   const draft = script.draft();
-  situation.write({ ...context, script: draft });
+  test.write({ ...context, script: draft });
   const slots = slotsOf(draft.operations);
   const chosen = choosePatterns(slots, context);
   const slotsBySender = new Map(Array.from(chosen.keys(), (slot) => [slot.client, slot]));
@@ -96,7 +96,7 @@ function writeWithChanges(context: Context, situation: Situation): void {
   const earlierPhases = script.phases.length;
   const moved = (slot: Slot) => ({ ...slot, phase: earlierPhases + slot.phase });
   const count = script.operations.length;
-  situation.write(context);
+  test.write(context);
   // A long series stays whole, so that the scenario stays short.
   const kept = script.operations.splice(count).filter((each) => each.kind !== 'broadcast' || each.count > maxPatterns);
   const unchanged = slots.filter((slot) => !chosen.has(slot) && slot.seriesCount <= maxPatterns);
@@ -132,7 +132,7 @@ function choosePatterns(slots: readonly Slot[], { script, parameters, system }: 
   return new Map(
     Array.from({ length: count }, (_, nth) => {
       const slot = itemAt(able, Math.ceil(((nth + 1) * able.length) / count) - 1);
-      // A large or hard text is the point of its situation, so it is sent, and changed while it is under way.
+      // A large or hard text is the point of its test, so it is sent, and changed while it is under way.
       const fitting = patterns.filter(({ earlier }) => !script.isSpecial(slot) || earlier === undefined);
       const own = patternsOf(slot.client, fitting, system);
       return [slot, itemAt(own, (count - 1 - nth) % own.length)] as const;

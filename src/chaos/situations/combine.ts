@@ -1,5 +1,5 @@
 /**
- * Makes all situations of a system from the records. Each condition and each event comes at each moment, and each event
+ * Makes all tests of a system from the records. Each condition and each event comes at each moment, and each event
  * meets each condition on a common path (pairwise testing: Kuhn et al. 2004).
  */
 import { conditions } from './conditions.ts';
@@ -17,7 +17,7 @@ import { inTraffic } from './moments.ts';
 import type { Subject } from './subjects.ts';
 import type { System } from './system.ts';
 
-export interface Situation {
+export interface Test {
   /** Such as `crashes-when-idle/db2`, or `is-down/db+reconnects/client`. */
   readonly name: string;
   /** Its row in the table: the name of its traffic, condition or event, or `pairs`. */
@@ -39,7 +39,7 @@ function nameOf(...parts: readonly string[]): string {
   return parts.filter((part) => part !== '').join('/');
 }
 
-export function trafficSituations(traffic: Traffic, system: System): readonly Situation[] {
+export function trafficTests(traffic: Traffic, system: System): readonly Test[] {
   const { name: row } = traffic;
   const traits = { row, program: undefined, records: [traffic], isRepeat: false };
   return traffic.variants(system).map(({ label, write }) => ({ name: nameOf(row, label), ...traits, write }));
@@ -57,7 +57,7 @@ export function kindAt(cause: Cause, moment: Moment): string {
   return moment === inTraffic ? cause.name : `${cause.name}-${moment.name}`;
 }
 
-export function situationsAt(strikes: readonly Strike[], moment: Moment, system: System): readonly Situation[] {
+export function testsAt(strikes: readonly Strike[], moment: Moment, system: System): readonly Test[] {
   if (!system.allows(...moment.classes)) return [];
   return strikes.flatMap((strike) => {
     const { cause, subject } = strike;
@@ -87,7 +87,7 @@ function finish(context: Context, { cause, subject }: Strike): void {
 const maxPairsOfKind = 6;
 
 /** In each pair, the second strike begins while the first lasts, and outlasts it. One is a condition, and one an event. */
-export function pairsOf(firsts: readonly Strike[], seconds: readonly Strike[], system: System): readonly Situation[] {
+export function pairsOf(firsts: readonly Strike[], seconds: readonly Strike[], system: System): readonly Test[] {
   const all = named(firsts).flatMap((first, row) =>
     named(seconds).flatMap((second, column) => {
       if (!canMeet(first, second, system)) return [];

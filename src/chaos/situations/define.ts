@@ -1,5 +1,5 @@
 /**
- * The records of which situations are made. A situation is plain traffic, or an event or a condition at a moment, or a
+ * The records of which tests are made. A test is plain traffic, or an event or a condition at a moment, or a
  * pair of an event and a condition. No record knows a product, a bug, or another record.
  */
 import type { FaultClass } from '../../scenario/index.ts';

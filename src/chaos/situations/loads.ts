@@ -87,10 +87,10 @@ function briefStallUs({ parameters: { shortUs, longUs }, system }: Context): num
 const takesLoad = (strike: Strike) => isLastingCondition(strike) || (isRepeatable(strike) && !!strike.cause.stopsNodes);
 const takesExtremeLoad = (strike: Strike) => isLastingCondition(strike) && isOfClients(strike.subject);
 
-/** The writers of one situation. More make it dearer by their square, because each also receives. */
+/** The writers of one test. More make it dearer by their square, because each also receives. */
 const maxWriters = 48;
 
-/** The bytes that all users together get in one situation. */
+/** The bytes that all users together get in one test. */
 const maxFanOutBytes = 100_000_000;
 
 export const withABacklog = defineLoad(

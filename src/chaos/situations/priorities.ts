@@ -17,13 +17,13 @@ type PairName = `${ConditionName}+${EventName}` | `${EventName}+${ConditionName}
 export interface Priority {
   readonly kind: SingleName | `${SingleName}+changes` | PairName;
   /**
-   * The core has the first so many situations of the kind, all of them, the first for each program, or those at the
+   * The core has the first so many tests of the kind, all of them, the first for each program, or those at the
    * basic steps of each program (`Step.isBasic`). A row without `core` places its kind among the steps and pairs.
    */
   readonly core?: number | 'all' | 'each-program' | 'basic-steps';
-  /** The core chooses only among the situations that hit a program of clients. */
+  /** The core chooses only among the tests that hit a program of clients. */
   readonly of?: 'clients';
-  /** For races: the core runs one situation of the kind so many times, with other random timing. Default: 1. */
+  /** For races: the core runs one test of the kind so many times, with other random timing. Default: 1. */
   readonly seeds?: number;
   /** The row applies only to a system with pages. */
   readonly needsPages?: true;

@@ -7,7 +7,7 @@ import { isPage } from '../pages.ts';
 import type { Profile, ProfiledNode } from '../profile.ts';
 import type { Sender, World } from '../script.ts';
 
-/** The keys of the scenario that the user has written, and that situations must keep. */
+/** The keys of the scenario that the user has written, and that tests must keep. */
 export interface Stated {
   /** The rooms, their members, or operations in them. */
   readonly rooms: boolean;
@@ -31,11 +31,11 @@ interface SystemOptions {
   readonly stated: Stated;
   readonly declared: Declared;
   readonly failures: AllowedFailures;
-  /** The classes of faults that situations may use. */
+  /** The classes of faults that tests may use. */
   readonly classes: readonly FaultClass[];
 }
 
-/** More senders make a situation dearer, and find no more. */
+/** More senders make a test dearer, and find no more. */
 const maxSendersPerProgram = 2;
 
 /** A fault may stop any peer, and the link between two peers may carry only their own messages. So several always send. */

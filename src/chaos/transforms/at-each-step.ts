@@ -52,9 +52,9 @@ export function atEachStep(scenario: Scenario, index: number, message: TracedMes
 }
 
 /** Once a fault has left its phase, the script may wait in vain, such as for a reconnect. It must then go on. */
-export function withPatience(scenario: Scenario, situation: string | undefined): Scenario {
+export function withPatience(scenario: Scenario, test: string | undefined): Scenario {
   const phases = scenario.phases.map((phase) =>
-    phase.situation === situation ? { ...phase, patienceUs: phase.patienceUs ?? patienceUs } : phase,
+    phase.test === test ? { ...phase, patienceUs: phase.patienceUs ?? patienceUs } : phase,
   );
   return { ...scenario, phases };
 }
@@ -62,7 +62,7 @@ export function withPatience(scenario: Scenario, situation: string | undefined):
 /** The fault lasts through as many phases as before. */
 function lastPhaseOf({ phase = 1, through }: FaultRule, place: ScriptPlace, { phases }: Scenario): number | undefined {
   if (through === undefined || place.phase === undefined) return undefined;
-  const count = phases.filter(({ situation }) => situation === place.situation).length;
+  const count = phases.filter(({ test }) => test === place.test).length;
   return Math.min(count, place.phase + through - phase);
 }
 

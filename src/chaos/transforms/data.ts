@@ -21,7 +21,7 @@ export function dataWithScript(data: Data, { workload, phases, operations, fault
   return {
     ...data,
     workload: Object.assign({}, data.workload, { broadcasts, 'owed-size': maxOwedBytes && formatSize(maxOwedBytes) }),
-    phases: phases.map((phase) => ({ in: phase.situation, ...phaseData({ ...phase, atUs: phase.lastsUs }) })),
+    phases: phases.map((phase) => ({ in: phase.test, ...phaseData({ ...phase, atUs: phase.lastsUs }) })),
     operations: listOf(data.operations).map((entry, index) => ({
       ...entry,
       ...operationKeys(itemAt(operations, index)),
@@ -35,13 +35,13 @@ export function dataWithoutFault(data: Data, index: number): Data {
 }
 
 export function dataWithMove(data: Data, { faults }: Scenario, move: Move): Data {
-  const { index, situation, phase, through, trigger, fromUs, untilUs, hitsNodeOfStep } = move;
+  const { index, test, phase, through, trigger, fromUs, untilUs, hitsNodeOfStep } = move;
   const entries = listOf(data.faults);
   const { at, trips, times, wait, 'at-least': atLeast, ...action } = itemAt(entries, index);
   const moved = {
     ...action,
     ...(hitsNodeOfStep && { [itemAt(faults, index).verb]: 'it' }),
-    in: situation,
+    in: test,
     phase,
     through,
     after: trigger.event,

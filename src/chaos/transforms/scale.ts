@@ -37,7 +37,7 @@ export function maxFactorOf({ operations, faults, workload, limits }: Scenario):
   // Generated messages fill the time between faults.
   const timedFaults = workload.broadcasts > 0 ? [] : faults.map((rule) => ({ ...rule, atUs: startOf(rule) }));
   const starts = [...operations, ...timedFaults].sort((one, other) => one.atUs - other.atUs);
-  const gapsUs = groupBy(starts, ({ situation, phase }) => `${situation} ${phase}`).flatMap((own) =>
+  const gapsUs = groupBy(starts, ({ test, phase }) => `${test} ${phase}`).flatMap((own) =>
     own.map(({ atUs }, index) => atUs - (own[index - 1]?.atUs ?? 0)),
   );
   return Math.floor(limits.absenceUs / gapsUs.reduce((max, us) => Math.max(max, us), 1));

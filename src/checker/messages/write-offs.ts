@@ -1,10 +1,10 @@
 /**
- * The missing messages that a run no longer waits for, because its next situation begins. Nothing later may excuse or
+ * The missing messages that a run no longer waits for, because its next test begins. Nothing later may excuse or
  * disguise such a loss:
  *
  * 1. c2 misses m1, and gets m2. The run writes m1 off.
- * 2. In the next situation c2 restarts, loads the history, and gets m1.
- * 3. m1 is still `not-delivered`, as in a run of the first situation alone. It is not also out of order.
+ * 2. In the next test c2 restarts, loads the history, and gets m1.
+ * 3. m1 is still `not-delivered`, as in a run of the first test alone. It is not also out of order.
  *
  * A skipped message that comes before any further fault was only slow, and is out of order.
  */
@@ -39,7 +39,7 @@ export class WriteOffs {
     // The system may still refuse such a message, or take it late.
     if (wasSkipped && !isCommitted) return;
     const evidence = anomaly.describe();
-    const describe = () => ({ ...evidence, description: `${evidence.description}, as of the end of its situation` });
+    const describe = () => ({ ...evidence, description: `${evidence.description}, as of the end of its test` });
     // A confirmed message that arrives later has existed all the time.
     const check = isCommitted && messageChecks[anomaly.check].kind === 'lost' ? 'undelivered' : anomaly.check;
     const standing = { ...anomaly, check, seq: anomaly.seq ?? seq, describe };

@@ -72,7 +72,7 @@ const exploreOptions = {
     workers: workersOption,
     timeout: {
       value: 'time',
-      help: 'give up a run that takes so long (default: 5m for programs, more with many situations)',
+      help: 'give up a run that takes so long (default: 5m for programs, more with many tests)',
     },
   }),
   ...exhaustiveOptions,
@@ -110,7 +110,7 @@ export async function exploreScenarios(
   const { shardOption, ...settings } = readExploreOptions(request, environment);
   const reporters = reportersOf(request.reporter ?? [], environment);
   const plan = withBase(planScenarios(withOwnRegressions(given), request), request.base);
-  if (request.situation !== undefined) for (const { prepared } of plan.scenarios) requireChaos(prepared, '--situation');
+  if (request.test !== undefined) for (const { prepared } of plan.scenarios) requireChaos(prepared, '--test');
   if (plan.skippedNote !== undefined) terminal.log(plan.skippedNote);
   const { json = false, verbose: isVerbose, out = defaultFolder } = request;
   logShard(shardOption, environment, terminal);
@@ -230,7 +230,7 @@ function readExploreOptions(request: ExploreRequest, environment: Environment): 
     forMs,
     firstSeed: request.seed === undefined ? undefined : parseCount('--seed', request.seed, 1, 1e12),
     seeds: request.seeds === undefined ? unstatedSeeds : parseCount('--seeds', request.seeds, 1, maxSeeds),
-    situations: request.situation,
+    tests: request.test,
     workers:
       request.workers === undefined ? availableParallelism() : parseCount('--workers', request.workers, 0, maxWorkers),
     selfCheckPpm:

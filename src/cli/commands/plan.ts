@@ -1,8 +1,8 @@
-/** `tutti plan` says what `tutti explore` would try and why, lists situations, or prints one as an ordinary scenario. */
+/** `tutti plan` says what `tutti explore` would try and why, lists tests, or prints one as an ordinary scenario. */
 
 import { InputError } from '../../api/inputs.ts';
 import { itemAt } from '../../base/lists.ts';
-import { type SituationPlan, situationsMeant } from '../../harness/generated.ts';
+import { type TestPlan, testsMeant } from '../../harness/generated.ts';
 import { ExitCode } from '../../judge/exit-codes.ts';
 import { pluralize, roughTime } from '../../report/format.ts';
 import { section } from '../../report/sections.ts';
@@ -17,8 +17,8 @@ import { type Terminal, toolVersion } from '../terminal.ts';
 export const planCommand = defineCommand({
   arguments: [{ syntax: '[file]', help: 'a scenario with the key chaos', default: 'tutti.yaml' }],
   options: {
-    list: { value: 'name', help: 'list the situations that --situation NAME means, such as core or crashes' },
-    print: { value: 'name', help: 'print this situation as a scenario; save it beside the file' },
+    list: { value: 'name', help: 'list the tests that --test NAME means, such as core or crashes' },
+    print: { value: 'name', help: 'print this test as a scenario; save it beside the file' },
     json: jsonOption,
     ...scenarioOptions,
   },
@@ -33,27 +33,27 @@ export const planCommand = defineCommand({
     const plan = measurePlan(prepared, 'tutti plan', { onNotice, onMilestone: firstRunReporter(onNotice) });
     if (options.print !== undefined) terminal.print(scenarioText(plan, options.print));
     else if (options.json) terminal.print(jsonText(plan));
-    else if (options.list !== undefined) terminal.print(situationsMeant([options.list], plan).join('\n'));
+    else if (options.list !== undefined) terminal.print(testsMeant([options.list], plan).join('\n'));
     else terminal.print(overviewText(plan, terminal));
     return ExitCode.ok;
   },
 });
 
-function jsonText({ entries, omissions }: SituationPlan): string {
+function jsonText({ entries, omissions }: TestPlan): string {
   return JSON.stringify(
-    { toolVersion, coreCostUs: coreCostUsOf(entries), omissions, situations: entries },
+    { toolVersion, coreCostUs: coreCostUsOf(entries), omissions, tests: entries },
     undefined,
     2,
   );
 }
 
 /** The estimate follows from counts of the first run, so it is the same on each machine. */
-function coreCostUsOf(entries: SituationPlan['entries']): number {
+function coreCostUsOf(entries: TestPlan['entries']): number {
   return entries.filter(({ stage }) => stage === 'core').reduce((sum, { costUs }) => sum + costUs, 0);
 }
 
-/** Each record that applies, with the number of its situations and the mistake that it finds. */
-function overviewText({ entries, parts, omissions }: SituationPlan, { colors }: Terminal): string {
+/** Each record that applies, with the number of its tests and the mistake that it finds. */
+function overviewText({ entries, parts, omissions }: TestPlan, { colors }: Terminal): string {
   const width = Math.max(...parts.flatMap(({ records }) => records.map(({ name }) => name.length)));
   const sections = parts.map(({ title, records }) => [
     colors.strong(`${title.padEnd(width + 2)}  count  finds`),
@@ -65,14 +65,14 @@ function overviewText({ entries, parts, omissions }: SituationPlan, { colors }: 
   return [
     ...sections.flat(),
     ...(omissions.length === 0 ? [] : [...section('reduced', omissions, colors.strong), '']),
-    `${pluralize(entries.length, 'situation')}: ${counts.join(', ')}. To see their names: --list core`,
+    `${pluralize(entries.length, 'test')}: ${counts.join(', ')}. To see their names: --list core`,
     `The core takes roughly ${coreTime} of processor time, which the workers share. A rate limit adds to that.`,
   ].join('\n');
 }
 
-function scenarioText(plan: SituationPlan, given: string): string {
-  const names = situationsMeant([given], plan);
+function scenarioText(plan: TestPlan, given: string): string {
+  const names = testsMeant([given], plan);
   if (names.length > 1)
-    throw InputError.of('--print', `"${given}" means ${names.length} situations`, `choose one, such as ${names[0]}`);
+    throw InputError.of('--print', `"${given}" means ${names.length} tests`, `choose one, such as ${names[0]}`);
   return formatScenario(plan.scenarioOf(names).data);
 }

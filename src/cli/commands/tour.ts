@@ -44,7 +44,7 @@ chaos: [disconnects, crashes, power-loss]
 `;
 
 /** The plan's first run adds four more. */
-const situations = ['loses-power/server', 'loses-power-when-idle/server'];
+const tests = ['loses-power/server', 'loses-power-when-idle/server'];
 
 const largeRoom: ScenarioData = {
   name: 'large-room',
@@ -99,7 +99,7 @@ async function showPlan(folder: string, terminal: Terminal): Promise<Failure> {
   const prepared = prepareScenario(join(folder, 'tutti.yaml'), {});
   const results = await explore(
     { regressions: [], scenarios: [{ input: prepared.input, prepared }] },
-    { ...defaultOptions, situations, shrinkRuns: 0, deadline: new Deadline() },
+    { ...defaultOptions, tests, shrinkRuns: 0, deadline: new Deadline() },
   );
   if (results.errors.length > 0) throw new InputError(results.errors);
   const output = new OutputFolder(join(folder, 'failures'), ({ message }) => terminal.log(message), [folder]);

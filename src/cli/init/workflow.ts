@@ -53,8 +53,8 @@ export function githubWorkflow(folder: string, options: WorkflowOptions): Templa
   const keepFailures = `      - uses: actions/upload-artifact@v7
         if: failure()
         with: { name: tutti-failures, path: ${inRepository('failures')} }`;
-  const selection = options.hasChaos ? ' --situation core' : '';
-  const hint = options.hasChaos ? '' : '\n      # When the scenario has chaos, add --situation core.';
+  const selection = options.hasChaos ? ' --test core' : '';
+  const hint = options.hasChaos ? '' : '\n      # When the scenario has chaos, add --test core.';
   const text = `name: tutti
 on:
   pull_request:

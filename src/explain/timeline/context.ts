@@ -35,7 +35,7 @@ export interface Context extends Subject {
   readonly nodes: ReadonlySet<NodeId>;
   /** From the request to the delivery of each other message that has arrived, apart from the path and from faults. */
   readonly healthy: readonly Span[];
-  /** The time around each entry of the path, between two healthy messages. Other situations of the run lie outside. */
+  /** The time around each entry of the path, between two healthy messages. Other tests of the run lie outside. */
   readonly suspect: readonly Span[];
 }
 

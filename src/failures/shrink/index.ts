@@ -80,9 +80,9 @@ function shrinkRun(given: PreparedScenario, failure: Failure, settings: ShrinkSe
   const smallerCrowd = crowds.next().value;
   let first = smallerCrowd ?? firstRun(original, failure, trials);
   if (first === undefined) return undefined;
-  // An edited schedule has no situations, so it cannot show a finding that a later situation has repaired.
-  const needsSituations = first.result.situations.length > 1 && trials.reproduce(first) === undefined;
-  if (needsSituations) return { run: { ...first, schedule: failure.schedule }, failure };
+  // An edited schedule has no tests, so it cannot show a finding that a later test has repaired.
+  const needsTests = first.result.tests.length > 1 && trials.reproduce(first) === undefined;
+  if (needsTests) return { run: { ...first, schedule: failure.schedule }, failure };
   const sizeBeforeShrinking = failure.counterexample?.sizeBeforeShrinking ?? withTimingAsOne(first.elements).length;
   const failureOf = (run: FailingRun, verdictWithout?: Shrinker['verdictWithout'], values: readonly string[] = []) =>
     shrunkFailureOf(run, failure, {

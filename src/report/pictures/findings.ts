@@ -79,7 +79,7 @@ ${accept && markup`<dt>accept<dd><code class="command">${accept}</code>`}
 }
 
 function struckOf(entry: FoundFailure): Markup {
-  const names = [...entry.situations, ...entry.seeds.map((seed) => `seed ${seed}`)];
+  const names = [...entry.tests, ...entry.seeds.map((seed) => `seed ${seed}`)];
   if (names.length <= 1) return markup`${struckText(entry)}`;
   return markup`<details><summary>${struckText(entry)}</summary>${names.map((name) => markup`<code>${name}</code> `)}</details>`;
 }

@@ -1,6 +1,6 @@
 /**
  * Collects the findings of an execution: those of the checker, the exits of programs, and that it is stuck. A run has
- * one finding for each situation, key and cause.
+ * one finding for each test, key and cause.
  */
 
 import { itemAt } from '../../base/lists.ts';
@@ -12,7 +12,7 @@ import { distinctClasses } from '../../scenario/control.ts';
 import type { Execution } from '../execution.ts';
 import type { StuckReason } from '../stuck.ts';
 import { earlierFaultsOf } from './earlier-faults.ts';
-import { situationOf } from './situation.ts';
+import { testOf } from './test.ts';
 
 interface ExecutionFindings extends Omit<RunFindings, 'violations'> {
   /** Those of the checker in order of events, then exits, then stalls, and last all consequences. None has a waiver. */
@@ -27,7 +27,7 @@ export function findingsOf(execution: Execution): ExecutionFindings {
   const allExits = exitsOf(execution, 'fatal').map((exit) => identify(exit));
   const failures = [...ofChecker, ...allExits].filter(({ property }) => property === 'contract');
   const isRecent = (failure: Finding, exit: Finding) =>
-    failure.situation === exit.situation && exit.atUs - failure.atUs < scenario.heal.withinUs;
+    failure.test === exit.test && exit.atUs - failure.atUs < scenario.heal.withinUs;
   const exits = allExits.filter(
     (exit) => !failures.some((each) => checker.allowsExitAfter(each, exit, isRecent(each, exit))),
   );
@@ -54,13 +54,13 @@ export function allowedExitsOf(execution: Execution): readonly Finding[] {
   return exitsOf(execution, 'allowed').map((exit) => identify(exit));
 }
 
-/** The function adds the situation and the fault classes. `shown` is the moment at which the run noticed the violation. */
+/** The function adds the test and the fault classes. `shown` is the moment at which the run noticed the violation. */
 function identifierOf(execution: Execution) {
-  const situations = execution.phases.situations.results();
+  const tests = execution.phases.tests.results();
   const faultsBefore = earlierFaultsOf(execution);
   return (violation: Violation, shown: Pick<Violation, 'event' | 'atUs'> = violation): Finding => {
-    const situation = situationOf(violation, shown.atUs, situations, execution);
-    return { ...violation, situation, faults: faultsBefore(shown), waiver: null };
+    const test = testOf(violation, shown.atUs, tests, execution);
+    return { ...violation, test, faults: faultsBefore(shown), waiver: null };
   };
 }
 
@@ -72,11 +72,11 @@ function exitsOf({ diagnosis, checker }: Execution, which: 'fatal' | 'allowed'):
   }));
 }
 
-/** A stall says more than an overdue message of its situation, and a crash loop more than one of its exits. */
+/** A stall says more than an overdue message of its test, and a crash loop more than one of its exits. */
 function linkedToStall(finding: Finding, stalls: readonly Finding[]): Finding {
   const isPartOf = ({ key }: Finding) =>
     finding.check === 'threw' ? isSameKey(key, { ...finding.key, check: 'crash-loop' }) : finding.check === 'overdue';
-  const causes = stalls.filter(({ situation, causedBy }) => situation === finding.situation && causedBy === undefined);
+  const causes = stalls.filter(({ test, causedBy }) => test === finding.test && causedBy === undefined);
   const stall = finding.causedBy === undefined ? causes.find(isPartOf) : undefined;
   return stall === undefined ? finding : asConsequence(finding, stall, true);
 }

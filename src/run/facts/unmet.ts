@@ -124,10 +124,10 @@ export function skippedFaultWarnings({ faults, model }: Scenario, nemesis: RunCo
 
 /** A random run may draw such a cluster on purpose, so it gets no warning. */
 export function smallClusterWarnings(
-  { model, isDrawn, situations }: Scenario,
+  { model, isDrawn, tests }: Scenario,
   nodes: readonly FailingNode[],
 ): readonly string[] {
-  const isRandomRun = isDrawn === true && situations.length === 0;
+  const isRandomRun = isDrawn === true && tests.length === 0;
   if (model.faulty !== 'minority' || isRandomRun) return [];
   const specs = nodes.map(({ spec }) => spec);
   return mayAnyFail(specs, model.faulty) ? [] : ['no server or peer may crash: a minority needs three of them'];

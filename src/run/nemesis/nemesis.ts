@@ -13,7 +13,7 @@ import type { Injection } from '../../faults/define.ts';
 import type { Extensions } from '../../faults/extensions.ts';
 import { kindOf, longestFaultUs } from '../../faults/index.ts';
 import type { TriggerEvent } from '../../faults/match-event.ts';
-import { startupSituation } from '../../scenario/index.ts';
+import { startupTest } from '../../scenario/index.ts';
 import type { CutShape, FaultRule, Target } from '../../scenario/types.ts';
 import { packetOf } from '../../simulator/index.ts';
 import {
@@ -110,8 +110,8 @@ export class Nemesis {
     this.#scheduled = options.scheduledFaults && new ScheduledFaults(options.scheduledFaults, this.labels);
     this.#eventNames = options.eventNames;
     this.#translate = options.translate;
-    this.#watchesStartup = options.rules.some(({ situation }) => situation === startupSituation);
-    this.#startRules(startupSituation, { startUs: 0, endUs: 0 });
+    this.#watchesStartup = options.rules.some(({ test }) => test === startupTest);
+    this.#startRules(startupTest, { startUs: 0, endUs: 0 });
   }
 
   /** The faults so far. Passing them as `scheduledFaults` replays them. */
@@ -130,7 +130,7 @@ export class Nemesis {
   }
 
   /**
-   * Schedules the first fault of every rule outside situations. Call it once. The times of rules and of `scheduledFaults` count from
+   * Schedules the first fault of every rule outside tests. Call it once. The times of rules and of `scheduledFaults` count from
    * `workloadStartUs`.
    */
   start(workloadStartUs = 0): void {
@@ -185,7 +185,7 @@ export class Nemesis {
   }
 
   #startRules(name: string | undefined, period: Period): void {
-    for (const [rule, { situation }] of this.#rules.entries()) if (situation === name) this.#startRule(rule, period);
+    for (const [rule, { test }] of this.#rules.entries()) if (test === name) this.#startRule(rule, period);
   }
 
   #startRule(rule: number, period: Period): void {

@@ -81,7 +81,7 @@ export class Triggers {
     return timing.kind !== 'every' || timing.between === undefined || this.#openWindows.has(rule);
   }
 
-  /** `originOf` gives the time from which a rule's times count. It is undefined until the rule's situation begins. */
+  /** `originOf` gives the time from which a rule's times count. It is undefined until the rule's test begins. */
   onEvent(entry: TriggerEvent, onTrigger: OnTrigger, originOf: (rule: number) => number | undefined = () => 0): void {
     const waiting = this.#rulesByTopic.get(topicOfEntry(entry));
     if (waiting === undefined) return;

@@ -1,5 +1,5 @@
 /**
- * Waits until the system works again: between two situations, and after the heal. The model is the liveness mode of
+ * Waits until the system works again: between two tests, and after the heal. The model is the liveness mode of
  * TigerBeetle's `vopr.zig`. Each step times out after `heal.within` without progress:
  *
  * 1. Programs start and become ready.

@@ -2,7 +2,7 @@
 import { defined } from '../../base/assert.ts';
 import type { MessageId } from '../../contract/index.ts';
 import { awaitsOwnMessages } from '../../scenario/phases.ts';
-import type { PlannedPhase } from '../setup/planned-situations.ts';
+import type { PlannedPhase } from '../setup/planned-tests.ts';
 import { isStarting } from '../setup/startup.ts';
 import { timetableOf } from '../workload/scripted.ts';
 import type { ScriptContext } from './context.ts';

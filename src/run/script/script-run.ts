@@ -1,7 +1,7 @@
-/** Runs the phases of one situation in turn. A script that reaches its end has had its effect. */
+/** Runs the phases of one test in turn. A script that reaches its end has had its effect. */
 import { assert } from '../../base/assert.ts';
 import type { ScriptPlace } from '../../scenario/types.ts';
-import type { PlannedPhase, PlannedSituation } from '../setup/planned-situations.ts';
+import type { PlannedPhase, PlannedTest } from '../setup/planned-tests.ts';
 import type { ScriptContext } from './context.ts';
 import { ScriptFault } from './fault.ts';
 import { Phase } from './phase.ts';
@@ -19,7 +19,7 @@ export class ScriptRun {
   /** What a phase has waited for in vain. The later phases have not run. */
   #timeout: string | undefined;
   readonly #context: ScriptContext;
-  readonly #planned: PlannedSituation;
+  readonly #planned: PlannedTest;
   readonly #record: TrafficRecord = { latestIds: new Set(), confirmedChanges: new Set() };
   readonly #phases: Phase[] = [];
   /** Those whose last phase has not ended. */
@@ -28,7 +28,7 @@ export class ScriptRun {
   #current: { readonly phase: Phase; nextPollUs: number } | undefined;
   #onEnd = () => {};
 
-  constructor(context: ScriptContext, planned: PlannedSituation) {
+  constructor(context: ScriptContext, planned: PlannedTest) {
     this.#context = context;
     this.#planned = planned;
   }
@@ -76,7 +76,7 @@ export class ScriptRun {
     this.#faults = [...this.#faults, ...plan.awaitedRules.map((rule) => new ScriptFault(this.#context, rule))];
     const phase = new Phase(this.#context, plan, this.#faults, this.#record);
     this.#phases.push(phase);
-    const place = { situation: this.#planned.name, ...(!plan.isTimetable && { phase: plan.number }) };
+    const place = { test: this.#planned.name, ...(!plan.isTimetable && { phase: plan.number }) };
     this.phaseStarts.push({ place, startUs: simulator.nowUs });
     this.#current = { phase, nextPollUs: Number.POSITIVE_INFINITY };
     this.#pollBy(phase.earliestEndUs);

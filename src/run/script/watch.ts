@@ -24,7 +24,7 @@ export class ScriptWatch {
     this.#simulator = simulator;
   }
 
-  /** This costs a call for each packet and delivery, so only runs with situations start it. */
+  /** This costs a call for each packet and delivery, so only runs with tests start it. */
   start(checker: Checker): void {
     checker.addObserver({
       outcome: (_node, _room, id, outcome) => this.#onAnswer(id, outcome),

@@ -18,7 +18,7 @@ import {
   resolveOperations,
   SetupError,
 } from './layout.ts';
-import { type PlannedSituation, plannedSituationsOf } from './planned-situations.ts';
+import { type PlannedTest, plannedTestsOf } from './planned-tests.ts';
 import { topologyOf } from './simulator-config.ts';
 
 /** Everything that is decided before the first event. */
@@ -31,12 +31,12 @@ export interface RunSetup {
   readonly nameOf: (id: NodeId) => string;
   readonly decisions: Decisions;
   readonly translate: IdTranslation | undefined;
-  /** Without those of situations. */
+  /** Without those of tests. */
   readonly operations: readonly TimedOperation[];
-  /** Situations may put off the heal beyond this time. */
+  /** Tests may put off the heal beyond this time. */
   readonly chaosEndUs: number;
-  /** Empty if the schedule lists the operations, because it then has those of the situations too. */
-  readonly situations: readonly PlannedSituation[];
+  /** Empty if the schedule lists the operations, because it then has those of the tests too. */
+  readonly tests: readonly PlannedTest[];
 }
 
 interface SetupOptions extends InstanceOptions {
@@ -90,8 +90,8 @@ export function setUpRun(
           retention: topology.retention,
         })
       : resolveOperations(schedule.operations, layout);
-  const faults = scenario.faults.filter(({ situation }) => situation === undefined);
-  const situations = schedule.operations === undefined ? plannedSituationsOf(scenario) : [];
+  const faults = scenario.faults.filter(({ test }) => test === undefined);
+  const tests = schedule.operations === undefined ? plannedTestsOf(scenario) : [];
   // A heal in the same microsecond would come first, and cancel a fault that takes no time.
   const lastsUs = (rule: FaultRule) => Math.max(1, longestFaultUs(rule, layout.nodes));
   const endUs = schedule.healAtUs ?? chaosEndOf(planned, faults, lastsUs);
@@ -108,7 +108,7 @@ export function setUpRun(
     translate,
     operations,
     chaosEndUs: endUs,
-    situations,
+    tests,
   };
 }
 

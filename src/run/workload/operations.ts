@@ -42,7 +42,7 @@ interface WorkloadSoFar {
 }
 
 /**
- * All operations in order of time. At equal times: listed ones, broadcasts, reads, joins and leaves. Situations make
+ * All operations in order of time. At equal times: listed ones, broadcasts, reads, joins and leaves. Tests make
  * their own.
  *
  * Ids: `c3-17` is broadcast 17, sent by c3. `c3-join-2` or `c3-leave-2` is the second change of membership. Operations
@@ -185,13 +185,13 @@ function nodeOf({ clients }: WorkloadOptions, client: number): NodeId {
 }
 
 /**
- * The listed operations outside situations, in order of time, whether they make sense or not.
+ * The listed operations outside tests, in order of time, whether they make sense or not.
  *
  * @throws Error if no node has the name.
  */
 function scriptedOperations({ operations, plan, nodeId }: WorkloadOptions): readonly TimedOperation[] {
-  const scripted = new ScriptedOperations({ situations: [], alphabet: plan.alphabet, firstRead: plan.reads + 1 });
-  return timetableOf(operations.filter(({ situation }) => situation === undefined)).map((planned) => {
+  const scripted = new ScriptedOperations({ tests: [], alphabet: plan.alphabet, firstRead: plan.reads + 1 });
+  return timetableOf(operations.filter(({ test }) => test === undefined)).map((planned) => {
     const node = nodeId(planned.node);
     if (node === undefined)
       throw new Error(`a scripted operation needs a node of the layout, none is named '${planned.node}'`);

@@ -1,7 +1,7 @@
 /**
  * Gives ids and bodies to the operations that a scenario lists. Ids are numbered per node and kind, so that a new line in
- * the scenario changes few other ids: `c3-s1`, `c3-join-s2`. In a situation they count within its phase: `c3-s2-4-1` is
- * the first message of c3 in the fourth phase of the second situation.
+ * the scenario changes few other ids: `c3-s1`, `c3-join-s2`. In a test they count within its phase: `c3-s2-4-1` is
+ * the first message of c3 in the fourth phase of the second test.
  */
 import { type MessageId, makeMessage, type Operation, type RoomId } from '../../contract/index.ts';
 import type { Alphabet, PlannedOperation } from '../../scenario/types.ts';
@@ -9,7 +9,7 @@ import { hashText } from '../../simulator/random/index.ts';
 import { messageBody } from './body.ts';
 
 interface ScriptedOptions {
-  readonly situations: readonly string[];
+  readonly tests: readonly string[];
   readonly alphabet: Alphabet;
   /** The number of the first read. */
   readonly firstRead: number;
@@ -18,7 +18,7 @@ interface ScriptedOptions {
 export class ScriptedOperations {
   readonly #options: ScriptedOptions;
   readonly #counts = new Map<string, number>();
-  /** The latest message of each situation and name. */
+  /** The latest message of each test and name. */
   readonly #named = new Map<string, { readonly room: RoomId; readonly messageId: MessageId }>();
 
   constructor(options: ScriptedOptions) {
@@ -27,14 +27,14 @@ export class ScriptedOperations {
 
   /** Each call gives a new id, also for the same entry. Undefined for a change of a message that was not sent. */
   create(planned: PlannedOperation): Operation | undefined {
-    const { node, operation, situation } = planned;
+    const { node, operation, test } = planned;
     switch (operation.kind) {
       case 'broadcast': {
         const { room, text, sizeBytes, alphabet = this.#options.alphabet } = operation;
         const messageId = this.#nextId(node, planned);
-        if (operation.name !== undefined) this.#named.set(`${situation} ${operation.name}`, { room, messageId });
-        // A body depends on the name of its situation, and not on its place in the run.
-        const key = situation === undefined ? messageId : this.#next(`${situation} ${node} ${sizeBytes} ${alphabet} `);
+        if (operation.name !== undefined) this.#named.set(`${test} ${operation.name}`, { room, messageId });
+        // A body depends on the name of its test, and not on its place in the run.
+        const key = test === undefined ? messageId : this.#next(`${test} ${node} ${sizeBytes} ${alphabet} `);
         const body = sizeBytes === undefined ? text : messageBody(hashText(key), sizeBytes, alphabet);
         return { kind: 'broadcast', room, message: makeMessage(messageId, body) };
       }
@@ -44,7 +44,7 @@ export class ScriptedOperations {
         return { ...operation, request: this.#nextId(`${node}-${operation.kind}`, planned) };
       case 'edit':
       case 'delete': {
-        const message = this.#named.get(`${situation} ${operation.name}`);
+        const message = this.#named.get(`${test} ${operation.name}`);
         if (message === undefined) return undefined;
         const request = this.#nextId(`${node}-${operation.kind}`, planned);
         const change = { ...message, request };
@@ -58,9 +58,9 @@ export class ScriptedOperations {
     }
   }
 
-  #nextId(stem: string, { situation, phase = 1 }: PlannedOperation): string {
-    if (situation === undefined) return this.#next(`${stem}-s`);
-    return this.#next(`${stem}-s${this.#options.situations.indexOf(situation) + 1}-${phase}-`);
+  #nextId(stem: string, { test, phase = 1 }: PlannedOperation): string {
+    if (test === undefined) return this.#next(`${stem}-s`);
+    return this.#next(`${stem}-s${this.#options.tests.indexOf(test) + 1}-${phase}-`);
   }
 
   #next(prefix: string): string {

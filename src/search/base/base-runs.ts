@@ -10,13 +10,13 @@ import type { Experiment, Experiments, Observed } from '../../judge/base.ts';
 import { type Finding, isCutShort, keysOf } from '../../judge/index.ts';
 import { countIn, type Symptom } from '../../judge/symptom.ts';
 import { auditCrashName, type RunOptions, type RunResult, runWithDetails, SetupError } from '../../run/index.ts';
-import { onlySituations } from '../../scenario/only-situations.ts';
+import { onlyTests } from '../../scenario/only-tests.ts';
 import { scheduleOfSeed } from '../../simulator/random/index.ts';
 
 export interface BaseRunsOptions extends Pick<RunOptions, 'onProgress'> {
   readonly base: Base;
   readonly ran: ExecutedRun;
-  /** For a run of the plan: the scenario of each situation by itself. */
+  /** For a run of the plan: the scenario of each test by itself. */
   readonly scenariosAlone?: ReadonlyMap<string, GeneratedScenario> | undefined;
   /** Called before each run. */
   onControlRun(): void;
@@ -42,9 +42,9 @@ export class BaseRuns {
   lastObstacle = 'the base has no result';
   readonly #options: BaseRunsOptions;
   readonly #runsOfBase = new Set<RunResult>();
-  /** By situation. Null stands for the whole run. */
+  /** By test. Null stands for the whole run. */
   readonly #sides = new Map<string | null, Sides>();
-  /** By the situation's name in the base's plan. */
+  /** By the test's name in the base's plan. */
   readonly #steps = new Map<string, Variations>();
 
   constructor(options: BaseRunsOptions) {
@@ -74,12 +74,12 @@ export class BaseRuns {
 
   experimentsFor(symptom: Symptom): Pick<Experiments, 'first' | 'alone' | 'whole' | 'atOwnStep'> {
     const { result, prepared } = this.#options.ran;
-    const { situations } = prepared.scenario;
+    const { tests } = prepared.scenario;
     const whole = this.#experimentOf(this.#sidesOf(null), symptom);
     // The boot and the audit are part of every run.
-    const situation = situations.find((name) => name === symptom.situation) ?? situations[0];
-    const hasOthers = situation !== undefined && situations.length > 1;
-    const alone = hasOthers ? this.#experimentOf(this.#sidesOf(situation), symptom) : whole;
+    const test = tests.find((name) => name === symptom.test) ?? tests[0];
+    const hasOthers = test !== undefined && tests.length > 1;
+    const alone = hasOthers ? this.#experimentOf(this.#sidesOf(test), symptom) : whole;
     return {
       first: { change: countIn(result, symptom), base: whole.onBase(0) },
       alone,
@@ -103,26 +103,26 @@ export class BaseRuns {
     };
   }
 
-  #sidesOf(situation: string | null): Sides {
-    return getOrCreate(this.#sides, situation, () => {
+  #sidesOf(test: string | null): Sides {
+    return getOrCreate(this.#sides, test, () => {
       const { ran, base } = this.#options;
-      const change = situation === null ? ran.prepared : this.#scenarioAlone(situation);
+      const change = test === null ? ran.prepared : this.#scenarioAlone(test);
       return { change: this.#variationsOf(change), base: this.#variationsOf(base.scenarioOf(change.data)) };
     });
   }
 
-  /** A written situation may need another one, as when it edits an earlier message. It then keeps the whole script. */
-  #scenarioAlone(situation: string): PreparedScenario {
+  /** A written test may need another one, as when it edits an earlier message. It then keeps the whole script. */
+  #scenarioAlone(test: string): PreparedScenario {
     const { prepared } = this.#options.ran;
-    const generated = this.#options.scenariosAlone?.get(situation);
+    const generated = this.#options.scenariosAlone?.get(test);
     if (generated !== undefined) return withGenerated(prepared, generated);
-    return prepareWith(prepared, onlySituations(prepared.data, [situation])) ?? prepared;
+    return prepareWith(prepared, onlyTests(prepared.data, [test])) ?? prepared;
   }
 
   /** One more query moves a bug from the second send of a server to its third. */
   #atOwnStep(symptom: Symptom, alone: Experiment): Experiment | undefined {
-    const steps = this.#stepsLike(symptom.situation).flatMap(([situation, variations]) => {
-      const onBase = (nth: number) => this.#observeBase(variations(nth), { ...symptom, situation });
+    const steps = this.#stepsLike(symptom.test).flatMap(([test, variations]) => {
+      const onBase = (nth: number) => this.#observeBase(variations(nth), { ...symptom, test });
       const count = onBase(1);
       return count === null ? [] : { onBase, count };
     });
@@ -132,15 +132,15 @@ export class BaseRuns {
     return atSameStep === null || worst.count > atSameStep ? { ...alone, onBase: worst.onBase } : undefined;
   }
 
-  #stepsLike(situation: string | null): readonly (readonly [string, Variations])[] {
+  #stepsLike(test: string | null): readonly (readonly [string, Variations])[] {
     const { base, ran, scenariosAlone, onProgress, onControlRun } = this.#options;
     const isTriggered = ran.prepared.scenario.faults.some(
-      (rule) => rule.situation === situation && rule.timing.kind === 'after',
+      (rule) => rule.test === test && rule.timing.kind === 'after',
     );
-    if (situation === null || !isTriggered || scenariosAlone === undefined) return [];
+    if (test === null || !isTriggered || scenariosAlone === undefined) return [];
     onControlRun();
     const plan = getOrCreate(plansOfBases, base, () => planOf(base.prepared, { onProgress }));
-    return plan.stepsLike(withRenames(situation, base.renames)).map((name) => {
+    return plan.stepsLike(withRenames(test, base.renames)).map((name) => {
       const create = () => this.#variationsOf(withGenerated(base.prepared, plan.scenarioOf([name])));
       return [name, getOrCreate(this.#steps, name, create)];
     });
@@ -181,7 +181,7 @@ export class BaseRuns {
     const count = countIn(run, symptom);
     if (count > 0) return count;
     if (endsEarlier(run, original) || !hasReached(run, symptom)) return { reason: `its run ends early${causeOf(run)}` };
-    const waitedFor = run.situations.find(({ name }) => name === symptom.situation)?.waitedFor;
+    const waitedFor = run.tests.find(({ name }) => name === symptom.test)?.waitedFor;
     return waitedFor ? { reason: `it waits in vain for ${waitedFor}` } : 0;
   }
 }
@@ -190,15 +190,15 @@ export class BaseRuns {
 function endsEarlier(run: RunResult, original: RunResult): boolean {
   if (!isCutShort(run)) return false;
   if (run.limit !== null || !isCutShort(original)) return true;
-  const last = run.situations.at(-1)?.name;
-  if (original.situations.slice(0, -1).some(({ name }) => name === last)) return true;
-  const hasSameSituations = run.situations.length === original.situations.length;
-  return hasSameSituations && run.counts.ledger.delivered < original.counts.ledger.delivered;
+  const last = run.tests.at(-1)?.name;
+  if (original.tests.slice(0, -1).some(({ name }) => name === last)) return true;
+  const hasSameTests = run.tests.length === original.tests.length;
+  return hasSameTests && run.counts.ledger.delivered < original.counts.ledger.delivered;
 }
 
-function hasReached({ situations, audit }: RunResult, { situation }: Symptom): boolean {
-  if (situation === auditCrashName) return audit?.hasCrashedServers === true;
-  return situation === null || situations.some(({ name }) => name === situation);
+function hasReached({ tests, audit }: RunResult, { test }: Symptom): boolean {
+  if (test === auditCrashName) return audit?.hasCrashedServers === true;
+  return test === null || tests.some(({ name }) => name === test);
 }
 
 /** A crash says more than that the run is stuck, which is its last finding. */
@@ -220,11 +220,11 @@ function brokenBase(problem: string): SetupError {
   return new SetupError(`the base ${problem}. ${remedy}`, []);
 }
 
-/** A part of a situation's name may be a program, or one of its copies. */
-function withRenames(situation: string, renames: Base['renames']): string {
+/** A part of a test's name may be a program, or one of its copies. */
+function withRenames(test: string, renames: Base['renames']): string {
   const renamed = (part: string) => {
     const [, program = part, copy = ''] = /^(.+?)(\d*)$/.exec(part) ?? [];
     return renames.get(part) ?? (renames.get(program) ?? program) + copy;
   };
-  return situation.split('/').map(renamed).join('/');
+  return test.split('/').map(renamed).join('/');
 }

@@ -43,7 +43,7 @@ export interface RunRequest extends PlannedRun, JobId {
   readonly measuresProfile?: boolean;
   /** It is the first run of a plan. */
   readonly beginsPlan?: boolean;
-  /** For a run of the plan in a search with a base: the scenario of each situation by itself. */
+  /** For a run of the plan in a search with a base: the scenario of each test by itself. */
   readonly scenariosAlone?: ReadonlyMap<string, GeneratedScenario>;
   readonly deadline: Deadline;
   /** Shortens the deadline. Counts from the start of the run, and again from that of each control run. */

@@ -18,14 +18,14 @@ function folderOf(MISTAKE: string, keys: object): string {
 }
 
 function run(mistake: string, operations: readonly object[], faults: readonly object[] = []): Simulated {
-  const keys = { situations: ['a'], operations, faults, audit: { crash: true } };
+  const keys = { tests: ['a'], operations, faults, audit: { crash: true } };
   return simulate(resolve(folderOf(mistake, keys), 'tutti.yaml'));
 }
 
 const findingsOf = (result: Simulated) =>
   withNeededFaults(result)
     .filter(({ causedBy }) => causedBy === undefined)
-    .map(({ situation, kind, faults }) => [`${situation}:`, kind, ...faults].join(' '));
+    .map(({ test, kind, faults }) => [`${test}:`, kind, ...faults].join(' '));
 
 const message = { in: 'a', at: '1s', client: 'c1', broadcast: 'general' };
 const kick = { in: 'a', at: '2s', client: 'c1', kick: 'c3', room: 'general' };

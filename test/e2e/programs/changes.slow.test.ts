@@ -12,9 +12,9 @@ import { temporaryFolder } from '../../support/temporary-folder.ts';
 const scenario = resolve('test/witnesses/editable-chat/tutti.yaml');
 
 /** `env` goes to the server and to the clients. */
-function explore(situations: readonly string[], env: string, ...options: string[]) {
+function explore(tests: readonly string[], env: string, ...options: string[]) {
   const sets = ['server', 'client'].flatMap((name) => ['--set', `programs.${name}.env={ ${env} }`]);
-  const chosen = situations.flatMap((name) => ['--situation', name]);
+  const chosen = tests.flatMap((name) => ['--test', name]);
   const quick = ['--workers', '0', '--no-shrink', '--self-check', '0', '--verbose'];
   return tutti(temporaryFolder({}), ['explore', scenario, ...chosen, ...quick, ...sets, ...options]);
 }
@@ -44,7 +44,7 @@ it.each([
 it('follows a missed edit in the timeline, and shrinks to one message and its edit', async () => {
   const folder = temporaryFolder({});
   const mistake = ['--set', 'programs.server.env.MISTAKE=changes'];
-  const { out } = await tutti(folder, ['run', scenario, '--situation', 'is-away+changes', ...mistake]);
+  const { out } = await tutti(folder, ['run', scenario, '--test', 'is-away+changes', ...mistake]);
   expect(out).toMatch(
     /is asked to edit (c\d-s[\d-]+) \((c\d-edit-s[\d-]+)\)[^#]*sends \1, \2 to server[^#]*still shows that version/,
   );

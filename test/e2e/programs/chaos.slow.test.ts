@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { simulate } from '../../../src/api/index.ts';
 import { prepareScenario } from '../../../src/api/inputs.ts';
-import { planOf, profileOf, situationsMeant, withGenerated } from '../../../src/harness/generated.ts';
+import { planOf, profileOf, testsMeant, withGenerated } from '../../../src/harness/generated.ts';
 import { executePrepared, runOptionsOf, scenarioForSchedule } from '../../../src/harness/prepare.ts';
 import { execute } from '../../../src/run/execution.ts';
 import { classOfFault } from '../../../src/scenario/fault-catalogue.ts';
@@ -22,7 +22,7 @@ function measured(traits: string, keys: object = {}) {
     names: plan.groups.flat(),
     scenarios: () => plan.groups.slice(0, 30).map((group) => generated(group).scenario),
     resultsOf: (kind: string) =>
-      situationsMeant([kind], plan).map((name) => executePrepared(generated([name]), scheduleOfSeed('1')).result),
+      testsMeant([kind], plan).map((name) => executePrepared(generated([name]), scheduleOfSeed('1')).result),
   };
 }
 
@@ -50,7 +50,7 @@ describe('the plan of a measured system', () => {
     const faults = JSON.stringify(
       measured('memory pid-file', { chaos: ['power-loss'] })
         .scenarios()
-        .flatMap(({ faults }) => faults.filter(({ situation }) => situation !== 'startup')),
+        .flatMap(({ faults }) => faults.filter(({ test }) => test !== 'startup')),
     );
     expect(faults).toContain('power-loss');
     expect(faults).not.toContain('wrote');

@@ -20,23 +20,23 @@ function scenarioOf(traits: string, keys: object = {}, commands: object = { comp
 
 it('the plan finds a compaction that a crash must interrupt', async () => {
   const verdictOf = async (traits: string) => {
-    const { plans } = await explore(scenarioOf(traits), { situations: ['crashes-during-a-command'] });
-    return plans[0]?.situations.at(-1)?.verdict;
+    const { plans } = await explore(scenarioOf(traits), { tests: ['crashes-during-a-command'] });
+    return plans[0]?.tests.at(-1)?.verdict;
   };
   expect([await verdictOf('compacts in-place'), await verdictOf('compacts')]).toEqual(['violated', 'held']);
 });
 
 it('the plan gives each command twice', async () => {
-  const { plans, batches } = await explore(scenarioOf('compacts'), { situations: ['runs-commands'] });
-  expect(plans[0]?.situations.at(-1)).toMatchObject({ name: 'runs-commands/server', verdict: 'held' });
+  const { plans, batches } = await explore(scenarioOf('compacts'), { tests: ['runs-commands'] });
+  expect(plans[0]?.tests.at(-1)).toMatchObject({ name: 'runs-commands/server', verdict: 'held' });
   expect(JSON.stringify(batches[0]?.runs.at(-1)?.generatedScenario).match(/"command":"compact"/g)).toHaveLength(2);
 });
 
-it('a situation in which each command fails gets no tick', async () => {
+it('a test in which each command fails gets no tick', async () => {
   const { plans } = await explore(scenarioOf(''), {
-    situations: ['runs-commands'],
+    tests: ['runs-commands'],
   });
-  expect(plans[0]?.situations.at(-1)).toMatchObject({ name: 'runs-commands/server', verdict: 'unknown' });
+  expect(plans[0]?.tests.at(-1)).toMatchObject({ name: 'runs-commands/server', verdict: 'unknown' });
 });
 
 it('a line needs exec', () => {

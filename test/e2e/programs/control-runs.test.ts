@@ -28,7 +28,7 @@ function verdictsUnder(classes: readonly string[], bugs: string, keys: object): 
 
 it('a script goes on without a removed fault, and so shows that the bug needs none', () => {
   const keys = {
-    situations: ['a'],
+    tests: ['a'],
     phases: [
       { in: 'a', until: { reconnected: ['c2'] } },
       { in: 'a', until: 'delivered' },
@@ -56,21 +56,21 @@ it('a later fault is no possible cause, unless a later message shows the finding
 });
 
 it('each class has a file, parallel accepts make the search pass, and a fix is refused', async () => {
-  const situations = ['a', 'b'];
-  const operations = situations.map((name) => ({ in: name, ...send('1s') }));
+  const tests = ['a', 'b'];
+  const operations = tests.map((name) => ({ in: name, ...send('1s') }));
   const faults = [
     { in: 'a', at: '0s', pause: 'c2', for: '1ms' },
     { in: 'a', at: '2s', crash: 'server', restart: '100ms' },
     { in: 'b', at: '2s', deploy: 'server' },
   ];
-  const folder = projectWith('repeats-after-restart', { situations, operations, faults });
+  const folder = projectWith('repeats-after-restart', { tests, operations, faults });
   const explore = () => tutti(folder, ['explore', '--seeds', '1', '--no-shrink', '--workers', '0']);
   const accept = (file: string) => tutti(folder, ['accept', file, '--reason', 'x']);
   const { out } = await explore();
   expect(out).toContain('under deploys, crashes\n');
   const [, further = ''] = /under deploys: (\S+)/.exec(out) ?? [];
   const replayed = JSON.parse((await tutti(folder, ['replay', further, '--json'])).out);
-  expect(replayed).toMatchObject({ isReproduced: true, replayed: { violation: { situation: 'b' } } });
+  expect(replayed).toMatchObject({ isReproduced: true, replayed: { violation: { test: 'b' } } });
 
   await Promise.all(readdirSync(join(folder, 'failures')).map((name) => accept(`failures/${name}`)));
   expect((await explore()).code).toBe(0);

@@ -72,18 +72,18 @@ describe('users', () => {
 describe('the plan', () => {
   const folderOf = (bug: string, client: object) =>
     temporaryFolder({ 'tutti.yaml': JSON.stringify(crowd(bug, client, { chaos: 'everything' })) });
-  const situations = [
+  const tests = [
     'a-crowd-is-present',
     'reconnects-in-a-crowd/all-clients',
     'crashes-in-a-crowd/server',
     'stops-reading-in-a-crowd/client',
   ];
-  const run = async (folder: string, situation: string) =>
-    JSON.parse((await tutti(folder, ['run', '--situation', situation, '--json'])).out).runs[0];
+  const run = async (folder: string, test: string) =>
+    JSON.parse((await tutti(folder, ['run', '--test', test, '--json'])).out).runs[0];
 
   it('has a crowd only with users, and a correct chat holds in it', async () => {
     const folder = folderOf('', { users: 24 });
-    const chosen = situations.flatMap((name) => ['--situation', name]);
+    const chosen = tests.flatMap((name) => ['--test', name]);
     const { out, code } = await tutti(folder, ['explore', '--verbose', '--workers', '0', ...chosen]);
     expect(code).toBe(0);
     expect(out).toContain('9 held');
@@ -101,8 +101,8 @@ describe('the plan', () => {
     ['batch-skips', 'a-crowd-is-present', 24],
     ['storm-sheds-catch-up', 'reconnects-in-a-crowd/all-clients', 24],
     ['one-socket-per-user', 'steady-traffic', 3],
-  ])('finds %s in %s, with %i clients', async (bug, situation, clients) => {
-    const found = await run(folderOf(bug, { users: 12, devices: 2 }), situation);
+  ])('finds %s in %s, with %i clients', async (bug, test, clients) => {
+    const found = await run(folderOf(bug, { users: 12, devices: 2 }), test);
     expect(found.verdict).toBe('violated');
     expect(found.bounds.clients).toBe(clients);
   });

@@ -10,17 +10,17 @@ import { chaosChat } from '../../support/fixture-chat.ts';
 import { causesOf } from '../../support/results.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
-/** Without large messages, the first run of a plan without faults has one situation. */
+/** Without large messages, the first run of a plan without faults has one test. */
 const small = { workload: { size: '40B' }, heal: { within: '20s' } };
 
 it('explore ends with a table, and each report names the file of a red cell', async () => {
   const folder = chaosChat('memory', { ...small, chaos: ['disconnects', 'power-loss'] });
   const environment = { GITHUB_ACTIONS: 'true', GITHUB_STEP_SUMMARY: join(folder, 'summary.md') };
-  const words = ['explore', 'chat.yaml', '--situation', 'loses-power-when-idle', '--no-shrink'];
+  const words = ['explore', 'chat.yaml', '--test', 'loses-power-when-idle', '--no-shrink'];
   const { code, out } = await tutti(folder, [...words, '--reporter', 'json,junit,html'], { environment });
   const read = (file: string) => readFileSync(join(folder, file), 'utf8');
   const { failures = [] } = reportSchema.parse(JSON.parse(read('failures/report.json')));
-  const own = failures.filter(({ situations }) => situations.includes('loses-power-when-idle/server'));
+  const own = failures.filter(({ tests }) => tests.includes('loses-power-when-idle/server'));
   const files = own.flatMap(({ file }) => file ?? []);
   expect(code).toBe(1);
   expect(files).not.toEqual([]);
@@ -35,9 +35,9 @@ it('explore ends with a table, and each report names the file of a red cell', as
 
 it('a run with two kinds of findings has two shrunk failures that replay', async () => {
   const folder = chaosChat('double no-dedupe skip', { ...small, chaos: [] });
-  const { out } = await tutti(folder, ['explore', 'chat.yaml', '--situation', 'single-messages', '--json']);
+  const { out } = await tutti(folder, ['explore', 'chat.yaml', '--test', 'single-messages', '--json']);
   const { plans, failures = [] } = reportSchema.parse(JSON.parse(out));
-  const { findings = [] } = plans?.[0]?.situations[0] ?? {};
+  const { findings = [] } = plans?.[0]?.tests[0] ?? {};
   expect(
     causesOf(findings)
       .map(({ kind }) => kind)
@@ -54,7 +54,7 @@ it('a run with two kinds of findings has two shrunk failures that replay', async
 
 it('a bug that strikes several rows is printed, shrunk and saved once', async () => {
   const folder = chaosChat('double no-dedupe', { ...small, chaos: [] });
-  const { out, err } = await tutti(folder, ['explore', 'chat.yaml', '--situation', 'long-silence']);
+  const { out, err } = await tutti(folder, ['explore', 'chat.yaml', '--test', 'long-silence']);
   expect(err).not.toContain('✗');
   expect(out.match(/✗ duplicated/g)).toHaveLength(1);
   expect(out).toMatch(/single messages +#1\n +long silence +#1\n/);

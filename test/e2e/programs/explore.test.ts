@@ -5,10 +5,10 @@ import { chaosChat } from '../../support/fixture-chat.ts';
 
 it('explore finds that a chat in memory survives no crash, and the failure replays', async () => {
   const folder = chaosChat('memory', { chaos: ['crashes'], heal: { within: '20s' }, workload: { size: '40B' } });
-  const words = ['explore', 'chat.yaml', '--situation', 'single-messages', '--workers', '1', '--no-shrink', '--json'];
+  const words = ['explore', 'chat.yaml', '--test', 'single-messages', '--workers', '1', '--no-shrink', '--json'];
   const search = await tutti(folder, words);
   const { plans, failures = [] } = reportSchema.parse(JSON.parse(search.out));
-  const situations = plans?.[0]?.situations ?? [];
+  const tests = plans?.[0]?.tests ?? [];
   expect(search.code).toBe(1);
   expect(search.err.split('\n').slice(0, 5)).toEqual([
     'chat: first run: the programs have started',
@@ -17,8 +17,8 @@ it('explore finds that a chat in memory survives no crash, and the failure repla
     expect.stringMatching(/^chat: first run: violated: /),
     expect.stringMatching(/^#1 /),
   ]);
-  expect(situations.find(({ name }) => name === 'single-messages')?.verdict).toBe('held');
-  const file = failures.find((failure) => failure.situations.includes('crashes-when-idle/server'))?.file ?? '';
+  expect(tests.find(({ name }) => name === 'single-messages')?.verdict).toBe('held');
+  const file = failures.find((failure) => failure.tests.includes('crashes-when-idle/server'))?.file ?? '';
 
   expect(await tutti(folder, ['replay', file])).toMatchObject({ code: 1, out: expect.stringContaining('reproduced') });
 });

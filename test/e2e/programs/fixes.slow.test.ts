@@ -114,7 +114,7 @@ it('a failure is replayed with its own project, also from a folder that has file
 it('a known finding excuses a new one in a replay only under its classes of faults', async () => {
   const scenario = `${programs('off')}chaos: [crashes]\n`;
   const folder = projectWith(scenario);
-  await tutti(folder, ['run', '--situation', 'crashes-when-idle']);
+  await tutti(folder, ['run', '--test', 'crashes-when-idle']);
   const file = readdirSync(join(folder, 'failures')).find((name) => name.includes('-lost-'));
   writeFileSync(join(folder, packageFile), 'module.exports = 2;');
   const replay = () => tutti(folder, ['replay', `failures/${file}`, '--set', 'programs.server.env.DISK=on', '--json']);

@@ -55,7 +55,7 @@ it.each([
 });
 
 it('a fault moves into the phase of the message, and the later phases still end', async () => {
-  const script = `situations: [late]
+  const script = `tests: [late]
 phases:
   - { in: late, lasts: 1s }
   - { in: late, until: confirmed }

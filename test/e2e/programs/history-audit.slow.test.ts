@@ -47,7 +47,7 @@ describe('a reader for each copy', () => {
 
   it('blames the power loss that has taken a message from one copy, and no earlier fault', () => {
     const { findings } = run(programsOf('syncs-only-position from-list', three), {
-      situations: ['offline', 'power'],
+      tests: ['offline', 'power'],
       workload: undefined,
       operations: [{ in: 'offline', at: '0s', client: 'c1', broadcast: 'general', count: 3 }],
       faults: [
@@ -55,7 +55,7 @@ describe('a reader for each copy', () => {
         { in: 'power', at: '1s', 'power-loss': 'chat3', restart: '200ms' },
       ],
     });
-    expect(causesOf(findings)).toMatchObject([{ kind: 'lost', situation: 'power' }]);
+    expect(causesOf(findings)).toMatchObject([{ kind: 'lost', test: 'power' }]);
   });
 
   it('takes programs with the same code and port for copies', () => {
@@ -144,7 +144,7 @@ describe('the crash of all servers', () => {
 
   it('shows the search a loss that memory hides, and is part of the failure file', async () => {
     const folder = searchFolder('ignores-write-errors', ['crashes', 'disk-errors']);
-    const search = await tutti(folder, ['explore', '--situation', 'write-fails', '--workers', '1', '--no-shrink']);
+    const search = await tutti(folder, ['explore', '--test', 'write-fails', '--workers', '1', '--no-shrink']);
     expect(search.out).toMatch(/lost .* lacks it after the audit crashed all servers/);
     const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.json'));
     const replay = await tutti(folder, ['replay', `${files[0]}`]);
@@ -152,7 +152,7 @@ describe('the crash of all servers', () => {
   });
 
   it('stays in later runs if the first run has failed at a crash', async () => {
-    const { out } = await tutti(searchFolder('boots-once', ['crashes']), ['run', '--situation', 'all-send-at-once']);
+    const { out } = await tutti(searchFolder('boots-once', ['crashes']), ['run', '--test', 'all-send-at-once']);
     expect(out).toContain('after the audit crashed all servers');
   });
 });

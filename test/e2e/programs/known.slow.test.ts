@@ -22,8 +22,8 @@ chaos: [disconnects, deploys, crashes]
   });
 }
 
-const situations = ['crashes-when-idle', 'crashes-twice', 'is-deployed-when-idle', 'is-away-with-a-backlog'];
-const search = [...situations.flatMap((name) => ['--situation', name]), '--no-shrink', '--self-check', '0'];
+const tests = ['crashes-when-idle', 'crashes-twice', 'is-deployed-when-idle', 'is-away-with-a-backlog'];
+const search = [...tests.flatMap((name) => ['--test', name]), '--no-shrink', '--self-check', '0'];
 
 async function explore(folder: string, ...words: readonly string[]): Promise<Report> {
   const { out } = await tutti(folder, ['explore', 'tutti.yaml', '--json', ...words]);
@@ -38,19 +38,19 @@ it('a bug has one entry and a file for each class, costs no further run of the p
   const folder = projectWith('repeats-after-restart');
   const first = await explore(folder, ...search, '--workers', '1');
   expect(first.failures).toMatchObject([{ number: 1, faults: ['deploys', 'crashes'] }]);
-  expect(first.failures?.[0]?.situations.length).toBeGreaterThan(2);
+  expect(first.failures?.[0]?.tests.length).toBeGreaterThan(2);
   expect(readdirSync(join(folder, 'failures'))).toHaveLength(2);
-  expect(first.runs.flatMap(({ planned }) => planned)).toEqual(first.plans?.[0]?.situations.map(({ name }) => name));
+  expect(first.runs.flatMap(({ planned }) => planned)).toEqual(first.plans?.[0]?.tests.map(({ name }) => name));
 
   expect((await tutti(folder, ['accept', ...filesOf(first), '--reason', 'Ticket 7.'])).code).toBe(0);
   const second = await explore(folder, ...search, '--workers', '2', '--stop-on-first');
-  expect(second).toMatchObject({ exitCode: 0, failures: [], known: [{ situations: first.failures?.[0]?.situations }] });
+  expect(second).toMatchObject({ exitCode: 0, failures: [], known: [{ tests: first.failures?.[0]?.tests }] });
   expect(digestsOf(second)).toEqual(digestsOf(first));
 
   const twoBugs = ['--set', 'programs.server.env.BUGS=repeats-after-restart skips-one-in-catch-up'];
   const third = await explore(folder, ...search, ...twoBugs, '--workers', '1');
   expect(third.exitCode).toBe(1);
-  expect(third.failures?.flatMap((failure) => failure.situations)).toContain('is-away-with-a-backlog/client');
+  expect(third.failures?.flatMap((failure) => failure.tests)).toContain('is-away-with-a-backlog/client');
 
   const scenario = join(folder, 'tutti.yaml');
   writeFileSync(

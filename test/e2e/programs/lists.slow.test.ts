@@ -22,7 +22,7 @@ function chatWith(edits: readonly Edit[], keys: object): string {
   return temporaryFolder({ 'client.mjs': client, 'server.mjs': server, 'tutti.yaml': scenario });
 }
 
-const mistakes: readonly (readonly [name: string, situation: string, edits: readonly Edit[], output: RegExp])[] = [
+const mistakes: readonly (readonly [name: string, test: string, edits: readonly Edit[], output: RegExp])[] = [
   [
     // https://github.com/mattermost/mattermost-mobile/pull/1430
     'a pending post that races with its stored copy',
@@ -59,9 +59,9 @@ const mistakes: readonly (readonly [name: string, situation: string, edits: read
   ],
 ];
 
-it.each(mistakes)('the plan finds %s', async (_, situation, edits, output) => {
+it.each(mistakes)('the plan finds %s', async (_, test, edits, output) => {
   const folder = chatWith(edits, { chaos: ['disconnects'], workload: { size: '40B' } });
-  const { out } = await tutti(folder, ['explore', '--situation', situation, '--no-shrink', '--stop-on-first']);
+  const { out } = await tutti(folder, ['explore', '--test', test, '--no-shrink', '--stop-on-first']);
   expect(out).toMatch(output);
 });
 

@@ -28,9 +28,9 @@ it('a run reports a duplicate before its end, and stays the same run', () => {
   expect(result).toMatchObject({ digest, findings });
 });
 
-it('a run reports a skipped message once a later situation has a fault', () => {
+it('a run reports a skipped message once a later test has a fault', () => {
   const keys = {
-    situations: ['talk', 'away'],
+    tests: ['talk', 'away'],
     workload: { broadcasts: 0 },
     guarantees: { history: 'none', to: 'connected' },
   };

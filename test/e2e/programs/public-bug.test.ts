@@ -15,7 +15,7 @@ async function searchWith(clientPackage: string) {
     cpSync(join('test/bugs', path), join(folder, path));
   symlinkSync(resolve('node_modules'), join(folder, 'node_modules'));
   const version = `programs.client.env.VERSION=${clientPackage}`;
-  const options = ['--situation', 'reconnects', '--stop-on-first', '--workers', '1', '--no-shrink', '--json'];
+  const options = ['--test', 'reconnects', '--stop-on-first', '--workers', '1', '--no-shrink', '--json'];
   const { out } = await tutti(folder, ['explore', 'sio-5258/tutti.yaml', '--set', version, ...options]);
   return reportSchema.parse(JSON.parse(out));
 }

@@ -4,9 +4,9 @@ import { exploreSabotaged, sabotages, testControls, testSabotages } from '../../
 testControls();
 testSabotages(sabotages.filter(({ isInSample }) => isInSample));
 
-it('a situation whose special messages are all refused gets no tick, and alone it is no pass', async () => {
+it('a test whose special messages are all refused gets no tick, and alone it is no pass', async () => {
   const { code, report } = await exploreSabotaged(['refuses-special-texts'], { needs: ['line-breaks', 'crashes'] });
-  const unknown = report.plans?.[0]?.situations.filter(({ verdict }) => verdict === 'unknown');
+  const unknown = report.plans?.[0]?.tests.filter(({ verdict }) => verdict === 'unknown');
   const refusedAll = { refused: expect.toSatisfy((count) => count > 0), questions: [{ kind: 'no-effect' }] };
   expect(unknown).toMatchObject([
     { name: 'large-messages', ...refusedAll },

@@ -1,4 +1,4 @@
-/** A run goes on after a finding, and has one finding for each situation and key. */
+/** A run goes on after a finding, and has one finding for each test and key. */
 import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { simulate } from '../../../src/api/index.ts';
@@ -6,14 +6,14 @@ import { type Simulated, withNeededFaults } from '../../support/needed-faults.ts
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const fixture = (name: string) => resolve(`test/fixtures/programs/${name}.mjs`);
-const situations = ['a', 'b', 'c'];
+const tests = ['a', 'b', 'c'];
 
-/** c1 sends three messages in each situation: c1-s1-1-1 to c1-s1-1-3 in `a`, and c1-s3-1-1 to c1-s3-1-3 in `c`. */
+/** c1 sends three messages in each test: c1-s1-1-1 to c1-s1-1-3 in `a`, and c1-s3-1-1 to c1-s3-1-3 in `c`. */
 function run(programs: object, keys: object = {}): Simulated {
-  const operations = situations.flatMap((name) =>
+  const operations = tests.flatMap((name) =>
     ['1s', '3s', '5s'].map((at) => ({ in: name, at, client: 'c1', broadcast: 'general', text: 'hi' })),
   );
-  const scenario = { programs, topology: { rooms: ['general'] }, situations, operations, heal: { within: '30s' } };
+  const scenario = { programs, topology: { rooms: ['general'] }, tests, operations, heal: { within: '30s' } };
   return simulate(resolve(temporaryFolder({ 'tutti.yaml': JSON.stringify({ ...scenario, ...keys }) }), 'tutti.yaml'));
 }
 
@@ -42,18 +42,18 @@ function runPlanted(variant: string, faults: readonly object[]): Simulated {
 const findingsOf = (result: Simulated) =>
   withNeededFaults(result)
     .filter(({ causedBy }) => causedBy === undefined)
-    .map(({ situation, kind = 'exit', faults }) => [`${situation}:`, kind, ...faults].join(' '));
-const recovered = (result: Simulated) => result.situations.filter((each) => each.hasRecovered).map(({ name }) => name);
+    .map(({ test, kind = 'exit', faults }) => [`${test}:`, kind, ...faults].join(' '));
+const recovered = (result: Simulated) => result.tests.filter((each) => each.hasRecovered).map(({ name }) => name);
 
 describe('a run goes on', () => {
   it.each([
     ['repeats', 'duplicated'],
     ['drops', 'lost'],
     ['holds', 'stuck'],
-  ])('after a server %s the last message of a situation', (mistake, kind) => {
+  ])('after a server %s the last message of a test', (mistake, kind) => {
     const result = runFeed({ '^c1-s[12]-1-3 ': mistake });
     expect(findingsOf(result)).toEqual([`a: ${kind}`, `b: ${kind}`]);
-    expect(recovered(result)).toEqual(situations);
+    expect(recovered(result)).toEqual(tests);
     expect(result.audit).not.toBeNull();
   });
 
@@ -66,14 +66,14 @@ describe('a run goes on', () => {
   });
 
   it('without waiting again for an earlier loss', () => {
-    const [, b, c] = runFeed({ '^c1-s1-1-3 ': 'drops' }).situations;
+    const [, b, c] = runFeed({ '^c1-s1-1-3 ': 'drops' }).tests;
     expect(c!.startUs - b!.startUs).toBeLessThan(6_000_000);
   });
 
   it('until the system is dead', () => {
     const result = runFeed({ '^c1-s1-1-1 ': 'repeats', '^c1-s2-1-2 ': 'dies' });
     expect(findingsOf(result)).toEqual(['a: duplicated', 'b: stuck']);
-    expect(result.situations.map(({ hasRecovered }) => hasRecovered)).toEqual([true, false]);
+    expect(result.tests.map(({ hasRecovered }) => hasRecovered)).toEqual([true, false]);
   });
 
   it('and a control run decides whether early probes have released a message of a busy system', () => {
@@ -84,11 +84,11 @@ describe('a run goes on', () => {
   });
 });
 
-describe('a later situation', () => {
+describe('a later test', () => {
   it('does not excuse an earlier loss', () => {
     const faults = [{ in: 'b', at: '0s', crash: 'server', restart: '100ms' }];
     const result = runFeed({ '^c1-s1-1-3 ': 'drops' }, { faults, guarantees: { persisted: false, history: 'none' } });
-    expect(result.findings[0]).toMatchObject({ situation: 'a', affectedMessageIds: ['c1-s1-1-3'], faults: [] });
+    expect(result.findings[0]).toMatchObject({ test: 'a', affectedMessageIds: ['c1-s1-1-3'], faults: [] });
   });
 
   it('does not disguise an earlier miss by repairing it', () => {
@@ -118,14 +118,14 @@ describe('a later situation', () => {
 });
 
 it("the audit's crash is a possible cause of the findings after it", () => {
-  const keys = { situations: [], operations: [], workload: { broadcasts: 2 }, audit: { crash: true } };
+  const keys = { tests: [], operations: [], workload: { broadcasts: 2 }, audit: { crash: true } };
   const classesWith = (faults: readonly object[]) => runChat('stores-upper-case', faults, keys).findings[0]?.faults;
   expect(classesWith([])).toEqual(['crashes']);
   expect(classesWith([{ at: '0s', disconnect: 'c2', for: '1s' }])).toEqual(['disconnects', 'crashes']);
 });
 
 it("the audit's crash is no class of a finding that the read before it shows", () => {
-  const keys = { situations: [], operations: [], workload: { broadcasts: 3 }, audit: { crash: true } };
+  const keys = { tests: [], operations: [], workload: { broadcasts: 3 }, audit: { crash: true } };
   expect(findingsOf(runChat('starts-history-at-second', [], keys))).toEqual(['null: lost']);
 });
 
@@ -161,7 +161,7 @@ it('the crash of a program that no client needs hides no deadlock', () => {
   expect(findingsOf(result)).toEqual(['a: exit', 'b: stuck crashes']);
 });
 
-it('a message without a sync belongs to the power loss that took it, and not to its own situation', () => {
+it('a message without a sync belongs to the power loss that took it, and not to its own test', () => {
   const faults = [
     { in: 'a', at: '0s', crash: 'server', restart: '100ms' },
     { in: 'b', at: '0s', 'power-loss': 'server', restart: '100ms' },
@@ -179,7 +179,7 @@ it('a finding has the classes of all earlier faults, and of no later one', () =>
   expect(result.findings.map((each) => each.faults.join())).toEqual(['clocks', 'clocks', 'disconnects,clocks']);
 });
 
-it('each situation has its own exit', () => {
+it('each test has its own exit', () => {
   const result = runFeed({ '^c1-s[13]-1-3 ': 'exits' });
   expect(findingsOf(result).filter((each) => each.includes('exit'))).toEqual(['a: exit', 'c: exit']);
 });

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { prepareScenario } from '../../../src/api/inputs.ts';
-import { planOf, situationsMeant, withGenerated } from '../../../src/harness/generated.ts';
+import { planOf, testsMeant, withGenerated } from '../../../src/harness/generated.ts';
 import { executePrepared } from '../../../src/harness/prepare.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { describeLinux } from '../../linux/compare.ts';
@@ -41,7 +41,7 @@ chaos: [crashes]`,
   });
   const prepared = prepareScenario(join(folder, 'tutti.yaml'), {});
   const plan = planOf(prepared);
-  const names = situationsMeant(['core'], plan).filter((name) => name.startsWith(prefix));
+  const names = testsMeant(['core'], plan).filter((name) => name.startsWith(prefix));
   const scenarioAt = (steps: readonly string[]) => plan.scenarioOf(steps.map((step) => prefix + step));
   return {
     steps: names.map((name) => name.slice(prefix.length)).sort(),

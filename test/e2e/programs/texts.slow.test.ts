@@ -36,11 +36,11 @@ function chat(onLarge: string, keys: object, lineBreak = '\\ndata: ') {
 async function outcomeOf(name: string, file: string) {
   const prepared = prepareScenario(file, {});
   const plan = { regressions: [], scenarios: [{ input: prepared.input, prepared }] };
-  // A selection passes only if one of its situations has had an effect.
-  const situations = ['single-messages', name];
-  const { batches, tables, failures } = summarize(await runExploration(plan, { seeds: 'default', situations }));
+  // A selection passes only if one of its tests has had an effect.
+  const tests = ['single-messages', name];
+  const { batches, tables, failures } = summarize(await runExploration(plan, { seeds: 'default', tests }));
   for (const { file } of failures) expect(replay(file.recorded.failure).isReproduced).toBe(true);
-  const { verdict, questions } = tables[0]?.situations.find((each) => each.name === name) ?? {};
+  const { verdict, questions } = tables[0]?.tests.find((each) => each.name === name) ?? {};
   return { verdict, questions, passes: batches[0]?.batch.verdict === 'held' };
 }
 

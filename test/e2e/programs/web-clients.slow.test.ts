@@ -44,6 +44,6 @@ describe.each(['sse', 'polling', 'websocket', 'socketio'])('the client %s', (PRO
   });
 
   it.runIf(seeds > 0)('holds under all classes of faults', { timeout: seeds * 30_000 }, async () => {
-    expect(await explore({ ...chat('synced'), chaos: 'everything' }, { seeds, situations: ['random'] })).toHold();
+    expect(await explore({ ...chat('synced'), chaos: 'everything' }, { seeds, tests: ['random'] })).toHold();
   });
 });

@@ -45,8 +45,8 @@ describe.runIf(process.env.TUTTI_ALL_SERVERS)('the shipped client', () => {
       it('catches a loss under unsafe settings', options, async () => {
         const [setting, faultClass] = unsafe;
         const set = [`programs.${setting}`, `chaos=[${faultClass}, disconnects]`];
-        const situations = [`is-away+${faultClass === 'deploys' ? 'is-deployed' : 'loses-power'}`];
-        const { batches } = await explore(file, { set, situations });
+        const tests = [`is-away+${faultClass === 'deploys' ? 'is-deployed' : 'loses-power'}`];
+        const { batches } = await explore(file, { set, tests });
         const findings = batches.flatMap(({ runs }) => runs.flatMap((run) => run.findings));
         expect(findings.some(({ kind }) => kind === 'lost' || kind === 'not-delivered')).toBe(true);
       });

@@ -4,12 +4,12 @@ import { explore } from '../../../src/api/index.ts';
 
 const scenario = { protocol: 'rooms', chaos: ['power-loss', 'disconnects'] } as const;
 
-async function verdictsOf(...situations: string[]) {
-  const { plans } = await explore(scenario, { mutant: 'failover-forgets', situations });
-  return situations.map((name) => plans[0]?.situations.find((each) => each.name === name)?.verdict);
+async function verdictsOf(...tests: string[]) {
+  const { plans } = await explore(scenario, { mutant: 'failover-forgets', tests });
+  return tests.map((name) => plans[0]?.tests.find((each) => each.name === name)?.verdict);
 }
 
-it('a fault of a replicated program hits its leader, and the overwritten entry is a finding of that situation', async () => {
+it('a fault of a replicated program hits its leader, and the overwritten entry is a finding of that test', async () => {
   const verdicts = await verdictsOf('reconnects-again-and-again/client', 'loses-power/replica');
   expect(verdicts).toEqual(['held', 'violated']);
 });

@@ -67,7 +67,7 @@ const crowd = withUsers();
 const pages = chaosWith({}, {}, ['tab']);
 
 describe('a plan', () => {
-  it('has a valid scenario for each kind of situation', () => {
+  it('has a valid scenario for each kind of test', () => {
     const db = { commands: { compact: 'request' }, upgrade: { env: { TRAITS: 'next' } } };
     const claims = chaosWith({ model: { lost: { of: ['db'] } } }, db, ['edit', 'delete', 'kick', 'removed']);
     const byKind = new Map(claims.plan.entries.map(({ name }) => [name.replace(/\/[^+]*/g, ''), name]));
@@ -130,10 +130,10 @@ describe('a plan', () => {
     expectTypeOf<Extract<Misspelt, Priority['kind']>>().toBeNever();
   });
 
-  it('begins each run with its faultless situations, since an earlier fault would excuse an exit', () => {
+  it('begins each run with its faultless tests, since an earlier fault would excuse an exit', () => {
     const { entries, groups, profilingGroups } = usual.plan;
     const faulty = new Set(entries.filter(({ hasFaults }) => hasFaults).map(({ name }) => name));
-    // The last situation may be one that has to end the run.
+    // The last test may be one that has to end the run.
     const runs = groups
       .slice(profilingGroups.length)
       .map((names) => names.slice(0, -1).map((name) => faulty.has(name)));
@@ -190,11 +190,11 @@ describe('a plan', () => {
   it('asks no client to send while it may be outside the room', () => {
     const { scenarioOf } = chaosWith({ topology: { clients: 2 } });
     const scenario = scenarioOf(['single-messages', 'leaves-and-returns/client']);
-    const own = scenario.operations.filter(({ situation }) => situation === 'leaves-and-returns/client');
+    const own = scenario.operations.filter(({ test }) => test === 'leaves-and-returns/client');
     expect(own.filter(({ node }) => node === 'c2').map(({ operation }) => operation.kind)).toEqual(['leave', 'join']);
   });
 
-  it('has further users only in the situations of a crowd, and as writers', () => {
+  it('has further users only in the tests of a crowd, and as writers', () => {
     const { clients } = usualRuns[0]!.topology;
     const clientsIn = (name: string) => crowd.scenarioOf([name]).topology.clients;
     const names = ['crashes/db1', 'crashes-with-many-writers/db1', 'crashes-in-a-crowd/db', 'a-crowd-is-present'];
@@ -224,7 +224,7 @@ describe('a plan', () => {
     expect(JSON.stringify(usualRuns.map(({ faults }) => faults))).not.toMatch(/"never"|"upgrade"/);
   });
 
-  it('repeats each run from the names of its situations', () => {
+  it('repeats each run from the names of its tests', () => {
     const { groups, profilingGroups } = usual.plan;
     for (const names of groups.slice(profilingGroups.length, 60))
       expect(usual.select(...names).groups.slice(profilingGroups.length)).toEqual([names]);
@@ -287,7 +287,7 @@ describe('the plan and the random runs', () => {
 
   it('end within a short limit of virtual time', () => {
     for (const { operations, limits } of chaosWith({ limits: { virtual: '30s' } }).all()) {
-      const lastUs = new Map(operations.toSorted((a, b) => a.atUs - b.atUs).map((each) => [each.situation, each.atUs]));
+      const lastUs = new Map(operations.toSorted((a, b) => a.atUs - b.atUs).map((each) => [each.test, each.atUs]));
       expect(limits.virtualUs).toBe(30e6);
       expect([...lastUs.values()].reduce((sum, us) => sum + us, 0)).toBeLessThanOrEqual(15e6);
     }
@@ -350,8 +350,8 @@ describe('random runs', () => {
   it('begin without faults, and later overlap faults of several classes', () => {
     expect(classesIn(scenarios[0]!)).toEqual([]);
     const overlaps = (scenario: Scenario) =>
-      scenario.situations.some((name) => {
-        const faults = scenario.faults.filter(({ situation }) => situation === name);
+      scenario.tests.some((name) => {
+        const faults = scenario.faults.filter(({ test }) => test === name);
         return name.includes(' + ') && new Set(faults.map(({ verb }) => classOfFault(verb))).size > 1;
       });
     expect(scenarios.some(overlaps)).toBe(true);

@@ -42,7 +42,7 @@ describe.skipIf(process.platform === 'win32')('the steps', () => {
     expect(callsOf('pull-request', 'chat')).toEqual([
       'npm ci in /change/chat',
       'npm ci in /base/chat -base',
-      'tutti explore tutti.yaml --situation core --base /base/chat/ --reporter html',
+      'tutti explore tutti.yaml --test core --base /base/chat/ --reporter html',
     ]);
   });
 
@@ -60,7 +60,7 @@ describe.skipIf(process.platform === 'win32')('the steps', () => {
       'npm install --global pnpm@10 in /change/chat',
       'pnpm install --frozen-lockfile in /change',
       'pnpm install --frozen-lockfile in /base',
-      'tutti explore tutti.yaml --situation core --base /base/chat/ --reporter html',
+      'tutti explore tutti.yaml --test core --base /base/chat/ --reporter html',
     ]);
   });
 });

@@ -376,7 +376,7 @@ describe('rule 4: the differences from healthy traffic', () => {
     ]);
   });
 
-  it('leave out what happens in another situation', () => {
+  it('leave out what happens in another test', () => {
     const other = (word: string) => [...restart(db), prints(`${word} failed`)];
     const trace = [
       start,

@@ -44,12 +44,12 @@ describe('the base of programs', () => {
     });
   });
 
-  it('renames nodes, but no room or situation of the same name', () => {
+  it('renames nodes, but no room or test of the same name', () => {
     const script = (server: string, copy: string, client: string) => `
 topology: { rooms: { edge: { members: [${client}] } } }
 workload: { senders: [${client}] }
 network: { regions: { eu: { nodes: [${server}, clients] } } }
-situations: [edge]
+tests: [edge]
 phases: [{ in: edge, until: { reconnected: [${copy}] } }]
 operations: [{ in: edge, phase: 1, at: 0s, client: ${client}, broadcast: edge }]
 faults: [{ after: { sent: data, from: ${copy} }, partition: { between: [[${copy}], ${client}] }, for: 1s }]`;

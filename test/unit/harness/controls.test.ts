@@ -32,11 +32,11 @@ it('a disconnect among the operations is a fault, and wrong clocks that change n
 });
 
 it('the findings of a run share their control runs, and a run without findings makes none', () => {
-  const situations = ['a', 'b', 'c', 'd'];
-  const operations = situations.map((name) => ({ in: name, ...send('2s') }));
+  const tests = ['a', 'b', 'c', 'd'];
+  const operations = tests.map((name) => ({ in: name, ...send('2s') }));
   const pause = { in: 'b', at: '0s', pause: 'c3', for: '1ms' };
   const faults = [pause, ...['c', 'd'].map((name) => ({ in: name, at: '1s', disconnect: 'c2', for: '8s' }))];
-  const scenario = { ...feed, situations, operations, faults };
+  const scenario = { ...feed, tests, operations, faults };
   const { findings } = executePrepared(prepare(scenario), schedule).result;
   const known = [{ finding: findings[0]!.key, faults: ['disconnects'], reason: 'x' }];
   const outcomeOf = (data: object) => {

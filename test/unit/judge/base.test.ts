@@ -38,12 +38,12 @@ describe('a finding of the change', () => {
     ['existing', 'the first runs agree', { first: { change: 4, base: 2 } }],
     ['existing', 'a variation of the base has it', { alone: experiment([1, 0], [0, 1, 0]), whole: unneeded }],
     ['existing', 'only a late variation of the base has it', { alone: experiment([0], lateHit) }],
-    ['existing', 'it needs other situations on both sides', { alone: never, whole: experiment([0], [0, 1]) }],
+    ['existing', 'it needs other tests on both sides', { alone: never, whole: experiment([0], [0, 1]) }],
     ['existing', 'the base has it at another step', { alone: always, atOwnStep: () => experiment([1], [1]) }],
     ['existing', "the base's first run ends early", { first: { change: 1, base: null }, alone: experiment([1], [1]) }],
     ['new', 'only the change has it', { alone: always, whole: unneeded }],
     ['new', 'only the change has it, although it is known', { alone: always, isKnown }],
-    ['new', 'only the change has it, beside other situations', { alone: never, whole: always }],
+    ['new', 'only the change has it, beside other tests', { alone: never, whole: always }],
     ['new', 'it needs a step that the base lacks', { alone: experiment([1], [null]), atOwnStep: () => always }],
     [
       'worse',
@@ -52,7 +52,7 @@ describe('a finding of the change', () => {
     ],
     [
       'worse',
-      'it affects far more messages only beside other situations',
+      'it affects far more messages only beside other tests',
       { first: { change: 12, base: 1 }, alone: experiment([1], [1]), whole: experiment([12], [1]) },
     ],
     ['worse', 'it is far more frequent', { alone: experiment([1], [0, 1, 0]) }],
@@ -92,7 +92,7 @@ describe('a finding of the change', () => {
 });
 
 describe('the error rates in the manual', () => {
-  /** How often one situation fails the build, if its runs have the finding with these probabilities. */
+  /** How often one test fails the build, if its runs have the finding with these probabilities. */
   function redPercent(baseRate: number, changeRate: number, given: Partial<Experiments> = {}): number {
     const random = seedrandom('1');
     const alone = { onChange: () => Number(random() < changeRate), onBase: () => Number(random() < baseRate) };

@@ -114,9 +114,9 @@ describe('another finding in variations', () => {
 });
 
 it('a run proves nothing if the script of the recorded finding has timed out', () => {
-  const situations = [{ name: 'backlog', waitedFor: 'confirmation 3 of 150', hasRecovered: true }];
-  const verdictIn = (situation: string) =>
-    judgeRecordedRun({ ...resultWith({}), situations }, { ...recording, situation }).verdict;
+  const tests = [{ name: 'backlog', waitedFor: 'confirmation 3 of 150', hasRecovered: true }];
+  const verdictIn = (test: string) =>
+    judgeRecordedRun({ ...resultWith({}), tests }, { ...recording, test }).verdict;
   expect(verdictIn('backlog')).toBe('unknown');
   expect(verdictIn('other')).toBe('held');
 });

@@ -9,17 +9,17 @@ const both: Classes = ['deploys', 'power-loss'];
 
 function runWith(lost: readonly string[], faults: Classes): ControlResult {
   const violation = { key, property: 'persisted', check: 'lost', description: '', nodes: [], event: 1, atUs: 1 };
-  const finding: Finding = { ...violation, affectedMessageIds: lost, situation: null, faults, waiver: null };
+  const finding: Finding = { ...violation, affectedMessageIds: lost, test: null, faults, waiver: null };
   const sentUs = new Map(['m1', 'm2'].map((id) => [id, 0]));
   return { findings: lost.length === 0 ? [] : [finding], sentUs, isCutOff: false };
 }
 
 /** A run with a deploy and a power loss. `lostIn` stands for the system. */
 function judge(lostIn: (control: Control) => readonly string[], isCutOff = (_: Control) => false) {
-  const original = runWith(lostIn({ classes: both, skippedSituations: [], variation: 0 }), both);
+  const original = runWith(lostIn({ classes: both, skippedTests: [], variation: 0 }), both);
   const finding = original.findings[0]!;
   const made: Control[] = [];
-  const controls = new ControlRuns({ ...original, classes: both, situations: [] }, (control) => {
+  const controls = new ControlRuns({ ...original, classes: both, tests: [] }, (control) => {
     made.push(control);
     return { ...runWith(lostIn(control), control.classes), isCutOff: isCutOff(control) };
   });

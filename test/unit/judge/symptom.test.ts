@@ -3,7 +3,7 @@ import type { Finding } from '../../../src/judge/index.ts';
 import { countIn, symptomIdOf, symptomOf } from '../../../src/judge/symptom.ts';
 
 function finding(key: Finding['key'], rest: Partial<Finding> = {}): Finding {
-  const place = { nodes: [], event: 0, atUs: 0, situation: null };
+  const place = { nodes: [], event: 0, atUs: 0, test: null };
   return { property: 'contract', check: key.check, key, description: '', faults: [], waiver: null, ...place, ...rest };
 }
 

@@ -189,7 +189,7 @@ describe('a batch that has not held', () => {
         '  !  1.206s  s1 loses power',
         '  ✗ 11.207s  c7 receives page from g1',
         '',
-        '  also        ordered/gap: c7 jumped from 41 to 43 (and in 1 more situation)',
+        '  also        ordered/gap: c7 jumped from 41 to 43 (and in 1 more test)',
         '  messages    400 sent, 398 confirmed: 0 lost, 0 duplicated, 0 out of order',
         '              ledger of 800 possible deliveries: 796 delivered, 4 not owed',
         '  checked     atomic broadcast: exactly-once, all four orders, to all members, persisted',

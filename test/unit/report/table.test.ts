@@ -21,7 +21,7 @@ import { summarize } from '../../../src/search/summary.ts';
 import { explorationWith, ranAt, recordedAt, suiteWith } from '../../support/exploration-results.ts';
 import { resultWith, stuckFor, violationOf, withoutDeliveries } from '../../support/results.ts';
 
-/** By the name of a situation, its state or its finding. */
+/** By the name of a test, its state or its finding. */
 type States = Readonly<Record<string, 'held' | 'without effect' | 'undecided' | 'not run' | 'lost' | 'duplicated'>>;
 
 function planWith(states: States): PlanResults {
@@ -43,7 +43,7 @@ function planWith(states: States): PlanResults {
     const isFinding = state === 'lost' || state === 'duplicated';
     const kind = state === 'undecided' ? 'undecided' : 'no-effect';
     const judgement = merge({
-      findings: isFinding ? [{ ...violationOf(`${state}/x`), kind: state, situation: name }] : [],
+      findings: isFinding ? [{ ...violationOf(`${state}/x`), kind: state, test: name }] : [],
       questions: isFinding || state === 'held' ? [] : [{ kind, reason: `it is ${state}`, remedy: 'try again' }],
     });
     return {
@@ -76,7 +76,7 @@ function planWith(states: States): PlanResults {
   };
 }
 
-/** Each situation has a run of its own. */
+/** Each test has a run of its own. */
 function summaryOf(
   states: States,
   random: readonly Partial<RunResult>[] = [],
@@ -118,7 +118,7 @@ const mixed = {
 } as const;
 
 describe('the table', () => {
-  it('has situations by programs, each with its state, or the numbers of its findings', () => {
+  it('has tests by programs, each with its state, or the numbers of its findings', () => {
     const [header = '', ...lines] = textOf(mixed).split('\n').slice(1);
     const rows = lines.slice(0, lines.indexOf('')).map((line) => line.trim().split(/ {2,}/).join(' | '));
     expect(header.trim().split(/ +/)).toEqual(['all', 'db', 'api']);
@@ -134,7 +134,7 @@ describe('the table', () => {
     );
   });
 
-  it('follows one page for each key, however many situations show it', () => {
+  it('follows one page for each key, however many tests show it', () => {
     const pages = foundTexts(summaryOf({ ...mixed, 'restarts/client': 'duplicated' }), options);
     expect(pages.map((page) => /✗ (\w+)/.exec(page)?.[1])).toEqual(['lost', 'duplicated']);
   });
@@ -154,12 +154,12 @@ describe('the table', () => {
     const states = { ...calm, 'is-paused/db': 'not run' } as const;
     const selection = { plans: [{ ...planWith(states), selection: ['is-paused'] }] };
     expect(summaryOf(states).questions).toMatchObject([{ kind: 'no-core' }]);
-    expect(textOf(states)).toContain('only 1 of the 2 situations of the core have run');
+    expect(textOf(states)).toContain('only 1 of the 2 tests of the core have run');
     expect(summaryOf(states, [], { shard: { index: 1, of: 2 } }).verdict).toBe('held');
     expect(summaryOf(states, [], selection).questions).toMatchObject([{ kind: 'no-core' }]);
   });
 
-  it('counts the unknown situations beside a tick or a finding, also if it is folded', () => {
+  it('counts the unknown tests beside a tick or a finding, also if it is folded', () => {
     const others = Object.fromEntries(rowNames.slice(0, 30).map((row) => [row, 'held' as const]));
     const states = {
       ...others,
@@ -172,7 +172,7 @@ describe('the table', () => {
     expect(jobSummary(summaryOf(states), [], 'f')).toContain('| ⚠️ ✓ 1 (1 unknown) | ❌ #1 (1 unknown) |');
   });
 
-  it('is no pass if no selected situation has had an effect', () => {
+  it('is no pass if no selected test has had an effect', () => {
     const states = { ...calm, 'is-paused/db': 'without effect', 'is-paused/api': 'held' } as const;
     const verdictOf = (selection: readonly string[], random: readonly object[] = []) =>
       summaryOf(states, random, { plans: [{ ...planWith(states), selection }] }).verdict;
@@ -232,19 +232,19 @@ describe('the list of findings', () => {
       'FILE',
       'under deploys with power-loss: FILE',
       '#1  a node violates duplicated/x',
-      'in 2 situations (restarts/client, is-paused/db), and needs no fault',
+      'in 2 tests (restarts/client, is-paused/db), and needs no fault',
       'FILE',
     ]);
   });
 
-  it('names a finding that only the run of one situation has shown', () => {
+  it('names a finding that only the run of one test has shown', () => {
     const states = { 'is-paused/db': 'lost' } as const;
     const recorded = summaryOf(states).results.recorded.map((each) => ({
       ...each,
       keysAlone: [{ check: 'another bug' }],
     }));
     expect(textOf(states, [], { recorded })).toMatch(
-      /alone does not show it.*\n.*also shows: a node violates another bug\n.*tutti run chat.yaml --situation is-paused\/db/,
+      /alone does not show it.*\n.*also shows: a node violates another bug\n.*tutti run chat.yaml --test is-paused\/db/,
     );
   });
 
@@ -326,7 +326,7 @@ describe('other reports of a plan', () => {
       ([, name, element = 'passed']) => `${name} ${element}`,
     );
 
-  it('JUnit has a test for each situation that has run, or is of the core', () => {
+  it('JUnit has a <testcase> for each test that has run, or is of the core', () => {
     const elements = {
       held: 'passed',
       lost: 'failure',
@@ -338,7 +338,7 @@ describe('other reports of a plan', () => {
     expect(casesIn()).toEqual(listed.map(([name, state]) => `${name} ${elements[state]}`));
   });
 
-  it("a shard's JUnit leaves out the situations that it has not run", () => {
+  it("a shard's JUnit leaves out the tests that it has not run", () => {
     expect(casesIn({ shard: { index: 1, of: 2 } })).toHaveLength(6);
   });
 
@@ -370,14 +370,14 @@ describe('other reports of a plan', () => {
     const progress = new ExplorationProgress({ seeds: undefined, forMs: undefined }, 1, () => nowMs);
     progress.setPlan(planWith(mixed));
     nowMs = 19_000;
-    expect(progress.text()).toMatch(/^\[#{13}-{7}] {2}6 of 9 situations {2}10s left/);
+    expect(progress.text()).toMatch(/^\[#{13}-{7}] {2}6 of 9 tests {2}10s left/);
   });
 });
 
 it.each([
-  ['1', ['a'], 'run chat.yaml --situation a --seed 1 --seeds 2'],
-  ['1', ['a', 'b'], 'explore chat.yaml --situation a --situation b --seed 1 --self-check 100%'],
-  ['own', ['a', 'b'], 'explore chat.yaml --situation a --situation b --self-check 100%'],
+  ['1', ['a'], 'run chat.yaml --test a --seed 1 --seeds 2'],
+  ['1', ['a', 'b'], 'explore chat.yaml --test a --test b --seed 1 --self-check 100%'],
+  ['own', ['a', 'b'], 'explore chat.yaml --test a --test b --self-check 100%'],
 ])('a run with seed %s of %j that does not repeat has a command that runs it twice', (seed, planned, command) => {
   const selfCheck = { seed, divergence: { cause: 'unrepeatable', firstDifference: undefined } } as const;
   expect(textOf(calm, [], { runs: [{ ...ranAt(0, { seed, planned }), selfCheck }] })).toContain(`tutti ${command}\n`);

@@ -21,7 +21,7 @@ function prepare({ phases, operations = [], faults = [], ...keys }: Script) {
   const data: object = {
     protocol: 'chat-server',
     topology: { clients: 2, rooms: ['general'] },
-    situations: ['test'],
+    tests: ['test'],
     phases: [{ until: 'delivered' }, ...phases].map((phase) => ({ in: 'test', ...phase })),
     operations: [{ phase: 1 }, ...operations].map((operation) => ({ ...message, ...operation })),
     faults: faults.map((fault) => ({ ...place, ...fault })),
@@ -62,10 +62,10 @@ describe('a fault with `through`', () => {
     expect(repeated.statistics.offlineUs).toBe(scripted.statistics.offlineUs);
   });
 
-  it('ends at `limits.absence`, and leaves its situation unknown', () => {
-    const { verdict, bounds, situations } = run({ ...backlog, limits: { absence: '5ms' } });
+  it('ends at `limits.absence`, and leaves its test unknown', () => {
+    const { verdict, bounds, tests } = run({ ...backlog, limits: { absence: '5ms' } });
     expect([verdict, bounds.offlineUs]).toEqual(['unknown', 5_000]);
-    expect(situations[0]?.waitedFor).toContain('limits.absence');
+    expect(tests[0]?.waitedFor).toContain('limits.absence');
   });
 });
 
@@ -89,7 +89,7 @@ it.each<[string, Script]>([
   ],
   ['the phase has none', { phases: [{ until: 'confirmed' }] }],
 ])('a script without effect names "%s"', (text, script) => {
-  expect(run(script)).toMatchObject({ verdict: 'unknown', situations: [{ waitedFor: expect.stringContaining(text) }] });
+  expect(run(script)).toMatchObject({ verdict: 'unknown', tests: [{ waitedFor: expect.stringContaining(text) }] });
 });
 
 describe('a phase', () => {

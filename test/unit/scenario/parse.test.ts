@@ -34,7 +34,7 @@ describe('a scenario file', () => {
         retention: Number.POSITIVE_INFINITY,
       },
       settings: {},
-      situations: [],
+      tests: [],
       phases: [],
       audit: { crash: false },
       network: {

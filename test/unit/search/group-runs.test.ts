@@ -4,10 +4,10 @@ import { waive } from '../../../src/judge/index.ts';
 import { findingLabel } from '../../../src/report/verdict.ts';
 import type { RunResult } from '../../../src/run/index.ts';
 import { decideGroup, type GroupContext } from '../../../src/search/group-runs.ts';
-import { situationsOf } from '../../support/exploration-results.ts';
+import { testsOf } from '../../support/exploration-results.ts';
 import { resultWith, stuckFor, violationOf } from '../../support/results.ts';
 
-/** The result of a run by its situations, each of which is a letter. Runs that are not listed hold. */
+/** The result of a run by its tests, each of which is a letter. Runs that are not listed hold. */
 type Results = Readonly<Record<string, Partial<RunResult> | 'timeout' | 'interrupt'>>;
 
 async function decide(group: string, results: Results = {}, { needCrash = '', known = '' } = {}) {
@@ -21,11 +21,11 @@ async function decide(group: string, results: Results = {}, { needCrash = '', kn
       runs.push(planned.join(''));
       const request = { suite: 0, jobIndex: 1, seed: '1', planned, deadline: new Deadline() };
       if (given === 'timeout') return { request, result: undefined, why: 'unfinished' };
-      const situations = situationsOf(planned).map((each) => ({
+      const tests = testsOf(planned).map((each) => ({
         ...each,
         waitedFor: needCrash.includes(each.name) ? 'a crash' : null,
       }));
-      const result = resultWith({ planned, situations, ...given });
+      const result = resultWith({ planned, tests, ...given });
       return { request, result: waive(result, ({ kind }) => (kind === known ? { by: 'known', entry: 0 } : null)) };
     },
     settle({ name, verdict, findings, questions }) {
@@ -36,37 +36,37 @@ async function decide(group: string, results: Results = {}, { needCrash = '', kn
   return { runs, states };
 }
 
-const lostIn = (situation: string) => ({ ...violationOf('persisted/accepted-lost'), kind: 'lost' as const, situation });
+const lostIn = (test: string) => ({ ...violationOf('persisted/accepted-lost'), kind: 'lost' as const, test });
 
 /** `group` has begun up to `name`. */
 function deadIn(group: string, name: string, ...others: RunResult['findings']): Partial<RunResult> {
   const { findings = [], ...stuck } = stuckFor('no answer');
-  const own = findings.map((violation) => ({ ...violation, situation: name }));
-  return { ...stuck, findings: [...others, ...own], situations: situationsOf([...group], name) };
+  const own = findings.map((violation) => ({ ...violation, test: name }));
+  return { ...stuck, findings: [...others, ...own], tests: testsOf([...group], name) };
 }
 
-it('a group that holds needs one run, and a situation counts only if it has happened', async () => {
+it('a group that holds needs one run, and a test counts only if it has happened', async () => {
   expect(await decide('abc', {}, { needCrash: 'a' })).toEqual({
     runs: ['abc'],
     states: { a: 'unknown: no-effect', b: 'held', c: 'held' },
   });
 });
 
-it('findings cost no further run, and each belongs to its own situation', async () => {
+it('findings cost no further run, and each belongs to its own test', async () => {
   expect(await decide('abc', { abc: { findings: [lostIn('a'), lostIn('c')] } })).toEqual({
     runs: ['abc'],
     states: { a: 'violated: lost', b: 'held', c: 'violated: lost' },
   });
 });
 
-it('after a situation that kills the system, all others run again', async () => {
+it('after a test that kills the system, all others run again', async () => {
   expect(await decide('abc', { abc: deadIn('abc', 'b') })).toEqual({
     runs: ['abc', 'ac'],
     states: { a: 'held', b: 'violated: stuck', c: 'held' },
   });
 });
 
-it('a situation keeps the finding of a run that was cut short, also if its next run holds or is not made', async () => {
+it('a test keeps the finding of a run that was cut short, also if its next run holds or is not made', async () => {
   const abc = deadIn('abc', 'b', lostIn('a'));
   expect((await decide('abc', { abc })).states.a).toBe('violated: lost');
   expect((await decide('abc', { abc, ac: 'interrupt' })).states).toEqual({
@@ -75,34 +75,34 @@ it('a situation keeps the finding of a run that was cut short, also if its next 
   });
 });
 
-it('a known finding does not spare a situation its audit', async () => {
+it('a known finding does not spare a test its audit', async () => {
   const abc = deadIn('abc', 'b', lostIn('a'));
   const { states } = await decide('abc', { abc, ac: 'interrupt' }, { known: 'lost' });
   expect(states.a).toBe('unknown: known: lost: no-result');
 });
 
-it('a known finding is no proof that a situation has had its effect', async () => {
+it('a known finding is no proof that a test has had its effect', async () => {
   const { states } = await decide('a', { a: { findings: [lostIn('a')] } }, { needCrash: 'a', known: 'lost' });
   expect(states.a).toBe('unknown: known: lost: no-effect');
 });
 
-it('no situation gets a tick if the system dies in the audit', async () => {
-  const ab = { ...deadIn('ab', 'b'), situations: situationsOf(['a', 'b']) };
+it('no test gets a tick if the system dies in the audit', async () => {
+  const ab = { ...deadIn('ab', 'b'), tests: testsOf(['a', 'b']) };
   expect(await decide('ab', { ab })).toEqual({ runs: ['ab'], states: { a: 'violated: stuck', b: 'violated: stuck' } });
 });
 
-it("a death at the audit's crash is no finding of a situation, and leaves each unknown", async () => {
-  const ab = { ...deadIn('ab', 'audit-crash'), situations: situationsOf(['a', 'b']) };
+it("a death at the audit's crash is no finding of a test, and leaves each unknown", async () => {
+  const ab = { ...deadIn('ab', 'audit-crash'), tests: testsOf(['a', 'b']) };
   expect((await decide('ab', { ab })).states).toEqual({ a: 'unknown: no-effect', b: 'unknown: no-effect' });
 });
 
-it('situations that a run has not reached get a new run', async () => {
-  const { runs, states } = await decide('abc', { abc: { situations: situationsOf([...'abc'], 'a') } });
+it('tests that a run has not reached get a new run', async () => {
+  const { runs, states } = await decide('abc', { abc: { tests: testsOf([...'abc'], 'a') } });
   expect([runs, states.c]).toEqual([['abc', 'bc'], 'held']);
 });
 
 it('a system that fails at its start gets no second run, and no waiver makes that a pass', async () => {
-  const abc = { ...stuckFor('not ready'), situations: [] };
+  const abc = { ...stuckFor('not ready'), tests: [] };
   expect(await decide('abc', { abc }, { known: 'stuck' })).toEqual({
     runs: ['abc'],
     states: { a: 'unknown: known: stuck: no-delivery' },

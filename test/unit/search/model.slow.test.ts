@@ -107,7 +107,7 @@ describe.each(searches)('$search of five peers', ({ runsOf, maySkipFaults }) => 
 });
 
 describe('the plan', () => {
-  it('gives peers the situations of servers, and none of clients', () => {
+  it('gives peers the tests of servers, and none of clients', () => {
     const { entries } = planOf(peers({ links: 'fair-loss', failures: 'crash-recovery' }));
     const core = entries.filter(({ stage }) => stage === 'core').map(({ name }) => name);
     const ofServers = ['is-split-off/c1', 'link-is-cut/c1/c2', 'link-stalls/c1/c2', 'is-down/c1', 'loses-power/c1'];

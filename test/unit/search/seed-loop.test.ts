@@ -81,16 +81,16 @@ async function loopWithFailuresAt(events: readonly number[], pool: HeldPool): Pr
 
 describe('a seed loop', () => {
   it.each([
-    { situations: 0, expectedMs: 1_000 },
-    { situations: 7, expectedMs: 1_000 },
-    { situations: 8, expectedMs: 2_000 },
-    { situations: 15, expectedMs: 3_000 },
-    { situations: 15, statedMs: 500, expectedMs: 500 },
-  ])('scales only the default timeout by the situations of a run: %j', async ({ situations, statedMs, expectedMs }) => {
+    { tests: 0, expectedMs: 1_000 },
+    { tests: 7, expectedMs: 1_000 },
+    { tests: 8, expectedMs: 2_000 },
+    { tests: 15, expectedMs: 3_000 },
+    { tests: 15, statedMs: 500, expectedMs: 500 },
+  ])('scales only the default timeout by the tests of a run: %j', async ({ tests, statedMs, expectedMs }) => {
     const pool = new HeldPool();
     const suite = suiteWith({ cost: { ...suiteWith().cost, timeoutMs: 1_000 } });
     const loop = new SeedLoop([suite], pool, { ...options, timeoutMs: statedMs });
-    const planned = Array.from({ length: situations }, (_, nth) => `situation-${nth}`);
+    const planned = Array.from({ length: tests }, (_, nth) => `test-${nth}`);
     const request = { suite: 0, jobIndex: 0, seed: '1', deadline, planned };
     const done = loop.run([{ ...request, run: (runner: JobRunner) => runner.attempt(request) }].values());
     expect(pool.open).toMatchObject([{ task: { timeoutMs: expectedMs } }]);
@@ -165,7 +165,7 @@ describe('a seed loop', () => {
     expect(shown).toEqual(['4']);
   });
 
-  it('tries only the first finding of a key alone, once for each situation, and does not count that run', async () => {
+  it('tries only the first finding of a key alone, once for each test, and does not count that run', async () => {
     const pool = new HeldPool();
     const shown: string[] = [];
     const loop = loopOn(pool, false, {
@@ -183,14 +183,14 @@ describe('a seed loop', () => {
       return { ...request, run, requestAlone: (name) => ({ ...request, planned: [name] }) };
     });
     const runs: string[] = [];
-    // The last situation of each run has two findings, of which only one shows alone.
+    // The last test of each run has two findings, of which only one shows alone.
     const reply = (task: Task): TaskResult => {
       if (task.kind !== 'run') throw new Error(task.kind);
       const { planned = [], jobIndex } = task;
       runs.push(planned.join(''));
       const failed = ['ordered/alone', 'ordered/shared']
         .slice(0, planned.length)
-        .map((rule) => ranAt(jobIndex, { findings: [{ ...violationOf(rule), situation: planned.at(-1)! }] }));
+        .map((rule) => ranAt(jobIndex, { findings: [{ ...violationOf(rule), test: planned.at(-1)! }] }));
       return {
         kind: 'ran',
         result: failed[0]!.result,

@@ -5,7 +5,7 @@ import { explore } from '../../../src/api/index.ts';
 import type { Pool, PoolOptions } from '../../../src/search/workers/pool.ts';
 import { cluster, clusterProfile } from '../../support/cluster.ts';
 import { runExploration } from '../../support/exploration.ts';
-import { situationsOf } from '../../support/exploration-results.ts';
+import { testsOf } from '../../support/exploration-results.ts';
 import { prepareText } from '../../support/failures.ts';
 import { chatProgram } from '../../support/fixture-chat.ts';
 import { resultWith, violationOf } from '../../support/results.ts';
@@ -17,7 +17,7 @@ vi.mock('../../../src/search/workers/pool.ts', async (original) => ({
   openPool: (_: unknown, { workers }: PoolOptions) => ({ size: workers, run: fake.run, close: async () => {} }),
 }));
 
-/** The runs of 60 jobs, in the order in which they end. A situation with a power loss fails. */
+/** The runs of 60 jobs, in the order in which they end. A test with a power loss fails. */
 async function finishedRuns(workers: number, durationMsOf: (jobIndex: number) => number): Promise<string[]> {
   const plan = { regressions: [], scenarios: [prepareText({ file: 'chat.yaml', text: JSON.stringify(cluster) })] };
   const finished: string[] = [];
@@ -28,7 +28,7 @@ async function finishedRuns(workers: number, durationMsOf: (jobIndex: number) =>
     finished.push(`${jobIndex}: ${seed} ${planned}`);
     const failing = planned.find((name) => name.startsWith('loses-power'));
     const findings = failing === undefined ? [] : [violationOf('persisted/accepted-lost')];
-    const result = resultWith({ seed, planned, findings, situations: situationsOf(planned, failing) });
+    const result = resultWith({ seed, planned, findings, tests: testsOf(planned, failing) });
     return {
       kind: 'ran',
       result,

@@ -72,9 +72,9 @@ it.each([
   expect(events).toBeLessThan(150_000);
 });
 
-it('a loop is stuck within a situation', () => {
+it('a loop is stuck within a test', () => {
   const operations = [{ in: 'talk', at: '0s', client: 'c1', broadcast: 'general', count: 3, every: '2s' }];
-  const { stuck, events } = run({ packets: forEver, gapUs: 10 }, { situations: ['talk'], operations, workload: {} });
+  const { stuck, events } = run({ packets: forEver, gapUs: 10 }, { tests: ['talk'], operations, workload: {} });
   expect(stuck).toMatchObject({ cause: 'loop' });
   expect(events).toBeLessThan(150_000);
 });

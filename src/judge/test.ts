@@ -1,7 +1,7 @@
-/** Judges one situation of a plan. It has held only if its script has reached its end. */
+/** Judges one test of a plan. It has held only if its script has reached its end. */
 import { type Judgement, merge, type OpenQuestion } from './verdict.ts';
 
-export interface SituationFacts {
+export interface TestFacts {
   readonly name: string;
   /** What its script has waited for in vain. */
   readonly waitedFor: string | null;
@@ -9,18 +9,18 @@ export interface SituationFacts {
 }
 
 /** Empty if the script has reached its end, and so has had its effect. */
-export function questionsOfScript({ name, waitedFor }: SituationFacts): readonly OpenQuestion[] {
+export function questionsOfScript({ name, waitedFor }: TestFacts): readonly OpenQuestion[] {
   if (waitedFor === null) return [];
   const reason = `no effect: it waited in vain for ${waitedFor}`;
   return [
-    { kind: 'no-effect', situation: name, reason, remedy: 'see what happened instead, with `tutti run --trace`' },
+    { kind: 'no-effect', test: name, reason, remedy: 'see what happened instead, with `tutti run --trace`' },
   ];
 }
 
-/** `run` is the judgement of the run that decides the situation, with only the findings that belong to it. */
-export function judgeSituation(run: Omit<Judgement, 'verdict'>, name: string): Judgement {
+/** `run` is the judgement of the run that decides the test, with only the findings that belong to it. */
+export function judgeTest(run: Omit<Judgement, 'verdict'>, name: string): Judgement {
   // The scenario's own faults and coverage points need not occur in each run. The whole search answers for them.
-  const questions = run.questions.filter(({ kind, situation = name }) => kind !== 'expectation' && situation === name);
+  const questions = run.questions.filter(({ kind, test = name }) => kind !== 'expectation' && test === name);
   return merge({ findings: run.findings, questions });
 }
 
@@ -31,7 +31,7 @@ export const notStarted: OpenQuestion = {
   remedy: 'fix that first',
 };
 
-/** A situation that the search has not reached. */
+/** A test that the search has not reached. */
 export const notRun: Judgement = merge({
-  questions: [{ kind: 'no-result', reason: 'not run', remedy: 'search for longer, or name it with --situation' }],
+  questions: [{ kind: 'no-result', reason: 'not run', remedy: 'search for longer, or name it with --test' }],
 });

@@ -4,23 +4,23 @@ import { simulate } from '../../../src/api/index.ts';
 const scenario = {
   protocol: 'chat-server',
   topology: { clients: 2, rooms: ['general'] },
-  situations: ['outage', 'calm'],
+  tests: ['outage', 'calm'],
   operations: [
     { in: 'outage', at: '100ms', client: 'c1', broadcast: 'general' },
     { in: 'calm', at: '5s', client: 'c1', broadcast: 'general' },
   ],
 } as const;
 
-it('a situation begins when the one before has recovered, and its times count from there', () => {
+it('a test begins when the one before has recovered, and its times count from there', () => {
   const faults = [
     { in: 'outage', at: '0s', disconnect: 'c2', for: '3s' },
     { in: 'calm', at: '1s', pause: 'c2', for: '1s' },
   ] as const;
-  const { verdict, situations, virtualUs } = simulate({ ...scenario, faults });
-  const [outage, calm] = situations;
+  const { verdict, tests, virtualUs } = simulate({ ...scenario, faults });
+  const [outage, calm] = tests;
   expect(verdict).toBe('held');
   expect(
-    situations.map((each) => [each.name, each.hasRecovered, each.faults.has('disconnect'), each.faults.has('pause')]),
+    tests.map((each) => [each.name, each.hasRecovered, each.faults.has('disconnect'), each.faults.has('pause')]),
   ).toEqual([
     ['outage', true, true, false],
     ['calm', true, false, true],
@@ -31,22 +31,22 @@ it('a situation begins when the one before has recovered, and its times count fr
   expect(virtualUs).toBeGreaterThan(calm!.startUs + 5_000_000);
 });
 
-it("the last situation's recovery is that of the run, with one round of probes", () => {
-  const { packets, broadcasts, situations } = simulate(scenario);
-  expect(situations.map(({ hasRecovered }) => hasRecovered)).toEqual([true, true]);
+it("the last test's recovery is that of the run, with one round of probes", () => {
+  const { packets, broadcasts, tests } = simulate(scenario);
+  expect(tests.map(({ hasRecovered }) => hasRecovered)).toEqual([true, true]);
   expect(packets.broadcasts - broadcasts).toBe(2);
 });
 
-it('no situation begins after one that does not recover', () => {
+it('no test begins after one that does not recover', () => {
   const faults = [{ in: 'outage', at: '0s', crash: 'server', restart: 'never' }] as const;
-  expect(simulate({ ...scenario, faults }).situations).toMatchObject([{ name: 'outage', hasRecovered: false }]);
+  expect(simulate({ ...scenario, faults }).tests).toMatchObject([{ name: 'outage', hasRecovered: false }]);
 });
 
 it.each([
-  [{ situations: ['outage', 'calm', 'calm'] }, '"calm" is listed twice'],
-  [{ situations: ['outage', 'clam'] }, 'there is no situation "calm"; did you mean "clam"?'],
-  [{ faults: [{ in: 'storm', at: '0s', crash: 'c1' }] }, 'there is no situation "storm"'],
-  [{ chaos: 'everything' }, '`chaos` chooses its own situations'],
+  [{ tests: ['outage', 'calm', 'calm'] }, '"calm" is listed twice'],
+  [{ tests: ['outage', 'clam'] }, 'there is no test "calm"; did you mean "clam"?'],
+  [{ faults: [{ in: 'storm', at: '0s', crash: 'c1' }] }, 'there is no test "storm"'],
+  [{ chaos: 'everything' }, '`chaos` chooses its own tests'],
 ] as const)('%j is an error', (keys, message) => {
   expect(() => simulate({ ...scenario, ...keys })).toThrow(message);
 });

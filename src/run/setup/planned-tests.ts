@@ -1,15 +1,15 @@
-/** Collects the phases of each situation from the lists of a scenario. */
+/** Collects the phases of each test from the lists of a scenario. */
 import {
   type FaultRule,
   type PhasePlan,
   type PlannedOperation,
   type Scenario,
-  startupSituation,
+  startupTest,
 } from '../../scenario/index.ts';
 import type { ScriptPlace } from '../../scenario/types.ts';
 import { timetableOf } from '../workload/scripted.ts';
 
-export interface PlannedSituation {
+export interface PlannedTest {
   readonly name: string;
   readonly phases: readonly PlannedPhase[];
 }
@@ -17,7 +17,7 @@ export interface PlannedSituation {
 export interface PlannedPhase extends Pick<PhasePlan, 'until' | 'patienceUs'> {
   /** From 1. */
   readonly number: number;
-  /** It stands for a situation without `phases`, and so waits for no event. */
+  /** It stands for a test without `phases`, and so waits for no event. */
   readonly isTimetable: boolean;
   readonly operations: readonly PlannedOperation[];
   /** Indices into the scenario's `faults`: the rules that it starts, and those whose effect it waits for. */
@@ -27,24 +27,24 @@ export interface PlannedPhase extends Pick<PhasePlan, 'until' | 'patienceUs'> {
   readonly starts: readonly { readonly us: number; readonly trips: number }[];
 }
 
-export function plannedSituationsOf(scenario: Scenario): readonly PlannedSituation[] {
-  const names = scenario.situations.filter((name) => !scenario.skippedSituations?.includes(name));
+export function plannedTestsOf(scenario: Scenario): readonly PlannedTest[] {
+  const names = scenario.tests.filter((name) => !scenario.skippedTests?.includes(name));
   return names.map((name) => {
-    const stated = scenario.phases.filter(({ situation }) => situation === name);
+    const stated = scenario.phases.filter(({ test }) => test === name);
     const phases = stated.map((phase, index) => statedPhaseOf(phase, index + 1, scenario));
     return { name, phases: phases.length > 0 ? phases : [timetablePhaseOf(name, scenario)] };
   });
 }
 
-/** The time that these situations take if no phase has to wait. */
-export function shortestLengthUs(situations: readonly PlannedSituation[]): number {
+/** The time that these tests take if no phase has to wait. */
+export function shortestLengthUs(tests: readonly PlannedTest[]): number {
   const lengthOf = ({ starts }: PlannedPhase) => starts.reduce((max, { us }) => Math.max(max, us), 0);
-  return situations.flatMap(({ phases }) => phases).reduce((sum, phase) => sum + lengthOf(phase), 0);
+  return tests.flatMap(({ phases }) => phases).reduce((sum, phase) => sum + lengthOf(phase), 0);
 }
 
 function statedPhaseOf(stated: PhasePlan, number: number, scenario: Scenario): PlannedPhase {
-  const isOwn = ({ situation, phase }: ScriptPlace) => situation === stated.situation && phase === number;
-  const isFirstOfRun = number === 1 && stated.situation === scenario.situations[0];
+  const isOwn = ({ test, phase }: ScriptPlace) => test === stated.test && phase === number;
+  const isFirstOfRun = number === 1 && stated.test === scenario.tests[0];
   const operations = scenario.operations.filter(isOwn);
   const startOfFault = ({ timing, trips = 0 }: FaultRule) => (timing.kind === 'at' ? { us: timing.atUs, trips } : []);
   return {
@@ -54,7 +54,7 @@ function statedPhaseOf(stated: PhasePlan, number: number, scenario: Scenario): P
     isTimetable: false,
     operations,
     rules: rulesWhere(isOwn, scenario),
-    awaitedRules: rulesWhere((rule) => isOwn(rule) || (isFirstOfRun && rule.situation === startupSituation), scenario),
+    awaitedRules: rulesWhere((rule) => isOwn(rule) || (isFirstOfRun && rule.test === startupTest), scenario),
     starts: [
       { us: stated.lastsUs, trips: stated.trips },
       ...operations.map(({ atUs, trips = 0 }) => ({ us: atUs, trips })),
@@ -64,7 +64,7 @@ function statedPhaseOf(stated: PhasePlan, number: number, scenario: Scenario): P
 }
 
 function timetablePhaseOf(name: string, scenario: Scenario): PlannedPhase {
-  const isOwn = ({ situation }: ScriptPlace) => situation === name;
+  const isOwn = ({ test }: ScriptPlace) => test === name;
   const operations = scenario.operations.filter(isOwn);
   const startsUs = [timetableOf(operations).at(-1)?.atUs ?? 0, ...scenario.faults.filter(isOwn).map(latestStartUs)];
   return {

@@ -1,10 +1,10 @@
-/** Finds the situation that a violation belongs to. Only the history decides. */
+/** Finds the test that a violation belongs to. Only the history decides. */
 
 import type { MessageRecord } from '../../checker/index.ts';
 import type { Violation } from '../../contract/index.ts';
 import { classOfFault } from '../../scenario/fault-catalogue.ts';
 import type { Execution } from '../execution.ts';
-import { auditCrashName, type SituationResult } from '../result.ts';
+import { auditCrashName, type TestResult } from '../result.ts';
 
 const never = Number.POSITIVE_INFINITY;
 
@@ -12,23 +12,23 @@ const never = Number.POSITIVE_INFINITY;
 const storageClasses: readonly unknown[] = ['power-loss', 'posix-power-loss', 'disk-errors'];
 
 /**
- * The situation in which its message was sent or destroyed, or else in which it showed. Null without situations, and
+ * The test in which its message was sent or destroyed, or else in which it showed. Null without tests, and
  * before the first. A violation that only the audit's crash shows belongs to that crash, unless a disk had a fault:
  *
- * 1. In one situation the write of m1 fails, and the server keeps m1 in memory. In the next, the server gets m2.
+ * 1. In one test the write of m1 fails, and the server keeps m1 in memory. In the next, the server gets m2.
  * 2. The audit crashes the server, and a new reader gets neither message.
  * 3. The loss of m1 belongs to the failed write. The loss of m2 belongs to the audit's crash.
  */
-export function situationOf(
+export function testOf(
   violation: Violation,
   shownUs: number,
-  situations: readonly SituationResult[],
+  tests: readonly TestResult[],
   execution: Execution,
 ): string | null {
   const { checker, phases, simulator } = execution;
   const message = checker.messages.messages.get(violation.messageId ?? '');
   const atUs = (message && timeOfDamage(violation, message, execution)) ?? shownUs;
-  const own = situations.findLast(({ startUs }) => startUs <= atUs);
+  const own = tests.findLast(({ startUs }) => startUs <= atUs);
   if (own === undefined) return null;
   // The crash comes at the very time at which the read before it ends.
   if (shownUs <= phases.audit.firstCrashUs) return own.name;

@@ -1,25 +1,25 @@
 /**
- * Runs the situations of a scenario one after another, so that they share the boot and the audit. The next one begins
+ * Runs the tests of a scenario one after another, so that they share the boot and the audit. The next one begins
  * when the system has recovered, with or without a finding. Otherwise the run goes to its end.
  */
 import type { TimedOperation } from '../simulator/random/index.ts';
 import { ChangeLog } from './counters/statistics.ts';
-import { type AfterSituationOptions, awaitTimeToHeal, recoverBetweenSituations } from './recovery/after-situation.ts';
+import { type AfterTestOptions, awaitTimeToHeal, recoverBetweenTests } from './recovery/after-test.ts';
 import { Probes } from './recovery/probes.ts';
-import type { SituationResult } from './result.ts';
+import type { TestResult } from './result.ts';
 import type { ScriptContext } from './script/context.ts';
 import { type PhaseStart, ScriptRun } from './script/script-run.ts';
 import { ScriptWatch } from './script/watch.ts';
-import type { PlannedSituation } from './setup/planned-situations.ts';
+import type { PlannedTest } from './setup/planned-tests.ts';
 import { runSteps } from './steps.ts';
 import { ScriptedOperations } from './workload/scripted.ts';
 
-export interface SituationsOptions extends AfterSituationOptions, Pick<ScriptContext, 'scenario' | 'nodeId'> {
-  readonly situations: readonly PlannedSituation[];
+export interface TestsOptions extends AfterTestOptions, Pick<ScriptContext, 'scenario' | 'nodeId'> {
+  readonly tests: readonly PlannedTest[];
 }
 
-/** A situation that has begun. */
-interface Begun extends PlannedSituation {
+/** A test that has begun. */
+interface Begun extends PlannedTest {
   readonly script: ScriptRun;
   readonly startUs: number;
   readonly startEvent: number;
@@ -29,25 +29,25 @@ interface Begun extends PlannedSituation {
   hasRecovered: boolean;
 }
 
-export class Situations {
-  /** Also of the operations outside situations. */
+export class Tests {
+  /** Also of the operations outside tests. */
   readonly changes: ChangeLog;
-  readonly #options: SituationsOptions;
+  readonly #options: TestsOptions;
   readonly #begun: Begun[] = [];
   readonly #operations: TimedOperation[] = [];
   readonly #context: ScriptContext;
   #onEnd = () => {};
 
-  constructor(options: SituationsOptions) {
+  constructor(options: TestsOptions) {
     this.#options = options;
     this.changes = new ChangeLog();
     options.checker.addObserver(this.changes);
-    const { simulator, checker, scenario, situations } = options;
+    const { simulator, checker, scenario, tests } = options;
     const watch = new ScriptWatch(simulator);
-    if (situations.length > 0) watch.start(checker);
+    if (tests.length > 0) watch.start(checker);
     const { alphabet, reads } = scenario.workload;
     const firstRead = reads + scenario.operations.length + 1;
-    const scripted = new ScriptedOperations({ situations: scenario.situations, alphabet, firstRead });
+    const scripted = new ScriptedOperations({ tests: scenario.tests, alphabet, firstRead });
     this.#context = { ...options, watch, scripted, perform: this.#perform };
   }
 
@@ -56,7 +56,7 @@ export class Situations {
     return this.#operations;
   }
 
-  /** The time by which all that has begun was planned to begin. 0 without situations. */
+  /** The time by which all that has begun was planned to begin. 0 without tests. */
   get lastStartUs(): number {
     return this.#begun.at(-1)?.script.lastStartUs ?? 0;
   }
@@ -72,8 +72,8 @@ export class Situations {
     );
   }
 
-  /** Of the situations that have begun. */
-  results(): readonly SituationResult[] {
+  /** Of the tests that have begun. */
+  results(): readonly TestResult[] {
     const { simulator, diagnosis } = this.#options;
     return this.#begun.map(({ name, startUs, faultsBefore, failedCommandsBefore, ...outcome }, index) => {
       const next = this.#begun[index + 1];
@@ -96,15 +96,15 @@ export class Situations {
     if (latest !== undefined) latest.slowestDeliveryUs = Math.max(latest.slowestDeliveryUs, latencyUs);
   }
 
-  /** Calls `onEnd` after the last situation, or after one that does not recover. */
+  /** Calls `onEnd` after the last test, or after one that does not recover. */
   start(onEnd: () => void): void {
     this.#onEnd = onEnd;
     this.#beginNext();
   }
 
-  /** Probes have got through after the heal. That is the recovery of the scenario's last situation. */
+  /** Probes have got through after the heal. That is the recovery of the scenario's last test. */
   onRecovered(): void {
-    const last = this.#begun[this.#options.situations.length - 1];
+    const last = this.#begun[this.#options.tests.length - 1];
     if (last !== undefined) last.hasRecovered = true;
   }
 
@@ -116,8 +116,8 @@ export class Situations {
   }
 
   #beginNext(): void {
-    const { simulator, diagnosis, situations } = this.#options;
-    const planned = situations[this.#begun.length];
+    const { simulator, diagnosis, tests } = this.#options;
+    const planned = tests[this.#begun.length];
     if (planned === undefined) {
       this.#onEnd();
       return;
@@ -145,15 +145,15 @@ export class Situations {
 
   #recover(begun: Begun): void {
     const options = this.#options;
-    const { simulator, situations, stranded } = options;
-    if (this.#begun.length === situations.length) {
+    const { simulator, tests, stranded } = options;
+    if (this.#begun.length === tests.length) {
       runSteps(simulator, awaitTimeToHeal(options), this.#onEnd);
       return;
     }
     const requests = { perform: this.#perform };
-    const number = options.scenario.situations.indexOf(begun.name) + 1;
+    const number = options.scenario.tests.indexOf(begun.name) + 1;
     const createProbes = () => new Probes({ ...options, requests }, `probe${number}`);
-    const steps = recoverBetweenSituations(options, { startEvent: begun.startEvent, createProbes });
+    const steps = recoverBetweenTests(options, { startEvent: begun.startEvent, createProbes });
     runSteps(simulator, steps, (outcome) => {
       begun.hasRecovered = outcome !== 'given-up';
       if (outcome !== 'recovered') this.#onEnd();

@@ -1,5 +1,5 @@
 /**
- * The waits after the script of a situation. They come before the heal, so they never find a system stuck. They give
+ * The waits after the script of a test. They come before the heal, so they never find a system stuck. They give
  * up instead, and the recovery after the heal decides.
  */
 import { assert } from '../../base/assert.ts';
@@ -20,18 +20,18 @@ import { briefDrainUs } from './stranded.ts';
 /** A wait without progress is worth its cost until it has taken both this time and this many events. */
 const patience = { us: 10_000_000, events: 4_000 };
 
-/** In a run that has failed, a further wait may cost this share of the situation's events. */
+/** In a run that has failed, a further wait may cost this share of the test's events. */
 const briefWaitShare = 1 / 8;
 
 const minPollIntervalUs = 20_000;
 
-export interface AfterSituationOptions extends RecoveryOptions {
+export interface AfterTestOptions extends RecoveryOptions {
   /** The scenario's `deadlines.delivery`. */
   readonly latencyLimitUs: number;
 }
 
-interface EndedSituation {
-  /** The number of the last event before the situation. */
+interface EndedTest {
+  /** The number of the last event before the test. */
   readonly startEvent: number;
   createProbes(): Probes;
 }
@@ -39,16 +39,16 @@ interface EndedSituation {
 /** `doubtful`: probes got through, and a control run must decide whether they have released a stranded message. */
 type Outcome = 'recovered' | 'doubtful' | 'given-up';
 
-/** Prepares the run for its next situation. Missing messages are written off, so that no later situation waits for them. */
-export function* recoverBetweenSituations(options: AfterSituationOptions, situation: EndedSituation): Steps<Outcome> {
+/** Prepares the run for its next test. Missing messages are written off, so that no later test waits for them. */
+export function* recoverBetweenTests(options: AfterTestOptions, test: EndedTest): Steps<Outcome> {
   options.stall.begin();
-  const outcome = yield* unless(() => needsHeal(options), recover(options, rulesOf(options, situation)));
+  const outcome = yield* unless(() => needsHeal(options), recover(options, rulesOf(options, test)));
   endProbes(options);
   return outcome === 'cancelled' ? 'given-up' : outcome;
 }
 
 /**
- * The recovery of the last situation is that of the run. Before the heal, its faults run their course, and slow retries
+ * The recovery of the last test is that of the run. Before the heal, its faults run their course, and slow retries
  * get time to spare the run a control run. This wait sends and decides nothing, so a plain timetable can repeat it.
  */
 export function* awaitTimeToHeal(options: RecoveryOptions): Steps {
@@ -61,9 +61,9 @@ export function* awaitTimeToHeal(options: RecoveryOptions): Steps {
   yield* waitWhile(options, () => !needsHeal(options) && (hasFaults(options) || awaitsRetry()));
 }
 
-function* recover(options: AfterSituationOptions, rules: RecoveryRules): Steps<Outcome> {
+function* recover(options: AfterTestOptions, rules: RecoveryRules): Steps<Outcome> {
   const { simulator, checker, stranded } = options;
-  assert(!stranded.hasEndedWait, 'the previous situation has left no wait open');
+  assert(!stranded.hasEndedWait, 'the previous test has left no wait open');
   yield* waitWhile(options, () => hasFaults(options));
   const faultsEndUs = simulator.nowUs;
   let { outcome } = yield* awaitRecovery(options, rules);
@@ -84,7 +84,7 @@ function* recover(options: AfterSituationOptions, rules: RecoveryRules): Steps<O
   return 'recovered';
 }
 
-function rulesOf(options: RecoveryOptions, { startEvent, createProbes }: EndedSituation): RecoveryRules {
+function rulesOf(options: RecoveryOptions, { startEvent, createProbes }: EndedTest): RecoveryRules {
   const { simulator, checker, stall, stranded } = options;
   const hasCostItsShare = () => stall.events >= briefWaitShare * (simulator.events - stall.events - startEvent);
   return {
@@ -130,8 +130,8 @@ function needsHeal({ simulator, checker, nemesis, replicas, heal, maxVirtualUs, 
   return hasEndlessFaults || checker.breakage !== undefined || replicas?.damage.isExceeded === true;
 }
 
-/** For this long, a fault would excuse the losses of the next situation. */
-function excuseUsOf({ simulator, guarantees, latencyLimitUs }: AfterSituationOptions): number {
+/** For this long, a fault would excuse the losses of the next test. */
+function excuseUsOf({ simulator, guarantees, latencyLimitUs }: AfterTestOptions): number {
   const toleratesLosses = allowsMissedMessages(guarantees) || !guarantees.persisted;
   return simulator.counters.all.size > 0 && toleratesLosses ? latencyLimitUs : 0;
 }
