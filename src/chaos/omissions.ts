@@ -17,7 +17,7 @@ export function omissionsOf(generator: Generator): readonly string[] {
     ...omittedRooms(system),
     ...omittedSteps(system),
     ...omittedCopies(system),
-    ...(system.pages.length > 0 ? ['pages get a shorter core, and no test waits for their timers'] : []),
+    ...(system.pages.length > 0 ? ['pages get fewer smoke tests, and no test waits for their timers'] : []),
     ...beyondLimits(generator),
   ];
 }

@@ -1,6 +1,6 @@
 /**
- * The plan: the core, and then the steps and pairs, in groups that share a run. Random runs alternate with the groups
- * after the core. The plan depends only on the scenario and the profile.
+ * The plan: the smoke tests, and then the steps and pairs, in groups that share a run. Random runs alternate with the groups
+ * after the smoke tests. The plan depends only on the scenario and the profile.
  */
 
 import { defined } from '../base/assert.ts';
@@ -17,10 +17,10 @@ import { conditions } from './situations/conditions.ts';
 import type { PlanRecord } from './situations/define.ts';
 import { crashes, events, reconnects } from './situations/events.ts';
 import { moments, whenIdle } from './situations/moments.ts';
-import { coreOf, restOf } from './situations/order.ts';
+import { smokeTestsOf, restOf } from './situations/order.ts';
 import { largeMessages, similarRooms, singleMessages, traffic } from './situations/traffic.ts';
 
-export const stages = ['core', 'steps', 'pairs'] as const;
+export const stages = ['smoke', 'steps', 'pairs'] as const;
 
 export type Stage = (typeof stages)[number];
 
@@ -88,7 +88,7 @@ const defaultBudgetUs = 300_000_000;
 /** The events of an average random run of a protocol, with its own profiling run. */
 const protocolRandomRunCost = 10_000;
 
-/** After the core, so many of each four jobs are random runs. Those of a protocol find more than its steps and pairs. */
+/** After the smoke tests, so many of each four jobs are random runs. Those of a protocol find more than its steps and pairs. */
 const randomJobsOfFour = { programs: 1, protocol: 3 };
 
 export class Plan {
@@ -96,10 +96,10 @@ export class Plan {
   readonly entries: readonly PlanEntry[];
   /** The first job has the run that measures the profile, and those that try unstated sizes and several rooms. */
   readonly profilingGroups: readonly (readonly string[])[];
-  /** The core, and as many further jobs as the default budget buys. A small plan ends earlier, after its last test. */
+  /** The smoke tests, and as many further jobs as the default budget buys. A small plan ends earlier, after its last test. */
   readonly defaultJobCount: number;
-  /** The names of the tests that the core would have, if `limits.virtual` and `limits.events` allowed them. */
-  readonly coreBeyondLimits: readonly string[];
+  /** The names of the further smoke tests that the plan would have, if `limits.virtual` and `limits.events` allowed them. */
+  readonly smokeBeyondLimits: readonly string[];
   readonly #generator: Generator;
   readonly #tests: ReadonlyMap<string, Test>;
   /** Random runs follow without end, unless the selection leaves them out. */
@@ -109,14 +109,14 @@ export class Plan {
   /** A `selection` has names of tests or stages. It chooses among the tests after those of the first job. */
   constructor(generator: Generator, selection?: readonly string[]) {
     const profiling = profilingGroupsOf(generator);
-    const { core, rest, stageOf } = laterGroupsOf(generator, profiling.flat(), selection);
+    const { smoke, rest, stageOf } = laterGroupsOf(generator, profiling.flat(), selection);
     this.#generator = generator;
-    const hasCore = selection?.includes('core') ?? true;
-    const wholeCore = hasCore ? coreOf(generator.allKinds, generator.system) : [];
-    this.coreBeyondLimits = namesOf(wholeCore.filter((test) => !generator.isWithinLimits(test)));
+    const hasSmokeTests = selection?.includes('smoke') ?? true;
+    const allSmokeTests = hasSmokeTests ? smokeTestsOf(generator.allKinds, generator.system) : [];
+    this.smokeBeyondLimits = namesOf(allSmokeTests.filter((test) => !generator.isWithinLimits(test)));
     this.#hasRandomRuns = selection?.includes(randomStage) ?? true;
     const share = this.#hasRandomRuns ? randomJobsOfFour[generator.system.hasPrograms ? 'programs' : 'protocol'] : 0;
-    const groups = [profiling.flat(), ...core, ...withGaps(rest, share)];
+    const groups = [profiling.flat(), ...smoke, ...withGaps(rest, share)];
     let randomRuns = 0;
     this.#jobs = groups.map((group, job) =>
       // A selection that fits one run gets the first seed, as in `tutti run`.
@@ -168,10 +168,10 @@ export class Plan {
     for (const { job, costUs } of this.entries) costsUs[job] = itemAt(costsUs, job) + costUs;
     const hasOnlyRandomRuns = this.#jobs.length === 1;
     const maxCount = hasOnlyRandomRuns ? 1 + defaultRandomRuns : this.#jobs.length;
-    const coreCount = 1 + (this.entries.findLast(({ stage }) => stage === 'core')?.job ?? 0);
+    const smokeCount = 1 + (this.entries.findLast(({ stage }) => stage === 'smoke')?.job ?? 0);
     let count = 0;
     let spentUs = 0;
-    while (count < maxCount && (count < Math.max(2, coreCount) || spentUs < defaultBudgetUs))
+    while (count < maxCount && (count < Math.max(2, smokeCount) || spentUs < defaultBudgetUs))
       spentUs += costsUs[count++] ?? this.#randomRunUs;
     return count;
   }
@@ -281,32 +281,32 @@ function laterGroupsOf(generator: Generator, profiling: Group, selection: readon
   const needsNoKinds = selection?.every((name) => name === randomStage) ?? false;
   const kinds = needsNoKinds ? [] : generator.kinds;
   const taken = new Set(namesOf(profiling));
-  const core = coreOf(kinds, generator.system).filter(({ name }) => !taken.has(name));
-  for (const { name } of core) taken.add(name);
+  const smoke = smokeTestsOf(kinds, generator.system).filter(({ name }) => !taken.has(name));
+  for (const { name } of smoke) taken.add(name);
   const restartsOf = (test: Test) =>
     generator.costOf(generator.scriptOf(test)) / generator.system.profile.events.restart;
   const rest = restOf(kinds, generator.system, ({ name }) => taken.has(name), restartsOf);
   const stageOf = ({ name, row }: Test): Stage =>
-    taken.has(name) ? 'core' : row === pairsRow ? 'pairs' : 'steps';
+    taken.has(name) ? 'smoke' : row === pairsRow ? 'pairs' : 'steps';
   const isWanted = (test: Test) =>
     selection?.some((given) => isMeant({ name: test.name, stage: stageOf(test) }, given)) ?? true;
   // The tests of any run of the plan must fit one run again, so that their names repeat it.
   const hasOnlyNames = selection?.every((given) => stages.every((stage) => stage !== given)) ?? false;
-  const wantedGroupsOf = (all: Group, part: 'core' | 'rest') => {
+  const wantedGroupsOf = (all: Group, part: 'smoke' | 'rest') => {
     const grouping = groupingOf(part, generator);
     const costsInRuns = hasOnlyNames ? grouping.costsInRuns.slice(-1) : grouping.costsInRuns;
     return groupsOf(all.filter(isWanted), generator, { ...grouping, costsInRuns });
   };
-  return { core: wantedGroupsOf(core, 'core'), rest: wantedGroupsOf(rest, 'rest'), stageOf };
+  return { smoke: wantedGroupsOf(smoke, 'smoke'), rest: wantedGroupsOf(rest, 'rest'), stageOf };
 }
 
-/** The core always runs to its end, so its runs are long. Later runs take turns with random runs until the budget ends. */
-function groupingOf(part: 'core' | 'rest', { system }: Generator): Grouping {
+/** The smoke tests always run to their end, so their runs are long. Later runs take turns with random runs until the budget ends. */
+function groupingOf(part: 'smoke' | 'rest', { system }: Generator): Grouping {
   if (system.pages.length > 0) return groupings.pages;
   const { history } = system.scenario.guarantees;
   // The audit would not cover the early tests of a long run.
   const hasLimitedHistory = history !== 'all' && history !== 'none';
-  return part === 'core' && !hasLimitedHistory ? groupings.long : groupings.short;
+  return part === 'smoke' && !hasLimitedHistory ? groupings.long : groupings.short;
 }
 
 /** Of each four places, `gaps` are left for random runs. */

@@ -206,7 +206,7 @@ export const runAndExploreOptions = {
     test: {
       value: 'name',
       isList: true,
-      help: 'only this test, all that begin with NAME/, or core, steps, pairs or random; explore adds the first run (repeatable)',
+      help: 'only this test, all that begin with NAME/, or smoke, steps, pairs or random; explore adds the first run (repeatable)',
     },
   }),
   ...scenarioOptions,

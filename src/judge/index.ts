@@ -20,14 +20,14 @@ export {
   type RunFacts,
 } from './run.ts';
 export {
-  type CoreFacts,
+  type SmokeFacts,
   divergence,
   incomplete,
   judgeExhaustiveSearch,
   judgeSearch,
   noResult,
   outOfTime,
-  questionsOfCore,
+  questionsOfSmokeTests,
   questionsOfPlan,
   questionsOfSelection,
   unaudited,

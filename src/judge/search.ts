@@ -41,24 +41,24 @@ export function questionsOfSelection(selected: readonly Judgement[]): readonly O
   return gap === undefined ? [] : [{ ...gap, reason: `the selection has tested nothing: ${gap.reason}` }];
 }
 
-export interface CoreFacts {
+export interface SmokeFacts {
   readonly ran: number;
   readonly total: number;
   /** The names of further tests, for which the scenario's limits leave no room. */
   readonly beyondLimits: readonly string[];
 }
 
-/** The question that a search leaves open until each test of its core has run. */
-export function questionsOfCore({ ran, total, beyondLimits: [first, ...others] }: CoreFacts): readonly OpenQuestion[] {
+/** The question that a search leaves open until each of its smoke tests has run. */
+export function questionsOfSmokeTests({ ran, total, beyondLimits: [first, ...others] }: SmokeFacts): readonly OpenQuestion[] {
   if (first !== undefined) {
-    const reason = `the limits leave no room for ${first}${others.length > 0 ? ` and ${others.length} more` : ''} of the core`;
+    const reason = `the limits leave no room for ${first}${others.length > 0 ? ` and ${others.length} more` : ''} of the smoke tests`;
     return [
-      { kind: 'no-core', reason, remedy: 'raise `limits.virtual` or `limits.events`, or lower `limits.absence`' },
+      { kind: 'no-smoke-tests', reason, remedy: 'raise `limits.virtual` or `limits.events`, or lower `limits.absence`' },
     ];
   }
   if (ran >= total) return [];
-  const reason = `only ${ran} of the ${total} tests of the core have run`;
-  return [{ kind: 'no-core', reason, remedy: 'raise --for or --seeds, or choose fewer with --test' }];
+  const reason = `only ${ran} of the ${total} smoke tests have run`;
+  return [{ kind: 'no-smoke-tests', reason, remedy: 'raise --for or --seeds, or choose fewer with --test' }];
 }
 
 export interface SearchFacts {

@@ -66,8 +66,8 @@ export const questionKinds = [
   'limit',
   // A run has no result, or was not made.
   'no-result',
-  // A whole search has ended before its core.
-  'no-core',
+  // A whole search has ended before its smoke tests.
+  'no-smoke-tests',
   // The base cannot run the test of a finding.
   'base',
   // Two executions of one run differ.

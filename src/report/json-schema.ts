@@ -135,7 +135,7 @@ const planSchema = z.strictObject({
         failures: z.array(countSchema).describe('the numbers of its `failures`'),
       }),
     )
-    .describe('those that have run, and the others of the core or of --test'),
+    .describe('those that have run, and the others of the smoke tests or of --test'),
   sizes: z.record(z.string(), countSchema).describe('by stage, the number of tests in the whole plan'),
   omissions: z.array(z.string()).readonly().describe('each part of the plan that is shortened or left out'),
   randomRuns: countSchema,

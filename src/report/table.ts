@@ -152,7 +152,7 @@ function cellOfFindings(cell: Judgement, table: PlanTable, out: string): TableCe
 }
 
 /**
- * Such as `core 58 of 58, steps 40 of 310, pairs 21 of 420, 3 random runs; the rest of the plan would take about 12m`. A test
+ * Such as `smoke 58 of 58, steps 40 of 310, pairs 21 of 420, 3 random runs; the rest of the plan would take about 12m`. A test
  * without effect has run too. The line `plan` counts those.
  */
 export function extentText(table: PlanTable): string {
@@ -233,14 +233,14 @@ function adviceOf({ suite, runs, tests, totals, randomRuns, weakerGuarantees }: 
     text,
     command: commandLine({ command, file: suite.file, options: { ...options, ...scenarioOptionsOf(suite) } }),
   });
-  const unknown = withVerdict(tests, 'unknown').find(({ stage }) => stage === 'core');
+  const unknown = withVerdict(tests, 'unknown').find(({ stage }) => stage === 'smoke');
   const unknownRuns = randomRuns.filter(({ verdict }) => verdict === 'unknown');
   const claims = Object.entries(weakerGuarantees ?? {}).map(
     ([key, value]) => `\`${key}: ${Array.isArray(value) ? formatOrder(value) : value}\``,
   );
   const slowness = slownessLines(runs);
   const isGreen = runs.every(({ verdict }) => verdict !== 'violated');
-  const hasCore = tests.filter(({ hasRun, stage }) => hasRun && stage === 'core').length === totals?.core.count;
+  const hasSmokeTests = tests.filter(({ hasRun, stage }) => hasRun && stage === 'smoke').length === totals?.smoke.count;
   const hasPrograms = runs.some(({ protocol }) => protocol === 'programs');
   const failsWithRooms = withVerdict(tests, 'violated').some(({ row }) => row === roomsRow);
   const advice = [
@@ -256,7 +256,7 @@ function adviceOf({ suite, runs, tests, totals, randomRuns, weakerGuarantees }: 
     slowness.length > 0 && { text: `Slow: ${slowness.join('; ')}.` },
     isPowerLossHarmless(runs) && { text: 'Not tested: recovery from lost writes (no power loss hit unsynced data).' },
     isGreen &&
-      hasCore &&
+      hasSmokeTests &&
       hasPrograms &&
       tests.every(({ hasCrowd }) => !hasCrowd) && {
         text: 'Not tested: a crowd. Add `users: 1000` to a client of `defineClient`.',

@@ -81,14 +81,14 @@ export class Jobs {
   /** Undefined without a plan. */
   results(): PlanResults | undefined {
     if (this.#plan === undefined) return undefined;
-    const { entries, defaultJobCount, coreBeyondLimits } = this.#plan;
+    const { entries, defaultJobCount, smokeBeyondLimits } = this.#plan;
     const defaultSize = entries.filter(({ job }) => job < defaultJobCount).length;
     const outcomes = entries.flatMap(({ name }) => this.#outcomes.get(name) ?? []);
     const { suite, count } = this;
     const selection = this.#options.tests;
     const ofWholePlan = { totals: this.#totals, omissions: this.#omissions };
     const jobCount = Number.isFinite(count) ? count : undefined;
-    return { suite, entries, outcomes, coreBeyondLimits, ...ofWholePlan, selection, defaultSize, jobCount };
+    return { suite, entries, outcomes, smokeBeyondLimits, ...ofWholePlan, selection, defaultSize, jobCount };
   }
 
   jobAt(jobIndex: number, limits: Pick<RunRequest, 'deadline' | 'finishesIfHealed'>): Job {
@@ -234,5 +234,5 @@ function totalsOf({ entries }: Plan): PlanResults['totals'] {
     const own = entries.filter((entry) => entry.stage === stage);
     return { count: own.length, costUs: own.reduce((sum, { costUs }) => sum + costUs, 0) };
   };
-  return { core: totalOf('core'), steps: totalOf('steps'), pairs: totalOf('pairs') };
+  return { smoke: totalOf('smoke'), steps: totalOf('steps'), pairs: totalOf('pairs') };
 }

@@ -20,7 +20,7 @@ export interface PlanTable extends Pick<PlanResults, 'totals' | 'omissions' | 's
   readonly runs: readonly RunResult[];
   /** In order. */
   readonly rows: readonly string[];
-  /** Those that have run, and the others of the core or of a selection. */
+  /** Those that have run, and the others of the smoke tests or of a selection. */
   readonly tests: readonly TriedTest[];
   /** One for each run of the plan whose audit has crashed the servers, with the findings of that crash. */
   readonly auditCrashes: readonly Judgement[];
@@ -40,7 +40,7 @@ export function planTableOf(
   const byName = new Map(outcomes.map((outcome) => [outcome.name, outcome]));
   const tests = entries.flatMap((entry): TriedTest[] => {
     const outcome = byName.get(entry.name);
-    if (outcome === undefined && entry.stage !== 'core' && selection === undefined) return [];
+    if (outcome === undefined && entry.stage !== 'smoke' && selection === undefined) return [];
     return [{ ...entry, ...(outcome ?? withoutFigures(entry.name, notRun)), hasRun: outcome !== undefined }];
   });
   return {

@@ -111,8 +111,8 @@ export interface PlanResults {
   readonly entries: readonly PlanEntry[];
   /** A test without an outcome has not run. */
   readonly outcomes: readonly TestOutcome[];
-  /** The tests of the core for which the scenario's limits leave no room. */
-  readonly coreBeyondLimits: readonly string[];
+  /** The smoke tests for which the scenario's limits leave no room. */
+  readonly smokeBeyondLimits: readonly string[];
   /** Of the whole plan, of which `entries` may be a selection. Undefined without a profile. */
   readonly totals: Readonly<Record<Stage, { readonly count: number; readonly costUs: number }>> | undefined;
   /** Each part of the whole plan that is shortened or left out. */

@@ -9,7 +9,7 @@ import { distinctKeys, idOfKey, includesKey } from '../contract/finding-key.ts';
 import type { Failure } from '../failures/failure.ts';
 import { failureFileName } from '../failures/file-names.ts';
 import {
-  type CoreFacts,
+  type SmokeFacts,
   conclusiveRuns,
   type Finding,
   incomplete,
@@ -18,7 +18,7 @@ import {
   judgeSearch,
   noResult,
   type OpenQuestion,
-  questionsOfCore,
+  questionsOfSmokeTests,
   questionsOfPlan,
   questionsOfSelection,
   unwaivedKeys,
@@ -88,9 +88,9 @@ export function summarize(results: ExplorationResults, save: SaveFailure = (name
     const unfinished = results.runsWithoutResult.filter((run) => run.suite === index).map(questionOfUnfinished);
     const plan = results.plans.find((each) => each.suite === index);
     // A shard, and a search that has stopped early, say that they are a part.
-    const owesCore = plan !== undefined && (shard?.of ?? 1) === 1 && ended === 'done';
-    const ofPlan = [...questionsOfPlan(plan?.outcomes ?? []), ...(owesCore ? questionsOfCore(coreFactsOf(plan)) : [])];
-    const ofSelection = owesCore ? questionsOfSelection(selectedResultsOf(plan, batch)) : [];
+    const owesSmokeTests = plan !== undefined && (shard?.of ?? 1) === 1 && ended === 'done';
+    const ofPlan = [...questionsOfPlan(plan?.outcomes ?? []), ...(owesSmokeTests ? questionsOfSmokeTests(smokeFactsOf(plan)) : [])];
+    const ofSelection = owesSmokeTests ? questionsOfSelection(selectedResultsOf(plan, batch)) : [];
     const lacksRuns = batch.verdict === 'held' && (ended === 'interrupted' || ended === 'partial');
     const questions = [...unfinished, ...ofPlan, ...ofSelection, ...(lacksRuns ? [incomplete] : [])];
     return { suite, batch: withQuestions(batch, questions) };
@@ -115,12 +115,12 @@ export function summarize(results: ExplorationResults, save: SaveFailure = (name
   return { ...judgement, results, batches, failures, known, allowedExits, coverage: coverageOf(results), tables };
 }
 
-/** A selection owes the tests that it has of the core. It also owes its first run, so that it cannot pass without any. */
-function coreFactsOf({ entries, outcomes, selection, coreBeyondLimits }: PlanResults): CoreFacts {
-  const owed = entries.filter(({ stage, job }) => stage === 'core' || (selection !== undefined && job === 1));
+/** A selection owes the smoke tests that it has. It also owes its first run, so that it cannot pass without any. */
+function smokeFactsOf({ entries, outcomes, selection, smokeBeyondLimits }: PlanResults): SmokeFacts {
+  const owed = entries.filter(({ stage, job }) => stage === 'smoke' || (selection !== undefined && job === 1));
   const names = new Set(owed.map(({ name }) => name));
   const ran = outcomes.filter(({ name }) => names.has(name)).length;
-  return { ran, total: names.size, beyondLimits: coreBeyondLimits };
+  return { ran, total: names.size, beyondLimits: smokeBeyondLimits };
 }
 
 /** Empty without a selection. A selection has random runs only if it names them. */

@@ -15,26 +15,26 @@ async function reportOf(folder: string, ...words: readonly string[]): Promise<Re
   return reportSchema.parse(JSON.parse((await tutti(folder, [...words, '--json'])).out));
 }
 
-it('tutti plan lists the tests that explore tries, and random runs alternate with those after the core', async () => {
+it('tutti plan lists the tests that explore tries, and random runs alternate with those after the smoke tests', async () => {
   const folder = temporaryFolder(files);
   expect((await tutti(folder, ['plan'])).out).toMatch(
     /loses-power +\d+ +the server confirms a message before its sync/,
   );
-  const core = (await tutti(folder, ['plan', '--list', 'core'])).out.trimEnd().split('\n');
+  const smoke = (await tutti(folder, ['plan', '--list', 'smoke'])).out.trimEnd().split('\n');
   const { exitCode, plans, runs } = await reportOf(folder, 'explore', '--seeds', '14', '--workers', '0');
   expect(exitCode).toBe(0);
   const tests = plans?.[0]?.tests ?? [];
-  expect(tests.filter(({ stage }) => stage === 'core').map(({ name }) => name)).toEqual(core);
-  expect(tests.length).toBeGreaterThan(core.length);
+  expect(tests.filter(({ stage }) => stage === 'smoke').map(({ name }) => name)).toEqual(smoke);
+  expect(tests.length).toBeGreaterThan(smoke.length);
   expect(tests.flatMap(({ findings }) => findings)).toEqual([]);
   expect(tests.flatMap(({ questions }) => questions).filter(({ kind }) => kind !== 'no-effect')).toEqual([]);
   const second = runs.filter(({ planned }) => planned.length === 0)[1];
   expect((await reportOf(folder, 'run', '--seed', '2')).runs[0]?.digest).toBe(second?.digest);
 });
 
-it('a search is unknown until its core has run, unless it is a selection', async () => {
+it('a search is unknown until its smoke tests have run, unless it is a selection', async () => {
   const explore = (words: string) => tutti(temporaryFolder(files), `explore --workers 0 ${words}`.split(' '));
-  expect(await explore('--seeds 2')).toMatchObject({ code: 3, out: expect.stringContaining('of the core have run') });
+  expect(await explore('--seeds 2')).toMatchObject({ code: 3, out: expect.stringContaining('smoke tests have run') });
   expect(await explore('--seeds 3 --test random')).toMatchObject({
     code: 0,
     out: expect.stringMatching(/a selection: .*, 2 random runs/),

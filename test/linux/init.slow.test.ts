@@ -120,7 +120,7 @@ describeLinux('init with a compose file', ['docker-compose'], () => {
     const { defaults, env, jobs } = parse(read('.github/workflows/tutti.yml'));
     expect(defaults.run['working-directory']).toBe('tutti');
     expect(env).toEqual({ PACKAGES: 'bubblewrap', BUILD: 'npm ci\ngo build\n' });
-    expect(JSON.stringify(jobs['pull-request'])).toMatch(/apparmor_restrict_unprivileged_userns=0.*--test core/);
+    expect(JSON.stringify(jobs['pull-request'])).toMatch(/apparmor_restrict_unprivileged_userns=0.*--test smoke/);
   });
 
   it('writes a page that reaches the published ports, and a workflow that installs its browser', async () => {

@@ -29,7 +29,7 @@ async function search(protocol: string, set: string, jobs: number, wanted?: Clai
   );
   expect([results.bug, ...results.errors]).toEqual([undefined]);
   const { findings, questions } = summarize(results);
-  return { findings, doubts: questions.filter(({ kind }) => kind !== 'no-core'), refuted: [...refuted] };
+  return { findings, doubts: questions.filter(({ kind }) => kind !== 'no-smoke-tests'), refuted: [...refuted] };
 }
 
 /** Each row has a protocol, and values of `--set`. */

@@ -144,10 +144,10 @@ it('each record has a witness', () => {
   expect(Object.keys(witnesses).sort()).toEqual(names.sort());
 });
 
-it('the core cuts the fan-out of a server', () => {
+it('the smoke tests cut the fan-out of a server', () => {
   const system = systemOf('plain');
-  const core = testsMeant(['core'], system.plan);
-  const cuts = core.filter((name) => name.startsWith('crashes-at-each-step/front/sent-'));
+  const smoke = testsMeant(['smoke'], system.plan);
+  const cuts = smoke.filter((name) => name.startsWith('crashes-at-each-step/front/sent-'));
   const isExposedBy = (seed: number) =>
     system.run(cuts, { mistake: 'in-a-fan-out', seed, auditsCrash: false }).findings[0]?.kind === 'not-delivered';
   expect(cuts).toHaveLength(1);

@@ -12,7 +12,7 @@ import { similarRooms, traffic } from './traffic.ts';
 /** A further test of a kind comes so many places later for each restart that the one before it costs. */
 const placesPerRestart = 2.5;
 
-/** In the core, the test for a further program or seed comes so many places later. */
+/** Among the smoke tests, the test for a further program or seed comes so many places later. */
 const placesPerRound = 12;
 
 /** Traffic without faults finds less than the first conditions and events. */
@@ -75,16 +75,16 @@ function kindWithChanges({ name, rank, tests }: Kind): Kind {
   return { name: `${name}+${changes.name}`, rank, tests: tests.map(withChanges) };
 }
 
-/** Whether the core has the kind for each program. */
+/** Whether the smoke tests have the kind for each program. */
 export function isBasic({ name }: Kind): boolean {
   return priorities.some((row) => row.kind === name && isForEachProgram(row));
 }
 
-function isForEachProgram({ core }: Priority): boolean {
-  return core === 'each-program' || core === 'basic-steps';
+function isForEachProgram({ smoke }: Priority): boolean {
+  return smoke === 'each-program' || smoke === 'basic-steps';
 }
 
-/** With pages, a message costs a hundred times as much. So the general rows add only basic kinds to the core, once. */
+/** With pages, a message costs a hundred times as much. So the general rows add only basic kinds to the smoke tests, once. */
 function prioritiesOf({ pages }: System): readonly Priority[] {
   if (pages.length === 0) return priorities.filter(({ needsPages }) => !needsPages);
   return priorities.map((row) => {
@@ -103,26 +103,26 @@ function listedIn(rows: readonly Priority[], kinds: readonly Kind[]): ReadonlyMa
   return listed;
 }
 
-export function coreOf(kinds: readonly Kind[], system: System): readonly Test[] {
-  const rows = prioritiesOf(system).filter(({ core }) => core !== undefined);
+export function smokeTestsOf(kinds: readonly Kind[], system: System): readonly Test[] {
+  const rows = prioritiesOf(system).filter(({ smoke }) => smoke !== undefined);
   const hitsClients = ({ program }: Test) =>
     system.profile.nodes.some((node) => node.isClient && node.program === program);
-  const placed = [...listedIn(rows, kinds)].flatMap(([kind, { core, of, seeds = 1 }], place) => {
+  const placed = [...listedIn(rows, kinds)].flatMap(([kind, { smoke, of, seeds = 1 }], place) => {
     const tests = of === 'clients' ? kind.tests.filter(hitsClients) : kind.tests;
-    const gap = core === 'each-program' ? placesPerRound : 1;
+    const gap = smoke === 'each-program' ? placesPerRound : 1;
     return [
-      ...spread(firstOf(tests, core), place, () => gap),
+      ...spread(firstOf(tests, smoke), place, () => gap),
       ...spread(furtherSeedsOf(tests, seeds), place + placesPerRound, () => placesPerRound),
     ];
   });
   return byPlace(placed);
 }
 
-function firstOf(tests: readonly Test[], core: Priority['core']): readonly Test[] {
-  if (typeof core === 'number') return tests.slice(0, core);
+function firstOf(tests: readonly Test[], smoke: Priority['smoke']): readonly Test[] {
+  if (typeof smoke === 'number') return tests.slice(0, smoke);
   const ofFirstCopies = tests.filter(({ isRepeat }) => !isRepeat);
-  if (core === 'all') return ofFirstCopies;
-  if (core === 'basic-steps') return ofFirstCopies.filter(({ isAtBasicStep }) => isAtBasicStep);
+  if (smoke === 'all') return ofFirstCopies;
+  if (smoke === 'basic-steps') return ofFirstCopies.filter(({ isAtBasicStep }) => isAtBasicStep);
   return ofFirstCopies.filter((each) => each === ofFirstCopies.find(({ program }) => program === each.program));
 }
 
@@ -140,7 +140,7 @@ export function restOf(
   isTaken: (test: Test) => boolean,
   restartsOf: (test: Test) => number,
 ): readonly Test[] {
-  const rows = prioritiesOf(system).filter(({ core }) => core === undefined);
+  const rows = prioritiesOf(system).filter(({ smoke }) => smoke === undefined);
   const listed = listedIn(rows, kinds);
   const others = kinds.filter((kind) => !listed.has(kind)).sort((one, other) => one.rank - other.rank);
   const placed = [...listed.keys(), ...others].flatMap(({ tests }, place) => {

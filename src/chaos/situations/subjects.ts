@@ -197,7 +197,7 @@ export function undirectedLinks(system: System): readonly Subject[] {
 
 /**
  * In traffic, the subject is the connection on which one of the link's programs has just sent bytes to the other. A link
- * that no message takes may have no connection, so it counts as a repeat, and is no part of the core.
+ * that no message takes may have no connection, so it counts as a repeat, and is no smoke test.
  */
 export function withBytesUnderWay(link: Subject, system: System): Subject {
   const aimed = system.profile.messageSteps.flatMap((step) => {

@@ -84,7 +84,7 @@ export const exploreCommand = defineCommand({
   arguments: [scenariosArgument],
   options: exploreOptions,
   example: 'tutti explore tutti.yaml --for 5m',
-  details: `Under chaos, the default is the core of the plan, and as much more as about five minutes of one processor buy.
+  details: `Under chaos, the default is the smoke tests, and as much more as about five minutes of one processor buy.
 
 Exit codes:
   0    held
@@ -144,8 +144,8 @@ export async function exploreScenarios(
         ...watchFailures(output, terminal, json),
         onPlan: (results) => {
           const { entries, jobCount } = results;
-          // With only a time limit, the bar shows the core.
-          const due = entries.filter(({ job, stage }) => (jobCount === undefined ? stage === 'core' : job < jobCount));
+          // With only a time limit, the bar shows the smoke tests.
+          const due = entries.filter(({ job, stage }) => (jobCount === undefined ? stage === 'smoke' : job < jobCount));
           progress.setPlan({ ...results, entries: due.filter(({ job }) => job === 0 || isInShard(job, shard)) });
         },
         onShrinkProgress: (done, total) => progress.setShrunk(done, total),

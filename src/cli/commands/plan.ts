@@ -17,7 +17,7 @@ import { type Terminal, toolVersion } from '../terminal.ts';
 export const planCommand = defineCommand({
   arguments: [{ syntax: '[file]', help: 'a scenario with the key chaos', default: 'tutti.yaml' }],
   options: {
-    list: { value: 'name', help: 'list the tests that --test NAME means, such as core or crashes' },
+    list: { value: 'name', help: 'list the tests that --test NAME means, such as smoke or crashes' },
     print: { value: 'name', help: 'print this test as a scenario; save it beside the file' },
     json: jsonOption,
     ...scenarioOptions,
@@ -41,15 +41,15 @@ export const planCommand = defineCommand({
 
 function jsonText({ entries, omissions }: TestPlan): string {
   return JSON.stringify(
-    { toolVersion, coreCostUs: coreCostUsOf(entries), omissions, tests: entries },
+    { toolVersion, smokeCostUs: smokeCostUsOf(entries), omissions, tests: entries },
     undefined,
     2,
   );
 }
 
 /** The estimate follows from counts of the first run, so it is the same on each machine. */
-function coreCostUsOf(entries: TestPlan['entries']): number {
-  return entries.filter(({ stage }) => stage === 'core').reduce((sum, { costUs }) => sum + costUs, 0);
+function smokeCostUsOf(entries: TestPlan['entries']): number {
+  return entries.filter(({ stage }) => stage === 'smoke').reduce((sum, { costUs }) => sum + costUs, 0);
 }
 
 /** Each record that applies, with the number of its tests and the mistake that it finds. */
@@ -61,12 +61,12 @@ function overviewText({ entries, parts, omissions }: TestPlan, { colors }: Termi
     '',
   ]);
   const counts = stages.map((stage) => `${stage} ${entries.filter((entry) => entry.stage === stage).length}`);
-  const coreTime = roughTime(Math.ceil(coreCostUsOf(entries) / 1_000_000));
+  const smokeTime = roughTime(Math.ceil(smokeCostUsOf(entries) / 1_000_000));
   return [
     ...sections.flat(),
     ...(omissions.length === 0 ? [] : [...section('reduced', omissions, colors.strong), '']),
-    `${pluralize(entries.length, 'test')}: ${counts.join(', ')}. To see their names: --list core`,
-    `The core takes roughly ${coreTime} of processor time, which the workers share. A rate limit adds to that.`,
+    `${pluralize(entries.length, 'test')}: ${counts.join(', ')}. To see their names: --list smoke`,
+    `The smoke tests take roughly ${smokeTime} of processor time, which the workers share. A rate limit adds to that.`,
   ].join('\n');
 }
 

@@ -10,7 +10,7 @@ interface WorkflowOptions {
   readonly templates: readonly Template[];
   /** A command that the client needs after its packages. */
   readonly prepare: string | undefined;
-  /** Only `chaos` has a core. */
+  /** Only `chaos` has smoke tests. */
   readonly hasChaos: boolean;
 }
 
@@ -53,8 +53,8 @@ export function githubWorkflow(folder: string, options: WorkflowOptions): Templa
   const keepFailures = `      - uses: actions/upload-artifact@v7
         if: failure()
         with: { name: tutti-failures, path: ${inRepository('failures')} }`;
-  const selection = options.hasChaos ? ' --test core' : '';
-  const hint = options.hasChaos ? '' : '\n      # When the scenario has chaos, add --test core.';
+  const selection = options.hasChaos ? ' --test smoke' : '';
+  const hint = options.hasChaos ? '' : '\n      # When the scenario has chaos, add --test smoke.';
   const text = `name: tutti
 on:
   pull_request:

@@ -46,9 +46,9 @@ it('a run reports no finding that may get a waiver', () => {
   expect(watch(chatWith('double no-dedupe', { known })).kinds).toEqual(['boot', 'login', 'delivery']);
 });
 
-it('tutti plan reports its run on stderr, and estimates the core', async () => {
+it('tutti plan reports its run on stderr, and estimates the smoke tests', async () => {
   const { out, err } = await tutti(chaosChat('', { chaos: ['disconnects'] }), ['plan', 'chat.yaml']);
   expect(err.match(/first run: /g)).toHaveLength(3);
   expect(out).toMatch(/reduced.* no second room/s);
-  expect(out).toMatch(/The core takes roughly [1-9]/);
+  expect(out).toMatch(/The smoke tests take roughly [1-9]/);
 });

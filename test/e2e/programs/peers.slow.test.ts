@@ -23,8 +23,8 @@ it.each([
     {},
   );
   const plan = planOf(prepared);
-  const core = plan.entries.filter(({ stage }) => stage === 'core').map(({ name }) => name);
-  expect(core).toEqual(
+  const smoke = plan.entries.filter(({ stage }) => stage === 'smoke').map(({ name }) => name);
+  expect(smoke).toEqual(
     expect.arrayContaining(['is-split-off/peer1', 'link-is-cut/peer1/peer2', 'link-stalls/peer1/peer2']),
   );
   const verdictOf = (name: string) =>

@@ -1,4 +1,4 @@
-/** The core crashes a server after each kind of disk call of a message, in both guests. */
+/** The smoke tests crash a server after each kind of disk call of a message, in both guests. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
@@ -26,7 +26,7 @@ const writeNew = `fs.writeFileSync('/data/new', json());`;
 const rename = `fs.renameSync('/data/new', '/data/texts');`;
 const prefix = 'crashes-at-each-step/server/';
 
-function coreWith(save: string, guest = 'run: ./server.cjs') {
+function smokeWith(save: string, guest = 'run: ./server.cjs') {
   const folder = temporaryFolder({
     'package.json': '{}',
     'server.cjs': serverWith(save),
@@ -41,7 +41,7 @@ chaos: [crashes]`,
   });
   const prepared = prepareScenario(join(folder, 'tutti.yaml'), {});
   const plan = planOf(prepared);
-  const names = testsMeant(['core'], plan).filter((name) => name.startsWith(prefix));
+  const names = testsMeant(['smoke'], plan).filter((name) => name.startsWith(prefix));
   const scenarioAt = (steps: readonly string[]) => plan.scenarioOf(steps.map((step) => prefix + step));
   return {
     steps: names.map((name) => name.slice(prefix.length)).sort(),
@@ -51,13 +51,13 @@ chaos: [crashes]`,
 }
 
 it('finds a rewrite in place, under a name that a log line does not change', () => {
-  const { steps, verdictAt } = coreWith(`fs.appendFileSync('/data/log', 'saving'); ${rewrite}`);
+  const { steps, verdictAt } = smokeWith(`fs.appendFileSync('/data/log', 'saving'); ${rewrite}`);
   expect(steps).toEqual(['truncated-1', 'wrote-1']);
   expect(verdictAt('truncated-1')).toBe('violated');
 });
 
 it('finds a removal before the rename, and blames no other step', () => {
-  const { steps, verdictAt } = coreWith(`${writeNew} fs.unlinkSync('/data/texts'); ${rename}`);
+  const { steps, verdictAt } = smokeWith(`${writeNew} fs.unlinkSync('/data/texts'); ${rename}`);
   expect(steps).toEqual(['created-1', 'removed-1', 'renamed-1', 'wrote-1']);
   expect(verdictAt('removed-1')).toBe('violated');
   expect(verdictAt('created-1', 'wrote-1', 'renamed-1')).toBe('held');
@@ -65,7 +65,7 @@ it('finds a removal before the rename, and blames no other step', () => {
 
 describeLinux('under exec', ['node'], () => {
   it('finds a rewrite in place', () => {
-    const { steps, verdictAt } = coreWith(rewrite, 'exec: node server.cjs');
+    const { steps, verdictAt } = smokeWith(rewrite, 'exec: node server.cjs');
     expect(steps).toEqual(['truncated-1', 'wrote-1']);
     expect(verdictAt('truncated-1')).toBe('violated');
   });

@@ -28,7 +28,7 @@ function chaosWith(
   const scenarioOf = (names: readonly string[]) => withGenerated(prepared, plan.scenarioOf(names)).scenario;
   const randomRun = (seed: number) => withGenerated(prepared, chaos.randomRun(String(seed), profile)).scenario;
   const randomRuns = (count = 15) => Array.from({ length: count }, (_, index) => randomRun(index + 1));
-  // The core, the first steps and pairs, and a sample of the others.
+  // The smoke tests, the first steps and pairs, and a sample of the others.
   const groups = plan.groups.filter((_, index) => index < 40 || index % 12 === 0);
   const select = (...names: string[]) => chaos.plan(profile, names);
   return { plan, groups, select, scenarioOf, randomRuns, all: () => [...groups.map(scenarioOf), ...randomRuns()] };
@@ -82,8 +82,8 @@ describe('a plan', () => {
   it('lets each event meet each condition, in both orders', () => {
     const namesOf = (stage: string) =>
       usual.plan.entries.filter((entry) => entry.stage === stage).map(({ name }) => name);
-    const alone = new Set(namesOf('core').map((name) => name.split('/')[0]));
-    const pairs = new Set([...namesOf('core'), ...namesOf('pairs')].map((name) => name.replace(/\/[^+]*/g, '')));
+    const alone = new Set(namesOf('smoke').map((name) => name.split('/')[0]));
+    const pairs = new Set([...namesOf('smoke'), ...namesOf('pairs')].map((name) => name.replace(/\/[^+]*/g, '')));
     const applying = (causes: typeof events | typeof conditions) =>
       causes.map(({ name }) => name).filter((name) => alone.has(name));
     const wanted = applying(conditions).flatMap((one) =>
@@ -103,22 +103,22 @@ describe('a plan', () => {
     expect(used).toEqual(expect.arrayContaining(wanted));
   });
 
-  it('begins with the core, in which races get further seeds in shared runs', () => {
+  it('begins with the smoke tests, in which races get further seeds in shared runs', () => {
     const { entries } = usual.plan;
-    const coreSize = entries.filter(({ stage }) => stage === 'core').length;
-    expect(entries.slice(0, coreSize).every(({ stage }) => stage === 'core')).toBe(true);
+    const smokeSize = entries.filter(({ stage }) => stage === 'smoke').length;
+    expect(entries.slice(0, smokeSize).every(({ stage }) => stage === 'smoke')).toBe(true);
     const repeats = entries.filter(({ name }) => /^connection-is-reset.*#/.test(name));
-    expect(repeats.map(({ stage }) => stage)).toEqual(['core', 'core', 'core']);
+    expect(repeats.map(({ stage }) => stage)).toEqual(['smoke', 'smoke', 'smoke']);
     expect(usual.plan.groups.filter((names) => names.every((name) => name.includes('#')))).toEqual([]);
   });
 
-  it('has each condition and each event in its core', () => {
-    const basic = priorities.filter(({ core }) => core === 'each-program');
+  it('has each condition and each event in its smoke tests', () => {
+    const basic = priorities.filter(({ smoke }) => smoke === 'each-program');
     const names = basic.map(({ kind }) => kind.replace('-when-idle', ''));
     expect([...conditions, ...events].filter(({ name }) => !names.includes(name))).toEqual([]);
   });
 
-  it('has long runs in its core, unless the audit reads only the newest messages', () => {
+  it('has long runs in its smoke tests, unless the audit reads only the newest messages', () => {
     const longestOf = ({ groups }: typeof usual.plan) => Math.max(...groups.map(({ length }) => length));
     expect(longestOf(usual.plan)).toBeGreaterThan(15);
     expect(longestOf(chaosWith({ guarantees: { history: 100 } }).plan)).toBe(8);
@@ -142,7 +142,7 @@ describe('a plan', () => {
     for (const run of mixed) expect(run.lastIndexOf(false)).toBeLessThan(run.indexOf(true));
   });
 
-  it('ends by default after the core and about five minutes, and a dear system gets less', () => {
+  it('ends by default after the smoke tests and about five minutes, and a dear system gets less', () => {
     const prepared = prepareScenario(cluster, {});
     const [cheap, dear, dearest] = [400, 4_000, 400_000].map((eventCostUs) => {
       const { entries, defaultJobCount } = chaosOf(prepared).plan({ ...clusterProfile, eventCostUs });
@@ -150,8 +150,8 @@ describe('a plan', () => {
     });
     expect(cheap!.reduce((sum, { costUs }) => sum + costUs, 0) / 60e6).toBeCloseTo(4.5, 0);
     expect(dear!.length).toBeLessThan(cheap!.length);
-    expect(new Set(dearest!.map(({ stage }) => stage))).toEqual(new Set(['core']));
-    expect(dearest!.length).toBe(usual.plan.entries.filter(({ stage }) => stage === 'core').length);
+    expect(new Set(dearest!.map(({ stage }) => stage))).toEqual(new Set(['smoke']));
+    expect(dearest!.length).toBe(usual.plan.entries.filter(({ stage }) => stage === 'smoke').length);
   });
 
   it('goes straight to random runs, or ends with a selection', () => {
@@ -166,7 +166,7 @@ describe('a plan', () => {
     ['pairs', ['is-down/db1+crashes/db2']],
   ])('takes %s to mean %j', (given, names) => {
     const entries = [
-      { name: 'is-down/db1', stage: 'core' },
+      { name: 'is-down/db1', stage: 'smoke' },
       { name: 'is-down-when-idle/db1', stage: 'steps' },
       { name: 'is-down/db1+crashes/db2', stage: 'pairs' },
     ] as const;
@@ -202,9 +202,9 @@ describe('a plan', () => {
     expect(crowd.randomRuns(3).map(({ topology }) => topology.clients)).toEqual([clients, clients, clients]);
   });
 
-  it('checks in its core that a crowd returns after a storm, and after the crash of each server program', () => {
-    const core = crowd.plan.entries.filter(({ stage }) => stage === 'core').map(({ name }) => name);
-    expect(core.filter((name) => name.includes('-in-a-crowd')).sort()).toEqual([
+  it('checks in its smoke tests that a crowd returns after a storm, and after the crash of each server program', () => {
+    const smoke = crowd.plan.entries.filter(({ stage }) => stage === 'smoke').map(({ name }) => name);
+    expect(smoke.filter((name) => name.includes('-in-a-crowd')).sort()).toEqual([
       'crashes-in-a-crowd/all-servers',
       'crashes-in-a-crowd/db',
       'reconnects-in-a-crowd/all-clients',
@@ -251,12 +251,12 @@ describe('a plan', () => {
       restartUs: 3 * restartUs,
       events: dearer,
     });
-    for (const { name } of usual.plan.entries.filter(({ stage }) => stage === 'core'))
+    for (const { name } of usual.plan.entries.filter(({ stage }) => stage === 'smoke'))
       expect(plan.scenarioOf([name]), name).toEqual(usual.plan.scenarioOf([name]));
   });
 
-  it('has two reconnects in its core, with each combination of traffic and silence', () => {
-    const twice = usual.plan.entries.filter((entry) => entry.stage === 'core' && isMeant(entry, 'reconnects-twice'));
+  it('has two reconnects in its smoke tests, with each combination of traffic and silence', () => {
+    const twice = usual.plan.entries.filter((entry) => entry.stage === 'smoke' && isMeant(entry, 'reconnects-twice'));
     const labels = twice.map(({ name }) => name.split('/').at(-1));
     expect(labels.sort()).toEqual(['busy-busy', 'busy-quiet', 'quiet-busy', 'quiet-quiet']);
   });
@@ -293,8 +293,8 @@ describe('the plan and the random runs', () => {
     }
   });
 
-  it('name the core that a limit leaves out, and have room for it after a shorter absence', () => {
-    const leftOutBy = (limits: object) => chaosWith({ limits }).plan.coreBeyondLimits;
+  it('name the smoke tests that a limit leaves out, and have room for them after a shorter absence', () => {
+    const leftOutBy = (limits: object) => chaosWith({ limits }).plan.smokeBeyondLimits;
     expect(leftOutBy({ virtual: '1m' })).toContain('is-away/client');
     expect([leftOutBy({}), leftOutBy({ virtual: '5m', absence: '2s' })]).toEqual([[], []]);
   });
@@ -359,20 +359,20 @@ describe('random runs', () => {
 });
 
 describe('a plan with pages', () => {
-  const coreOf = ({ entries }: typeof pages.plan) => entries.filter(({ stage }) => stage === 'core');
+  const smokeTestsOf = ({ entries }: typeof pages.plan) => entries.filter(({ stage }) => stage === 'smoke');
   const countSentBy = (scenario: Scenario, node: string) =>
     broadcastsIn(scenario)
       .filter((each) => each.node === node)
       .reduce((sum, { count = 1 }) => sum + count, 0);
 
   it('begins with the records of pages, also while the page is offline', () => {
-    const names = coreOf(pages.plan).flatMap(({ name, job }) => (job === 1 ? name : []));
+    const names = smokeTestsOf(pages.plan).flatMap(({ name, job }) => (job === 1 ? name : []));
     expect(names).toContain('reloads/client');
-    expect(coreOf(pages.plan).map(({ name }) => name)).toContain('is-away/client+reloads/client');
+    expect(smokeTestsOf(pages.plan).map(({ name }) => name)).toContain('is-away/client+reloads/client');
     expect(pages.plan.entries.some(({ name }) => isMeant({ name, stage: 'pairs' }, 'tab-is-hidden+reloads'))).toBe(
       false,
     );
-    for (const { name } of coreOf(pages.plan)) expect(broadcastsIn(pages.scenarioOf([name])), name).not.toEqual([]);
+    for (const { name } of smokeTestsOf(pages.plan)) expect(broadcastsIn(pages.scenarioOf([name])), name).not.toEqual([]);
   });
 
   it('has short series, except for a backlog', () => {

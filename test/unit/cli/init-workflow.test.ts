@@ -38,15 +38,15 @@ function callsOf(job: string, baseFiles: string, hasChaos = true, files: Files =
 }
 
 describe.skipIf(process.platform === 'win32')('the steps', () => {
-  it('builds both sides of a pull request, and compares their core', () => {
+  it('builds both sides of a pull request, and compares their smoke tests', () => {
     expect(callsOf('pull-request', 'chat')).toEqual([
       'npm ci in /change/chat',
       'npm ci in /base/chat -base',
-      'tutti explore tutti.yaml --test core --base /base/chat/ --reporter html',
+      'tutti explore tutti.yaml --test smoke --base /base/chat/ --reporter html',
     ]);
   });
 
-  it('names no base without a scenario there, and no core without chaos', () => {
+  it('names no base without a scenario there, and no smoke tests without chaos', () => {
     expect(callsOf('pull-request', 'README.md', false).at(-1)).toBe('tutti explore tutti.yaml --reporter html');
   });
 
@@ -60,7 +60,7 @@ describe.skipIf(process.platform === 'win32')('the steps', () => {
       'npm install --global pnpm@10 in /change/chat',
       'pnpm install --frozen-lockfile in /change',
       'pnpm install --frozen-lockfile in /base',
-      'tutti explore tutti.yaml --test core --base /base/chat/ --reporter html',
+      'tutti explore tutti.yaml --test smoke --base /base/chat/ --reporter html',
     ]);
   });
 });

@@ -30,7 +30,7 @@ function planWith(states: States): PlanResults {
     return {
       name,
       row,
-      stage: row === 'long-silence' ? 'steps' : 'core',
+      stage: row === 'long-silence' ? 'steps' : 'smoke',
       program: node?.replace(/\d$/, '') ?? null,
       hasFaults: node !== undefined,
       hasCrowd: row.includes('crowd'),
@@ -62,13 +62,13 @@ function planWith(states: States): PlanResults {
     const count = entries.filter((entry) => entry.stage === stage).length;
     return { count, costUs: count };
   };
-  const totals = { core: totalOf('core'), steps: totalOf('steps'), pairs: totalOf('pairs') };
+  const totals = { smoke: totalOf('smoke'), steps: totalOf('steps'), pairs: totalOf('pairs') };
   return {
     suite: 0,
     entries,
     outcomes,
     totals,
-    coreBeyondLimits: [],
+    smokeBeyondLimits: [],
     omissions: [],
     selection: undefined,
     defaultSize: entries.length,
@@ -146,17 +146,17 @@ describe('the table', () => {
       'is-paused/api': 'without effect',
       'long-silence': 'not run',
     } as const;
-    expect(textOf(states)).toMatch(/^✓ +held .* core 3 of 3, steps 0 of 1, pairs 0 of 0(; the rest .*)? {2}/);
+    expect(textOf(states)).toMatch(/^✓ +held .* smoke 3 of 3, steps 0 of 1, pairs 0 of 0(; the rest .*)? {2}/);
     expect(textOf(states, [{}, {}])).toMatch(/^✓ +held .* pairs 0 of 0, 2 random runs/);
   });
 
-  it('is no pass until the core has run, unless the search is a shard', () => {
+  it('is no pass until the smoke tests have run, unless the search is a shard', () => {
     const states = { ...calm, 'is-paused/db': 'not run' } as const;
     const selection = { plans: [{ ...planWith(states), selection: ['is-paused'] }] };
-    expect(summaryOf(states).questions).toMatchObject([{ kind: 'no-core' }]);
-    expect(textOf(states)).toContain('only 1 of the 2 tests of the core have run');
+    expect(summaryOf(states).questions).toMatchObject([{ kind: 'no-smoke-tests' }]);
+    expect(textOf(states)).toContain('only 1 of the 2 smoke tests have run');
     expect(summaryOf(states, [], { shard: { index: 1, of: 2 } }).verdict).toBe('held');
-    expect(summaryOf(states, [], selection).questions).toMatchObject([{ kind: 'no-core' }]);
+    expect(summaryOf(states, [], selection).questions).toMatchObject([{ kind: 'no-smoke-tests' }]);
   });
 
   it('counts the unknown tests beside a tick or a finding, also if it is folded', () => {
@@ -181,10 +181,10 @@ describe('the table', () => {
     expect(verdictOf(['is-paused/db', 'random'], [{}])).toBe('held');
   });
 
-  it('is no pass if the limits leave out a part of the core', () => {
-    const limited = { plans: [{ ...planWith(calm), coreBeyondLimits: ['is-away/client'] }] };
+  it('is no pass if the limits leave out some smoke tests', () => {
+    const limited = { plans: [{ ...planWith(calm), smokeBeyondLimits: ['is-away/client'] }] };
     expect(summaryOf(calm, [], limited).verdict).toBe('unknown');
-    expect(textOf(calm, [], limited)).toContain('the limits leave no room for is-away/client of the core');
+    expect(textOf(calm, [], limited)).toContain('the limits leave no room for is-away/client of the smoke tests');
   });
 
   it('counts every finding of a random run, also after the crash of a program', () => {
@@ -326,7 +326,7 @@ describe('other reports of a plan', () => {
       ([, name, element = 'passed']) => `${name} ${element}`,
     );
 
-  it('JUnit has a <testcase> for each test that has run, or is of the core', () => {
+  it('JUnit has a <testcase> for each test that has run, or is a smoke test', () => {
     const elements = {
       held: 'passed',
       lost: 'failure',

@@ -50,11 +50,11 @@ function peers(model: Partial<Model>, keys: object = { chaos: 'everything' }): P
   return prepareScenario({ protocol: 'best-effort', model, topology, ...keys }, {});
 }
 
-function coreRuns(model: Partial<Model>): readonly Run[] {
+function smokeRuns(model: Partial<Model>): readonly Run[] {
   const prepared = peers(model);
   const plan = planOf(prepared);
-  const core = plan.entries.filter(({ stage }) => stage === 'core').map(({ name }) => name);
-  const groups = plan.groups.filter((names) => names.every((name) => core.includes(name)));
+  const smoke = plan.entries.filter(({ stage }) => stage === 'smoke').map(({ name }) => name);
+  const groups = plan.groups.filter((names) => names.every((name) => smoke.includes(name)));
   return groups.map((names) => [withGenerated(prepared, plan.scenarioOf(names)), scheduleOfSeed('1')]);
 }
 
@@ -85,7 +85,7 @@ function exhaustiveRuns(model: Partial<Model>): readonly Run[] {
 }
 
 const searches = [
-  { search: 'the plan', runsOf: coreRuns, maySkipFaults: false },
+  { search: 'the plan', runsOf: smokeRuns, maySkipFaults: false },
   { search: 'random runs', runsOf: (model: Partial<Model>) => randomRunsOf(peers(model), 25), maySkipFaults: true },
   { search: 'the exhaustive search', runsOf: exhaustiveRuns, maySkipFaults: false },
 ];
@@ -109,9 +109,9 @@ describe.each(searches)('$search of five peers', ({ runsOf, maySkipFaults }) => 
 describe('the plan', () => {
   it('gives peers the tests of servers, and none of clients', () => {
     const { entries } = planOf(peers({ links: 'fair-loss', failures: 'crash-recovery' }));
-    const core = entries.filter(({ stage }) => stage === 'core').map(({ name }) => name);
+    const smoke = entries.filter(({ stage }) => stage === 'smoke').map(({ name }) => name);
     const ofServers = ['is-split-off/c1', 'link-is-cut/c1/c2', 'link-stalls/c1/c2', 'is-down/c1', 'loses-power/c1'];
-    expect(core).toEqual(expect.arrayContaining(ofServers));
+    expect(smoke).toEqual(expect.arrayContaining(ofServers));
     expect(entries.filter(({ name }) => /reconnect|is-away|joins|leaves/.test(name))).toEqual([]);
   });
 
