@@ -3,8 +3,8 @@
  * `tutti/contract` and `tutti/bytes` instead.
  */
 
-export type { ExcuseReason } from '../checker/messages/excuses.ts';
-export type { AnomalyCounts, ExcusedCount, MessageCounts, Persistence } from '../checker/messages/findings.ts';
+export type { ExemptionReason } from '../checker/messages/exemptions.ts';
+export type { AnomalyCounts, ExemptedCount, MessageCounts, Persistence } from '../checker/messages/findings.ts';
 export type { Ledger, LedgerEntry } from '../checker/messages/ledger.ts';
 export type { Outage } from '../checker/messages/outages.ts';
 export type { Unchecked } from '../checker/messages/size-limit.ts';

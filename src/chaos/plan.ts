@@ -362,7 +362,7 @@ function groupsOf(
     group.virtualUs += script.endUs;
     group.hasEnd ||= script.placeInRun !== 'any';
   }
-  // An earlier fault would excuse the exit of a program, so tests without faults come first.
+  // An earlier fault would exempt the exit of a program, so tests without faults come first.
   const placeOf = (test: Test) => {
     const { placeInRun, faults } = generator.scriptOf(test);
     return placeInRun === 'last' ? 2 : Number(faults.length > 0);

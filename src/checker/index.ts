@@ -8,7 +8,7 @@ export { asConsequence, consequencesLast, mergeViolations, type RunFindings } fr
 export { checksOfKeys, describeKey, describeKeyUnder } from './key-phrases.ts';
 export { causesOfKinds } from './messages/anomalies.ts';
 export type * from './messages/events.ts';
-export { excuseReasons, excuses } from './messages/excuses.ts';
+export { exemptionReasons, exemptions } from './messages/exemptions.ts';
 export type * from './messages/findings.ts';
 export type { Ledger, LedgerEntry, LedgerState } from './messages/ledger.ts';
 export { MessageChecker } from './messages/message-checker.ts';

@@ -108,7 +108,7 @@ export class RunFaults implements Property {
     if (this.#facts.nodes[node]?.role === 'server') this.#lostServers.add(node);
   }
 
-  /** The other servers must take over within the recovery limit. A crash without an end would excuse everything. */
+  /** The other servers must take over within the recovery limit. A crash without an end would exempt everything. */
   healed(): void {
     for (const node of this.#lostServers) this.#add({ type: 'recovered', scope: 'crash', node });
   }

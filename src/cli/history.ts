@@ -15,7 +15,7 @@ export function historyLines(options: RunOptions): Iterable<string> {
   };
   const { result, details } = runWithDetails(options, { onHistoryEvent });
   // Damage outside the model may keep messages in flight forever.
-  const isBlockedByDamage = result.counts.excused.some(({ reason }) => reason === 'outside-model');
+  const isBlockedByDamage = result.counts.exempted.some(({ reason }) => reason === 'outside-model');
   return exportHistory({
     events,
     scenario: details.scenario,

@@ -118,7 +118,7 @@ export function* harderRuns(
   const { schedule } = varied;
   const options = { ...extra, keepGoing: keepsGoing(varied, own), defersControls: true };
   const measure = (changed: PreparedScenario) => executePrepared(changed, schedule, { ...options, keepsTrace: true });
-  // A finding that the old code had only in these runs excuses none in the others.
+  // A finding that the old code had only in these runs exempts none in the others.
   const judged = {
     ...failure,
     otherKeys: [failure.otherKeys ?? [], failure.harderKeys ?? []].flat(),

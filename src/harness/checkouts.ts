@@ -1,6 +1,6 @@
 /**
  * The two checkouts of a comparison: which paths correspond, and whether the base stands on its own. A base that ran
- * the change's code would have each new bug too, and so excuse it.
+ * the change's code would have each new bug too, and so exempt it.
  */
 import { type Dirent, existsSync, readdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';

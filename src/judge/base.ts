@@ -86,12 +86,12 @@ function vary(experiments: Experiments): { readonly series: readonly Series[]; r
   const decidedBy = (deciding: Series) => ({ series: [deciding], deciding });
   const alone = new Series(experiments.alone);
   // If the base never comes near the damage of the original run, the other tests may be a part of the cause.
-  const excuses = ({ base }: Series) => !isWorse(experiments.first.change, countsOf(base).messages);
-  if (excuses(alone) && !alone.isClearlyWorse) return decidedBy(alone);
+  const exempts = ({ base }: Series) => !isWorse(experiments.first.change, countsOf(base).messages);
+  if (exempts(alone) && !alone.isClearlyWorse) return decidedBy(alone);
   const atOwnStep = experiments.atOwnStep();
   const ofStep = atOwnStep && new Series(atOwnStep);
   const nearest = ofStep?.isConclusive ? ofStep : alone;
-  if (nearest.isClearlyWorse || excuses(nearest) || experiments.failsAnyway) return decidedBy(nearest);
+  if (nearest.isClearlyWorse || exempts(nearest) || experiments.failsAnyway) return decidedBy(nearest);
   const whole = experiments.whole && new Series(experiments.whole);
   if (whole?.isConclusive) return decidedBy(whole);
   if (nearest.hasBaseHit) return decidedBy(nearest);

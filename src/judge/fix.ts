@@ -181,7 +181,7 @@ export function judgeFix(facts: FixFacts): Judgement {
  *
  * 1. The old code exits in each variation, and loses a message in one.
  * 2. A change swallows the error.
- * 3. Each variation loses a message. That one earlier loss does not excuse these.
+ * 3. Each variation loses a message. That one earlier loss does not exempt these.
  */
 function withoutOutgrownWaivers(variation: Judgement, { before, now }: FixFacts): Judgement {
   if (before === undefined) return variation;

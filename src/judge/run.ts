@@ -1,6 +1,6 @@
 /** Judges one run, and one recorded log. */
 
-import { excuses, type LedgerEntry, type MessageCounts, type Unchecked } from '../checker/index.ts';
+import { exemptions, type LedgerEntry, type MessageCounts, type Unchecked } from '../checker/index.ts';
 import type { Expectation, KnownFinding } from '../scenario/index.ts';
 import {
   allRunsPpm,
@@ -138,7 +138,7 @@ const uncheckedState: OpenQuestion = {
 
 function undecidedQuestion({ message, room, receiver, reason }: LedgerEntry): OpenQuestion {
   const lack = receiver === null ? 'nobody got' : `${receiver} never got`;
-  const { text, remedy = 'give the system more time, with `heal.within`' } = excuses[reason];
+  const { text, remedy = 'give the system more time, with `heal.within`' } = exemptions[reason];
   return { kind: 'undecided', reason: `${lack} ${message} in room ${room}, which is undecided: ${text}`, remedy };
 }
 

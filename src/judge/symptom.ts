@@ -60,7 +60,7 @@ function isAlike(finding: Finding, run: ComparedRun, symptom: Symptom): boolean 
   if (finding.test !== test || kindOfFinding(finding) !== kind) return false;
   const isSameFailure = programs.some((name) => name === finding.key.program) && status === finding.key.status;
   if (programs.length > 0 && !isSameFailure) return false;
-  // Neither a delayed message nor a much later halt excuses a halt.
+  // Neither a delayed message nor a much later halt exempts a halt.
   return haltsAfter === undefined || (isHalt(finding) && run.deliveries <= worseFactor * haltsAfter);
 }
 
@@ -69,7 +69,7 @@ function isAlike(finding: Finding, run: ComparedRun, symptom: Symptom): boolean 
  *
  * 1. The base loses m1, and so c2 misses it.
  * 2. One change stores m1, but c2 still misses it. That is no new bug.
- * 3. With another change, c2 also misses m2. The loss of m1 does not excuse that.
+ * 3. With another change, c2 also misses m2. The loss of m1 does not exempt that.
  */
 function countedMessagesOf({ affectedMessageIds = [], causedBy }: Finding, { messageIds }: Symptom) {
   return causedBy?.isCertain ? affectedMessageIds.filter((id) => messageIds.has(id)) : affectedMessageIds;

@@ -106,7 +106,7 @@ const lineSchema = z.discriminatedUnion('event', [
   line('peer', 'the node is itself a part of the system: its own deliveries are no local echoes', { node }),
   line('fault', 'a fault begins', fault),
   line('recovered', 'the fault with this scope, node and peers ends', fault),
-  line('contact', 'two nodes talk; with such lines, only a fault that the traffic has reached excuses anything', {
+  line('contact', 'two nodes talk; with such lines, only a fault that the traffic has reached exempts anything', {
     scope: z.enum(['client', 'server']).describe('`node` is a client; both are servers'),
     node: name,
     peer: name,

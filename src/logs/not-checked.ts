@@ -21,8 +21,8 @@ export function findNotChecked(
   const noOrder = 'several files have no common order';
   const lacksFaults = !isComplete || hasSeveralFiles;
   // The guarantees allow a loss during a fault, and the log does not show when there was none.
-  const excusesEveryLoss = lacksFaults && !persisted && (recipients !== 'connected' || delivery === 'at-most-once');
-  const isPubSub = (recipients === 'connected' || recipients === 'subscribed') && !excusesEveryLoss;
+  const exemptsEveryLoss = lacksFaults && !persisted && (recipients !== 'connected' || delivery === 'at-most-once');
+  const isPubSub = (recipients === 'connected' || recipients === 'subscribed') && !exemptsEveryLoss;
   const lacksSubscriptions = lacksFaults && recording.countOf('subscribed') === 0;
   const unsent = recording.messages.texts.filter(
     (_, message) => recording.broadcastOf(message) === undefined && !recording.isChange(message),
@@ -41,7 +41,7 @@ export function findNotChecked(
       'no node was there before and after',
     ],
     [
-      excusesEveryLoss,
+      exemptsEveryLoss,
       'messages are lost without a fault',
       hasSeveralFiles ? noOrder : 'log all joins and faults, and use --complete',
     ],

@@ -2,11 +2,11 @@
  * The lines of a report that say what the runs have checked: guarantees, model, ledger, audit and gaps in coverage.
  */
 
-import { excuses } from '../checker/index.ts';
+import { exemptions } from '../checker/index.ts';
 import { changeKinds, completeGuarantees, isAtomicBroadcast } from '../contract/index.ts';
 import type { RunResult } from '../run/index.ts';
 import { auditsOf, copyCoverage, restartCoverage, sparedVolumes, undefinedChanges } from './audit-coverage.ts';
-import { excusedLines, guaranteesText, ledgerText, persistenceText } from './finding.ts';
+import { exemptedLines, guaranteesText, ledgerText, persistenceText } from './finding.ts';
 import { pluralize, shortDuration } from './format.ts';
 import { modelText } from './model-text.ts';
 import { sumOf, uniqueTexts } from './totals.ts';
@@ -27,9 +27,9 @@ export function checkedLines(runs: readonly RunResult[], isVerbose = true): stri
 }
 
 function ledgerLines(runs: readonly RunResult[], isVerbose: boolean): string[] {
-  const excused = runs.flatMap(({ counts }) => counts.excused);
-  if (isVerbose) return [ledgerText(runs.map(({ counts }) => counts.ledger)), ...excusedLines(excused)];
-  return excusedLines(excused.filter(({ reason }) => excuses[reason].state !== 'not owed'));
+  const exempted = runs.flatMap(({ counts }) => counts.exempted);
+  if (isVerbose) return [ledgerText(runs.map(({ counts }) => counts.ledger)), ...exemptedLines(exempted)];
+  return exemptedLines(exempted.filter(({ reason }) => exemptions[reason].state !== 'not owed'));
 }
 
 const maxExampleLength = 40;

@@ -1,7 +1,7 @@
 /** Text that all reports share: the headline of a finding, the counts of messages, and the guarantees. */
 
 import { escapeLineBreaks } from '../base/escape.ts';
-import { causesOfKinds, excuses, type Ledger, type LedgerState } from '../checker/index.ts';
+import { causesOfKinds, exemptions, type Ledger, type LedgerState } from '../checker/index.ts';
 import { withoutImpliedClaims } from '../contract/guarantees.ts';
 import {
   completeGuarantees,
@@ -65,20 +65,20 @@ export function relationText(relation: Relation, other: string): string {
 
 const alwaysCounted: readonly FindingKind[] = ['lost', 'duplicated', 'out-of-order'];
 
-/** `40 sent, 40 confirmed: 1 lost, 0 duplicated, 0 out of order`, then the ledger, and a line for each excuse. */
-export function countsLines({ sent, confirmed, violated, excused, ledger, isLowerBound }: Counts): string[] {
+/** `40 sent, 40 confirmed: 1 lost, 0 duplicated, 0 out of order`, then the ledger, and a line for each exemption. */
+export function countsLines({ sent, confirmed, violated, exempted, ledger, isLowerBound }: Counts): string[] {
   // "0 duplicated" would contradict the tolerated duplicates.
-  const isExcused = (kind: FindingKind) => excused.some((each) => each.kind === kind);
+  const isExempted = (kind: FindingKind) => exempted.some((each) => each.kind === kind);
   // The checker does not count a misrouted message as lost, so it has not established "0 lost".
   const mayBeHidden = (kind: FindingKind) => causesOfKinds[kind]?.some((cause) => violated[cause]);
-  const knownZeros = alwaysCounted.filter((kind) => !isExcused(kind) && !mayBeHidden(kind));
+  const knownZeros = alwaysCounted.filter((kind) => !isExempted(kind) && !mayBeHidden(kind));
   const kinds = findingKinds.filter((kind) => violated[kind] || knownZeros.includes(kind));
   const limit = isLowerBound ? ['these are lower bounds: counting stopped after a million missing deliveries'] : [];
   const anomalies = kinds.length === 0 ? '' : `: ${listCounts(kinds, violated)}`;
   return [
     `${formatCount(sent)} sent, ${formatCount(confirmed)} confirmed${anomalies}`,
     ledgerText([ledger]),
-    ...excusedLines(excused),
+    ...exemptedLines(exempted),
     ...limit,
   ];
 }
@@ -104,11 +104,11 @@ export function ledgerText(ledgers: readonly Ledger[]): string {
  * One line for each reason: `tolerated: 3 duplicated (at-least-once allows it)`. Equal entries are added up. An
  * undecided message may still exist, so its line does not call it lost.
  */
-export function excusedLines(excused: Counts['excused']): string[] {
-  return Object.entries(excuses).flatMap(([reason, { state, text, remedy }]) => {
+export function exemptedLines(exempted: Counts['exempted']): string[] {
+  return Object.entries(exemptions).flatMap(([reason, { state, text, remedy }]) => {
     const why = remedy === undefined ? text : `${text}; ${remedy}`;
     const counts: Partial<Record<FindingKind, number>> = {};
-    for (const each of excused) if (each.reason === reason) counts[each.kind] = (counts[each.kind] ?? 0) + each.count;
+    for (const each of exempted) if (each.reason === reason) counts[each.kind] = (counts[each.kind] ?? 0) + each.count;
     const kinds = findingKinds.filter((kind) => counts[kind]);
     if (kinds.length === 0) return [];
     const anomalies = state === 'undecided' ? listUndecided(kinds, counts) : listCounts(kinds, counts);

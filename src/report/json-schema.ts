@@ -4,7 +4,7 @@
  */
 
 import { z } from 'zod';
-import { excuseReasons } from '../checker/index.ts';
+import { exemptionReasons } from '../checker/index.ts';
 import { changeKinds, findingKinds, guaranteeValues } from '../contract/index.ts';
 import { modelValues } from '../contract/model.ts';
 import { comparisonSchema, findingKeySchema, findingSchema, sentenceFields } from '../failures/finding-schema.ts';
@@ -204,7 +204,7 @@ const ledgerEntriesSchema = z
       message: z.string(),
       room: z.string(),
       receiver: z.string().nullable().describe('null for any consumer of a queue'),
-      reason: z.enum(excuseReasons),
+      reason: z.enum(exemptionReasons),
       fault: z
         .strictObject({
           name: z.string(),
@@ -263,8 +263,8 @@ const runSchema = z.strictObject({
     sent: countSchema,
     confirmed: countSchema,
     violated: countsSchema.describe('messages, by kind of finding'),
-    excused: z
-      .array(z.strictObject({ kind: z.enum(findingKinds), reason: z.enum(excuseReasons), count: countSchema }))
+    exempted: z
+      .array(z.strictObject({ kind: z.enum(findingKinds), reason: z.enum(exemptionReasons), count: countSchema }))
       .readonly()
       .describe('anomalies that are no findings, with the reason'),
     ledger: ledgerSchema,

@@ -11,7 +11,7 @@ const refutedClaims = new Map<string, readonly OrderClaim[]>([
   ['real-time', ['real-time']],
 ]);
 
-/** No guarantee drops the other checks of missing messages: it only excuses some of them. */
+/** No guarantee drops the other checks of missing messages: it only exempts some of them. */
 const optionalChecks = new Set([...refutedClaims.keys(), 'delivered-twice', 'uniformity']);
 
 /** The changes to the guarantees with which all these failed runs hold. Undefined if none are known. */
@@ -23,11 +23,11 @@ export function weakerGuarantees(
   // A run that is stuck, or ends while messages are under way, may hide a loss.
   const isExplained = failed.every(
     ({ findings, counts }) =>
-      findings.length > 0 && !counts.excused.some(({ reason }) => reason === 'unfinished' || reason === 'stuck'),
+      findings.length > 0 && !counts.exempted.some(({ reason }) => reason === 'unfinished' || reason === 'stuck'),
   );
   if (checks.size === 0 || !isExplained || [...checks].some((check) => !optionalChecks.has(check))) return undefined;
   const { delivery, order } = itemAt(failed, 0).guarantees;
-  // At-least-once would also forbid the losses that at-most-once has excused.
+  // At-least-once would also forbid the losses that at-most-once has exempted.
   if (checks.has('delivered-twice') && delivery === 'at-most-once') return undefined;
   const refuted = [...checks].flatMap((check) => refutedClaims.get(check) ?? []);
   return {

@@ -71,7 +71,7 @@ describe('a durable subscription', () => {
   it('is not owed the messages from before it began', () => {
     const run = runChat('session', lateAndOffline);
     expect(outcomeOf(run)).toBe('held');
-    expect(run.counts.excused).toMatchObject([{ kind: 'not-delivered', reason: 'not-subscribed' }]);
+    expect(run.counts.exempted).toMatchObject([{ kind: 'not-delivered', reason: 'not-subscribed' }]);
   });
 
   it('is owed the messages that are sent while its client is offline', () => {
@@ -88,7 +88,7 @@ describe('a subscriber that misses a message without a confirmation', () => {
 
   it('is undecided if only the sender got it, and the report says how to decide', () => {
     const run = runChat('live forget skip', keys);
-    expect(run.counts.excused).toEqual([{ kind: 'lost', reason: 'echo', count: 1 }]);
+    expect(run.counts.exempted).toEqual([{ kind: 'lost', reason: 'echo', count: 1 }]);
     expect(runText(run)).toMatch(/undecided: 1 message has not arrived .*add a third client/);
   });
 });

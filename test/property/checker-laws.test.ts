@@ -80,7 +80,7 @@ it('a history holds under the weaker guarantees that the advice names', () => {
 
 interface Weakening {
   readonly guarantees: StatedGuarantees;
-  /** The kinds of findings that it may excuse. */
+  /** The kinds of findings that it may exempt. */
   readonly kinds: readonly FindingKind[];
   /** The invariants that it may remove. */
   readonly checks: readonly string[];
@@ -104,7 +104,7 @@ const weakenings: readonly Weakening[] = [
 const atomicBroadcast = completeGuarantees({});
 
 describe.each(weakenings)('$guarantees removes only the checks that it names', ({ guarantees, kinds, checks }) => {
-  it('in any history, and counts what it excuses', () => {
+  it('in any history, and counts what it exempts', () => {
     const law = fc.property(choiceBytes, (bytes) => {
       const choices = new Choices(bytes);
       const events = withAnomalies(new System(atomicBroadcast, choices).run(), choices, 1);
@@ -118,11 +118,11 @@ describe.each(weakenings)('$guarantees removes only the checks that it names', (
         expect(mayBeHit ? [...kinds, 'late'] : kinds).toContain(finding.kind);
         // Systems that may miss messages need neither outcomes nor a history to read.
         const isUnchecked = finding.kind === 'stuck' || events[finding.event]?.type === 'read';
-        // A loss that a fault excuses only after the latency limit stays a finding.
+        // A loss that a fault exempts only after the latency limit stays a finding.
         const isLate = weak.findings.some(
           ({ kind, affectedMessageIds }) => kind === 'late' && affectedMessageIds?.includes(finding.messageId!),
         );
-        if (!isUnchecked && !isLate) expect(weak.counts.excused.map(({ kind }) => kind)).toContain(finding.kind);
+        if (!isUnchecked && !isLate) expect(weak.counts.exempted.map(({ kind }) => kind)).toContain(finding.kind);
       }
     });
     fc.assert(law, { numRuns: runs(1_000, 200), seed: 1 });

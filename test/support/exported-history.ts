@@ -38,10 +38,10 @@ export function expectSameFindings(options: RunOptions): void {
   const { result, isFinished, judgement } = runAndJudge(options);
   const logged = judgement.findings.map(essence);
   const direct = execute(options, {}).checker.messages.findings(isFinished);
-  // A log does not show when clients were connected, so it excuses no delay for that reason.
+  // A log does not show when clients were connected, so it exempts no delay for that reason.
   const withoutDelays = (counts: typeof direct.counts) => ({
     ...counts,
-    excused: counts.excused.filter(({ kind }) => kind !== 'late'),
+    exempted: counts.exempted.filter(({ kind }) => kind !== 'late'),
   });
   expect([logged, withoutDelays(judgement.counts)]).toEqual([
     mergeViolations(direct.violations()).map(essence),

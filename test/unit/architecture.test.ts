@@ -46,7 +46,7 @@ const exemptions: readonly Exemption[] = [
   exempt('src/api/vitest.ts', 'prints or exits: console.log', 'a matcher has no other way to report a pass'),
   exempt('src/contract/bytes/format.ts', 'Object.entries', 'writes fields in the order of their table'),
   exempt('src/contract/bytes/format.ts', 'Object.keys', 'numbers kinds in the order of their table'),
-  exempt('src/checker/messages/excuses.ts', 'Object.keys', 'lists the rows of a table in their order'),
+  exempt('src/checker/messages/exemptions.ts', 'Object.keys', 'lists the rows of a table in their order'),
   exempt('src/contract/observer.ts', 'Object.keys', 'lists the rows of a table in their order'),
   exempt(
     'src/explain/trace/describe.ts',

@@ -65,7 +65,7 @@ const sizePatienceUs = 10_000_000;
  */
 function sendSizes({ script, system }: Context, sizes: readonly number[]): void {
   script.triesSizes = true;
-  // A client may retry an unstated size for ever. The checker excuses that, which would weaken other tests.
+  // A client may retry an unstated size for ever. The checker exempts that, which would weaken other tests.
   if (!system.stated.size) script.placeInRun = 'alone';
   for (const sizeBytes of sizes) {
     const isNeeded = system.stated.size || sizeBytes === sizes[0];

@@ -5,8 +5,8 @@ import { itemAt } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { FindingKind, MessageId, NodeId, RoomId, Violation, ViolationDetails } from '../../contract/index.ts';
 import { messageChecks } from './checks.ts';
-import type { ExcuseReason } from './excuses.ts';
-import type { AnomalyCounts, ExcusedCount, Pending } from './findings.ts';
+import type { ExemptionReason } from './exemptions.ts';
+import type { AnomalyCounts, ExemptedCount, Pending } from './findings.ts';
 import type { MessageKeys, Sighting } from './keys.ts';
 import { type MessageName, never } from './records.ts';
 
@@ -48,14 +48,14 @@ export class Anomalies {
   readonly failedChecks = new Set<Anomaly['check']>();
   /** The anomalies of a message are in order of events. */
   readonly #violated = new Map<FindingKind, Map<MessageId, readonly Anomaly[]>>();
-  readonly #excused = new Map<FindingKind, Map<ExcuseReason, Set<MessageId>>>();
+  readonly #exempted = new Map<FindingKind, Map<ExemptionReason, Set<MessageId>>>();
 
   /** Starts as a copy of `earlier`. */
   constructor(earlier?: Anomalies) {
     if (earlier === undefined) return;
     for (const check of earlier.failedChecks) this.failedChecks.add(check);
     for (const [kind, anomalies] of earlier.#violated) this.#violated.set(kind, new Map(anomalies));
-    for (const [kind, byReason] of earlier.#excused) this.#excused.set(kind, structuredClone(byReason));
+    for (const [kind, byReason] of earlier.#exempted) this.#exempted.set(kind, structuredClone(byReason));
   }
 
   get hasViolation(): boolean {
@@ -84,19 +84,19 @@ export class Anomalies {
   }
 
   /** Counts an anomaly that is no finding. */
-  excuse(kind: FindingKind, { id }: MessageName, reason: ExcuseReason): void {
-    const byReason = getOrCreate(this.#excused, kind, () => new Map<ExcuseReason, Set<MessageId>>());
+  exempt(kind: FindingKind, { id }: MessageName, reason: ExemptionReason): void {
+    const byReason = getOrCreate(this.#exempted, kind, () => new Map<ExemptionReason, Set<MessageId>>());
     getOrCreate(byReason, reason, () => new Set()).add(id);
   }
 
-  withdrawExcuses(kind: FindingKind, id: MessageId): void {
-    const byReason = this.#excused.get(kind);
+  withdrawExemptions(kind: FindingKind, id: MessageId): void {
+    const byReason = this.#exempted.get(kind);
     if (byReason === undefined) return;
     for (const [reason, ids] of byReason) if (ids.delete(id) && ids.size === 0) byReason.delete(reason);
   }
 
-  get excused(): readonly ExcusedCount[] {
-    return [...this.#excused].flatMap(([kind, byReason]) =>
+  get exempted(): readonly ExemptedCount[] {
+    return [...this.#exempted].flatMap(([kind, byReason]) =>
       Array.from(byReason, ([reason, { size: count }]) => ({ kind, reason, count })),
     );
   }

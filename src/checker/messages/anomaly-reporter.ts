@@ -26,7 +26,7 @@ export class AnomalyReporter {
   reportDuplicate(message: MessageRecord, receipt: Receipt, firstNode: NodeId): void {
     if (this.#options.guarantees.delivery === 'at-least-once') {
       message.hasCopies ||= receipt.type === 'read';
-      this.#anomalies.excuse('duplicated', message, 'at-least-once');
+      this.#anomalies.exempt('duplicated', message, 'at-least-once');
       return;
     }
     this.report('delivered-twice', message, receipt, (name, who) => {

@@ -3,7 +3,7 @@
  * sender changes a message, one change at a time, so its confirmed versions have one order. Nothing is checked here.
  */
 import type { NodeId } from '../../contract/index.ts';
-import { type Facts, mayBeRetried } from './excuses.ts';
+import { type Facts, mayBeRetried } from './exemptions.ts';
 import { type Change, type MessageRecord, nameOfMessage, never } from './records.ts';
 
 export type Version = MessageRecord | Change;

@@ -24,7 +24,7 @@ import {
 
 export interface Fault extends Interval, FaultPlace {
   readonly name: string;
-  /** A program has exited by itself, and no fault allows that. A system cannot excuse itself in this way. */
+  /** A program has exited by itself, and no fault allows that. A system cannot exempt itself in this way. */
   readonly isSpontaneous: boolean;
   /** An operator's command explains a loss that the guarantees tolerate, but no delay and no exit. */
   readonly isCommand: boolean;
@@ -185,7 +185,7 @@ export class FaultLog {
     return crash !== undefined && crash.startSeq < Math.min(untilSeq, this.auditCrashSeq);
   }
 
-  /** Whether `findEarlyExpiry` may excuse any message. */
+  /** Whether `findEarlyExpiry` may exempt any message. */
   get mayExpireEarly(): boolean {
     return typeof this.#options.guarantees.history === 'object' && !this.#clockSteps.isEmpty;
   }

@@ -1,6 +1,6 @@
 /** The output of the message checker: findings and counts. Only the judge turns them into a verdict. */
 import type { FindingKind, MessageId, Violation, ViolationDetails } from '../../contract/index.ts';
-import type { ExcuseReason } from './excuses.ts';
+import type { ExemptionReason } from './exemptions.ts';
 import type { Ledger } from './ledger.ts';
 import type { Outage } from './outages.ts';
 
@@ -25,9 +25,9 @@ export interface Pending {
 export type AnomalyCounts = Readonly<Partial<Record<FindingKind, number>>>;
 
 /** How many messages had an anomaly that is no finding, and why it is none. */
-export interface ExcusedCount {
+export interface ExemptedCount {
   readonly kind: FindingKind;
-  readonly reason: ExcuseReason;
+  readonly reason: ExemptionReason;
   readonly count: number;
 }
 
@@ -36,7 +36,7 @@ export interface MessageCounts {
   readonly sent: number;
   readonly confirmed: number;
   readonly violated: AnomalyCounts;
-  readonly excused: readonly ExcusedCount[];
+  readonly exempted: readonly ExemptedCount[];
   readonly ledger: Ledger;
   /** The longest time after a fault in which a receiver got none of the messages sent to it. Null up to a second. */
   readonly longestOutage: Outage | null;

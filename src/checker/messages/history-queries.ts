@@ -5,7 +5,7 @@
 
 import type { MessageId, NodeId, RoomId } from '../../contract/index.ts';
 import { deletionOf } from './changes.ts';
-import { type Facts, isUnanswered } from './excuses.ts';
+import { type Facts, isUnanswered } from './exemptions.ts';
 import type { ListCheck } from './lists.ts';
 import type { LossCheck } from './losses.ts';
 import type { MessageStore } from './message-store.ts';
@@ -81,7 +81,7 @@ export class HistoryQueries {
     return uncheckedSizes(this.#store.oversized, (message) => this.#losses.isTurnedDown(message));
   }
 
-  /** Whether the receiver lacks the message, and nothing excuses that. */
+  /** Whether the receiver lacks the message, and nothing exempts that. */
   isAwaited(message: MessageRecord, receiver: Receiver): boolean {
     return this.#losses.isAwaited(message, receiver);
   }

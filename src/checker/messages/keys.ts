@@ -3,7 +3,7 @@ import { itemAt } from '../../base/lists.ts';
 import type { FindingKey } from '../../contract/finding-key.ts';
 import type { NodeId } from '../../contract/index.ts';
 import { type MessageCheck, messageChecks } from './checks.ts';
-import type { Facts } from './excuses.ts';
+import type { Facts } from './exemptions.ts';
 import { Reconnects } from './reconnects.ts';
 import { Change, type MessageName, MessageRecord, never } from './records.ts';
 

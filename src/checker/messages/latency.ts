@@ -4,7 +4,7 @@
  */
 import { defined } from '../../base/assert.ts';
 import type { Anomalies } from './anomalies.ts';
-import { type ExcuseReason, excuseByFault, excuseOf, type Facts } from './excuses.ts';
+import { type ExemptionReason, exemptionByFault, exemptionOf, type Facts } from './exemptions.ts';
 import type { Path } from './fault-log.ts';
 import { type MessageRecord, nameOfMessage, never, type Receiver } from './records.ts';
 
@@ -38,13 +38,13 @@ export class LatencyCheck {
     const { message, receiver, seq, atUs } = wait;
     const { room, sentUs = never } = message;
     if (atUs - sentUs <= this.shortestLimitUs) return false;
-    let excess: Excess | ExcuseReason | undefined;
+    let excess: Excess | ExemptionReason | undefined;
     if (reachableSinceUs !== undefined) excess = this.#excessSinceDue(wait);
     else if (message.sentSeq < receiver.joinedSeq) return false;
     else excess = checksLatency ? this.#excessSinceSent(wait) : this.#excessSinceRecovery(wait);
     if (excess === undefined) return false;
     if (typeof excess === 'string' || isOutsideModel?.(receiver.node, room.name)) {
-      anomalies.excuse('late', message, typeof excess === 'string' ? excess : 'outside-model');
+      anomalies.exempt('late', message, typeof excess === 'string' ? excess : 'outside-model');
       return false;
     }
     const { us, although } = excess;
@@ -83,8 +83,8 @@ export class LatencyCheck {
     return { message, receivers: this.#facts.guarantees.to === 'one' ? message.room.receivers : [receiver] };
   }
 
-  /** A fault excuses the delay if it began in time, until the message is overdue. */
-  #excessSinceSent(wait: Wait): Excess | ExcuseReason {
+  /** A fault exempts the delay if it began in time, until the message is overdue. */
+  #excessSinceSent(wait: Wait): Excess | ExemptionReason {
     const { latencyLimitUs, listsAllFaults, faults } = this.#facts;
     const { message, atUs } = wait;
     const path = this.#pathOf(wait);
@@ -98,7 +98,7 @@ export class LatencyCheck {
       return !faults.hasRecovered(isOfConsumer ? path : ownPath, each);
     });
     if (fault !== undefined && !this.#isOverdue(wait, sentUs, atUs - latencyLimitUs))
-      return excuseByFault('delayed', fault, message).reason;
+      return exemptionByFault('delayed', fault, message).reason;
     const although = fault === undefined ? ', although nothing on its way failed' : this.#afterRecovery;
     return { us: atUs - sentUs, although: listsAllFaults ? although : '' };
   }
@@ -111,7 +111,7 @@ export class LatencyCheck {
     if (!this.#facts.listsAllFaults || dueUs === undefined) return undefined;
     if (!this.#isOverdue(wait, dueUs, atUs)) return undefined;
     const miss = { message, receivers: [receiver], laterMessage: undefined, skippedSeq: wait.seq ?? never };
-    if (excuseOf({ ...miss, isExempt: false, stage: 'pending' }, this.#facts) !== undefined) return undefined;
+    if (exemptionOf({ ...miss, isExempt: false, stage: 'pending' }, this.#facts) !== undefined) return undefined;
     return { us: atUs - dueUs, although: this.#afterRecovery };
   }
 
@@ -131,7 +131,7 @@ export class LatencyCheck {
    * A message is due once it is applied or confirmed. The time starts again with each delivery in its room, so a client
    * that catches up over a slow link is not late.
    */
-  #excessSinceDue({ message, receiver: { node, state }, atUs }: Wait): Excess | ExcuseReason | undefined {
+  #excessSinceDue({ message, receiver: { node, state }, atUs }: Wait): Excess | ExemptionReason | undefined {
     const { latencyLimitUs } = this.#facts;
     const reachableSinceUs = defined(this.#facts.reachableSinceUs, 'the record of connections');
     const { appliedUs = never, committedUs = never, room } = message;

@@ -5,7 +5,7 @@
  */
 import { assert } from '../../base/assert.ts';
 import type { MessageId, NodeId, RoomId } from '../../contract/index.ts';
-import { type Excuse, type ExcuseReason, excuses } from './excuses.ts';
+import { type Exemption, type ExemptionReason, exemptions } from './exemptions.ts';
 import type { Fault } from './fault-log.ts';
 import { type MessageCheckerOptions, type MessageRecord, never } from './records.ts';
 
@@ -29,7 +29,7 @@ export interface LedgerEntry {
   readonly room: RoomId;
   /** Null for any consumer of a queue, and in a room without members. */
   readonly receiver: string | null;
-  readonly reason: ExcuseReason;
+  readonly reason: ExemptionReason;
   /** Null if undecided, and for damage outside the model, which `outsideModel` of the run lists. */
   readonly fault: {
     readonly name: string;
@@ -71,18 +71,18 @@ export class LedgerBuilder {
     this.#counts[state] += count;
   }
 
-  addExcused(message: MessageRecord, receiver: NodeId | undefined, excuse: Excuse): void {
-    const { state } = excuses[excuse.reason];
+  addExempted(message: MessageRecord, receiver: NodeId | undefined, exemption: Exemption): void {
+    const { state } = exemptions[exemption.reason];
     this.add(state === 'not owed' ? 'notOwed' : state);
-    if (state === 'undecided') this.listUndecided(message, receiver, excuse);
+    if (state === 'undecided') this.listUndecided(message, receiver, exemption);
     if (state === 'tolerated' && this.#toleratedLosses.length < maxEntries)
-      this.#toleratedLosses.push(this.#entryOf(message, receiver, excuse));
+      this.#toleratedLosses.push(this.#entryOf(message, receiver, exemption));
   }
 
   /** Does not count the pair. The scenario waives the sizes that it does not state, so `oversized` is not listed. */
-  listUndecided(message: MessageRecord, receiver: NodeId | undefined, excuse: Excuse): void {
-    const isOpenQuestion = message.committedSeq !== never && excuse.reason !== 'oversized';
-    if (isOpenQuestion && this.listsUndecided) this.#undecidedConfirmed.push(this.#entryOf(message, receiver, excuse));
+  listUndecided(message: MessageRecord, receiver: NodeId | undefined, exemption: Exemption): void {
+    const isOpenQuestion = message.committedSeq !== never && exemption.reason !== 'oversized';
+    if (isOpenQuestion && this.listsUndecided) this.#undecidedConfirmed.push(this.#entryOf(message, receiver, exemption));
   }
 
   /** `total` must come from a count that no rule takes part in. */
@@ -98,7 +98,7 @@ export class LedgerBuilder {
     };
   }
 
-  #entryOf(message: MessageRecord, receiver: NodeId | undefined, { reason, fault }: Excuse): LedgerEntry {
+  #entryOf(message: MessageRecord, receiver: NodeId | undefined, { reason, fault }: Exemption): LedgerEntry {
     return {
       message: message.id,
       room: message.room.name,

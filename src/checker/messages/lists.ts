@@ -10,7 +10,7 @@ import type { Anomalies, Anomaly } from './anomalies.ts';
 import { findEffect, mayHaveEffectBy } from './causality.ts';
 import { deletionOf, mayStayPending } from './changes.ts';
 import type { EventOf, Moment } from './events.ts';
-import { type Facts, isUnconfirmed } from './excuses.ts';
+import { type Facts, isUnconfirmed } from './exemptions.ts';
 import type { OrderCheck } from './order.ts';
 import { descendantsOf } from './order-graph.ts';
 import { type MessageRecord, nameOfMessage, never, type Receiver, type Room } from './records.ts';
@@ -186,7 +186,7 @@ export class ListCheck {
   #reportTwice(list: VisibleList, message: MessageRecord, { node, room, seq }: EventOf<'listed'>): void {
     if (this.#facts.guarantees.delivery === 'at-least-once') {
       message.hasCopies ||= !list.hasPending(message);
-      this.#anomalies.excuse('duplicated', message, 'at-least-once');
+      this.#anomalies.exempt('duplicated', message, 'at-least-once');
       return;
     }
     const description = `${this.#facts.nameOfNode(node)} shows ${nameOfMessage(message.id)} twice: ${list.describe(message)}`;

@@ -1,5 +1,5 @@
 /**
- * Fills the ledger. A missing delivery without an excuse is a finding: `lost` if nothing shows that the message still
+ * Fills the ledger. A missing delivery without an exemption is a finding: `lost` if nothing shows that the message still
  * exists, else `not-delivered`.
  */
 
@@ -11,9 +11,9 @@ import type { Anomalies } from './anomalies.ts';
 import { deletionOf } from './changes.ts';
 import type { MessageCheck } from './checks.ts';
 import {
-  type Excuse,
-  type ExcuseReason,
-  excuseOf,
+  type Exemption,
+  type ExemptionReason,
+  exemptionOf,
   type Facts,
   isStuckInOutbox,
   isUnanswered,
@@ -21,7 +21,7 @@ import {
   leaveOf,
   type Miss,
   type Stage,
-} from './excuses.ts';
+} from './exemptions.ts';
 import { type Gap, GapFinder, type Missing } from './gaps.ts';
 import { LatencyCheck } from './latency.ts';
 import type { LedgerBuilder } from './ledger.ts';
@@ -106,13 +106,13 @@ export class LossCheck {
     return undefined;
   }
 
-  /** Whether the receiver lacks the message, and nothing excuses that. */
+  /** Whether the receiver lacks the message, and nothing exempts that. */
   isAwaited(message: MessageRecord, receiver: Receiver): boolean {
     const isAfterJoin = receiver.joinedSeq < (receiver.isPlacedByLog(message) ? message.appliedSeq : message.sentSeq);
     if (!isAfterJoin || isVoid(message)) return false;
     if (receiver.deliveries.has(message)) return false;
     if (this.#facts.guarantees.to === 'one') return false;
-    return excuseOf(this.#missOf(receiver, [message, undefined], 'pending'), this.#facts) === undefined;
+    return exemptionOf(this.#missOf(receiver, [message, undefined], 'pending'), this.#facts) === undefined;
   }
 
   /** Whether the system has left an oversized message without an answer, or has dropped a reader for it. */
@@ -121,7 +121,7 @@ export class LossCheck {
     if (this.#facts.guarantees.to === 'one' && message.firstReceiver !== undefined) return false;
     const lacking = message.room.receivers.filter(({ deliveries }) => !deliveries.has(message));
     const misses = lacking.map((receiver) => this.#missOf(receiver, [message, undefined], 'pending'));
-    return misses.some((miss) => excuseOf(miss, this.#facts)?.reason === 'oversized');
+    return misses.some((miss) => exemptionOf(miss, this.#facts)?.reason === 'oversized');
   }
 
   /** Whether the guarantees forbid each gap, but the deliveries of one member may not show it. */
@@ -170,7 +170,7 @@ export class LossCheck {
   }
 
   /** Why a message that is no gap of the receiver may still be owed to it. Undefined if none is owed. */
-  #doubtOutside({ state, joinedSeq, subscriptions }: Receiver, isFiltered: boolean): ExcuseReason | undefined {
+  #doubtOutside({ state, joinedSeq, subscriptions }: Receiver, isFiltered: boolean): ExemptionReason | undefined {
     // Only a common clock shows that a message lies outside a membership or a subscription.
     if (this.#facts.happensBefore !== undefined) return 'no-common-clock';
     if (isFiltered && subscriptions.length === 0) return 'faults-unknown';
@@ -185,7 +185,7 @@ export class LossCheck {
     { messages }: Room,
     { node, deliveries }: Receiver,
     { gaps, outsideCount }: Missing,
-    doubt: ExcuseReason | undefined,
+    doubt: ExemptionReason | undefined,
     ledger: LedgerBuilder,
   ): void {
     ledger.add(doubt === undefined ? 'notOwed' : 'undecided', outsideCount);
@@ -260,8 +260,8 @@ export class LossCheck {
     if (needsSubscription && subscriptions.length > 0) {
       return new Set(subscriptions.flatMap(({ startSeq, endSeq }) => room.sentBetween(startSeq, endSeq)));
     }
-    const unlistedFaultExcuses = !guarantees.persisted && !listsAllFaults;
-    return unlistedFaultExcuses ? new Set() : undefined;
+    const unlistedFaultExempts = !guarantees.persisted && !listsAllFaults;
+    return unlistedFaultExempts ? new Set() : undefined;
   }
 
   /** In a queue, each message is owed to any one consumer. A room without members is like a queue without consumers. */
@@ -278,7 +278,7 @@ export class LossCheck {
       else if (message.sentSeq < 0) ledger.add('undecided');
       else if (receivers.length > 0) this.#checkMissing(miss, accounts);
       else if (this.#facts.listsAllFaults || isVoid(message)) ledger.add('notOwed');
-      else this.#excuse(miss, { reason: 'no-receiver' }, accounts);
+      else this.#addExemption(miss, { reason: 'no-receiver' }, accounts);
     }
   }
 
@@ -289,15 +289,15 @@ export class LossCheck {
     const miss = this.#endedByWriteOff(gap);
     if (isVoid(miss.message)) {
       if (stage === 'pending') return false;
-      if (isFailedProbe(miss.message)) this.#excuse(miss, { reason: 'failed-probe' }, accounts);
+      if (isFailedProbe(miss.message)) this.#addExemption(miss, { reason: 'failed-probe' }, accounts);
       else ledger.add('notOwed');
       return false;
     }
-    const excuse = this.#timelyExcuseOf(miss);
-    if (excuse === undefined) this.#report(miss, anomalies);
+    const exemption = this.#timelyExemptionOf(miss);
+    if (exemption === undefined) this.#report(miss, anomalies);
     else if (stage === 'pending') return false;
-    else if (!this.#reportLongWait(miss, excuse, accounts)) {
-      this.#excuse(miss, isProbeOfStuckReceiver(miss) ? { reason: 'stuck' } : excuse, accounts);
+    else if (!this.#reportLongWait(miss, exemption, accounts)) {
+      this.#addExemption(miss, isProbeOfStuckReceiver(miss) ? { reason: 'stuck' } : exemption, accounts);
       return false;
     }
     ledger.add('findings');
@@ -312,53 +312,53 @@ export class LossCheck {
   }
 
   /**
-   * An excuse that begins after a long wait gives way to an earlier one:
+   * An exemption that begins after a long wait gives way to an earlier one:
    *
    * 1. m1 is confirmed to c1, under at-most-once.
    * 2. A server crashes, and loses m1.
    * 3. An hour later, c2 leaves. It has not waited for m1.
    */
-  #timelyExcuseOf(miss: Miss): Excuse | undefined {
-    const excuse = excuseOf(miss, this.#facts);
-    const seq = excuse && this.#startOf(excuse, miss);
+  #timelyExemptionOf(miss: Miss): Exemption | undefined {
+    const exemption = exemptionOf(miss, this.#facts);
+    const seq = exemption && this.#startOf(exemption, miss);
     const beginsBeforeSkip = seq !== undefined && seq < miss.skippedSeq;
-    if (!beginsBeforeSkip || isUnconfirmed(miss)) return excuse;
+    if (!beginsBeforeSkip || isUnconfirmed(miss)) return exemption;
     const { sentUs = never } = miss.message;
     const waitUs = (this.#facts.timeOf(seq) ?? 0) - sentUs;
-    if (waitUs <= this.#latency.shortestLimitUs) return excuse;
-    return this.#timelyExcuseOf({ ...miss, skippedSeq: seq }) ?? excuse;
+    if (waitUs <= this.#latency.shortestLimitUs) return exemption;
+    return this.#timelyExemptionOf({ ...miss, skippedSeq: seq }) ?? exemption;
   }
 
-  #startOf({ reason, fault }: Excuse, miss: Miss): number | undefined {
+  #startOf({ reason, fault }: Exemption, miss: Miss): number | undefined {
     const isLeave = reason === 'left' || reason === 'rejoined';
     return isLeave ? leaveOf(miss, this.#facts) : fault?.startSeq;
   }
 
   /**
-   * An excuse does not cover the time before it:
+   * An exemption does not cover the time before it:
    *
    * 1. m1 is confirmed to c1.
    * 2. c2 waits for an hour.
    * 3. c2 leaves, a server crashes, or the log ends. m1 is no longer owed, but it was late.
    */
-  #reportLongWait(miss: Miss, excuse: Excuse, { nowUs, anomalies }: Accounts): boolean {
+  #reportLongWait(miss: Miss, exemption: Exemption, { nowUs, anomalies }: Accounts): boolean {
     const { reachableSinceUs, checksLatency, timeOf } = this.#facts;
     // Clients that report their connections have a deadline of their own, which is checked as the run goes.
     if (reachableSinceUs !== undefined || isUnconfirmed(miss)) return false;
     const { message } = miss;
-    const { reason } = excuse;
+    const { reason } = exemption;
     const receiver = itemAt(likelyReceivers(miss), 0);
     if (reason === 'not-subscribed') return this.#latency.checkSubscription(message, receiver, anomalies);
-    const seq = this.#startOf(excuse, miss);
+    const seq = this.#startOf(exemption, miss);
     const waitsUntilEnd = reason === 'unfinished' && checksLatency;
     if (seq === undefined && !waitsUntilEnd) return false;
     const atUs = seq === undefined ? nowUs : timeOf(seq);
     return atUs !== undefined && this.#latency.check({ message, receiver, seq, atUs }, anomalies);
   }
 
-  #excuse({ message, receivers }: Miss, excuse: Excuse, { anomalies, ledger }: Accounts): void {
-    anomalies.excuse(this.#isLost(message) ? 'lost' : 'not-delivered', message, excuse.reason);
-    ledger.addExcused(message, this.#facts.guarantees.to === 'one' ? undefined : receivers[0]?.node, excuse);
+  #addExemption({ message, receivers }: Miss, exemption: Exemption, { anomalies, ledger }: Accounts): void {
+    anomalies.exempt(this.#isLost(message) ? 'lost' : 'not-delivered', message, exemption.reason);
+    ledger.addExempted(message, this.#facts.guarantees.to === 'one' ? undefined : receivers[0]?.node, exemption);
   }
 
   #isLost(message: MessageRecord): boolean {
@@ -422,7 +422,7 @@ export class LossCheck {
         };
         const seq = writtenOffSeq === never ? undefined : writtenOffSeq;
         if (stage === 'finished' && isOutsideModel?.(sender, room.name))
-          anomalies.excuse('stuck', message, 'outside-model');
+          anomalies.exempt('stuck', message, 'outside-model');
         else anomalies.add({ check: 'unresolved', message, room: room.name, seq, describe });
       }
     }
@@ -487,7 +487,7 @@ function isFailedProbe({ isProbe, room, index, sender }: MessageRecord): boolean
   return true;
 }
 
-/** A receiver is stuck because it has got no probe, so no guarantee and no lost subscription excuses its probes. */
+/** A receiver is stuck because it has got no probe, so no guarantee and no lost subscription exempts its probes. */
 function isProbeOfStuckReceiver({ message, receivers }: Miss): boolean {
   return message.isProbe && receivers.some(({ state }) => state === 'stuck');
 }

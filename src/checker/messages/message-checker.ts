@@ -19,7 +19,7 @@ import { AnomalyReporter } from './anomaly-reporter.ts';
 import { isChange, type Version, versionWith } from './changes.ts';
 import { Clients } from './clients.ts';
 import type { Causes, EventOf, HistoryEvent, Moment, Receipt } from './events.ts';
-import type { Facts } from './excuses.ts';
+import type { Facts } from './exemptions.ts';
 import { FaultLog } from './fault-log.ts';
 import type { MessageFindings, Pending, Persistence } from './findings.ts';
 import { HistoryLosses } from './history-losses.ts';
@@ -231,7 +231,7 @@ export class MessageChecker {
     }
   }
 
-  /** A violation that no later event can excuse. The end of the history may still show that another one has caused it. */
+  /** A violation that no later event can exempt. The end of the history may still show that another one has caused it. */
   describeCertainFinding(): string | undefined {
     // Without uniformity, a client that stops later takes its deliveries out of the history.
     if (!this.#options.guarantees.uniform) return undefined;
@@ -241,7 +241,7 @@ export class MessageChecker {
 
   /**
    * `isFinished`: all pending messages have had enough time to arrive. Changes nothing, so more events may follow.
-   * The messages of `otherFindings`, those of invariants, are not counted as excused too.
+   * The messages of `otherFindings`, those of invariants, are not counted as exempted too.
    */
   findings(isFinished: boolean, otherFindings: readonly ViolationDetails[] = []): MessageFindings {
     const anomalies = new Anomalies(this.#anomalies);
@@ -249,7 +249,7 @@ export class MessageChecker {
     this.#writeOffs.addRepaired(anomalies);
     assert(ledger.findings === 0 || anomalies.hasViolation, 'each finding of the ledger is reported');
     if (isClean(ledger)) assert(!this.#hasFailedProbe, 'the ledger shows the probe that a stuck receiver lacks');
-    for (const { kind, messageId } of otherFindings) if (kind && messageId) anomalies.withdrawExcuses(kind, messageId);
+    for (const { kind, messageId } of otherFindings) if (kind && messageId) anomalies.withdrawExemptions(kind, messageId);
     const messages = [...this.#store.messages.values()];
     const timeOf = (seq: number | undefined) => (seq === undefined ? this.#nowUs : (this.#options.timeOf(seq) ?? 0));
     return {
@@ -259,7 +259,7 @@ export class MessageChecker {
         sent: messages.length,
         confirmed: messages.filter(({ outcome }) => outcome === 'accepted').length,
         violated: anomalies.counts,
-        excused: anomalies.excused,
+        exempted: anomalies.exempted,
         ledger,
         longestOutage: this.#outages.longest(this.#store.rooms.values(), this.#nowUs),
         ...(anomalies.isLowerBound && { isLowerBound: true }),
@@ -317,7 +317,7 @@ export class MessageChecker {
     const { uniform, to } = this.#options.guarantees;
     const rooms = [...this.#store.rooms.values()];
     this.#clients.stopped.add(event.node);
-    // The other peers must go on without it. A crash without an end would excuse every delay.
+    // The other peers must go on without it. A crash without an end would exempt every delay.
     if (this.#clients.isPeer(event.node)) this.faults.end({ ...event, type: 'recovered', scope: 'client' });
     for (const room of rooms)
       changeMembership(room, { ...event, type: 'leaving', room: room.name }, this.#options, undefined);

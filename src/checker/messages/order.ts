@@ -7,7 +7,7 @@ import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId, OrderClaim } from '../../contract/index.ts';
 import type { Anomalies, Anomaly } from './anomalies.ts';
 import { findEffect, mayHaveEffectBy } from './causality.ts';
-import type { Facts } from './excuses.ts';
+import type { Facts } from './exemptions.ts';
 import { addEdge, assignRank, removeEdges } from './order-graph.ts';
 import {
   type MessageRecord,
@@ -100,7 +100,7 @@ export class OrderCheck {
     const violations = inversions.filter(({ claim }) => this.#facts.guarantees.order.includes(claim));
     for (const violation of violations) this.#report(placement, violation);
     if (violations.length === 0 && this.#isNew('tolerated', message, first.earlier))
-      this.#anomalies.excuse('out-of-order', message, 'unordered');
+      this.#anomalies.exempt('out-of-order', message, 'unordered');
   }
 
   /** Under `uniform: false`, checks the history again without a client that has stopped. */

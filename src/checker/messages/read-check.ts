@@ -8,7 +8,7 @@ import type { Anomalies } from './anomalies.ts';
 import type { AnomalyReporter } from './anomaly-reporter.ts';
 import { type Version, versionWith } from './changes.ts';
 import type { EventOf } from './events.ts';
-import { type Excuse, excuseByFault, type Facts, mayBeRetried } from './excuses.ts';
+import { type Exemption, exemptionByFault, type Facts, mayBeRetried } from './exemptions.ts';
 import type { HistoryLosses } from './history-losses.ts';
 import type { IntegrityCheck } from './integrity.ts';
 import { LedgerBuilder } from './ledger.ts';
@@ -99,8 +99,8 @@ export class ReadCheck {
     const advice = isFinal ? this.#retentionAdvice(gaps, items) : undefined;
     for (const message of gaps.missing) {
       if (gaps.owed.has(message)) this.#reportUnread(message, read, gaps, advice);
-      else if (gaps.beforeList.has(message)) this.#anomalies.excuse('not-delivered', message, 'before-list');
-      else if (isFinal) this.#anomalies.excuse('lost', message, 'retention');
+      else if (gaps.beforeList.has(message)) this.#anomalies.exempt('not-delivered', message, 'before-list');
+      else if (isFinal) this.#anomalies.exempt('lost', message, 'retention');
     }
     if (!isFinal) return;
     this.pairCount += room.messages.length;
@@ -152,7 +152,7 @@ export class ReadCheck {
   }
 
   /** A message may expire early. A history in memory may also lose it at any later restart of a server on its path. */
-  #excuseOfUnread(message: MessageRecord, read: EventOf<'read'>): Excuse | undefined {
+  #exemptionOfUnread(message: MessageRecord, read: EventOf<'read'>): Exemption | undefined {
     const { guarantees, listsAllFaults } = this.#facts;
     const step = this.#facts.faults.findEarlyExpiry({ message, receivers: [] }, read);
     if (step !== undefined) return { reason: 'clock-step', fault: step };
@@ -160,16 +160,16 @@ export class ReadCheck {
     const faults = this.#facts.faults.on({ message, receivers: [] });
     const crashes = faults.filter(({ scope, endSeq }) => scope === 'crash' && endSeq > message.sentSeq);
     const crash = crashes.find(({ isSpontaneous }) => !isSpontaneous) ?? crashes[0];
-    if (crash !== undefined) return excuseByFault('not-persisted', crash, message);
+    if (crash !== undefined) return exemptionByFault('not-persisted', crash, message);
     return listsAllFaults ? undefined : { reason: 'faults-unknown' };
   }
 
   #reportUnread(message: MessageRecord, read: EventOf<'read'>, gaps: ReadGaps, advice: string | undefined): void {
     const commit = describeCommit(message, this.#facts);
-    const excuse = this.#excuseOfUnread(message, read);
-    if (excuse !== undefined) {
-      this.#anomalies.excuse('lost', message, excuse.reason);
-      if (read.extent === 'final') this.ledger.addExcused(message, read.node, excuse);
+    const exemption = this.#exemptionOfUnread(message, read);
+    if (exemption !== undefined) {
+      this.#anomalies.exempt('lost', message, exemption.reason);
+      if (read.extent === 'final') this.ledger.addExempted(message, read.node, exemption);
     } else if (read.extent === 'final') {
       this.ledger.add('findings');
       this.#reportMissingFromHistory(message, read, gaps, advice);

@@ -8,7 +8,7 @@
  */
 import { itemAt } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
-import type { Facts } from './excuses.ts';
+import type { Facts } from './exemptions.ts';
 import type { Fault } from './fault-log.ts';
 import { type MessageRecord, never, type Receiver, type Room } from './records.ts';
 

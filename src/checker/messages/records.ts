@@ -29,12 +29,12 @@ export interface MessageCheckerOptions {
   readonly clientsResubscribe?: boolean;
   /**
    * Since when the client is connected to a working quorum of the room; `never` if it is not. If this is known, it
-   * decides which delays are excused. Otherwise any fault on a message's path does.
+   * decides which delays are exempted. Otherwise any fault on a message's path does.
    */
   readonly reachableSinceUs?: ((node: NodeId, room: RoomId) => number) | undefined;
   /** Whether the client or the room depends on nodes with damage outside the model. */
   readonly isOutsideModel?: ((node: NodeId, room: RoomId) => boolean) | undefined;
-  /** Whether the history lists every fault. If not, a loss is undecided if an unlisted fault could excuse it. */
+  /** Whether the history lists every fault. If not, a loss is undecided if an unlisted fault could exempt it. */
   readonly listsAllFaults: boolean;
   /** For histories without a common clock: whether the first event surely happened before the second. */
   readonly happensBefore?: ((seq: number, other: number) => boolean) | undefined;
@@ -90,7 +90,7 @@ export class MessageRecord {
   lastAppliedSeq: number;
   appliedUs: number | undefined;
   firstReplica: NodeId | undefined;
-  /** When the run stopped waiting for it. No later fault excuses it. */
+  /** When the run stopped waiting for it. No later fault exempts it. */
   writtenOffSeq: number;
   /** A read has returned it, so the system has it, whatever its sender was told. */
   wasRead = false;

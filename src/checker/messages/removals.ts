@@ -7,7 +7,7 @@ import type { MessageId } from '../../contract/index.ts';
 import type { Anomalies } from './anomalies.ts';
 import { isChange, nameOfVersion, type Version } from './changes.ts';
 import type { EventOf, Moment } from './events.ts';
-import type { Facts } from './excuses.ts';
+import type { Facts } from './exemptions.ts';
 import { nameOfMessage, never, type Receiver } from './records.ts';
 
 interface Removal {
@@ -58,11 +58,11 @@ export class RemovalCheck {
     // A removed member's application may drop any message.
     if (isChange(version) && version.kind === 'delete') return;
     if (this.#loggingIn.has(receiver)) {
-      this.#anomalies.excuse('unexpected', message, 'logging-in');
+      this.#anomalies.exempt('unexpected', message, 'logging-in');
       return;
     }
     if (!guarantees.persisted && faults.mayHaveCrashed(removal.requestedSeq)) {
-      this.#anomalies.excuse('unexpected', message, 'not-persisted');
+      this.#anomalies.exempt('unexpected', message, 'not-persisted');
       return;
     }
     const room = message.room.name;

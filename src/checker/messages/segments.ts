@@ -14,7 +14,7 @@ import { itemAt, lastOf, partitionPoint } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId } from '../../contract/index.ts';
 import type { Anomaly } from './anomalies.ts';
-import type { Facts } from './excuses.ts';
+import type { Facts } from './exemptions.ts';
 import {
   type MessageCheckerOptions,
   type MessageRecord,

@@ -1,8 +1,8 @@
 /**
  * `chaos` tries sizes that the scenario does not state. A service may turn down a large message in silence, or by
- * closing a connection. The excuse `oversized` allows that, and this file says what it leaves unchecked.
+ * closing a connection. The exemption `oversized` allows that, and this file says what it leaves unchecked.
  */
-import { type Facts, isUnanswered } from './excuses.ts';
+import { type Facts, isUnanswered } from './exemptions.ts';
 import { type MessageRecord, never } from './records.ts';
 
 /** A part of a run that the checker could not check. */

@@ -2,7 +2,7 @@
 import { allowsMissedMessages } from '../../contract/index.ts';
 import type { Anomalies } from './anomalies.ts';
 import type { EventOf } from './events.ts';
-import type { Facts } from './excuses.ts';
+import type { Facts } from './exemptions.ts';
 
 /** Stands in the place of a message in findings. */
 const subject = { id: 'state', isProbe: false };
@@ -48,9 +48,9 @@ export function checkStates(
   const hasCrashed = faults.crashes.some(
     (crash) => crash.startSeq < faults.auditCrashSeq && !unrelated.includes(crash),
   );
-  if (!guarantees.persisted && (hasCrashed || !listsAllFaults)) anomalies.excuse('diverged', subject, 'not-persisted');
+  if (!guarantees.persisted && (hasCrashed || !listsAllFaults)) anomalies.exempt('diverged', subject, 'not-persisted');
   else if (allowsMissedMessages(guarantees) && (faults.count > unrelated.length || !listsAllFaults))
-    anomalies.excuse('diverged', subject, guarantees.to === 'connected' ? 'not-connected' : 'at-most-once');
+    anomalies.exempt('diverged', subject, guarantees.to === 'connected' ? 'not-connected' : 'at-most-once');
   else {
     const { path, one, other } = difference;
     const own = `in ${room}, ${path} is ${quote(one)} at ${nameOfNode(node)}`;

@@ -7,7 +7,7 @@
  */
 import { defined } from '../../base/assert.ts';
 import type { NodeId } from '../../contract/index.ts';
-import type { Facts } from './excuses.ts';
+import type { Facts } from './exemptions.ts';
 import { type MessageRecord, never, type Room } from './records.ts';
 
 /** Whether the message is owed only because of clients that have stopped. */

@@ -6,7 +6,7 @@
  * - Converges: after recovery, each device shows the version of the first final read. Without such a read, devices are
  *   compared with each other.
  *
- * A change is a record like a message, so the table of excuses applies to a device that lacks it.
+ * A change is a record like a message, so the table of exemptions applies to a device that lacks it.
  */
 import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId } from '../../contract/index.ts';
@@ -25,7 +25,7 @@ import {
   type Version,
 } from './changes.ts';
 import type { EventOf, Moment } from './events.ts';
-import { type Excuse, excuseByFault, excuseOf, type Facts, isUnconfirmed, type Stage } from './excuses.ts';
+import { type Exemption, exemptionByFault, exemptionOf, type Facts, isUnconfirmed, type Stage } from './exemptions.ts';
 import type { ListCheck } from './lists.ts';
 import type { Accounts } from './losses.ts';
 import { commit, type MessageRecord, nameOfMessage, never, type Receiver, type Room } from './records.ts';
@@ -162,16 +162,16 @@ export class VersionCheck {
     }
     // Under weak guarantees, the system may also have lost a newer version that the device has.
     const mayBeLost = placeOf(version) > placeOf(expected) && !isUnconfirmed({ message: version });
-    const excuse =
-      this.#excuseOf(expected, receiver, stage) ??
-      (mayBeLost ? this.#excuseOf(version, receiver, stage) : undefined) ??
-      this.#excuseOfSystem(version, expected);
-    if (excuse === undefined) {
+    const exemption =
+      this.#exemptionOf(expected, receiver, stage) ??
+      (mayBeLost ? this.#exemptionOf(version, receiver, stage) : undefined) ??
+      this.#exemptionOfSystem(version, expected);
+    if (exemption === undefined) {
       anomalies.add(this.#divergence(sighting, expected, 'node' in reference ? reference.node : undefined));
       ledger.add('findings');
     } else if (stage !== 'pending') {
-      anomalies.excuse('diverged', messageOf(version), excuse.reason);
-      ledger.addExcused(expected, receiver.node, excuse);
+      anomalies.exempt('diverged', messageOf(version), exemption.reason);
+      ledger.addExempted(expected, receiver.node, exemption);
     }
   }
 
@@ -182,7 +182,7 @@ export class VersionCheck {
    * 2. The server crashes, and forgets m1.
    * 3. c1 deletes m1. The server confirms that, and has nothing to tell c2.
    */
-  #excuseOfSystem(shown: Version, expected: Version): Excuse | undefined {
+  #exemptionOfSystem(shown: Version, expected: Version): Exemption | undefined {
     const { guarantees, faults } = this.#facts;
     const message = messageOf(shown);
     if (shown.outcome === 'refused') return undefined;
@@ -193,7 +193,7 @@ export class VersionCheck {
     const crash = faults
       .on({ message, receivers: [] })
       .find(({ scope, startSeq, endSeq }) => scope === 'crash' && endSeq > message.sentSeq && startSeq < untilSeq);
-    return crash && excuseByFault('not-persisted', crash, message);
+    return crash && exemptionByFault('not-persisted', crash, message);
   }
 
   /** The sender's own version proves nothing: it may be optimistic. */
@@ -258,7 +258,7 @@ export class VersionCheck {
     if (!isBehind || mayComeLate) return;
     // Receivers may agree on an order that puts the older version last.
     if (this.#facts.guarantees.order.every((claim) => claim === 'total')) {
-      this.#anomalies.excuse('reverted', message, 'unordered');
+      this.#anomalies.exempt('reverted', message, 'unordered');
       return;
     }
     const step = `from ${nameOfVersion(floor)} back to ${nameOfVersion(version)}`;
@@ -283,15 +283,15 @@ export class VersionCheck {
     if (next === undefined || mayBeLast(shown, this.#facts) || this.#wasAwayFor(message, receiver)) return;
     const dueUs = Math.max(sinceUs, next.outcomeUs ?? 0, receiver.requestedUs);
     if (!faults.isOverdue({ message: next, receivers: [receiver] }, dueUs, atUs)) return;
-    if (this.#excuseOf(next, receiver, 'pending', seq) !== undefined) return;
+    if (this.#exemptionOf(next, receiver, 'pending', seq) !== undefined) return;
     const divergence = this.#divergence({ node: receiver.node, version: shown }, next, undefined, seq);
     const describe = () => ({ ...divergence.describe(), notes: ['that lasted longer than heal.within'] });
     this.#anomalies.add({ ...divergence, describe });
   }
 
-  #excuseOf(version: Version, receiver: Receiver, stage: Stage, skippedSeq = never): Excuse | undefined {
+  #exemptionOf(version: Version, receiver: Receiver, stage: Stage, skippedSeq = never): Exemption | undefined {
     const miss = { message: version, receivers: [receiver], laterMessage: undefined, isExempt: false };
-    return excuseOf({ ...miss, skippedSeq, stage }, this.#facts);
+    return exemptionOf({ ...miss, skippedSeq, stage }, this.#facts);
   }
 
   /** `witness` shows the expected version. */

@@ -1,5 +1,5 @@
 /**
- * The missing messages that a run no longer waits for, because its next test begins. Nothing later may excuse or
+ * The missing messages that a run no longer waits for, because its next test begins. Nothing later may exempt or
  * disguise such a loss:
  *
  * 1. c2 misses m1, and gets m2. The run writes m1 off.

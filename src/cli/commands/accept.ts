@@ -103,7 +103,7 @@ function readAcceptable(file: string): Failure {
   if (!('schedule' in failure)) throw new InputError([failure]);
   if (failure.expect === 'held') {
     const remedy = 'to live with its bug again, delete the regression, and accept the failure of a new search';
-    throw InputError.of(file, 'is a regression, and no known finding excuses a regression', remedy);
+    throw InputError.of(file, 'is a regression, and no known finding exempts a regression', remedy);
   }
   if (!isOneLine(Object.values(failure.violation.key).join()))
     throw InputError.of(file, 'the key is not one line of text', 'use the file as tutti wrote it');

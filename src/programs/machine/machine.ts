@@ -359,8 +359,8 @@ export class ProgramMachine implements Machine<Packet> {
     if (step.startsWith('command ') || hosts.notYetListeningTargetOf(host.id) !== undefined) return;
     diagnostics.stepFailedUnexpectedly(step, { error, event: host.event(), atUs: host.nowUs() });
     // A new reader may lack an account. But it is often the only user who loads older messages.
-    const isExcused = host.hasFaultHappened() || (isFinalReader && step !== 'older');
-    if (!diagnostics.isPage || isExcused) return;
+    const isExempted = host.hasFaultHappened() || (isFinalReader && step !== 'older');
+    if (!diagnostics.isPage || isExempted) return;
     const failure = { step, error, bootUs: this.#bootUs, nowUs: host.nowUs() };
     const description = describeBrokenPage(failure, diagnostics, allDiagnostics);
     if (description !== undefined) this.#rejectPage(description, stack);

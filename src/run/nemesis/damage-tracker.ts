@@ -1,5 +1,5 @@
 /**
- * Tracks `lost` and `damaged` of the model. Decides which shards exceed them, and which liveness violations are therefore excused. The
+ * Tracks `lost` and `damaged` of the model. Decides which shards exceed them, and which liveness violations are therefore exempted. The
  * answer depends on the current voters, so a reconfiguration can change it.
  *
  * A shard may have bad copies on as many voters as the protocol declares. Two replicas with different bad entries count
@@ -72,7 +72,7 @@ export class DamageTracker implements Property {
    * Whether damage outside the model explains that something is late or missing: damage of one of these nodes, of a
    * gateway, or of a shard that they or the room depend on.
    */
-  excuses({ nodes, room }: Pick<ViolationDetails, 'nodes' | 'room'>): boolean {
+  exempts({ nodes, room }: Pick<ViolationDetails, 'nodes' | 'room'>): boolean {
     if (!this.isExceeded) return false;
     const exceeding = [...this.#exceedingNodes];
     if (exceeding.some((node) => nodes.includes(node) || this.#nodes[node - 1]?.role === 'gateway')) return true;

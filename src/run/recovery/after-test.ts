@@ -80,7 +80,7 @@ function* recover(options: AfterTestOptions, rules: RecoveryRules): Steps<Outcom
   endProbes(options);
   // A probe may have triggered a further fault.
   yield* waitWhile(options, () => hasFaults(options));
-  yield Math.max(0, faultsEndUs + excuseUsOf(options) - simulator.nowUs);
+  yield Math.max(0, faultsEndUs + exemptionUsOf(options) - simulator.nowUs);
   return 'recovered';
 }
 
@@ -130,8 +130,8 @@ function needsHeal({ simulator, checker, nemesis, replicas, heal, maxVirtualUs, 
   return hasEndlessFaults || checker.breakage !== undefined || replicas?.damage.isExceeded === true;
 }
 
-/** For this long, a fault would excuse the losses of the next test. */
-function excuseUsOf({ simulator, guarantees, latencyLimitUs }: AfterTestOptions): number {
+/** For this long, a fault would exempt the losses of the next test. */
+function exemptionUsOf({ simulator, guarantees, latencyLimitUs }: AfterTestOptions): number {
   const toleratesLosses = allowsMissedMessages(guarantees) || !guarantees.persisted;
   return simulator.counters.all.size > 0 && toleratesLosses ? latencyLimitUs : 0;
 }

@@ -208,7 +208,7 @@ function causeOf({ limit, findings }: RunResult): string {
   return cause === undefined ? '' : `: ${[cause.description, ...(cause.notes ?? [])].join('; ')}`;
 }
 
-/** A base that never works would excuse a change that is stuck, or loses messages. */
+/** A base that never works would exempt a change that is stuck, or loses messages. */
 function rejectBroken(run: RunResult): void {
   if (run.deliveries > 0 || run.findings.length === 0) return;
   if (run.findings.every(({ faults }) => faults.length > 0)) return;

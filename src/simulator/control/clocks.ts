@@ -7,7 +7,7 @@ import { nodeWithId, type SimNode, type SimNodes } from '../nodes/node.ts';
 
 /**
  * Injects clock faults, and records each as an event. Clocks belong to the node and survive a crash. Timers follow the
- * monotonic clock. While that clock is frozen, the node counts as degraded. A frozen wall clock is no such excuse,
+ * monotonic clock. While that clock is frozen, the node counts as degraded. A frozen wall clock is no such exemption,
  * because a protocol must not depend on it. A call that would change nothing is ignored.
  */
 export class ClockControl {

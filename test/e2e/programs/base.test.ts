@@ -89,7 +89,7 @@ describe('a change of programs', () => {
     expect(code).toBe(3);
   });
 
-  it('gets no excuse from a base that never starts', async () => {
+  it('gets no exemption from a base that never starts', async () => {
     const broken = { code: "throw new Error('not built');" };
     const { code, err } = await gate(checkout(broken), checkout(broken));
     expect(err).toMatch(/the base delivers nothing.*not built/);

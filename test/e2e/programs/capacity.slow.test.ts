@@ -27,7 +27,7 @@ describe('a small capacity', () => {
     });
   }
 
-  it('is no fault, and excuses no delay', () => {
+  it('is no fault, and exempts no delay', () => {
     const run = burst({ deadlines: { delivery: '500ms' } });
     expect(outcomeOf(run)).toBe('late');
     expect(run.faults.size).toBe(0);

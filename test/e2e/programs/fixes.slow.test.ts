@@ -111,7 +111,7 @@ it('a failure is replayed with its own project, also from a folder that has file
   expect([code, out]).toEqual([1, expect.stringMatching(/^✗ {2}violated {2}reproduced /)]);
 });
 
-it('a known finding excuses a new one in a replay only under its classes of faults', async () => {
+it('a known finding exempts a new one in a replay only under its classes of faults', async () => {
   const scenario = `${programs('off')}chaos: [crashes]\n`;
   const folder = projectWith(scenario);
   await tutti(folder, ['run', '--test', 'crashes-when-idle']);

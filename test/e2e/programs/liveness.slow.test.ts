@@ -92,11 +92,11 @@ describe('a message above the owed size', () => {
     expect(facts.oversized).toMatch(/^a message of 30\d\d bytes/);
   });
 
-  it('does not excuse that other clients cannot send', () => {
+  it('is no exemption if other clients cannot send', () => {
     expect(meeting('dies').stuck).toBe('probe-unaccepted');
   });
 
-  it("does not excuse the loss of another client's probe", () => {
+  it("does not exempt the loss of another client's probe", () => {
     expect(meeting('ignores', { '^probe-general-c2 ': 'drops' }).kinds).toEqual(['lost']);
   });
 

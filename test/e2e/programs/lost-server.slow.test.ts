@@ -15,7 +15,7 @@ const sources = {
       if (text && !process.env.HIDES) messages.push(text);
       response.end(JSON.stringify(messages));
     }).listen(80);
-    // A fault excuses only the exits of programs that have talked to its node.
+    // A fault exempts only the exits of programs that have talked to its node.
     fetch('http://a').catch(() => {});
     if (process.env.EXIT_MS) setTimeout(() => process.exit(3), Number(process.env.EXIT_MS));`,
   // Reads from both servers, and sends to the first that answers.
@@ -53,6 +53,6 @@ it('a message that only a lost server has stored is lost', () => {
   expect(runWith({ HIDES: 'yes' }, {}).findings[0]?.kind).toBe('lost');
 });
 
-it('a lost server does not excuse a crash long after the heal', () => {
+it('a lost server does not exempt a crash long after the heal', () => {
   expect(runWith({}, { EXIT_MS: '5500' }).findings[0]?.description).toContain('without a recent fault');
 });

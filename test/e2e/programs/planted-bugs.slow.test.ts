@@ -16,7 +16,7 @@ it.each(names)('the plan finds %s', async (name) => {
   expect(find?.run.planned).toContainEqual(expect.any(String));
 });
 
-it('a fault from which the client has recovered does not excuse a lost join', () => {
+it('a fault from which the client has recovered does not exempt a lost join', () => {
   const program = (name: string) => ({ run: resolve(`test/bugs/limits/${name}.mjs`) });
   const runOf = (VARIANT: string) =>
     simulate({

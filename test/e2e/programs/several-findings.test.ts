@@ -85,7 +85,7 @@ describe('a run goes on', () => {
 });
 
 describe('a later test', () => {
-  it('does not excuse an earlier loss', () => {
+  it('does not exempt an earlier loss', () => {
     const faults = [{ in: 'b', at: '0s', crash: 'server', restart: '100ms' }];
     const result = runFeed({ '^c1-s1-1-3 ': 'drops' }, { faults, guarantees: { persisted: false, history: 'none' } });
     expect(result.findings[0]).toMatchObject({ test: 'a', affectedMessageIds: ['c1-s1-1-3'], faults: [] });

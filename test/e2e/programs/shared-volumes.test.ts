@@ -72,7 +72,7 @@ it('a report says that a volume with several writers was not tested', async () =
   });
 });
 
-it('a fault excuses a delay if the messages reach its node only through a volume', async () => {
+it('a fault exempts a delay if the messages reach its node only through a volume', async () => {
   const programs = {
     server: { ...keys, env: { SERVES: '/data/published' }, files: { '/data/published': '' } },
     worker: { ...keys, run: 'worker.mjs' },

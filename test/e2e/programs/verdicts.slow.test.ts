@@ -42,7 +42,7 @@ describe('reports of clients', () => {
 
   it('count as tolerated if a fault makes them late', () => {
     const run = runChat('ids', { ...offline, deadlines: { delivery: '100ms' } });
-    expect([outcomeOf(run), run.counts.excused.map(({ kind }) => kind)]).toEqual(['held', ['late']]);
+    expect([outcomeOf(run), run.counts.exempted.map(({ kind }) => kind)]).toEqual(['held', ['late']]);
   });
 
   it('are late if the fault ended longer ago than the limit after heal', () => {
@@ -63,7 +63,7 @@ describe('reports of clients', () => {
     const faults = [{ at: '950ms', disconnect: 'c2', for: '400ms' }];
     const run = runChat('live swap', { faults, ...oneSender, guarantees: { to: 'connected' } });
     expect(outcomeOf(run)).toBe('out-of-order');
-    expect(run.counts.excused).toContainEqual(expect.objectContaining({ kind: 'not-delivered' }));
+    expect(run.counts.exempted).toContainEqual(expect.objectContaining({ kind: 'not-delivered' }));
   });
 });
 

@@ -1,6 +1,6 @@
 /**
  * Damages a sound history, and says from the manual's guarantees whether the result must be a finding. This file knows
- * no excuse and no path: a message is either far from every fault, or no finding is required.
+ * no exemption and no path: a message is either far from every fault, or no finding is required.
  */
 import type { EventOf, HistoryEvent, MessageCopy } from '../../../src/checker/index.ts';
 import type { Recording } from './recordings.ts';

@@ -130,7 +130,7 @@ describe('a plan', () => {
     expectTypeOf<Extract<Misspelt, Priority['kind']>>().toBeNever();
   });
 
-  it('begins each run with its faultless tests, since an earlier fault would excuse an exit', () => {
+  it('begins each run with its faultless tests, since an earlier fault would exempt an exit', () => {
     const { entries, groups, profilingGroups } = usual.plan;
     const faulty = new Set(entries.filter(({ hasFaults }) => hasFaults).map(({ name }) => name));
     // The last test may be one that has to end the run.

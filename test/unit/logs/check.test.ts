@@ -204,11 +204,11 @@ describe('a recorded history', () => {
     expect([findings.length, counts.violated]).toEqual([1, { duplicated: 1_200 }]);
   });
 
-  it('excuses a loss under at-most-once, unless the log has all faults', () => {
+  it('exempts a loss under at-most-once, unless the log has all faults', () => {
     const log = ['b joined\na broadcast 1\na broadcast 2\nb delivered 2'];
     const guarantees = { delivery: 'at-most-once' } as const;
     const { verdict, counts, skippedChecks } = checkLogs(log, { guarantees });
-    expect([verdict, counts.excused]).toEqual(['held', [{ kind: 'lost', reason: 'faults-unknown', count: 1 }]]);
+    expect([verdict, counts.exempted]).toEqual(['held', [{ kind: 'lost', reason: 'faults-unknown', count: 1 }]]);
     expect(skippedChecks).toContain(
       'whether messages are lost without a fault: log all joins and faults, and use --complete',
     );
@@ -243,7 +243,7 @@ describe('a recorded history', () => {
     });
 
     it('tells a subscription that ended from one that had not begun', () => {
-      expect(check('b joined', send(1), 'b subscribed', send(2), 'b unsubscribed').excused).toEqual([
+      expect(check('b joined', send(1), 'b subscribed', send(2), 'b unsubscribed').exempted).toEqual([
         { kind: 'lost', reason: 'not-subscribed', count: 1 },
         { kind: 'lost', reason: 'left', count: 1 },
       ]);

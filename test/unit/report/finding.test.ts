@@ -10,9 +10,9 @@ it('names the client that lacks a message in the headline', () => {
   ).toBe('✗ not delivered to c2  c2 never got c1-4   (all-or-nothing)');
 });
 
-it('counts excused anomalies apart from violations, with their reason', () => {
-  const excused = [{ kind: 'duplicated', reason: 'at-least-once', count: 3 }] as const;
-  expect(countsLines(countsWith({ sent: 40, confirmed: 39, violated: { altered: 1 }, excused }))).toEqual([
+it('counts exempted anomalies apart from violations, with their reason', () => {
+  const exempted = [{ kind: 'duplicated', reason: 'at-least-once', count: 3 }] as const;
+  expect(countsLines(countsWith({ sent: 40, confirmed: 39, violated: { altered: 1 }, exempted }))).toEqual([
     '40 sent, 39 confirmed: 0 lost, 0 out of order, 1 altered',
     'ledger of 800 possible deliveries: 796 delivered, 4 not owed',
     'tolerated: 3 duplicated (at-least-once allows it)',

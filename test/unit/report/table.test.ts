@@ -281,7 +281,7 @@ describe('the advice', () => {
     return { findings: [{ ...violationOf(`x/${failedChecks[0]}`), kind }], failedChecks };
   };
   const duplicated = withChecks('duplicated', 'delivered-twice');
-  const unfinished = { ...resultWith().counts, excused: [{ kind: 'lost', reason: 'unfinished', count: 1 }] } as const;
+  const unfinished = { ...resultWith().counts, exempted: [{ kind: 'lost', reason: 'unfinished', count: 1 }] } as const;
 
   it.each<[string, Partial<RunResult>[], string | undefined]>([
     ['two senders', [withChecks('out-of-order', 'total-order')], 'order: [causal, real-time]'],

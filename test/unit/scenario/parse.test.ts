@@ -440,7 +440,7 @@ describe('a protocol that stands in', () => {
     ]);
   });
 
-  it('excuses no slip', () => {
+  it('exempts no slip', () => {
     const result = parseScenario(`${head}settings: { pag: 3 }\n`, 'x.yaml', names, { protocol: 'newsfeed' });
     expect('errors' in result && result.errors[0]?.message).toBe('unknown setting "pag"; did you mean "page"?');
   });

@@ -95,9 +95,9 @@ describe.each(combinations)('$delivery, order $order, to $to, persisted $persist
   it('counts the missing messages whose outcome is unknown', () => {
     for (const { seed, choices, events: correct } of histories(guarantees, runs(200, 60))) {
       const events = plant('skip', correct, choices.pick(deliveriesOf(correct))!);
-      const { excused } = verdictOf(events, guarantees).counts;
+      const { exempted } = verdictOf(events, guarantees).counts;
       const countOf = (wanted: string) =>
-        excused.reduce((sum, { reason, count }) => sum + (reason === wanted ? count : 0), 0);
+        exempted.reduce((sum, { reason, count }) => sum + (reason === wanted ? count : 0), 0);
       const counted = { undecided: countOf('echo'), tolerated: countOf('unconfirmed') };
       expect(counted, `seed ${seed}`).toEqual(expectedUncertain(viewOf(events, guarantees)));
     }

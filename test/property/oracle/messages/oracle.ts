@@ -41,10 +41,10 @@ export function expectedFindings(view: View): Partial<Record<FindingKind, readon
   const hasAgreedOrder = guarantees.order.includes('total') && inverted.length === 0;
   const precedes = closure(messages, (a, b) => mustPrecede(view, a, b) || (hasAgreedOrder && seenOrder(a, b)));
   const misses = messages.flatMap((message) => missesOf(view, message, precedes, hasAgreedOrder));
-  const missed = new Set(misses.filter((miss) => !isExcused(view, miss)).map(({ message }) => message));
+  const missed = new Set(misses.filter((miss) => !isExempted(view, miss)).map(({ message }) => message));
   const isLate = (message: Message) =>
     sessions.some((session) => isDeliveredLate(view, message, session)) ||
-    misses.some((miss) => miss.message === message && isExcusedLate(view, miss));
+    misses.some((miss) => miss.message === message && isExemptedLate(view, miss));
   const isGone = (message: Message) =>
     read?.includes(message.id) === false &&
     message.commit !== end &&
@@ -146,7 +146,7 @@ function missesOf(view: View, message: Message, precedes: Relation, hasAgreedOrd
   });
 }
 
-function isExcused(view: View, miss: Miss): boolean {
+function isExempted(view: View, miss: Miss): boolean {
   return releasesOf(view, miss).length > 0 || isUncertain(view, miss) || isFirstAttempt(view, miss);
 }
 
@@ -224,14 +224,14 @@ function isDeliveredLate(view: View, message: Message, session: Session): boolea
   );
 }
 
-/** An excuse does not cover the time before it. */
-function isExcusedLate(view: View, miss: Miss): boolean {
+/** An exemption does not cover the time before it. */
+function isExemptedLate(view: View, miss: Miss): boolean {
   const [first] = releasesOf(view, miss).toSorted((a, b) => a.seq - b.seq);
   const hasTakenEffect = miss.message.commit !== end || view.read?.includes(miss.message.id) === true;
   return first !== undefined && hasTakenEffect && isLateAt(view, miss, first);
 }
 
-/** A fault excuses a delay if it began within the latency limit. In a queue, it may have hit any consumer. */
+/** A fault exempts a delay if it began within the latency limit. In a queue, it may have hit any consumer. */
 function isLateAt(view: View, route: Route, { seq, atUs }: Moment): boolean {
   const { message, receivers } = route;
   const limitUs = message.atUs + latencyLimitUs;

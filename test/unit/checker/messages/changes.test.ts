@@ -123,7 +123,7 @@ describe('converges', () => {
     expect(findingsOf(lines('b'), { delivery: 'at-most-once' })).toHaveLength(1);
   });
 
-  it('lets no fault near an earlier edit excuse a later one', () => {
+  it('lets no fault near an earlier edit exempt a later one', () => {
     const first = [fault('client', 'c'), edit('v1', 'accepted'), allShow('m1 m2=v1 m3')];
     const second = later([edit('v2', 'accepted'), shows('a', 'm1 m2=v2 m3'), shows('b', 'm1 m2=v2 m3')]);
     expect(findingsOf([...first, second], { delivery: 'at-most-once' })).toEqual([
@@ -295,7 +295,7 @@ describe('placeholders', () => {
     expect(findingsOf([deletion, allShow('deleted')], { history: 1 })).toEqual([]);
   });
 
-  it('do not excuse an altered edit', () => {
+  it('do not exempt an altered edit', () => {
     expect(findingsOf([edit('v1', 'accepted'), allShow('m1 m2=v1x m3')])).toEqual([
       expect.stringMatching(/^bytes-changed: a shows m2 as "v1x" instead of "v1"/),
     ]);
@@ -330,7 +330,7 @@ describe('excluded', () => {
       { event: 'delivered', node: 'd', message: 'm4' },
     ];
     expect(findingsOf(lines('joined', 'subscribed'))).toEqual([expect.stringMatching(/^excluded: d got m4/)]);
-    expect(checkHistory(record(lines('joined')), { isComplete: true, guarantees: {} }).counts.excused).toEqual([
+    expect(checkHistory(record(lines('joined')), { isComplete: true, guarantees: {} }).counts.exempted).toEqual([
       { kind: 'unexpected', reason: 'logging-in', count: 1 },
     ]);
   });

@@ -45,7 +45,7 @@ it.each([
 });
 
 it('counts the messages that retention has removed', () => {
-  expect(checkRead(3, 'cde').counts.excused).toMatchObject([{ reason: 'retention', count: 2 }]);
+  expect(checkRead(3, 'cde').counts.exempted).toMatchObject([{ reason: 'retention', count: 2 }]);
 });
 
 it('suggests a shorter history only if the oldest messages are missing', () => {

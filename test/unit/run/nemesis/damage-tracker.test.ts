@@ -110,13 +110,13 @@ describe('the model', () => {
     expect(made.exceededBy).toEqual(['retire']);
   });
 
-  it('excuses only the damaged shard, or the damaged client', () => {
+  it('exempts only the damaged shard, or the damaged client', () => {
     const made = budget(0);
     made.recordDamage(1, 'rot');
     const findings = [{ nodes: [8], room: '1' }, { nodes: [8], room: '2' }, { nodes: [2] }, { nodes: [5] }];
-    expect(findings.map((finding) => made.excuses(finding))).toEqual([true, false, true, false]);
+    expect(findings.map((finding) => made.exempts(finding))).toEqual([true, false, true, false]);
     made.recordDamage(8, 'rot');
-    expect(findings.map((finding) => made.excuses(finding))).toEqual([true, true, true, false]);
+    expect(findings.map((finding) => made.exempts(finding))).toEqual([true, true, true, false]);
   });
 
   it('is always exceeded by the loss of a fixed leader', () => {
@@ -179,7 +179,7 @@ describe('a run of rooms', () => {
     expect(judged(`${voters('100ms', '1 2')}, ${rot}`)).toEqual(['held']);
   });
 
-  it('excuses reads that wait behind a read of a deleted room in a lost shard', () => {
+  it('exempts reads that wait behind a read of a deleted room in a lost shard', () => {
     const keys = `topology: { shards: 2, clients: 2, rooms: 3 }, faults: [{ at: 3s, wipe: [s2r1, s2r2] }],
       operations: [{ at: 2s, node: gw1, command: delete, arguments: { room: general } },
         { at: 4s, client: c1, read: general }, { at: 5s, client: c1, read: random }]`;

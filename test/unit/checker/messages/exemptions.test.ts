@@ -1,4 +1,4 @@
-/** Each excuse with a history that it covers, and with the nearest histories that it must not cover. */
+/** Each exemption with a history that it covers, and with the nearest histories that it must not cover. */
 
 import { describe, expect, it } from 'vitest';
 import { LedgerBuilder } from '../../../../src/checker/messages/ledger.ts';
@@ -48,10 +48,10 @@ function check(options: CheckOptions, ...parts: readonly Line[][]) {
   return checkFiles([lines], { isComplete: true, healWithinMs: 60_000, ...options });
 }
 
-/** The kinds of findings, or else the verdict and its excuses. */
+/** The kinds of findings, or else the verdict and its exemptions. */
 function outcome(options: CheckOptions, ...parts: readonly Line[][]): string {
   const { verdict, findings, counts } = check(options, ...parts);
-  const reasons = new Set(counts.excused.map(({ reason }) => reason));
+  const reasons = new Set(counts.exempted.map(({ reason }) => reason));
   return findings.map(({ kind }) => kind).join() || [verdict, ...reasons].join(' ');
 }
 
@@ -68,7 +68,7 @@ describe('a fault near a message that is lost at 100 s', () => {
     ['of a used link', fault(99, 101, { scope: 'server', peers: ['api'] })],
     ['that ends heal.within before', fault(30, 40)],
     ['that begins heal.within later', fault(160, 161)],
-  ])('excuses it: %s', (_, lines) => {
+  ])('exempts it: %s', (_, lines) => {
     expect(outcome(atMostOnce, lines, confirmed(100))).toMatch(/^held (at-most-once|not-persisted)$/);
   });
 
@@ -81,7 +81,7 @@ describe('a fault near a message that is lost at 100 s', () => {
     ['that begins too late', fault(161, 162)],
     ['after which the path has worked', [...fault(70, 80), ...works(90, 'proof')]],
     ['that begins after the skip', [...works(101, 'later'), ...fault(102, 103)]],
-  ])('does not excuse it: %s', (_, lines) => {
+  ])('does not exempt it: %s', (_, lines) => {
     expect(outcome(atMostOnce, lines, confirmed(100))).toBe('lost');
   });
 
@@ -104,7 +104,7 @@ describe('an exit of a server', () => {
     ['of a client', { scope: 'client', node: 'a' }],
     ["of a client's link", { scope: 'client', node: 'a', peers: ['api'] }],
     ['that is a command', { scope: 'server', node: 'api', name: 'command' }],
-  ])('excuses no loss after a fault %s', (_, place) => {
+  ])('exempts no loss after a fault %s', (_, place) => {
     const exit = fault(99, 101, { name: 'exit', node: 'api' });
     expect(outcome(inMemory, fault(90, 91, place), exit, confirmed(100))).toMatch(/ own-exit$/);
   });
@@ -114,14 +114,14 @@ describe("an operator's command", () => {
   const command = (from: number, to: number, node = 'db') =>
     fault(from, to, { scope: 'server', node, name: 'command' });
 
-  it('excuses a tolerated loss on its path, until the path works again', () => {
+  it('exempts a tolerated loss on its path, until the path works again', () => {
     expect(outcome(atMostOnce, command(99, 101), confirmed(100))).toBe('held at-most-once');
     expect(outcome({}, command(99, 101), confirmed(100))).toBe('lost');
     expect(outcome(atMostOnce, command(99, 101, 'metrics'), confirmed(100))).toBe('lost');
     expect(outcome(atMostOnce, command(70, 80), works(90, 'proof'), confirmed(100))).toBe('lost');
   });
 
-  it('excuses no delay, and does not end another fault', () => {
+  it('exempts no delay, and does not end another fault', () => {
     expect(outcome(withinASecond, command(99, 105), confirmed(100), arrives(105))).toBe('late');
     const pause = fault(91, 105, { scope: 'server' });
     expect(outcome(withinASecond, command(90, 92), pause, confirmed(100), arrives(105))).toBe('held delayed');
@@ -142,7 +142,7 @@ describe('under a history of an hour, a step of a clock', () => {
     ['that is undone later', [...step(150, 4000), ...step(160, -4000)]],
     ['before the sending, if another server may stamp it', step(50, 4000)],
     ['back, of a server that may stamp it', step(50, -4000, 'api')],
-  ])('excuses a message that a read lacks: %s', (_, lines) => {
+  ])('exempts a message that a read lacks: %s', (_, lines) => {
     expect(outcome(anHour, lines, unread)).toBe('held clock-step');
   });
 
@@ -153,11 +153,11 @@ describe('under a history of an hour, a step of a clock', () => {
     ['after the read', step(201, 4000)],
     ['of a server that no traffic has reached', step(150, 4000, 'metrics')],
     ['of a client', step(150, 4000, 'a', 'client')],
-  ])('does not excuse it: %s', (_, lines) => {
+  ])('does not exempt it: %s', (_, lines) => {
     expect(outcome(anHour, lines, unread)).toBe('lost');
   });
 
-  it('excuses a missing delivery, unless it was skipped or overdue before', () => {
+  it('exempts a missing delivery, unless it was skipped or overdue before', () => {
     expect(outcome(anHour, confirmed(100), step(110, 4000))).toBe('held clock-step');
     expect(outcome({}, confirmed(100), step(110, 4000))).toBe('lost');
     expect(outcome(anHour, confirmed(100), works(105, 'later'), step(110, 4000))).toBe('lost');
@@ -282,7 +282,7 @@ describe('a failed send', () => {
     expect(outcome({}, fails(100), fault(100, 101), [read])).toBe('not-delivered');
   });
 
-  it('is not excused by a fault long after the next message has arrived', () => {
+  it('is not exempted by a fault long after the next message has arrived', () => {
     expect(outcome({}, fails(100), fault(140, 141))).toBe('held unconfirmed');
     expect(outcome({}, fails(100), works(102, 'next'), fault(140, 141))).toBe('lost');
   });
@@ -391,7 +391,7 @@ describe('under crash-stop, a server without persistence', () => {
     expect(outcome(inMemory, crashStop, stops, confirmed(200))).toBe('lost');
   });
 
-  it('excuses no disagreement among correct clients', () => {
+  it('exempts no disagreement among correct clients', () => {
     const history = [...confirmed(100), ...at(100.5, 'b delivered m'), ...stops];
     expect(outcome(inMemory, history)).toBe('held not-persisted');
     expect(outcome(inMemory, crashStop, history)).toBe('not-delivered');
@@ -408,14 +408,14 @@ describe('among peers', () => {
   const peers = at(0, 'a peer; b peer; c peer');
   const outageOf = (node: string, untilSeconds = 102) => fault(101, untilSeconds, { scope: 'client', node });
 
-  it('no fault excuses the loss of the message of a correct sender', () => {
+  it('no fault exempts the loss of the message of a correct sender', () => {
     const { findings } = check({}, peers, at(100, 'a broadcast m'), outageOf('b'));
     expect(causesOf(findings)).toMatchObject([
       { check: 'validity', description: 'm was sent by a, which has not crashed since, and no client ever got it' },
     ]);
   });
 
-  it('a fault of a third peer excuses a delay, but its end for good does not', () => {
+  it('a fault of a third peer exempts a delay, but its end for good does not', () => {
     const slow = [...peers, ...confirmed(100), ...arrives(300)];
     expect(outcome({}, slow, outageOf('c', 290))).toBe('held');
     expect(outcome({}, slow, outageOf('c').slice(0, 1), at(101, 'c stopped'))).toBe('stuck');

@@ -31,7 +31,7 @@ it.each([
   ['drops', 'a pause of an unused program', { faults: [{ at: '0s', pause: 'unused', for: '30s' }] }],
   ['fails', 'packet loss', { network: { loss: '1%' } }],
   ['drops', 'packet loss', { network: { loss: '1%' }, guarantees: { delivery: 'at-most-once' } }],
-])('a server that %s messages is not excused by %s', (MISTAKE, _, keys) => {
+])('a server that %s messages is not exempted by %s', (MISTAKE, _, keys) => {
   const { counts } = runFeed({ MISTAKE }, keys);
   // A probe may be lost too.
   expect(counts.violated).toEqual({ lost: expect.toBeOneOf([5, 6]) });
@@ -61,7 +61,7 @@ it.each([
   expect(outcomeOf(run)).toContain(outcome);
 });
 
-it('a fault of a program that was called only at the start excuses nothing', () => {
+it('a fault of a program that was called only at the start exempts nothing', () => {
   const faults = [{ at: '5s', pause: 'unused', for: '25s' }];
   expect(runFeed({ MISTAKE: 'drops', GREETS: 'unused' }, { faults }).counts.violated).toEqual({ lost: 6 });
 });

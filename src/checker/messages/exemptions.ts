@@ -1,5 +1,5 @@
 /**
- * The table of excuses: every reason why an anomaly is no finding, each with an example history. A missing delivery
+ * The table of exemptions: every reason why an anomaly is no finding, each with an example history. A missing delivery
  * gets the first row whose `applies` accepts it, and is a finding if none does. `FaultLog.find` bounds each fault in
  * place and time.
  */
@@ -152,7 +152,7 @@ const rows = {
     state: 'undecided',
     text: 'a fault may explain it',
     remedy: 'log all joins and faults, and use --complete',
-    applies: (miss, facts) => !facts.listsAllFaults && couldFaultExcuse(miss, facts),
+    applies: (miss, facts) => !facts.listsAllFaults && couldFaultExempt(miss, facts),
   },
   // 1. c1 sends m1, above the owed size. 2. c1 gets no answer, and retries for ever. 3. m2 of c1 waits behind m1.
   // Or: 2. m1 is confirmed. 3. The server closes the connection of c2 instead of sending m1.
@@ -228,23 +228,23 @@ const rows = {
   delayed: { state: 'tolerated', text: 'a fault or a backlog delayed it' },
 } as const satisfies Record<string, Row>;
 
-export type ExcuseReason = keyof typeof rows;
+export type ExemptionReason = keyof typeof rows;
 
-export const excuses: Readonly<Record<ExcuseReason, Row>> = rows;
+export const exemptions: Readonly<Record<ExemptionReason, Row>> = rows;
 
-export const excuseReasons = Object.keys(rows) as readonly ExcuseReason[];
+export const exemptionReasons = Object.keys(rows) as readonly ExemptionReason[];
 
-export interface Excuse {
-  readonly reason: ExcuseReason;
+export interface Exemption {
+  readonly reason: ExemptionReason;
   readonly fault?: Fault;
 }
 
 /** Undefined if the miss is a finding. */
-export function excuseOf(miss: Miss, facts: Facts): Excuse | undefined {
-  for (const reason of excuseReasons) {
-    const { state, applies } = excuses[reason];
+export function exemptionOf(miss: Miss, facts: Facts): Exemption | undefined {
+  for (const reason of exemptionReasons) {
+    const { state, applies } = exemptions[reason];
     const evidence = applies?.(miss, facts);
-    if (typeof evidence === 'object') return excuseByFault(reason, evidence, miss.message);
+    if (typeof evidence === 'object') return exemptionByFault(reason, evidence, miss.message);
     if (evidence !== true) continue;
     // Many faults together exceed the model. The result of the run names them.
     assert(state !== 'tolerated' || reason === 'outside-model', 'a tolerated loss has a fault');
@@ -253,7 +253,7 @@ export function excuseOf(miss: Miss, facts: Facts): Excuse | undefined {
   return undefined;
 }
 
-export function excuseByFault(reason: ExcuseReason, fault: Fault, { sentSeq, sentUs }: MessageRecord): Excuse {
+export function exemptionByFault(reason: ExemptionReason, fault: Fault, { sentSeq, sentUs }: MessageRecord): Exemption {
   if (fault.isSpontaneous) return { reason: 'own-exit' };
   const lacksTimes = sentUs === undefined || fault.endUs === undefined;
   if (fault.endSeq < sentSeq && lacksTimes) return { reason: 'no-times' };
@@ -483,7 +483,7 @@ function isFirstAttempt(miss: Miss, { faults, latencyLimitUs }: Facts): boolean 
   return faults.on(miss).some((fault) => !fault.onlyDelays && isUnnoticed(fault));
 }
 
-function couldFaultExcuse(miss: Miss, facts: Facts): boolean {
+function couldFaultExempt(miss: Miss, facts: Facts): boolean {
   const { to, delivery, persisted } = facts.guarantees;
   if (isUnconfirmed(miss) || delivery === 'at-most-once') return true;
   const mayBeForgotten = !facts.isCrashStop || miss.message.firstReceiver === undefined;
