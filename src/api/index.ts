@@ -42,7 +42,7 @@ export type { CounterexampleTextOptions } from '../report/run-text.ts';
 export type { Batch } from '../run/batch.ts';
 export type { DescribedEvent, FirstDifference, NonDeterminism, SelfCheck } from '../run/non-determinism.ts';
 export type {
-  Audit,
+  FinalReads,
   Backlog,
   BacklogSample,
   Bounds,

@@ -164,7 +164,7 @@ export interface ScenarioKeys {
     readonly to?: 'members' | 'subscribed' | 'connected' | 'one';
     /** Messages survive restarts of servers. With at-most-once or `to: connected` the default is false. */
     readonly persisted?: boolean;
-    /** Messages that a new reader gets: all, the newest (100), the recent (1d) or none. The default is none unless a room of members is persisted. For a protocol, set topology.retention. */
+    /** Messages that a fresh client gets: all, the newest (100), the recent (1d) or none. The default is none unless a room of members is persisted. For a protocol, set topology.retention. */
     readonly history?: 'all' | 'none' | number | (string & {});
   };
   /** The faults that the system claims to survive. Default: the protocol's own. */
@@ -524,7 +524,7 @@ export interface ScenarioKeys {
       /** The check that fails, such as undelivered, lost or threw. */
       readonly check: string;
       /** The client that shows the violation. */
-      readonly at?: 'sender' | 'connected-client' | 'reconnected-client' | 'new-reader' | 'one-copy';
+      readonly at?: 'sender' | 'connected-client' | 'reconnected-client' | 'fresh-client' | 'one-copy';
       /** For a message that no client got: whether it was confirmed. */
       readonly confirmed?: boolean;
       /** The program that fails. */
@@ -570,8 +570,8 @@ export interface ScenarioKeys {
     readonly mode?: 'all' | 'quorum';
   };
   /** The checks at the end of a run. */
-  readonly audit?: {
-    /** true: at the end of a run, all servers crash, and a new client reads the history again. chaos sets it if persistence is claimed and crashes are allowed. Default: false. */
+  readonly 'final-reads'?: {
+    /** true: at the end of a run, all servers crash, and a fresh client reads the history again. chaos sets it if persistence is claimed and crashes are allowed. Default: false. */
     readonly crash?: boolean;
   };
   /** Limits that end a run, and limits for chaos. */

@@ -1,7 +1,7 @@
 /**
  * The list of the room as tutti gets it, and the user's search for its start. A member follows the newest messages,
  * and asks for older ones until the list fills its box. Above a full box, it only checks that older ones can be loaded.
- * A new reader scrolls back through all.
+ * A fresh client scrolls back through all.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Page } from 'playwright-core';

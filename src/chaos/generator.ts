@@ -156,7 +156,7 @@ export class Generator {
     this.#rooms = inTwoRooms && rooms;
   }
 
-  /** The most virtual time and events that the scripts of one run may need. The rest is for the boot and the audit. */
+  /** The most virtual time and events that the scripts of one run may need. The rest is for the boot and the final reads. */
   get limits(): { readonly virtualUs: number; readonly events: number } {
     const { virtualUs, events } = this.system.scenario.limits;
     return {
@@ -177,7 +177,7 @@ export class Generator {
     return this.#kinds;
   }
 
-  get #auditsCrash(): boolean {
+  get #hasFinalCrash(): boolean {
     const { scenario, servers, failures } = this.system;
     const mayRestartAll =
       scenario.model.failures === 'crash-recovery' && failures.allows(servers.map(({ name }) => name));
@@ -288,7 +288,7 @@ export class Generator {
         ...(triesSizes && { 'owed-size': `${smallBytes}B` }),
       },
       ...(scenario.programs === undefined && { deadlines: { response: within, delivery: within }, heal: { within } }),
-      ...(this.#auditsCrash && { audit: { crash: true } }),
+      ...(this.#hasFinalCrash && { 'final-reads': { crash: true } }),
       limits: { virtual: duration(virtualUs) },
       tests: scripts.map(({ name }) => name),
       phases: entriesOf(({ phases }) => phases.map(phaseData)),

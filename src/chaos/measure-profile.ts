@@ -45,7 +45,7 @@ export function measureProfile(first: RunDetails, further: readonly RunDetails[]
   const trace = runs.flatMap((run) => run.trace);
   const tracesIn = (kind: string) => runs.flatMap((run) => tracesOf(kind, run));
   const isProfiled = profiledNodesOf(scenario);
-  const nodes = nodesOf(first).filter((node) => !node.isNewReader && isProfiled(node) && !isFinishedJob(node));
+  const nodes = nodesOf(first).filter((node) => !node.isFreshClient && isProfiled(node) && !isFinishedJob(node));
   const [messages = []] = tracesIn(singleMessages.name);
   const [restart = []] = tracesIn(allCrash);
   const path = pathOf(messages, -1);

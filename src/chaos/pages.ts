@@ -23,7 +23,7 @@ export function countPages({ nodes }: Pick<Profile, 'nodes'>): number {
   return nodes.filter(isPage).length;
 }
 
-/** The events that the browsers add to each run. Without a plain receiver, the audit starts two more. */
+/** The events that the browsers add to each run. Without a plain receiver, the final reads start two more. */
 export function browserStartsOf(profile: Profile): number {
   const hasPlainReader = profile.nodes.some((node) => node.hasDelivered && !isPage(node));
   const pages = countPages(profile);

@@ -64,13 +64,13 @@ export const records: Readonly<Record<string, readonly PlanRecord[]>> = {
   moments,
 };
 
-/** The boot and the audit cost as much as so many restarts of all servers. */
+/** The boot and the final reads cost as much as so many restarts of all servers. */
 const restartsPerRun = 4;
 
-/** Longer runs save boots and audits. But they report later, replay more slowly, and occupy fewer workers. */
+/** Longer runs save boots and final reads. But they report later, replay more slowly, and occupy fewer workers. */
 interface Grouping {
   readonly maxSize: number;
-  /** The tests of each group may cost so many boots and audits. The last number holds for all further groups. */
+  /** The tests of each group may cost so many boots and final reads. The last number holds for all further groups. */
   readonly costsInRuns: readonly number[];
   /** A test that has to end a run joins the latest run whose end is free, even a full one. */
   readonly fillsEnds: boolean;
@@ -226,7 +226,7 @@ export class Plan {
   }
 }
 
-/** The boot and the audit, in events. */
+/** The boot and the final reads, in events. */
 function runCostOf(profile: Profile): number {
   return restartsPerRun * profile.events.restart + browserStartsOf(profile);
 }
@@ -304,7 +304,7 @@ function laterGroupsOf(generator: Generator, profiling: Group, selection: readon
 function groupingOf(part: 'smoke' | 'rest', { system }: Generator): Grouping {
   if (system.pages.length > 0) return groupings.pages;
   const { history } = system.scenario.guarantees;
-  // The audit would not cover the early tests of a long run.
+  // The final reads would not cover the early tests of a long run.
   const hasLimitedHistory = history !== 'all' && history !== 'none';
   return part === 'smoke' && !hasLimitedHistory ? groupings.long : groupings.short;
 }

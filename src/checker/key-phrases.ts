@@ -28,8 +28,8 @@ const phrasesOfMessages: Readonly<Record<string, string>> = {
   'state-differs': 'two devices of a user end with different states',
   'edit-reverted': 'a client goes back to an older text',
   'deletion-reverted': 'a deleted message returns at a client',
-  'edit-lost': 'a new reader misses a confirmed edit',
-  'deletion-lost': 'a new reader gets a deleted message',
+  'edit-lost': 'a fresh client misses a confirmed edit',
+  'deletion-lost': 'a fresh client gets a deleted message',
   excluded: 'a removed member still gets messages',
   stuck: 'a client can no longer send or receive',
 } satisfies Record<Exclude<MessageCheck, 'validity' | 'accepted-lost'> | 'lost' | 'stuck', string>;
@@ -59,7 +59,7 @@ const subjects: Readonly<Record<NonNullable<FindingKey['at']>, string>> = {
   sender: 'the sender',
   'connected-client': 'a connected client',
   'reconnected-client': 'a client that reconnects',
-  'new-reader': 'a new reader',
+  'fresh-client': 'a fresh client',
   'one-copy': 'a reader of one copy',
 };
 

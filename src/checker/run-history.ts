@@ -152,8 +152,8 @@ export class RunHistory implements Property {
     return this.checker.gapsOf({ ...read, seq: this.moments.nextSeq, atUs: this.#facts.nowUs() });
   }
 
-  auditCrashBegins(): void {
-    this.checker.faults.auditCrashSeq = this.moments.nextSeq;
+  finalCrashBegins(): void {
+    this.checker.faults.finalCrashSeq = this.moments.nextSeq;
   }
 
   mutatedMessages(): readonly MessageId[] {

@@ -35,7 +35,7 @@ export interface Guarantees {
   readonly to: (typeof guaranteeValues.to)[number];
   /** False tolerates the loss of messages that a restarted server had in memory. */
   readonly persisted: boolean;
-  /** The messages that a new reader gets. A number: so many of the newest. `ageUs`: all that are younger. */
+  /** The messages that a fresh client gets. A number: so many of the newest. `ageUs`: all that are younger. */
   readonly history: 'all' | 'none' | number | { readonly ageUs: number };
 }
 
@@ -94,7 +94,7 @@ export function findContradiction(stated: StatedGuarantees): { key: keyof Guaran
   }
   if (history !== 'none' && (to === 'one' || delivery === 'at-most-once')) {
     const other = to === 'one' ? 'to: one' : 'delivery: at-most-once';
-    return { key: 'history', reason: `a history contradicts \`${other}\`, which owes a new reader nothing` };
+    return { key: 'history', reason: `a history contradicts \`${other}\`, which owes a fresh client nothing` };
   }
   if (!persisted || !allowsMissedMessages({ delivery, to })) return undefined;
   const other = to === 'connected' ? 'to: connected' : 'delivery: at-most-once';

@@ -106,7 +106,7 @@ function messageNear(atUs: number, { violation }: Failure, graph: HopGraph): Mes
 /** All events from the sending of the message to its confirmation and its last first delivery. */
 function pathOf({ message, sentIndex, deliveries: reports }: MessagePath, graph: HopGraph): readonly TraceEntry[] {
   const firstReports = new Map(reports.toReversed().map(({ node, index }) => [node, index]));
-  const deliveries = [...firstReports].flatMap(([node, index]) => (graph.isNewReader(node) ? [] : index));
+  const deliveries = [...firstReports].flatMap(([node, index]) => (graph.isFreshClient(node) ? [] : index));
   const answer = graph.entries.findIndex((entry) => isObservation(entry, 'outcome') && entry.detail[1] === message.id);
   const endIndex = deliveries.reduce((last, index) => Math.max(last, index), answer);
   return graph.entries.slice(sentIndex, endIndex + 1);

@@ -62,7 +62,7 @@ function isMessageUntested(
   { result, details }: Pick<ExecutedRun, 'result' | 'details'>,
 ): boolean {
   if (messageId === undefined) return false;
-  const isUnread = kind === 'lost' && result.audit?.isHistoryUnchecked === true;
+  const isUnread = kind === 'lost' && result.finalReads?.isHistoryUnchecked === true;
   return isUnread || !details.arrivedMessages.includes(messageId);
 }
 

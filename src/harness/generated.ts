@@ -117,7 +117,7 @@ export function completeProfile(first: RunDetails, options: RunOptions): Profile
   while (hasWorked && rest.length > 0) {
     const tests = rest;
     const operations = scenario.operations.filter(({ test }) => !test || tests.includes(test));
-    const run = tracedRun({ ...options, scenario: { ...scenario, tests, operations, audit: { crash: false } } });
+    const run = tracedRun({ ...options, scenario: { ...scenario, tests, operations, finalReads: { crash: false } } });
     further.push(run);
     rest = rest.slice(Math.max(1, run.tests.length));
   }

@@ -98,7 +98,7 @@ function confirms({ confirmedChanges }: BatchRun, kind: string): boolean {
 
 const alwaysHalted: OpenQuestion = {
   kind: 'no-effect',
-  reason: 'a known or existing finding has ended each run before its audit',
+  reason: 'a known or existing finding has ended each run before its final reads',
   remedy: 'fix that finding, or leave out the faults that cause it',
 };
 

@@ -30,7 +30,7 @@ export {
   questionsOfSmokeTests,
   questionsOfPlan,
   questionsOfSelection,
-  unaudited,
+  unreadAfterFinalCrash,
 } from './search.ts';
 export { judgeTest, notRun, notStarted } from './test.ts';
 export {

@@ -37,8 +37,8 @@ export function untestedWaiver({ description, test }: Finding): OpenQuestion {
 
 /** The cheapest tests come first. */
 function isCausedBy(accepted: Classes, finding: Finding, controls: ControlRuns): boolean {
-  const ofAudit = faultsOfBaseline(finding, controls);
-  if (ofAudit === undefined || ofAudit === 'any' || !isSubset(ofAudit, accepted)) return false;
+  const ofFinalCrash = faultsOfBaseline(finding, controls);
+  if (ofFinalCrash === undefined || ofFinalCrash === 'any' || !isSubset(ofFinalCrash, accepted)) return false;
   if (isSubset(finding.faults, accepted) || controls.recurs(finding, [], 'all')) return true;
   if (controls.recurs(finding, accepted, 'related') || isSubset(fewestClasses(finding, controls), accepted))
     return true;
@@ -50,13 +50,13 @@ function isCausedBy(accepted: Classes, finding: Finding, controls: ControlRuns):
  * fault. Undefined if a limit has ended the run without faults.
  */
 export function neededFaults(finding: Finding, controls: ControlRuns): AcceptedFaults | undefined {
-  const ofAudit = faultsOfBaseline(finding, controls);
-  if (ofAudit === undefined || ofAudit === 'any') return ofAudit;
-  return distinctClasses([...ofAudit, ...fewestClasses(finding, controls)]);
+  const ofFinalCrash = faultsOfBaseline(finding, controls);
+  if (ofFinalCrash === undefined || ofFinalCrash === 'any') return ofFinalCrash;
+  return distinctClasses([...ofFinalCrash, ...fewestClasses(finding, controls)]);
 }
 
 /**
- * The baseline has no fault except the audit's crash. The result is `any` if the baseline shows the finding before that
+ * The baseline has no fault except the final crash. The result is `any` if the baseline shows the finding before that
  * crash, `crashes` if it does so after it, and else empty. Undefined if the baseline was cut off.
  */
 export function faultsOfBaseline(finding: Finding, controls: ControlRuns): AcceptedFaults | undefined {

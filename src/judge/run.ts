@@ -25,7 +25,7 @@ export interface RunFacts {
   /** The findings. A run that is stuck, and a program that has crashed, are among them. */
   readonly findings: readonly Finding[];
   readonly counts: Pick<MessageCounts, 'ledger'>;
-  readonly audit: {
+  readonly finalReads: {
     readonly isHistoryUnchecked: boolean;
     readonly states: 'none' | 'compared' | 'unanswered' | 'skipped';
   } | null;
@@ -77,8 +77,8 @@ export function doubtsOf(run: RunFacts): readonly OpenQuestion[] {
   if (isHalted(run)) return ofLedger;
   return [
     ...ofLedger,
-    ...(run.audit?.isHistoryUnchecked ? [uncheckedHistory] : []),
-    ...(run.audit?.states === 'unanswered' ? [uncheckedState] : []),
+    ...(run.finalReads?.isHistoryUnchecked ? [uncheckedHistory] : []),
+    ...(run.finalReads?.states === 'unanswered' ? [uncheckedState] : []),
     ...run.unchecked.filter(({ mayHideFinding }) => mayHideFinding).map(questionOfUnchecked),
   ];
 }
@@ -126,8 +126,8 @@ function questionOfUnchecked({ reason, remedy, mayHideFinding }: Unchecked): Ope
 
 const uncheckedHistory: OpenQuestion = {
   kind: 'history',
-  reason: 'the scenario claims a history, and no new client has read all of it',
-  remedy: 'let a new client load all old messages, or claim less in `guarantees`: `history: 50`, or `history: none`',
+  reason: 'the scenario claims a history, and no fresh client has read all of it',
+  remedy: 'let a fresh client load all old messages, or claim less in `guarantees`: `history: 50`, or `history: none`',
 };
 
 const uncheckedState: OpenQuestion = {

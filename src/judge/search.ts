@@ -79,11 +79,11 @@ export function judgeSearch({ batches, runsWithoutResult, isOutOfTime, isIncompl
   return merge(...batches, { questions });
 }
 
-/** For the tests of a run that has ended in its audit. */
-export const unaudited: OpenQuestion = {
+/** For the tests of a run that has ended in its final reads. */
+export const unreadAfterFinalCrash: OpenQuestion = {
   kind: 'no-effect',
-  reason: "the history was not read after the audit's crash, so memory may hide a loss",
-  remedy: 'fix the finding in the row `audit crash`, or check less with `audit: { crash: false }`',
+  reason: "the history was not read after the final crash, so memory may hide a loss",
+  remedy: 'fix the finding in the row `final crash`, or check less with `final-reads: { crash: false }`',
 };
 
 export const outOfTime: OpenQuestion = {

@@ -1,11 +1,11 @@
 /**
- * The lines of a report that say what the runs have checked: guarantees, model, ledger, audit and gaps in coverage.
+ * The lines of a report that say what the runs have checked: guarantees, model, ledger, final reads and gaps in coverage.
  */
 
 import { exemptions } from '../checker/index.ts';
 import { changeKinds, completeGuarantees, isAtomicBroadcast } from '../contract/index.ts';
 import type { RunResult } from '../run/index.ts';
-import { auditsOf, copyCoverage, restartCoverage, sparedVolumes, undefinedChanges } from './audit-coverage.ts';
+import { allFinalReadsOf, copyCoverage, restartCoverage, sparedVolumes, undefinedChanges } from './final-reads-coverage.ts';
 import { exemptedLines, guaranteesText, ledgerText, persistenceText } from './finding.ts';
 import { pluralize, shortDuration } from './format.ts';
 import { modelText } from './model-text.ts';
@@ -21,7 +21,7 @@ export function checkedLines(runs: readonly RunResult[], isVerbose = true): stri
     deadlineText(runs.flatMap(({ deliveryDeadlineUs }) => deliveryDeadlineUs ?? [])),
     // The report of a single failure has its own counts.
     ...(runs.length > 1 || hasCleanRun ? ledgerLines(runs, isVerbose) : []),
-    ...(isPass ? auditLines(runs, isVerbose) : []),
+    ...(isPass ? finalReadsLines(runs, isVerbose) : []),
     ...uncheckedEntryLines(runs),
   ].filter(Boolean);
 }
@@ -53,26 +53,26 @@ function guaranteesLines(runs: readonly RunResult[]): string[] {
   );
 }
 
-function auditLines(runs: readonly RunResult[], isVerbose: boolean): string[] {
-  const audits = auditsOf(runs);
-  // A limit ends the audit too, and no reader is to blame.
-  const uncheckedCount = runs.filter(({ audit, limit }) => audit?.isHistoryUnchecked && limit === null).length;
+function finalReadsLines(runs: readonly RunResult[], isVerbose: boolean): string[] {
+  const allFinalReads = allFinalReadsOf(runs);
+  // A limit ends the final reads too, and no reader is to blame.
+  const uncheckedCount = runs.filter(({ finalReads, limit }) => finalReads?.isHistoryUnchecked && limit === null).length;
   return [
     persistenceText(runs.map(({ persistence }) => persistence)) + untestedServersText(runs),
     ...sparedVolumeLines(runs),
     uncheckedCount > 0 ? `history not checked${inRuns(uncheckedCount, runs)}: ${uncheckedHistoryText}` : '',
     copiesText(runs, isVerbose),
     ...changeLines(runs, isVerbose),
-    auditCrashText(runs, isVerbose),
-    isVerbose && audits.length > 0
-      ? `waited ${rangeText(audits.map(({ quietUs }) => quietUs))} for late duplicates`
+    finalCrashText(runs, isVerbose),
+    isVerbose && allFinalReads.length > 0
+      ? `waited ${rangeText(allFinalReads.map(({ quietUs }) => quietUs))} for late duplicates`
       : '',
   ];
 }
 
 /** Says which changes were tested, and which could not be. */
 function changeLines(runs: readonly RunResult[], isVerbose: boolean): string[] {
-  const audits = auditsOf(runs);
+  const allFinalReads = allFinalReadsOf(runs);
   const nouns = { edit: 'edit', delete: 'deletion', kick: 'removal' };
   const confirmed = changeKinds.flatMap((kind) => {
     const count = sumOf(runs, ({ confirmedChanges }) => confirmedChanges[kind]);
@@ -80,7 +80,7 @@ function changeLines(runs: readonly RunResult[], isVerbose: boolean): string[] {
   });
   const lacking = undefinedChanges(runs);
   // An unanswered comparison is an open question, with its own remedy.
-  const stated = audits.filter(({ states }) => states !== 'none' && states !== 'unanswered');
+  const stated = allFinalReads.filter(({ states }) => states !== 'none' && states !== 'unanswered');
   const compared = stated.filter(({ states }) => states === 'compared');
   const state =
     compared.length > 0 ? `state compared between devices${inRuns(compared.length, runs)}` : uncomparedStateText;
@@ -94,7 +94,7 @@ function changeLines(runs: readonly RunResult[], isVerbose: boolean): string[] {
 const uncomparedStateText = 'state not compared: that needs a history or `devices`, and a run without findings';
 
 const uncheckedHistoryText =
-  'a new client got no old message, or a list with only the newest; load all pages and report `fromStart`, or claim `history: N`';
+  'a fresh client got no old message, or a list with only the newest; load all pages and report `fromStart`, or claim `history: N`';
 
 function inRuns(count: number, runs: readonly RunResult[]): string {
   return count === runs.length ? '' : ` in ${count} of ${runs.length} runs`;
@@ -110,12 +110,12 @@ function copiesText(runs: readonly RunResult[], isVerbose: boolean): string {
     .join('; ');
 }
 
-function auditCrashText(runs: readonly RunResult[], isVerbose: boolean): string {
-  const count = runs.filter(({ audit }) => audit?.hasCrashedServers).length;
+function finalCrashText(runs: readonly RunResult[], isVerbose: boolean): string {
+  const count = runs.filter(({ finalReads }) => finalReads?.hasCrashedServers).length;
   if (count > 0) return isVerbose ? `history read again after a crash of all servers${inRuns(count, runs)}` : '';
-  const couldCrash = ({ audit, generatedScenario, guarantees }: RunResult) => {
+  const couldCrash = ({ finalReads, generatedScenario, guarantees }: RunResult) => {
     const claimsDurableHistory = guarantees.persisted && guarantees.history !== 'none';
-    return claimsDurableHistory && audit !== null && generatedScenario !== null;
+    return claimsDurableHistory && finalReads !== null && generatedScenario !== null;
   };
   return runs.some(couldCrash) ? 'history not read again after a crash of all servers' : '';
 }

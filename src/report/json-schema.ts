@@ -282,7 +282,7 @@ const runSchema = z.strictObject({
   // `not-exercised`: no server restarted after a confirmation or delivery. `untestable`: one did, but nothing could
   // show whether messages survived.
   persistence: z.enum(['not-claimed', 'not-exercised', 'tested', 'untestable']),
-  audit: z
+  finalReads: z
     .strictObject({
       quietUs: countSchema.describe('how long the run waited for late duplicates'),
       isHistoryUnchecked: z.boolean().describe('a history is claimed, and no reader has checked all of it'),
@@ -290,7 +290,7 @@ const runSchema = z.strictObject({
         .enum(['none', 'compared', 'unanswered', 'skipped'])
         .describe('whether the `state` of devices was compared'),
       undefinedChanges: z.array(z.enum(changeKinds)).readonly().describe('the changes that no client defines'),
-      copiesRead: z.array(z.string()).readonly().describe('the copies of servers that gave a new reader the history'),
+      copiesRead: z.array(z.string()).readonly().describe('the copies of servers that gave a fresh client the history'),
       copiesNotRead: z.array(z.string()).readonly(),
       hasCrashedServers: z.boolean().describe('all servers crashed at the end, for one more read'),
       restarted: z.array(z.string()).readonly().describe('persistence is tested only for these servers'),
@@ -302,7 +302,7 @@ const runSchema = z.strictObject({
         .describe('shared volumes with several writers: they had no disk faults, so their persistence is not tested'),
     })
     .nullable()
-    .describe('null for a protocol, and for a run that ended before its audit'),
+    .describe('null for a protocol, and for a run that ended before its final reads'),
   failedChecks: z.array(z.string()).readonly().describe('the checks of messages that failed, also as a consequence'),
   timeline: z
     .array(

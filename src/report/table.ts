@@ -36,7 +36,7 @@ export interface ResultTable {
 }
 
 interface TableRow {
-  /** A traffic, a condition or an event, or `pairs`, `audit crash` or `random runs`. */
+  /** A traffic, a condition or an event, or `pairs`, `final crash` or `random runs`. */
   readonly name: string;
   readonly cells: readonly TableCell[];
 }
@@ -63,8 +63,8 @@ interface Advice {
 
 const wholeSystem = 'all';
 const randomRow = 'random runs';
-const auditRow = 'audit crash';
-const ownLines = ['pairs', auditRow, randomRow];
+const finalCrashRow = 'final crash';
+const ownLines = ['pairs', finalCrashRow, randomRow];
 const maxAdvice = 5;
 const maxReasons = 4;
 
@@ -91,7 +91,7 @@ export function resultTable(table: PlanTable, out: string, isVerbose = true): Re
   return {
     title: `What ${suite.name} survives`,
     columns: programs.map((program) => program ?? wholeSystem),
-    rows: [...rows, ...rowOfRuns(auditRow, table.auditCrashes), ...rowOfRuns(randomRow, table.randomRuns)],
+    rows: [...rows, ...rowOfRuns(finalCrashRow, table.finalCrashes), ...rowOfRuns(randomRow, table.randomRuns)],
     facts: [
       { label: 'plan', lines: planLines(table) },
       { label: 'unknown', lines: unknownLines(tests) },

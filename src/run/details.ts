@@ -32,7 +32,7 @@ export interface RunDetails extends Pick<RunResult, 'digest' | 'events' | 'virtu
   readonly times: RunTimes;
   /** By node id. */
   readonly nodeNames: readonly (string | undefined)[];
-  /** Without the new readers of the audit. */
+  /** Without the fresh clients of the final reads. */
   readonly nodeCounts: Readonly<Partial<Record<Role, number>>>;
   readonly pages: readonly PageNode[];
   /** All planned operations, whether or not the run got to them. Of tests, only the performed ones. */
@@ -91,8 +91,8 @@ export interface RunNode {
   readonly isReliable?: boolean | undefined;
   /** Set for a user in the process of another client. */
   readonly runsOn?: NodeId | undefined;
-  /** It starts in the audit, and reads the history. */
-  readonly isNewReader: boolean;
+  /** It starts in the final reads, and reads the history. */
+  readonly isFreshClient: boolean;
   readonly program?: ProgramFacts | undefined;
 }
 
@@ -114,9 +114,9 @@ export function traceOf({ trace }: Pick<RunDetails, 'trace'>): Trace {
   return defined(trace, 'the trace of a run with `keepsTrace`');
 }
 
-/** The nodes with a machine of their own, without new readers. */
+/** The nodes with a machine of their own, without fresh clients. */
 export function participantsOf(details: RunDetails): readonly RunNode[] {
-  return nodesOf(details).filter(({ isNewReader, runsOn }) => !isNewReader && runsOn === undefined);
+  return nodesOf(details).filter(({ isFreshClient, runsOn }) => !isFreshClient && runsOn === undefined);
 }
 
 export function nodesOf({ nodes }: RunDetails): readonly RunNode[] {
@@ -185,8 +185,8 @@ function describePage(node: SimNode, { standbyNodes }: Simulator, secrets: Secre
 function describeNode(node: SimNode, { standbyNodes }: Simulator): RunNode {
   const { name, role, shard, isPeer, isReliable, runsOn } = node.spec;
   const program = node.spec.program && describeProgram(node.spec.program);
-  const isNewReader = standbyNodes.includes(node);
-  return { id: node.id, name, role, shard, isPeer, isReliable, runsOn, isNewReader, program };
+  const isFreshClient = standbyNodes.includes(node);
+  return { id: node.id, name, role, shard, isPeer, isReliable, runsOn, isFreshClient, program };
 }
 
 function describeProgram(status: ProgramStatus): ProgramFacts {

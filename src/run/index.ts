@@ -14,7 +14,7 @@ export type { SelfCheck } from './non-determinism.ts';
 export type { LiveRun, Progress, RunOptions } from './options.ts';
 export { withStates } from './process-states.ts';
 export {
-  auditCrashName,
+  finalCrashName,
   type Backlog,
   type Bounds,
   endsAtRealLimit,

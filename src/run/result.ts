@@ -98,7 +98,7 @@ export interface Stuck {
   readonly output: readonly NodeOutput[];
 }
 
-/** The longest time for which a copy of a program was at its capacity. It is sampled each second, until the audit. */
+/** The longest time for which a copy of a program was at its capacity. It is sampled each second, until the final reads. */
 export interface Backlog {
   readonly node: string;
   /** In events per second. */
@@ -118,7 +118,7 @@ export interface BacklogSample {
 }
 
 /** How far the end of a run has checked its programs. */
-export interface Audit {
+export interface FinalReads {
   /** How long the run waited for late duplicates. */
   readonly quietUs: number;
   /** A history is claimed, and no reader has checked all of it: none got a message, or a list had only the newest. */
@@ -175,8 +175,8 @@ export interface RunResult extends Judgement {
   readonly counts: MessageCounts;
   /** Whether the run tested that messages survive a restart, or why not. */
   readonly persistence: Persistence;
-  /** Null for a protocol, and for a run that ended before its audit. */
-  readonly audit: Audit | null;
+  /** Null for a protocol, and for a run that ended before its final reads. */
+  readonly finalReads: FinalReads | null;
   /** Null unless a limit has ended the run. */
   readonly limit: ReachedLimit | null;
   /** The parts of the run that the checker could not check. */
@@ -369,5 +369,5 @@ export function endsAtRealLimit({ key }: Violation): boolean {
   return key.check === 'limit-exceeded';
 }
 
-/** The `test` of a finding that belongs to the audit's crash of all servers. */
-export const auditCrashName = 'audit-crash';
+/** The `test` of a finding that belongs to the final crash of all servers. */
+export const finalCrashName = 'final-crash';

@@ -12,7 +12,7 @@ import type { SimNode } from '../simulator/index.ts';
 import { describeSeed } from '../simulator/random/index.ts';
 import { detailsOf, lacksSecondReceiver, type RunDetails } from './details.ts';
 import { type Execution, execute, executeOnce, isEarlyEnd } from './execution.ts';
-import { auditOf } from './facts/audit.ts';
+import { finalReadsOf } from './facts/final-reads.ts';
 import { boundsOf } from './facts/bounds.ts';
 import { allowedExitsOf, findingsOf } from './facts/findings.ts';
 import { type RunCounts, skippedFaultWarnings, smallClusterWarnings, unmetExpectations } from './facts/unmet.ts';
@@ -119,12 +119,12 @@ function resultOf(options: RunOptions, execution: Execution, allowedExits: reado
   const deliveries = checker.messages.deliveryCount;
   const faults = simulator.counters.all;
   const { failedChecks, counts, hasDelivered, ...found } = findingsOf(execution);
-  const audit = auditOf(execution);
+  const finalReads = finalReadsOf(execution);
   // A delivery after a restart does not show that the claimed history has survived.
-  const persistence = found.persistence === 'tested' && audit?.isHistoryUnchecked ? 'untestable' : found.persistence;
+  const persistence = found.persistence === 'tested' && finalReads?.isHistoryUnchecked ? 'untestable' : found.persistence;
   const findings = [...found.findings, ...allowedExits.filter(({ key }) => isSameKey(key, options.leadingKey))];
   // A finding, or an unread history, says more than that persistence was not tested.
-  const isExplained = findings.length > 0 || audit?.isHistoryUnchecked === true;
+  const isExplained = findings.length > 0 || finalReads?.isHistoryUnchecked === true;
   const unmet = unmetOf(execution, {
     isSilent: !hasDelivered && !findings.some(({ kind }) => kind === 'lost' || kind === 'not-delivered'),
     isPersistenceUntestable: persistence === 'untestable' && !isExplained,
@@ -134,7 +134,7 @@ function resultOf(options: RunOptions, execution: Execution, allowedExits: reado
       withMissedBy(each, execution),
     ),
     counts,
-    audit,
+    finalReads,
     limit: limitReached(execution),
     stuck: phases.stuck?.details ?? null,
     unchecked: checker.messages.queries.unchecked(),

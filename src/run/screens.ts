@@ -32,8 +32,8 @@ export interface Screens {
 
 export interface PageScreen extends Screen {
   readonly name: string;
-  /** It has started in the audit, to read the history. */
-  readonly isNewReader: boolean;
+  /** It has started in the final reads, to read the history. */
+  readonly isFreshClient: boolean;
   /** Of the marked messages, those that it was asked to send. */
   readonly sent: readonly MessageId[];
 }
@@ -50,7 +50,7 @@ export function momentOfFinding({ findings, timeline }: Pick<RunResult, 'finding
 
 type Marked = Pick<Violation, 'kind' | 'messageId' | 'related' | 'nodes'>;
 
-/** The screens of the members, and of the audit's readers that are at work or that the finding is about. */
+/** The screens of the members, and of the fresh clients that are at work or that the finding is about. */
 export function screensAt(options: RunOptions, moment: Moment, finding: Marked = { nodes: [] }): Screens {
   const messages = new MessageOrder();
   const ids = [finding.messageId, finding.kind === 'out-of-order' ? finding.related : undefined].flatMap(
@@ -58,14 +58,14 @@ export function screensAt(options: RunOptions, moment: Moment, finding: Marked =
   );
   let screens: Screens = { atUs: 0, event: 0, digest: '', pages: [] };
   const epilogue = (simulator: Simulator) => {
-    const isNewReader = (node: SimNode) => simulator.standbyNodes.includes(node);
+    const isFreshClient = (node: SimNode) => simulator.standbyNodes.includes(node);
     const nodes = pagesOf(simulator).filter(
-      (node) => !isNewReader(node) || !node.retired || finding.nodes.includes(node.id),
+      (node) => !isFreshClient(node) || !node.retired || finding.nodes.includes(node.id),
     );
     const pages = nodes.map((node): PageScreen => {
       const sent = ids.filter((id) => messages.senders.get(id) === node.id);
       const remark = obstacleOf(node) ?? 'the run has reached a limit before the screenshot';
-      return { name: node.name, isNewReader: isNewReader(node), sent, remark, sightings: [] };
+      return { name: node.name, isFreshClient: isFreshClient(node), sent, remark, sightings: [] };
     });
     screens = { atUs: simulator.nowUs, event: simulator.events, digest: simulator.digest.hex(), pages };
     const wanted = ids.map((id) => messages.wanted(id));
@@ -85,7 +85,7 @@ export function screensAt(options: RunOptions, moment: Moment, finding: Marked =
   };
 }
 
-/** The audit pauses a client when it needs no more from it. That is no fault, so the client may go on. */
+/** The final reads pause a client when they need no more from it. That is no fault, so the client may go on. */
 function obstacleOf(node: SimNode): string | undefined {
   const state = stateOf(node);
   if (state === 'down') return 'its browser is down';

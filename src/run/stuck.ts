@@ -19,7 +19,7 @@ export interface StuckReason {
   readonly notes: readonly string[];
   readonly rule: Pick<Violation, 'property' | 'check' | 'key'>;
   readonly details: Stuck;
-  /** The end of the wait. The audit may follow it. */
+  /** The end of the wait. The final reads may follow it. */
   readonly noticed: Pick<Violation, 'event' | 'atUs'>;
 }
 
@@ -64,7 +64,7 @@ export function explainStuck(
 function keyOfStall({ cause, nodes, origin }: Symptom, checker: Checker): FindingKey {
   if (cause === 'crash-loop' || cause === 'not-ready') return checker.keyOfFailure(cause, itemAt(nodes, 0), origin);
   const isOfRead = cause === 'read-unanswered' || cause === 'read-back-short';
-  return isOfRead ? { check: 'stuck', at: 'new-reader' } : { check: 'stuck' };
+  return isOfRead ? { check: 'stuck', at: 'fresh-client' } : { check: 'stuck' };
 }
 
 /**

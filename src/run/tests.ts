@@ -1,5 +1,5 @@
 /**
- * Runs the tests of a scenario one after another, so that they share the boot and the audit. The next one begins
+ * Runs the tests of a scenario one after another, so that they share the boot and the final reads. The next one begins
  * when the system has recovered, with or without a finding. Otherwise the run goes to its end.
  */
 import type { TimedOperation } from '../simulator/random/index.ts';

@@ -47,8 +47,8 @@ interface TracedNode {
   /** For a protocol, its role. */
   readonly program: string;
   readonly isClient: boolean;
-  /** It starts in the audit, and reads the history. */
-  readonly isNewReader?: boolean;
+  /** It starts in the final reads, and reads the history. */
+  readonly isFreshClient?: boolean;
   /** Set if its process runs several users. */
   readonly machine?: NodeId | undefined;
 }
@@ -109,12 +109,12 @@ export class TraceRecorder implements Tracer {
   }
 
   traceOf(simulator: Pick<Simulator, 'nodes' | 'standbyNodes'>, secrets?: Secrets): Trace {
-    const newReaders = new Set(simulator.standbyNodes.map(({ id }) => id));
+    const freshClients = new Set(simulator.standbyNodes.map(({ id }) => id));
     const describe = ({ id, name, spec, runsOn }: SimNode): TracedNode => ({
       name,
       program: spec.program?.name ?? spec.role,
       isClient: spec.role === 'client',
-      isNewReader: newReaders.has(id),
+      isFreshClient: freshClients.has(id),
       machine: runsOn.otherUsers.length > 0 ? runsOn.id : undefined,
     });
     const nodes = simulator.nodes.map((node) => node && describe(node));

@@ -49,7 +49,7 @@ export function isKept(faultClass: FaultClass | undefined, kept: readonly FaultC
   return faultClass === undefined || kept.includes(faultClass);
 }
 
-/** The audit's crash stays, because only the read after it shows the damage of other faults. */
+/** The final crash stays, because only the read after it shows the damage of other faults. */
 export function controlScenarioOf(
   scenario: Scenario,
   kept: readonly FaultClass[],

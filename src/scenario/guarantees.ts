@@ -34,7 +34,7 @@ export const guaranteesSchema = mapping({
   history: historySchema
     .optional()
     .describe(
-      'Messages that a new reader gets: all, the newest (100), the recent (1d) or none. The default is none unless a room of members is persisted. For a protocol, set topology.retention.',
+      'Messages that a fresh client gets: all, the newest (100), the recent (1d) or none. The default is none unless a room of members is persisted. For a protocol, set topology.retention.',
     )
     .meta({ default: 'all' }),
 });

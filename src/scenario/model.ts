@@ -184,12 +184,12 @@ function endOfRunConflicts(
 ): readonly Conflict[] {
   const valueAt = (path: Path): unknown => source.nodeAt(path)?.toJSON();
   const conflicts: Conflict[] = [];
-  const audit = { path: ['audit', 'crash'], what: "the audit's crash" };
-  if (valueAt(audit.path) === true) {
+  const finalCrash = { path: ['final-reads', 'crash'], what: "the final crash" };
+  if (valueAt(finalCrash.path) === true) {
     const servers = programs.flatMap(({ role, isReliable, nodes }) => (role === 'server' && !isReliable ? nodes : []));
     const mayAllFail = typeof faulty === 'number' ? faulty >= servers.length : faulty === 'all';
-    if (failures !== 'crash-recovery') conflicts.push({ ...audit, key: 'failures', needs: 'crash-recovery' });
-    else if (!mayAllFail) conflicts.push({ ...audit, key: 'faulty', needs: 'all' });
+    if (failures !== 'crash-recovery') conflicts.push({ ...finalCrash, key: 'failures', needs: 'crash-recovery' });
+    else if (!mayAllFail) conflicts.push({ ...finalCrash, key: 'faulty', needs: 'all' });
   }
   if (valueAt(['heal', 'mode']) === 'quorum' && failures === 'none')
     conflicts.push({ path: ['heal', 'mode'], what: 'healing only a quorum', key: 'failures', needs: 'crash-stop' });

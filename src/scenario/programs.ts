@@ -244,9 +244,9 @@ export interface ProgramPlan
   readonly nodes: readonly string[];
   /** The names of its clients, one per device of each user. Those of the copies come first. Empty for a server. */
   readonly clients: readonly string[];
-  /** For a client, the names of the further copies that the audit may start. */
+  /** For a client, the names of the further copies that the final reads may start. */
   readonly finalReaders: readonly string[];
-  /** The same for a new device of each of its first users, with which the audit compares their `state`. */
+  /** The same for a new device of each of its first users, with which the final reads compares their `state`. */
   readonly newDevices: readonly string[];
   /** Paths and contents, in the order of the paths. */
   readonly files: readonly (readonly [string, string])[];
@@ -310,7 +310,7 @@ export function codeOf({ image, run, exec }: Pick<StatedProgram, 'image' | 'run'
   return JSON.stringify(image ?? run ?? exec?.[0] ?? '');
 }
 
-/** One for each server that may have a copy, an unrestricted one, and one for the read after the audit's crash. */
+/** One for each server that may have a copy, an unrestricted one, and one for the read after the final crash. */
 function finalReaderCountOf(programs: readonly StatedProgram[]): number {
   const servers = programs.filter(({ role }) => role === 'server');
   const hasCopies = (server: StatedProgram) =>

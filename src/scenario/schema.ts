@@ -75,11 +75,11 @@ const healSchema = mapping({
   ),
 }).transform((input) => ({ mode: input.mode, withinUs: input.within }));
 
-const auditSchema = mapping({
+const finalReadsSchema = mapping({
   crash: flag()
     .prefault(false)
     .describe(
-      'true: at the end of a run, all servers crash, and a new client reads the history again. chaos sets it if persistence is claimed and crashes are allowed.',
+      'true: at the end of a run, all servers crash, and a fresh client reads the history again. chaos sets it if persistence is claimed and crashes are allowed.',
     ),
 });
 
@@ -176,10 +176,10 @@ export const sections = {
     .describe('Order of events in the same microsecond: fifo or random.'),
   deadlines: deadlinesSchema.prefault({}).describe('Time limits of liveness and bounded-latency.'),
   heal: healSchema.prefault({}).describe('What is healed after the chaos, and how long recovery may take.'),
-  audit: onlyFor(
+  'final-reads': onlyFor(
     'programs',
     'remove it, or add a crash to faults',
-    auditSchema.prefault({}).describe('The checks at the end of a run.'),
+    finalReadsSchema.prefault({}).describe('The checks at the end of a run.'),
   ),
   limits: limitsSchema.prefault({}).describe('Limits that end a run, and limits for chaos.'),
   sometimes: sometimesSchema

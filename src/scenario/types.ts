@@ -26,7 +26,7 @@ type Sections = Readonly<z.output<typeof fileSchema>>;
 
 /** A scenario with every default filled in. Times are in microseconds, and fractions in parts per million. */
 export interface Scenario
-  extends Omit<Sections, 'at-least' | 'event-order' | 'guarantees' | 'model' | 'start-date' | 'topology' | 'workload'> {
+  extends Omit<Sections, 'at-least' | 'event-order' | 'final-reads' | 'guarantees' | 'model' | 'start-date' | 'topology' | 'workload'> {
   readonly name: string;
   readonly summary: string;
   readonly protocol: string;
@@ -36,6 +36,7 @@ export interface Scenario
   readonly model: ModelPlan;
   readonly startDateUs: number;
   readonly eventOrder: Sections['event-order'];
+  readonly finalReads: Sections['final-reads'];
   /** For programs, `deliveryUs` is checked only if the file sets it. */
   readonly deadlines: Deadlines & { readonly hasDeliveryDeadline?: true };
   readonly atLeast: Sections['at-least'];

@@ -12,7 +12,7 @@ import {
 } from '../explain/groups.ts';
 import { type BaseComparison, comparisonResults } from '../judge/comparison.ts';
 import { type Finding, isUnwaived, type Judgement } from '../judge/index.ts';
-import { auditCrashName, type FailureReport, labelOfRun } from '../run/index.ts';
+import { finalCrashName, type FailureReport, labelOfRun } from '../run/index.ts';
 import type { AcceptedFaults, KnownFinding } from '../scenario/index.ts';
 import type { ExplorationResults, FilePurpose, RecordedFailure, Suite } from './results.ts';
 
@@ -80,11 +80,11 @@ export function extentOf(
   const plan = plans.find((each) => each.suite === suite);
   const others = runs.filter((ran) => ran.suite === suite && (!plan || ran.result.planned.length === 0));
   const names = plan?.outcomes.filter(hasStruck).map(({ name }) => name) ?? [];
-  const isInAudit = runs
+  const isAtFinalCrash = runs
     .filter((ran) => ran.suite === suite && plan !== undefined && ran.result.planned.length > 0)
-    .some(({ result }) => result.findings.some((each) => each.test === auditCrashName && isOfEntry(each)));
+    .some(({ result }) => result.findings.some((each) => each.test === finalCrashName && isOfEntry(each)));
   return {
-    tests: isInAudit ? [...names, auditCrashName] : names,
+    tests: isAtFinalCrash ? [...names, finalCrashName] : names,
     seeds: others.filter(({ result }) => hasStruck(result)).map(({ result }) => labelOfRun(result)),
   };
 }

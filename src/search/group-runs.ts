@@ -3,7 +3,7 @@
  * system stops working:
  *
  * 1. In the run [a, b, c], the system is dead after b.
- * 2. b has its finding. a has had no audit, and c has not begun.
+ * 2. b has its finding. a has had no final reads, and c has not begun.
  * 3. [a, c] run.
  *
  * A limit that ends a run has the same effect. Each run decides at least one test, so no two runs are equal.
@@ -21,9 +21,9 @@ import {
   noResult,
   notRun,
   notStarted,
-  unaudited,
+  unreadAfterFinalCrash,
 } from '../judge/index.ts';
-import { auditCrashName, type RunResult } from '../run/index.ts';
+import { finalCrashName, type RunResult } from '../run/index.ts';
 import type { Attempt } from './job.ts';
 import type { JobId, TestOutcome } from './results.ts';
 
@@ -93,9 +93,9 @@ function decidedBy(result: RunResult, ran: readonly string[]): readonly string[]
   return isSpoiled ? [lastOf(ran)] : ran;
 }
 
-function hasDiedAtAuditCrash(result: RunResult): boolean {
-  const hasDiedInAudit = isHalted(result) && hasRecoveredFromAll(result);
-  return hasDiedInAudit && result.findings.some(({ test }) => test === auditCrashName);
+function hasDiedAtFinalCrash(result: RunResult): boolean {
+  const hasDiedInFinalReads = isHalted(result) && hasRecoveredFromAll(result);
+  return hasDiedInFinalReads && result.findings.some(({ test }) => test === finalCrashName);
 }
 
 function hasRecoveredFromAll({ tests }: RunResult): boolean {
@@ -103,18 +103,18 @@ function hasRecoveredFromAll({ tests }: RunResult): boolean {
 }
 
 /**
- * If the system stops working only at a final read, any test may be the cause, and none has had its audit. So each
+ * If the system stops working only at a final read, any test may be the cause, and none has had its final reads. So each
  * gets the findings of the last one, which include that one.
  */
 function findingsOf(name: string, result: RunResult, ran: readonly string[]): readonly Finding[] {
-  const hasFailedAudit = isCutShort(result) && hasRecoveredFromAll(result) && !hasDiedAtAuditCrash(result);
-  const owners = hasFailedAudit ? [name, lastOf(ran)] : [name];
+  const hasFailedFinalReads = isCutShort(result) && hasRecoveredFromAll(result) && !hasDiedAtFinalCrash(result);
+  const owners = hasFailedFinalReads ? [name, lastOf(ran)] : [name];
   return result.findings.filter(({ test }) => owners.includes(test ?? itemAt(ran, 0)));
 }
 
 function outcomeOf(name: string, result: RunResult, findings: readonly Finding[]): Outcome {
   const { tests } = result;
-  const questions = hasDiedAtAuditCrash(result) ? [...result.questions, unaudited] : result.questions;
+  const questions = hasDiedAtFinalCrash(result) ? [...result.questions, unreadAfterFinalCrash] : result.questions;
   const { refused = 0, slowestDeliveryUs = 0 } = tests.find((each) => each.name === name) ?? {};
   return {
     name,

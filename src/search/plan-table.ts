@@ -1,8 +1,8 @@
 /** What a scenario under `chaos` has been through: each test of its plan, and its random runs. */
 import { type PlanEntry, rowNames } from '../chaos/index.ts';
 import type { Guarantees } from '../contract/index.ts';
-import { type Finding, type Judgement, merge, notRun, unaudited } from '../judge/index.ts';
-import { auditCrashName, type RunResult } from '../run/index.ts';
+import { type Finding, type Judgement, merge, notRun, unreadAfterFinalCrash } from '../judge/index.ts';
+import { finalCrashName, type RunResult } from '../run/index.ts';
 import { type FoundFailure, isNewWith, isOfVariant, type KnownEntry } from './entries.ts';
 import { withoutFigures } from './group-runs.ts';
 import type { JobId, PlanResults, TestOutcome, Suite } from './results.ts';
@@ -22,8 +22,8 @@ export interface PlanTable extends Pick<PlanResults, 'totals' | 'omissions' | 's
   readonly rows: readonly string[];
   /** Those that have run, and the others of the smoke tests or of a selection. */
   readonly tests: readonly TriedTest[];
-  /** One for each run of the plan whose audit has crashed the servers, with the findings of that crash. */
-  readonly auditCrashes: readonly Judgement[];
+  /** One for each run of the plan that has had a final crash, with the findings of that crash. */
+  readonly finalCrashes: readonly Judgement[];
   readonly randomRuns: readonly RunResult[];
   /** The cells have the numbers of these entries. */
   readonly failures: readonly FoundFailure[];
@@ -51,7 +51,7 @@ export function planTableOf(
     totals,
     omissions,
     selection,
-    auditCrashes: runs.filter(({ planned }) => planned.length > 0).flatMap((run) => auditCrashOf(run) ?? []),
+    finalCrashes: runs.filter(({ planned }) => planned.length > 0).flatMap((run) => finalCrashOf(run) ?? []),
     randomRuns: runs.filter(({ planned }) => planned.length === 0),
     failures: failures.filter((found) => found.suite === suite),
     known: known.filter((entry) => entry.suite === suite),
@@ -59,13 +59,13 @@ export function planTableOf(
   };
 }
 
-function auditCrashOf(run: RunResult): Judgement | undefined {
-  const findings = run.findings.filter(({ test }) => test === auditCrashName);
+function finalCrashOf(run: RunResult): Judgement | undefined {
+  const findings = run.findings.filter(({ test }) => test === finalCrashName);
   if (findings.length > 0) return merge({ findings });
   // A loss at the crash may belong to the test of its message. That run is no pass for this row either.
   const hasLoss = run.findings.some(({ kind }) => kind === 'lost');
-  if (!run.audit?.hasCrashedServers || hasLoss) return undefined;
-  return merge({ questions: run.audit.isHistoryUnchecked ? [unaudited] : [] });
+  if (!run.finalReads?.hasCrashedServers || hasLoss) return undefined;
+  return merge({ questions: run.finalReads.isHistoryUnchecked ? [unreadAfterFinalCrash] : [] });
 }
 
 /** The entries and variants that these findings belong to, by number. */

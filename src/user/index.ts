@@ -242,7 +242,7 @@ export class Refused extends Error {
 }
 
 export interface Population {
-  /** The names of all users that may log in during the run, including the new readers of the audit. */
+  /** The names of all users that may log in during the run, including the fresh clients of the final reads. */
   readonly names: readonly string[];
   readonly rooms: readonly string[];
 }

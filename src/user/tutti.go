@@ -70,7 +70,7 @@ type Client[C any] struct {
 	Timeout time.Duration
 }
 
-// Population is the argument of Setup. Names has all users that may log in, including the new readers of the audit.
+// Population is the argument of Setup. Names has all users that may log in, including the fresh clients of the final reads.
 type Population struct{ Names, Rooms []string }
 
 // Login is the argument of Connect. After a join or a leave, the client connects again.

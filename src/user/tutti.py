@@ -31,7 +31,7 @@ _SIGNATURES = (
 _ASYNC_FLAGS = 0x80 | 0x200  # CO_COROUTINE and CO_ASYNC_GENERATOR. Importing `inspect` would slow down each start.
 
 Population = collections.namedtuple("Population", "names rooms")
-Population.__doc__ = "`names` has all users that may log in during the run, including the new readers of the audit."
+Population.__doc__ = "`names` has all users that may log in during the run, including the fresh clients of the final reads."
 
 Login = collections.namedtuple("Login", "name rooms lost device setup")
 Login.__doc__ = """`lost(reason)` reports that the connection has failed. After a join or a leave, the client connects again.

@@ -245,7 +245,7 @@ function suite(command: object): void {
     expect(afterRequest.map(rungOf).join()).toContain('1,2');
   });
 
-  it('runs one setup for all programs, the users of a crowd, a restarted client and the new readers', () => {
+  it('runs one setup for all programs, the users of a crowd, a restarted client and the fresh clients', () => {
     const clients = {
       early: { ...clientOf(command, ''), count: 1, users: 3 },
       one: clientOf(command, 'setup'),
@@ -255,7 +255,7 @@ function suite(command: object): void {
     const faults = [{ at: '200ms', crash: 'early1', restart: '100ms' }];
     const result = run(command, 'setup', { workload: { broadcasts: 4, senders: ['one1'] }, faults }, clients);
     expect(outcomeOf(result)).toBe('held');
-    expect(result.audit?.isHistoryUnchecked).toBe(false);
+    expect(result.finalReads?.isHistoryUnchecked).toBe(false);
     expect(result.sometimes.get('registered')).toBe(1);
   });
 

@@ -6,7 +6,7 @@ import { describeLinux } from './compare.ts';
 const scenario = 'test/fixtures/pages/virtualized/virtualized.yaml';
 
 describeLinux('a virtualized list with markup', ['chromium'], () => {
-  it('loses and alters nothing, and a new reader scrolls through all of it', () => {
+  it('loses and alters nothing, and a fresh client scrolls through all of it', () => {
     const { verdict, findings, questions } = simulate(scenario);
     expect({ verdict, findings, questions }).toEqual({ verdict: 'held', findings: [], questions: [] });
   });

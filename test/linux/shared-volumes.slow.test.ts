@@ -237,9 +237,9 @@ describeLinux('nginx with php-fpm', [...imageTools, 'nginx', fpm, ...(hasPlugin 
     const run = async () =>
       JSON.parse((await tutti(folder, ['run', 'tutti.yaml', '--json'], { environment })).out).runs[0];
     const first = await run();
-    const audit = { restarted: ['php', 'proxy'] };
-    expect(first).toMatchObject({ verdict: 'held', persistence: 'tested', audit });
-    expect(first.audit).not.toHaveProperty('sparedVolumes');
+    const finalReads = { restarted: ['php', 'proxy'] };
+    expect(first).toMatchObject({ verdict: 'held', persistence: 'tested', finalReads });
+    expect(first.finalReads).not.toHaveProperty('sparedVolumes');
     expect(first.counts.confirmed).toBeGreaterThan(10);
     expect((await run()).digest).toBe(first.digest);
   });

@@ -7,7 +7,7 @@ const names = [undefined, 'server', 'c1', 'c2', 'db', 'c3', 'reader'];
 export const nodes = names.map((name) => {
   if (name === undefined) return undefined;
   const isClient = name !== 'server' && name !== 'db';
-  return { name, program: isClient ? 'client' : name, isClient, isNewReader: name === 'reader' };
+  return { name, program: isClient ? 'client' : name, isClient, isFreshClient: name === 'reader' };
 });
 
 export const message = (id: string) => makeMessage(id, 'some words');

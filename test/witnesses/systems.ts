@@ -57,7 +57,7 @@ interface RunOptions {
   readonly mistake?: string;
   readonly seed?: number;
   /** False leaves out the crash of all servers that ends the run. */
-  readonly auditsCrash?: boolean;
+  readonly hasFinalCrash?: boolean;
 }
 
 /** The plan always comes from the correct system. */
@@ -78,14 +78,14 @@ export class ReferenceSystem {
     return groups.filter((group) => group.some((name) => tests.includes(name)));
   }
 
-  run(tests: readonly string[], { mistake, seed = 1, auditsCrash = true }: RunOptions = {}): RunResult {
+  run(tests: readonly string[], { mistake, seed = 1, hasFinalCrash = true }: RunOptions = {}): RunResult {
     const prepared = prepare(this.#shape, mistake);
-    const { audit, ...generated } = this.plan.scenarioOf(tests).data;
+    const { 'final-reads': finalReads, ...generated } = this.plan.scenarioOf(tests).data;
     const { programs } = prepared.data;
     const data = {
       ...generated,
       ...(programs !== undefined && { programs }),
-      ...(auditsCrash && audit ? { audit } : {}),
+      ...(hasFinalCrash && finalReads ? { 'final-reads': finalReads } : {}),
     };
     return executePrepared(withGenerated(prepared, { data }), scheduleOfSeed(`${seed}`)).result;
   }

@@ -18,7 +18,7 @@ interface Witness {
   /** Default: `plain`. */
   readonly shape?: Shape;
   /** The mistake damages only the disk, so the run must end with the crash of all servers. */
-  readonly needsAudit?: true;
+  readonly needsFinalCrash?: true;
 }
 
 const witnesses: Readonly<Record<string, Witness>> = {
@@ -29,10 +29,10 @@ const witnesses: Readonly<Record<string, Witness>> = {
   'all-send-at-once': { in: 'all-send-at-once', finds: 'unexpected' },
   'hard-texts': { in: 'hard-texts', finds: 'altered' },
   'line-breaks': { in: 'line-breaks', finds: 'altered' },
-  'steady-traffic': { in: 'steady-traffic', finds: 'lost', needsAudit: true },
+  'steady-traffic': { in: 'steady-traffic', finds: 'lost', needsFinalCrash: true },
   'pipelined-sends': { in: 'pipelined-sends', finds: 'lost' },
   'gaps-around-a-timer': { in: 'gaps-around-a-timer/5s', finds: 'lost' },
-  'burst-of-large-messages': { in: 'burst-of-large-messages', finds: 'lost', needsAudit: true },
+  'burst-of-large-messages': { in: 'burst-of-large-messages', finds: 'lost', needsFinalCrash: true },
   'long-silence': { in: 'long-silence', finds: 'not-delivered' },
   'a-crowd-is-present': { in: 'a-crowd-is-present', finds: 'not-delivered', shape: 'crowd' },
   'outlives-each-timer': { in: 'outlives-each-timer', finds: 'not-delivered' },
@@ -52,14 +52,14 @@ const witnesses: Readonly<Record<string, Witness>> = {
   'holds-a-message': { in: 'holds-a-message/client', finds: 'duplicated' },
   'stops-reading': { in: 'stops-reading-with-megabytes/client', finds: 'not-delivered' },
   'is-slow': { in: 'is-slow/store', finds: 'lost' },
-  'disk-is-full': { in: 'disk-is-full/store', finds: 'lost', needsAudit: true },
+  'disk-is-full': { in: 'disk-is-full/store', finds: 'lost', needsFinalCrash: true },
   'has-small-settings': { in: 'has-small-settings', finds: 'lost', shape: 'protocol' },
   'tab-is-hidden': { in: 'tab-is-hidden/page', finds: 'not-delivered', shape: 'page' },
 
   // Events
   reconnects: { in: 'reconnects/client', finds: 'not-delivered' },
   'loses-power': { in: 'loses-power/store', finds: 'lost' },
-  'runs-commands': { in: 'runs-commands/store', finds: 'lost', needsAudit: true },
+  'runs-commands': { in: 'runs-commands/store', finds: 'lost', needsFinalCrash: true },
   crashes: { in: 'crashes-at-each-step/store', finds: 'duplicated' },
   'connection-is-reset': { in: 'connection-is-reset-at-each-step', finds: 'lost' },
   'is-deployed': { in: 'is-deployed/store', finds: 'lost' },
@@ -69,7 +69,7 @@ const witnesses: Readonly<Record<string, Witness>> = {
   'one-end-is-reset': { in: 'one-end-is-reset-when-idle/front/store', finds: 'stuck' },
   'loses-power-on-posix': { in: 'loses-power-on-posix/store', finds: 'lost' },
   'clock-steps-back': { in: 'clock-steps-back/store', finds: 'out-of-order' },
-  'write-fails': { in: 'write-fails/store', finds: 'lost', needsAudit: true },
+  'write-fails': { in: 'write-fails/store', finds: 'lost', needsFinalCrash: true },
   kicks: { in: 'kicks/client', finds: 'unexpected', shape: 'editable' },
   changes: { in: 'is-away+changes', finds: 'diverged', shape: 'editable' },
   joins: { in: 'joins/client', finds: 'stuck' },
@@ -119,12 +119,12 @@ function systemOf(shape: Shape): ReferenceSystem {
 
 /** The first test that exposes the mistake of this record. Empty if none does. */
 function exposureOf(record: string): readonly string[] {
-  const { in: prefix, finds, shape = 'plain', needsAudit = false } = witnesses[record]!;
+  const { in: prefix, finds, shape = 'plain', needsFinalCrash = false } = witnesses[record]!;
   const system = systemOf(shape);
   return getOrCreate(exposures, record, () => {
     for (let seed = 1; seed <= maxSeeds; seed++)
       for (const test of testsMeant([prefix], system.plan)) {
-        const { verdict, findings } = system.run([test], { mistake: record, seed, auditsCrash: needsAudit });
+        const { verdict, findings } = system.run([test], { mistake: record, seed, hasFinalCrash: needsFinalCrash });
         if (verdict === 'violated' && findings.some(({ kind }) => kind === finds)) return [test];
       }
     return [];
@@ -149,7 +149,7 @@ it('the smoke tests cut the fan-out of a server', () => {
   const smoke = testsMeant(['smoke'], system.plan);
   const cuts = smoke.filter((name) => name.startsWith('crashes-at-each-step/front/sent-'));
   const isExposedBy = (seed: number) =>
-    system.run(cuts, { mistake: 'in-a-fan-out', seed, auditsCrash: false }).findings[0]?.kind === 'not-delivered';
+    system.run(cuts, { mistake: 'in-a-fan-out', seed, hasFinalCrash: false }).findings[0]?.kind === 'not-delivered';
   expect(cuts).toHaveLength(1);
   expect(Array.from({ length: maxSeeds }, (_, index) => index + 1).some(isExposedBy)).toBe(true);
 });

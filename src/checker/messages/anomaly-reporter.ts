@@ -81,7 +81,7 @@ export class AnomalyReporter {
       ...(note !== undefined && { notes: [note] }),
       nodes: [node, copy],
     });
-    const reader = copy === undefined ? 'new-reader' : 'one-copy';
+    const reader = copy === undefined ? 'fresh-client' : 'one-copy';
     this.#anomalies.add({
       check,
       message,

@@ -40,8 +40,8 @@ type Span = Pick<Interval, 'startUs' | 'endUs'>;
 
 export class FaultLog {
   count = 0;
-  /** The start of the audit's crash. Faults from then on explain exits of programs, but no missing message. */
-  auditCrashSeq = never;
+  /** The start of the final crash. Faults from then on explain exits of programs, but no missing message. */
+  finalCrashSeq = never;
   readonly contacts: Contacts;
   /** Invariant: all lists are in order of the starts. */
   readonly crashes: Fault[] = [];
@@ -182,7 +182,7 @@ export class FaultLog {
   mayHaveCrashed(fromSeq: number, untilSeq = never): boolean {
     if (!this.#options.listsAllFaults) return true;
     const crash = this.crashes.find(({ endSeq }) => endSeq > fromSeq);
-    return crash !== undefined && crash.startSeq < Math.min(untilSeq, this.auditCrashSeq);
+    return crash !== undefined && crash.startSeq < Math.min(untilSeq, this.finalCrashSeq);
   }
 
   /** Whether `findEarlyExpiry` may exempt any message. */
@@ -348,7 +348,7 @@ export class FaultLog {
 
   /** Ignores an ended fault of a server that stayed idle: it has had no traffic since the sending, nor since the fault. */
   #isOnPath(fault: Fault, { sentUs = 0 }: MessageRecord, clients: readonly NodeId[]): boolean {
-    if (fault.startSeq >= this.auditCrashSeq) return false;
+    if (fault.startSeq >= this.finalCrashSeq) return false;
     const { scope, node, startUs = 0, endSeq } = fault;
     const isOfServer = scope !== 'client' && node !== undefined;
     if (isOfServer && endSeq !== never) {

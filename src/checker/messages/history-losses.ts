@@ -27,18 +27,18 @@ export class HistoryLosses {
 
   /** A final read has returned `items`, and lacks `missing`. */
   add(read: EventOf<'read'>, missing: Iterable<MessageRecord>, items: readonly MessageRecord[]): void {
-    const { auditCrashSeq } = this.#faults;
+    const { finalCrashSeq } = this.#faults;
     const survivors = items.toSorted((one, other) => one.sentSeq - other.sentSeq);
     for (const message of missing) {
       if (this.#takenSeqs.has(message)) continue;
       const next = survivors[partitionPoint(survivors, ({ sentSeq }) => sentSeq < message.committedSeq)];
       const untilSeq = Math.min(next?.committedSeq ?? never, read.seq);
-      const takenSeq = read.seq > auditCrashSeq ? never : this.#findRestart(message, untilSeq)?.startSeq;
+      const takenSeq = read.seq > finalCrashSeq ? never : this.#findRestart(message, untilSeq)?.startSeq;
       this.#takenSeqs.set(message, takenSeq);
     }
   }
 
-  /** The start of the restart that has taken the message. `never` for the audit's crash, which follows all deliveries. */
+  /** The start of the restart that has taken the message. `never` for the final crash, which follows all deliveries. */
   takenSeqOf(message: Readonly<MessageRecord>): number | undefined {
     return this.#takenSeqs.get(message);
   }

@@ -16,7 +16,7 @@ export interface Sighting {
   /** Undefined for the end of the history. */
   readonly seq: number | undefined;
   /** Set if a final read shows it. `one-copy`: the read differs from that of another copy of the server. */
-  readonly read?: 'new-reader' | 'one-copy' | undefined;
+  readonly read?: 'fresh-client' | 'one-copy' | undefined;
   /** The first one shows it. */
   readonly nodes: readonly NodeId[];
 }
@@ -47,9 +47,9 @@ export class MessageKeys {
   #viewpointOf({ nodes, related, seq }: Sighting, message: MessageRecord, all: readonly Sighting[]): FindingKey['at'] {
     const receiver = message.room.receiverOf(itemAt(nodes, 0));
     // If the history has a message twice, the connections of the members make no difference.
-    if (receiver === undefined || all.some(({ read }) => read !== undefined)) return 'new-reader';
+    if (receiver === undefined || all.some(({ read }) => read !== undefined)) return 'fresh-client';
     const awaited = related instanceof Change ? related : message;
-    const untilSeq = seq ?? Math.min(awaited.writtenOffSeq, this.#facts.faults.auditCrashSeq - 1);
+    const untilSeq = seq ?? Math.min(awaited.writtenOffSeq, this.#facts.faults.finalCrashSeq - 1);
     if (this.#reconnects.isAround(awaited, receiver, untilSeq)) return 'reconnected-client';
     return all.every((each) => each.nodes[0] === message.sender) ? 'sender' : 'connected-client';
   }
@@ -58,5 +58,5 @@ export class MessageKeys {
 /** `validity` and `accepted-lost` share a key. They differ only by a crash, and faults are no part of a key. */
 function keyOfLoss({ read }: Sighting, { firstReceiver, confirmedSeq }: MessageRecord): FindingKey {
   if (firstReceiver === undefined && read !== 'one-copy') return { check: 'lost', confirmed: confirmedSeq !== never };
-  return { check: 'lost', at: read ?? 'new-reader' };
+  return { check: 'lost', at: read ?? 'fresh-client' };
 }

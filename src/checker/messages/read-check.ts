@@ -82,8 +82,8 @@ export class ReadCheck {
         versions.set(message, versionWith(item.content, message));
       if (message.outcome === 'refused') this.#reporter.reportRefused(message, read);
       if (isFinal) this.#losses.stored.set(message, undefined);
-      // Members get nothing after the audit's crash, so a message that appears only then is not owed to them.
-      if (read.seq < this.#facts.faults.auditCrashSeq) message.wasRead = !message.isProbe;
+      // Members get nothing after the final crash, so a message that appears only then is not owed to them.
+      if (read.seq < this.#facts.faults.finalCrashSeq) message.wasRead = !message.isProbe;
       // A later read must not go back behind an entry of the log that this one has shown.
       if (message.appliedSeq !== never) commit(message, read);
       if (sequence.deliveries.has(message)) this.#reporter.reportDuplicate(message, read, read.node);
@@ -122,8 +122,8 @@ export class ReadCheck {
       this.#integrity.isPlaceholder(item, room.name) ? [] : (this.#store.messages.get(item.message) ?? []),
     );
     const ofRoom = this.#withoutUnexplainedCopies(items.filter((message) => message.room === room));
-    const isOfNewReader = read.extent === 'final' && room.receiverOf(read.node) === undefined;
-    const list = isOfNewReader ? this.#lists.find(room, read.node) : undefined;
+    const isOfFreshClient = read.extent === 'final' && room.receiverOf(read.node) === undefined;
+    const list = isOfFreshClient ? this.#lists.find(room, read.node) : undefined;
     const isShortList = list?.isFromStart === false && ofRoom.length > 0;
     const isInList = isShortList ? this.#lists.rangeOf(room, ofRoom) : undefined;
     return new ReadGaps(room, read, ofRoom, this.#facts.guarantees, isInList);
@@ -200,10 +200,10 @@ export class ReadCheck {
       this.#reporter.report(differs ? 'accepted-lost' : 'stale', message, { ...read, copy: read.source.copy }, text);
       return;
     }
-    const isAfterAuditCrash = read.seq > this.#facts.faults.auditCrashSeq;
-    const when = isAfterAuditCrash ? ' after the audit crashed all servers' : '';
+    const isAfterFinalCrash = read.seq > this.#facts.faults.finalCrashSeq;
+    const when = isAfterFinalCrash ? ' after the final crash of all servers' : '';
     const lack = `the final read of ${nameOfNode(read.node)} lacks it${when}`;
-    const remedy = isAfterAuditCrash ? undefined : advice;
+    const remedy = isAfterFinalCrash ? undefined : advice;
     const takenSeq = this.#historyLosses.takenSeqOf(message);
     this.#reporter.report(
       'accepted-lost',

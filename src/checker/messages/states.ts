@@ -46,7 +46,7 @@ export function checkStates(
   if (difference === undefined) return;
   const unrelated = faults.unrelatedTo(node);
   const hasCrashed = faults.crashes.some(
-    (crash) => crash.startSeq < faults.auditCrashSeq && !unrelated.includes(crash),
+    (crash) => crash.startSeq < faults.finalCrashSeq && !unrelated.includes(crash),
   );
   if (!guarantees.persisted && (hasCrashed || !listsAllFaults)) anomalies.exempt('diverged', subject, 'not-persisted');
   else if (allowsMissedMessages(guarantees) && (faults.count > unrelated.length || !listsAllFaults))

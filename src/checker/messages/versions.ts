@@ -103,15 +103,15 @@ export class VersionCheck {
   read(version: Version, read: EventOf<'read'>): boolean {
     const { node, seq, startedSeq } = read;
     const message = messageOf(version);
-    const followsAuditCrash = seq > this.#facts.faults.auditCrashSeq;
+    const followsFinalCrash = seq > this.#facts.faults.finalCrashSeq;
     if (!mayBeLast(version, this.#facts, startedSeq)) {
       const last = lastSettledOf(message, this.#facts, startedSeq);
       if (version.outcome === 'refused') this.#anomalies.add(this.#divergence({ node, version }, last, undefined, seq));
-      else this.#anomalies.add(this.#lostUpdate(version, last, read, followsAuditCrash));
+      else this.#anomalies.add(this.#lostUpdate(version, last, read, followsFinalCrash));
       return true;
     }
     // The crash may undo a change that nobody has confirmed, and members get nothing after it.
-    if (followsAuditCrash) return false;
+    if (followsFinalCrash) return false;
     if (isChange(version)) commit(version, read);
     const reference = getOrCreate(this.#references, message, () => ({ node, version }));
     const mayBeNewer = message.changes.some(({ sentSeq, outcome }) => sentSeq > startedSeq || outcome === undefined);
@@ -317,12 +317,12 @@ export class VersionCheck {
     return { check: isUnmade ? 'change-not-made' : missed, message, related, room: message.room.name, seq, describe };
   }
 
-  #lostUpdate(version: Version, last: Version, read: EventOf<'read'>, followsAuditCrash: boolean): Anomaly {
+  #lostUpdate(version: Version, last: Version, read: EventOf<'read'>, followsFinalCrash: boolean): Anomaly {
     const { nameOfNode } = this.#facts;
     const { node, room, seq, source } = read;
     const message = messageOf(version);
     const copy = source === undefined ? '' : `, from ${nameOfNode(source.copy)},`;
-    const when = followsAuditCrash ? ' after the audit crashed all servers' : '';
+    const when = followsFinalCrash ? ' after the final crash of all servers' : '';
     const shown = `${nameOfVersion(version)} of ${nameOfMessage(message.id)}${when}`;
     const description = `the final read of ${nameOfNode(node)}${copy} has ${shown}, but ${this.#describeSettled(last)}`;
     return {
@@ -331,7 +331,7 @@ export class VersionCheck {
       related: last,
       room,
       seq,
-      takenSeq: followsAuditCrash ? never : undefined,
+      takenSeq: followsFinalCrash ? never : undefined,
       describe: () => ({ description, nodes: [node, source?.copy] }),
     };
   }

@@ -97,7 +97,7 @@ ${startDateLine()}
 
 # The default is atomic broadcast: ordered, exactly once, to all members, persisted. If your service claims less:
 # guarantees: { to: connected, delivery: at-least-once }
-# If a new client gets only the newest messages: guarantees: { history: 100 }
+# If a fresh client gets only the newest messages: guarantees: { history: 100 }
 
 ${chaosHint}
 # The faults and their times; \`tutti list faults -v\` lists all kinds.

@@ -129,7 +129,7 @@ function scenarioOf(project: string, compose: string, all: Services, proposal: P
     guarantees !== undefined
       ? `guarantees: ${guarantees}`
       : '# guarantees: { to: connected, delivery: at-least-once, order: per-sender, persisted: false }',
-    '# If a new client gets only the newest messages, add `history: 100` or `history: 1d` to the guarantees.',
+    '# If a fresh client gets only the newest messages, add `history: 100` or `history: 1d` to the guarantees.',
     '',
     '# The faults that it should survive, with its servers in their safest settings. `everything` has all classes.',
     `chaos: ${chaos.length === faultClasses.length ? 'everything' : `[${chaos.join(', ')}]`}`,

@@ -51,8 +51,8 @@ export class HopGraph {
   /** By message or change, the entry of its last outcome. */
   readonly outcomes = new Map<MessageId, number>();
   readonly idsIn: (value: unknown) => readonly MessageId[];
-  /** The first entry of a new reader, or else the end of the trace. */
-  readonly auditIndex: number;
+  /** The first entry of a fresh client, or else the end of the trace. */
+  readonly finalReadsIndex: number;
   readonly #written = new Map<number, Transfer>();
   readonly #read = new Map<number, Transfer[]>();
   readonly #ofNodes = new Map<NodeId, number[]>();
@@ -69,8 +69,8 @@ export class HopGraph {
     this.trace = trace;
     const unmasked = isShared ? attributeToUsers(entries, (id) => nodes[id]?.machine) : entries;
     this.entries = maskedEntries(unmasked, secrets);
-    const auditIndex = this.entries.findIndex(({ node }) => this.isNewReader(node));
-    this.auditIndex = auditIndex < 0 ? entries.length : auditIndex;
+    const finalReadsIndex = this.entries.findIndex(({ node }) => this.isFreshClient(node));
+    this.finalReadsIndex = finalReadsIndex < 0 ? entries.length : finalReadsIndex;
     for (const [index, entry] of this.entries.entries()) {
       getOrCreate(this.#ofNodes, entry.node, () => []).push(index);
       if (entry.what === 'operation') this.#addRequest(entry, index);
@@ -94,8 +94,8 @@ export class HopGraph {
 
   readonly isClient = (node: NodeId): boolean => this.trace.nodes[Math.abs(node)]?.isClient === true;
 
-  isNewReader(node: NodeId): boolean {
-    return this.trace.nodes[Math.abs(node)]?.isNewReader === true;
+  isFreshClient(node: NodeId): boolean {
+    return this.trace.nodes[Math.abs(node)]?.isFreshClient === true;
   }
 
   /** The same for all copies. */

@@ -42,9 +42,9 @@ export interface Context extends Subject {
 export function contextOf(subject: Subject, title: Title, anchors: readonly number[]): Context {
   const { graph, path, target, endIndex } = subject;
   const others = [...graph.paths.values()].filter((other) => other !== path);
-  // A server or a producer gets no messages, and a new reader gets all at the end.
+  // A server or a producer gets no messages, and a fresh client gets all at the end.
   const isReceiver =
-    !graph.isNewReader(target) && others.some(({ deliveries }) => deliveries.some(({ node }) => node === target));
+    !graph.isFreshClient(target) && others.some(({ deliveries }) => deliveries.some(({ node }) => node === target));
   const ofPath = anchors.filter((index) => title.clauses.every(({ healthyIndex }) => healthyIndex !== index));
   const disturbances = [...ofPath, ...indicesOf(subject, (entry) => isFault(entry) && !isPacketEntry(entry))];
   const healthy = others.flatMap(({ sentIndex: from, sender, deliveries }) => {

@@ -103,7 +103,7 @@ function packetLines(graph: HopGraph, lines: readonly Line[], lastIndex: number)
 /** The timeline of a run without a finding: its faults, and the messages next to them. It shows what a fault has hit. */
 export function overviewOf(graph: HopGraph): readonly TimelineStep[] {
   const faults = graph.entries
-    .slice(0, graph.auditIndex)
+    .slice(0, graph.finalReadsIndex)
     .flatMap((entry, index) => (beginsFault(graph, entry, index) && !isPacketEntry(entry) ? index : []));
   const shown = faults.slice(0, fewFaults);
   const sent = [...graph.paths.values()].filter(({ isProbe }) => !isProbe);
@@ -131,7 +131,7 @@ export function overviewOf(graph: HopGraph): readonly TimelineStep[] {
 function arrivalLines(graph: HopGraph, path: MessagePath, faultIndex: number): readonly Line[] {
   const hit = sidesOf(graph.at(faultIndex)).flat();
   const deliveries = path.deliveries.filter(
-    ({ node, index }) => !graph.isNewReader(node) && graph.at(index).name !== 'readReturned',
+    ({ node, index }) => !graph.isFreshClient(node) && graph.at(index).name !== 'readReturned',
   );
   const delivery = deliveries.find(({ node }) => hit.includes(node)) ?? deliveries.at(-1);
   const last = (delivery && inputsOf(graph, path, delivery.node, delivery.index).at(-1)) ?? path.hops[0];
@@ -142,7 +142,7 @@ function arrivalLines(graph: HopGraph, path: MessagePath, faultIndex: number): r
   const reconnects = wait.filter((index) =>
     ['disconnected', 'connected', 'subscribed'].includes(graph.at(index).name ?? ''),
   );
-  const [copy] = store === undefined ? [] : copiesOf(graph, path, store, graph.auditIndex);
+  const [copy] = store === undefined ? [] : copiesOf(graph, path, store, graph.finalReadsIndex);
   return [
     ...linesAt(path.sentIndex, graph.outcomes.get(path.id), delivery?.index, ...endsOf(reconnects)),
     ...(last ? hopLines(graph, path, last) : []),

@@ -50,11 +50,11 @@ function isLastSign({ path }: MessageSubject, index: number): boolean {
 function titleAtTarget(subject: MessageSubject): Title | undefined {
   const { graph, path, target, endIndex } = subject;
   // A member that finds the message in the history has still missed it.
-  const counts = (index: number) => graph.isNewReader(target) || graph.at(index).name !== 'readReturned';
+  const counts = (index: number) => graph.isFreshClient(target) || graph.at(index).name !== 'readReturned';
   const deliveries = path.deliveries.filter(({ node, index }) => node === target && counts(index));
   const confirmation = confirmationOf(graph, path);
   // A client may read a message only after it has skipped it.
-  const horizon = path.deliveries.some(({ node }) => node === target) ? endIndex : Math.max(endIndex, graph.auditIndex);
+  const horizon = path.deliveries.some(({ node }) => node === target) ? endIndex : Math.max(endIndex, graph.finalReadsIndex);
   const hops = path.hops.filter((hop) => graph.isAt(hop.to, target) && hop !== confirmation && hop.index < horizon);
   const read = hops.find(({ readIndex = horizon }) => readIndex < horizon);
   if (read === undefined) return hops.length === 0 ? undefined : unreadTitle(subject, lastOf(hops));

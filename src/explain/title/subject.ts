@@ -24,9 +24,9 @@ export function subjectOf(graph: HopGraph, finding: Violation): Subject {
   const { kind, check, event, messageId, related = '' } = finding;
   const [victim = 0] = finding.nodes;
   const isMissing = kind !== undefined && missingKinds.includes(kind) && check !== 'change-not-made';
-  // The reads of the audit do not bring a message any closer to a member.
-  const isWaitingMember = isMissing && graph.isClient(victim) && !graph.isNewReader(victim);
-  const endIndex = Math.min(graph.endOf(event), isWaitingMember ? graph.auditIndex : Number.POSITIVE_INFINITY);
+  // The final reads do not bring a message any closer to a member.
+  const isWaitingMember = isMissing && graph.isClient(victim) && !graph.isFreshClient(victim);
+  const endIndex = Math.min(graph.endOf(event), isWaitingMember ? graph.finalReadsIndex : Number.POSITIVE_INFINITY);
   const subject = { graph, finding, path: undefined, target: victim, isMissing, endIndex };
   const edit = graph.paths.get(related);
   const named = edit?.isEdit && kind !== 'reverted' ? edit : graph.paths.get(messageId ?? '');
@@ -52,7 +52,7 @@ function owedIndexOf(graph: HopGraph, { kind, nodes }: Violation, { id, sentInde
 
 /** If no client got the message, the finding names its sender or any consumer. The message may have gone to another one. */
 function receiverOf({ graph, path, target, endIndex }: MessageSubject): NodeId {
-  const isMember = (node: NodeId) => graph.isClient(node) && !graph.isAt(node, path.sender) && !graph.isNewReader(node);
+  const isMember = (node: NodeId) => graph.isClient(node) && !graph.isAt(node, path.sender) && !graph.isFreshClient(node);
   if (!graph.isClient(target) || path.deliveries.some(({ node }) => node !== path.sender)) return target;
   const addressees = path.hops.filter(({ to, index }) => isMember(to) && index < endIndex).map(({ to }) => to);
   if (addressees.some((to) => graph.isAt(to, target))) return target;
@@ -86,7 +86,7 @@ function stalledMessage({ graph, target, endIndex }: Subject): MessagePath | und
   const stalled =
     [unreceived.filter(isAccepted), unsent, unreceived, after(own, hasArrived)].find(({ length }) => length > 0) ?? [];
   const hasNeverWorked = sent.every(({ deliveries }) => deliveries.length === 0);
-  if (graph.isNewReader(target) || (hasNeverWorked && sent.some(isAccepted))) return stalled[0];
+  if (graph.isFreshClient(target) || (hasNeverWorked && sent.some(isAccepted))) return stalled[0];
   const healIndex = graph.entries.findLastIndex((entry, index) => index < endIndex && beginsOrEndsFault(entry));
   const calmIndex =
     graph.indicesOf(target, healIndex, endIndex).find((index) => graph.at(index).name === 'subscribed') ?? healIndex;

@@ -65,11 +65,11 @@ function describeRepeat({ nameOf }: HopGraph, first: Transfer, { from, to, conne
   return connection === first.connection ? 'again on the same connection' : 'again on another connection';
 }
 
-/** New readers decide, because all members may repeat a message when their server restarts. */
+/** Fresh clients decide, because all members may repeat a message when their server restarts. */
 function isRepeatedForAll({ graph, path, target }: MessageSubject): boolean {
   if (!graph.isClient(target)) return true;
   const ofClients = groupBy(path.deliveries, ({ node }) => node);
-  const ofReaders = ofClients.filter(([{ node }]) => graph.isNewReader(node));
+  const ofReaders = ofClients.filter(([{ node }]) => graph.isFreshClient(node));
   const repeats = (own: readonly Delivery[]) =>
     own.slice(1).some((each, nth) => isInOnePass(graph, itemAt(own, nth), each));
   return ofReaders.length > 0 ? ofReaders.some(repeats) : ofClients.every(repeats);

@@ -43,7 +43,7 @@ function fewerClientsAndRooms({ prepared, schedule: { operations = [] }, violati
   });
   const withMembers = (draft: Draft, isKept: (client: number) => boolean) =>
     changeRooms(draft, ({ name, members }) => ({ name, members: members.filter(isKept) }));
-  const nodes = nodesOf(details).filter(({ isNewReader }) => !isNewReader);
+  const nodes = nodesOf(details).filter(({ isFreshClient }) => !isFreshClient);
   const names = nodes.flatMap(({ name, role }) => (role === 'client' ? name : []));
   const active = new Set(operations.map(({ node }) => names.indexOf(node) + 1));
   const usedRooms = new Set([

@@ -358,7 +358,7 @@ export class ProgramMachine implements Machine<Packet> {
     const { hosts, diagnostics, allDiagnostics = [], mayExit: isFinalReader } = this.#options;
     if (step.startsWith('command ') || hosts.notYetListeningTargetOf(host.id) !== undefined) return;
     diagnostics.stepFailedUnexpectedly(step, { error, event: host.event(), atUs: host.nowUs() });
-    // A new reader may lack an account. But it is often the only user who loads older messages.
+    // A fresh client may lack an account. But it is often the only user who loads older messages.
     const isExempted = host.hasFaultHappened() || (isFinalReader && step !== 'older');
     if (!diagnostics.isPage || isExempted) return;
     const failure = { step, error, bootUs: this.#bootUs, nowUs: host.nowUs() };

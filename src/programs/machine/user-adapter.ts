@@ -189,7 +189,7 @@ export class UserAdapter {
     const { change, settled } = listChangeOf(this.#lists.get(room) ?? emptyList, list);
     this.#lists.set(room, list);
     observe.listed(room, change);
-    // The list is the final read, so the audit must still wait for the messages that have only scrolled by.
+    // The list is the final read, so the fresh client must still wait for the messages that have only scrolled by.
     const isScrollingReader = isPage && this.#finalDeliveries !== undefined;
     if (isScrollingReader) this.#diagnostics.deliveredIds.delete(room);
     for (const message of isScrollingReader ? settledMessagesOf(list) : settled) {

@@ -14,7 +14,7 @@ export interface ClientAssignment {
   readonly shared: boolean;
   /** Only in `TUTTI_CLIENT`: another process may have a setup, so this one must wait for `start`. */
   readonly awaitsStart?: true;
-  /** The client only reads the history, for the audit. */
+  /** The client only reads the history, for the final reads. */
   readonly isFinalReader?: true;
 }
 

@@ -69,7 +69,7 @@ function shownNodes(details: RunDetails, result: RunResult, maxCount: number): r
   const involved = involvedNodes(result);
   const counts = { client: 0, gateway: 0, replica: 0, server: 0 };
   return nodesOf(details)
-    .toSorted((one, other) => Number(one.isNewReader) - Number(other.isNewReader))
+    .toSorted((one, other) => Number(one.isFreshClient) - Number(other.isFreshClient))
     .map(({ id, role }) => ({ id, rank: involved.has(id) ? 0 : ++counts[role] }))
     .sort((one, other) => one.rank - other.rank)
     .slice(0, maxCount)

@@ -43,8 +43,8 @@ ${textAt(margin, margin, title)}${cells}</svg>\n`;
 }
 
 /** Its name, its state, and a line for each marked message. */
-function captionOf({ name, isNewReader, sent, remark, sightings }: PageScreen): readonly string[] {
-  const role = isNewReader ? ', a new reader' : sent.length > 0 ? `, the sender of ${sent.join(' and ')}` : '';
+function captionOf({ name, isFreshClient, sent, remark, sightings }: PageScreen): readonly string[] {
+  const role = isFreshClient ? ', a fresh client' : sent.length > 0 ? `, the sender of ${sent.join(' and ')}` : '';
   return [`${name}${role}`, ...(remark === undefined ? [] : [remark]), ...sightings.map(describeSighting)];
 }
 

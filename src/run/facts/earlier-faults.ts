@@ -20,6 +20,6 @@ export function earlierFaultsOf({ simulator, phases, scenario }: Execution): (mo
       ...[...firstOperationsUs].filter(([, atUs]) => atUs <= moment.atUs).map(([faultClass]) => faultClass),
       hasWrongClocks(scenario) ? 'clocks' : undefined,
       // The crash comes at the very time at which the read before it ends.
-      phases.audit.firstCrashUs < moment.atUs ? 'crashes' : undefined,
+      phases.finalReads.firstCrashUs < moment.atUs ? 'crashes' : undefined,
     ]);
 }

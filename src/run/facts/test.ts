@@ -4,7 +4,7 @@ import type { MessageRecord } from '../../checker/index.ts';
 import type { Violation } from '../../contract/index.ts';
 import { classOfFault } from '../../scenario/fault-catalogue.ts';
 import type { Execution } from '../execution.ts';
-import { auditCrashName, type TestResult } from '../result.ts';
+import { finalCrashName, type TestResult } from '../result.ts';
 
 const never = Number.POSITIVE_INFINITY;
 
@@ -13,11 +13,11 @@ const storageClasses: readonly unknown[] = ['power-loss', 'posix-power-loss', 'd
 
 /**
  * The test in which its message was sent or destroyed, or else in which it showed. Null without tests, and
- * before the first. A violation that only the audit's crash shows belongs to that crash, unless a disk had a fault:
+ * before the first. A violation that only the final crash shows belongs to that crash, unless a disk had a fault:
  *
  * 1. In one test the write of m1 fails, and the server keeps m1 in memory. In the next, the server gets m2.
- * 2. The audit crashes the server, and a new reader gets neither message.
- * 3. The loss of m1 belongs to the failed write. The loss of m2 belongs to the audit's crash.
+ * 2. The final crash hits the server, and a fresh client gets neither message.
+ * 3. The loss of m1 belongs to the failed write. The loss of m2 belongs to the final crash.
  */
 export function testOf(
   violation: Violation,
@@ -31,12 +31,12 @@ export function testOf(
   const own = tests.findLast(({ startUs }) => startUs <= atUs);
   if (own === undefined) return null;
   // The crash comes at the very time at which the read before it ends.
-  if (shownUs <= phases.audit.firstCrashUs) return own.name;
-  if (atUs > phases.audit.firstCrashUs) return auditCrashName;
-  const isAtNewReader = simulator.standbyNodes.some(({ id }) => id === violation.nodes[0]);
-  if (!isAtNewReader) return shownUs < membersEndUs(execution) ? auditCrashName : own.name;
+  if (shownUs <= phases.finalReads.firstCrashUs) return own.name;
+  if (atUs > phases.finalReads.firstCrashUs) return finalCrashName;
+  const isAtFreshClient = simulator.standbyNodes.some(({ id }) => id === violation.nodes[0]);
+  if (!isAtFreshClient) return shownUs < membersEndUs(execution) ? finalCrashName : own.name;
   const mayBeDamaged = [...own.faults.keys()].some((name) => storageClasses.includes(classOfFault(name)));
-  return mayBeDamaged ? own.name : auditCrashName;
+  return mayBeDamaged ? own.name : finalCrashName;
 }
 
 /** A delivered message is fine until a replica overwrites it, or a restart takes it from the history. */
@@ -47,8 +47,8 @@ function timeOfDamage({ check, kind, atUs }: Violation, message: Readonly<Messag
   return isTaken && takenSeq !== never ? checker.history.moments.of(takenSeq).atUs : message.sentUs;
 }
 
-/** Members get nothing after the audit's last crash. A later time only means that a wait has ended with the run. */
+/** Members get nothing after the final crash. A later time only means that a wait has ended with the run. */
 function membersEndUs({ checker, simulator }: Execution): number {
-  const { auditCrashSeq } = checker.messages.faults;
-  return auditCrashSeq === never ? simulator.nowUs : checker.history.moments.of(auditCrashSeq).atUs;
+  const { finalCrashSeq } = checker.messages.faults;
+  return finalCrashSeq === never ? simulator.nowUs : checker.history.moments.of(finalCrashSeq).atUs;
 }

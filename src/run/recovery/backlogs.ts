@@ -25,7 +25,7 @@ const minOverloadUs = 10_000_000;
 const minBacklogFall = 0.1;
 
 export interface BacklogHooks {
-  /** Whether the run has given up, or has begun its audit. */
+  /** Whether the run has given up, or has begun its final reads. */
   isOver(): boolean;
   /** A backlog has shrunk, or users have returned. */
   onProgress(): void;

@@ -8,7 +8,7 @@ import type { Replicas } from '../setup/create-checker.ts';
 import type { Requests } from '../workload/requests.ts';
 import { describeVoters } from './describe-voters.ts';
 
-/** How often a recovery and the audit check what they wait for. */
+/** How often a recovery and the final reads check what they wait for. */
 export const pollIntervalUs = 50_000;
 
 export interface RecoveryContext {

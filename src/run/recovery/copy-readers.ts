@@ -6,13 +6,13 @@ import { defined } from '../../base/assert.ts';
 import type { Read } from '../../checker/index.ts';
 import type { MessageId, NodeId, RoomId } from '../../contract/index.ts';
 import type { Confinement, FinalReader, ReadBack } from '../../simulator/index.ts';
-import { NewReader, type ReaderContext } from './new-reader.ts';
+import { FreshClient, type ReaderContext } from './fresh-client.ts';
 
 /** A client that picks its server at random has almost surely hit its own copy after this many refusals per copy. */
 const refusalsPerCopy = 10;
 
 interface ConfinedReader {
-  readonly reader: NewReader;
+  readonly reader: FreshClient;
   readonly confinement: Confinement;
 }
 
@@ -40,7 +40,7 @@ export class CopyReaders {
     this.#free = new Set(copies.filter((copy) => !context.simulator.node(copy).retired));
     this.#readers = readers.map((reader) => ({
       confinement: context.readBack.confine(reader.node, copies, this.#free),
-      reader: new NewReader(context, reader, rooms),
+      reader: new FreshClient(context, reader, rooms),
     }));
   }
 

@@ -1,6 +1,6 @@
 /**
  * Reads rooms after the heal, page by page from their oldest message. Members read the rooms of a protocol, and those
- * that the audit's new readers cannot read.
+ * that the fresh clients of the final reads cannot read.
  */
 import { itemAt } from '../../base/lists.ts';
 import type { Room } from '../../checker/index.ts';
@@ -112,14 +112,14 @@ export class FinalRead implements Property {
     this.crashed(node);
   }
 
-  /** A room that is closed, or that no operator's command has created, need not answer. Nor need a new reader. */
+  /** A room that is closed, or that no operator's command has created, need not answer. Nor need a fresh client. */
   #awaited(): readonly number[] {
     const { simulator, checker } = this.#context;
     return [...this.#pending].flatMap(([read, { node, room }]) => {
       const { exists = true, isClosed = false } = checker.cluster?.log(room) ?? {};
       const isOpen = exists && !isClosed;
-      const isOfNewReader = simulator.standbyNodes.some(({ id }) => id === node);
-      return isOpen && !isOfNewReader ? [read] : [];
+      const isOfFreshClient = simulator.standbyNodes.some(({ id }) => id === node);
+      return isOpen && !isOfFreshClient ? [read] : [];
     });
   }
 

@@ -3,7 +3,7 @@ import type { RunHistory } from '../../checker/index.ts';
 import type { Simulator } from '../../simulator/index.ts';
 
 export function recordPersistence(simulator: Simulator, history: RunHistory): void {
-  // The audit has chosen among the reads of new readers.
-  const newReaders = simulator.standbyNodes.map(({ id }) => id);
-  for (const read of history.finalReads.values()) if (!newReaders.includes(read.node)) history.add(read);
+  // The final reads have chosen among the reads of fresh clients.
+  const freshClients = simulator.standbyNodes.map(({ id }) => id);
+  for (const read of history.finalReads.values()) if (!freshClients.includes(read.node)) history.add(read);
 }

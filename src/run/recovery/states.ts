@@ -1,14 +1,14 @@
 /**
- * The step of the audit that compares `state`. It comes before any new reader, whose login may change that state. If new
+ * The step of the final reads that compares `state`. It comes before any fresh client, whose login may change that state. If new
  * devices get no history, the devices of one user are compared with each other.
  */
 import { itemAt } from '../../base/lists.ts';
 import type { NodeId, RoomId } from '../../contract/index.ts';
 import type { NewDevice, ReadBack } from '../../simulator/index.ts';
-import type { Audit } from '../result.ts';
+import type { FinalReads } from '../result.ts';
 import type { Steps } from '../steps.ts';
 import { pollIntervalUs } from './context.ts';
-import { NewReader, type ReaderContext } from './new-reader.ts';
+import { FreshClient, type ReaderContext } from './fresh-client.ts';
 
 type Context = ReaderContext & { readonly readBack: ReadBack };
 
@@ -19,7 +19,7 @@ interface Pair {
   readonly room: RoomId;
 }
 
-export function* compareStates(context: Context): Steps<Audit['states']> {
+export function* compareStates(context: Context): Steps<FinalReads['states']> {
   const { checker, simulator, guarantees, heal, readBack } = context;
   const { messages } = checker;
   const users = readBack.newDevices().filter((user) => pairsOf(user, user.node, context).length > 0);
@@ -32,7 +32,7 @@ export function* compareStates(context: Context): Steps<Audit['states']> {
     pairs.every(({ node, peer, room }) => messages.queries.haveEqualStates(node, peer, room));
   const readers = (hasHistory ? users : []).map((user, index) => {
     const pairs = itemAt(pairsByUser, index);
-    return new NewReader(context, user, [...new Set(pairs.map(({ room }) => room))], () => agree(pairs));
+    return new FreshClient(context, user, [...new Set(pairs.map(({ room }) => room))], () => agree(pairs));
   });
   const pairs = pairsByUser.flat();
   const deadlineUs = simulator.nowUs + heal.withinUs;

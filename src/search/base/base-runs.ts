@@ -9,7 +9,7 @@ import { type ExecutedRun, type PreparedScenario, prepareWith, runOptionsOf } fr
 import type { Experiment, Experiments, Observed } from '../../judge/base.ts';
 import { type Finding, isCutShort, keysOf } from '../../judge/index.ts';
 import { countIn, type Symptom } from '../../judge/symptom.ts';
-import { auditCrashName, type RunOptions, type RunResult, runWithDetails, SetupError } from '../../run/index.ts';
+import { finalCrashName, type RunOptions, type RunResult, runWithDetails, SetupError } from '../../run/index.ts';
 import { onlyTests } from '../../scenario/only-tests.ts';
 import { scheduleOfSeed } from '../../simulator/random/index.ts';
 
@@ -76,7 +76,7 @@ export class BaseRuns {
     const { result, prepared } = this.#options.ran;
     const { tests } = prepared.scenario;
     const whole = this.#experimentOf(this.#sidesOf(null), symptom);
-    // The boot and the audit are part of every run.
+    // The boot and the final reads are part of every run.
     const test = tests.find((name) => name === symptom.test) ?? tests[0];
     const hasOthers = test !== undefined && tests.length > 1;
     const alone = hasOthers ? this.#experimentOf(this.#sidesOf(test), symptom) : whole;
@@ -196,8 +196,8 @@ function endsEarlier(run: RunResult, original: RunResult): boolean {
   return hasSameTests && run.counts.ledger.delivered < original.counts.ledger.delivered;
 }
 
-function hasReached({ tests, audit }: RunResult, { test }: Symptom): boolean {
-  if (test === auditCrashName) return audit?.hasCrashedServers === true;
+function hasReached({ tests, finalReads }: RunResult, { test }: Symptom): boolean {
+  if (test === finalCrashName) return finalReads?.hasCrashedServers === true;
   return test === null || tests.some(({ name }) => name === test);
 }
 

@@ -260,7 +260,7 @@ export class NodeControl {
     this.#log.observer.paused(id);
   }
 
-  /** Pauses a client for the rest of the run, once the audit needs nothing more from it. That is no fault. */
+  /** Pauses a client for the rest of the run, once the final reads need nothing more from it. That is no fault. */
   freeze(id: NodeId): void {
     const node = this.#node(id);
     node.retired = true;

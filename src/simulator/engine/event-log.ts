@@ -141,7 +141,7 @@ export class Counters {
     if (!this.#isClosed && !this.firstEvents.has(name)) this.firstEvents.set(name, this.#currentEvent());
   }
 
-  /** Ends the counting. The audit's crash must not pass for a fault that the scenario has planned. */
+  /** Ends the counting. The final crash must not pass for a fault that the scenario has planned. */
   close(): void {
     this.#isClosed = true;
   }

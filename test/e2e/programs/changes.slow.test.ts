@@ -31,8 +31,8 @@ it.each([
 });
 
 it.each([
-  ['MISTAKE: forgets-edit', 'a new reader misses a confirmed edit'],
-  ['MISTAKE: forgets-delete', 'a new reader gets a deleted message'],
+  ['MISTAKE: forgets-edit', 'a fresh client misses a confirmed edit'],
+  ['MISTAKE: forgets-delete', 'a fresh client gets a deleted message'],
   ['MISTAKE: undoes-edit', 'a client goes back to an older text'],
   ['MISTAKE: counts-edits', 'two devices of a user end with different states'],
   ['MISTAKE: keeps-optimistic, STYLE: refuses-some', 'a client shows a change that has not taken effect'],

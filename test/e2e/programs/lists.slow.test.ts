@@ -81,7 +81,7 @@ function runWith(edits: readonly Edit[], crashAt: string, guarantees = {}) {
 }
 
 it('the newest page checks only a history that fits into it', () => {
-  expect(runWith([onlyNewestPage], '2s').audit?.isHistoryUnchecked).toBe(true);
+  expect(runWith([onlyNewestPage], '2s').finalReads?.isHistoryUnchecked).toBe(true);
   expect(runWith([onlyNewestPage], '850ms', { history: 5 }).verdict).toBe('held');
 });
 

@@ -54,7 +54,7 @@ describe('a run goes on', () => {
     const result = runFeed({ '^c1-s[12]-1-3 ': mistake });
     expect(findingsOf(result)).toEqual([`a: ${kind}`, `b: ${kind}`]);
     expect(recovered(result)).toEqual(tests);
-    expect(result.audit).not.toBeNull();
+    expect(result.finalReads).not.toBeNull();
   });
 
   it('after a loss without an order, which no probe can prove', () => {
@@ -117,15 +117,15 @@ describe('a later test', () => {
   });
 });
 
-it("the audit's crash is a possible cause of the findings after it", () => {
-  const keys = { tests: [], operations: [], workload: { broadcasts: 2 }, audit: { crash: true } };
+it("the final crash is a possible cause of the findings after it", () => {
+  const keys = { tests: [], operations: [], workload: { broadcasts: 2 }, 'final-reads': { crash: true } };
   const classesWith = (faults: readonly object[]) => runChat('stores-upper-case', faults, keys).findings[0]?.faults;
   expect(classesWith([])).toEqual(['crashes']);
   expect(classesWith([{ at: '0s', disconnect: 'c2', for: '1s' }])).toEqual(['disconnects', 'crashes']);
 });
 
-it("the audit's crash is no class of a finding that the read before it shows", () => {
-  const keys = { tests: [], operations: [], workload: { broadcasts: 3 }, audit: { crash: true } };
+it("the final crash is no class of a finding that the read before it shows", () => {
+  const keys = { tests: [], operations: [], workload: { broadcasts: 3 }, 'final-reads': { crash: true } };
   expect(findingsOf(runChat('starts-history-at-second', [], keys))).toEqual(['null: lost']);
 });
 

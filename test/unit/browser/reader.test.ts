@@ -4,7 +4,7 @@ import { Diagnostics } from '../../../src/programs/machine/diagnostics.ts';
 import { SentTexts } from '../../../src/programs/machine/sent-texts.ts';
 import { UserAdapter } from '../../../src/programs/machine/user-adapter.ts';
 
-it("counts only the messages that are still in the list of the audit's page", () => {
+it("counts only the messages that are still in the list of a fresh client's page", () => {
   const diagnostics = new Diagnostics('client', () => false);
   const sentTexts = new SentTexts();
   const reader = new UserAdapter({ diagnostics, sentTexts, isFinalReader: true });

@@ -118,7 +118,7 @@ describe('a plan', () => {
     expect([...conditions, ...events].filter(({ name }) => !names.includes(name))).toEqual([]);
   });
 
-  it('has long runs in its smoke tests, unless the audit reads only the newest messages', () => {
+  it('has long runs in its smoke tests, unless the final reads cover only the newest messages', () => {
     const longestOf = ({ groups }: typeof usual.plan) => Math.max(...groups.map(({ length }) => length));
     expect(longestOf(usual.plan)).toBeGreaterThan(15);
     expect(longestOf(chaosWith({ guarantees: { history: 100 } }).plan)).toBe(8);

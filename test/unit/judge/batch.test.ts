@@ -69,7 +69,7 @@ describe('a batch', () => {
   it.each<[string, Partial<RunResult>]>([
     ['an undecided message', undecidedFor()],
     ['a limit', { limit: { key: 'events', description: 'too many events' } }],
-    ['an unread history', { audit: { isHistoryUnchecked: true } as RunResult['audit'] }],
+    ['an unread history', { finalReads: { isHistoryUnchecked: true } as RunResult['finalReads'] }],
   ])('is unknown for %s in one run, even if it is partial', (_, doubt) => {
     for (const isPartial of [false, true])
       expect(judge(held, [{}, doubt], { isPartial })).toEqual(['unknown', expect.stringContaining('1 of 2 seeds (2)')]);

@@ -64,7 +64,7 @@ const duplicated: Finding = {
 };
 const stuck: Finding = { ...place, ...identityOf('stuck'), kind: 'stuck', property: 'liveness' };
 const atLimit = { limit: { key: 'events', description: 'the limit of 500 events was reached' } } as const;
-const unread = { audit: { isHistoryUnchecked: true } as RunResult['audit'] };
+const unread = { finalReads: { isHistoryUnchecked: true } as RunResult['finalReads'] };
 
 it.each<[string, unknown, Partial<RunResult>, number]>([
   ['nothing is wrong', 'held', {}, 0],

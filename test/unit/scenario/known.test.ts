@@ -7,7 +7,7 @@ const programs = 'programs: { api: { run: ./api.mjs }, client: { run: ./client.m
 it.each([
   ['{ check: lots }', 'unknown check "lots"'],
   ['{ check: threw, program: server }', 'unknown program "server"'],
-  ['{ check: lost, at: reader }', 'new-reader'],
+  ['{ check: lost, at: fresh }', 'fresh-client'],
   ['a client misses a message', 'expected a mapping'],
 ])('rejects the known finding %s', (key, message) => {
   const text = `${programs}\nknown:\n  - { finding: ${key}, faults: any, reason: a ticket }`;

@@ -36,7 +36,7 @@ describe('a scenario file', () => {
       settings: {},
       tests: [],
       phases: [],
-      audit: { crash: false },
+      finalReads: { crash: false },
       network: {
         'client-server': link,
         'gateway-replica': link,

@@ -75,7 +75,7 @@ it('a test keeps the finding of a run that was cut short, also if its next run h
   });
 });
 
-it('a known finding does not spare a test its audit', async () => {
+it('a known finding does not spare a test its final reads', async () => {
   const abc = deadIn('abc', 'b', lostIn('a'));
   const { states } = await decide('abc', { abc, ac: 'interrupt' }, { known: 'lost' });
   expect(states.a).toBe('unknown: known: lost: no-result');
@@ -86,13 +86,13 @@ it('a known finding is no proof that a test has had its effect', async () => {
   expect(states.a).toBe('unknown: known: lost: no-effect');
 });
 
-it('no test gets a tick if the system dies in the audit', async () => {
+it('no test gets a tick if the system dies in the final reads', async () => {
   const ab = { ...deadIn('ab', 'b'), tests: testsOf(['a', 'b']) };
   expect(await decide('ab', { ab })).toEqual({ runs: ['ab'], states: { a: 'violated: stuck', b: 'violated: stuck' } });
 });
 
-it("a death at the audit's crash is no finding of a test, and leaves each unknown", async () => {
-  const ab = { ...deadIn('ab', 'audit-crash'), tests: testsOf(['a', 'b']) };
+it("a death at the final crash is no finding of a test, and leaves each unknown", async () => {
+  const ab = { ...deadIn('ab', 'final-crash'), tests: testsOf(['a', 'b']) };
   expect((await decide('ab', { ab })).states).toEqual({ a: 'unknown: no-effect', b: 'unknown: no-effect' });
 });
 

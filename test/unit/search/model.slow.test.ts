@@ -115,11 +115,11 @@ describe('the plan', () => {
     expect(entries.filter(({ name }) => /reconnect|is-away|joins|leaves/.test(name))).toEqual([]);
   });
 
-  it('never crashes all programs if only a minority may fail, not even in the audit', () => {
+  it('never crashes all programs if only a minority may fail, not even in the final reads', () => {
     const prepared = prepareScenario({ ...cluster, chaos: ['crashes'], model: { faulty: 'minority' } }, {});
     const plan = chaosOf(prepared).plan(clusterProfile);
     expect(plan.entries.filter(({ name }) => name.includes('all-servers'))).toEqual([]);
-    expect(withGenerated(prepared, plan.scenarioOf(['crashes/db2'])).scenario.audit.crash).toBe(false);
+    expect(withGenerated(prepared, plan.scenarioOf(['crashes/db2'])).scenario.finalReads.crash).toBe(false);
   });
 });
 

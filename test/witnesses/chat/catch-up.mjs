@@ -11,7 +11,7 @@ let publishedPosition = 0;
 
 const youngerThan = (ms) => (message) => performance.now() - message.arrivedMs < ms;
 
-/** `newer` has the room's messages after the position `after`, which is 0 for a new reader. */
+/** `newer` has the room's messages after the position `after`, which is 0 for a fresh client. */
 export function missedMessages(newer, session, after) {
   if (has('clock-steps-back')) return newer.toSorted((one, other) => one.time - other.time);
   if (has('clock-jumps-ahead')) return newer.filter(({ time }) => newer.at(-1).time - time < weekMs);

@@ -1,5 +1,5 @@
 /**
- * Confines each reader of the audit to one copy of a server. tutti cannot configure a client, so the reader chooses: it
+ * Confines each reader of the final reads to one copy of a server. tutti cannot configure a client, so the reader chooses: it
  * keeps the first free copy that it connects to. The other copies then refuse it, as a firewall would. No connection is
  * diverted, so a reader meets only a copy that a real client can meet.
  */

@@ -3,7 +3,7 @@ import { screensSvg } from '../../../../src/report/pictures/screens.ts';
 import type { PageScreen } from '../../../../src/run/screens.ts';
 
 function svgOf(page: Partial<PageScreen>, headline?: string): string {
-  const pages = [{ name: 'c1', isNewReader: false, sent: [], sightings: [], ...page }];
+  const pages = [{ name: 'c1', isFreshClient: false, sent: [], sightings: [], ...page }];
   return screensSvg({ atUs: 1, event: 1, digest: '', pages }, headline).text;
 }
 

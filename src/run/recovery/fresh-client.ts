@@ -42,7 +42,7 @@ interface Asking {
   isWhole: boolean;
 }
 
-export class NewReader {
+export class FreshClient {
   readonly node: NodeId;
   /** When the program last reported a failure, such as a refused connection. */
   failedUs: number | undefined;

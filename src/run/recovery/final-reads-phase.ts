@@ -1,12 +1,12 @@
 /**
- * The steps of the audit that read the claimed history of programs:
+ * The steps of the final reads that read the claimed history of programs:
  *
- * 1. A new reader for each copy of the servers that clients use.
- * 2. An unrestricted new reader, for the rooms that no copy has given.
- * 3. With `audit.crash` and a confirmed removal, all servers crash. The removed member must get no later probe.
- * 4. With `audit.crash`, all servers crash, and a further new reader reads before any new message.
+ * 1. A fresh client for each copy of the servers that clients use.
+ * 2. An unrestricted fresh client, for the rooms that no copy has given.
+ * 3. With `final-reads.crash` and a confirmed removal, all servers crash. The removed member must get no later probe.
+ * 4. With `final-reads.crash`, all servers crash, and a further fresh client reads before any new message.
  *
- * Before these, `states.ts` compares the `state` of devices. A room that no new reader can read is left to a member
+ * Before these, `states.ts` compares the `state` of devices. A room that no fresh client can read is left to a member
  * that handles `read`. Step 4 then has no reader, and is omitted.
  */
 import { defined } from '../../base/assert.ts';
@@ -14,13 +14,13 @@ import type { Read } from '../../checker/index.ts';
 import type { MessageId, NodeId, RoomId } from '../../contract/index.ts';
 import { formatDuration } from '../../scenario/index.ts';
 import type { Diagnosis, FinalReader, ReadBack, SimNode } from '../../simulator/index.ts';
-import type { Audit } from '../result.ts';
+import type { FinalReads } from '../result.ts';
 import type { Steps } from '../steps.ts';
 import type { Symptom } from '../stuck.ts';
 import { pollIntervalUs, type RecoveryContext } from './context.ts';
 import { CopyReaders } from './copy-readers.ts';
 import type { FinalRead } from './final-read.ts';
-import { NewReader, type Patience, type ReaderContext } from './new-reader.ts';
+import { FreshClient, type Patience, type ReaderContext } from './fresh-client.ts';
 import { awaitQuietTime } from './quiet-time.ts';
 import { compareStates } from './states.ts';
 
@@ -29,32 +29,32 @@ const downtimeUs = 100_000;
 /** A removed member may get a probe later than all members. */
 const leakWaitUs = 1_000_000;
 
-export interface AuditOptions extends RecoveryContext {
+export interface FinalReadsOptions extends RecoveryContext {
   readonly readBack: ReadBack;
   readonly diagnosis: Diagnosis;
-  /** The scenario's `audit.crash`. */
-  readonly auditsCrash: boolean;
+  /** The scenario's `final-reads.crash`. */
+  readonly hasFinalCrash: boolean;
   readonly maxVirtualUs: number;
 }
 
 /** Awaits a recovery, and records its failure. The ids of its probes begin with `label`. Returns whether it succeeded. */
 type Recover = (label: string) => Steps<boolean>;
 
-export class HistoryAudit {
+export class FinalReadsPhase {
   hasBegun = false;
   /** The crash of step 4 is `unread` until a reader has read each room again. */
   crash: 'none' | 'unread' | 'read' = 'none';
   /** The time of the first crash, in step 3 or 4. */
   firstCrashUs = Number.POSITIVE_INFINITY;
-  states: Audit['states'] = 'none';
+  states: FinalReads['states'] = 'none';
   /** Each copy that had a reader, and whether it was read in any room. */
   readonly copies = new Map<NodeId, boolean>();
-  readonly #context: AuditOptions & ReaderContext;
+  readonly #context: FinalReadsOptions & ReaderContext;
   readonly #readRooms = new Set<RoomId>();
   #unusedReaders: FinalReader[] = [];
   #awaitsMessages = true;
 
-  constructor(options: AuditOptions, finalRead: FinalRead) {
+  constructor(options: FinalReadsOptions, finalRead: FinalRead) {
     this.#context = { ...options, finalRead, awaitedHistory: (room) => this.#awaitedHistory(room) };
   }
 
@@ -68,14 +68,14 @@ export class HistoryAudit {
    * the system does not return from the crash.
    */
   *run(awaitsMessages: boolean, recover: Recover): Steps<Symptom | undefined> {
-    const { checker, auditsCrash, readBack } = this.#context;
+    const { checker, hasFinalCrash, readBack } = this.#context;
     this.#unusedReaders = [...readBack.finalReaders()];
     this.#awaitsMessages = awaitsMessages;
     this.hasBegun = this.#unusedReaders.length > 0;
     if (!this.hasBegun) return undefined;
     this.states = yield* compareStates(this.#context);
     const canReadAgain = yield* this.#readHistory();
-    if (!auditsCrash || this.#crashableServers.length === 0) return undefined;
+    if (!hasFinalCrash || this.#crashableServers.length === 0) return undefined;
     const checksRemovals = awaitsMessages && checker.messages.hasConfirmedRemoval;
     const notReady = checksRemovals ? yield* this.#crashAndProbe(recover) : undefined;
     return notReady ?? (canReadAgain ? yield* this.#crashAndRead() : undefined);
@@ -85,7 +85,7 @@ export class HistoryAudit {
     return this.#context.simulator.participants.filter(isCrashable);
   }
 
-  /** Returns whether new readers can read all rooms that anyone can read. */
+  /** Returns whether fresh clients can read all rooms that anyone can read. */
   *#readHistory(): Steps<boolean> {
     const { checker, guarantees, finalRead } = this.#context;
     if (guarantees.history === 'none') return false;
@@ -125,8 +125,8 @@ export class HistoryAudit {
     }
   }
 
-  *#read(finalReader: FinalReader, rooms: readonly RoomId[], patience: Patience): Steps<NewReader> {
-    const reader = new NewReader(this.#context, finalReader, rooms);
+  *#read(finalReader: FinalReader, rooms: readonly RoomId[], patience: Patience): Steps<FreshClient> {
+    const reader = new FreshClient(this.#context, finalReader, rooms);
     while (!reader.isDone) {
       yield pollIntervalUs;
       reader.poll(patience);
@@ -155,7 +155,7 @@ export class HistoryAudit {
     while (simulator.nowUs < deadlineUs && checker.pending() !== undefined) yield pollIntervalUs;
     this.crash = 'unread';
     this.#freezeClients();
-    checker.history.auditCrashBegins();
+    checker.history.finalCrashBegins();
     const notReady = yield* this.#restartServers();
     return notReady ?? (yield* this.#readAfterCrash());
   }
@@ -193,7 +193,7 @@ export class HistoryAudit {
     }
   }
 
-  /** New readers have got these rooms before, so an empty history is now a lost one, unless the reader keeps failing. */
+  /** Fresh clients have got these rooms before, so an empty history is now a lost one, unless the reader keeps failing. */
   *#readAfterCrash(): Steps<Symptom | undefined> {
     const { simulator, checker, heal } = this.#context;
     const rooms = [...this.#readRooms];
@@ -212,7 +212,7 @@ export class HistoryAudit {
 
   #symptomOfSilence({ node, status }: FinalReader, room: RoomId): Symptom {
     const { simulator, heal } = this.#context;
-    const silence = `the new client ${simulator.node(node).name} got no message of ${room}`;
+    const silence = `the fresh client ${simulator.node(node).name} got no message of ${room}`;
     const notes = status.lastFailure === undefined ? [] : [`its ${status.lastFailure}`];
     const reason = `${silence} within ${formatDuration(heal.withinUs)} ${afterCrash}`;
     return { cause: 'read-back-short', nodes: [node], reason, notes };
@@ -246,7 +246,7 @@ export class HistoryAudit {
   }
 }
 
-const afterCrash = 'after the audit crashed all servers';
+const afterCrash = 'after the final crash of all servers';
 
 /** A program that has completed does not run. */
 function isCrashable({ spec, state, retired }: SimNode): boolean {

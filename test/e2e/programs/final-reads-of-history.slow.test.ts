@@ -1,4 +1,4 @@
-/** The audit's reads: from each copy of the servers, and after a crash of all servers. */
+/** The final reads: from each copy of the servers, and after a crash of all servers. */
 
 import { readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -38,11 +38,11 @@ describe('a reader for each copy', () => {
     ['a list', 'from-list', {}],
     ['a list, and handle `read`', 'from-list read', {}],
   ])('finds a copy that no member uses, if clients pick by %s', (_, traits, keys) => {
-    const { findings, audit } = run(programsOf(`differs ${traits}`, { ...three, ...keys }));
+    const { findings, finalReads } = run(programsOf(`differs ${traits}`, { ...three, ...keys }));
     expect(causesOf(findings)).toMatchObject([
       { kind: 'lost', description: expect.stringMatching(/^chat3 differs: it lacks c\d-\d, .* chat[12] has$/) },
     ]);
-    expect(audit?.copiesRead).toEqual(all);
+    expect(finalReads?.copiesRead).toEqual(all);
   });
 
   it('blames the power loss that has taken a message from one copy, and no earlier fault', () => {
@@ -70,7 +70,7 @@ describe('a reader for each copy', () => {
       { kind: 'not-delivered', description: expect.stringMatching(/^chat3 lags/) },
     ]);
     const patient = run(programsOf('lags-briefly from-list', three), { heal: { within: '1m' } });
-    expect([outcomeOf(patient), patient.audit?.copiesRead]).toEqual(['held', all]);
+    expect([outcomeOf(patient), patient.finalReads?.copiesRead]).toEqual(['held', all]);
   });
 
   it('finds a copy that answers with an empty history', () => {
@@ -90,21 +90,21 @@ describe('a reader for each copy', () => {
     ['divides-rooms read', { topology: { rooms: ['general', 'random'] } }],
     ['divides-messages', { guarantees: { order: 'none' } }],
   ])('holds for a server that %s', (traits, keys) => {
-    const result = run(programsOf(traits, three), { ...keys, audit: { crash: true } });
+    const result = run(programsOf(traits, three), { ...keys, 'final-reads': { crash: true } });
     expect(outcomeOf(result)).toBe('held');
-    expect(result.audit).toMatchObject({ isHistoryUnchecked: false, hasCrashedServers: true });
-    expect(result.audit?.copiesNotRead).toContain('chat3');
+    expect(result.finalReads).toMatchObject({ isHistoryUnchecked: false, hasCrashedServers: true });
+    expect(result.finalReads?.copiesNotRead).toContain('chat3');
   });
 
   it('does not wait for a copy that never returns', () => {
     const faults = [{ at: '100ms', 'power-loss': 'chat3', restart: 'never' }];
-    const result = run(programsOf('from-list', three), { faults, audit: { crash: true } });
-    expect([outcomeOf(result), result.audit?.copiesNotRead]).toEqual(['held', ['chat3']]);
+    const result = run(programsOf('from-list', three), { faults, 'final-reads': { crash: true } });
+    expect([outcomeOf(result), result.finalReads?.copiesNotRead]).toEqual(['held', ['chat3']]);
   });
 });
 
 describe('the crash of all servers', () => {
-  const crash = { audit: { crash: true } };
+  const crash = { 'final-reads': { crash: true } };
 
   it('tests persistence, and counts as no fault of the scenario', () => {
     const result = run(programsOf(''), crash);
@@ -115,22 +115,22 @@ describe('the crash of all servers', () => {
   it.each(['memory', 'memory read', 'memory short-list'])('makes an empty history a lost one: %s', (traits) => {
     const result = run(programsOf(traits), crash);
     expect(outcomeOf(result)).toBe('lost');
-    expect(result.findings[0]?.description).toContain('lacks it after the audit crashed all servers');
+    expect(result.findings[0]?.description).toContain('lacks it after the final crash of all servers');
   });
 
   it.each([
-    ['boots-once', /chat is not ready 5s after the audit crashed all servers/],
-    ['fails-after-restart', /c4 got no message of general within 5s after the audit .*; its receive failed/],
+    ['boots-once', /chat is not ready 5s after the final crash of all servers/],
+    ['fails-after-restart', /c4 got no message of general within 5s after the final crash .*; its receive failed/],
   ])('is no pass for a server that %s', (traits, reason) => {
-    const { findings, audit } = run(programsOf(traits), crash);
+    const { findings, finalReads } = run(programsOf(traits), crash);
     expect(causesOf(findings)).toMatchObject([{ kind: 'stuck' }]);
     expect(withNotes(causesOf(findings)[0]!)).toMatch(reason);
-    expect(audit?.isHistoryUnchecked).toBe(true);
+    expect(finalReads?.isHistoryUnchecked).toBe(true);
   });
 
   it('spares a reliable server', () => {
     const result = run(programsOf('memory', { reliable: true }), crash);
-    expect([outcomeOf(result), result.audit?.hasCrashedServers]).toEqual(['held', false]);
+    expect([outcomeOf(result), result.finalReads?.hasCrashedServers]).toEqual(['held', false]);
   });
 
   it('follows other findings', () => {
@@ -145,19 +145,19 @@ describe('the crash of all servers', () => {
   it('shows the search a loss that memory hides, and is part of the failure file', async () => {
     const folder = searchFolder('ignores-write-errors', ['crashes', 'disk-errors']);
     const search = await tutti(folder, ['explore', '--test', 'write-fails', '--workers', '1', '--no-shrink']);
-    expect(search.out).toMatch(/lost .* lacks it after the audit crashed all servers/);
+    expect(search.out).toMatch(/lost .* lacks it after the final crash of all servers/);
     const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.json'));
     const replay = await tutti(folder, ['replay', `${files[0]}`]);
-    expect(replay.out).toMatch(/lacks it after the audit crashed all servers/);
+    expect(replay.out).toMatch(/lacks it after the final crash of all servers/);
   });
 
   it('stays in later runs if the first run has failed at a crash', async () => {
     const { out } = await tutti(searchFolder('boots-once', ['crashes']), ['run', '--test', 'all-send-at-once']);
-    expect(out).toContain('after the audit crashed all servers');
+    expect(out).toContain('after the final crash of all servers');
   });
 });
 
 it('leaves a history unchecked if readers show only a short list', () => {
-  expect(run(programsOf('short-list')).audit?.isHistoryUnchecked).toBe(true);
-  expect(run(programsOf('short-list'), { guarantees: { history: 3 } }).audit?.isHistoryUnchecked).toBe(false);
+  expect(run(programsOf('short-list')).finalReads?.isHistoryUnchecked).toBe(true);
+  expect(run(programsOf('short-list'), { guarantees: { history: 3 } }).finalReads?.isHistoryUnchecked).toBe(false);
 });

@@ -35,7 +35,7 @@ it('reads the history without a restart', () => {
   expect(outcomeOf(runChat('window'))).toBe('lost');
 });
 
-it('lets a new reader wait for a slow history, and for duplicates in it', () => {
+it('lets a fresh client wait for a slow history, and for duplicates in it', () => {
   expect(outcomeOf(runChat('slow-history', threeMessages))).toBe('held');
   expect(outcomeOf(runChat('history-twice no-dedupe', threeMessages))).toBe('duplicated');
 });

@@ -1,4 +1,4 @@
-/** The audit's crash owns the findings that no other fault explains, and a removal must last through it. */
+/** The final crash owns the findings that no other fault explains, and a removal must last through it. */
 import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { simulate } from '../../../src/api/index.ts';
@@ -18,7 +18,7 @@ function folderOf(MISTAKE: string, keys: object): string {
 }
 
 function run(mistake: string, operations: readonly object[], faults: readonly object[] = []): Simulated {
-  const keys = { tests: ['a'], operations, faults, audit: { crash: true } };
+  const keys = { tests: ['a'], operations, faults, 'final-reads': { crash: true } };
   return simulate(resolve(folderOf(mistake, keys), 'tutti.yaml'));
 }
 
@@ -32,19 +32,19 @@ const kick = { in: 'a', at: '2s', client: 'c1', kick: 'c3', room: 'general' };
 
 it('a removal must last through a restart', () => {
   expect(run('', [message, kick]).verdict).toBe('held');
-  expect(findingsOf(run('restart-forgets-removals', [message, kick]))).toEqual(['audit-crash: unexpected crashes']);
+  expect(findingsOf(run('restart-forgets-removals', [message, kick]))).toEqual(['final-crash: unexpected crashes']);
 });
 
-it("the loss of a stored message belongs to the audit's crash", () => {
+it("the loss of a stored message belongs to the final crash", () => {
   const faults = [{ in: 'a', at: '0s', disconnect: 'c2', for: '100ms' }];
-  expect(findingsOf(run('skips-first-line', [message], faults))).toEqual(['audit-crash: lost crashes']);
+  expect(findingsOf(run('skips-first-line', [message], faults))).toEqual(['final-crash: lost crashes']);
 });
 
-it("the audit's crash has its own row in the table", async () => {
-  const folder = folderOf('skips-first-line', { chaos: [], workload: { size: '40B' }, audit: { crash: true } });
+it("the final crash has its own row in the table", async () => {
+  const folder = folderOf('skips-first-line', { chaos: [], workload: { size: '40B' }, 'final-reads': { crash: true } });
   const quick = ['--workers', '0', '--no-shrink', '--self-check', '0'];
   const { out } = await tutti(folder, ['explore', '--seeds', '1', ...quick]);
   expect(out).toMatch(/single messages +✓/);
-  expect(out).toMatch(/audit crash +#1/);
-  expect(out).toContain('(audit-crash)');
+  expect(out).toMatch(/final crash +#1/);
+  expect(out).toContain('(final-crash)');
 });

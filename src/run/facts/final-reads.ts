@@ -1,29 +1,29 @@
 /** Sums up how far the end of a run has checked its programs. */
 import { changeKinds } from '../../contract/index.ts';
 import type { Execution } from '../execution.ts';
-import type { Audit } from '../result.ts';
+import type { FinalReads } from '../result.ts';
 
-export function auditOf({ phases, checker, simulator, scenario, sparedVolumes }: Execution): Audit | null {
-  const { audit, quietUs = 0 } = phases;
-  if (!audit.hasBegun) return null;
+export function finalReadsOf({ phases, checker, simulator, scenario, sparedVolumes }: Execution): FinalReads | null {
+  const { finalReads, quietUs = 0 } = phases;
+  if (!finalReads.hasBegun) return null;
   const { messages } = checker;
   const restarted = messages.queries.restartedServers;
   const servers = simulator.participants.filter(({ spec }) => spec.role !== 'client');
   // A one-off job, such as a migration, keeps no messages.
   const others = servers.filter(({ id, spec }) => !restarted.has(id) && !spec.program?.hasCompleted);
-  const copies = (isRead: boolean) => servers.filter(({ id }) => audit.copies.get(id) === isRead);
-  const lacksRead = messages.queries.isHistoryUnchecked || audit.crash === 'unread';
+  const copies = (isRead: boolean) => servers.filter(({ id }) => finalReads.copies.get(id) === isRead);
+  const lacksRead = messages.queries.isHistoryUnchecked || finalReads.crash === 'unread';
   const isDefined = (kind: string) =>
     simulator.participants.some(({ spec }) => spec.program?.handledRequests.has(kind));
   const spared = sparedVolumes();
   return {
     quietUs,
     isHistoryUnchecked: scenario.guarantees.history !== 'none' && lacksRead,
-    states: audit.states,
+    states: finalReads.states,
     undefinedChanges: scenario.guarantees.to === 'one' ? [] : changeKinds.filter((kind) => !isDefined(kind)),
     copiesRead: copies(true).map(({ name }) => name),
     copiesNotRead: copies(false).map(({ name }) => name),
-    hasCrashedServers: audit.crash !== 'none',
+    hasCrashedServers: finalReads.crash !== 'none',
     restarted: servers.filter(({ id }) => restarted.has(id)).map(({ name }) => name),
     notRestarted: others.map(({ name }) => name),
     ...(spared.length > 0 && { sparedVolumes: spared }),
