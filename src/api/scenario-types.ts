@@ -466,7 +466,7 @@ export interface ScenarioKeys {
     /** Size of a message's body. Default: 16B..200B. */
     readonly size?: SizeRange;
     /** A larger message need not get an answer. `chaos` sets this when it tries sizes that you have not stated. */
-    readonly 'owed-size'?: Size;
+    readonly 'guaranteed-size'?: Size;
     /** Of generated bodies. Each adds to the one before: ascii, unicode (up to four bytes in UTF-8), punctuation (quotes, backslashes, equal bodies), multiline. Default: ascii. */
     readonly alphabet?: 'ascii' | 'unicode' | 'punctuation' | 'multiline';
     /** Number of history reads, spread over the same time. Default: 0. */

@@ -285,7 +285,7 @@ export class Generator {
       workload: {
         ...(!hasOwnMessages && { broadcasts: 0 }),
         refused: '100%',
-        ...(triesSizes && { 'owed-size': `${smallBytes}B` }),
+        ...(triesSizes && { 'guaranteed-size': `${smallBytes}B` }),
       },
       ...(scenario.programs === undefined && { deadlines: { response: within, delivery: within }, heal: { within } }),
       ...(this.#hasFinalCrash && { 'final-reads': { crash: true } }),

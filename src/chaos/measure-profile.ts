@@ -271,7 +271,7 @@ function catchUpOf(test: Trace): CatchUp {
   const entries = own.slice(firstPacket, own.findLastIndex((entry) => answeredIdOf(entry) !== undefined) + 1);
   const offline = test.filter(({ atUs }) => atUs >= onlineUs - secondUs / 2 && atUs < onlineUs);
   return {
-    // A client that is owed nothing has caught up when it has subscribed.
+    // A client that expects nothing has caught up when it has subscribed.
     entries: entries.length > 0 || firstPacket < 0 ? entries : own.slice(firstPacket),
     offlineEvents: 2 * new Set(offline.filter((entry) => entry.node === node).map(({ event }) => event)).size,
   };

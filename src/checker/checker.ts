@@ -88,7 +88,7 @@ export class Checker implements Events {
     for (const factory of properties) this.addObserver(this.#createProperty(factory, cluster));
   }
 
-  /** The first broken invariant or fatal error. From then on, the system owes no progress. */
+  /** The first broken invariant or fatal error. From then on, no progress is expected of the system. */
   get breakage(): Violation | undefined {
     return [...this.#failures.values()].find((failure) => !this.#isOfBystander(failure));
   }

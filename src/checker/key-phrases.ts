@@ -82,7 +82,7 @@ export function describeKey(key: FindingKey): string {
   return `a node violates ${property === undefined ? check : `${property}/${check}`}`;
 }
 
-/** Like `describeKey`, but under `to: one` in the words of a work queue, which owes a job to no particular worker. */
+/** Like `describeKey`, but under `to: one` in the words of a work queue, which expects a job at no particular worker. */
 export function describeKeyUnder(to: Guarantees['to'], key: FindingKey): string {
   const phrase = describeKey(key);
   const isOfDelivery = Object.hasOwn(phrasesOfMessages, key.check) && key.check !== 'stuck';

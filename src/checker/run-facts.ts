@@ -9,7 +9,7 @@ export interface RunFacts
   /** By client, the further users that its process runs. They have its traffic, and the faults of its machine. */
   readonly otherUsers?: ReadonlyMap<NodeId, readonly NodeId[]>;
   /** The system need not answer a message with a larger body. */
-  readonly maxOwedBytes?: number | undefined;
+  readonly maxGuaranteedBytes?: number | undefined;
   readonly hasConsecutivePositions: boolean;
   /** The number of the simulator's current event, from 1. */
   event(): number;

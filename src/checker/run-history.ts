@@ -129,14 +129,14 @@ export class RunHistory implements Property {
     return this.#pending.messages;
   }
 
-  /** A finding about a delivery or an outcome that is still owed, if the run ended now. */
+  /** A finding about a delivery or an outcome that is still expected, if the run ended now. */
   pendingFinding(): ViolationDetails | undefined {
     return this.pendingMessages().first;
   }
 
   /** Stops waiting for these pending messages. Each must be skipped or overdue. */
-  writeOff(ids: readonly MessageId[]): void {
-    this.checker.writeOff(new Set(ids), this.#nextSeq());
+  declareLost(ids: readonly MessageId[]): void {
+    this.checker.declareLost(new Set(ids), this.#nextSeq());
   }
 
   pending(): string | undefined {
@@ -377,11 +377,11 @@ export class RunHistory implements Property {
     for (const user of this.#facts.otherUsers?.get(node) ?? []) this.retired(user);
   }
 
-  /** A probe is owed at any size. The bytes of a message are its id, a space, and its body. */
+  /** A probe is expected at any size. The bytes of a message are its id, a space, and its body. */
   #oversizeOf({ message, isProbe }: Extract<Operation, { kind: 'broadcast' }>) {
-    const { maxOwedBytes = Number.POSITIVE_INFINITY } = this.#facts;
+    const { maxGuaranteedBytes = Number.POSITIVE_INFINITY } = this.#facts;
     const bodyBytes = message.bytes.length - message.id.length - 1;
-    const isOversized = bodyBytes > maxOwedBytes && !isProbe;
+    const isOversized = bodyBytes > maxGuaranteedBytes && !isProbe;
     return isOversized ? { oversizedBytes: bodyBytes } : {};
   }
 

@@ -118,6 +118,6 @@ function withLargerMessages({ data, scenario }: PreparedScenario): Scenario | un
   const statesSize = isMapping(data.workload) && 'size' in data.workload;
   if (statesSize) return scaleSizes(scenario, maxFactor, workload.sizeBytes.max);
   const sizes = operations.map(({ operation }) => (operation.kind === 'broadcast' ? (operation.sizeBytes ?? 0) : 0));
-  const maxOwedBytes = workload.maxOwedBytes ?? sizes.reduce((max, bytes) => Math.max(max, bytes), 0);
-  return scaleSizes({ ...scenario, workload: { ...workload, maxOwedBytes } }, maxFactor, maxUnstatedBytes);
+  const maxGuaranteedBytes = workload.maxGuaranteedBytes ?? sizes.reduce((max, bytes) => Math.max(max, bytes), 0);
+  return scaleSizes({ ...scenario, workload: { ...workload, maxGuaranteedBytes } }, maxFactor, maxUnstatedBytes);
 }

@@ -30,8 +30,8 @@ export interface RunFacts {
     readonly states: 'none' | 'compared' | 'unanswered' | 'skipped';
   } | null;
   readonly limit: ReachedLimit | null;
-  /** Not null if probes or reads did not get through, also as the consequence of another finding, or with a `stranded` message. */
-  readonly stuck: { readonly stranded?: object } | null;
+  /** Not null if probes or reads did not get through, also as the consequence of another finding, or with a `stalledMessage`. */
+  readonly stuck: { readonly stalledMessage?: object } | null;
   /** The parts of the run that the checker could not check. */
   readonly unchecked: readonly Unchecked[];
   readonly tests: readonly TestFacts[];
@@ -89,9 +89,9 @@ function isPartOfFinding({ reason }: LedgerEntry, run: RunFacts): boolean {
   return isUnderWay && isHalted(run);
 }
 
-/** A stranded or overdue message halts nothing: later messages have got through. */
+/** A stalled or overdue message halts nothing: later messages have got through. */
 export function isHalted({ stuck, endedEarly }: RunFacts): boolean {
-  const isDead = stuck !== null && stuck.stranded === undefined;
+  const isDead = stuck !== null && stuck.stalledMessage === undefined;
   return isDead || endedEarly;
 }
 

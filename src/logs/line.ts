@@ -111,7 +111,7 @@ const lineSchema = z.discriminatedUnion('event', [
     node: name,
     peer: name,
   }),
-  line('exempt', 'the message is not owed to the node, for example because it has expired', { node, message }),
+  line('exempt', 'the message is not expected at the node, for example because it has expired', { node, message }),
   line('stored', 'the disk of a server has the message at the end', { node: name, message }),
   line('read', "the node has read the room's history", {
     node,

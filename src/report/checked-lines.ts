@@ -29,7 +29,7 @@ export function checkedLines(runs: readonly RunResult[], isVerbose = true): stri
 function ledgerLines(runs: readonly RunResult[], isVerbose: boolean): string[] {
   const exempted = runs.flatMap(({ counts }) => counts.exempted);
   if (isVerbose) return [ledgerText(runs.map(({ counts }) => counts.ledger)), ...exemptedLines(exempted)];
-  return exemptedLines(exempted.filter(({ reason }) => exemptions[reason].state !== 'not owed'));
+  return exemptedLines(exempted.filter(({ reason }) => exemptions[reason].state !== 'not expected'));
 }
 
 const maxExampleLength = 40;

@@ -85,7 +85,7 @@ export function countsLines({ sent, confirmed, violated, exempted, ledger, isLow
 
 const ledgerStates: readonly (readonly [LedgerState, string])[] = [
   ['delivered', 'delivered'],
-  ['notOwed', 'not owed'],
+  ['notExpected', 'not expected'],
   ['tolerated', 'tolerated'],
   ['findings', 'missing'],
   ['undecided', 'undecided'],

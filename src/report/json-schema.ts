@@ -221,7 +221,7 @@ const ledgerEntriesSchema = z
 const ledgerSchema = z.strictObject({
   total: countSchema.describe('pairs of a message and a possible receiver: the sum of the next five'),
   delivered: countSchema,
-  notOwed: countSchema,
+  notExpected: countSchema,
   tolerated: countSchema,
   findings: countSchema,
   undecided: countSchema,
@@ -383,7 +383,7 @@ const runSchema = z.strictObject({
       cause: z.string(),
       nodes: z.array(z.string()),
       // The message that a client waited for while later ones got through, and the end of that wait.
-      stranded: z.strictObject({ messageId: z.string(), event: countSchema, atUs: countSchema }).optional(),
+      stalledMessage: z.strictObject({ messageId: z.string(), event: countSchema, atUs: countSchema }).optional(),
       output: z.array(z.strictObject({ node: z.string(), lines: z.array(z.string()) })),
     })
     .nullable()

@@ -81,7 +81,7 @@ export type StuckCause =
   // A client's messages are delivered, but no longer confirmed.
   | 'not-confirmed'
   // A message waits until a later one is sent, as after a lost wake-up.
-  | 'stranded'
+  | 'stalled'
   // A room accepts no probe.
   | 'probe-unaccepted'
   | 'read-unanswered'
@@ -93,7 +93,7 @@ export interface Stuck {
   /** The first one shows the cause. */
   readonly nodes: readonly string[];
   /** The message that a client waited for, and the end of that wait. Only if later messages got through. */
-  readonly stranded?: { readonly messageId: MessageId; readonly event: number; readonly atUs: number };
+  readonly stalledMessage?: { readonly messageId: MessageId; readonly event: number; readonly atUs: number };
   /** The last lines that programs printed. */
   readonly output: readonly NodeOutput[];
 }
@@ -181,7 +181,7 @@ export interface RunResult extends Judgement {
   readonly limit: ReachedLimit | null;
   /** The parts of the run that the checker could not check. */
   readonly unchecked: readonly Unchecked[];
-  /** Null unless the run has ended stuck, or a message was stranded. */
+  /** Null unless the run has ended stuck, or a message was stalled. */
   readonly stuck: Stuck | null;
   /** One for each node with a capacity. */
   readonly backlogs: readonly Backlog[];

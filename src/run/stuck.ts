@@ -24,7 +24,7 @@ export interface StuckReason {
 }
 
 /** An overdue message, and the reason to report if a later message releases it. */
-export interface StrandedMessage {
+export interface StalledMessage {
   readonly messageId: MessageId;
   readonly stuck: StuckReason;
 }
@@ -71,12 +71,12 @@ function keyOfStall({ cause, nodes, origin }: Symptom, checker: Checker): Findin
  * This message, or its confirmation, has not arrived for `waitedUs`, in which no fault happened and no new message
  * was sent. The scenario's `heal.within` sets that time.
  */
-export function explainStranded(
+export function explainStalledMessage(
   run: StuckRun,
   { messageId, check, finding }: AwaitedMessage,
   guarantees: Guarantees,
   waitedUs: number,
-): StrandedMessage {
+): StalledMessage {
   const { nodes } = finding();
   const { events: event, nowUs: atUs } = run.simulator;
   const { name } = run.simulator.node(itemAt(nodes, 0));
@@ -88,8 +88,8 @@ export function explainStranded(
   const note =
     'the wait ended only after a later message: a wake-up is missing, a timeout is longer than heal.within, ' +
     'or a list has moved past the gap';
-  const stuck = explainStuck(run, { cause: 'stranded', nodes, reason, notes: [note] });
-  return { messageId, stuck: { ...stuck, details: { ...stuck.details, stranded: { messageId, event, atUs } } } };
+  const stuck = explainStuck(run, { cause: 'stalled', nodes, reason, notes: [note] });
+  return { messageId, stuck: { ...stuck, details: { ...stuck.details, stalledMessage: { messageId, event, atUs } } } };
 }
 
 export function printableOutput(output: readonly NodeOutput[]): readonly NodeOutput[] {

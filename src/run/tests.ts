@@ -145,7 +145,7 @@ export class Tests {
 
   #recover(begun: Begun): void {
     const options = this.#options;
-    const { simulator, tests, stranded } = options;
+    const { simulator, tests, stalledMessages } = options;
     if (this.#begun.length === tests.length) {
       runSteps(simulator, awaitTimeToHeal(options), this.#onEnd);
       return;
@@ -157,7 +157,7 @@ export class Tests {
     runSteps(simulator, steps, (outcome) => {
       begun.hasRecovered = outcome !== 'given-up';
       if (outcome !== 'recovered') this.#onEnd();
-      else if (stranded.isControlling) simulator.stop();
+      else if (stalledMessages.isControlling) simulator.stop();
       else this.#beginNext();
     });
   }

@@ -59,7 +59,7 @@ const maxEvents = 250_000;
 /** Few events can hold much data, for example if a client downloads its backlog again and again. */
 const maxPayloadBytes = 2 ** 30;
 
-/** Evidence may follow a finding, such as the delivery that makes a skipped message owed. */
+/** Evidence may follow a finding, such as the delivery that makes a skipped message expected. */
 const eventsAfterFinding = 25_000;
 
 /** Rounds up, so that findings close to each other share a repetition. */

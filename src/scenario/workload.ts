@@ -92,7 +92,7 @@ export const workloadSchema = mapping({
     .prefault('even')
     .describe('Who broadcasts: even, skewed (a few clients send most messages), or a list of clients or programs.'),
   size: quantityRange(size).prefault('16B..200B').describe("Size of a message's body."),
-  'owed-size': quantity(size)
+  'guaranteed-size': quantity(size)
     .optional()
     .describe(
       'A larger message need not get an answer. `chaos` sets this when it tries sizes that you have not stated.',
@@ -112,7 +112,7 @@ export const workloadSchema = mapping({
   everyUs: input.every,
   senders: input.senders,
   sizeBytes: input.size,
-  ...(input['owed-size'] !== undefined && { maxOwedBytes: input['owed-size'] }),
+  ...(input['guaranteed-size'] !== undefined && { maxGuaranteedBytes: input['guaranteed-size'] }),
   alphabet: input.alphabet,
   reads: input.reads,
   membership: input.membership,

@@ -88,9 +88,9 @@ export function summarize(results: ExplorationResults, save: SaveFailure = (name
     const unfinished = results.runsWithoutResult.filter((run) => run.suite === index).map(questionOfUnfinished);
     const plan = results.plans.find((each) => each.suite === index);
     // A shard, and a search that has stopped early, say that they are a part.
-    const owesSmokeTests = plan !== undefined && (shard?.of ?? 1) === 1 && ended === 'done';
-    const ofPlan = [...questionsOfPlan(plan?.outcomes ?? []), ...(owesSmokeTests ? questionsOfSmokeTests(smokeFactsOf(plan)) : [])];
-    const ofSelection = owesSmokeTests ? questionsOfSelection(selectedResultsOf(plan, batch)) : [];
+    const requiresSmokeTests = plan !== undefined && (shard?.of ?? 1) === 1 && ended === 'done';
+    const ofPlan = [...questionsOfPlan(plan?.outcomes ?? []), ...(requiresSmokeTests ? questionsOfSmokeTests(smokeFactsOf(plan)) : [])];
+    const ofSelection = requiresSmokeTests ? questionsOfSelection(selectedResultsOf(plan, batch)) : [];
     const lacksRuns = batch.verdict === 'held' && (ended === 'interrupted' || ended === 'partial');
     const questions = [...unfinished, ...ofPlan, ...ofSelection, ...(lacksRuns ? [incomplete] : [])];
     return { suite, batch: withQuestions(batch, questions) };
@@ -115,10 +115,10 @@ export function summarize(results: ExplorationResults, save: SaveFailure = (name
   return { ...judgement, results, batches, failures, known, allowedExits, coverage: coverageOf(results), tables };
 }
 
-/** A selection owes the smoke tests that it has. It also owes its first run, so that it cannot pass without any. */
+/** A selection requires the smoke tests that it has. It also requires its first run, so that it cannot pass without any. */
 function smokeFactsOf({ entries, outcomes, selection, smokeBeyondLimits }: PlanResults): SmokeFacts {
-  const owed = entries.filter(({ stage, job }) => stage === 'smoke' || (selection !== undefined && job === 1));
-  const names = new Set(owed.map(({ name }) => name));
+  const required = entries.filter(({ stage, job }) => stage === 'smoke' || (selection !== undefined && job === 1));
+  const names = new Set(required.map(({ name }) => name));
   const ran = outcomes.filter(({ name }) => names.has(name)).length;
   return { ran, total: names.size, beyondLimits: smokeBeyondLimits };
 }

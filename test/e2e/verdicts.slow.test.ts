@@ -68,13 +68,13 @@ describe('a durable subscription', () => {
     operations: [{ at: '100ms', client: 'c1', broadcast: 'general' }],
   };
 
-  it('is not owed the messages from before it began', () => {
+  it('need not get the messages from before it began', () => {
     const run = runChat('session', lateAndOffline);
     expect(outcomeOf(run)).toBe('held');
     expect(run.counts.exempted).toMatchObject([{ kind: 'not-delivered', reason: 'not-subscribed' }]);
   });
 
-  it('is owed the messages that are sent while its client is offline', () => {
+  it('must get the messages that are sent while its client is offline', () => {
     expect(outcomeOf(runChat('session live', lateAndOffline))).toBe('not-delivered');
   });
 });

@@ -152,7 +152,7 @@ function sentSinceFault(node: number | undefined, events: readonly HistoryEvent[
 }
 
 /**
- * Only a total order shows that a sender's own copy is no local echo, and that a client is owed a message from before
+ * Only a total order shows that a sender's own copy is no local echo, and that a client must get a message from before
  * its join or shortly before its leave. Client 4 is the one that joins and leaves.
  */
 function needsTotalOrder(

@@ -24,7 +24,7 @@ class Log {
   readonly isOneFile: boolean;
   readonly sessions: readonly Session[];
   /** Messages that were delivered or confirmed. Each needs a position in the order. */
-  readonly owed: readonly string[];
+  readonly expected: readonly string[];
   readonly #broadcasts: ReadonlyMap<string, Event>;
 
   constructor(texts: readonly string[]) {
@@ -35,7 +35,7 @@ class Log {
       this.events.filter(({ kind }) => kind === 'broadcast').map((event) => [event.message, event]),
     );
     this.sessions = this.#findSessions();
-    this.owed = [
+    this.expected = [
       ...new Set(this.events.filter(({ kind }) => /delivered|accepted/.test(kind)).map(({ message }) => message)),
     ];
   }
@@ -135,8 +135,8 @@ function* ordersOf(messages: readonly string[]): Generator<readonly string[]> {
 /** Undefined if there are too many messages to try all orders. */
 export function hasCorrectOrder(files: readonly string[]): boolean | undefined {
   const log = new Log(files);
-  if (log.owed.length > 6) return undefined;
+  if (log.expected.length > 6) return undefined;
   if (log.isWrong) return false;
-  for (const order of ordersOf(log.owed)) if (log.isCorrectIn(order)) return true;
+  for (const order of ordersOf(log.expected)) if (log.isCorrectIn(order)) return true;
   return false;
 }

@@ -7,7 +7,7 @@ import type { Scenario } from '../../src/scenario/types.ts';
 
 /** The counts of a run that held, with these changes. */
 export function countsWith(given: Partial<RunResult['counts']> = {}): RunResult['counts'] {
-  const states = { delivered: 796, notOwed: 4, tolerated: 0, findings: 0, undecided: 0 };
+  const states = { delivered: 796, notExpected: 4, tolerated: 0, findings: 0, undecided: 0 };
   const ledger = { total: 800, ...states, toleratedLosses: [], undecidedConfirmed: [] };
   return { sent: 400, confirmed: 398, violated: {}, exempted: [], ledger, longestOutage: null, ...given };
 }

@@ -17,10 +17,10 @@ import type { Move } from './at-each-step.ts';
 type Data = Readonly<Record<string, unknown>>;
 
 export function dataWithScript(data: Data, { workload, phases, operations, faults }: Scenario): Data {
-  const { broadcasts, maxOwedBytes } = workload;
+  const { broadcasts, maxGuaranteedBytes } = workload;
   return {
     ...data,
-    workload: Object.assign({}, data.workload, { broadcasts, 'owed-size': maxOwedBytes && formatSize(maxOwedBytes) }),
+    workload: Object.assign({}, data.workload, { broadcasts, 'guaranteed-size': maxGuaranteedBytes && formatSize(maxGuaranteedBytes) }),
     phases: phases.map((phase) => ({ in: phase.test, ...phaseData({ ...phase, atUs: phase.lastsUs }) })),
     operations: listOf(data.operations).map((entry, index) => ({
       ...entry,

@@ -1,6 +1,6 @@
 /**
  * Clients move through a room's log without holes and never backwards, also across restarts and from one read to the
- * next. The message checker cannot see this: it knows no cursors or heads, and owes a client each message only once.
+ * next. The message checker cannot see this: it knows no cursors or heads, and expects each message at a client only once.
  * Needs consecutive positions.
  */
 import type { Message, MessageId, NodeId, Operation, Property, RoomId } from '../../contract/index.ts';

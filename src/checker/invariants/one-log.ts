@@ -146,7 +146,7 @@ class OneLog implements Property {
     const { cluster, messages, nameOf } = this.#context;
     if (!this.#reportsApplied || cluster.mayHaveForgotten) return;
     for (const log of cluster.logs) {
-      // The message checker misses the loss of a message that is owed to no member.
+      // The message checker misses the loss of a message that is expected at no member.
       for (const { id, outcome, sender } of messages.rooms.get(log.name)?.messages ?? []) {
         if (outcome !== 'accepted' || log.positionOf(id) !== undefined) continue;
         const node = defined(sender, 'the sender of a confirmed message');

@@ -52,7 +52,7 @@ export const messageChecks = {
   undelivered: {
     property: 'all-or-nothing',
     kind: 'not-delivered',
-    rule: 'a message that exists reaches every client that it is owed to',
+    rule: 'a message that exists reaches every client that must get it',
   },
   uniformity: {
     property: 'all-or-nothing',

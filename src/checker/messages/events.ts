@@ -35,7 +35,7 @@ export type HistoryFact =
   /** `peer` is another device of the client's user. Both have had time to catch up, so their states must be equal now. */
   | { readonly type: 'compared'; readonly node: NodeId; readonly room: RoomId; readonly peer: NodeId }
   | { readonly type: 'outcome'; readonly message: MessageId; readonly outcome: Outcome }
-  /** A replica puts the message into the room's log. It is owed to exactly those who have `joined` and not `left`. */
+  /** A replica puts the message into the room's log. It is expected at exactly those who have `joined` and not `left`. */
   | ({ readonly type: 'applied'; readonly node: NodeId; readonly room: RoomId } & MessageCopy)
   /** `position` is the system's own number for the message. Numbers ascend, and may have holes. */
   | ({
@@ -56,7 +56,7 @@ export type HistoryFact =
     } & Omit<ListChange, 'entries'>)
   /**
    * `joined`: a new membership begins now; earlier deliveries no longer count. `joining`: the same, but only requested;
-   * it is in effect from `subscribed`, or once deliveries prove it. `leaving`: nothing more is owed. `left`: no later
+   * it is in effect from `subscribed`, or once deliveries prove it. `leaving`: nothing more is expected. `left`: no later
    * message may be delivered either. `stuck`: the client no longer works, so its missing messages are undecided.
    * `subscribed`, `unsubscribed`: a subscription within a membership begins or ends. `resumed`: the client has loaded
    * its deliveries from disk, so its restart allows no duplicates.
@@ -85,7 +85,7 @@ export type HistoryFact =
     } & FaultPlace)
   /** The first packet between a client and its peer, or between two servers. */
   | { readonly type: 'contact'; readonly scope: 'client' | 'server'; readonly node: NodeId; readonly peer: NodeId }
-  /** The message is not owed to the client, for a reason that only the system knows, such as retention. */
+  /** The message is not expected at the client, for a reason that only the system knows, such as retention. */
   | { readonly type: 'exempt'; readonly node: NodeId; readonly message: MessageId }
   /** A server's disk has the message at the end. */
   | { readonly type: 'stored'; readonly node: NodeId; readonly message: MessageId }

@@ -30,12 +30,12 @@ export interface Miss extends Path {
 export interface Facts extends MessageCheckerOptions {
   readonly faults: FaultLog;
   readonly clients: Clients;
-  /** The messages above the owed size, with the sizes of their bodies, in order of sending. */
+  /** The messages above the guaranteed size, with the sizes of their bodies, in order of sending. */
   readonly oversized: ReadonlyMap<MessageRecord, number>;
 }
 
 interface Row {
-  readonly state: 'not owed' | 'tolerated' | 'undecided';
+  readonly state: 'not expected' | 'tolerated' | 'undecided';
   readonly text: string;
   /** What would decide an undecided anomaly, unless it only needs more time. */
   readonly remedy?: string;
@@ -46,13 +46,13 @@ interface Row {
 const rows = {
   // 1. c2 is offline. 2. c1 sends m1 to m9. 3. The room keeps only 5. 4. c2 is told that m1 to m4 are gone.
   exempt: {
-    state: 'not owed',
+    state: 'not expected',
     text: 'removed by retention, or stored by the client before a crash',
     applies: ({ isExempt }) => isExempt,
   },
   // 1. c2 is offline. 2. c1 sends m1 to m9. 3. c2 loads the newest page, and its list begins with m5.
   'before-list': {
-    state: 'not owed',
+    state: 'not expected',
     text: 'not checked: it is older than the oldest entry of the list',
     applies: ({ isBeforeList }) => isBeforeList,
   },
@@ -72,7 +72,7 @@ const rows = {
   },
   // 1. c2's connection ends. 2. c1 sends m1. 3. c2 subscribes again, within the recovery limit.
   'not-subscribed': {
-    state: 'not owed',
+    state: 'not expected',
     text: 'the client was not subscribed',
     applies: isUnsubscribed,
   },
@@ -86,13 +86,13 @@ const rows = {
   },
   // 1. c1 sends m1. 2. c2 leaves, or ends its durable subscription, before m1 is late or overdue.
   left: {
-    state: 'not owed',
+    state: 'not expected',
     text: 'the client left, unsubscribed or crashed for good first',
     applies: (miss, facts) => leaveOf(miss, facts) !== undefined,
   },
   // 1. The peer c1 sends m1. 2. c1 crashes. 3. Nobody gets m1, or under `uniform: false` only clients that stop.
   'sender-crashed': {
-    state: 'not owed',
+    state: 'not expected',
     text: 'its sender crashed, and no correct client got it',
     applies: (miss, { clients }) => isUnconfirmed(miss) && clients.isOfCrashedPeer(miss.message),
   },
@@ -138,7 +138,7 @@ const rows = {
     state: 'tolerated',
     text: 'never confirmed, and a fault hit its path',
     applies: (miss, facts) =>
-      isUnconfirmed(miss) && !isOwedByValidity(miss.message, facts) && findFailedSend(miss, facts),
+      isUnconfirmed(miss) && !isExpectedByValidity(miss.message, facts) && findFailedSend(miss, facts),
   },
   // 1. A server loses power, and boots. 2. An idle hour passes. 3. c1's first send fails on the dead connection.
   'first-attempt': {
@@ -154,7 +154,7 @@ const rows = {
     remedy: 'log all joins and faults, and use --complete',
     applies: (miss, facts) => !facts.listsAllFaults && couldFaultExempt(miss, facts),
   },
-  // 1. c1 sends m1, above the owed size. 2. c1 gets no answer, and retries for ever. 3. m2 of c1 waits behind m1.
+  // 1. c1 sends m1, above the guaranteed size. 2. c1 gets no answer, and retries for ever. 3. m2 of c1 waits behind m1.
   // Or: 2. m1 is confirmed. 3. The server closes the connection of c2 instead of sending m1.
   oversized: {
     state: 'undecided',
@@ -219,7 +219,7 @@ const rows = {
     remedy: 'send a message before the removal',
   },
   // 1. The system claims `history: 2`. 2. m1, m2 and m3 are confirmed. 3. The final read returns m2 and m3.
-  retention: { state: 'not owed', text: 'older than the claimed history' },
+  retention: { state: 'not expected', text: 'older than the claimed history' },
   // 1. c2 gets m1. 2. c2 gets m1 again.
   'at-least-once': { state: 'tolerated', text: 'at-least-once allows it' },
   // 1. c1 sends m1, and c2 sends m2. 2. c3 gets m1 and m2. 3. c4 gets m2 and m1, under per-sender order.
@@ -266,8 +266,8 @@ export function isUnconfirmed({ message }: Pick<Path, 'message'>): boolean {
   return message.committedSeq === never && !isStored;
 }
 
-/** The system has the message of a peer from the start. It is owed unless the peer crashes or gives it up. */
-function isOwedByValidity(message: MessageRecord, { clients, guarantees }: Facts): boolean {
+/** The system has the message of a peer from the start. It is expected unless the peer crashes or gives it up. */
+function isExpectedByValidity(message: MessageRecord, { clients, guarantees }: Facts): boolean {
   if (message.wasUnknown || allowsMissedMessages(guarantees)) return false;
   return clients.isPeer(message.sender) && !clients.isOfCrashedPeer(message);
 }
@@ -282,7 +282,7 @@ function findLostMemory(miss: Miss, facts: Facts): Fault | undefined {
   if (clients.dependsOnDisks(message))
     return findCrash((fault) => faults.hits(fault, sender) && fault.peers === undefined);
   if (!isCrashStop) return findCrash(({ scope }) => scope === 'crash');
-  if (firstReceiver !== undefined || isOwedByValidity(message, facts)) return undefined;
+  if (firstReceiver !== undefined || isExpectedByValidity(message, facts)) return undefined;
   return findCrash(({ scope, startSeq }) => scope === 'crash' && startSeq > sentSeq);
 }
 
@@ -365,7 +365,7 @@ function deadlineOf({ message }: Pick<Path, 'message'>, { latencyLimitUs }: Fact
   return (message.committedUs ?? message.sentUs ?? never) + latencyLimitUs;
 }
 
-/** The receivers that are owed the message only within a subscription. */
+/** The receivers that must get the message only within a subscription. */
 function subscribersOf({ receivers }: Miss, { guarantees: { to, delivery } }: Facts): readonly Receiver[] {
   if (to === 'subscribed' || to === 'connected') return receivers;
   return delivery === 'at-most-once' ? receivers.filter(({ subscriptions }) => subscriptions.length > 0) : [];

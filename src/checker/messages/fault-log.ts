@@ -3,7 +3,7 @@
  *
  * - Place: the fault hit the sender, a receiver, any peer, or a server or link that their traffic has reached.
  * - Time: it ended at most the recovery limit before the sending, and began before the message was overdue or
- *   written off.
+ *   declared lost.
  */
 
 import { assert } from '../../base/assert.ts';
@@ -313,10 +313,10 @@ export class FaultLog {
   }
 
   #findNearest(path: Path, filter: (fault: Fault) => boolean): Fault | undefined {
-    const { sentSeq, sentUs, writtenOffSeq } = path.message;
+    const { sentSeq, sentUs, declaredLostSeq } = path.message;
     const clients = this.#clientsOn(path);
     const earliestEndUs = (sentUs ?? 0) - this.#options.recoveryLimitUs;
-    const isInTime = ({ startSeq, endUs = never }: Fault) => endUs >= earliestEndUs && startSeq < writtenOffSeq;
+    const isInTime = ({ startSeq, endUs = never }: Fault) => endUs >= earliestEndUs && startSeq < declaredLostSeq;
     const isCandidate = (fault: Fault) => isInTime(fault) && filter(fault);
     const fits = (fault: Fault) => isCandidate(fault) && this.#isOnPath(fault, path.message, clients);
     const candidates: (Fault | undefined)[] = [];

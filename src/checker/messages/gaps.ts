@@ -44,9 +44,9 @@ export class GapFinder {
     if (deliveries.size === messages.length || joinedSeq === never)
       return { gaps: [], outsideCount: messages.length - deliveries.size };
     const isConfirmedMember = state === 'member' && unconfirmedJoinUs === undefined;
-    const isOwedAll = isConfirmedMember && joinedSeq < itemAt(messages, 0).sentSeq;
+    const expectsAll = isConfirmedMember && joinedSeq < itemAt(messages, 0).sentSeq;
     const dependsOnlyOnRange = candidates === undefined && this.#options.happensBefore === undefined;
-    const canShareGaps = isOwedAll && dependsOnlyOnRange;
+    const canShareGaps = expectsAll && dependsOnlyOnRange;
     const range = canShareGaps ? deliveries.range : undefined;
     if (range === undefined) return this.#find(receiver, candidates);
     return getOrCreate(this.#byRange, range, () => this.#find(receiver));

@@ -40,8 +40,8 @@ export class HistoryQueries {
     this.#persistence = parts.persistence;
   }
 
-  get hasWriteOffs(): boolean {
-    return [...this.#store.rooms.values()].some(({ hasWriteOffs }) => hasWriteOffs);
+  get hasDeclaredLosses(): boolean {
+    return [...this.#store.rooms.values()].some(({ hasDeclaredLosses }) => hasDeclaredLosses);
   }
 
   get hasFaults(): boolean {

@@ -49,7 +49,7 @@ export class MessageKeys {
     // If the history has a message twice, the connections of the members make no difference.
     if (receiver === undefined || all.some(({ read }) => read !== undefined)) return 'fresh-client';
     const awaited = related instanceof Change ? related : message;
-    const untilSeq = seq ?? Math.min(awaited.writtenOffSeq, this.#facts.faults.finalCrashSeq - 1);
+    const untilSeq = seq ?? Math.min(awaited.declaredLostSeq, this.#facts.faults.finalCrashSeq - 1);
     if (this.#reconnects.isAround(awaited, receiver, untilSeq)) return 'reconnected-client';
     return all.every((each) => each.nodes[0] === message.sender) ? 'sender' : 'connected-client';
   }

@@ -14,7 +14,7 @@ export interface Ledger {
   /** The pairs of a message and a possible receiver. */
   readonly total: number;
   readonly delivered: number;
-  readonly notOwed: number;
+  readonly notExpected: number;
   readonly tolerated: number;
   readonly findings: number;
   readonly undecided: number;
@@ -41,7 +41,7 @@ export interface LedgerEntry {
   } | null;
 }
 
-export type LedgerState = 'delivered' | 'notOwed' | 'tolerated' | 'findings' | 'undecided';
+export type LedgerState = 'delivered' | 'notExpected' | 'tolerated' | 'findings' | 'undecided';
 
 const maxEntries = 100;
 
@@ -56,7 +56,7 @@ export class LedgerBuilder {
     this.#options = options;
     this.#counts = earlier
       ? { ...earlier.#counts }
-      : { delivered: 0, notOwed: 0, tolerated: 0, findings: 0, undecided: 0 };
+      : { delivered: 0, notExpected: 0, tolerated: 0, findings: 0, undecided: 0 };
     this.#toleratedLosses = earlier ? [...earlier.#toleratedLosses] : [];
     this.#undecidedConfirmed = earlier ? [...earlier.#undecidedConfirmed] : [];
   }
@@ -73,7 +73,7 @@ export class LedgerBuilder {
 
   addExempted(message: MessageRecord, receiver: NodeId | undefined, exemption: Exemption): void {
     const { state } = exemptions[exemption.reason];
-    this.add(state === 'not owed' ? 'notOwed' : state);
+    this.add(state === 'not expected' ? 'notExpected' : state);
     if (state === 'undecided') this.listUndecided(message, receiver, exemption);
     if (state === 'tolerated' && this.#toleratedLosses.length < maxEntries)
       this.#toleratedLosses.push(this.#entryOf(message, receiver, exemption));
@@ -87,8 +87,8 @@ export class LedgerBuilder {
 
   /** `total` must come from a count that no rule takes part in. */
   close(total: number): Ledger {
-    const { delivered, notOwed, tolerated, findings, undecided } = this.#counts;
-    const sum = delivered + notOwed + tolerated + findings + undecided;
+    const { delivered, notExpected, tolerated, findings, undecided } = this.#counts;
+    const sum = delivered + notExpected + tolerated + findings + undecided;
     assert(sum === total, `the ledger has a state for each of ${total} pairs, but has ${sum}`);
     return {
       total,
@@ -114,7 +114,7 @@ export class LedgerBuilder {
   }
 }
 
-/** Whether each message has reached each receiver that it is owed to. */
-export function isClean({ total, delivered, notOwed }: Ledger): boolean {
-  return delivered + notOwed === total;
+/** Whether each message has reached each receiver that must get it. */
+export function isClean({ total, delivered, notExpected }: Ledger): boolean {
+  return delivered + notExpected === total;
 }

@@ -1,7 +1,7 @@
 /**
  * The rules of the lists that users see. Each list is checked for duplicates and order when it changes, from the place
  * of the change on. It may lack messages for a while, because pages load in any order. After recovery it must have all
- * owed messages from its oldest entry onward.
+ * expected messages from its oldest entry onward.
  */
 import { itemAt } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
@@ -57,7 +57,7 @@ export class ListCheck {
     return isFromStart && this.#facts.guarantees.history === 'all';
   }
 
-  /** Returns the messages that were owed to the list until now, and that may be older than its oldest entry now. */
+  /** Returns the messages that were expected at the list until now, and that may be older than its oldest entry now. */
   change(room: Room, event: EventOf<'listed'>, added: readonly Entry[]): readonly MessageRecord[] {
     const list = this.#listOf(room, event.node);
     const wasFromStart = list.isFromStart;
@@ -164,7 +164,7 @@ export class ListCheck {
     return confirmedSeq === never ? arrivedSeq : Math.max(arrivedSeq, confirmedSeq);
   }
 
-  /** A local echo may vanish, and so may a message that is deleted, or that a server was allowed to forget. */
+  /** A local echo may vanish, and so may a message that is deleted, or that a server was allexpected at forget. */
   #mustStay(message: MessageRecord, list: VisibleList, node: NodeId): boolean {
     const { guarantees, faults } = this.#facts;
     if (message.outcome === 'refused' || isUnconfirmed({ message }) || deletionOf(message) !== undefined) return false;

@@ -29,7 +29,7 @@ import type { ListAccount, ListCheck } from './lists.ts';
 import type { OrderCheck } from './order.ts';
 import { type MessageRecord, nameOfMessage, never, type Receiver, type Room } from './records.ts';
 import { findHiddenGap } from './segments.ts';
-import { isOwedOnlyIfUniform } from './uniformity.ts';
+import { isExpectedOnlyIfUniform } from './uniformity.ts';
 
 /** A room can have as many gaps as clients times messages. After this many, the search only looks for a first finding. */
 const maxCountedGaps = 1_000_000;
@@ -54,8 +54,8 @@ export class LossCheck {
   readonly #lists: ListCheck;
   readonly #order: OrderCheck;
   readonly #exempt = new Map<MessageRecord, Set<NodeId>>();
-  /** The receivers that awaited a message when it was written off. */
-  readonly #writtenOff = new Map<MessageRecord, ReadonlySet<Receiver>>();
+  /** The receivers that awaited a message when it was declared lost. */
+  readonly #declaredLost = new Map<MessageRecord, ReadonlySet<Receiver>>();
   /** By room, the index of the receiver at which something was last pending. The next search starts there. */
   readonly #lastPending = new Map<Room, number>();
 
@@ -75,10 +75,10 @@ export class LossCheck {
   }
 
   /** From now on, these receivers count as if they had skipped the message. */
-  writeOff(message: MessageRecord): void {
+  declareLost(message: MessageRecord): void {
     const { receivers } = message.room;
     const isQueue = this.#facts.guarantees.to === 'one';
-    this.#writtenOff.set(message, new Set(receivers.filter((each) => isQueue || this.isAwaited(message, each))));
+    this.#declaredLost.set(message, new Set(receivers.filter((each) => isQueue || this.isAwaited(message, each))));
   }
 
   check(room: Room, accounts: Accounts): void {
@@ -97,7 +97,7 @@ export class LossCheck {
   }
 
   /** The first message behind the receiver's latest one that it must get. */
-  nextOwed({ order }: Room, receiver: Receiver): MessageRecord | undefined {
+  nextExpected({ order }: Room, receiver: Receiver): MessageRecord | undefined {
     if (this.#facts.guarantees.to === 'one') return undefined;
     for (let index = receiver.deliveries.cursor + 1; index < order.length; index++) {
       const message = itemAt(order, index);
@@ -130,7 +130,7 @@ export class LossCheck {
     // With a log, the gaps of each member are exact, and none can hide.
     if (room.applied.length > 0) return false;
     // The same conflict would show again.
-    if (room.hasWriteOffs || room.isOrderViolated) return false;
+    if (room.hasDeclaredLosses || room.isOrderViolated) return false;
     const hasExpiries = this.#exempt.size > 0 || faults.mayExpireEarly;
     const hasBlockedSender = [...oversized.keys()].some(isUnanswered);
     const hasDeletions = room.changed.some((message) => deletionOf(message) !== undefined);
@@ -152,7 +152,7 @@ export class LossCheck {
         ledger.add('undecided', room.messages.length - receiver.deliveries.size);
         continue;
       }
-      const candidates = isCounting ? undefined : this.#mayBeOwed(room, receiver);
+      const candidates = isCounting ? undefined : this.#mayBeExpected(room, receiver);
       const missing = finder.of(receiver, candidates);
       gapCount += missing.gaps.length;
       this.#addOutside(room, receiver, missing, this.#doubtOutside(receiver, candidates !== undefined), ledger);
@@ -169,7 +169,7 @@ export class LossCheck {
     return vanished.length;
   }
 
-  /** Why a message that is no gap of the receiver may still be owed to it. Undefined if none is owed. */
+  /** Why a message that is no gap of the receiver may still be expected at it. Undefined if none is expected. */
   #doubtOutside({ state, joinedSeq, subscriptions }: Receiver, isFiltered: boolean): ExemptionReason | undefined {
     // Only a common clock shows that a message lies outside a membership or a subscription.
     if (this.#facts.happensBefore !== undefined) return 'no-common-clock';
@@ -188,7 +188,7 @@ export class LossCheck {
     doubt: ExemptionReason | undefined,
     ledger: LedgerBuilder,
   ): void {
-    ledger.add(doubt === undefined ? 'notOwed' : 'undecided', outsideCount);
+    ledger.add(doubt === undefined ? 'notExpected' : 'undecided', outsideCount);
     if (doubt === undefined || outsideCount === 0) return;
     if (!ledger.listsUndecided) return;
     const inGaps = new Set(gaps.map(([message]) => message));
@@ -237,7 +237,7 @@ export class LossCheck {
     return guarantees.uniform || !clients.isStopped(node);
   }
 
-  /** Only the order can forbid the gaps that a peer is not owed. Only a common clock shows what follows its join. */
+  /** Only the order can forbid the gaps that a peer need not get. Only a common clock shows what follows its join. */
   #checkGapsOfPeers({ receivers, messages }: Room, anomalies: Anomalies): void {
     const { guarantees, clients, happensBefore } = this.#facts;
     if (guarantees.to !== 'members' || allowsMissedMessages(guarantees)) return;
@@ -254,7 +254,7 @@ export class LossCheck {
   }
 
   /** The messages whose loss may be a violation; undefined means all. */
-  #mayBeOwed(room: Room, { subscriptions }: Receiver): ReadonlySet<MessageRecord> | undefined {
+  #mayBeExpected(room: Room, { subscriptions }: Receiver): ReadonlySet<MessageRecord> | undefined {
     const { guarantees, listsAllFaults } = this.#facts;
     const needsSubscription = allowsMissedMessages(guarantees) || guarantees.to === 'subscribed';
     if (needsSubscription && subscriptions.length > 0) {
@@ -264,7 +264,7 @@ export class LossCheck {
     return unlistedFaultExempts ? new Set() : undefined;
   }
 
-  /** In a queue, each message is owed to any one consumer. A room without members is like a queue without consumers. */
+  /** In a queue, each message is expected at any one consumer. A room without members is like a queue without consumers. */
   #checkQueue(room: Room, accounts: Accounts): void {
     const { stage, ledger } = accounts;
     const members = room.receivers.filter(({ joinedSeq }) => joinedSeq !== never);
@@ -277,7 +277,7 @@ export class LossCheck {
       // A message from before the history may have been consumed then.
       else if (message.sentSeq < 0) ledger.add('undecided');
       else if (receivers.length > 0) this.#checkMissing(miss, accounts);
-      else if (this.#facts.listsAllFaults || isVoid(message)) ledger.add('notOwed');
+      else if (this.#facts.listsAllFaults || isVoid(message)) ledger.add('notExpected');
       else this.#addExemption(miss, { reason: 'no-receiver' }, accounts);
     }
   }
@@ -286,11 +286,11 @@ export class LossCheck {
   #checkMissing(gap: Miss, accounts: Accounts): boolean {
     const { stage, anomalies, ledger } = accounts;
     if (!isAccounted(gap.message, stage)) return false;
-    const miss = this.#endedByWriteOff(gap);
+    const miss = this.#endedByDeclaredLoss(gap);
     if (isVoid(miss.message)) {
       if (stage === 'pending') return false;
       if (isFailedProbe(miss.message)) this.#addExemption(miss, { reason: 'failed-probe' }, accounts);
-      else ledger.add('notOwed');
+      else ledger.add('notExpected');
       return false;
     }
     const exemption = this.#timelyExemptionOf(miss);
@@ -304,11 +304,11 @@ export class LossCheck {
     return true;
   }
 
-  #endedByWriteOff(miss: Miss): Miss {
+  #endedByDeclaredLoss(miss: Miss): Miss {
     const { message, receivers, skippedSeq } = miss;
-    if (skippedSeq <= message.writtenOffSeq) return miss;
-    const hasWaited = receivers.some((receiver) => this.#writtenOff.get(message)?.has(receiver));
-    return hasWaited ? { ...miss, skippedSeq: message.writtenOffSeq } : miss;
+    if (skippedSeq <= message.declaredLostSeq) return miss;
+    const hasWaited = receivers.some((receiver) => this.#declaredLost.get(message)?.has(receiver));
+    return hasWaited ? { ...miss, skippedSeq: message.declaredLostSeq } : miss;
   }
 
   /**
@@ -339,7 +339,7 @@ export class LossCheck {
    *
    * 1. m1 is confirmed to c1.
    * 2. c2 waits for an hour.
-   * 3. c2 leaves, a server crashes, or the log ends. m1 is no longer owed, but it was late.
+   * 3. c2 leaves, a server crashes, or the log ends. m1 is no longer expected, but it was late.
    */
   #reportLongWait(miss: Miss, exemption: Exemption, { nowUs, anomalies }: Accounts): boolean {
     const { reachableSinceUs, checksLatency, timeOf } = this.#facts;
@@ -367,7 +367,7 @@ export class LossCheck {
 
   #violatedCheckOf({ message, skippedSeq }: Miss): MessageCheck {
     const { listsAllFaults, guarantees, faults, clients } = this.#facts;
-    if (isOwedOnlyIfUniform(message, this.#facts)) return 'uniformity';
+    if (isExpectedOnlyIfUniform(message, this.#facts)) return 'uniformity';
     if (guarantees.persisted && clients.dependsOnDisks(message)) return 'accepted-lost';
     if (!this.#isLost(message)) return 'undelivered';
     const hasCrashed = listsAllFaults && faults.mayHaveCrashed(message.sentSeq, skippedSeq);
@@ -389,7 +389,7 @@ export class LossCheck {
         const node = itemAt(nodes, 0);
         const list = this.#lists.find(message.room, node);
         // After a later restart or reload, the list is no longer the one that has missed the message.
-        if (list === undefined || list.resetSeq > message.writtenOffSeq) return found;
+        if (list === undefined || list.resetSeq > message.declaredLostSeq) return found;
         const excerpt = list.describe(message);
         return { ...found, notes: [`${this.#facts.nameOfNode(node)} shows ${excerpt}`] };
       },
@@ -406,7 +406,7 @@ export class LossCheck {
       for (const { previousOfSender } of sent) if (previousOfSender !== undefined) sent.push(previousOfSender);
       const getsOutcomes = sent.some(({ outcome }) => outcome === 'accepted');
       for (const message of sent.reverse()) {
-        const { outcome, isProbe, committedSeq, writtenOffSeq } = message;
+        const { outcome, isProbe, committedSeq, declaredLostSeq } = message;
         if (outcome !== undefined || isProbe || !isAccounted(message, stage)) continue;
         if (isStuckInOutbox(message, this.#facts)) continue;
         const isHit = () => faults.find({ message, receivers: [] }, ({ onlyDelays }) => !onlyDelays) !== undefined;
@@ -420,7 +420,7 @@ export class LossCheck {
               : `${name} was delivered, but never confirmed to ${nameOfNode(sender)}, although nothing on its way failed`;
           return { description, nodes: [sender] };
         };
-        const seq = writtenOffSeq === never ? undefined : writtenOffSeq;
+        const seq = declaredLostSeq === never ? undefined : declaredLostSeq;
         if (stage === 'finished' && isOutsideModel?.(sender, room.name))
           anomalies.exempt('stuck', message, 'outside-model');
         else anomalies.add({ check: 'unresolved', message, room: room.name, seq, describe });
@@ -457,9 +457,9 @@ export class LossCheck {
   }
 }
 
-/** A message that is written off is no longer pending. */
-function isAccounted({ writtenOffSeq }: MessageRecord, stage: Stage): boolean {
-  return stage !== 'pending' || writtenOffSeq === never;
+/** A message that is declared lost is no longer pending. */
+function isAccounted({ declaredLostSeq }: MessageRecord, stage: Stage): boolean {
+  return stage !== 'pending' || declaredLostSeq === never;
 }
 
 const maxNamedReceivers = 4;
@@ -470,7 +470,7 @@ function likelyReceivers({ message, receivers }: Miss): readonly Receiver[] {
   return (consumers.length > 0 ? consumers : receivers).slice(0, maxNamedReceivers);
 }
 
-/** Nobody is owed a message that is refused, or may be deleted. A probe that the system never took is replaced by the next one. */
+/** Nobody needs to get a message that is refused, or may be deleted. A probe that the system never took is replaced by the next one. */
 function isVoid(message: MessageRecord): boolean {
   if (message.outcome === 'refused' || deletionOf(message) !== undefined) return true;
   return message.isProbe && isUnconfirmed({ message });
@@ -492,7 +492,7 @@ function isProbeOfStuckReceiver({ message, receivers }: Miss): boolean {
   return message.isProbe && receivers.some(({ state }) => state === 'stuck');
 }
 
-/** The reason why a message is owed: "was confirmed to c2". */
+/** The reason why a message is expected: "was confirmed to c2". */
 export function describeCommit(
   { outcome, sender, firstReceiver, firstReplica }: MessageRecord,
   { nameOfNode, clients }: Facts,

@@ -43,7 +43,7 @@ import { checkStates, differenceOfStates } from './states.ts';
 import { withdrawCommits } from './uniformity.ts';
 import { VersionCheck } from './versions.ts';
 import type { VisibleList } from './visible-list.ts';
-import { WriteOffs } from './write-offs.ts';
+import { DeclaredLosses } from './declared-losses.ts';
 
 export class MessageChecker {
   /** All deliveries of the workload's messages. */
@@ -71,7 +71,7 @@ export class MessageChecker {
   readonly #losses: LossCheck;
   readonly #versions: VersionCheck;
   readonly #removals: RemovalCheck;
-  readonly #writeOffs: WriteOffs;
+  readonly #declaredLosses: DeclaredLosses;
   readonly #latency: LatencyCheck;
   readonly #outages: OutageMeter;
   readonly #persistence: PersistenceEvidence;
@@ -88,7 +88,7 @@ export class MessageChecker {
     this.#losses = new LossCheck(facts, this.#lists, this.#order);
     this.#versions = new VersionCheck(facts, this.#anomalies, this.#lists);
     this.#removals = new RemovalCheck(facts, this.#anomalies);
-    this.#writeOffs = new WriteOffs(this.faults);
+    this.#declaredLosses = new DeclaredLosses(this.faults);
     this.#latency = new LatencyCheck(facts);
     this.#outages = new OutageMeter(facts);
     this.#persistence = new PersistenceEvidence(options.guarantees, this.faults, this.#clients);
@@ -213,21 +213,21 @@ export class MessageChecker {
     return this.#removals.hasConfirmed;
   }
 
-  /** The deliveries that are still owed, and the confirmations for which senders still wait. */
+  /** The deliveries that are still expected, and the confirmations for which senders still wait. */
   pending(): Pending {
-    const owed = new Anomalies();
-    this.#account('pending', owed);
-    return owed.asPending();
+    const pending = new Anomalies();
+    this.#account('pending', pending);
+    return pending.asPending();
   }
 
   /** Stops waiting for these pending messages. Each must be skipped or overdue. */
-  writeOff(ids: ReadonlySet<MessageId>, seq: number): void {
-    const owed = new Anomalies();
-    this.#account('pending', owed);
-    for (const anomaly of owed.causes.filter(({ message }) => ids.has(message.id))) {
+  declareLost(ids: ReadonlySet<MessageId>, seq: number): void {
+    const pending = new Anomalies();
+    this.#account('pending', pending);
+    for (const anomaly of pending.causes.filter(({ message }) => ids.has(message.id))) {
       const message = defined(this.#store.messages.get(anomaly.message.id), 'a pending message');
-      this.#losses.writeOff(message);
-      this.#writeOffs.add(message, anomaly, seq);
+      this.#losses.declareLost(message);
+      this.#declaredLosses.add(message, anomaly, seq);
     }
   }
 
@@ -235,7 +235,7 @@ export class MessageChecker {
   describeCertainFinding(): string | undefined {
     // Without uniformity, a client that stops later takes its deliveries out of the history.
     if (!this.#options.guarantees.uniform) return undefined;
-    const anomaly = this.#anomalies.causes[0] ?? this.#writeOffs.firstCertain;
+    const anomaly = this.#anomalies.causes[0] ?? this.#declaredLosses.firstCertain;
     return anomaly?.describe().description;
   }
 
@@ -246,7 +246,7 @@ export class MessageChecker {
   findings(isFinished: boolean, otherFindings: readonly ViolationDetails[] = []): MessageFindings {
     const anomalies = new Anomalies(this.#anomalies);
     const ledger = this.#account(isFinished ? 'finished' : 'unfinished', anomalies).close(this.#pairCount);
-    this.#writeOffs.addRepaired(anomalies);
+    this.#declaredLosses.addRepaired(anomalies);
     assert(ledger.findings === 0 || anomalies.hasViolation, 'each finding of the ledger is reported');
     if (isClean(ledger)) assert(!this.#hasFailedProbe, 'the ledger shows the probe that a stuck receiver lacks');
     for (const { kind, messageId } of otherFindings) if (kind && messageId) anomalies.withdrawExemptions(kind, messageId);
@@ -433,10 +433,10 @@ export class MessageChecker {
     // A new member may get the room's history, and has not waited for it.
     const isHistory = (message.committedUs ?? never) < receiver.requestedUs;
     if (!message.isProbe && !isHistory) this.#options.onLatency?.(atUs - (message.sentUs ?? atUs));
-    const isStillMissed = this.#writeOffs.arrived(message);
+    const isStillMissed = this.#declaredLosses.arrived(message);
     if (receiver.showsList) receiver.deliveries.add(message, seq);
     else if (isStillMissed) this.#order.addUnordered(receiver, message, seq);
-    // A new incarnation may replay old messages that were never owed to the earlier ones.
+    // A new incarnation may replay old messages that were never expected at the earlier ones.
     else if (incarnation !== undefined && this.#mayBeReplayed(message, receiver, seq))
       this.#order.addUnordered(receiver, message, seq);
     else this.#order.append(receiver, message, seq, position);
@@ -481,7 +481,7 @@ export class MessageChecker {
     for (const room of this.#store.rooms.values()) {
       const receiver = room.receiverOf(event.node);
       if (receiver === undefined) continue;
-      const message = this.#losses.nextOwed(room, receiver);
+      const message = this.#losses.nextExpected(room, receiver);
       if (message !== undefined) this.#checkWait(message, receiver, event);
     }
   }
@@ -495,9 +495,9 @@ export class MessageChecker {
   #mayBeReplayed(message: MessageRecord, receiver: Receiver, seq: number): boolean {
     const { guarantees } = this.#options;
     const { sentSeq } = message;
-    const isOwed =
+    const isExpected =
       guarantees.to === 'subscribed' ? receiver.wasSubscribed(sentSeq, seq) : receiver.joinedSeq <= sentSeq;
-    if (!isOwed || allowsMissedMessages(guarantees)) return true;
+    if (!isExpected || allowsMissedMessages(guarantees)) return true;
     return this.#losses.isExempt(message, receiver.node);
   }
 

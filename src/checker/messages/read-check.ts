@@ -82,7 +82,7 @@ export class ReadCheck {
         versions.set(message, versionWith(item.content, message));
       if (message.outcome === 'refused') this.#reporter.reportRefused(message, read);
       if (isFinal) this.#losses.stored.set(message, undefined);
-      // Members get nothing after the final crash, so a message that appears only then is not owed to them.
+      // Members get nothing after the final crash, so a message that appears only then is not expected at them.
       if (read.seq < this.#facts.faults.finalCrashSeq) message.wasRead = !message.isProbe;
       // A later read must not go back behind an entry of the log that this one has shown.
       if (message.appliedSeq !== never) commit(message, read);
@@ -94,23 +94,23 @@ export class ReadCheck {
     if (guarantees.history === 'none' && mayLackAny) return;
     const room = this.#store.room(read.room);
     const gaps = this.gapsOf(read);
-    if (isFinal) this.#persistence.read(room.name, [...items, ...gaps.owed], [...gaps.beforeList]);
-    if (isFinal) this.#historyLosses.add(read, gaps.owed, items);
+    if (isFinal) this.#persistence.read(room.name, [...items, ...gaps.expected], [...gaps.beforeList]);
+    if (isFinal) this.#historyLosses.add(read, gaps.expected, items);
     const advice = isFinal ? this.#retentionAdvice(gaps, items) : undefined;
     for (const message of gaps.missing) {
-      if (gaps.owed.has(message)) this.#reportUnread(message, read, gaps, advice);
+      if (gaps.expected.has(message)) this.#reportUnread(message, read, gaps, advice);
       else if (gaps.beforeList.has(message)) this.#anomalies.exempt('not-delivered', message, 'before-list');
       else if (isFinal) this.#anomalies.exempt('lost', message, 'retention');
     }
     if (!isFinal) return;
     this.pairCount += room.messages.length;
     for (const message of room.messages) {
-      if (!gaps.owed.has(message)) this.ledger.add(sequence.deliveries.has(message) ? 'delivered' : 'notOwed');
+      if (!gaps.expected.has(message)) this.ledger.add(sequence.deliveries.has(message) ? 'delivered' : 'notExpected');
     }
     for (const deletion of gaps.deletions) versions.set(deletion.target, deletion);
     this.pairCount += room.changed.length;
     for (const version of room.changed.map((message) => versions.get(message))) {
-      if (version === undefined) this.ledger.add('notOwed');
+      if (version === undefined) this.ledger.add('notExpected');
       else this.ledger.add(this.#versions.read(version, read) ? 'findings' : 'delivered');
     }
   }
@@ -142,7 +142,7 @@ export class ReadCheck {
   /** A history that begins at a crash looks like a loss of memory, and gets no advice. */
   #retentionAdvice(gaps: ReadGaps, items: readonly MessageRecord[]): string | undefined {
     const newest = gaps.missing.at(-1);
-    if (newest === undefined || gaps.owed.size === 0) return undefined;
+    if (newest === undefined || gaps.expected.size === 0) return undefined;
     if (!gaps.looksLikeRetention || !gaps.lacksOlderMessage) return undefined;
     const beginsAtCrash = this.#facts.faults.crashes.some(
       ({ startSeq, endSeq }) => newest.sentSeq < endSeq && items.every(({ confirmedSeq }) => confirmedSeq > startSeq),

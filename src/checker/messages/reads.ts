@@ -19,7 +19,7 @@ export class ReadGaps {
   /** The deletions that the read shows: it had to return their messages otherwise. */
   readonly deletions: readonly Change[];
   /** The missing messages that the read had to return. */
-  readonly owed: ReadonlySet<MessageRecord>;
+  readonly expected: ReadonlySet<MessageRecord>;
   /** The missing messages that the history covers, but that may be older than the list of the final reader. */
   readonly beforeList: ReadonlySet<MessageRecord>;
   /** Like `missing`, with the deleted messages. */
@@ -55,12 +55,12 @@ export class ReadGaps {
     for (const message of beforeList) covered.delete(message);
     this.beforeList = new Set(beforeList.filter((message) => deletionOf(message) === undefined));
     this.deletions = [...covered].flatMap((message) => deletionOf(message) ?? []);
-    this.owed = new Set(this.missing.filter((message) => covered.has(message) || denied.has(message.id)));
+    this.expected = new Set(this.missing.filter((message) => covered.has(message) || denied.has(message.id)));
   }
 
   /** Whether the read has all that the claimed history covers. */
   get isWhole(): boolean {
-    return this.owed.size === 0 && this.beforeList.size === 0;
+    return this.expected.size === 0 && this.beforeList.size === 0;
   }
 
   /** Whether the read has a message that is newer than this missing one. */
@@ -87,24 +87,24 @@ export class ReadGaps {
   }
 
   /**
-   * A message is owed unless `count` others may be newer. With a count of 3:
+   * A message is expected unless `count` others may be newer. With a count of 3:
    *
    * 1. The messages a, b, c, d and e are confirmed, one after the other.
    * 2. The read returns c and e.
-   * 3. Only e is newer than d, so d is owed.
-   * 4. With c, d and e, the history is full. So a and b are not owed.
+   * 3. Only e is newer than d, so d is expected.
+   * 4. With c, d and e, the history is full. So a and b are not expected.
    */
   #missingAmongNewest(count: number): readonly MessageRecord[] {
     const storedSeq = ({ appliedSeq, committedSeq }: MessageRecord) => Math.min(appliedSeq, committedSeq);
-    const owed: MessageRecord[] = [];
+    const expected: MessageRecord[] = [];
     let missingCount = 0;
     for (const message of this.#absent.toSorted((a, b) => storedSeq(b) - storedSeq(a))) {
       const newerDeleted = this.#deleted.filter((other) => other !== message && !precedes(other, message));
       if (missingCount + newerDeleted.length + this.#countPossiblyNewer(message) >= count) continue;
-      owed.push(message);
+      expected.push(message);
       if (deletionOf(message) === undefined) missingCount++;
     }
-    return owed;
+    return expected;
   }
 
   #countPossiblyNewer(message: MessageRecord): number {

@@ -19,7 +19,7 @@ export interface MessageCheckerOptions {
   readonly guarantees: Guarantees;
   /** Whether the model is crash-stop: no server returns from a crash. */
   readonly isCrashStop?: boolean;
-  /** How long a delivery may take. Under `to: connected`, a message is owed to clients subscribed that long. */
+  /** How long a delivery may take. Under `to: connected`, a message is expected at clients subscribed that long. */
   readonly latencyLimitUs: number;
   /** Whether a delivery after the latency limit is a violation. */
   readonly checksLatency: boolean;
@@ -91,7 +91,7 @@ export class MessageRecord {
   appliedUs: number | undefined;
   firstReplica: NodeId | undefined;
   /** When the run stopped waiting for it. No later fault exempts it. */
-  writtenOffSeq: number;
+  declaredLostSeq: number;
   /** A read has returned it, so the system has it, whatever its sender was told. */
   wasRead = false;
   /** A local echo does not count. */
@@ -125,7 +125,7 @@ export class MessageRecord {
     this.confirmedSeq = never;
     this.appliedSeq = never;
     this.lastAppliedSeq = never;
-    this.writtenOffSeq = never;
+    this.declaredLostSeq = never;
   }
 }
 
@@ -201,7 +201,7 @@ export class Receiver extends Sequence {
   lastDeliveryUs = 0;
   /** The same without repetitions and local echoes. */
   lastArrivalUs = 0;
-  /** Messages that are applied, or else sent, after this event are owed. */
+  /** Messages that are applied, or else sent, after this event are expected. */
   joinedSeq: number;
   /**
    * For an unconfirmed join: the time by which any earlier leave has taken effect. The delivery of a message that is
@@ -275,7 +275,7 @@ export class Room {
   maxRank = 0;
   /** If true, the order graph may have wrong edges, and cannot prove that a receiver skipped a message. */
   isOrderViolated = false;
-  hasWriteOffs = false;
+  hasDeclaredLosses = false;
   /** By node. A `Map` costs a room of 100,000 a second in cache misses. */
   readonly #latestReceivers: (Receiver | undefined)[] = [];
   readonly #runStore: RunStore<MessageRecord> | undefined;

@@ -1,5 +1,5 @@
 /**
- * The rule for a member that another one removes: it gets nothing that is sent after the confirmation. It is owed
+ * The rule for a member that another one removes: it gets nothing that is sent after the confirmation. It may get
  * nothing from the request on. Source: Complement's tests of a left room.
  */
 import { getOrCreate } from '../../base/maps.ts';

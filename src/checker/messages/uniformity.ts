@@ -10,8 +10,8 @@ import type { NodeId } from '../../contract/index.ts';
 import type { Facts } from './exemptions.ts';
 import { type MessageRecord, never, type Room } from './records.ts';
 
-/** Whether the message is owed only because of clients that have stopped. */
-export function isOwedOnlyIfUniform(message: MessageRecord, { clients, guarantees, faults }: Facts): boolean {
+/** Whether the message is expected only because of clients that have stopped. */
+export function isExpectedOnlyIfUniform(message: MessageRecord, { clients, guarantees, faults }: Facts): boolean {
   const { sender, firstReceiver, confirmedSeq, appliedSeq, wasRead, sentSeq } = message;
   const isOfPeer = clients.isPeer(sender);
   const witness = firstReceiver ?? (isOfPeer ? sender : undefined);

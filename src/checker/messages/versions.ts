@@ -138,12 +138,12 @@ export class VersionCheck {
       return sightingOf === undefined ? [] : { receiver, sightingOf };
     });
     for (const message of room.changed) {
-      if (stage === 'pending' && message.writtenOffSeq !== never) continue;
+      if (stage === 'pending' && message.declaredLostSeq !== never) continue;
       const sightings = devices.flatMap(({ receiver, sightingOf }) => {
         const version = isUnconfirmed({ message }) ? undefined : sightingOf(message);
         return version === undefined ? [] : { receiver, node: receiver.node, version };
       });
-      ledger.add('notOwed', room.receivers.length - sightings.length);
+      ledger.add('notExpected', room.receivers.length - sightings.length);
       const reference = this.#referenceOf(message, sightings);
       for (const sighting of sightings) this.#account(sighting, reference, accounts);
     }
@@ -222,8 +222,8 @@ export class VersionCheck {
         return mustGo ? list.entries.find((entry) => entry.message === message)?.version : undefined;
       }
       if (placeholderIds.has(message.id)) return deletionOf(message);
-      const isOwed = receiver.deliveries.has(message) || receiver.joinedSeq < message.sentSeq;
-      return isOwed && account?.covers(message) ? deletionOf(message) : undefined;
+      const isExpected = receiver.deliveries.has(message) || receiver.joinedSeq < message.sentSeq;
+      return isExpected && account?.covers(message) ? deletionOf(message) : undefined;
     };
   }
 

@@ -33,15 +33,15 @@ export function subjectOf(graph: HopGraph, finding: Violation): Subject {
   const path = kind === 'stuck' ? headOfLine(graph, named ?? stalledMessage(subject)) : named;
   if (path === undefined || check === 'state-differs') return subject;
   if (!isMissing) return { ...subject, path };
-  const owed = { ...subject, path, endIndex: Math.max(endIndex, owedIndexOf(graph, finding, path) + 1) };
-  return { ...owed, target: receiverOf(owed) };
+  const extended = { ...subject, path, endIndex: Math.max(endIndex, owedIndexOf(graph, finding, path) + 1) };
+  return { ...extended, target: receiverOf(extended) };
 }
 
 /**
  * A skip may become a violation only later:
  *
  * 1. c1 delivers m2. The finding has this event.
- * 2. c2 delivers m1, and then m2. Only now is m1 owed to c1.
+ * 2. c2 delivers m1, and then m2. Only now is m1 expected at c1.
  *
  * The same holds for a late confirmation.
  */
@@ -62,7 +62,7 @@ function receiverOf({ graph, path, target, endIndex }: MessageSubject): NodeId {
 }
 
 /**
- * A stuck client names no message. One that was sent during a fault or before a subscription may not be owed, so this is
+ * A stuck client names no message. One that was sent during a fault or before a subscription may not be expected, so this is
  * the first later one that has not arrived.
  */
 function stalledMessage({ graph, target, endIndex }: Subject): MessagePath | undefined {

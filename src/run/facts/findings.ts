@@ -91,10 +91,10 @@ function stallOf({ reason, notes, rule, details }: StuckReason, { simulator, che
     nodes: details.nodes.slice(0, maxStuckNodes).map(idOf),
     event: simulator.events,
     atUs: simulator.nowUs,
-    // The timeline follows a stranded message until the run stops waiting for it.
-    ...(details.stranded && { ...details.stranded, key: { check: 'overdue' } }),
+    // The timeline follows a stalled message until the run stops waiting for it.
+    ...(details.stalledMessage && { ...details.stalledMessage, key: { check: 'overdue' } }),
   };
-  // After a broken invariant or a fatal error, a system owes no progress.
+  // After a broken invariant or a fatal error, no progress is expected of a system.
   const { breakage } = checker;
   if (breakage === undefined || breakage.atUs > stall.atUs) return stall;
   return asConsequence(stall, breakage, breakage.property === 'contract' || breakage.kind === 'stuck');

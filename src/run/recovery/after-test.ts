@@ -15,7 +15,7 @@ import {
   type RecoveryRules,
 } from './await-recovery.ts';
 import type { Probes } from './probes.ts';
-import { briefDrainUs } from './stranded.ts';
+import { briefDrainUs } from './stalled-messages.ts';
 
 /** A wait without progress is worth its cost until it has taken both this time and this many events. */
 const patience = { us: 10_000_000, events: 4_000 };
@@ -36,10 +36,10 @@ interface EndedTest {
   createProbes(): Probes;
 }
 
-/** `doubtful`: probes got through, and a control run must decide whether they have released a stranded message. */
+/** `doubtful`: probes got through, and a control run must decide whether they have released a stalled message. */
 type Outcome = 'recovered' | 'doubtful' | 'given-up';
 
-/** Prepares the run for its next test. Missing messages are written off, so that no later test waits for them. */
+/** Prepares the run for its next test. Missing messages are declared lost, so that no later test waits for them. */
 export function* recoverBetweenTests(options: AfterTestOptions, test: EndedTest): Steps<Outcome> {
   options.stall.begin();
   const outcome = yield* unless(() => needsHeal(options), recover(options, rulesOf(options, test)));
@@ -54,7 +54,7 @@ export function* recoverBetweenTests(options: AfterTestOptions, test: EndedTest)
 export function* awaitTimeToHeal(options: RecoveryOptions): Steps {
   const { checker, stall } = options;
   const awaitsRetry = () =>
-    !checker.messages.queries.hasWriteOffs &&
+    !checker.messages.queries.hasDeclaredLosses &&
     checker.history.pendingMessages().awaited.length > 0 &&
     isPatient(options);
   stall.begin();
@@ -62,21 +62,21 @@ export function* awaitTimeToHeal(options: RecoveryOptions): Steps {
 }
 
 function* recover(options: AfterTestOptions, rules: RecoveryRules): Steps<Outcome> {
-  const { simulator, checker, stranded } = options;
-  assert(!stranded.hasEndedWait, 'the previous test has left no wait open');
+  const { simulator, checker, stalledMessages } = options;
+  assert(!stalledMessages.hasEndedWait, 'the previous test has left no wait open');
   yield* waitWhile(options, () => hasFaults(options));
   const faultsEndUs = simulator.nowUs;
   let { outcome } = yield* awaitRecovery(options, rules);
   while (outcome === 'overdue') {
-    stranded.reset();
-    checker.history.writeOff([...checker.history.pendingMessages().messageIds]);
+    stalledMessages.reset();
+    checker.history.declareLost([...checker.history.pendingMessages().messageIds]);
     // In a large room, further messages may be pending.
     ({ outcome } = yield* awaitPending(options, rules));
   }
   if (outcome !== 'recovered') return 'given-up';
-  if (stranded.doubtfulProbesUs !== undefined) return 'doubtful';
-  assert(checker.history.pendingMessages().messageIds.size === 0, 'a recovered system owes no message');
-  stranded.reset();
+  if (stalledMessages.doubtfulProbesUs !== undefined) return 'doubtful';
+  assert(checker.history.pendingMessages().messageIds.size === 0, 'a recovered system has no pending message');
+  stalledMessages.reset();
   endProbes(options);
   // A probe may have triggered a further fault.
   yield* waitWhile(options, () => hasFaults(options));
@@ -85,17 +85,17 @@ function* recover(options: AfterTestOptions, rules: RecoveryRules): Steps<Outcom
 }
 
 function rulesOf(options: RecoveryOptions, { startEvent, createProbes }: EndedTest): RecoveryRules {
-  const { simulator, checker, stall, stranded } = options;
+  const { simulator, checker, stall, stalledMessages } = options;
   const hasCostItsShare = () => stall.events >= briefWaitShare * (simulator.events - stall.events - startEvent);
   return {
     createProbes,
     // A run that has lost a message before expects no slow retry.
     mayProbeEarly: () =>
-      checker.messages.queries.hasWriteOffs
+      checker.messages.queries.hasDeclaredLosses
         ? stall.faultFreeUs >= briefDrainUs && hasCostItsShare()
         : stall.faultFreeUs >= patience.us + briefDrainUs && stall.events >= patience.events,
     givesUp: () => !isPatient(options),
-    isPending: () => stranded.doubtfulProbesUs === undefined && checker.history.pendingMessages().messageIds.size > 0,
+    isPending: () => stalledMessages.doubtfulProbesUs === undefined && checker.history.pendingMessages().messageIds.size > 0,
     hasFailed: () => areLossesCertain(options) && (stall.us >= diagnosisWaitUs || hasCostItsShare()),
   };
 }

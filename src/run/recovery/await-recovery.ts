@@ -5,7 +5,7 @@
  * 1. Programs start and become ready.
  * 2. Each pending message arrives, is skipped, or has had its time. No new message helps it.
  * 3. Probes get through. Each further round first waits for the earlier probes, as in step 2.
- * 4. All deliveries and answers that are still owed arrive.
+ * 4. All deliveries and answers that are still expected arrive.
  */
 import { assert } from '../../base/assert.ts';
 import type { Nemesis } from '../nemesis/nemesis.ts';
@@ -16,21 +16,21 @@ import { pollIntervalUs } from './context.ts';
 import { crashPartlyCutOff } from './heal-quorum.ts';
 import { type Probes, probeGapUs } from './probes.ts';
 import type { Stall } from './stall.ts';
-import type { StrandedOptions, StrandedWatch } from './stranded.ts';
+import type { StalledMessageOptions, StalledMessageWatch } from './stalled-messages.ts';
 
 /** A wait that can only name a failure ends after this time. A slow message shows a wrong order, and no loss. */
 export const diagnosisWaitUs = 10_000_000;
 
-export interface RecoveryOptions extends StrandedOptions {
+export interface RecoveryOptions extends StalledMessageOptions {
   readonly nemesis: Nemesis;
   readonly maxVirtualUs: number;
   readonly stall: Stall;
-  readonly stranded: StrandedWatch;
+  readonly stalledMessages: StalledMessageWatch;
 }
 
 /** The last step of a recovery. */
 interface PendingRules {
-  /** Whether a delivery or an answer is still owed. */
+  /** Whether a delivery or an answer is still expected. */
   isPending(): boolean;
   /** Whether the wait may end before `heal.within`, because its failure is certain. */
   hasFailed(): boolean;
@@ -96,9 +96,9 @@ export function* awaitPending(options: RecoveryOptions, rules: PendingRules): St
 }
 
 /** Whether messages are missing, and each is skipped or has already had all of `heal.within`. */
-export function areLossesCertain({ checker, stranded }: RecoveryOptions): boolean {
+export function areLossesCertain({ checker, stalledMessages }: RecoveryOptions): boolean {
   const { messageIds, awaited } = checker.history.pendingMessages();
-  return messageIds.size > 0 && awaited.every(({ messageId }) => stranded.isOverdue(messageId));
+  return messageIds.size > 0 && awaited.every(({ messageId }) => stalledMessages.isOverdue(messageId));
 }
 
 function* poll({ simulator, replicas, heal, nemesis, stall }: RecoveryOptions): Steps {
@@ -114,11 +114,11 @@ function checkCrashLoop({ diagnosis, stall }: RecoveryOptions): Recovery | undef
 
 /** Whether the next probes may go. */
 function hasDrained(options: RecoveryOptions, rules: RecoveryRules): boolean {
-  const { checker, stall, stranded } = options;
-  if (stranded.hasEndedWait || skipsDrain(options)) return true;
+  const { checker, stall, stalledMessages } = options;
+  if (stalledMessages.hasEndedWait || skipsDrain(options)) return true;
   const { awaited } = checker.history.pendingMessages();
   if (awaited.length === 0) return true;
-  if (!stranded.endWaitFor(awaited, stall.faultFreeUs, rules.mayProbeEarly())) return false;
+  if (!stalledMessages.endWaitFor(awaited, stall.faultFreeUs, rules.mayProbeEarly())) return false;
   stall.restart();
   return true;
 }

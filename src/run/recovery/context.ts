@@ -24,7 +24,7 @@ export interface RecoveryContext {
   readonly clients: readonly NodeId[];
 }
 
-/** Adds the time limit to `symptom`. The notes have the state of the room's replicas, and something that they still owe. */
+/** Adds the time limit to `symptom`. The notes have the state of the room's replicas, and something that is still pending. */
 export function describeStall(
   { simulator, checker, replicas, heal }: Omit<RecoveryContext, 'requests'>,
   room: RoomId,

@@ -239,8 +239,8 @@ export class FinalReadsPhase {
     const { messages } = this.#context.checker;
     const history = messages.queries.committed(room);
     return history.filter((id) => {
-      const { firstReceiver, writtenOffSeq } = defined(messages.messages.get(id), 'a committed message');
-      const isGivenUp = !this.#awaitsMessages || Number.isFinite(writtenOffSeq);
+      const { firstReceiver, declaredLostSeq } = defined(messages.messages.get(id), 'a committed message');
+      const isGivenUp = !this.#awaitsMessages || Number.isFinite(declaredLostSeq);
       return !isGivenUp || firstReceiver !== undefined || id === history.at(-1);
     });
   }

@@ -1,5 +1,5 @@
 /**
- * Finds a loop without progress: no fault is active, a message is owed, and the traffic far exceeds that of the run's
+ * Finds a loop without progress: no fault is active, a message is expected, and the traffic far exceeds that of the run's
  * healthy times. `heal.within` would end such a run too, but its events could use up the run's limits first.
  *
  * 1. Three idle servers have 200 events per second.
@@ -45,7 +45,7 @@ interface Moment {
 
 export interface LoopHooks {
   /** Whether the run waits for a message, a confirmation or a probe. */
-  isOwed(): boolean;
+  isExpected(): boolean;
   onLoop(symptom: Symptom): void;
 }
 
@@ -59,7 +59,7 @@ export class LoopWatch implements EventSampler {
   /** A boot is busier than the time after it, so it counts only until there is a second of healthy workload. */
   #startup = { events: 0, us: 0 };
   #lastSample: Moment = { event: 0, atUs: 0 };
-  /** Since then no fault was active, a message was owed, and nothing has made progress. */
+  /** Since then no fault was active, a message was expected, and nothing has made progress. */
   #stallStart: Moment = { event: 0, atUs: 0 };
   /** How many samples since `#stallStart` were events of each node. */
   readonly #sampleCounts = new Map<NodeId, number>();
@@ -95,7 +95,7 @@ export class LoopWatch implements EventSampler {
     const hasDelivered = progress.workload > this.#deliveryCount;
     this.#deliveryCount = progress.workload;
     if (hadFault) this.onProgress();
-    else if (hasDelivered || !this.#hooks.isOwed()) this.#addHealthy(previous);
+    else if (hasDelivered || !this.#hooks.isExpected()) this.#addHealthy(previous);
     else this.#addStalled(node);
   }
 
@@ -150,7 +150,7 @@ export class LoopWatch implements EventSampler {
     const nodes = this.#busiestNodes();
     const names = nodes.map((node) => this.#context.simulator.node(node).name);
     const subject = names.length === 1 ? `${names} loops` : `${names.join(', ')} loop`;
-    const traffic = `${events} events in ${formatDuration(stalledUs)} without a fault, while a message was owed`;
+    const traffic = `${events} events in ${formatDuration(stalledUs)} without a fault, while a message was expected`;
     return { cause: 'loop', nodes, reason: `${subject} without progress: ${traffic}` };
   }
 

@@ -129,11 +129,11 @@ export class Probes {
       const { probed, cannotSend, cannotReceive } = waiting;
       // If the replicas are known and accept probes, nothing is left to wait for, and missing messages are violations.
       const mayRecover = messages.queries.hasFaults && this.#context.replicas === undefined;
-      // The ledger would otherwise show nothing for a receiver that is owed no probe, such as an unsubscribed one.
-      const isOwedNoProbe = (member: Receiver) =>
+      // The ledger would otherwise show nothing for a receiver that expects no probe, such as an unsubscribed one.
+      const expectsNoProbe = (member: Receiver) =>
         !probed.probes.some((probe) => messages.queries.isAwaited(probe, member));
-      const unowed = this.#context.guarantees.to === 'one' ? [] : cannotReceive.filter(isOwedNoProbe);
-      const stuck = mayRecover ? [...cannotSend, ...cannotReceive] : unowed;
+      const withoutProbe = this.#context.guarantees.to === 'one' ? [] : cannotReceive.filter(expectsNoProbe);
+      const stuck = mayRecover ? [...cannotSend, ...cannotReceive] : withoutProbe;
       for (const { node, state } of new Set(acceptsNothing(waiting) ? probed.members : stuck)) {
         if (state === 'member') history.add({ type: 'stuck', node, room: probed.room.name });
       }

@@ -25,7 +25,7 @@ export function* compareStates(context: Context): Steps<FinalReads['states']> {
   const users = readBack.newDevices().filter((user) => pairsOf(user, user.node, context).length > 0);
   if (users.length === 0) return 'none';
   // A wrong or missing message may be the reason for any difference.
-  if (messages.hasViolation || messages.queries.hasWriteOffs || checker.pending() !== undefined) return 'skipped';
+  if (messages.hasViolation || messages.queries.hasDeclaredLosses || checker.pending() !== undefined) return 'skipped';
   const hasHistory = guarantees.history !== 'none';
   const pairsByUser = users.map((user) => pairsOf(user, hasHistory ? user.node : itemAt(user.devices, 0), context));
   const agree = (pairs: readonly Pair[]) =>

@@ -17,7 +17,7 @@ import type { ScriptContext } from './context.ts';
 /** A failure multiplies the gap by the factor, and each second success in a row divides it. */
 export const backoff = { firstUs: 500_000, factor: 4 };
 
-/** A request without an answer has failed after this time, unless the guarantees still owe it one. */
+/** A request without an answer has failed after this time, unless the guarantees still require one. */
 const lostAfterUs = 15_000_000;
 
 interface Request {

@@ -90,7 +90,7 @@ export function createChecker(
       deadlines: scenario.deadlines,
       guarantees: scenario.guarantees,
       model: scenario.model,
-      maxOwedBytes: scenario.workload.maxOwedBytes,
+      maxGuaranteedBytes: scenario.workload.maxGuaranteedBytes,
       observes: observationsOf(system),
       hasConsecutivePositions: system.positions !== 'sparse',
       nowUs: clock.nowUs,

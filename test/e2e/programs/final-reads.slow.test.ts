@@ -18,8 +18,8 @@ it('proves the loss of the last message within seconds', () => {
 it('tells a slow message from one that an early probe has released', () => {
   expect(outcomeOf(runChat('slow', threeMessages))).toBe('held');
   const { stuck } = runChat('lost-wake-up', threeMessages);
-  expect(stuck?.stranded?.messageId).toBe('c1-3');
-  expect(stuck?.stranded?.atUs).toBeLessThan(10e6);
+  expect(stuck?.stalledMessage?.messageId).toBe('c1-3');
+  expect(stuck?.stalledMessage?.atUs).toBeLessThan(10e6);
 });
 
 it('waits only once for a lost message that no probe can overtake', () => {

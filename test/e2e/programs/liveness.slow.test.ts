@@ -54,8 +54,8 @@ describe('after a duplicate', () => {
     });
   });
 
-  it('a message that only a probe releases is stranded', () => {
-    expect(withDuplicate({ '^c1-4 ': 'holds' })).toMatchObject({ kinds: ['duplicated'], stuck: 'stranded' });
+  it('a message that only a probe releases is stalled', () => {
+    expect(withDuplicate({ '^c1-4 ': 'holds' })).toMatchObject({ kinds: ['duplicated'], stuck: 'stalled' });
   });
 });
 
@@ -76,7 +76,7 @@ it('the ledger has the probes that an unsubscribed client misses', () => {
   expect(ledger.undecidedConfirmed).toContainEqual(expect.objectContaining({ message: 'probe-general-c1' }));
 });
 
-describe('a message above the owed size', () => {
+describe('a message above the guaranteed size', () => {
   const operations = [40, 3_000, 40].map((size, nth) => ({
     at: `${nth}s`,
     client: 'c1',
@@ -84,7 +84,7 @@ describe('a message above the owed size', () => {
     size: `${size}B`,
   }));
   const meeting = (mistake: string, others: object = {}) =>
-    factsOf(making({ '.{1000}': mistake, ...others }), { operations, workload: { 'owed-size': '200B' } });
+    factsOf(making({ '.{1000}': mistake, ...others }), { operations, workload: { 'guaranteed-size': '200B' } });
 
   it.each(['ignores', 'kicks'])('is no finding if the server %s', (mistake) => {
     const facts = meeting(mistake);

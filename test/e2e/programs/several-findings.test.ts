@@ -79,7 +79,7 @@ describe('a run goes on', () => {
   it('and a control run decides whether early probes have released a message of a busy system', () => {
     const result = runFeed({ '^c1-s1-1-3 ': 'drops', '^c1-s2-1-3 ': 'holds' }, {}, { TICK_MS: '3' });
     expect(findingsOf(result)).toEqual(['a: lost', 'b: stuck']);
-    expect(result.stuck?.stranded?.messageId).toBe('c1-s2-1-3');
+    expect(result.stuck?.stalledMessage?.messageId).toBe('c1-s2-1-3');
     expect(result.virtualUs).toBeLessThan(60_000_000);
   });
 });

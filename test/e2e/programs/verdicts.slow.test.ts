@@ -263,7 +263,7 @@ describe('a stuck run', () => {
   it('has a message that waits until a probe wakes the server', () => {
     const run = runChat('lost-wake-up', { workload: { broadcasts: 3, every: '100ms', senders: ['c1'] } });
     expect([ruleOf(run), reasonOf(run)]).toEqual([
-      'liveness/stranded',
+      'liveness/stalled',
       expect.stringMatching(/^c1-3 did not reach c1 in 10s without faults or new messages; the wait ended only/),
     ]);
     expect(reasonOf(run)).toContain('only a control run waited that long');
@@ -277,7 +277,7 @@ describe('a stuck run', () => {
 
   it('has a probe that waits until the next one wakes the server', () => {
     const keys = { workload: { broadcasts: 2, every: '100ms', senders: ['c1'] } };
-    expect(runChat('lost-wake-up', keys).stuck?.stranded?.messageId).toBe('probe-general-c1');
+    expect(runChat('lost-wake-up', keys).stuck?.stalledMessage?.messageId).toBe('probe-general-c1');
   });
 
   it('has a client that notices its dead connection only when it sends a probe', () => {

@@ -51,7 +51,7 @@ function* unapplied(view: HistoryView, room: RoomId): Generator<string> {
   }
 }
 
-/** Every member gets each message of the log that is owed to it. */
+/** Every member gets each message of the log that is expected at it. */
 function* undelivered(view: HistoryView, room: RoomId): Generator<string> {
   for (let position = view.length(room); position > 0; position--) {
     for (const client of view.clients) {

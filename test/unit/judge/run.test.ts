@@ -95,9 +95,9 @@ it.each<[string, unknown, Partial<RunResult>, number]>([
   ],
   ['an unread history beside an expected overdue message', 'stuck', { findings: [stuck], ...unread }, 3],
   [
-    'an unread history beside an expected stranded message',
+    'an unread history beside an expected stalled message',
     'stuck',
-    { findings: [stuck], stuck: { stranded: {} } as never, ...unread },
+    { findings: [stuck], stuck: { stalledMessage: {} } as never, ...unread },
     3,
   ],
   ['no finding although one is expected', 'lost', {}, 3],

@@ -250,7 +250,7 @@ describe('a recorded history', () => {
     });
   });
 
-  it('owes a subscriber only the messages of its subscriptions', () => {
+  it('expects at a subscriber only the messages of its subscriptions', () => {
     const verdictOf = (...lines: string[]) =>
       checkLogs([lines.join('\n')], { guarantees: { to: 'connected' } }).verdict;
     const [missed, next] = ['a broadcast 1\n1 accepted', 'a broadcast 2\nb delivered 2'];

@@ -69,10 +69,10 @@ describe('an exploration as text', () => {
   repeat      npx tutti replay failures/leader-crash-rooms-exactly-once-426d40.json
 
 ✗  violated  leader-crash  rooms  2 seeds    162,468 events    9,600 deliveries   280ms
-   checked for atomic broadcast; model: fair-loss links, crash-recovery of any number of nodes; ledger of 1,600 possible deliveries: 1,592 delivered, 8 not owed
+   checked for atomic broadcast; model: fair-loss links, crash-recovery of any number of nodes; ledger of 1,600 possible deliveries: 1,592 delivered, 8 not expected
   ✗ twice  with 1 of 2 seeds (2)
 ?  unknown   steady        rooms  seed 1      81,234 events    4,800 deliveries   140ms
-   checked for atomic broadcast; model: fair-loss links, crash-recovery of any number of nodes; ledger of 800 possible deliveries: 796 delivered, 4 not owed; persistence was not exercised: no server restarted while it had to keep a message
+   checked for atomic broadcast; model: fair-loss links, crash-recovery of any number of nodes; ledger of 800 possible deliveries: 796 delivered, 4 not expected; persistence was not exercised: no server restarted while it had to keep a message
 
   faults      crash 9, drop 636
   waits       slowest delivery 412ms (leader-crash, seed 1)
@@ -145,7 +145,7 @@ describe('an exploration for JUnit', () => {
 in 1 run, and needs no fault
 
 messages    400 sent, 398 confirmed: 0 lost, 0 duplicated, 0 out of order
-            ledger of 800 possible deliveries: 796 delivered, 4 not owed
+            ledger of 800 possible deliveries: 796 delivered, 4 not expected
 checked     atomic broadcast: exactly-once, all four orders, to all members, persisted
 npx tutti replay f/leader-crash-rooms-ordered-a3da5b.json</failure>
     </testcase>
@@ -175,7 +175,7 @@ describe('an exploration for GitHub', () => {
     expect(failure).toBe(
       '::error file=scenarios/leader-crash.yaml,title=leader-crash%3A exactly-once/twice::c7 delivered general#41 twice' +
         '%0A#1 a node violates exactly-once/twice%0Ain 1 run, and needs no fault%0A%0Amessages    400 sent, 398 confirmed: 0 lost, 0 duplicated, 0 out of order' +
-        '%0A            ledger of 800 possible deliveries: 796 delivered, 4 not owed' +
+        '%0A            ledger of 800 possible deliveries: 796 delivered, 4 not expected' +
         '%0Achecked     atomic broadcast: exactly-once, all four orders, to all members, persisted' +
         '%0Ashrunk      from 120 elements to 1, and each one is needed' +
         '%0A            crash-leader #1 happens (without this: held)%0Anpx tutti replay f/leader-crash-rooms-exactly-once-426d40.json',

@@ -93,7 +93,7 @@ describe('a batch that held', () => {
         '',
         '  checked     atomic broadcast: exactly-once, all four orders, to all members, persisted',
         '              model: fair-loss links, crash-recovery of any number of nodes',
-        '              ledger of 800 possible deliveries: 796 delivered, 4 not owed',
+        '              ledger of 800 possible deliveries: 796 delivered, 4 not expected',
         '              persistence was not exercised: no server restarted while it had to keep a message',
         '  exercised   400 broadcasts: 398 confirmed, 0 refused, 2 unknown',
         '              4,800 deliveries, half within 2.1ms, 99% within 19ms, all within 412ms',
@@ -191,7 +191,7 @@ describe('a batch that has not held', () => {
         '',
         '  also        ordered/gap: c7 jumped from 41 to 43 (and in 1 more test)',
         '  messages    400 sent, 398 confirmed: 0 lost, 0 duplicated, 0 out of order',
-        '              ledger of 800 possible deliveries: 796 delivered, 4 not owed',
+        '              ledger of 800 possible deliveries: 796 delivered, 4 not expected',
         '  checked     atomic broadcast: exactly-once, all four orders, to all members, persisted',
       ),
     );

@@ -46,10 +46,10 @@ export function violatedChecks(
   const isBroken = (precedes: Relation) =>
     hasPair((a, b) => precedes(a, b) && (seenBy(counted)(b, a) || isSkippedByCrashed(a, b)));
   // No finding about agreement covers the message of a crashed sender that no correct peer has.
-  const isOwed = (message: string) => correct.includes(senders.get(message)!) || isAtAny(correct, message);
+  const isExpected = (message: string) => correct.includes(senders.get(message)!) || isAtAny(correct, message);
   const lacksCause = (precedes: Relation) =>
     showsGaps &&
-    hasPair((a, b) => precedes(a, b) && !isOwed(a) && counted.some((node) => gotAt(node, b) < gotAt(node, a)));
+    hasPair((a, b) => precedes(a, b) && !isExpected(a) && counted.some((node) => gotAt(node, b) < gotAt(node, a)));
   const isSentFirst: Relation = (a, b) => senders.get(a) === senders.get(b) && sentAt(a) < sentAt(b);
   const isGotFirst: Relation = (a, b) => gotAt(senders.get(b)!, a) < sentAt(b);
   const causes = closure(messages, (a, b) => isSentFirst(a, b) || isGotFirst(a, b));
@@ -66,9 +66,9 @@ export function violatedChecks(
     'real-time': order.includes('real-time') && isBroken(isDeliveredFirst),
     'sender-order': order.includes('per-sender') && (isBroken(isSentFirst) || lacksCause(isSentFirst)),
     'total-order': order.includes('total') && (hasCycle || isBroken(seenBy(correct))),
-    undelivered: missed.some((message) => isOwed(message) && isAtAny(counted, message)),
-    uniformity: missed.some((message) => !isOwed(message) && isAtAny(counted, message)),
-    validity: missed.some((message) => isOwed(message) && !isAtAny(counted, message)),
+    undelivered: missed.some((message) => isExpected(message) && isAtAny(counted, message)),
+    uniformity: missed.some((message) => !isExpected(message) && isAtAny(counted, message)),
+    validity: missed.some((message) => isExpected(message) && !isAtAny(counted, message)),
   };
   return Object.entries(checks).flatMap(([check, isViolated]) => (isViolated ? check : []));
 }

@@ -15,7 +15,7 @@ import { latencyLimitUs, recoveryLimitUs } from './system.ts';
 /** `../claims` has the other combinations of claims about the order. */
 const orders = [guaranteeValues.order, ['per-sender'], [], ['total']] as const;
 
-/** Every valid combination. A system that owes each message to each client keeps its whole history. */
+/** Every valid combination. A system that guarantees each message to each client keeps its whole history. */
 export const combinations: readonly Guarantees[] = guaranteeValues.delivery
   .flatMap((delivery) => orders.map((order) => ({ delivery, order, uniform: true })))
   .flatMap((stated) => guaranteeValues.to.map((to) => ({ ...stated, to })))

@@ -68,7 +68,7 @@ export function expectedFindings(view: View): Partial<Record<FindingKind, readon
 }
 
 /**
- * The messages with an unknown outcome, or none, that a member lacks and that the guarantees would otherwise owe to it.
+ * The messages with an unknown outcome, or none, that a member lacks and that the guarantees would otherwise require at it.
  * They are `undecided` if their sender got them.
  */
 export function expectedUncertain(view: View): { readonly undecided: number; readonly tolerated: number } {
@@ -99,12 +99,12 @@ function sequencesOf(view: View): readonly ReadonlyMap<string, number>[] {
   const { guarantees, sessions, messages, allowsMissedMessages, read = [] } = view;
   const lists = sessions.flatMap((session) => {
     const { got, incarnations, joinedSeq } = session;
-    const isOwed = ({ message: id, seq }: Session['got'][number]) => {
+    const isExpected = ({ message: id, seq }: Session['got'][number]) => {
       const message = messages.find((each) => each.id === id)!;
       return guarantees.to === 'subscribed' ? isSubscriber(view, message, session, seq) : message.seq > joinedSeq;
     };
     const isOrdered = (each: Session['got'][number]) =>
-      incarnations[0]!.includes(each) || (!allowsMissedMessages && isOwed(each));
+      incarnations[0]!.includes(each) || (!allowsMissedMessages && isExpected(each));
     return [...incarnations, got.filter(isOrdered)];
   });
   const lastOfAll = read.map((message, nth) => ({ message, seq: 1e9 + nth }));
@@ -167,7 +167,7 @@ function isFirstAttempt(view: View, miss: Miss): boolean {
     .some((fault) => mayLast(view, miss, fault));
 }
 
-/** The events from which the guarantees no longer owe the message. */
+/** The events from which the guarantees no longer require the message. */
 function releasesOf(view: View, miss: Miss): readonly Moment[] {
   const { delivery, to } = view.guarantees;
   const { message, receivers, skippedSeq } = miss;

@@ -139,7 +139,7 @@ describe('converges', () => {
     );
   });
 
-  it('owes a change from between two memberships only after the join, and only with a whole history', () => {
+  it('expects a change from between two memberships only after the join, and only with a whole history', () => {
     const away = [
       { event: 'left', node: 'c' },
       edit('v1', 'accepted'),
@@ -242,7 +242,7 @@ describe('last write', () => {
     expect(findingsOf(lines)).toEqual([expect.stringMatching(/^edit-lost/)]);
   });
 
-  it('still owes a message whose deletion was refused', () => {
+  it('still expects a message whose deletion was refused', () => {
     expect(findingsOf([remove('refused'), read('m1 m3')])).toEqual([expect.stringMatching(/^accepted-lost/)]);
   });
 });
@@ -335,7 +335,7 @@ describe('excluded', () => {
     ]);
   });
 
-  it('neither forbids nor owes what is sent before the confirmation', () => {
+  it('neither forbids nor expects what is sent before the confirmation', () => {
     const before = [removing, send('m4'), accepted('k'), shows('a', 'm1 m2 m3 m4'), shows('b', 'm1 m2 m3 m4')];
     expect(findingsOf(before)).toEqual([]);
     expect(findingsOf([...before, shows('c', 'm1 m2 m3 m4')])).toEqual([]);

@@ -277,7 +277,7 @@ it('counts the backlog of other rooms as progress', () => {
 });
 
 describe('a failed send', () => {
-  it('is owed to the members once a read returns it', () => {
+  it('is expected at the members once a read returns it', () => {
     const read = { event: 'read', node: 'a', messages: ['first', 'm'], time: 200_000 };
     expect(outcome({}, fails(100), fault(100, 101), [read])).toBe('not-delivered');
   });
@@ -308,7 +308,7 @@ describe('a log that may lack lines', () => {
   });
 
   it.each([undefined, 'total', 'per-sender', 'none'] as const)(
-    'owes a subscriber the messages between two that it got: %s',
+    'expects at a subscriber the messages between two that it got: %s',
     (order) => {
       const sender = ['m1', 'm2', 'm3'].flatMap((id) => confirmed(0, id));
       const verdictOf = (got: string) =>
@@ -326,7 +326,7 @@ describe('the ledger', () => {
     expect(check(atMostOnce, cut, confirmed(10), refused, at(30, 'c joined')).counts.ledger).toEqual({
       total: 9,
       delivered: 2,
-      notOwed: 5,
+      notExpected: 5,
       tolerated: 1,
       findings: 1,
       undecided: 0,
@@ -434,6 +434,6 @@ describe('among peers', () => {
   });
 });
 
-it('owes a message that a server has confirmed, even if its sender stops and nothing is uniform', () => {
+it('expects a message that a server has confirmed, even if its sender stops and nothing is uniform', () => {
   expect(outcome({ guarantees: { uniform: false } }, confirmed(100), at(101, 'a delivered m; a stopped'))).toBe('lost');
 });

@@ -96,7 +96,7 @@ describe('a list', () => {
 
   it('gives each message one state', () => {
     const { ledger } = check(`${four}; ${sent('m5')}; b: m2 m3 m4 m5; b: m2 m4 m5; reader: m4 m5`).counts;
-    expect(ledger).toMatchObject({ total: 10, delivered: 5, notOwed: 4, findings: 1 });
+    expect(ledger).toMatchObject({ total: 10, delivered: 5, notExpected: 4, findings: 1 });
   });
 
   it.each([

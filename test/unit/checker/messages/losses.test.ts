@@ -239,7 +239,7 @@ describeHistories('losses', checksOfKinds('lost', 'not-delivered', 'stuck'), [
     'c1 broadcasts a b; c4 wants join j; s1 applies a at 1; s1 adds c4 by j behind 1; c1 c2 c3 deliver a at 1',
   ),
   accepts(
-    'a client that joined behind what nobody had delivered yet owes nothing for it',
+    'a client that joined behind what nobody had delivered yet need not get it',
     `c1 broadcasts a b c; s1 applies a b at 1; c4 wants join j; s1 adds c4 by j behind 2
        c1 c2 c3 deliver a b at 1; s1 applies c at 3; c1 c2 c3 c4 deliver c at 3`,
   ),

@@ -68,7 +68,7 @@ export function readingOf(segments: readonly (Uint8Array | undefined)[]) {
   const end = isEndUnknown ? 'cut short' : isTorn ? 'torn' : 'contract';
   return {
     terms: items.map(({ term }) => term).join(''),
-    owed: `${damagedThrough.index}/${damagedThrough.term}`,
+    damagedThrough: `${damagedThrough.index}/${damagedThrough.term}`,
     end,
     aside: detachedTerms.size,
   };

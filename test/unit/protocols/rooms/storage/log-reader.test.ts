@@ -10,7 +10,7 @@ function rotten(segments: readonly Uint8Array[], nth: number): readonly Uint8Arr
   return [bytes, ...others];
 }
 
-const sound = { owed: '0/0', end: 'contract', aside: 0 };
+const sound = { damagedThrough: '0/0', end: 'contract', aside: 0 };
 
 describe('a log’s segments', () => {
   it('contain the newest entry for each index, across segments', () => {
@@ -25,7 +25,7 @@ describe('a log’s segments', () => {
 
   it('detach entries after a damaged batch, and remember how far they reached', () => {
     const lost = rotten(segmentsOf(['1:1..3', '1:4..5', '1:6..7'], ['1:8..9']), 1);
-    expect(readingOf(lost)).toEqual({ terms: '111', owed: '9/1', end: 'contract', aside: 4 });
+    expect(readingOf(lost)).toEqual({ terms: '111', damagedThrough: '9/1', end: 'contract', aside: 4 });
   });
 
   it('continue after a damaged batch if the entry before is there in the right term', () => {
@@ -36,12 +36,12 @@ describe('a log’s segments', () => {
 
   it('do not continue after a lost truncation', () => {
     const lost = rotten(segmentsOf(['1:1..5', '2:4..5', '2:6..6']), 1);
-    expect(readingOf(lost)).toEqual({ terms: '11111', owed: '6/2', end: 'contract', aside: 1 });
+    expect(readingOf(lost)).toEqual({ terms: '11111', damagedThrough: '6/2', end: 'contract', aside: 1 });
   });
 
   it('remember how far a missing segment reached', () => {
     const [first, , third] = segmentsOf(['1:1..3'], ['1:4..5'], ['1:6..6']);
-    expect(readingOf([first, undefined, third])).toEqual({ terms: '111', owed: '6/1', end: 'contract', aside: 1 });
+    expect(readingOf([first, undefined, third])).toEqual({ terms: '111', damagedThrough: '6/1', end: 'contract', aside: 1 });
   });
 
   it('report an unknown end if nothing shows how far they reached', () => {

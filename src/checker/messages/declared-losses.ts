@@ -2,7 +2,7 @@
  * The missing messages that a run no longer waits for, because its next test begins. Nothing later may exempt or
  * disguise such a loss:
  *
- * 1. c2 misses m1, and gets m2. The run writes m1 off.
+ * 1. c2 misses m1, and gets m2. The run declares m1 lost.
  * 2. In the next test c2 restarts, loads the history, and gets m1.
  * 3. m1 is still `not-delivered`, as in a run of the first test alone. It is not also out of order.
  *
@@ -13,7 +13,7 @@ import { messageChecks } from './checks.ts';
 import type { FaultLog } from './fault-log.ts';
 import { type MessageRecord, never } from './records.ts';
 
-interface WriteOff {
+interface DeclaredLoss {
   /** As it was at that moment. */
   readonly anomaly: Anomaly;
   /** An event has proved the miss. Otherwise the message was overdue. */
@@ -21,10 +21,10 @@ interface WriteOff {
   readonly faultCount: number;
 }
 
-export class WriteOffs {
+export class DeclaredLosses {
   readonly #faults: FaultLog;
   /** Those that stay findings if the message arrives. */
-  readonly #standing = new Map<MessageRecord, WriteOff>();
+  readonly #standing = new Map<MessageRecord, DeclaredLoss>();
 
   constructor(faults: FaultLog) {
     this.#faults = faults;
@@ -32,8 +32,8 @@ export class WriteOffs {
 
   /** The message is skipped or overdue. */
   add(message: MessageRecord, anomaly: Anomaly, seq: number): void {
-    message.writtenOffSeq = seq;
-    message.room.hasWriteOffs = true;
+    message.declaredLostSeq = seq;
+    message.room.hasDeclaredLosses = true;
     const wasSkipped = anomaly.seq !== undefined;
     const isCommitted = message.committedSeq !== never;
     // The system may still refuse such a message, or take it late.
@@ -48,19 +48,19 @@ export class WriteOffs {
 
   /** Called for a first delivery. Returns whether the message stays a finding, so that its order says nothing new. */
   arrived(message: MessageRecord): boolean {
-    const writeOff = message.writtenOffSeq === never ? undefined : this.#standing.get(message);
-    if (writeOff === undefined) return false;
-    const wasOnlySlow = this.#mayBeOnlySlow(writeOff);
+    const declaredLoss = message.declaredLostSeq === never ? undefined : this.#standing.get(message);
+    if (declaredLoss === undefined) return false;
+    const wasOnlySlow = this.#mayBeOnlySlow(declaredLoss);
     if (wasOnlySlow) this.#standing.delete(message);
     return !wasOnlySlow;
   }
 
   /** The first that stays a finding, whenever its message arrives. */
   get firstCertain(): Anomaly | undefined {
-    return [...this.#standing.values()].find((writeOff) => !this.#mayBeOnlySlow(writeOff))?.anomaly;
+    return [...this.#standing.values()].find((declaredLoss) => !this.#mayBeOnlySlow(declaredLoss))?.anomaly;
   }
 
-  #mayBeOnlySlow({ wasSkipped, faultCount }: WriteOff): boolean {
+  #mayBeOnlySlow({ wasSkipped, faultCount }: DeclaredLoss): boolean {
     return wasSkipped && faultCount === this.#faults.count;
   }
 

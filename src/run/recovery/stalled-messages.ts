@@ -5,14 +5,14 @@
  * 1. A server stores m1, and forgets to notify its clients.
  * 2. An early probe makes the server read its backlog, and m1 arrives. A slow retry of m1 would look the same.
  * 3. A control run repeats the run, and holds these probes back for all of `heal.within`.
- * 4. m1 does not arrive in that time, so m1 is stranded.
+ * 4. m1 does not arrive in that time, so m1 is stalled.
  */
 import { assert, defined } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
 import type { AwaitedMessage } from '../../checker/index.ts';
 import type { MessageId } from '../../contract/index.ts';
 import type { Diagnosis, ReadBack } from '../../simulator/index.ts';
-import { explainStranded, type StrandedMessage, type StuckReason } from '../stuck.ts';
+import { explainStalledMessage, type StalledMessage, type StuckReason } from '../stuck.ts';
 import type { RecoveryContext } from './context.ts';
 import type { LoopWatch } from './loops.ts';
 
@@ -20,9 +20,9 @@ import type { LoopWatch } from './loops.ts';
 export const briefDrainUs = 5_000_000;
 
 /** Each of them costs a diagnosis. */
-const maxStrandedMessages = 100;
+const maxStalledMessages = 100;
 
-export interface StrandedOptions extends RecoveryContext {
+export interface StalledMessageOptions extends RecoveryContext {
   readonly diagnosis: Diagnosis;
   readonly readBack: ReadBack;
   /** Only in a control run: the time of the early probes that it holds back. It ends once that wait is decided. */
@@ -36,23 +36,23 @@ interface EarlyProbes {
   readonly awaitedIds: readonly MessageId[];
 }
 
-export class StrandedWatch {
-  readonly #options: StrandedOptions;
+export class StalledMessageWatch {
+  readonly #options: StalledMessageOptions;
   readonly #loops: LoopWatch;
   /** Of the waits that `reset` has closed. */
   readonly #earlier: StuckReason[] = [];
   /** The messages that have not arrived within `heal.within`, before the next probes. */
-  #overdue: readonly StrandedMessage[] = [];
-  /** Also of those beyond `maxStrandedMessages`. */
+  #overdue: readonly StalledMessage[] = [];
+  /** Also of those beyond `maxStalledMessages`. */
   #overdueIds: ReadonlySet<MessageId> = new Set();
   #earlyProbes: EarlyProbes | undefined;
 
-  constructor(options: StrandedOptions, loops: LoopWatch) {
+  constructor(options: StalledMessageOptions, loops: LoopWatch) {
     this.#options = options;
     this.#loops = loops;
   }
 
-  /** Of each earlier wait, the first stranded message. */
+  /** Of each earlier wait, the first stalled message. */
   get earlier(): readonly StuckReason[] {
     return this.#earlier;
   }
@@ -71,7 +71,7 @@ export class StrandedWatch {
     return this.hasTimedOut || this.#earlyProbes !== undefined;
   }
 
-  /** The time of the early probes, if they may have released a stranded message. */
+  /** The time of the early probes, if they may have released a stalled message. */
   get doubtfulProbesUs(): number | undefined {
     const hasReleased = this.#earlyProbes?.awaitedIds.some((messageId) => !this.#isMissing(messageId));
     return hasReleased ? this.#earlyProbes?.atUs : undefined;
@@ -95,14 +95,14 @@ export class StrandedWatch {
       const run = { ...this.#options, loop: this.#loops.findCause() };
       this.#overdueIds = new Set(awaited.map(({ messageId }) => messageId));
       this.#overdue = awaited
-        .slice(0, maxStrandedMessages)
-        .map((message) => explainStranded(run, message, guarantees, heal.withinUs));
+        .slice(0, maxStalledMessages)
+        .map((message) => explainStalledMessage(run, message, guarantees, heal.withinUs));
       if (this.isControlling) simulator.stop();
       return true;
     }
     // Without an order, or before its confirmation, a message may be overtaken.
     const canProveLoss = guarantees.order.length > 0 && itemAt(awaited, 0).check !== 'unresolved';
-    // After a stranded message, early probes would probably need a control run, which costs more than the wait.
+    // After a stalled message, early probes would probably need a control run, which costs more than the wait.
     const waitsInFull = this.isControlling || this.#earlier.length > 0;
     const probesEarly = readBack.finalReaders().length > 0 && !waitsInFull;
     if (!isImpatient || !probesEarly || !canProveLoss) return false;
@@ -122,9 +122,9 @@ export class StrandedWatch {
 
   /**
    * Takes the messages for which a control run has waited in vain: for all of `heal.within`, or until it was `stuck` in a
-   * loop. Both runs are equal until the early probes, so a timeline can follow a stranded message until then.
+   * loop. Both runs are equal until the early probes, so a timeline can follow a stalled message until then.
    */
-  adopt(control: StrandedWatch, stuck: StuckReason | undefined): void {
+  adopt(control: StalledMessageWatch, stuck: StuckReason | undefined): void {
     const { event, atUs } = defined(this.#earlyProbes, 'the early probes');
     const { awaited } = control.#options.checker.history.pendingMessages();
     const isBusy = stuck?.details.cause === 'loop' || stuck?.details.cause === 'overloaded';
@@ -134,7 +134,7 @@ export class StrandedWatch {
       stuck: {
         ...stuck,
         notes: [...stuck.notes, 'only a control run waited that long: this run sent its next message sooner'],
-        details: { ...stuck.details, stranded: { messageId, event, atUs } },
+        details: { ...stuck.details, stalledMessage: { messageId, event, atUs } },
         noticed: { event, atUs },
       },
     }));
