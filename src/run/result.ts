@@ -228,7 +228,7 @@ export interface RunResult extends Judgement {
    * been met.
    */
   readonly endedEarly: boolean;
-  /** Faults outside the model. They exemption late and missing messages. */
+  /** Faults outside the model. They exempt late and missing messages. */
   readonly outsideModel: readonly string[];
   /** Virtual time from the request for a message to its first delivery at each client; zeros without deliveries. */
   readonly latencyUs: Percentiles;

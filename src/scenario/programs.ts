@@ -246,7 +246,7 @@ export interface ProgramPlan
   readonly clients: readonly string[];
   /** For a client, the names of the further copies that the final reads may start. */
   readonly finalReaders: readonly string[];
-  /** The same for a new device of each of its first users, with which the final reads compares their `state`. */
+  /** The same for a new device of each of its first users, with which the final reads compare their `state`. */
   readonly newDevices: readonly string[];
   /** Paths and contents, in the order of the paths. */
   readonly files: readonly (readonly [string, string])[];

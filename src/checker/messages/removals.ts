@@ -1,5 +1,5 @@
 /**
- * The rule for a member that another one removes: it gets nothing that is sent after the confirmation. It may get
+ * The rule for a member that another one removes: it gets nothing that is sent after the confirmation. It can expect
  * nothing from the request on. Source: Complement's tests of a left room.
  */
 import { getOrCreate } from '../../base/maps.ts';

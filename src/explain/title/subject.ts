@@ -33,7 +33,7 @@ export function subjectOf(graph: HopGraph, finding: Violation): Subject {
   const path = kind === 'stuck' ? headOfLine(graph, named ?? stalledMessage(subject)) : named;
   if (path === undefined || check === 'state-differs') return subject;
   if (!isMissing) return { ...subject, path };
-  const extended = { ...subject, path, endIndex: Math.max(endIndex, owedIndexOf(graph, finding, path) + 1) };
+  const extended = { ...subject, path, endIndex: Math.max(endIndex, expectedIndexOf(graph, finding, path) + 1) };
   return { ...extended, target: receiverOf(extended) };
 }
 
@@ -45,7 +45,7 @@ export function subjectOf(graph: HopGraph, finding: Violation): Subject {
  *
  * The same holds for a late confirmation.
  */
-function owedIndexOf(graph: HopGraph, { kind, nodes }: Violation, { id, sentIndex, deliveries }: MessagePath): number {
+function expectedIndexOf(graph: HopGraph, { kind, nodes }: Violation, { id, sentIndex, deliveries }: MessagePath): number {
   const ofWitness = kind === 'not-delivered' ? deliveries.find(({ node }) => node === nodes[1])?.index : undefined;
   return (kind === 'lost' ? graph.outcomes.get(id) : ofWitness) ?? sentIndex;
 }
