@@ -5,7 +5,7 @@ import { getOrCreate } from '../base/maps.ts';
 import { buildNodeLayout, SetupError, topologyOf } from '../run/index.ts';
 import { randomFaultRates } from '../scenario/fault-catalogue.ts';
 import type { Scenario } from '../scenario/index.ts';
-import { classesOf, type GeneratedScenario, Generator, withSmallTopology } from './generator.ts';
+import { classesOf, type GeneratedScenario, ScenarioBuilder, withSmallTopology } from './scenario-builder.ts';
 import { type ChaosInput, withDrawn } from './input.ts';
 import { isDeclaredPeer, profiledNodesOf } from './measure-profile.ts';
 import { withCommandsOfModel } from './model.ts';
@@ -16,15 +16,15 @@ import { drawProtocolRun } from './protocols/scenario.ts';
 import { drawProgramRun } from './random-run.ts';
 import { RandomStream } from './random-stream.ts';
 import type { Sender } from './script.ts';
-import { clients } from './situations/subjects.ts';
-import type { System } from './situations/system.ts';
+import { clients } from './generators/subjects.ts';
+import type { System } from './generators/system.ts';
 import { programOf } from './steps.ts';
 
 export class Chaos {
   readonly #input: ChaosInput;
   /** The scenario with the topology of the plan's first run. */
   readonly #scenario: Scenario;
-  readonly #generators = new WeakMap<Profile, Generator>();
+  readonly #builders = new WeakMap<Profile, ScenarioBuilder>();
 
   constructor(input: ChaosInput) {
     this.#input = withCommandsOfModel(input);
@@ -45,8 +45,8 @@ export class Chaos {
 
   /** Whether the first run has used the wrong clients, so that it must be made again with what it has measured. */
   hasGuessedWrong(measured: Profile): boolean {
-    const guessed = this.#generatorOf(this.#guess()).system;
-    const real = this.#generatorOf(measured).system;
+    const guessed = this.#builderOf(this.#guess()).system;
+    const real = this.#builderOf(measured).system;
     const subjectsOf = (system: System) =>
       clients(system)
         .flatMap(({ nodes }) => nodes)
@@ -75,13 +75,13 @@ export class Chaos {
     return { ...guess, nodes: known ?? guess.nodes };
   }
 
-  #generatorOf(profile: Profile): Generator {
-    return getOrCreate(this.#generators, profile, () => new Generator(this.#input, this.#scenario, profile));
+  #builderOf(profile: Profile): ScenarioBuilder {
+    return getOrCreate(this.#builders, profile, () => new ScenarioBuilder(this.#input, this.#scenario, profile));
   }
 
   /** With a `selection` of names, only those tests follow the runs that measure the profile. */
   plan(profile: Profile, selection?: readonly string[]): Plan {
-    return new Plan(this.#generatorOf(profile), selection);
+    return new Plan(this.#builderOf(profile), selection);
   }
 
   /**
@@ -96,7 +96,7 @@ export class Chaos {
     const { data }: GeneratedScenario =
       scenario.programs === undefined
         ? { data: drawProtocolRun(RandomStream.ofSeed(seed), input, classes) }
-        : drawProgramRun(this.#generatorOf(defined(profile, 'the profile of programs')), seed);
+        : drawProgramRun(this.#builderOf(defined(profile, 'the profile of programs')), seed);
     const { chaos: _, ...drawn } = data;
     // `at-least: 0`: the run is valid even if a generated fault never happens.
     const optional = randomFaultRates(scenario).flatMap(([name, ppm]) => (ppm === 0 ? [[name, 0]] : []));

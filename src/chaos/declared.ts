@@ -3,7 +3,7 @@ import { getOrCreate } from '../base/maps.ts';
 import { type ChaosInput, isStated, withDrawn } from './input.ts';
 import { hasNamedNodes } from './protocols/scenario.ts';
 import type { ScenarioFragment } from './random-stream.ts';
-import type { Declared } from './situations/system.ts';
+import type { Declared } from './generators/system.ts';
 
 const known = new WeakMap<ScenarioFragment, Declared>();
 

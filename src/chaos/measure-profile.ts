@@ -8,10 +8,10 @@ import { clientName, type Scenario } from '../scenario/index.ts';
 import type { TraceEntry } from '../simulator/index.ts';
 import { pageCostsUs, pageLimits } from './pages.ts';
 import { guessProfile, type Profile, type ProfiledNode, smallBytes } from './profile.ts';
-import { kindAt } from './situations/combine.ts';
-import { crashes, reconnects } from './situations/events.ts';
-import { whenIdle } from './situations/moments.ts';
-import { idleGapUs, similarRooms, singleMessages } from './situations/traffic.ts';
+import { kindAt } from './generators/combine.ts';
+import { crashes, reconnects } from './generators/events.ts';
+import { whenIdle } from './generators/moments.ts';
+import { idleGapUs, similarRooms, singleMessages } from './generators/traffic.ts';
 import { bootStepsOf, hasPayload, messageStepsOf, programOf, reconnectStepsOf } from './steps.ts';
 
 type Trace = readonly TraceEntry[];

@@ -2,15 +2,15 @@
  * Names the tests that the profile or a limit has taken from a plan, so that a pass does not seem to cover them. Faults
  * that `chaos` or `model` exclude are the user's choice, and are not listed.
  */
-import type { Generator } from './generator.ts';
+import type { ScenarioBuilder } from './scenario-builder.ts';
 import { shorteningsOf } from './parameters.ts';
-import { maxCopies } from './situations/subjects.ts';
-import type { System } from './situations/system.ts';
-import { largestTriedBytes } from './situations/traffic.ts';
+import { maxCopies } from './generators/subjects.ts';
+import type { System } from './generators/system.ts';
+import { largestTriedBytes } from './generators/traffic.ts';
 
 /** One line for each omission. */
-export function omissionsOf(generator: Generator): readonly string[] {
-  const { system } = generator;
+export function omissionsOf(builder: ScenarioBuilder): readonly string[] {
+  const { system } = builder;
   return [
     ...shorteningsOf(system),
     ...omittedSizes(system),
@@ -18,7 +18,7 @@ export function omissionsOf(generator: Generator): readonly string[] {
     ...omittedSteps(system),
     ...omittedCopies(system),
     ...(system.pages.length > 0 ? ['pages get fewer smoke tests, and no test waits for their timers'] : []),
-    ...beyondLimits(generator),
+    ...beyondLimits(builder),
   ];
 }
 
@@ -56,9 +56,9 @@ function omittedCopies(system: System): readonly string[] {
   return large.length === 0 ? [] : [`only ${maxCopies} copies of ${large.join(', ')} have tests of their own`];
 }
 
-function beyondLimits(generator: Generator): readonly string[] {
-  const all = generator.allKinds.flatMap(({ tests }) => tests);
-  const [first, ...others] = all.filter((test) => !generator.isWithinLimits(test));
+function beyondLimits(builder: ScenarioBuilder): readonly string[] {
+  const all = builder.allKinds.flatMap(({ tests }) => tests);
+  const [first, ...others] = all.filter((test) => !builder.isWithinLimits(test));
   if (first === undefined) return [];
   const names = others.length === 0 ? first.name : `${first.name} and ${others.length} more`;
   return [`\`limits\` leave no room for ${names}`];

@@ -5,20 +5,20 @@
 
 import { defined } from '../base/assert.ts';
 import { itemAt, lastOf } from '../base/lists.ts';
-import type { GeneratedScenario, Generator } from './generator.ts';
+import type { GeneratedScenario, ScenarioBuilder } from './scenario-builder.ts';
 import { omissionsOf } from './omissions.ts';
 import { browserStartsOf } from './pages.ts';
 import type { Profile } from './profile.ts';
 import { maxRandomRunCost } from './random-run.ts';
 import type { Script } from './script.ts';
-import { changes } from './situations/changes.ts';
-import { causes, pairsRow, type Test, testsAt, strikesOf, trafficTests } from './situations/combine.ts';
-import { conditions } from './situations/conditions.ts';
-import type { PlanRecord } from './situations/define.ts';
-import { crashes, events, reconnects } from './situations/events.ts';
-import { moments, whenIdle } from './situations/moments.ts';
-import { smokeTestsOf, restOf } from './situations/order.ts';
-import { largeMessages, similarRooms, singleMessages, traffic } from './situations/traffic.ts';
+import { changes } from './generators/changes.ts';
+import { causes, pairsRow, type Test, testsAt, strikesOf, trafficTests } from './generators/combine.ts';
+import { conditions } from './generators/conditions.ts';
+import type { PlanGenerator } from './generators/define.ts';
+import { crashes, events, reconnects } from './generators/events.ts';
+import { moments, whenIdle } from './generators/moments.ts';
+import { smokeTestsOf, restOf } from './generators/order.ts';
+import { largeMessages, similarRooms, singleMessages, traffic } from './generators/traffic.ts';
 
 export const stages = ['smoke', 'steps', 'pairs'] as const;
 
@@ -56,8 +56,8 @@ export const rowNames: readonly string[] = [...traffic, ...causes, changes].map(
 /** The row of the run that tries several rooms. */
 export const roomsRow = similarRooms.name;
 
-/** All records, by their part in a test. */
-export const records: Readonly<Record<string, readonly PlanRecord[]>> = {
+/** All generators, by their part in a test. */
+export const generators: Readonly<Record<string, readonly PlanGenerator[]>> = {
   traffic,
   conditions,
   events: [...events, changes],
@@ -100,22 +100,22 @@ export class Plan {
   readonly defaultJobCount: number;
   /** The names of the further smoke tests that the plan would have, if `limits.virtual` and `limits.events` allowed them. */
   readonly smokeBeyondLimits: readonly string[];
-  readonly #generator: Generator;
+  readonly #builder: ScenarioBuilder;
   readonly #tests: ReadonlyMap<string, Test>;
   /** Random runs follow without end, unless the selection leaves them out. */
   readonly #jobs: readonly PlanJob[];
   readonly #hasRandomRuns: boolean;
 
   /** A `selection` has names of tests or stages. It chooses among the tests after those of the first job. */
-  constructor(generator: Generator, selection?: readonly string[]) {
-    const profiling = profilingGroupsOf(generator);
-    const { smoke, rest, stageOf } = laterGroupsOf(generator, profiling.flat(), selection);
-    this.#generator = generator;
+  constructor(builder: ScenarioBuilder, selection?: readonly string[]) {
+    const profiling = profilingGroupsOf(builder);
+    const { smoke, rest, stageOf } = laterGroupsOf(builder, profiling.flat(), selection);
+    this.#builder = builder;
     const hasSmokeTests = selection?.includes('smoke') ?? true;
-    const allSmokeTests = hasSmokeTests ? smokeTestsOf(generator.allKinds, generator.system) : [];
-    this.smokeBeyondLimits = namesOf(allSmokeTests.filter((test) => !generator.isWithinLimits(test)));
+    const allSmokeTests = hasSmokeTests ? smokeTestsOf(builder.allKinds, builder.system) : [];
+    this.smokeBeyondLimits = namesOf(allSmokeTests.filter((test) => !builder.isWithinLimits(test)));
     this.#hasRandomRuns = selection?.includes(randomStage) ?? true;
-    const share = this.#hasRandomRuns ? randomJobsOfFour[generator.system.hasPrograms ? 'programs' : 'protocol'] : 0;
+    const share = this.#hasRandomRuns ? randomJobsOfFour[builder.system.hasPrograms ? 'programs' : 'protocol'] : 0;
     const groups = [profiling.flat(), ...smoke, ...withGaps(rest, share)];
     let randomRuns = 0;
     this.#jobs = groups.map((group, job) =>
@@ -127,8 +127,8 @@ export class Plan {
     this.entries = groups.flatMap((group = [], job) =>
       group.map((test) => {
         const { name, row, program = null } = test;
-        const script = generator.scriptOf(test);
-        const costUs = this.#usOf(generator.costOf(script) + this.#runCost / group.length);
+        const script = builder.scriptOf(test);
+        const costUs = this.#usOf(builder.costOf(script) + this.#runCost / group.length);
         const traits = { hasFaults: script.faults.length > 0, hasCrowd: script.world.clients !== undefined };
         return { name, row, program, stage: stageOf(test), ...traits, job, costUs };
       }),
@@ -141,21 +141,21 @@ export class Plan {
     return [...this.profilingGroups, ...this.#jobs.slice(1).flatMap((job) => ('names' in job ? [job.names] : []))];
   }
 
-  /** The records that the plan uses, each with the number of its tests. */
+  /** The generators that the plan uses, each with the number of its tests. */
   get parts() {
     const tests = [...this.#tests.values()];
-    const counted = (record: PlanRecord) => ({
-      ...record,
-      count: tests.filter((test) => test.records.includes(record)).length,
+    const counted = (generator: PlanGenerator) => ({
+      ...generator,
+      count: tests.filter((test) => test.generators.includes(generator)).length,
     });
-    return Object.entries(records)
-      .map(([title, all]) => ({ title, records: all.map(counted).filter(({ count }) => count > 0) }))
-      .filter((part) => part.records.length > 0);
+    return Object.entries(generators)
+      .map(([title, all]) => ({ title, generators: all.map(counted).filter(({ count }) => count > 0) }))
+      .filter((part) => part.generators.length > 0);
   }
 
   /** Each part of the whole plan that is shortened or left out. */
   get omissions(): readonly string[] {
-    return omissionsOf(this.#generator);
+    return omissionsOf(this.#builder);
   }
 
   get jobCount(): number {
@@ -183,12 +183,12 @@ export class Plan {
 
   /** The scenario in which these tests run, in this order. */
   scenarioOf(names: readonly string[]): GeneratedScenario {
-    const generator = this.#generator;
+    const builder = this.#builder;
     const scripts = names.map((name, index) => {
       const test = this.#test(name);
-      return { name, script: index === 0 ? generator.firstScriptOf(test) : generator.scriptOf(test) };
+      return { name, script: index === 0 ? builder.firstScriptOf(test) : builder.scriptOf(test) };
     });
-    return generator.scenarioOf(scripts);
+    return builder.scenarioOf(scripts);
   }
 
   /**
@@ -197,7 +197,7 @@ export class Plan {
    */
   stepsLike(name: string): readonly string[] {
     const isAtStep = (test: Test) =>
-      this.#generator.scriptOf(test).faults.some(({ trigger }) => trigger);
+      this.#builder.scriptOf(test).faults.some(({ trigger }) => trigger);
     const alike = [...this.#tests.values()].filter(
       (each) => !each.name.includes('#') && withoutVariant(each.name) === withoutVariant(name),
     );
@@ -205,20 +205,20 @@ export class Plan {
   }
 
   isInStartup(name: string): boolean {
-    return this.#generator.scriptOf(this.#test(name)).faults.some(({ trigger }) => trigger?.isInStartup);
+    return this.#builder.scriptOf(this.#test(name)).faults.some(({ trigger }) => trigger?.isInStartup);
   }
 
   get #runCost(): number {
-    return runCostOf(this.#generator.system.profile);
+    return runCostOf(this.#builder.system.profile);
   }
 
   get #randomRunUs(): number {
-    const { hasPrograms } = this.#generator.system;
-    return this.#usOf(hasPrograms ? this.#runCost + maxRandomRunCost(this.#generator) : protocolRandomRunCost);
+    const { hasPrograms } = this.#builder.system;
+    return this.#usOf(hasPrograms ? this.#runCost + maxRandomRunCost(this.#builder) : protocolRandomRunCost);
   }
 
   #usOf(events: number): number {
-    return Math.ceil(events * this.#generator.system.profile.eventCostUs);
+    return Math.ceil(events * this.#builder.system.profile.eventCostUs);
   }
 
   #test(name: string): Test {
@@ -254,8 +254,8 @@ function namesOf(group: Group): readonly string[] {
 }
 
 /** A service may hang on a large message. So stated sizes come last in the first run, and others run alone. */
-function profilingGroupsOf(generator: Generator): readonly Group[] {
-  const { system } = generator;
+function profilingGroupsOf(builder: ScenarioBuilder): readonly Group[] {
+  const { system } = builder;
   const ofEachProgram = strikesOf(reconnects, system).filter(({ subject }) => subject.program !== undefined);
   const servers = system.servers.map(({ name }) => name).join();
   const ofAllServers = strikesOf(crashes, system).filter(({ subject }) => subject.nodes.join() === servers);
@@ -271,21 +271,21 @@ function profilingGroupsOf(generator: Generator): readonly Group[] {
   const groups = system.stated.size ? [[...first, ...again, ...sizes], rooms] : [[...first, ...again], sizes, rooms];
   // A crash for good would end the run, and has no restart to measure.
   const isUsable = (test: Test) =>
-    generator.isWithinModel(test) &&
-    generator.isWithinLimits(test) &&
-    generator.scriptOf(test).placeInRun !== 'last';
+    builder.isWithinModel(test) &&
+    builder.isWithinLimits(test) &&
+    builder.scriptOf(test).placeInRun !== 'last';
   return groups.map((group) => group.filter(isUsable)).filter(({ length }) => length > 0);
 }
 
-function laterGroupsOf(generator: Generator, profiling: Group, selection: readonly string[] | undefined) {
+function laterGroupsOf(builder: ScenarioBuilder, profiling: Group, selection: readonly string[] | undefined) {
   const needsNoKinds = selection?.every((name) => name === randomStage) ?? false;
-  const kinds = needsNoKinds ? [] : generator.kinds;
+  const kinds = needsNoKinds ? [] : builder.kinds;
   const taken = new Set(namesOf(profiling));
-  const smoke = smokeTestsOf(kinds, generator.system).filter(({ name }) => !taken.has(name));
+  const smoke = smokeTestsOf(kinds, builder.system).filter(({ name }) => !taken.has(name));
   for (const { name } of smoke) taken.add(name);
   const restartsOf = (test: Test) =>
-    generator.costOf(generator.scriptOf(test)) / generator.system.profile.events.restart;
-  const rest = restOf(kinds, generator.system, ({ name }) => taken.has(name), restartsOf);
+    builder.costOf(builder.scriptOf(test)) / builder.system.profile.events.restart;
+  const rest = restOf(kinds, builder.system, ({ name }) => taken.has(name), restartsOf);
   const stageOf = ({ name, row }: Test): Stage =>
     taken.has(name) ? 'smoke' : row === pairsRow ? 'pairs' : 'steps';
   const isWanted = (test: Test) =>
@@ -293,15 +293,15 @@ function laterGroupsOf(generator: Generator, profiling: Group, selection: readon
   // The tests of any run of the plan must fit one run again, so that their names repeat it.
   const hasOnlyNames = selection?.every((given) => stages.every((stage) => stage !== given)) ?? false;
   const wantedGroupsOf = (all: Group, part: 'smoke' | 'rest') => {
-    const grouping = groupingOf(part, generator);
+    const grouping = groupingOf(part, builder);
     const costsInRuns = hasOnlyNames ? grouping.costsInRuns.slice(-1) : grouping.costsInRuns;
-    return groupsOf(all.filter(isWanted), generator, { ...grouping, costsInRuns });
+    return groupsOf(all.filter(isWanted), builder, { ...grouping, costsInRuns });
   };
   return { smoke: wantedGroupsOf(smoke, 'smoke'), rest: wantedGroupsOf(rest, 'rest'), stageOf };
 }
 
 /** The smoke tests always run to their end, so their runs are long. Later runs take turns with random runs until the budget ends. */
-function groupingOf(part: 'smoke' | 'rest', { system }: Generator): Grouping {
+function groupingOf(part: 'smoke' | 'rest', { system }: ScenarioBuilder): Grouping {
   if (system.pages.length > 0) return groupings.pages;
   const { history } = system.scenario.guarantees;
   // The final reads would not cover the early tests of a long run.
@@ -331,22 +331,22 @@ const maxOvertakenGroups = 2;
 
 function groupsOf(
   tests: Group,
-  generator: Generator,
+  builder: ScenarioBuilder,
   { maxSize, costsInRuns, fillsEnds }: Grouping,
 ): readonly Group[] {
-  const { limits, system } = generator;
+  const { limits, system } = builder;
   const maxCostAt = (place: number) => (costsInRuns[place] ?? lastOf(costsInRuns)) * runCostOf(system.profile);
   const hasRoom = (group: OpenGroup) => group.tests.length < maxSize && group.cost < group.maxCost;
   const fits = (group: OpenGroup, script: Script) => {
     const isWithinLimits =
-      group.cost + generator.costOf(script) <= limits.events && group.virtualUs + script.endUs <= limits.virtualUs;
+      group.cost + builder.costOf(script) <= limits.events && group.virtualUs + script.endUs <= limits.virtualUs;
     const hasPlace = script.placeInRun === 'any' || (script.placeInRun === 'last' && !group.hasEnd);
     return isWithinLimits && hasPlace && group.world === JSON.stringify(script.world);
   };
   const groups: OpenGroup[] = [];
   const shared: OpenGroup[] = [];
   for (const test of tests) {
-    const script = generator.scriptOf(test);
+    const script = builder.scriptOf(test);
     let group =
       fillsEnds && script.placeInRun === 'last'
         ? shared.findLast((each) => fits(each, script))
@@ -358,13 +358,13 @@ function groupsOf(
       if (script.placeInRun !== 'alone') shared.push(group);
     }
     group.tests.push(test);
-    group.cost += generator.costOf(script);
+    group.cost += builder.costOf(script);
     group.virtualUs += script.endUs;
     group.hasEnd ||= script.placeInRun !== 'any';
   }
   // An earlier fault would exempt the exit of a program, so tests without faults come first.
   const placeOf = (test: Test) => {
-    const { placeInRun, faults } = generator.scriptOf(test);
+    const { placeInRun, faults } = builder.scriptOf(test);
     return placeInRun === 'last' ? 2 : Number(faults.length > 0);
   };
   return groups.map((group) => group.tests.toSorted((one, other) => placeOf(one) - placeOf(other)));

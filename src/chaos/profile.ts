@@ -1,5 +1,5 @@
 /**
- * The profile: all that the generator knows about a system beyond its scenario. The plan's first run measures it. It is
+ * The profile: all that `chaos` knows about a system beyond its scenario. The plan's first run measures it. It is
  * plain data, so one profile serves all workers.
  */
 import type { EventData } from './script.ts';

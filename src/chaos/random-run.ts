@@ -4,14 +4,14 @@
  * ISSTA 2012).
  */
 import { itemAt } from '../base/lists.ts';
-import type { GeneratedScenario, Generator, NamedScript } from './generator.ts';
+import type { GeneratedScenario, ScenarioBuilder, NamedScript } from './scenario-builder.ts';
 import { browserStartsOf } from './pages.ts';
 import { drawParameters } from './parameters.ts';
 import { metro } from './protocols/outages.ts';
 import { RandomStream, type ScenarioFragment } from './random-stream.ts';
 import type { Script, ScriptTime } from './script.ts';
-import type { Test } from './situations/combine.ts';
-import { isBasic, keepTests } from './situations/order.ts';
+import type { Test } from './generators/combine.ts';
+import { isBasic, keepTests } from './generators/order.ts';
 
 /** The processor time of a run's tests: a small share of a search. */
 const maxCostUs = 3_000_000;
@@ -30,47 +30,47 @@ const crashPointPercent = 35;
 const maxCrashPoint = 40;
 
 /** The most events that the tests of one random run may cost. */
-export function maxRandomRunCost({ system: { profile }, limits }: Generator): number {
+export function maxRandomRunCost({ system: { profile }, limits }: ScenarioBuilder): number {
   const affordable = Math.max(maxCostUs / profile.eventCostUs, minCostRestarts * profile.events.restart);
   // The tests must be worth the start of the browsers.
   return Math.min(affordable + browserStartsOf(profile), limits.events);
 }
 
 /** Seed 1 has no faults, so `tutti run` is a first check of a scenario. */
-export function drawProgramRun(generator: Generator, seed: string): GeneratedScenario {
+export function drawProgramRun(builder: ScenarioBuilder, seed: string): GeneratedScenario {
   const random = RandomStream.ofSeed(seed);
   const isFirst = seed === '1';
-  const environment = isFirst ? {} : drawEnvironment(random.fork('environment'), generator);
-  const swarm = drawSwarm(random.fork('swarm'), generator, isFirst);
+  const environment = isFirst ? {} : drawEnvironment(random.fork('environment'), builder);
+  const swarm = drawSwarm(random.fork('swarm'), builder, isFirst);
   const scripts: NamedScript[] = [];
-  const left = { cost: maxRandomRunCost(generator), virtualUs: generator.limits.virtualUs };
+  const left = { cost: maxRandomRunCost(builder), virtualUs: builder.limits.virtualUs };
   for (let draws = 0; swarm.length > 0 && draws < 3 * maxTests && scripts.length < maxTests; draws++) {
-    const { name, script } = drawScript(random, generator, swarm);
-    if (!generator.system.failures.allowsScript(script)) continue;
-    const cost = generator.costOf(script);
+    const { name, script } = drawScript(random, builder, swarm);
+    if (!builder.system.failures.allowsScript(script)) continue;
+    const cost = builder.costOf(script);
     if (cost > left.cost || script.endUs > left.virtualUs) continue;
     left.cost -= cost;
     left.virtualUs -= script.endUs;
     scripts.push({ name: `${scripts.length + 1}. ${name}`, script });
     if (script.placeInRun === 'last') break;
   }
-  return generator.scenarioOf(scripts, environment);
+  return builder.scenarioOf(scripts, environment);
 }
 
 /** The tests of a few kinds. Kinds that come early in the plan are more likely. */
 function drawSwarm(
   random: RandomStream,
-  generator: Generator,
+  builder: ScenarioBuilder,
   isFaultless: boolean,
 ): readonly (readonly Test[])[] {
-  const maxCost = maxRandomRunCost(generator) / 2;
+  const maxCost = maxRandomRunCost(builder) / 2;
   const isOrdinary = (test: Test) => {
-    const script = generator.scriptOf(test);
+    const script = builder.scriptOf(test);
     const hasOwnWorld = Object.keys(script.world).length > 0 || script.placeInRun === 'alone';
     const isPlain = script.faults.length === 0 && script.operations.every(({ kind }) => kind === 'broadcast');
-    return !hasOwnWorld && !script.triesSizes && generator.costOf(script) <= maxCost && (isPlain || !isFaultless);
+    return !hasOwnWorld && !script.triesSizes && builder.costOf(script) <= maxCost && (isPlain || !isFaultless);
   };
-  const ordinary = keepTests(generator.kinds, isOrdinary).toSorted((one, other) => one.rank - other.rank);
+  const ordinary = keepTests(builder.kinds, isOrdinary).toSorted((one, other) => one.rank - other.rank);
   const pools = [ordinary.filter(isBasic), ordinary.filter((kind) => !isBasic(kind))];
   const drawKind = () => {
     const pool = random.oneOf(pools.filter(({ length }) => length > 0));
@@ -80,11 +80,11 @@ function drawSwarm(
 }
 
 /** One test, or two that overlap. One that ends the run happens only once. */
-function drawScript(random: RandomStream, generator: Generator, swarm: readonly (readonly Test[])[]): NamedScript {
-  const { system, usual } = generator;
+function drawScript(random: RandomStream, builder: ScenarioBuilder, swarm: readonly (readonly Test[])[]): NamedScript {
+  const { system, usual } = builder;
   const parameters = drawParameters(random, usual, system.profile);
   const scriptOf = (test: Test) => {
-    const script = generator.newScript(parameters);
+    const script = builder.newScript(parameters);
     test.write({ script, parameters, system });
     return script;
   };
@@ -132,7 +132,7 @@ function moveIntoSteps(random: RandomStream, { faults, operations }: Script): vo
 }
 
 /** Slow links and slow disks widen every race. */
-function drawEnvironment(random: RandomStream, { system }: Generator): ScenarioFragment {
+function drawEnvironment(random: RandomStream, { system }: ScenarioBuilder): ScenarioFragment {
   const network = random.oneOf([{}, { latency: metro }, { latency: { 'client-server': 'wan' } }]);
   const disk = random.oneOf([{}, {}, { latency: 'hdd' }]);
   const packetFaults = [

@@ -314,8 +314,8 @@ const fresh: readonly Bug[] = [
 ];
 
 /**
- * The generator is tuned on the bugs under `tuned`. Only the others show how well it generalizes. A group moves to
- * `tuned` once a change of the generator has used it.
+ * `chaos` is tuned on the bugs under `tuned`. Only the others show how well it generalizes. A group moves to
+ * `tuned` once a change of `chaos` has used it.
  */
 export const catalogue: Readonly<Record<'tuned' | 'unseen' | 'blind', Readonly<Record<string, readonly Bug[]>>>> = {
   tuned: { packages, planted, limits, timers, servers, fresh, changes, pages },

@@ -1,5 +1,5 @@
 /**
- * A tiny protocol for the records that apply only to protocols. One server keeps all messages in two equal files, and
+ * A tiny protocol for the generators that apply only to protocols. One server keeps all messages in two equal files, and
  * the clients are those of `chat-server`. Left out: joins, leaves and disk errors.
  */
 import { ByteReader, ByteWriter, messageOf } from '../../src/contract/bytes/index.ts';

@@ -1,11 +1,11 @@
-/** Each record of the plan exposes its witness, and the correct system holds in the same tests. */
+/** Each generator of the plan exposes its witness, and the correct system holds in the same tests. */
 import { describe, expect, it } from 'vitest';
 import { getOrCreate } from '../../src/base/maps.ts';
-import { records } from '../../src/chaos/index.ts';
-import { changes } from '../../src/chaos/situations/changes.ts';
-import { causes, kindAt } from '../../src/chaos/situations/combine.ts';
-import { moments } from '../../src/chaos/situations/moments.ts';
-import { traffic } from '../../src/chaos/situations/traffic.ts';
+import { generators } from '../../src/chaos/index.ts';
+import { changes } from '../../src/chaos/generators/changes.ts';
+import { causes, kindAt } from '../../src/chaos/generators/combine.ts';
+import { moments } from '../../src/chaos/generators/moments.ts';
+import { traffic } from '../../src/chaos/generators/traffic.ts';
 import type { FindingKind } from '../../src/contract/index.ts';
 import { testsMeant } from '../../src/harness/generated.ts';
 import { describeLinux } from '../linux/compare.ts';
@@ -117,30 +117,30 @@ function systemOf(shape: Shape): ReferenceSystem {
   return getOrCreate(systems, shape, () => new ReferenceSystem(shape));
 }
 
-/** The first test that exposes the mistake of this record. Empty if none does. */
-function exposureOf(record: string): readonly string[] {
-  const { in: prefix, finds, shape = 'plain', needsFinalCrash = false } = witnesses[record]!;
+/** The first test that exposes the mistake of this generator. Empty if none does. */
+function exposureOf(generator: string): readonly string[] {
+  const { in: prefix, finds, shape = 'plain', needsFinalCrash = false } = witnesses[generator]!;
   const system = systemOf(shape);
-  return getOrCreate(exposures, record, () => {
+  return getOrCreate(exposures, generator, () => {
     for (let seed = 1; seed <= maxSeeds; seed++)
       for (const test of testsMeant([prefix], system.plan)) {
-        const { verdict, findings } = system.run([test], { mistake: record, seed, hasFinalCrash: needsFinalCrash });
+        const { verdict, findings } = system.run([test], { mistake: generator, seed, hasFinalCrash: needsFinalCrash });
         if (verdict === 'violated' && findings.some(({ kind }) => kind === finds)) return [test];
       }
     return [];
   });
 }
 
-/** The names of the tests that use this record, without their subjects and variants. */
-function kindsWith(record: string): readonly string[] {
+/** The names of the tests that use this generator, without their subjects and variants. */
+function kindsWith(generator: string): readonly string[] {
   const kinds = causes.flatMap((cause) =>
-    moments.filter((moment) => [cause.name, moment.name].includes(record)).map((moment) => kindAt(cause, moment)),
+    moments.filter((moment) => [cause.name, moment.name].includes(generator)).map((moment) => kindAt(cause, moment)),
   );
-  return traffic.some(({ name }) => name === record) ? [record] : kinds;
+  return traffic.some(({ name }) => name === generator) ? [generator] : kinds;
 }
 
-it('each record has a witness', () => {
-  const names = Object.values(records).flatMap((all) => all.map(({ name }) => name));
+it('each generator has a witness', () => {
+  const names = Object.values(generators).flatMap((all) => all.map(({ name }) => name));
   expect(Object.keys(witnesses).sort()).toEqual(names.sort());
 });
 
@@ -160,13 +160,13 @@ for (const shape of shapes) {
 }
 
 function testWitnesses(shape: Shape): void {
-  const own = Object.keys(witnesses).filter((record) => (witnesses[record]!.shape ?? 'plain') === shape);
+  const own = Object.keys(witnesses).filter((generator) => (witnesses[generator]!.shape ?? 'plain') === shape);
 
-  it.each(own)('%s exposes its witness', (record) => {
-    const exposure = exposureOf(record);
+  it.each(own)('%s exposes its witness', (generator) => {
+    const exposure = exposureOf(generator);
     expect(exposure).toHaveLength(1);
-    if (record === changes.name) expect(exposure[0]).toMatch(/\+changes$/);
-    else expect(kindsWith(record)).toContain(exposure[0]!.split(/[/#]/)[0]);
+    if (generator === changes.name) expect(exposure[0]).toMatch(/\+changes$/);
+    else expect(kindsWith(generator)).toContain(exposure[0]!.split(/[/#]/)[0]);
   });
 
   it('holds in the same tests without a mistake', () => {

@@ -1,6 +1,6 @@
 /**
  * Measures the timing of a protocol in a short profiling run: a few broadcasts, one that a replica misses, and one crash
- * of a server. The generator scales all times by the result, so it needs no knowledge of the protocol.
+ * of a server. `chaos` scales all times by the result, so it needs no knowledge of the protocol.
  */
 import { defined } from '../../base/assert.ts';
 import type { MessageId, NodeId, Role } from '../../contract/index.ts';
@@ -10,7 +10,7 @@ import type { FaultRule, Scenario } from '../../scenario/index.ts';
 import type { SimNodeSpec, Simulator, SystemUnderTest, TraceEntry } from '../../simulator/index.ts';
 import { scheduleOfSeed } from '../../simulator/random/index.ts';
 
-/** Everything that the generator knows about a protocol in one cluster. */
+/** Everything that `chaos` knows about a protocol in one cluster. */
 export interface Profile {
   readonly protocol: SystemUnderTest;
   /** The cluster, without generated faults. */

@@ -52,12 +52,12 @@ function smokeCostUsOf(entries: TestPlan['entries']): number {
   return entries.filter(({ stage }) => stage === 'smoke').reduce((sum, { costUs }) => sum + costUs, 0);
 }
 
-/** Each record that applies, with the number of its tests and the mistake that it finds. */
+/** Each generator that applies, with the number of its tests and the mistake that it finds. */
 function overviewText({ entries, parts, omissions }: TestPlan, { colors }: Terminal): string {
-  const width = Math.max(...parts.flatMap(({ records }) => records.map(({ name }) => name.length)));
-  const sections = parts.map(({ title, records }) => [
+  const width = Math.max(...parts.flatMap(({ generators }) => generators.map(({ name }) => name.length)));
+  const sections = parts.map(({ title, generators }) => [
     colors.strong(`${title.padEnd(width + 2)}  count  finds`),
-    ...records.map(({ name, count, witness }) => `  ${name.padEnd(width)}  ${`${count}`.padStart(5)}  ${witness}`),
+    ...generators.map(({ name, count, witness }) => `  ${name.padEnd(width)}  ${`${count}`.padStart(5)}  ${witness}`),
     '',
   ]);
   const counts = stages.map((stage) => `${stage} ${entries.filter((entry) => entry.stage === stage).length}`);

@@ -1,9 +1,9 @@
 import { describe, expect, expectTypeOf, it } from 'vitest';
 import { prepareScenario } from '../../../src/api/inputs.ts';
-import { isMeant, records } from '../../../src/chaos/index.ts';
-import { conditions } from '../../../src/chaos/situations/conditions.ts';
-import { events } from '../../../src/chaos/situations/events.ts';
-import { type Priority, priorities } from '../../../src/chaos/situations/priorities.ts';
+import { isMeant, generators } from '../../../src/chaos/index.ts';
+import { conditions } from '../../../src/chaos/generators/conditions.ts';
+import { events } from '../../../src/chaos/generators/events.ts';
+import { type Priority, priorities } from '../../../src/chaos/generators/priorities.ts';
 import { chaosOf, planOf, withGenerated } from '../../../src/harness/generated.ts';
 import { classOfFault } from '../../../src/scenario/fault-catalogue.ts';
 import { type Scenario, targetsOf } from '../../../src/scenario/index.ts';
@@ -73,9 +73,9 @@ describe('a plan', () => {
     const byKind = new Map(claims.plan.entries.map(({ name }) => [name.replace(/\/[^+]*/g, ''), name]));
     for (const name of byKind.values()) expect(broadcastsIn(claims.scenarioOf([name])), name).not.toEqual([]);
     const used = [claims, crowd, pages].flatMap(({ plan }) =>
-      plan.parts.flatMap((part) => part.records.map(({ name }) => name)),
+      plan.parts.flatMap((part) => part.generators.map(({ name }) => name)),
     );
-    const all = Object.values(records).flatMap((own) => own.map(({ name }) => name));
+    const all = Object.values(generators).flatMap((own) => own.map(({ name }) => name));
     expect(all.filter((name) => !used.includes(name))).toEqual(['has-small-settings', 'disk-rots', 'at-a-rare-branch']);
   });
 
@@ -98,7 +98,7 @@ describe('a plan', () => {
 
   it('has a protocol meet its commands, its settings, its rare branches and its model', () => {
     const plan = planOf(prepareScenario({ protocol: 'rooms', chaos: 'everything' }, {}));
-    const used = plan.parts.flatMap((part) => part.records.map(({ name }) => name));
+    const used = plan.parts.flatMap((part) => part.generators.map(({ name }) => name));
     const wanted = ['runs-commands', 'has-small-settings', 'at-a-rare-branch', 'disk-rots', 'never-returns'];
     expect(used).toEqual(expect.arrayContaining(wanted));
   });
@@ -365,7 +365,7 @@ describe('a plan with pages', () => {
       .filter((each) => each.node === node)
       .reduce((sum, { count = 1 }) => sum + count, 0);
 
-  it('begins with the records of pages, also while the page is offline', () => {
+  it('begins with the generators of pages, also while the page is offline', () => {
     const names = smokeTestsOf(pages.plan).flatMap(({ name, job }) => (job === 1 ? name : []));
     expect(names).toContain('reloads/client');
     expect(smokeTestsOf(pages.plan).map(({ name }) => name)).toContain('is-away/client+reloads/client');

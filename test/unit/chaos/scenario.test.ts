@@ -118,7 +118,7 @@ it('the first seeds have no faults and then one class each, and later seeds mix 
   expect([5, 6, 7, 8].some((seed) => classesOf(seed).length > 1)).toBe(true);
 });
 
-it('the generator names no setting, rare event or mutant of a protocol', () => {
+it('`chaos` names no setting, rare event or mutant of a protocol', () => {
   const files = readdirSync('src/chaos', { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.ts'));
   const code = files.map((name) => readFileSync(`src/chaos/${name}`, 'utf8')).join('');
   const names = [...Object.keys({ ...rooms.settings, ...rooms.mutants }), ...(rooms.sometimes ?? [])];

@@ -1,4 +1,4 @@
-/** The system as records see it: who sends, who only reads, and which nodes faults may hit. */
+/** The system as generators see it: who sends, who only reads, and which nodes faults may hit. */
 import { clientName, clientNumber, type FaultClass, type Scenario } from '../../scenario/index.ts';
 import type { ProgramPlan } from '../../scenario/types.ts';
 import type { SystemUnderTest } from '../../simulator/index.ts';

@@ -1,5 +1,5 @@
 /**
- * Makes all tests of a system from the records. Each condition and each event comes at each moment, and each event
+ * Makes all tests of a system from the generators. Each condition and each event comes at each moment, and each event
  * meets each condition on a common path (pairwise testing: Kuhn et al. 2004).
  */
 import { conditions } from './conditions.ts';
@@ -8,7 +8,7 @@ import {
   type Context,
   isOfTabs,
   type Moment,
-  type PlanRecord,
+  type PlanGenerator,
   type Strike,
   type Traffic,
 } from './define.ts';
@@ -24,7 +24,7 @@ export interface Test {
   readonly row: string;
   /** Its column in the table. Undefined for several programs. */
   readonly program: string | undefined;
-  readonly records: readonly PlanRecord[];
+  readonly generators: readonly PlanGenerator[];
   /** It hits a further copy of a program. */
   readonly isRepeat: boolean;
   readonly isAtBasicStep?: boolean | undefined;
@@ -41,7 +41,7 @@ function nameOf(...parts: readonly string[]): string {
 
 export function trafficTests(traffic: Traffic, system: System): readonly Test[] {
   const { name: row } = traffic;
-  const traits = { row, program: undefined, records: [traffic], isRepeat: false };
+  const traits = { row, program: undefined, generators: [traffic], isRepeat: false };
   return traffic.variants(system).map(({ label, write }) => ({ name: nameOf(row, label), ...traits, write }));
 }
 
@@ -65,7 +65,7 @@ export function testsAt(strikes: readonly Strike[], moment: Moment, system: Syst
       name: nameOf(kindAt(cause, moment), subject.label, variant.label),
       row: cause.name,
       program: subject.program,
-      records: [cause, moment],
+      generators: [cause, moment],
       isRepeat: subject.isRepeat,
       isAtBasicStep: variant.isAtBasicStep,
       write(context: Context) {
@@ -83,7 +83,7 @@ function finish(context: Context, { cause, subject }: Strike): void {
   cause.expose(context, subject);
 }
 
-/** Further subjects of one pair of records mostly repeat the first ones. */
+/** Further subjects of one pair of generators mostly repeat the first ones. */
 const maxPairsOfKind = 6;
 
 /** In each pair, the second strike begins while the first lasts, and outlasts it. One is a condition, and one an event. */
@@ -105,7 +105,7 @@ export function pairsOf(firsts: readonly Strike[], seconds: readonly Strike[], s
     name: [first, second].map(({ cause, subject }) => nameOf(cause.name, subject.label)).join('+'),
     row: pairsRow,
     program: (first.cause.role === 'event' ? first : second).subject.program,
-    records: [first.cause, second.cause],
+    generators: [first.cause, second.cause],
     isRepeat: false,
     write: (context) => writePair(context, first, second),
   }));

@@ -29,9 +29,9 @@ export interface Kind {
 /** All kinds that apply to the system. */
 export function kindsOf(system: System): readonly Kind[] {
   const strikes = new Map(causes.map((cause) => [cause, strikesOf(cause, system)]));
-  const plain = traffic.map((record, place): Kind => {
-    const tests = trafficTests(record, system);
-    return { name: record.name, rank: firstRankOfTraffic + place, tests };
+  const plain = traffic.map((generator, place): Kind => {
+    const tests = trafficTests(generator, system);
+    return { name: generator.name, rank: firstRankOfTraffic + place, tests };
   });
   const steps = causes.flatMap((cause) =>
     moments.map((moment, place): Kind => {
@@ -59,7 +59,7 @@ export function keepTests(kinds: readonly Kind[], isKept: (test: Test) => boolea
     .filter(({ tests }) => tests.length > 0);
 }
 
-/** The records of pages come first, if they apply. They are listed last, so that the others keep their places. */
+/** The generators of pages come first, if they apply. They are listed last, so that the others keep their places. */
 function placeOf(cause: Cause): number {
   const list: readonly Cause[] = cause.role === 'event' ? events : conditions;
   return 2 + (isOfTabs(cause) ? list.filter(isOfTabs) : list).indexOf(cause);

@@ -6,10 +6,10 @@
 import { itemAt } from '../../base/lists.ts';
 import type { Broadcasts, MessageChange, Script, ScriptTime, TimedOperation } from '../script.ts';
 import type { Test } from './combine.ts';
-import type { Context, PlanRecord } from './define.ts';
+import type { Context, PlanGenerator } from './define.ts';
 import type { System } from './system.ts';
 
-export const changes: PlanRecord = {
+export const changes: PlanGenerator = {
   name: 'changes',
   witness: 'a catch-up has the new messages, and no edits or deletions of old ones',
   classes: [],
@@ -58,7 +58,7 @@ export function withChanges(test: Test): Test {
     ...test,
     name: `${test.name}+${changes.name}`,
     row: changes.name,
-    records: [...test.records, changes],
+    generators: [...test.generators, changes],
     write: (context) => writeWithChanges(context, test),
   };
 }

@@ -1,6 +1,6 @@
 /**
- * The records of which tests are made. A test is plain traffic, or an event or a condition at a moment, or a
- * pair of an event and a condition. No record knows a product, a bug, or another record.
+ * The generators of which tests are made. A test is plain traffic, or an event or a condition at a moment, or a
+ * pair of an event and a condition. No generator knows a product, a bug, or another generator.
  */
 import type { FaultClass } from '../../scenario/index.ts';
 import type { Parameters } from '../parameters.ts';
@@ -8,42 +8,42 @@ import type { Script } from '../script.ts';
 import type { Subject } from './subjects.ts';
 import type { System } from './system.ts';
 
-export interface PlanRecord<Name extends string = string> {
+export interface PlanGenerator<Name extends string = string> {
   readonly name: Name;
-  /** A mistake that the record exposes. The systems of `test/witnesses` have it under the record's name. */
+  /** A mistake that the generator exposes. The systems of `test/witnesses` have it under the generator's name. */
   readonly witness: string;
   /** The scenario's `chaos` must allow each of these. */
   readonly classes: readonly FaultClass[];
 }
 
-/** All that a record needs to write its part of a script. */
+/** All that a generator needs to write its part of a script. */
 export interface Context {
   readonly script: Script;
   readonly parameters: Parameters;
   readonly system: System;
 }
 
-/** One of the variants of a record. Its label follows the name: `gaps-around-a-timer/30s`. It may be empty. */
+/** One of the variants of a generator. Its label follows the name: `gaps-around-a-timer/30s`. It may be empty. */
 export interface Variant {
   readonly label: string;
   readonly isAtBasicStep?: boolean;
 }
 
-export interface Traffic<Name extends string = string> extends PlanRecord<Name> {
-  /** Empty if the record does not apply. */
+export interface Traffic<Name extends string = string> extends PlanGenerator<Name> {
+  /** Empty if the generator does not apply. */
   variants(system: System): readonly (Variant & { write(context: Context): void })[];
 }
 
 export function defineTraffic<Name extends string, Own extends Variant>({
   variants,
   write,
-  ...record
+  ...generator
 }: Pick<Traffic<Name>, 'name' | 'witness'> & {
   variants(system: System): readonly Own[];
   write(context: Context, variant: NoInfer<Own>): void;
 }): Traffic<Name> {
   return {
-    ...record,
+    ...generator,
     classes: [],
     variants: (system) =>
       variants(system).map((variant) => ({ label: variant.label, write: (context) => write(context, variant) })),
@@ -51,7 +51,7 @@ export function defineTraffic<Name extends string, Own extends Variant>({
 }
 
 /** A condition or an event. */
-export interface Cause<Name extends string = string> extends PlanRecord<Name> {
+export interface Cause<Name extends string = string> extends PlanGenerator<Name> {
   /** A condition is wrong for a while. An event happens, and may be followed by a short outage. */
   readonly role: 'condition' | 'event';
   /** Its nodes handle nothing while it lasts. */
@@ -64,7 +64,7 @@ export interface Cause<Name extends string = string> extends PlanRecord<Name> {
   readonly isRequest?: true;
   /** It changes the system for good, so it happens once, and last. */
   readonly isFinal?: true;
-  /** Empty if the record does not apply. */
+  /** Empty if the generator does not apply. */
   subjects(system: System): readonly Subject[];
   /** The usual length of the condition, or of the outage after the event. */
   lengthUs(parameters: Parameters): number;
@@ -85,7 +85,7 @@ export interface Strike {
 }
 
 /** When a strike comes, and the traffic around it. */
-export interface Moment<Name extends string = string> extends PlanRecord<Name> {
+export interface Moment<Name extends string = string> extends PlanGenerator<Name> {
   /** Empty if the moment does not exist for this strike. */
   variants(strike: Strike, system: System): readonly (Variant & { write(context: Context): void })[];
 }
@@ -93,13 +93,13 @@ export interface Moment<Name extends string = string> extends PlanRecord<Name> {
 export function defineMoment<Name extends string, Own extends Variant>({
   variants,
   write,
-  ...record
-}: PlanRecord<Name> & {
+  ...generator
+}: PlanGenerator<Name> & {
   variants(strike: Strike, system: System): readonly Own[];
   write(context: Context, strike: Strike, variant: NoInfer<Own>): void;
 }): Moment<Name> {
   return {
-    ...record,
+    ...generator,
     variants: (strike, system) =>
       variants(strike, system).map((variant) => ({
         ...variant,
@@ -108,7 +108,7 @@ export function defineMoment<Name extends string, Own extends Variant>({
   };
 }
 
-/** The variants of a record that has only one. */
+/** The variants of a generator that has only one. */
 export function onceIf(applies: boolean): readonly Variant[] {
   return applies ? [{ label: '' }] : [];
 }

@@ -25,12 +25,12 @@ interface Load {
 
 /** The load comes during a condition, or before an event. */
 function defineLoad<Name extends string>(
-  record: Pick<Moment<Name>, 'name' | 'witness'>,
+  generator: Pick<Moment<Name>, 'name' | 'witness'>,
   applies: (strike: Strike, system: System) => boolean,
   loadOf: (context: Context) => Load,
 ): Moment<Name> {
   return defineMoment({
-    ...record,
+    ...generator,
     classes: [],
     variants: (strike, system) => onceIf(applies(strike, system)),
     write(context, strike) {

@@ -1,6 +1,6 @@
 /**
  * The table that orders the plan. Its rows are chosen by hand, and checked with `npm run bugs`: a search does not learn.
- * Kinds that cost little or find much come early. A kind without a row follows by the places of its records.
+ * Kinds that cost little or find much come early. A kind without a row follows by the places of its generators.
  */
 import type { conditions } from './conditions.ts';
 import type { events } from './events.ts';

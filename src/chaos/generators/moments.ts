@@ -181,9 +181,9 @@ function sequencesOf(length: number): readonly (readonly ('quiet' | 'busy')[])[]
 }
 
 /** A later strike finds what the recovery from an earlier one has rewritten, or has not saved. */
-function defineSequence<const Name extends string>(length: number, record: { name: Name; witness: string }) {
+function defineSequence<const Name extends string>(length: number, generator: { name: Name; witness: string }) {
   return defineMoment({
-    ...record,
+    ...generator,
     classes: [],
     variants(strike) {
       const applies = isRepeatableEvent(strike) && strike.cause.stopsNodes;

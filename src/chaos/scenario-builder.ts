@@ -17,10 +17,10 @@ import { type Profile, smallBytes } from './profile.ts';
 import { duration, type ScenarioFragment } from './random-stream.ts';
 import { crashVerbs, type Fault, isAboutMessage, Script, type TimedOperation } from './script.ts';
 import { faultData, operationData, phaseData } from './script-data.ts';
-import type { Test } from './situations/combine.ts';
-import { type Kind, keepTests, kindsOf } from './situations/order.ts';
-import { System } from './situations/system.ts';
-import { singleMessages } from './situations/traffic.ts';
+import type { Test } from './generators/combine.ts';
+import { type Kind, keepTests, kindsOf } from './generators/order.ts';
+import { System } from './generators/system.ts';
+import { singleMessages } from './generators/traffic.ts';
 
 /** An ordinary scenario that `chaos` has made. */
 export interface GeneratedScenario {
@@ -111,7 +111,7 @@ function twoRooms(system: System): Rooms {
   return { [first]: { members: 'all' }, random: { members: members.filter((name) => name !== outsider) } };
 }
 
-export class Generator {
+export class ScenarioBuilder {
   readonly system: System;
   readonly usual: Parameters;
   /** The scenario that the user has written. */

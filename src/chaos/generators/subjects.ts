@@ -7,7 +7,7 @@ import type { Nodes, Trigger } from '../script.ts';
 import type { System } from './system.ts';
 
 export interface Subject {
-  /** Follows the name of the record: `crashes/db2`. */
+  /** Follows the name of the generator: `crashes/db2`. */
   readonly label: string;
   /** Its column in the table. Undefined for several programs. */
   readonly program: string | undefined;
