@@ -10,7 +10,7 @@ import { pageCostsUs, pageLimits } from './pages.ts';
 import { guessProfile, type Profile, type ProfiledNode, smallBytes } from './profile.ts';
 import { kindAt } from './generators/combine.ts';
 import { crashes, reconnects } from './generators/events.ts';
-import { whenIdle } from './generators/moments.ts';
+import { whenIdle } from './generators/injection-points.ts';
 import { idleGapUs, similarRooms, singleMessages } from './generators/traffic.ts';
 import { bootStepsOf, hasPayload, messageStepsOf, programOf, reconnectStepsOf } from './steps.ts';
 

@@ -16,7 +16,7 @@ import { causes, pairsRow, type Test, testsAt, strikesOf, trafficTests } from '.
 import { conditions } from './generators/conditions.ts';
 import type { PlanGenerator } from './generators/define.ts';
 import { crashes, events, reconnects } from './generators/events.ts';
-import { moments, whenIdle } from './generators/moments.ts';
+import { injectionPoints, whenIdle } from './generators/injection-points.ts';
 import { smokeTestsOf, restOf } from './generators/order.ts';
 import { largeMessages, similarRooms, singleMessages, traffic } from './generators/traffic.ts';
 
@@ -61,7 +61,7 @@ export const generators: Readonly<Record<string, readonly PlanGenerator[]>> = {
   traffic,
   conditions,
   events: [...events, changes],
-  moments,
+  'injection points': injectionPoints,
 };
 
 /** The boot and the final reads cost as much as so many restarts of all servers. */

@@ -138,7 +138,7 @@ export class Checker implements Events {
     } = this.messages.findings(isFinished, this.violations);
     const violations = this.#violations
       .linkedWith(
-        ofMessages().map((violation) => this.#withMoment(violation)),
+        ofMessages().map((violation) => this.#withTimestamp(violation)),
         (failure) => !this.#isOfBystander(failure),
       )
       .map((violation) => (this.#isAboutProbes(violation) ? { ...violation, isAboutProbes: true } : violation));
@@ -272,8 +272,8 @@ export class Checker implements Events {
   }
 
   /** Replaces the number of an event in the history by its number in the simulator. */
-  #withMoment(violation: Violation): Violation {
-    if (violation.event !== never) return { ...violation, ...this.history.moments.of(violation.event) };
+  #withTimestamp(violation: Violation): Violation {
+    if (violation.event !== never) return { ...violation, ...this.history.eventTimes.of(violation.event) };
     return { ...violation, ...this.#now(), ...this.#deadlineNote(violation) };
   }
 

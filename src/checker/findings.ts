@@ -57,7 +57,7 @@ export class ViolationLog {
       const { causedBy, affectedMessageIds, kind } = violation;
       if (causedBy !== undefined) return violation;
       const isStall = kind === 'stuck' || kind === 'late';
-      const halt = isStall ? fatal.find((each) => byMoment(each, violation) <= 0) : undefined;
+      const halt = isStall ? fatal.find((each) => byTimestamp(each, violation) <= 0) : undefined;
       if (halt !== undefined) return asConsequence(violation, halt, halt.property === 'contract');
       const isSameMessage = affectedMessageIds?.every((id) => rootMessages.has(id)) === true;
       const follows = root !== undefined && (isSameMessage || explains(root, violation));
@@ -65,7 +65,7 @@ export class ViolationLog {
     };
     const all = [...(root === undefined ? [] : [root]), ...own, ...[...laterSafety, ...ofMessages].map(link)];
     const symptoms = this.#firstOfEachCheck('symptom').map(link);
-    const [first] = [...all.toSorted(byMoment), ...symptoms].filter(({ causedBy }) => causedBy === undefined);
+    const [first] = [...all.toSorted(byTimestamp), ...symptoms].filter(({ causedBy }) => causedBy === undefined);
     const linkSymptom = (symptom: Violation) =>
       symptom === first || symptom.causedBy ? symptom : asConsequence(symptom, defined(first, 'a cause'), false);
     return [...all, ...symptoms.map(linkSymptom)];
@@ -120,7 +120,7 @@ export function mergeViolations<Found extends Violation & { readonly test?: stri
     const ids = group.flatMap(({ messageId, affectedMessageIds }) => affectedMessageIds ?? messageId ?? []);
     return ids.length === 0 ? first : { ...first, affectedMessageIds: [...new Set(ids)] };
   });
-  return merged.sort((one, other) => consequencesLast(one, other) || byMoment(one, other));
+  return merged.sort((one, other) => consequencesLast(one, other) || byTimestamp(one, other));
 }
 
 export function consequencesLast(one: Violation, other: Violation): number {
@@ -129,10 +129,10 @@ export function consequencesLast(one: Violation, other: Violation): number {
 
 /** A broken invariant is the likely cause of all that follows it, and of earlier signs of the same mistake. */
 function explains(root: Violation, violation: Violation): boolean {
-  return byMoment(root, violation) <= 0 || root.kind === violation.kind;
+  return byTimestamp(root, violation) <= 0 || root.kind === violation.kind;
 }
 
 /** Also compares times: a deadline expires between events, so its violation shares the number of an event. */
-function byMoment(a: Violation, b: Violation): number {
+function byTimestamp(a: Violation, b: Violation): number {
   return a.event - b.event || a.atUs - b.atUs;
 }

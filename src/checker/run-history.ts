@@ -22,7 +22,7 @@ import type { Pending } from './messages/findings.ts';
 import { MessageChecker } from './messages/message-checker.ts';
 import type { Read, ReadGaps } from './messages/reads.ts';
 import type { MessageCheckerOptions } from './messages/records.ts';
-import { Moments } from './moments.ts';
+import { EventTimes } from './event-times.ts';
 import type { RunFacts } from './run-facts.ts';
 import { SentBytes } from './sent-bytes.ts';
 
@@ -49,7 +49,7 @@ interface MembershipRequest {
 
 export class RunHistory implements Property {
   readonly checker: MessageChecker;
-  readonly moments = new Moments();
+  readonly eventTimes = new EventTimes();
   /** The latest complete final read of each reader and room, with all its pages. The caller adds those that count. */
   readonly finalReads = new Map<string, Read>();
   /** Whether clients report their connections. Each message then has a deadline while its client is connected. */
@@ -99,7 +99,7 @@ export class RunHistory implements Property {
       latencyLimitUs: deadlines.deliveryUs,
       listsAllFaults: true,
       clientsResubscribe: true,
-      timeOf: (seq) => this.moments.of(seq).atUs,
+      timeOf: (seq) => this.eventTimes.of(seq).atUs,
       lostPower: (node, { startSeq, endSeq }) => {
         const losses = this.#powerLosses.filter((loss) => loss.node === node);
         return losses.some(({ seq }) => startSeq < seq && seq <= endSeq);
@@ -124,7 +124,7 @@ export class RunHistory implements Property {
   }
 
   pendingMessages(): Pending {
-    const { nextSeq } = this.moments;
+    const { nextSeq } = this.eventTimes;
     if (this.#pending?.nextSeq !== nextSeq) this.#pending = { nextSeq, messages: this.checker.pending() };
     return this.#pending.messages;
   }
@@ -149,11 +149,11 @@ export class RunHistory implements Property {
 
   /** The messages that a read would lack if it were added now. */
   gapsOf(read: Read): ReadGaps {
-    return this.checker.gapsOf({ ...read, seq: this.moments.nextSeq, atUs: this.#facts.nowUs() });
+    return this.checker.gapsOf({ ...read, seq: this.eventTimes.nextSeq, atUs: this.#facts.nowUs() });
   }
 
   finalCrashBegins(): void {
-    this.checker.faults.finalCrashSeq = this.moments.nextSeq;
+    this.checker.faults.finalCrashSeq = this.eventTimes.nextSeq;
   }
 
   mutatedMessages(): readonly MessageId[] {
@@ -195,7 +195,7 @@ export class RunHistory implements Property {
         break;
       case 'read': {
         const { read, room, from, limit } = operation;
-        this.#reads.set(read, { node, room, limit, isFinal: this.#isSettled, startedSeq: this.moments.nextSeq });
+        this.#reads.set(read, { node, room, limit, isFinal: this.#isSettled, startedSeq: this.eventTimes.nextSeq });
         this.#duePages.set(readerKey(node, room), read);
         if (from === 1) this.#finalPages.delete(readerKey(node, room));
         break;
@@ -291,7 +291,7 @@ export class RunHistory implements Property {
 
   readStarted(node: NodeId, read: number): void {
     const request = this.#reads.get(read);
-    if (request?.node === node) request.startedSeq = this.moments.nextSeq;
+    if (request?.node === node) request.startedSeq = this.eventTimes.nextSeq;
   }
 
   readReturned(node: NodeId, read: number, from: number, messages: readonly Message[], head: number): void {
@@ -363,7 +363,7 @@ export class RunHistory implements Property {
   }
 
   lostPower(node: NodeId): void {
-    this.#powerLosses.push({ node, seq: this.moments.nextSeq });
+    this.#powerLosses.push({ node, seq: this.eventTimes.nextSeq });
   }
 
   retired(node: NodeId): void {
@@ -425,7 +425,7 @@ export class RunHistory implements Property {
   }
 
   #nextSeq(): number {
-    return this.moments.add(this.#facts.event(), this.#facts.nowUs());
+    return this.eventTimes.add(this.#facts.event(), this.#facts.nowUs());
   }
 }
 

@@ -112,8 +112,8 @@ function record(run: RunToDraw, limits: DiagramLimits): RecordedRun {
 
 function pageOfRun(run: RecordedRun): string {
   const { options, result, diagram, hasPages } = run;
-  const moment = result.findings.length === 0 ? { event: result.events } : undefined;
-  const screens = hasPages ? drawScreens(options, result, moment) : undefined;
+  const stopPoint = result.findings.length === 0 ? { event: result.events } : undefined;
+  const screens = hasPages ? drawScreens(options, result, stopPoint) : undefined;
   return runPageOf(projectNameOf(run.folder), { ...run, picture: pictureOf(diagram), screens });
 }
 

@@ -9,21 +9,21 @@ import { findingTitle } from '../report/finding.ts';
 import type { Markup } from '../report/pictures/markup.ts';
 import { screensSvg } from '../report/pictures/screens.ts';
 import type { FailureReport, RunOptions } from '../run/index.ts';
-import { momentOfFinding, screensAt } from '../run/screens.ts';
+import { stopPointOfFinding, screensAt } from '../run/screens.ts';
 import type { ScenarioError } from '../scenario/index.ts';
 import { type FoundFailure, worstFirst } from '../search/entries.ts';
 import type { InterruptibleRuns } from './interruptible-runs.ts';
 import type { OutputFolder } from './output-folder.ts';
 import type { Terminal } from './terminal.ts';
 
-/** The screens at the first finding of the report, or at `moment`. Undefined if no page has started by then. */
+/** The screens at the first finding of the report, or at `stopPoint`. Undefined if no page has started by then. */
 export function drawScreens(
   options: RunOptions,
   report: FailureReport,
-  moment = momentOfFinding(report),
+  stopPoint = stopPointOfFinding(report),
 ): Markup | undefined {
   const [finding] = report.findings;
-  const screens = screensAt(options, moment, finding);
+  const screens = screensAt(options, stopPoint, finding);
   const headline = finding && `${findingTitle(finding)}: ${finding.description}`;
   return screens.pages.length === 0 ? undefined : screensSvg(screens, headline);
 }

@@ -1,4 +1,4 @@
-/** Repeats a run for a look into its browsers: their screens at a moment, or their traces for Playwright's viewer. */
+/** Repeats a run for a look into its browsers: their screens at a stop point, or their traces for Playwright's viewer. */
 
 import { itemAt } from '../base/lists.ts';
 import { getOrCreate } from '../base/maps.ts';
@@ -17,7 +17,7 @@ import {
   type WantedMessage,
 } from '../simulator/index.ts';
 import { pagesOf } from './details.ts';
-import { executeUntil, type Moment, stateOf } from './moment.ts';
+import { executeUntil, type StopPoint, stateOf } from './stop-point.ts';
 import type { LiveRun, RunOptions } from './options.ts';
 import type { RunResult } from './result.ts';
 import { type FinishedRun, runWithDetails } from './run.ts';
@@ -42,7 +42,7 @@ export interface PageScreen extends Screen {
  * A message may be skipped before its sender shows it as sent. The timeline then has that report after the finding's
  * event. Later traffic does not count, because it may repair the screen.
  */
-export function momentOfFinding({ findings, timeline }: Pick<RunResult, 'findings' | 'timeline'>): Moment {
+export function stopPointOfFinding({ findings, timeline }: Pick<RunResult, 'findings' | 'timeline'>): StopPoint {
   const [finding] = findings;
   const report = timeline.findLast(({ nodes = [] }) => nodes.length === 1 && nodes[0] !== finding?.nodes[0]);
   return { event: Math.max(finding?.event ?? 0, report?.event ?? 0) };
@@ -51,7 +51,7 @@ export function momentOfFinding({ findings, timeline }: Pick<RunResult, 'finding
 type Marked = Pick<Violation, 'kind' | 'messageId' | 'related' | 'nodes'>;
 
 /** The screens of the members, and of the fresh clients that are at work or that the finding is about. */
-export function screensAt(options: RunOptions, moment: Moment, finding: Marked = { nodes: [] }): Screens {
+export function screensAt(options: RunOptions, stopPoint: StopPoint, finding: Marked = { nodes: [] }): Screens {
   const messages = new MessageOrder();
   const ids = [finding.messageId, finding.kind === 'out-of-order' ? finding.related : undefined].flatMap(
     (id) => id ?? [],
@@ -78,7 +78,7 @@ export function screensAt(options: RunOptions, moment: Moment, finding: Marked =
       }),
     );
   };
-  const { secrets } = executeUntil(options, moment, epilogue, (entry) => messages.record(entry));
+  const { secrets } = executeUntil(options, stopPoint, epilogue, (entry) => messages.record(entry));
   return {
     ...screens,
     pages: screens.pages.map((page) => (page.remark ? { ...page, remark: masked(secrets, page.remark) } : page)),
@@ -146,8 +146,8 @@ export interface TracedPages extends FinishedRun {
   readonly gaps: readonly string[];
 }
 
-/** Records from the moment, or else from the start, to the end of the run. */
-export function tracePages(options: RunOptions, from: Moment = { atUs: 0 }): TracedPages {
+/** Records from the given point, or else from the start, to the end of the run. */
+export function tracePages(options: RunOptions, from: StopPoint = { atUs: 0 }): TracedPages {
   const zips = new Map<string, Uint8Array[]>();
   const gaps: string[] = [];
   const recording = new Set<SimNode>();

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
 import { findBinary } from '../../src/programs/binaries.ts';
 import { execute } from '../../src/run/execution.ts';
-import { execAt, executeUntil } from '../../src/run/moment.ts';
+import { execAt, executeUntil } from '../../src/run/stop-point.ts';
 import type { TraceEntry } from '../../src/simulator/index.ts';
 import { busyboxContext, imageTools, isolateImages } from '../support/images.ts';
 import { scenarioFolder } from '../support/scenario-folder.ts';
@@ -52,14 +52,14 @@ describeLinux('replay --exec', [], () => {
     expect(outcome).toMatchObject({ type: 'exited', code: 0 });
   });
 
-  it('repeats the run exactly up to the moment', () => {
+  it('repeats the run exactly up to the stop point', () => {
     const { runOptions } = runAlone(temporaryFolder({ 'main.sh': script }), '', { scenario: keys });
     const entries: TraceEntry[] = [];
     const tracer = { record: (entry: TraceEntry) => void entries.push(entry) };
     const { items } = execute(runOptions, { checkpoints: { every: 1 }, tracer }).simulator.digest.checkpoints();
     const { event } = entries.findLast(({ atUs }) => atUs <= 3_500_000)!;
-    for (const moment of [{ event }, { atUs: 3_500_000 }]) {
-      const { digest, events } = executeUntil(runOptions, moment).simulator;
+    for (const stopPoint of [{ event }, { atUs: 3_500_000 }]) {
+      const { digest, events } = executeUntil(runOptions, stopPoint).simulator;
       const words = digest
         .hex()
         .match(/.{8}/g)!
@@ -68,7 +68,7 @@ describeLinux('replay --exec', [], () => {
     }
   });
 
-  it('says so if the run differs from the recorded one before the moment', async () => {
+  it('says so if the run differs from the recorded one before the stop point', async () => {
     const { folder, recordFailure } = database({ faults: [] }, 'sleep 1; echo one; sleep 1; exit 1');
     const replay = await recordFailure();
     expect((await replay('--exec', 'db', 'true')).err).toMatch(/^--exec: db is down .* to the end of the run/);

@@ -18,9 +18,9 @@ const fixtures = 'test/fixtures/screens';
 function runBeyondAnswerOfServer(options: RunOptions) {
   const printed: string[] = [];
   let simulator: Simulator;
-  let moment: { readonly event: number; readonly digest: string } | undefined;
+  let answered: { readonly event: number; readonly digest: string } | undefined;
   const keepDigest = () => {
-    moment ??= { event: simulator.events, digest: simulator.digest.hex() };
+    answered ??= { event: simulator.events, digest: simulator.digest.hex() };
   };
   const record = (entry: TraceEntry) => {
     const { what, name, node, atUs } = entry;
@@ -34,7 +34,7 @@ function runBeyondAnswerOfServer(options: RunOptions) {
       simulator.schedule(4_000_000, () => simulator.stop());
     },
   });
-  return { ...defined(moment, 'the answer of the server'), printed };
+  return { ...defined(answered, 'the answer of the server'), printed };
 }
 
 describeLinux('the screens of pages', ['chromium'], () => {
@@ -61,12 +61,12 @@ describeLinux('the screens of pages', ['chromium'], () => {
     expect(readFileSync(join(traces, 'c2.zip'), 'latin1')).toMatch(/^PK.*trace\.trace/s);
   });
 
-  it('leave the run before their moment as it is, show nothing later, and name the state of each browser', () => {
+  it('leave the run before their stop point as it is, show nothing later, and name the state of each browser', () => {
     const options = runOptionsOf(prepareScenario(`${fixtures}/states.yaml`, {}), scheduleOfSeed('1'));
     const { event, digest, printed } = runBeyondAnswerOfServer(options);
     expect(printed).toContain('page error: the tab has crashed\n');
-    const { pages, ...moment } = screensAt(options, { event }, { messageId: 'c1-s1', nodes: [] });
-    expect(moment).toMatchObject({ event, digest });
+    const { pages, ...stopped } = screensAt(options, { event }, { messageId: 'c1-s1', nodes: [] });
+    expect(stopped).toMatchObject({ event, digest });
     expect(pages.map(({ png, ...page }) => ({ ...page, hasPicture: png !== undefined }))).toMatchObject([
       { name: 'c1', hasPicture: true, remark: undefined, sightings: [{ elements: [{ isPending: true }] }] },
       { name: 'c2', hasPicture: false, remark: 'its tab has crashed' },

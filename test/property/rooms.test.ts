@@ -25,7 +25,7 @@ const request: fc.Arbitrary<Request> = fc.oneof(
 const nonce = fc.nat(0x7fff_ffff);
 const client = { client: node, nonce };
 const link = { nonce, connectionNumber: number };
-const moment = { gatewayId: nonce, connectionEpoch: number };
+const connection = { gatewayId: nonce, connectionEpoch: number };
 const digest = node;
 const sender = fc.record({ ...client, session: number, number, digest });
 const move = { room, epoch: number };
@@ -139,13 +139,13 @@ const plainPacket: fc.Arbitrary<Packet> = fc.oneof(
   fc.record({ ...kindOf('fetch'), room, from: number, limit: number }),
   fc.record({ ...kindOf('fetchResponse'), ...page }),
   fc.record({ ...kindOf('hello'), ...link, cursors: fc.array(cursor, { maxLength: 3 }) }),
-  fc.record({ ...kindOf('helloResponse'), ...link, ...moment }),
+  fc.record({ ...kindOf('helloResponse'), ...link, ...connection }),
   fc.record({ ...kindOf('disconnect'), ...link }),
   fc.record({ ...kindOf('redirect'), ...link }),
   fc.record({ ...kindOf('ack'), ...link, cursor, needsRetransmission: fc.boolean() }),
   fc.record({
     ...kindOf('page'),
-    ...moment,
+    ...connection,
     progress: fc.option(fc.record(done), { nil: undefined }),
     page: fc.record({ ...page, items: items.map((all) => all.map(messageOf)), joinNumber: number, since: number }),
   }),

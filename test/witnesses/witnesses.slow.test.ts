@@ -4,7 +4,7 @@ import { getOrCreate } from '../../src/base/maps.ts';
 import { generators } from '../../src/chaos/index.ts';
 import { changes } from '../../src/chaos/generators/changes.ts';
 import { causes, kindAt } from '../../src/chaos/generators/combine.ts';
-import { moments } from '../../src/chaos/generators/moments.ts';
+import { injectionPoints } from '../../src/chaos/generators/injection-points.ts';
 import { traffic } from '../../src/chaos/generators/traffic.ts';
 import type { FindingKind } from '../../src/contract/index.ts';
 import { testsMeant } from '../../src/harness/generated.ts';
@@ -82,7 +82,7 @@ const witnesses: Readonly<Record<string, Witness>> = {
   'opens-a-second-tab': { in: 'opens-a-second-tab/page', finds: 'not-delivered', shape: 'page' },
   'restarts-its-browser': { in: 'restarts-its-browser/page', finds: 'not-delivered', shape: 'page' },
 
-  // Moments
+  // Injection points
   'in-traffic': { in: 'crashes/store', finds: 'lost' },
   'when-idle': { in: 'crashes-when-idle/store', finds: 'lost' },
   'at-each-step': { in: 'crashes-at-each-step/store', finds: 'duplicated' },
@@ -134,7 +134,7 @@ function exposureOf(generator: string): readonly string[] {
 /** The names of the tests that use this generator, without their subjects and variants. */
 function kindsWith(generator: string): readonly string[] {
   const kinds = causes.flatMap((cause) =>
-    moments.filter((moment) => [cause.name, moment.name].includes(generator)).map((moment) => kindAt(cause, moment)),
+    injectionPoints.filter((point) => [cause.name, point.name].includes(generator)).map((point) => kindAt(cause, point)),
   );
   return traffic.some(({ name }) => name === generator) ? [generator] : kinds;
 }

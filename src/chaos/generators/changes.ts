@@ -1,6 +1,6 @@
 /**
  * Edits and deletions. They take the place of the messages of any other test, and so meet each condition, event and
- * moment: a receiver is away, restarts, or loads its pages. Each message has one pattern, because a later change would
+ * injection point: a receiver is away, restarts, or loads its pages. Each message has one pattern, because a later change would
  * hide a missed one.
  */
 import { itemAt } from '../../base/lists.ts';

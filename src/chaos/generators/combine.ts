@@ -1,5 +1,5 @@
 /**
- * Makes all tests of a system from the generators. Each condition and each event comes at each moment, and each event
+ * Makes all tests of a system from the generators. Each condition and each event comes at each injection point, and each event
  * meets each condition on a common path (pairwise testing: Kuhn et al. 2004).
  */
 import { conditions } from './conditions.ts';
@@ -7,13 +7,13 @@ import {
   type Cause,
   type Context,
   isOfTabs,
-  type Moment,
+  type InjectionPoint,
   type PlanGenerator,
   type Strike,
   type Traffic,
 } from './define.ts';
 import { events } from './events.ts';
-import { inTraffic } from './moments.ts';
+import { inTraffic } from './injection-points.ts';
 import type { Subject } from './subjects.ts';
 import type { System } from './system.ts';
 
@@ -52,20 +52,20 @@ export function strikesOf(cause: Cause, system: System): readonly Strike[] {
   return distinct.map((subject) => ({ cause, subject }));
 }
 
-/** Traffic is the usual moment, so names leave it out. */
-export function kindAt(cause: Cause, moment: Moment): string {
-  return moment === inTraffic ? cause.name : `${cause.name}-${moment.name}`;
+/** Traffic is the usual injection point, so names leave it out. */
+export function kindAt(cause: Cause, point: InjectionPoint): string {
+  return point === inTraffic ? cause.name : `${cause.name}-${point.name}`;
 }
 
-export function testsAt(strikes: readonly Strike[], moment: Moment, system: System): readonly Test[] {
-  if (!system.allows(...moment.classes)) return [];
+export function testsAt(strikes: readonly Strike[], point: InjectionPoint, system: System): readonly Test[] {
+  if (!system.allows(...point.classes)) return [];
   return strikes.flatMap((strike) => {
     const { cause, subject } = strike;
-    return moment.variants(strike, system).map((variant) => ({
-      name: nameOf(kindAt(cause, moment), subject.label, variant.label),
+    return point.variants(strike, system).map((variant) => ({
+      name: nameOf(kindAt(cause, point), subject.label, variant.label),
       row: cause.name,
       program: subject.program,
-      generators: [cause, moment],
+      generators: [cause, point],
       isRepeat: subject.isRepeat,
       isAtBasicStep: variant.isAtBasicStep,
       write(context: Context) {

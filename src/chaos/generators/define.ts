@@ -1,5 +1,5 @@
 /**
- * The generators of which tests are made. A test is plain traffic, or an event or a condition at a moment, or a
+ * The generators of which tests are made. A test is plain traffic, or an event or a condition at an injection point, or a
  * pair of an event and a condition. No generator knows a product, a bug, or another generator.
  */
 import type { FaultClass } from '../../scenario/index.ts';
@@ -85,19 +85,19 @@ export interface Strike {
 }
 
 /** When a strike comes, and the traffic around it. */
-export interface Moment<Name extends string = string> extends PlanGenerator<Name> {
-  /** Empty if the moment does not exist for this strike. */
+export interface InjectionPoint<Name extends string = string> extends PlanGenerator<Name> {
+  /** Empty if the injection point does not exist for this strike. */
   variants(strike: Strike, system: System): readonly (Variant & { write(context: Context): void })[];
 }
 
-export function defineMoment<Name extends string, Own extends Variant>({
+export function defineInjectionPoint<Name extends string, Own extends Variant>({
   variants,
   write,
   ...generator
 }: PlanGenerator<Name> & {
   variants(strike: Strike, system: System): readonly Own[];
   write(context: Context, strike: Strike, variant: NoInfer<Own>): void;
-}): Moment<Name> {
+}): InjectionPoint<Name> {
   return {
     ...generator,
     variants: (strike, system) =>

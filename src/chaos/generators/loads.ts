@@ -1,7 +1,7 @@
-/** Moments with a load: many messages, many bytes, many writers, or a crowd. */
+/** Injection points with a load: many messages, many bytes, many writers, or a crowd. */
 import { itemAt } from '../../base/lists.ts';
 import type { Sender } from '../script.ts';
-import { type Context, defineMoment, type Moment, onceIf, type Strike } from './define.ts';
+import { type Context, defineInjectionPoint, type InjectionPoint, onceIf, type Strike } from './define.ts';
 import {
   begin,
   blockedPatienceUs,
@@ -25,11 +25,11 @@ interface Load {
 
 /** The load comes during a condition, or before an event. */
 function defineLoad<Name extends string>(
-  generator: Pick<Moment<Name>, 'name' | 'witness'>,
+  generator: Pick<InjectionPoint<Name>, 'name' | 'witness'>,
   applies: (strike: Strike, system: System) => boolean,
   loadOf: (context: Context) => Load,
-): Moment<Name> {
-  return defineMoment({
+): InjectionPoint<Name> {
+  return defineInjectionPoint({
     ...generator,
     classes: [],
     variants: (strike, system) => onceIf(applies(strike, system)),
@@ -118,7 +118,7 @@ export const withManyMegabytes = defineLoad(
   (context) => ({ ...loadOfBytes(13_000_000, context), lengthUs: context.parameters.longUs }),
 );
 
-export const withManyWriters = defineMoment({
+export const withManyWriters = defineInjectionPoint({
   name: 'with-many-writers',
   witness: 'a full batch leaves out the rest of the queue, which counts as stored',
   classes: [],
@@ -143,7 +143,7 @@ export const withManyWriters = defineMoment({
   },
 });
 
-export const inACrowd = defineMoment({
+export const inACrowd = defineInjectionPoint({
   // Each message costs a delivery per user, so there are only a few.
   name: 'in-a-crowd',
   witness: 'the server skips the catch-up of clients that exceed its limit of reconnects',

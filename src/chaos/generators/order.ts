@@ -4,7 +4,7 @@ import { causes, kindAt, pairsOf, type Test, testsAt, strikesOf, trafficTests } 
 import { conditions } from './conditions.ts';
 import { type Cause, isOfTabs } from './define.ts';
 import { events } from './events.ts';
-import { moments } from './moments.ts';
+import { injectionPoints } from './injection-points.ts';
 import { type Priority, priorities } from './priorities.ts';
 import type { System } from './system.ts';
 import { similarRooms, traffic } from './traffic.ts';
@@ -34,10 +34,10 @@ export function kindsOf(system: System): readonly Kind[] {
     return { name: generator.name, rank: firstRankOfTraffic + place, tests };
   });
   const steps = causes.flatMap((cause) =>
-    moments.map((moment, place): Kind => {
-      const tests = testsAt(strikes.get(cause) ?? [], moment, system);
+    injectionPoints.map((point, place): Kind => {
+      const tests = testsAt(strikes.get(cause) ?? [], point, system);
       const rank = placeOf(cause) * (1 + place);
-      return { name: kindAt(cause, moment), rank, tests };
+      return { name: kindAt(cause, point), rank, tests };
     }),
   );
   const orders = conditions.flatMap((condition) =>

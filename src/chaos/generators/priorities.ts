@@ -4,14 +4,14 @@
  */
 import type { conditions } from './conditions.ts';
 import type { events } from './events.ts';
-import type { inTraffic, moments } from './moments.ts';
+import type { inTraffic, injectionPoints } from './injection-points.ts';
 import type { traffic } from './traffic.ts';
 
 type ConditionName = (typeof conditions)[number]['name'];
 type EventName = (typeof events)[number]['name'];
 type CauseName = ConditionName | EventName;
-type MomentName = Exclude<(typeof moments)[number]['name'], typeof inTraffic.name>;
-type SingleName = (typeof traffic)[number]['name'] | CauseName | `${CauseName}-${MomentName}`;
+type InjectionPointName = Exclude<(typeof injectionPoints)[number]['name'], typeof inTraffic.name>;
+type SingleName = (typeof traffic)[number]['name'] | CauseName | `${CauseName}-${InjectionPointName}`;
 type PairName = `${ConditionName}+${EventName}` | `${EventName}+${ConditionName}`;
 
 export interface Priority {

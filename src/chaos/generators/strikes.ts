@@ -1,4 +1,4 @@
-/** What moments need to know about a strike. */
+/** What injection points need to know about a strike. */
 import type { Sender } from '../script.ts';
 import type { Context, Strike } from './define.ts';
 import type { Subject } from './subjects.ts';

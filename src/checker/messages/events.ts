@@ -2,7 +2,7 @@
 
 import type { ListChange, MessageId, NodeId, Outcome, RoomId } from '../../contract/index.ts';
 
-export interface Moment {
+export interface HistoryPosition {
   /** Orders the events of a history; unique. */
   readonly seq: number;
   /** Undefined in a log without times. */
@@ -125,13 +125,13 @@ export interface FaultPlace {
   readonly onlyDelays?: boolean | undefined;
 }
 
-export type HistoryEvent = HistoryFact & Moment;
+export type HistoryEvent = HistoryFact & HistoryPosition;
 
 /**
  * The messages that a sender got between its previous message and this one. Only a history without a common clock
  * states them: after all `sent` events and before any delivery, with causes before their effects.
  */
-export interface Causes extends Moment {
+export interface Causes extends HistoryPosition {
   readonly type: 'caused';
   readonly message: MessageId;
   readonly causes: readonly MessageId[];

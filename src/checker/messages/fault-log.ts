@@ -12,7 +12,7 @@ import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId, RoomId } from '../../contract/index.ts';
 import { ClockSteps } from './clock-steps.ts';
 import { Contacts } from './contacts.ts';
-import type { EventOf, FaultPlace, Moment } from './events.ts';
+import type { EventOf, FaultPlace, HistoryPosition } from './events.ts';
 import {
   type Interval,
   type MessageCheckerOptions,
@@ -191,10 +191,10 @@ export class FaultLog {
   }
 
   /**
-   * The step of a server's clock that has made the message look older than the claimed history by this moment,
-   * although it was younger. If the moment has no time, only the age at the step is known.
+   * The step of a server's clock that has made the message look older than the claimed history by this position,
+   * although it was younger. If the position has no time, only the age at the step is known.
    */
-  findEarlyExpiry(path: Path, until: Pick<Moment, 'seq' | 'atUs'>): Fault | undefined {
+  findEarlyExpiry(path: Path, until: Pick<HistoryPosition, 'seq' | 'atUs'>): Fault | undefined {
     const { history } = this.#options.guarantees;
     const { sentUs } = path.message;
     if (typeof history !== 'object' || sentUs === undefined) return undefined;

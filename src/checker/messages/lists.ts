@@ -9,7 +9,7 @@ import type { NodeId } from '../../contract/index.ts';
 import type { Anomalies, Anomaly } from './anomalies.ts';
 import { findEffect, mayHaveEffectBy } from './causality.ts';
 import { deletionOf, mayStayPending } from './changes.ts';
-import type { EventOf, Moment } from './events.ts';
+import type { EventOf, HistoryPosition } from './events.ts';
 import { type Facts, isUnconfirmed } from './exemptions.ts';
 import type { OrderCheck } from './order.ts';
 import { descendantsOf } from './order-graph.ts';
@@ -173,7 +173,7 @@ export class ListCheck {
   }
 
   /** A later reload may fill a hole, but recovery is due after each fault. */
-  #checkHoles(room: Room, list: VisibleList, { node, seq, atUs }: Moment & { readonly node: NodeId }): void {
+  #checkHoles(room: Room, list: VisibleList, { node, seq, atUs }: HistoryPosition & { readonly node: NodeId }): void {
     const { faults, listsAllFaults } = this.#facts;
     const receiver = room.receiverOf(node);
     if (receiver?.state !== 'member' || !listsAllFaults) return;

@@ -1,6 +1,6 @@
 /** Follows the memberships and subscriptions of clients through joins, leaves and restarts. Nothing is checked here. */
 import type { NodeId } from '../../contract/index.ts';
-import type { EventOf, Moment } from './events.ts';
+import type { EventOf, HistoryPosition } from './events.ts';
 import {
   type MessageCheckerOptions,
   type MessageRecord,
@@ -68,9 +68,9 @@ export function receiverOf(node: NodeId, message: MessageRecord): Receiver | und
   return isBeforeLeave ? receiver : undefined;
 }
 
-function subscribe(receiver: Receiver, moment: Moment): void {
-  const { seq, atUs } = moment;
-  endSubscription(receiver, moment, false);
+function subscribe(receiver: Receiver, position: HistoryPosition): void {
+  const { seq, atUs } = position;
+  endSubscription(receiver, position, false);
   receiver.subscriptions = [
     ...receiver.subscriptions,
     { startSeq: seq, startUs: atUs, endSeq: never, endUs: undefined },
@@ -78,7 +78,7 @@ function subscribe(receiver: Receiver, moment: Moment): void {
   receiver.joinedSeq = Math.min(receiver.joinedSeq, seq);
 }
 
-function endSubscription({ subscriptions }: Receiver, { seq, atUs }: Moment, isEndedByClient: boolean): void {
+function endSubscription({ subscriptions }: Receiver, { seq, atUs }: HistoryPosition, isEndedByClient: boolean): void {
   const open = subscriptions.at(-1);
   if (open?.endSeq !== never) return;
   open.endSeq = seq;
@@ -92,10 +92,10 @@ function resume(latest: Receiver): void {
   }
 }
 
-function leave(receiver: Receiver, state: 'stuck' | 'leaving' | 'left', moment: Moment): void {
-  endSubscription(receiver, moment, state !== 'stuck');
+function leave(receiver: Receiver, state: 'stuck' | 'leaving' | 'left', position: HistoryPosition): void {
+  endSubscription(receiver, position, state !== 'stuck');
   if (receiver.state === 'left') return;
   receiver.state = state;
-  receiver.leavingSeq = Math.min(receiver.leavingSeq, moment.seq);
-  if (state === 'left') receiver.leftSeq = moment.seq;
+  receiver.leavingSeq = Math.min(receiver.leavingSeq, position.seq);
+  if (state === 'left') receiver.leftSeq = position.seq;
 }

@@ -18,7 +18,7 @@ import { Anomalies } from './anomalies.ts';
 import { AnomalyReporter } from './anomaly-reporter.ts';
 import { isChange, type Version, versionWith } from './changes.ts';
 import { Clients } from './clients.ts';
-import type { Causes, EventOf, HistoryEvent, Moment, Receipt } from './events.ts';
+import type { Causes, EventOf, HistoryEvent, HistoryPosition, Receipt } from './events.ts';
 import type { Facts } from './exemptions.ts';
 import { FaultLog } from './fault-log.ts';
 import type { MessageFindings, Pending, Persistence } from './findings.ts';
@@ -486,7 +486,7 @@ export class MessageChecker {
     }
   }
 
-  #checkWait(message: MessageRecord, receiver: Receiver, { seq, atUs = 0 }: Moment): void {
+  #checkWait(message: MessageRecord, receiver: Receiver, { seq, atUs = 0 }: HistoryPosition): void {
     if (atUs - (message.sentUs ?? never) <= this.#latency.shortestLimitUs) return;
     if (this.#lists.mayBeScrolledPast(message, receiver)) return;
     this.#latency.check({ message, receiver, seq, atUs }, this.#anomalies);
@@ -539,6 +539,6 @@ export class MessageChecker {
 }
 
 /** No message can pass through the system in no time. */
-function isAtSending({ atUs }: Moment, { sentUs }: MessageRecord): boolean {
+function isAtSending({ atUs }: HistoryPosition, { sentUs }: MessageRecord): boolean {
   return atUs !== undefined && atUs === sentUs;
 }

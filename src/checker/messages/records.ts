@@ -4,7 +4,7 @@
 import { partitionPoint } from '../../base/lists.ts';
 import type { Guarantees, MessageId, NodeId, Outcome, RoomId } from '../../contract/index.ts';
 import { Deliveries, RunStore } from './deliveries.ts';
-import type { Moment } from './events.ts';
+import type { HistoryPosition } from './events.ts';
 
 /**
  * The time or event number of something that has not happened. Assign it in constructors: as the initializer of a field,
@@ -147,7 +147,7 @@ export class Change extends MessageRecord {
   }
 }
 
-export function commit(message: MessageRecord, { seq, atUs }: Moment): void {
+export function commit(message: MessageRecord, { seq, atUs }: HistoryPosition): void {
   if (message.committedSeq !== never) return;
   message.committedSeq = seq;
   message.committedUs = atUs;

@@ -6,7 +6,7 @@ import { getOrCreate } from '../../base/maps.ts';
 import type { MessageId } from '../../contract/index.ts';
 import type { Anomalies } from './anomalies.ts';
 import { isChange, nameOfVersion, type Version } from './changes.ts';
-import type { EventOf, Moment } from './events.ts';
+import type { EventOf, HistoryPosition } from './events.ts';
 import type { Facts } from './exemptions.ts';
 import { nameOfMessage, never, type Receiver } from './records.ts';
 
@@ -49,7 +49,7 @@ export class RemovalCheck {
   }
 
   /** The receiver gets a message, or shows one of its changes. Its own may be a local echo. */
-  check(version: Version, receiver: Receiver, { seq }: Moment): void {
+  check(version: Version, receiver: Receiver, { seq }: HistoryPosition): void {
     const { guarantees, faults, nameOfNode } = this.#facts;
     const { node } = receiver;
     const removal = this.#byReceiver.get(receiver);

@@ -24,7 +24,7 @@ import {
   placeOf,
   type Version,
 } from './changes.ts';
-import type { EventOf, Moment } from './events.ts';
+import type { EventOf, HistoryPosition } from './events.ts';
 import { type Exemption, exemptionByFault, exemptionOf, type Facts, isUnconfirmed, type Stage } from './exemptions.ts';
 import type { ListCheck } from './lists.ts';
 import type { Accounts } from './losses.ts';
@@ -61,7 +61,7 @@ export class VersionCheck {
   }
 
   /** Called before the first change of the message. */
-  watch(message: MessageRecord, { atUs }: Moment): void {
+  watch(message: MessageRecord, { atUs }: HistoryPosition): void {
     message.room.changed.push(message);
     for (const list of this.#lists.allOf(message.room))
       Object.assign(this.#viewOf(list, message), { shown: list.versionOf(message), sinceUs: atUs });
@@ -275,7 +275,7 @@ export class VersionCheck {
   }
 
   /** A later reload may bring a change, but recovery is due after each fault. */
-  #checkWait({ shown, sinceUs = 0 }: View, receiver: Receiver | undefined, { seq, atUs }: Moment): void {
+  #checkWait({ shown, sinceUs = 0 }: View, receiver: Receiver | undefined, { seq, atUs }: HistoryPosition): void {
     const { faults, listsAllFaults } = this.#facts;
     if (shown === undefined || receiver?.state !== 'member' || !listsAllFaults) return;
     const message = messageOf(shown);

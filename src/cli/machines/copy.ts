@@ -11,7 +11,7 @@ import { markOutputPath } from '../../files/output-marker.ts';
 import { createFolder } from '../../files/write.ts';
 import { ExitCode } from '../../judge/exit-codes.ts';
 import { pluralize } from '../../report/format.ts';
-import { executeUntil, type Moment } from '../../run/moment.ts';
+import { executeUntil, type StopPoint } from '../../run/stop-point.ts';
 import type { FileTree, SimNode } from '../../simulator/index.ts';
 import { optionsOfVisit } from '../exec-words.ts';
 import { listNames } from '../open-run.ts';
@@ -26,7 +26,7 @@ const chunkBytes = 2 ** 20;
 export function copyFromMachine(
   given: string,
   request: MachineRequest,
-  until: Moment | undefined,
+  until: StopPoint | undefined,
   terminal: Terminal,
 ): ExitCode {
   allowOnly(request, 'copy', optionsOfVisit);
@@ -35,11 +35,11 @@ export function copyFromMachine(
   if (name === undefined || path === undefined || destination === undefined || rest.length > 0)
     throw InputError.of(flag, 'expected NODE:PATH and a destination', 'for example --copy db:/data out');
   const target = targetOf(destination, posix.basename(posix.resolve('/', path)) || name);
-  const { options, node, moment, when } = planVisit(given, request, { flag, name, until }, terminal);
-  const nodeAtMoment = executeUntil(options, moment).simulator.node(node.id);
-  const tree = findFile(nodeAtMoment, path);
+  const { options, node, stopPoint, when } = planVisit(given, request, { flag, name, until }, terminal);
+  const stoppedNode = executeUntil(options, stopPoint).simulator.node(node.id);
+  const tree = findFile(stoppedNode, path);
   if (tree === undefined)
-    throw InputError.of(flag, `${node.name} has no ${path} ${when}`, describeNearestFolder(nodeAtMoment, path));
+    throw InputError.of(flag, `${node.name} has no ${path} ${when}`, describeNearestFolder(stoppedNode, path));
   if (!['file', 'directory'].includes(tree.kind)) throw InputError.of(flag, `${source} is a ${tree.kind}, not a file`);
   // A program that found the copy in its project would run differently in the next replay.
   markOutputPath(target, options.system.projects ?? []);

@@ -2,7 +2,7 @@
 import { InputError } from '../../api/inputs.ts';
 import { ExitCode } from '../../judge/exit-codes.ts';
 import { formatTimestamp } from '../../report/format.ts';
-import { type ExecOutcome, execAt, type Moment } from '../../run/moment.ts';
+import { type ExecOutcome, execAt, type StopPoint } from '../../run/stop-point.ts';
 import { splitLine } from '../../scenario/command.ts';
 import { formatDuration } from '../../scenario/index.ts';
 import type { SimNode, TraceEntry } from '../../simulator/index.ts';
@@ -18,7 +18,7 @@ const flag = '--exec';
 export function execOnMachine(
   given: string,
   request: MachineRequest,
-  until: Moment | undefined,
+  until: StopPoint | undefined,
   terminal: Terminal,
 ): ExitCode {
   allowOnly(request, 'exec', optionsOfVisit);
@@ -29,7 +29,7 @@ export function execOnMachine(
   const visit = planVisit(given, request, { flag, name, until, checkNode: requireCommands }, terminal);
   const outputs = { stdout: commandOutput('stdout', terminal), stderr: commandOutput('stderr', terminal) };
   const write = (stream: StreamName, bytes: Uint8Array) => outputs[stream].write(bytes);
-  const outcome = execAt(visit.options, visit.moment, visit.node.id, { words, write });
+  const outcome = execAt(visit.options, visit.stopPoint, visit.node.id, { words, write });
   outputs.stdout.end();
   outputs.stderr.end();
   if (outcome.type !== 'exited') throw errorOf(outcome, visit, words);
@@ -86,7 +86,7 @@ function unavailableError({ state, event }: Extract<ExecOutcome, { type: 'unavai
   const span = `from ${since ? timeOf(since) : 'the start'} to ${next ? timeOf(next) : 'the end of the run'}`;
   const lastUpUs = (outage[0]?.atUs ?? 0) - 1;
   const upUs = [...(lastUpUs >= (past[startIndex]?.atUs ?? Infinity) ? [lastUpUs] : []), ...(next ? [next.atUs] : [])];
-  const moments = upUs.map((us) => `--until ${formatDuration(us)}`).join(' and ');
-  const remedy = `${moments === '' ? '' : `it is up at ${moments}; `}${copyRemedy(node.name)}`;
+  const untilOptions = upUs.map((us) => `--until ${formatDuration(us)}`).join(' and ');
+  const remedy = `${untilOptions === '' ? '' : `it is up at ${untilOptions}; `}${copyRemedy(node.name)}`;
   return InputError.of(flag, `${node.name} is ${state} ${when}: ${span}`, remedy);
 }

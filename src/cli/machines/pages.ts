@@ -8,7 +8,7 @@ import { requireWritable, writeAtomically } from '../../files/write.ts';
 import { ExitCode } from '../../judge/exit-codes.ts';
 import { findingHeadline } from '../../report/finding.ts';
 import { failureReportOf, type RunResult, traceOf } from '../../run/index.ts';
-import type { Moment } from '../../run/moment.ts';
+import type { StopPoint } from '../../run/stop-point.ts';
 import { tracePages } from '../../run/screens.ts';
 import type { ScenarioError } from '../../scenario/index.ts';
 import { optionsOfVisit } from '../exec-words.ts';
@@ -18,7 +18,7 @@ import { OutputFolder } from '../output-folder.ts';
 import { inputFilesOf, requireDistinctFiles } from '../pictures.ts';
 import { drawScreens } from '../screens.ts';
 import type { Terminal } from '../terminal.ts';
-import { planMoment } from './visit.ts';
+import { planStopPoint } from './visit.ts';
 
 export const pageOptions = {
   screens: { value: 'file', help: 'draw the screens of all pages in an SVG file, at the finding or at --until' },
@@ -36,7 +36,7 @@ const noPageRemedy = 'a page is a client that calls definePage of tutti/browser'
 export function writeScreens(
   given: string,
   request: PageRequest,
-  until: Moment | undefined,
+  until: StopPoint | undefined,
   terminal: Terminal,
 ): ExitCode {
   allowOnly(request, 'screens', optionsOfVisit);
@@ -47,11 +47,11 @@ export function writeScreens(
   requireWritable(file);
   markOutputFile(file, prepared.system.projects ?? []);
   terminal.progress(`${given}  replaying`);
-  const { result, details, moment } = withExplanations(planMoment(opened, until, terminal));
+  const { result, details, stopPoint } = withExplanations(planStopPoint(opened, until, terminal));
   const report = failureReportOf(result.findings.length > 0 ? withTimeline(traceOf(details), result) : result);
   terminal.progress(`${given}  taking the screens`);
   const isOfFinding = until === undefined && result.findings.length > 0;
-  const picture = drawScreens(options, report, isOfFinding ? undefined : moment);
+  const picture = drawScreens(options, report, isOfFinding ? undefined : stopPoint);
   if (picture === undefined) throw InputError.of('--screens', 'the run has no page at that moment', noPageRemedy);
   writeAtomically(file, [picture.text]);
   terminal.print(`wrote ${file}`);
@@ -62,7 +62,7 @@ export function writeScreens(
 export function writeTraces(
   given: string,
   request: PageRequest,
-  from: Moment | undefined,
+  from: StopPoint | undefined,
   terminal: Terminal,
 ): ExitCode {
   allowOnly(request, 'playwright', optionsOfVisit);

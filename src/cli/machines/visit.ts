@@ -1,5 +1,5 @@
 /**
- * Finds the run, the node and the moment that `replay --exec`, `--copy` and `--screens` look at. That takes a complete
+ * Finds the run, the node and the stop point that `replay --exec`, `--copy` and `--screens` look at. That takes a complete
  * execution, because changed code may move the violation and the end of the run.
  */
 import { InputError } from '../../api/inputs.ts';
@@ -7,7 +7,7 @@ import { defined } from '../../base/assert.ts';
 import { compressCheckpoints, eventCount, type Failure, firstDifference } from '../../failures/failure.ts';
 import { formatTimestamp } from '../../report/format.ts';
 import { type FinishedRun, type LiveRun, type RunDetails, type RunOptions, runWithDetails } from '../../run/index.ts';
-import type { Moment } from '../../run/moment.ts';
+import type { StopPoint } from '../../run/stop-point.ts';
 import type { ExecutionOptions } from '../../run/options.ts';
 import { eventKinds, type SimNode, type Simulator, type TraceEntry } from '../../simulator/index.ts';
 import { didYouMean } from '../../values/wording.ts';
@@ -33,8 +33,8 @@ export type MachineRequest = OptionValues<typeof machineOptions> & RunChoice;
 export interface Visit {
   readonly options: RunOptions;
   readonly node: Pick<SimNode, 'id' | 'name'>;
-  readonly moment: Moment;
-  /** The moment in words: `at 1.500000s`. */
+  readonly stopPoint: StopPoint;
+  /** The stop point in words: `at 1.500000s`. */
   readonly when: string;
   /** The starts, ends, pauses and resumptions of the node's process in the whole run. */
   readonly history: readonly TraceEntry[];
@@ -45,12 +45,12 @@ interface Target {
   readonly flag: string;
   readonly name: string;
   /** Default: the violation, or else the end of the run. */
-  readonly until: Moment | undefined;
+  readonly until: StopPoint | undefined;
   /** Called before the first event. @throws InputError */
   readonly checkNode?: (node: SimNode) => void;
 }
 
-/** @throws InputError if the run, the node or the moment does not exist. */
+/** @throws InputError if the run, the node or the stop point does not exist. */
 export function planVisit(given: string, request: MachineRequest, target: Target, terminal: Terminal): Visit {
   const opened = openRun(given, request);
   terminal.progress(`${given}  replaying`);
@@ -65,19 +65,19 @@ export function planVisit(given: string, request: MachineRequest, target: Target
     found = { id: node.id, name: node.name };
     target.checkNode?.(node);
   };
-  const { moment } = planMoment(opened, target.until, terminal, { onEntry, onStart });
-  const when = 'atUs' in moment ? `at ${formatTimestamp(moment.atUs)}` : `at event ${moment.event}`;
+  const { stopPoint } = planStopPoint(opened, target.until, terminal, { onEntry, onStart });
+  const when = 'atUs' in stopPoint ? `at ${formatTimestamp(stopPoint.atUs)}` : `at event ${stopPoint.event}`;
   const node = defined(found, 'the node of the visit');
-  return { options: opened.options, node, moment, when, history: history.filter((entry) => entry.node === node.id) };
+  return { options: opened.options, node, stopPoint, when, history: history.filter((entry) => entry.node === node.id) };
 }
 
 /** Executes the whole run, and warns if it is not the recorded one. @throws InputError if it ends before `until`. */
-export function planMoment(
+export function planStopPoint(
   { prepared, failure, options, withErrors }: OpenedRun,
-  until: Moment | undefined,
+  until: StopPoint | undefined,
   terminal: Terminal,
   { onEntry, onStart }: Pick<ExecutionOptions, 'onStart'> & { readonly onEntry?: (entry: TraceEntry) => void } = {},
-): FinishedRun & { readonly moment: Moment } {
+): FinishedRun & { readonly stopPoint: StopPoint } {
   let eventsUntil = 0;
   const record = (entry: TraceEntry) => {
     onEntry?.(entry);
@@ -88,14 +88,14 @@ export function planMoment(
   );
   const { result, details } = finished;
   const [violation] = result.findings;
-  const moment = until ?? { event: violation?.event ?? result.events };
-  if (until !== undefined) requireWithinRun(moment, details);
+  const stopPoint = until ?? { event: violation?.event ?? result.events };
+  if (until !== undefined) requireWithinRun(stopPoint, details);
   const isEnd = until === undefined && violation === undefined;
-  if (failure && equalEvents(failure, details) < ('event' in moment ? moment.event : eventsUntil)) {
+  if (failure && equalEvents(failure, details) < ('event' in stopPoint ? stopPoint.event : eventsUntil)) {
     const ending = isEnd ? '; it has no violation, so this is its end' : '';
     terminal.log(`${differenceText(failure, prepared)}${ending}`);
   }
-  return { ...finished, moment };
+  return { ...finished, stopPoint };
 }
 
 /** A program with one copy stands for its node, and a user for its machine. */
@@ -112,9 +112,9 @@ function findNode({ nodes, participants }: Simulator, { flag, name }: Target): S
   throw InputError.of(flag, message, `its nodes are ${listNames(names)}`);
 }
 
-function requireWithinRun(moment: Moment, { events, virtualUs }: RunDetails): void {
-  if ('event' in moment && moment.event === 0) throw InputError.of('--until', 'events count from 1');
-  if ('event' in moment ? moment.event <= events : moment.atUs <= virtualUs) return;
+function requireWithinRun(stopPoint: StopPoint, { events, virtualUs }: RunDetails): void {
+  if ('event' in stopPoint && stopPoint.event === 0) throw InputError.of('--until', 'events count from 1');
+  if ('event' in stopPoint ? stopPoint.event <= events : stopPoint.atUs <= virtualUs) return;
   const message = `the run ends before that, at ${formatTimestamp(virtualUs)} and event ${events}`;
   throw InputError.of('--until', message, 'give an earlier moment, or leave the option out');
 }

@@ -2,7 +2,7 @@
 
 import type { NodeId } from '../../contract/index.ts';
 import { runUnjudged } from '../../run/index.ts';
-import type { Moment } from '../../run/moment.ts';
+import type { StopPoint } from '../../run/stop-point.ts';
 import type { RunOptions } from '../../run/options.ts';
 import type { TimelineStep } from '../../run/result.ts';
 import type { NameOf } from '../../run/trace.ts';
@@ -31,7 +31,7 @@ export function isEvent({ what }: TraceEntry): boolean {
 /** Selects the entries that `eventListOf` describes. */
 export interface EventFilter {
   /** The last event, or the last virtual time. */
-  readonly until?: Moment | undefined;
+  readonly until?: StopPoint | undefined;
   /**
    * A node, a message id, or a position such as `general#4`. A message is found by its id in operations, packets and
    * observations, but not in compressed or encrypted bytes.

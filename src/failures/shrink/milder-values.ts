@@ -72,10 +72,10 @@ function shorterGaps(run: FailingRun, maxGapUs: number): Change[] {
     const fromUs = run.timesUs.get(faultName(fault)) ?? 0;
     return { fault, when, rule, key: length?.key, fromUs, untilUs: fromUs + (length?.us ?? 0) };
   });
-  const moments = [0, healAtUs, ...operations.map(({ atUs }) => atUs), ...spans.flatMap((s) => [s.fromUs, s.untilUs])];
-  const cuts = moments
+  const busyTimesUs = [0, healAtUs, ...operations.map(({ atUs }) => atUs), ...spans.flatMap((s) => [s.fromUs, s.untilUs])];
+  const cuts = busyTimesUs
     .sort((a, b) => a - b)
-    .map((untilUs, nth) => ({ untilUs, us: untilUs - (moments[nth - 1] ?? 0) - maxGapUs }))
+    .map((untilUs, nth) => ({ untilUs, us: untilUs - (busyTimesUs[nth - 1] ?? 0) - maxGapUs }))
     .filter(({ us }) => us > 0);
   if (cuts.length === 0) return [];
   const moved = (atUs: number) => cuts.reduce((rest, { untilUs, us }) => (untilUs <= atUs ? rest - us : rest), atUs);

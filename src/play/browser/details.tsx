@@ -10,7 +10,7 @@ import type { FaultSwitch } from '../scene.ts';
 import type { Frame } from './frame.ts';
 import type { Playback } from './playback.ts';
 import type { RunState } from './runs.ts';
-import { isNotable, momentOf } from './transport.tsx';
+import { isNotable, rowSelectionOf } from './transport.tsx';
 
 interface ListProps {
   readonly runs: readonly RunState[];
@@ -53,15 +53,15 @@ export function Details({ frame, seek }: Pick<Playback, 'seek'> & { readonly fra
   const [showsAll, setShowsAll] = useState(false);
   const steps = useMemo(() => diagram.story.map(({ row }) => row), [diagram]);
   const shown = useMemo(() => indicesOf(diagram, (row) => showsAll || isNotable(row)), [diagram, showsAll]);
-  const moment = { ...momentOf(frame, seek), selected: previous(shown, frame.row + 1) ?? 0 };
+  const rowSelection = { ...rowSelectionOf(frame, seek), selected: previous(shown, frame.row + 1) ?? 0 };
   // The diagram has thousands of elements, and most frames of the animation leave it as it is.
-  const sequence = useMemo(() => <Sequence shown={shown} {...moment} />, [shown, moment.selected]);
+  const sequence = useMemo(() => <Sequence shown={shown} {...rowSelection} />, [shown, rowSelection.selected]);
   if (diagram.rows.length === 0) return null;
   return (
     <>
       <section class="pane story">
         <h3>Timeline</h3>
-        <RowList name="Timeline" indices={steps} {...moment}>
+        <RowList name="Timeline" indices={steps} {...rowSelection}>
           {(_, index) => <span class="label">{diagram.story[steps.indexOf(index)]?.text}</span>}
         </RowList>
       </section>
@@ -75,7 +75,7 @@ export function Details({ frame, seek }: Pick<Playback, 'seek'> & { readonly fra
         </div>
         {sequence}
       </section>
-      <EventDetails query="" {...moment} />
+      <EventDetails query="" {...rowSelection} />
     </>
   );
 }

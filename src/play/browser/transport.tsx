@@ -1,6 +1,6 @@
 /** Play, pause and step, and the time bar of the report. */
 import { useMemo } from 'preact/hooks';
-import type { Moment } from '../../report/pictures/browser/selection.ts';
+import type { RowSelection } from '../../report/pictures/browser/selection.ts';
 import { TimeBar } from '../../report/pictures/browser/time-bar.tsx';
 import { scaleThrough } from '../../report/pictures/browser/time-scale.ts';
 import { formatTime, type Row } from '../../report/pictures/diagram-data.ts';
@@ -47,12 +47,12 @@ export function Transport({ frame, playback }: { readonly frame: Frame; readonly
         ))}
       </select>
       <time class="now">{formatTime(atUs)}</time>
-      <TimeBar {...momentOf(frame, seek)} clock={{ scale, atUs, seek: (us) => seek({ atUs: Math.round(us) }) }} />
+      <TimeBar {...rowSelectionOf(frame, seek)} clock={{ scale, atUs, seek: (us) => seek({ atUs: Math.round(us) }) }} />
     </div>
   );
 }
 
-export function momentOf(frame: Frame, seek: Playback['seek']): Moment {
+export function rowSelectionOf(frame: Frame, seek: Playback['seek']): RowSelection {
   return {
     diagram: frame.scene.diagram,
     selected: frame.row,

@@ -24,8 +24,8 @@ export function screensSvg({ pages, atUs, event }: Screens, headline: string | u
   const height = Math.max(sizeWithoutScreenshot.height, ...sizes.map((size) => size.height));
   const columns = Math.min(maxColumns, pages.length);
   const wholeWidth = columns * (width + margin) + margin;
-  const moment = `at ${formatTimestamp(atUs)}, event ${event}`;
-  const title = wrap([headline ?? [], moment].flat(), wholeWidth - 2 * margin);
+  const when = `at ${formatTimestamp(atUs)}, event ${event}`;
+  const title = wrap([headline ?? [], when].flat(), wholeWidth - 2 * margin);
   const captions = pages.map((page) => wrap(captionOf(page), width));
   const captionHeight = Math.max(...captions.map((lines) => lines.length)) * lineHeight + margin / 2;
   const top = title.length * lineHeight + 2 * margin;
@@ -37,7 +37,7 @@ export function screensSvg({ pages, atUs, event }: Screens, headline: string | u
     return [textAt(x, y, itemAt(captions, nth)), screenAt({ x, y: y + captionHeight, width, height }, page)];
   });
   return markup`<svg xmlns="http://www.w3.org/2000/svg" class="screens" role="img" width="${wholeWidth}" height="${wholeHeight}" viewBox="0 0 ${wholeWidth} ${wholeHeight}">
-<title>${headline ?? moment}</title>
+<title>${headline ?? when}</title>
 <rect width="100%" height="100%" fill="${palette.paper[0]}"/>
 ${textAt(margin, margin, title)}${cells}</svg>\n`;
 }

@@ -1,4 +1,4 @@
-/** Lists the fault classes that have struck before a moment. Only control runs tell which of them a finding needs. */
+/** Lists the fault classes that have struck before a timestamp. Only control runs tell which of them a finding needs. */
 import { getOrCreate } from '../../base/maps.ts';
 import type { Violation } from '../../contract/index.ts';
 import { classOfOperation, distinctClasses, hasWrongClocks } from '../../scenario/control.ts';
@@ -6,20 +6,20 @@ import { classOfFault } from '../../scenario/fault-catalogue.ts';
 import type { FaultClass } from '../../scenario/index.ts';
 import type { Execution } from '../execution.ts';
 
-type Moment = Pick<Violation, 'event' | 'atUs'>;
+type Timestamp = Pick<Violation, 'event' | 'atUs'>;
 
-export function earlierFaultsOf({ simulator, phases, scenario }: Execution): (moment: Moment) => readonly FaultClass[] {
+export function earlierFaultsOf({ simulator, phases, scenario }: Execution): (timestamp: Timestamp) => readonly FaultClass[] {
   const counted = Array.from(simulator.counters.firstEvents, ([name, event]) => [classOfFault(name), event] as const);
   // No counter has the operations that are faults.
   const firstOperationsUs = new Map<FaultClass | undefined, number>();
   for (const { atUs, operation } of phases.performedOperations)
     getOrCreate(firstOperationsUs, classOfOperation(operation), () => atUs);
-  return (moment) =>
+  return (timestamp) =>
     distinctClasses([
-      ...counted.filter(([, event]) => event <= moment.event).map(([faultClass]) => faultClass),
-      ...[...firstOperationsUs].filter(([, atUs]) => atUs <= moment.atUs).map(([faultClass]) => faultClass),
+      ...counted.filter(([, event]) => event <= timestamp.event).map(([faultClass]) => faultClass),
+      ...[...firstOperationsUs].filter(([, atUs]) => atUs <= timestamp.atUs).map(([faultClass]) => faultClass),
       hasWrongClocks(scenario) ? 'clocks' : undefined,
       // The crash comes at the very time at which the read before it ends.
-      phases.finalReads.firstCrashUs < moment.atUs ? 'crashes' : undefined,
+      phases.finalReads.firstCrashUs < timestamp.atUs ? 'crashes' : undefined,
     ]);
 }

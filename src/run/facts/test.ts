@@ -44,11 +44,11 @@ function timeOfDamage({ check, kind, atUs }: Violation, message: Readonly<Messag
   if (check === 'overwritten') return atUs;
   const isTaken = kind === 'lost' && message.firstReceiver !== undefined;
   const takenSeq = checker.messages.historyLosses.takenSeqOf(message) ?? never;
-  return isTaken && takenSeq !== never ? checker.history.moments.of(takenSeq).atUs : message.sentUs;
+  return isTaken && takenSeq !== never ? checker.history.eventTimes.of(takenSeq).atUs : message.sentUs;
 }
 
 /** Members get nothing after the final crash. A later time only means that a wait has ended with the run. */
 function membersEndUs({ checker, simulator }: Execution): number {
   const { finalCrashSeq } = checker.messages.faults;
-  return finalCrashSeq === never ? simulator.nowUs : checker.history.moments.of(finalCrashSeq).atUs;
+  return finalCrashSeq === never ? simulator.nowUs : checker.history.eventTimes.of(finalCrashSeq).atUs;
 }

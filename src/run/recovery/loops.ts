@@ -38,7 +38,7 @@ const minSampleIntervalEvents = 499;
 const minShareOfBusiest = 0.2;
 const maxNamedNodes = 3;
 
-interface Moment {
+interface Timestamp {
   readonly event: number;
   readonly atUs: number;
 }
@@ -58,9 +58,9 @@ export class LoopWatch implements EventSampler {
   #healthy = { events: 0, us: 0 };
   /** A boot is busier than the time after it, so it counts only until there is a second of healthy workload. */
   #startup = { events: 0, us: 0 };
-  #lastSample: Moment = { event: 0, atUs: 0 };
+  #lastSample: Timestamp = { event: 0, atUs: 0 };
   /** Since then no fault was active, a message was expected, and nothing has made progress. */
-  #stallStart: Moment = { event: 0, atUs: 0 };
+  #stallStart: Timestamp = { event: 0, atUs: 0 };
   /** How many samples since `#stallStart` were events of each node. */
   readonly #sampleCounts = new Map<NodeId, number>();
   #deliveryCount = 0;
@@ -111,7 +111,7 @@ export class LoopWatch implements EventSampler {
     return this.#findLoop(excessEvents.toNameCause);
   }
 
-  get #now(): Moment {
+  get #now(): Timestamp {
     const { events, nowUs } = this.#context.simulator;
     return { event: events, atUs: nowUs };
   }
@@ -124,7 +124,7 @@ export class LoopWatch implements EventSampler {
     return Math.max(minRates.unmeasured, healthyRateFactor * rateOf(withStartup));
   }
 
-  #addHealthy(since: Moment): void {
+  #addHealthy(since: Timestamp): void {
     const now = this.#now;
     this.#healthy.events += now.event - since.event;
     this.#healthy.us += now.atUs - since.atUs;

@@ -1,7 +1,7 @@
 /** The filters and the search of a viewer. */
 import { useLayoutEffect, useMemo, useRef } from 'preact/hooks';
 import { type DiagramData, type Level, levels } from '../diagram-data.ts';
-import { type Filter, type Moment, matchesOf, next, previous } from './selection.ts';
+import { type Filter, type RowSelection, matchesOf, next, previous } from './selection.ts';
 
 const levelNames: Readonly<Record<Level, string>> = {
   story: 'the story',
@@ -52,7 +52,7 @@ export function Filters({ diagram, filter, onFilter }: FiltersProps) {
   );
 }
 
-interface SearchProps extends Moment {
+interface SearchProps extends RowSelection {
   readonly query: string;
   onQuery(query: string): void;
 }

@@ -1,14 +1,14 @@
 /** The selected event, with its whole payload. */
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { formatTime, type Row } from '../diagram-data.ts';
-import { type Moment, patternOf } from './selection.ts';
+import { type RowSelection, patternOf } from './selection.ts';
 
 export function EventDetails({
   diagram: { rows, nodes },
   selected,
   select,
   query,
-}: Moment & { readonly query: string }) {
+}: RowSelection & { readonly query: string }) {
   const { event, atUs, node, to, label, payload, counterpart } = rows[selected] as Row;
   const other = rows[counterpart ?? -1];
   const content = payload ?? other?.payload ?? label;

@@ -2,9 +2,9 @@
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { formatTime, type Row } from '../diagram-data.ts';
-import { type Moment, next, previous } from './selection.ts';
+import { type RowSelection, next, previous } from './selection.ts';
 
-interface RowListProps extends Moment {
+interface RowListProps extends RowSelection {
   readonly name: string;
   readonly indices: readonly number[];
   readonly header?: ComponentChildren;

@@ -2,7 +2,7 @@
 import { type DiagramData, type Level, levels, type Row } from '../diagram-data.ts';
 
 /** Each pane shows the selected row, or else its own last row before it. */
-export interface Moment {
+export interface RowSelection {
   readonly diagram: DiagramData;
   readonly selected: number;
   select(index: number | undefined): void;

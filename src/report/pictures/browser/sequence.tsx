@@ -2,10 +2,10 @@
 import { useMemo } from 'preact/hooks';
 import { columnsOf, faultAt, type Row } from '../diagram-data.ts';
 import { RowList } from './row-list.tsx';
-import type { Moment } from './selection.ts';
+import type { RowSelection } from './selection.ts';
 
-export function Sequence({ shown, ...moment }: Moment & { readonly shown: readonly number[] }) {
-  const { diagram, selected } = moment;
+export function Sequence({ shown, ...rowSelection }: RowSelection & { readonly shown: readonly number[] }) {
+  const { diagram, selected } = rowSelection;
   // No filter hides the selected row.
   const added = shown.includes(selected) ? undefined : selected;
   const indices = useMemo(
@@ -24,7 +24,7 @@ export function Sequence({ shown, ...moment }: Moment & { readonly shown: readon
     </div>
   );
   return (
-    <RowList name="Diagram" indices={indices} header={names} {...moment}>
+    <RowList name="Diagram" indices={indices} header={names} {...rowSelection}>
       {({ node, to, label }, index) => {
         const start = percentOf(node);
         const end = percentOf(to ?? node);

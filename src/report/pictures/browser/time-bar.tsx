@@ -1,7 +1,7 @@
 /** The virtual time of a run from left to right, with its faults and the steps of its story. */
 import { useMemo } from 'preact/hooks';
 import { type DiagramData, formatTime, type Row } from '../diagram-data.ts';
-import { indicesOf, type Moment, next, previous } from './selection.ts';
+import { indicesOf, type RowSelection, next, previous } from './selection.ts';
 import { type TimeScale, timeScaleOf } from './time-scale.ts';
 
 /** Positions are percent of the width. */
@@ -23,7 +23,7 @@ interface Clock {
   seek(atUs: number): void;
 }
 
-export function TimeBar({ diagram, selected, select, clock }: Moment & { readonly clock?: Clock }) {
+export function TimeBar({ diagram, selected, select, clock }: RowSelection & { readonly clock?: Clock }) {
   const { rows, story } = diagram;
   const scale = useMemo(() => clock?.scale ?? timeScaleOf(diagram), [diagram, clock?.scale]);
   const { percentOf, percentAt, usAt } = scale;

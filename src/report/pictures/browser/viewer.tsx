@@ -8,7 +8,7 @@ import { Filters, Search } from './controls.tsx';
 import { EventDetails } from './event-details.tsx';
 import { NodeStates } from './node-states.tsx';
 import { RowList } from './row-list.tsx';
-import { type Filter, indicesOf, isInDiagram, logOf, type Moment } from './selection.ts';
+import { type Filter, indicesOf, isInDiagram, logOf, type RowSelection } from './selection.ts';
 import { Sequence } from './sequence.tsx';
 import { TimeBar } from './time-bar.tsx';
 
@@ -29,14 +29,14 @@ export function Viewer({ diagram }: { readonly diagram: DiagramData }) {
   const steps = useMemo(() => story.map(({ row }) => row), [story]);
   const shown = useMemo(() => indicesOf(diagram, (row) => isInDiagram(row, filter)), [diagram, filter]);
   const logged = useMemo(() => logOf(diagram, filter), [diagram, filter]);
-  const moment: Moment = { diagram, selected, select: (index) => setSelected(index ?? selected) };
+  const rowSelection: RowSelection = { diagram, selected, select: (index) => setSelected(index ?? selected) };
   if (diagram.rows.length === 0) return null;
   return (
     <>
-      <TimeBar {...moment} />
+      <TimeBar {...rowSelection} />
       <section class="pane story">
         <h3>Story</h3>
-        <RowList name="Story" indices={steps} {...moment}>
+        <RowList name="Story" indices={steps} {...rowSelection}>
           {(_, index) => <span class="label">{story[steps.indexOf(index)]?.text}</span>}
         </RowList>
       </section>
@@ -44,15 +44,15 @@ export function Viewer({ diagram }: { readonly diagram: DiagramData }) {
         <div class="controls">
           <h3>Diagram</h3>
           <Filters diagram={diagram} filter={filter} onFilter={setFilter} />
-          <Search query={query} onQuery={setQuery} {...moment} />
+          <Search query={query} onQuery={setQuery} {...rowSelection} />
         </div>
-        <Sequence shown={shown} {...moment} />
+        <Sequence shown={shown} {...rowSelection} />
       </section>
       <NodeStates nodes={nodes} states={diagram.states} event={diagram.rows[selected]?.event ?? 0} />
-      <EventDetails query={query} {...moment} />
+      <EventDetails query={query} {...rowSelection} />
       <section class="pane logs">
         <h3>Logs and faults</h3>
-        <RowList name="Logs" indices={logged} {...moment}>
+        <RowList name="Logs" indices={logged} {...rowSelection}>
           {({ kind, node, label }) => (
             <span class="label">
               {kind === 'output' && <b>{nodes[node]} | </b>}

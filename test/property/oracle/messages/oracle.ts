@@ -16,7 +16,7 @@ import { end, type Fault, type Message, type Session, type View } from './view.t
 /** `skippedSeq`: from this event on, the message can no longer come in order. Later faults explain nothing. */
 type Miss = Route & { readonly skippedSeq: number };
 
-type Moment = typeof end;
+type HistoryPosition = typeof end;
 type Relation = (a: Message, b: Message) => boolean;
 
 /**
@@ -168,7 +168,7 @@ function isFirstAttempt(view: View, miss: Miss): boolean {
 }
 
 /** The events from which the guarantees no longer require the message. */
-function releasesOf(view: View, miss: Miss): readonly Moment[] {
+function releasesOf(view: View, miss: Miss): readonly HistoryPosition[] {
   const { delivery, to } = view.guarantees;
   const { message, receivers, skippedSeq } = miss;
   const reporting = receivers.filter(({ subscriptions }) => subscriptions.length > 0);
@@ -189,7 +189,7 @@ function releasesOf(view: View, miss: Miss): readonly Moment[] {
 }
 
 /** A durable subscription may end at any time. Another must end before the deadline, or a fault must hit it by then. */
-function subscriptionEnds(view: View, miss: Miss): readonly Moment[] {
+function subscriptionEnds(view: View, miss: Miss): readonly HistoryPosition[] {
   const { message, receivers, skippedSeq } = miss;
   const { to, delivery } = view.guarantees;
   const faults = recentFaults(view, miss)
@@ -232,7 +232,7 @@ function isExemptedLate(view: View, miss: Miss): boolean {
 }
 
 /** A fault exempts a delay if it began within the latency limit. In a queue, it may have hit any consumer. */
-function isLateAt(view: View, route: Route, { seq, atUs }: Moment): boolean {
+function isLateAt(view: View, route: Route, { seq, atUs }: HistoryPosition): boolean {
   const { message, receivers } = route;
   const limitUs = message.atUs + latencyLimitUs;
   if (atUs <= limitUs || receivers.every(({ joinedSeq }) => message.seq < joinedSeq)) return false;

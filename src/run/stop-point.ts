@@ -1,4 +1,4 @@
-/** Repeats a run up to a moment, for a look into its machines. */
+/** Repeats a run up to a stop point, for a look into its machines. */
 import { masked } from '../base/secrets.ts';
 import type { NodeId } from '../contract/index.ts';
 import type { ExecEnd, ExecRequest, SimNode, Simulator, TraceEntry } from '../simulator/index.ts';
@@ -6,18 +6,18 @@ import { type Execution, execute } from './execution.ts';
 import type { LiveRun, RunOptions } from './options.ts';
 
 /** The end of an event, or of all events up to a time. Events that one fault causes at once are not separated. */
-export type Moment = { readonly event: number } | { readonly atUs: number };
+export type StopPoint = { readonly event: number } | { readonly atUs: number };
 
 /** `epilogue` is that of `Simulator.setEpilogue`, and `onEntry` gets the trace. The disks outlast the execution. */
 export function executeUntil(
   options: RunOptions,
-  moment: Moment,
+  stopPoint: StopPoint,
   epilogue?: (simulator: Simulator) => void,
   onEntry?: (entry: TraceEntry) => void,
 ): Pick<Execution, 'simulator' | 'end' | 'secrets'> {
   let stop: () => void;
   const record = (entry: TraceEntry) => {
-    if ('event' in moment && entry.event === moment.event) stop();
+    if ('event' in stopPoint && entry.event === stopPoint.event) stop();
     onEntry?.(entry);
   };
   const onStart = ({ simulator, freezeFaults }: LiveRun) => {
@@ -29,7 +29,7 @@ export function executeUntil(
       freezeFaults();
     };
     // As the first callback of the run, it precedes all events of its microsecond.
-    if ('atUs' in moment) simulator.schedule(moment.atUs + 1, stop);
+    if ('atUs' in stopPoint) simulator.schedule(stopPoint.atUs + 1, stop);
     simulator.setEpilogue(() => {
       stop();
       if (epilogue === undefined) simulator.stop();
@@ -42,20 +42,20 @@ export function executeUntil(
 
 export type ExecOutcome =
   | ExecEnd
-  /** The command has not started. `event` is the last one before the moment. */
+  /** The command has not started. `event` is the last one before the stop point. */
   | { readonly type: 'unavailable'; readonly state: 'down' | 'paused'; readonly event: number }
   /** The end of the program has ended the command. */
   | { readonly type: 'program-ended'; readonly reason: string }
   | { readonly type: 'limit'; readonly reason: string };
 
 /**
- * Runs a command on a node at a moment. Its disk has no latency, so a command that waits for no timer and no other
+ * Runs a command on a node at a stop point. Its disk has no latency, so a command that waits for no timer and no other
  * machine takes next to no virtual time. Servers go on, so that they can answer. Clients are paused, and faults neither
  * begin nor end.
  */
 export function execAt(
   options: RunOptions,
-  moment: Moment,
+  stopPoint: StopPoint,
   id: NodeId,
   { words, write }: Omit<ExecRequest, 'onEnd'>,
 ): ExecOutcome {
@@ -82,7 +82,7 @@ export function execAt(
     if (what === 'exit-reason') end?.({ type: 'program-ended', reason: detail });
     if (what === 'crash') end?.({ type: 'program-ended', reason: 'SIGKILL' });
   };
-  const stopped = executeUntil(options, moment, epilogue, onEntry);
+  const stopped = executeUntil(options, stopPoint, epilogue, onEntry);
   const reason = stopped.simulator.exhaustedResource ?? `the run reaches its limit (${stopped.end})`;
   return masked(stopped.secrets, outcome ?? { type: 'limit', reason });
 }

@@ -1,4 +1,4 @@
-/** Moments: when a condition or an event comes, and the traffic around it. The most productive ones come first. */
+/** Injection points: when a condition or an event comes, and the traffic around it. The most productive ones come first. */
 import { defined } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
 import { formatDuration } from '../../scenario/index.ts';
@@ -6,7 +6,7 @@ import { affordableTimers, ladderOf } from '../parameters.ts';
 import type { Step } from '../profile.ts';
 import type { Sender, TimedFault } from '../script.ts';
 import { commandsOf, giveCommand } from './commands.ts';
-import { type Context, defineMoment, once, onceIf, type Strike } from './define.ts';
+import { type Context, defineInjectionPoint, once, onceIf, type Strike } from './define.ts';
 import { failoversUs, forceFailovers, reconnects } from './events.ts';
 import {
   inACrowd,
@@ -59,7 +59,7 @@ function writeInTraffic(context: Context, strike: Strike, lengthUs = strike.caus
   script.spread(system.fewTalkers, count - 1, outageUs / 2);
 }
 
-export const inTraffic = defineMoment({
+export const inTraffic = defineInjectionPoint({
   name: 'in-traffic',
   witness: 'a server confirms the messages that come while its back end restarts',
   classes: [],
@@ -76,7 +76,7 @@ function beginWithMessages(context: Context, strike: Strike, senders: readonly S
   });
 }
 
-export const whenIdle = defineMoment({
+export const whenIdle = defineInjectionPoint({
   name: 'when-idle',
   witness: 'the server writes a confirmed message only with the next one',
   classes: [],
@@ -182,7 +182,7 @@ function sequencesOf(length: number): readonly (readonly ('quiet' | 'busy')[])[]
 
 /** A later strike finds what the recovery from an earlier one has rewritten, or has not saved. */
 function defineSequence<const Name extends string>(length: number, generator: { name: Name; witness: string }) {
-  return defineMoment({
+  return defineInjectionPoint({
     ...generator,
     classes: [],
     variants(strike) {
@@ -207,11 +207,11 @@ function defineSequence<const Name extends string>(length: number, generator: { 
   });
 }
 
-export const moments = [
+export const injectionPoints = [
   inTraffic,
   whenIdle,
 
-  defineMoment({
+  defineInjectionPoint({
     name: 'at-each-step',
     witness: 'the server stores a message and its key in two writes',
     classes: [],
@@ -224,7 +224,7 @@ export const moments = [
     witness: 'the server rewrites its log at each start, and does not sync the new one',
   }),
 
-  defineMoment({
+  defineInjectionPoint({
     name: 'again-and-again',
     witness: 'the server keeps counting closed connections, and refuses more than a few',
     classes: [],
@@ -249,7 +249,7 @@ export const moments = [
     },
   }),
 
-  defineMoment({
+  defineInjectionPoint({
     // A clog holds the handshake, so the time of the recovery is known whatever the retry timer is.
     name: 'before-a-burst',
     witness: 'the server awaits a call between the history and the subscription',
@@ -276,7 +276,7 @@ export const moments = [
 
   withManyWriters,
 
-  defineMoment({
+  defineInjectionPoint({
     name: 'in-a-reconnect',
     witness: 'a client saves the newest position at its login, before it has caught up',
     classes: ['disconnects'],
@@ -306,7 +306,7 @@ export const moments = [
     },
   }),
 
-  defineMoment({
+  defineInjectionPoint({
     name: 'for-each-length',
     witness: 'a session lasts longer than the buffer from which it resumes',
     classes: [],
@@ -318,7 +318,7 @@ export const moments = [
     },
   }),
 
-  defineMoment({
+  defineInjectionPoint({
     // Nobody sends, so each sync is one of an election.
     name: 'in-a-failover',
     witness: 'a server saves its new role in two writes',
@@ -342,7 +342,7 @@ export const moments = [
     },
   }),
 
-  defineMoment({
+  defineInjectionPoint({
     // The length of the command's work is unknown, so each round waits four times as long as the one before.
     name: 'during-a-command',
     witness: 'a compaction removes the old log before the new one is complete',
@@ -369,7 +369,7 @@ export const moments = [
     },
   }),
 
-  defineMoment({
+  defineInjectionPoint({
     name: 'in-the-first-boot',
     witness: 'the server takes a half-made data directory for a complete one',
     classes: [],
@@ -383,7 +383,7 @@ export const moments = [
     },
   }),
 
-  defineMoment({
+  defineInjectionPoint({
     name: 'after-a-silence',
     witness: 'a client that has been quiet for minutes gets no catch-up',
     classes: [],
@@ -399,7 +399,7 @@ export const moments = [
     },
   }),
 
-  defineMoment({
+  defineInjectionPoint({
     // A message may start the timer anywhere on its path.
     name: 'around-a-timer',
     witness: 'a timer cleans up after a client that has just returned',
@@ -423,7 +423,7 @@ export const moments = [
     },
   }),
 
-  defineMoment({
+  defineInjectionPoint({
     // Small settings, a backlog and failovers make the rare branches likely.
     name: 'at-a-rare-branch',
     witness: 'a rare step empties both copies of a log before it writes them again',
@@ -456,7 +456,7 @@ export const moments = [
 
   withMegabytes,
 
-  defineMoment({
+  defineInjectionPoint({
     name: 'for-very-long',
     witness: 'a catch-up has only the messages of the last ten minutes',
     classes: [],

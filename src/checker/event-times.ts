@@ -1,7 +1,7 @@
 /** Numbers the events of a run's history, and remembers the simulator's event and time of each. */
 import { doubles, integers } from './column.ts';
 
-export class Moments {
+export class EventTimes {
   /** The number of the next history event. */
   nextSeq = 0;
   /** One row for all history events with the same event and time of the simulator. */
