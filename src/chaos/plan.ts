@@ -12,7 +12,7 @@ import type { Profile } from './profile.ts';
 import { maxRandomRunCost } from './random-run.ts';
 import type { Script } from './script.ts';
 import { changes } from './generators/changes.ts';
-import { causes, pairsRow, type Test, testsAt, strikesOf, trafficTests } from './generators/combine.ts';
+import { causes, pairsRow, type Test, testsAt, injectionsOf, trafficTests } from './generators/combine.ts';
 import { conditions } from './generators/conditions.ts';
 import type { PlanGenerator } from './generators/define.ts';
 import { crashes, events, reconnects } from './generators/events.ts';
@@ -256,9 +256,9 @@ function namesOf(group: Group): readonly string[] {
 /** A service may hang on a large message. So stated sizes come last in the first run, and others run alone. */
 function profilingGroupsOf(builder: ScenarioBuilder): readonly Group[] {
   const { system } = builder;
-  const ofEachProgram = strikesOf(reconnects, system).filter(({ subject }) => subject.program !== undefined);
+  const ofEachProgram = injectionsOf(reconnects, system).filter(({ subject }) => subject.program !== undefined);
   const servers = system.servers.map(({ name }) => name).join();
-  const ofAllServers = strikesOf(crashes, system).filter(({ subject }) => subject.nodes.join() === servers);
+  const ofAllServers = injectionsOf(crashes, system).filter(({ subject }) => subject.nodes.join() === servers);
   const sizes = trafficTests(largeMessages, system);
   const first = [
     ...trafficTests(singleMessages, system),

@@ -67,7 +67,7 @@ export class RunFaults implements Property {
   }
 
   /** A fault without a duration, such as a signal. */
-  struck(name: string, node: NodeId): void {
+  injected(name: string, node: NodeId): void {
     this.#addInstant(name, this.#placeOf(node));
   }
 

@@ -75,8 +75,8 @@ export interface Failure {
   readonly cluster?: NodeCounts;
   /** The keys of the run's other findings, if it has any. */
   readonly otherKeys?: readonly FindingKey[];
-  /** The labels of the rules whose faults have struck, except those that repeat at random times. */
-  readonly struckFaults?: readonly string[];
+  /** The labels of the rules whose faults were injected, except those that repeat at random times. */
+  readonly injectedRules?: readonly string[];
   /** Set if the run was to continue to its end after a violation, as with a mutant or a waiver. */
   readonly keepGoing?: true;
   /** The length of the run, if it went on after the violating event. */
@@ -100,7 +100,7 @@ export type NodeCounts = Readonly<Partial<Record<Role, number>>>;
 
 export type FailureAsFound = Pick<
   Failure,
-  'scenario' | 'schedule' | 'violation' | 'otherKeys' | 'struckFaults' | 'cluster' | 'keepGoing' | 'events' | 'digest'
+  'scenario' | 'schedule' | 'violation' | 'otherKeys' | 'injectedRules' | 'cluster' | 'keepGoing' | 'events' | 'digest'
 >;
 
 /** The last event of the recorded run. */
@@ -115,7 +115,7 @@ export function asFound(failure: Failure): Failure {
     counterexample: _,
     checkpoints,
     otherKeys,
-    struckFaults,
+    injectedRules,
     keepGoing,
     events,
     digest,
@@ -178,7 +178,7 @@ export function failureOfRun(
   const [violation] = result.findings;
   if (violation === undefined) return undefined;
   const { protocolSpecifier, mutant, fingerprint, data, folder, services, scenarioFile } = prepared;
-  const struckFaults = struckFaultsOf(details);
+  const injectedRules = injectedRulesOf(details);
   const folders = folder === undefined ? {} : folderListings(details.filesRead, folder);
   const otherKeys = otherKeysOf(result, violation.key);
   const isTimeout = endsAtRealLimit(violation);
@@ -201,7 +201,7 @@ export function failureOfRun(
     violation: { ...violation, waiver: null },
     ...(violation.faults.length === 0 && { faults: 'any' }),
     ...(otherKeys.length > 0 && { otherKeys }),
-    ...(struckFaults.length > 0 && { struckFaults }),
+    ...(injectedRules.length > 0 && { injectedRules }),
     cluster: details.nodeCounts,
     ...(details.keepGoing && { keepGoing: true }),
     ...(result.events > violation.event && { events: result.events }),
@@ -228,7 +228,7 @@ function environmentOf(
   };
 }
 
-export function struckFaultsOf({ faultRules, scenario }: RunDetails): readonly string[] {
+export function injectedRulesOf({ faultRules, scenario }: RunDetails): readonly string[] {
   return faultRules
     .filter(({ count }, rule) => count !== 0 && scenario.faults[rule]?.timing.kind !== 'every')
     .map(({ label }) => label);

@@ -30,7 +30,7 @@ const clusterSchema = z
   .partialRecord(z.enum([...roles, 'server']), countSchema)
   .describe('number of nodes of each role');
 const otherKeysSchema = z.array(findingKeySchema).describe("the keys of the run's other findings");
-const struckFaultsSchema = z.array(z.string()).describe('the faults that a variation must have too');
+const injectedRulesSchema = z.array(z.string()).describe('the faults that a variation must have too');
 const keepGoingSchema = z.literal(true).describe('the run continued to its end after the violation');
 const eventsSchema = countSchema.describe('length of the run, if it went on after the violating event');
 const digestSchema = z.string().describe('hash of the run: 16 hex digits');
@@ -89,7 +89,7 @@ export const failureSchema = z.strictObject({
     .optional()
     .describe('the fault classes that the finding was tested to need; any if it needs no fault'),
   otherKeys: otherKeysSchema.optional(),
-  struckFaults: struckFaultsSchema.optional(),
+  injectedRules: injectedRulesSchema.optional(),
   cluster: clusterSchema.optional(),
   keepGoing: keepGoingSchema.optional(),
   events: eventsSchema.optional(),
@@ -107,7 +107,7 @@ export const failureSchema = z.strictObject({
       schedule: scheduleSchema,
       violation: findingSchema,
       otherKeys: otherKeysSchema.optional(),
-      struckFaults: struckFaultsSchema.optional(),
+      injectedRules: injectedRulesSchema.optional(),
       cluster: clusterSchema.optional(),
       keepGoing: keepGoingSchema.optional(),
       events: eventsSchema.optional(),

@@ -69,7 +69,7 @@ export const findingSchema = z.object({
   check: z.string(),
   ...sentenceFields,
   test: z.string().nullable(),
-  faults: z.array(z.enum(faultClasses)).readonly().describe('the fault classes that have struck before it'),
+  faults: z.array(z.enum(faultClasses)).readonly().describe('the fault classes that were injected before it'),
   waiver: waiverSchema.nullable(),
   comparison: comparisonSchema.exactOptional(),
   causedBy: z

@@ -71,14 +71,14 @@ export function* harderScenariosOf(
 /** The latest single faults in the test of the finding. If shrinking has kept some of them, only those. */
 function decidingRulesOf(failure: Failure, neededFaults: readonly string[], { faults }: Scenario) {
   if (failure.faults === 'any') return [];
-  const { violation, struckFaults = [] } = failure;
+  const { violation, injectedRules = [] } = failure;
   const labels = ruleIdsOf(faults).map(ruleName);
-  const struck = faults
+  const injected = faults
     .map((rule, index) => ({ rule, index, label: itemAt(labels, index) }))
-    .filter(({ rule, label }) => struckFaults.includes(label) && (rule.test ?? null) === violation.test)
+    .filter(({ rule, label }) => injectedRules.includes(label) && (rule.test ?? null) === violation.test)
     .sort((one, other) => (one.rule.phase ?? 0) - (other.rule.phase ?? 0) || startOf(one.rule) - startOf(other.rule));
-  const needed = struck.filter(({ label }) => neededFaults.includes(label));
-  return (needed.length > 0 ? needed : struck).filter(({ rule }) => rule.timing.kind !== 'every').slice(-maxMovedRules);
+  const needed = injected.filter(({ label }) => neededFaults.includes(label));
+  return (needed.length > 0 ? needed : injected).filter(({ rule }) => rule.timing.kind !== 'every').slice(-maxMovedRules);
 }
 
 function tracedMessageOf(details: RunDetails, rule: FaultRule, failure: Failure): TracedMessage | undefined {

@@ -113,7 +113,7 @@ function renameInRun<Run extends FailureAsFound>(
   now: readonly ProgramPlan[],
   renameKey: (key: FindingKey) => FindingKey,
 ): Run {
-  const { violation, otherKeys, struckFaults } = run;
+  const { violation, otherKeys, injectedRules } = run;
   const pairs = matchPrograms(before, now);
   const { nodes } = renamesOf(pairs);
   const scenario = renameInScript(run.scenario, pairs);
@@ -130,7 +130,7 @@ function renameInRun<Run extends FailureAsFound>(
     schedule: renameInSchedule(run.schedule, { nodes, nodeIds: newNodeIds(before, now, nodes), rules }),
     violation: { ...violation, key: renameKey(violation.key) },
     ...(otherKeys && { otherKeys: otherKeys.map(renameKey) }),
-    ...(struckFaults && { struckFaults: struckFaults.map(renameLabel) }),
+    ...(injectedRules && { injectedRules: injectedRules.map(renameLabel) }),
   };
 }
 

@@ -35,7 +35,7 @@ export function asRecordedRun(
   { scenario }: PreparedScenario,
   varied?: Failure,
 ): RunResult {
-  const { schedule, violation, struckFaults = [], otherKeys = [] } = varied ?? failure;
+  const { schedule, violation, injectedRules = [], otherKeys = [] } = varied ?? failure;
   const { faultRules } = details;
   const isShrunk = seedOf(schedule) === undefined;
   const hasMessages = schedule.operations?.some(({ operation }) => operation.kind === 'broadcast') !== false;
@@ -44,7 +44,7 @@ export function asRecordedRun(
   const judgement = judgeRecordedRun(result, {
     schedule: isShrunk ? ofShrunk : 'seed',
     lacksFaults: plannedFaults > 0 && faultRules.every(({ count }) => count === 0),
-    missedFault: faultRules.find(({ label, count }) => struckFaults.includes(label) && count === 0)?.label,
+    missedFault: faultRules.find(({ label, count }) => injectedRules.includes(label) && count === 0)?.label,
     isMessageUntested: isMessageUntested(violation, { result, details }),
     isVariation: varied !== undefined,
     key: failure.violation.key,
@@ -123,7 +123,7 @@ export function* harderRuns(
     ...failure,
     otherKeys: [failure.otherKeys ?? [], failure.harderKeys ?? []].flat(),
   };
-  for (const { change, prepared: changed } of harderScenariosOf(varied, failure.struckFaults ?? [], own, measure)) {
+  for (const { change, prepared: changed } of harderScenariosOf(varied, failure.injectedRules ?? [], own, measure)) {
     const ran = executePrepared(withLeadingKey(changed, varied.violation), schedule, options);
     yield { ...ran, result: asRecordedRun(ran, judged, own, varied), schedule, change };
   }

@@ -6,7 +6,7 @@ import type { NodeId } from '../contract/index.ts';
 import { type CutShape, isSingleNode, type Target } from '../values/targets.ts';
 import { type FaultTarget, idsOf, isRunning } from './control.ts';
 import type { FaultDecisions } from './decisions.ts';
-import type { Injection } from './define.ts';
+import type { InjectionContext } from './define.ts';
 
 /** Packets from the first nodes to the second do not pass. */
 type OneWayLinks = readonly [from: readonly NodeId[], to: readonly NodeId[]];
@@ -20,7 +20,7 @@ const allNodes: Target = { kind: 'all', role: 'node' };
 const ringPositions = 65_536;
 
 /** Empty if a side has no nodes. */
-export function linksOf(cut: CutShape, { context, draw }: Injection): readonly OneWayLinks[] {
+export function linksOf(cut: CutShape, { context, draw }: InjectionContext): readonly OneWayLinks[] {
   switch (cut.kind) {
     case 'isolate':
       return between(cut.target, allNodes, draw);

@@ -40,7 +40,7 @@ export interface FaultDescription {
   readonly scenario: string;
 }
 
-export interface Injection {
+export interface InjectionContext {
   readonly context: FaultContext;
   readonly draw: FaultDecisions;
   /** The connection of the packet that has triggered the fault. */
@@ -71,9 +71,9 @@ export interface FaultKind<Action extends { readonly verb: string }> extends Fau
    * The nodes whose processes `inject` would end now, if the model admits it. A fault with this method can interrupt
    * a handler.
    */
-  victims?(action: Action, injection: Injection): readonly FaultTarget[];
+  victims?(action: Action, injection: InjectionContext): readonly FaultTarget[];
   /** Begins the fault, counts it unless the simulator does, and schedules its end. False if no node fits its target. */
-  inject(action: Action, injection: Injection): boolean;
+  inject(action: Action, injection: InjectionContext): boolean;
 }
 
 interface Subjects {

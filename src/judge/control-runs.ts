@@ -168,7 +168,7 @@ function similarIn({ findings }: ControlResult, finding: Finding): readonly Find
   const messages = new Set(messagesOf(finding));
   return findings.filter((other) => {
     if (!isSameKey(other.key, finding.key)) return false;
-    // A class that struck only after the finding cannot explain it.
+    // A class that was injected only after the finding cannot explain it.
     if (!isSubset(other.faults, finding.faults)) return false;
     return other.test === finding.test || messagesOf(other).some((id) => messages.has(id));
   });

@@ -21,7 +21,7 @@ export interface Finding extends Violation {
   /** The test that it belongs to. Null outside of tests. */
   readonly test: string | null;
   /**
-   * The fault classes that could be its cause: all that struck before the last of its messages showed it. Empty if it
+   * The fault classes that could be its cause: all that were injected before the last of its messages showed it. Empty if it
    * showed before any fault.
    */
   readonly faults: readonly FaultClass[];

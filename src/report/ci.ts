@@ -10,7 +10,7 @@ import type { Suite } from '../search/results.ts';
 import { type ExplorationSummary, isOutOfTime, questionOfUnfinished } from '../search/summary.ts';
 import { checkedText, uncheckedEntryLines } from './checked-lines.ts';
 import { commandLine, pathInFolder } from './command.ts';
-import { entryLabel, entryLines, entryTitle, existingLines, linkLines, sidesLines, struckText } from './entries.ts';
+import { entryLabel, entryLines, entryTitle, existingLines, linkLines, sidesLines, occurrenceText } from './entries.ts';
 import { explanationLines, findingHeadline } from './finding.ts';
 import { colorsAt, pluralize } from './format.ts';
 import type { ErrorJson } from './json-schema.ts';
@@ -316,7 +316,7 @@ function problemsOf(exploration: ExplorationSummary, out: string): readonly Suit
           numberedTitle(found),
           ...linkLines(found),
           ...sidesLines(found),
-          struckText(found),
+          occurrenceText(found),
           ...reportLines,
           ...replayLines,
         ],

@@ -130,7 +130,7 @@ function detailLines(found: FoundFailure, known: readonly KnownEntry[], options:
     ({ suite, finding }) => suite === found.suite && isSameKey(finding, found.key),
   );
   const remarks = [
-    struckText(found),
+    occurrenceText(found),
     ...namesakes.map(({ number }) => `${knownLabel(number)} accepts it only under other faults`),
     ...(found.needsOthers ? ['its test alone does not show it, so use the file'] : []),
   ];
@@ -179,7 +179,7 @@ function onlyAloneLines({ onlyAlone, suite, planned, seed }: FoundFailure): stri
 }
 
 /** `in 12 tests and 3 random runs, under crashes, power-loss` */
-export function struckText(found: FoundFailure): string {
+export function occurrenceText(found: FoundFailure): string {
   const { faults, number, letter } = found;
   if (letter !== '') return `a variant of ${entryLabel({ number })}, ${extentText(found, found.suite)}`;
   if (faults === null) return extentText(found, found.suite);
@@ -204,7 +204,7 @@ function firstNames(names: readonly string[]): string {
 
 function knownText(entry: KnownEntry, colors: Colors): string {
   const { tests, seeds, suite, isStale } = entry;
-  if (isStale) return colors.warn(`warning: stale, it did not strike. If it is fixed, remove it from ${suite.file}`);
+  if (isStale) return colors.warn(`warning: stale, it did not occur. If it is fixed, remove it from ${suite.file}`);
   const extent =
     tests.length + seeds.length === 0 ? 'not in this part of the search' : extentText(entry, suite);
   return `${extent}: ${entry.reason.replace(/\s+/g, ' ').trim()}`;

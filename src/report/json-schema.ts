@@ -55,8 +55,8 @@ const plannedSchema = z
 
 const acceptedFaultsSchema = z.union([z.literal('any'), faultClassesSchema]);
 const extentFields = {
-  tests: z.array(z.string()).readonly().describe('the tests of the plan in which it has struck'),
-  seeds: z.array(z.string()).readonly().describe('the other runs in which it has struck'),
+  tests: z.array(z.string()).readonly().describe('the tests of the plan in which it has occurred'),
+  seeds: z.array(z.string()).readonly().describe('the other runs in which it has occurred'),
 };
 
 const knownSchema = z.strictObject({

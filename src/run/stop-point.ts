@@ -25,7 +25,7 @@ export function executeUntil(
     stop = () => {
       if (!hasStopped) simulator.stop();
       hasStopped = true;
-      // A fault that waits for this event would strike before the event is handled.
+      // A fault that waits for this event would be injected before the event is handled.
       freezeFaults();
     };
     // As the first callback of the run, it precedes all events of its microsecond.

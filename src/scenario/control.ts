@@ -27,7 +27,7 @@ export function hasWrongClocks({ clocks }: Scenario): boolean {
   return clocks.skewUs > 0 || clocks.driftPpm > 0;
 }
 
-/** The classes that the scenario plans for one test. Without one: those that can strike at any time. */
+/** The classes that the scenario plans for one test. Without one: those that can be injected at any time. */
 export function plannedClassesOf(scenario: Scenario, test?: string): readonly FaultClass[] {
   const rules = scenario.faults.filter((rule) => testOfRule(rule, scenario) === test);
   const operations = scenario.operations.filter((planned) => planned.test === test);

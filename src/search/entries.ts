@@ -16,7 +16,7 @@ import { finalCrashName, type FailureReport, labelOfRun } from '../run/index.ts'
 import type { AcceptedFaults, KnownFinding } from '../scenario/index.ts';
 import type { ExplorationResults, FilePurpose, RecordedFailure, Suite } from './results.ts';
 
-/** Where the findings of an entry have struck. */
+/** Where the findings of an entry have occurred. */
 export interface Extent {
   /** Of the plan. */
   readonly tests: readonly string[];
@@ -76,16 +76,16 @@ export function extentOf(
   suite: number,
   isOfEntry: (finding: Finding) => boolean,
 ): Extent {
-  const hasStruck = ({ findings }: Judgement) => findings.some(isOfEntry);
+  const hasOccurred = ({ findings }: Judgement) => findings.some(isOfEntry);
   const plan = plans.find((each) => each.suite === suite);
   const others = runs.filter((ran) => ran.suite === suite && (!plan || ran.result.planned.length === 0));
-  const names = plan?.outcomes.filter(hasStruck).map(({ name }) => name) ?? [];
+  const names = plan?.outcomes.filter(hasOccurred).map(({ name }) => name) ?? [];
   const isAtFinalCrash = runs
     .filter((ran) => ran.suite === suite && plan !== undefined && ran.result.planned.length > 0)
     .some(({ result }) => result.findings.some((each) => each.test === finalCrashName && isOfEntry(each)));
   return {
     tests: isAtFinalCrash ? [...names, finalCrashName] : names,
-    seeds: others.filter(({ result }) => hasStruck(result)).map(({ result }) => labelOfRun(result)),
+    seeds: others.filter(({ result }) => hasOccurred(result)).map(({ result }) => labelOfRun(result)),
   };
 }
 
@@ -177,7 +177,7 @@ export function rankOfKind({ kind = 'stuck' }: Finding): number {
   return kindsFromWorst.indexOf(kind);
 }
 
-/** By kind. Then a finding that needs no fault comes first, and then one that strikes more often. */
+/** By kind. Then a finding that needs no fault comes first, and then one that occurs more often. */
 export function worstFirst(failures: readonly FoundFailure[]): readonly FoundFailure[] {
   const rankOf = (found: FoundFailure) => rankOfKind(shownFinding(found));
   const needsFault = ({ faults }: FoundFailure) => Number(faults !== 'any');

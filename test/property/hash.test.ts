@@ -134,7 +134,7 @@ describe('the hash', () => {
   });
 
   it('gives events of a probability the expected frequency and gaps', () => {
-    // The gap after a strike is g with probability p(1 - p)^g: sixteen classes of about equal weight.
+    // The gap after an injection is g with probability p(1 - p)^g: sixteen classes of about equal weight.
     const probability = 0.05;
     const bounds = Array.from({ length: 15 }, (_, i) =>
       Math.round(Math.log(1 - (i + 1) / 16) / Math.log(1 - probability)),

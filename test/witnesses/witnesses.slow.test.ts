@@ -107,7 +107,7 @@ const witnesses: Readonly<Record<string, Witness>> = {
   'in-a-crowd': { in: 'reconnects-in-a-crowd/all-clients', finds: 'not-delivered', shape: 'crowd' },
 };
 
-/** Most mistakes strike with the first seed. A few need luck, such as the choice of a connection or of a file. */
+/** Most mistakes occur with the first seed. A few need luck, such as the choice of a connection or of a file. */
 const maxSeeds = 12;
 
 const systems = new Map<Shape, ReferenceSystem>();

@@ -9,7 +9,7 @@ import {
   isOfTabs,
   type InjectionPoint,
   type PlanGenerator,
-  type Strike,
+  type Injection,
   type Traffic,
 } from './define.ts';
 import { events } from './events.ts';
@@ -45,7 +45,7 @@ export function trafficTests(traffic: Traffic, system: System): readonly Test[] 
   return traffic.variants(system).map(({ label, write }) => ({ name: nameOf(row, label), ...traits, write }));
 }
 
-export function strikesOf(cause: Cause, system: System): readonly Strike[] {
+export function injectionsOf(cause: Cause, system: System): readonly Injection[] {
   const subjects = system.allows(...cause.classes) ? cause.subjects(system) : [];
   // A program of peers may be a subject twice: as a server, and as a client.
   const distinct = subjects.filter((subject) => subject === subjects.find(({ label }) => label === subject.label));
@@ -57,11 +57,11 @@ export function kindAt(cause: Cause, point: InjectionPoint): string {
   return point === inTraffic ? cause.name : `${cause.name}-${point.name}`;
 }
 
-export function testsAt(strikes: readonly Strike[], point: InjectionPoint, system: System): readonly Test[] {
+export function testsAt(injections: readonly Injection[], point: InjectionPoint, system: System): readonly Test[] {
   if (!system.allows(...point.classes)) return [];
-  return strikes.flatMap((strike) => {
-    const { cause, subject } = strike;
-    return point.variants(strike, system).map((variant) => ({
+  return injections.flatMap((injection) => {
+    const { cause, subject } = injection;
+    return point.variants(injection, system).map((variant) => ({
       name: nameOf(kindAt(cause, point), subject.label, variant.label),
       row: cause.name,
       program: subject.program,
@@ -70,13 +70,13 @@ export function testsAt(strikes: readonly Strike[], point: InjectionPoint, syste
       isAtBasicStep: variant.isAtBasicStep,
       write(context: Context) {
         variant.write(context);
-        finish(context, strike);
+        finish(context, injection);
       },
     }));
   });
 }
 
-function finish(context: Context, { cause, subject }: Strike): void {
+function finish(context: Context, { cause, subject }: Injection): void {
   if (cause.isFinal) context.script.endRun();
   if (cause.expose === undefined) return;
   context.script.until('healed');
@@ -86,8 +86,8 @@ function finish(context: Context, { cause, subject }: Strike): void {
 /** Further subjects of one pair of generators mostly repeat the first ones. */
 const maxPairsOfKind = 6;
 
-/** In each pair, the second strike begins while the first lasts, and outlasts it. One is a condition, and one an event. */
-export function pairsOf(firsts: readonly Strike[], seconds: readonly Strike[], system: System): readonly Test[] {
+/** In each pair, the second injection begins while the first lasts, and outlasts it. One is a condition, and one an event. */
+export function pairsOf(firsts: readonly Injection[], seconds: readonly Injection[], system: System): readonly Test[] {
   const all = named(firsts).flatMap((first, row) =>
     named(seconds).flatMap((second, column) => {
       if (!canMeet(first, second, system)) return [];
@@ -112,13 +112,13 @@ export function pairsOf(firsts: readonly Strike[], seconds: readonly Strike[], s
 }
 
 /** A condition may hold back the event that finds the leader, so pairs name each copy. */
-function named(strikes: readonly Strike[]): readonly Strike[] {
-  const standsForCopy = ({ subject }: Strike) =>
-    strikes.some((other) => other.subject.isRepeat && other.subject.label === subject.nodes.join());
-  return strikes.filter((strike) => strike.subject.isRepeat || !standsForCopy(strike));
+function named(injections: readonly Injection[]): readonly Injection[] {
+  const standsForCopy = ({ subject }: Injection) =>
+    injections.some((other) => other.subject.isRepeat && other.subject.label === subject.nodes.join());
+  return injections.filter((injection) => injection.subject.isRepeat || !standsForCopy(injection));
 }
 
-function canMeet(first: Strike, second: Strike, system: System): boolean {
+function canMeet(first: Injection, second: Injection, system: System): boolean {
   // A user also acts on a page that is offline. But a page has only one fault of its tabs at a time.
   const ofTabs = [first, second].filter(({ cause }) => isOfTabs(cause));
   if (ofTabs.length === 2) return first.subject.label !== second.subject.label;
@@ -141,7 +141,7 @@ function haveCommonPath(one: Subject, other: Subject, system: System): boolean {
 
 const burstLeadUs = 1_000;
 
-function writePair(context: Context, first: Strike, second: Strike): void {
+function writePair(context: Context, first: Injection, second: Injection): void {
   const { script, parameters, system } = context;
   const isEventFirst = first.cause.role === 'event';
   script.talk(system.fewTalkers);
@@ -154,7 +154,7 @@ function writePair(context: Context, first: Strike, second: Strike): void {
 }
 
 /** The nodes of the event return with a backlog, into the condition. Ends with the condition. */
-function writeRecoveryInCondition(context: Context, event: Strike, condition: Strike): void {
+function writeRecoveryInCondition(context: Context, event: Injection, condition: Injection): void {
   const { script, parameters, system } = context;
   const { count, shortUs } = parameters;
   // Shorter than the round timers that clean up after a node.
@@ -172,7 +172,7 @@ function writeRecoveryInCondition(context: Context, event: Strike, condition: St
 }
 
 /** The event meets the work that the condition has piled up. Ends with the condition. */
-function writeEventInCondition(context: Context, condition: Strike, event: Strike): void {
+function writeEventInCondition(context: Context, condition: Injection, event: Injection): void {
   const { script, parameters, system } = context;
   const { count, shortUs } = parameters;
   const start = script.now;

@@ -79,15 +79,15 @@ export function isOfTabs({ classes }: Cause): boolean {
 }
 
 /** A condition or an event, with the nodes that it hits. */
-export interface Strike {
+export interface Injection {
   readonly cause: Cause;
   readonly subject: Subject;
 }
 
-/** When a strike comes, and the traffic around it. */
+/** When an injection comes, and the traffic around it. */
 export interface InjectionPoint<Name extends string = string> extends PlanGenerator<Name> {
-  /** Empty if the injection point does not exist for this strike. */
-  variants(strike: Strike, system: System): readonly (Variant & { write(context: Context): void })[];
+  /** Empty if the injection point does not exist for this injection. */
+  variants(injection: Injection, system: System): readonly (Variant & { write(context: Context): void })[];
 }
 
 export function defineInjectionPoint<Name extends string, Own extends Variant>({
@@ -95,15 +95,15 @@ export function defineInjectionPoint<Name extends string, Own extends Variant>({
   write,
   ...generator
 }: PlanGenerator<Name> & {
-  variants(strike: Strike, system: System): readonly Own[];
-  write(context: Context, strike: Strike, variant: NoInfer<Own>): void;
+  variants(injection: Injection, system: System): readonly Own[];
+  write(context: Context, injection: Injection, variant: NoInfer<Own>): void;
 }): InjectionPoint<Name> {
   return {
     ...generator,
-    variants: (strike, system) =>
-      variants(strike, system).map((variant) => ({
+    variants: (injection, system) =>
+      variants(injection, system).map((variant) => ({
         ...variant,
-        write: (context) => write(context, strike, variant),
+        write: (context) => write(context, injection, variant),
       })),
   };
 }

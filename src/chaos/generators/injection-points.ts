@@ -6,7 +6,7 @@ import { affordableTimers, ladderOf } from '../parameters.ts';
 import type { Step } from '../profile.ts';
 import type { Sender, TimedFault } from '../script.ts';
 import { commandsOf, giveCommand } from './commands.ts';
-import { type Context, defineInjectionPoint, once, onceIf, type Strike } from './define.ts';
+import { type Context, defineInjectionPoint, once, onceIf, type Injection } from './define.ts';
 import { failoversUs, forceFailovers, reconnects } from './events.ts';
 import {
   inACrowd,
@@ -27,21 +27,21 @@ import {
   peersOf,
   reconnectPatienceUs,
   sparesSender,
-} from './strikes.ts';
+} from './injections.ts';
 import { atStep, clientSubject } from './subjects.ts';
 import type { System } from './system.ts';
 
-/** The strike comes while messages are at each point of their path. Clients also send during it, and after it. */
-function writeInTraffic(context: Context, strike: Strike, lengthUs = strike.cause.lengthUs(context.parameters)): void {
+/** The injection comes while messages are at each point of their path. Clients also send during it, and after it. */
+function writeInTraffic(context: Context, injection: Injection, lengthUs = injection.cause.lengthUs(context.parameters)): void {
   const { script, parameters, system } = context;
   const { count, outageUs } = parameters;
-  const { atWork } = strike.subject;
+  const { atWork } = injection.subject;
   const sendDuring = () => {
     script.waitTrips(count);
     script.spread(system.talkers, count - 1, Math.max(lengthUs, script.restUs));
   };
   if (atWork !== undefined)
-    script.after(atWork.trigger, () => begin(context, { ...strike, subject: atWork.subject }, lengthUs));
+    script.after(atWork.trigger, () => begin(context, { ...injection, subject: atWork.subject }, lengthUs));
   // Each sender is at another point of the path, also if it waits for each confirmation.
   for (const [place, talker] of system.talkers.entries()) {
     if (place > 0) script.waitTrips(1 / system.talkers.length);
@@ -50,7 +50,7 @@ function writeInTraffic(context: Context, strike: Strike, lengthUs = strike.caus
   if (atWork === undefined) {
     script.until('first-confirmed');
     script.waitTrips(0.3);
-    beginInTraffic(context, strike, lengthUs, sendDuring);
+    beginInTraffic(context, injection, lengthUs, sendDuring);
   } else {
     script.nextPhase();
     sendDuring();
@@ -64,13 +64,13 @@ export const inTraffic = defineInjectionPoint({
   witness: 'a server confirms the messages that come while its back end restarts',
   classes: [],
   variants: once,
-  write: (context, strike) => writeInTraffic(context, strike),
+  write: (context, injection) => writeInTraffic(context, injection),
 });
 
 /** `senders` send early in the outage, and so give its nodes something to catch up on. */
-function beginWithMessages(context: Context, strike: Strike, senders: readonly Sender[]): void {
+function beginWithMessages(context: Context, injection: Injection, senders: readonly Sender[]): void {
   const { script, parameters } = context;
-  beginInTraffic(context, strike, strike.cause.lengthUs(parameters), () => {
+  beginInTraffic(context, injection, injection.cause.lengthUs(parameters), () => {
     script.wait(parameters.outageUs / 10);
     script.spread(senders, 2, parameters.outageUs / 5);
   });
@@ -83,27 +83,27 @@ export const whenIdle = defineInjectionPoint({
   // Other faults need traffic to have an effect.
   variants: ({ cause, subject }) =>
     onceIf(cause.stopsNodes === true || (cause.role === 'event' && subject.peer !== undefined)),
-  // The strike comes after the last confirmation, so that no later sync or retry can hide a loss.
-  write(context, strike) {
+  // The injection comes after the last confirmation, so that no later sync or retry can hide a loss.
+  write(context, injection) {
     const { script, parameters, system } = context;
     script.talk(system.senders, { count: parameters.count });
-    if (isOfClients(strike.subject)) beginWithMessages(context, strike, system.senders);
-    else begin(context, strike);
+    if (isOfClients(injection.subject)) beginWithMessages(context, injection, system.senders);
+    else begin(context, injection);
   },
 });
 
-/** The steps at which the strike may come. */
-function stepsOf(strike: Strike, steps: readonly Step[], system: System) {
-  const { program, peer } = strike.subject;
+/** The steps at which the injection may come. */
+function stepsOf(injection: Injection, steps: readonly Step[], system: System) {
+  const { program, peer } = injection.subject;
   const isOfOneProgram = program !== undefined;
-  const cutsFanOuts = strike.cause.cutsFanOuts && isOfOneProgram;
+  const cutsFanOuts = injection.cause.cutsFanOuts && isOfOneProgram;
   // Each send is a step of its link. For a node, the last send of a handler stands for all, except in a fan-out.
   const isDistinct = (step: Step) => !step.isInsideHandler || (step.isInFanOut && cutsFanOuts);
   return (peer === undefined ? steps.filter(isDistinct) : steps).flatMap((step) => {
-    const subject = isRepeatable(strike) ? atStep(strike.subject, step, system) : undefined;
+    const subject = isRepeatable(injection) ? atStep(injection.subject, step, system) : undefined;
     if (subject === undefined) return [];
     const label = isOfOneProgram ? step.label : `${step.program}/${step.label}`;
-    return { label, isAtBasicStep: isOfOneProgram && step.isBasic === true, step, aimed: { ...strike, subject } };
+    return { label, isAtBasicStep: isOfOneProgram && step.isBasic === true, step, aimed: { ...injection, subject } };
   });
 }
 
@@ -111,28 +111,28 @@ function stepsOf(strike: Strike, steps: readonly Step[], system: System) {
 const overtakingPatienceUs = 2_000_000;
 
 /**
- * The strike waits for a step of what `send` begins. While a condition holds that step, all senders send. One that only
+ * The injection waits for a step of what `send` begins. While a condition holds that step, all senders send. One that only
  * delays ends when their messages have arrived, before any timeout could hide the race.
  */
 function beginAtStep(
   context: Context,
-  strike: Strike,
+  injection: Injection,
   trigger: NonNullable<TimedFault['trigger']>,
   send: () => void,
 ): void {
   const { script, system } = context;
-  const { role, onlyDelays } = strike.cause;
-  const beginStrike = () => {
-    script.after(trigger, () => begin(context, strike, onlyDelays ? 0 : undefined));
+  const { role, onlyDelays } = injection.cause;
+  const beginInjection = () => {
+    script.after(trigger, () => begin(context, injection, onlyDelays ? 0 : undefined));
     send();
     script.nextPhase();
   };
   if (!onlyDelays) {
-    beginStrike();
+    beginInjection();
     if (role === 'condition') script.send(system.senders);
     return;
   }
-  script.keep(beginStrike, () => {
+  script.keep(beginInjection, () => {
     script.waitTrips(1);
     script.send(system.senders);
     script.until('first-confirmed', overtakingPatienceUs);
@@ -140,33 +140,33 @@ function beginAtStep(
   });
 }
 
-function writeAtStep(context: Context, strike: Strike, step: Step): void {
+function writeAtStep(context: Context, injection: Injection, step: Step): void {
   const { script, system } = context;
   script.talk(system.oneSender);
-  beginAtStep(context, strike, step, () => script.send(system.oneSender.slice(0, 1)));
+  beginAtStep(context, injection, step, () => script.send(system.oneSender.slice(0, 1)));
 }
 
 /**
- * A flapping connection. The first strike leaves messages unconfirmed. Each later one comes a round trip further into the
+ * A flapping connection. The first injection leaves messages unconfirmed. Each later one comes a round trip further into the
  * login and the retransmissions, while the users go on sending.
  */
-function interruptRecoveries(context: Context, strike: Strike): void {
+function interruptRecoveries(context: Context, injection: Injection): void {
   const { script, parameters, system } = context;
   for (let round = 0; round <= parameters.count; round++) {
     script.waitTrips(round + 1);
     script.send(system.senders, { count: parameters.count, everyTrips: 0.5 });
     script.waitTrips(0.7);
-    script.optional(() => begin(context, strike, 10_000));
-    awaitReturn(context, strike);
+    script.optional(() => begin(context, injection, 10_000));
+    awaitReturn(context, injection);
   }
 }
 
 /** The messages come early in the outage, so they grow old. No burst precedes them, which would exhaust a rate limit. */
-function writeWithOldMessages(context: Context, strike: Strike, lengthUs: number): void {
+function writeWithOldMessages(context: Context, injection: Injection, lengthUs: number): void {
   const { script, system } = context;
-  const peers = peersOf(strike, system.oneSender);
+  const peers = peersOf(injection, system.oneSender);
   script.talk(peers);
-  beginInTraffic(context, strike, lengthUs, () => {
+  beginInTraffic(context, injection, lengthUs, () => {
     script.wait(Math.min(1_000_000, lengthUs / 2));
     script.send(peers, { count: 2 });
   });
@@ -180,24 +180,24 @@ function sequencesOf(length: number): readonly (readonly ('quiet' | 'busy')[])[]
   return sequencesOf(length - 1).flatMap((rest) => [['quiet', ...rest] as const, ['busy', ...rest] as const]);
 }
 
-/** A later strike finds what the recovery from an earlier one has rewritten, or has not saved. */
+/** A later injection finds what the recovery from an earlier one has rewritten, or has not saved. */
 function defineSequence<const Name extends string>(length: number, generator: { name: Name; witness: string }) {
   return defineInjectionPoint({
     ...generator,
     classes: [],
-    variants(strike) {
-      const applies = isRepeatableEvent(strike) && strike.cause.stopsNodes;
+    variants(injection) {
+      const applies = isRepeatableEvent(injection) && injection.cause.stopsNodes;
       return applies ? sequencesOf(length).map((outages) => ({ label: outages.join('-'), outages })) : [];
     },
-    write(context, strike, { outages }) {
+    write(context, injection, { outages }) {
       const { script, parameters, system } = context;
       script.talk(system.senders, { count: parameters.count });
       for (const [round, outage] of outages.entries()) {
         // Only the catch-up can advance a client's cursor, so a client that is hit does not send.
-        if (outage === 'busy') beginWithMessages(context, strike, peersOf(strike, system.fewTalkers));
-        else begin(context, strike);
+        if (outage === 'busy') beginWithMessages(context, injection, peersOf(injection, system.fewTalkers));
+        else begin(context, injection);
         if (round === outages.length - 1) return;
-        if (strike.subject.hasClient) awaitReturn(context, strike);
+        if (injection.subject.hasClient) awaitReturn(context, injection);
         else script.until('healed');
         // No event shows the end of a login, or of a server's work on its files.
         script.wait(2 * parameters.outageUs);
@@ -215,7 +215,7 @@ export const injectionPoints = [
     name: 'at-each-step',
     witness: 'the server stores a message and its key in two writes',
     classes: [],
-    variants: (strike, system) => stepsOf(strike, system.profile.messageSteps, system),
+    variants: (injection, system) => stepsOf(injection, system.profile.messageSteps, system),
     write: (context, _, { step, aimed }) => writeAtStep(context, aimed, step),
   }),
 
@@ -228,24 +228,24 @@ export const injectionPoints = [
     name: 'again-and-again',
     witness: 'the server keeps counting closed connections, and refuses more than a few',
     classes: [],
-    variants: (strike) => onceIf(isRepeatableEvent(strike)),
-    write(context, strike) {
+    variants: (injection) => onceIf(isRepeatableEvent(injection)),
+    write(context, injection) {
       const { script, parameters, system } = context;
       const { count, outageUs } = parameters;
-      const isCheap = strike.subject.hasClient || strike.cause.stopsNodes === undefined;
+      const isCheap = injection.subject.hasClient || injection.cause.stopsNodes === undefined;
       // Harm to others needs a narrow race, and so more rounds.
-      const rounds = count * (isCheap ? Math.min(4, 2 * strike.subject.nodes.length) : 1);
+      const rounds = count * (isCheap ? Math.min(4, 2 * injection.subject.nodes.length) : 1);
       for (let round = 0; round < rounds; round++) {
         script.send(round % 2 === 0 ? system.fewTalkers : system.senders, { count: count + 1, everyTrips: 0.5 });
         script.waitTrips((1 + (round % 7)) / 2);
-        if (round === 0) begin(context, strike, 10_000);
-        else script.optional(() => begin(context, strike, 10_000));
-        if (strike.cause.stopsNodes) awaitReturn(context, strike);
+        if (round === 0) begin(context, injection, 10_000);
+        else script.optional(() => begin(context, injection, 10_000));
+        if (injection.cause.stopsNodes) awaitReturn(context, injection);
         else script.until('healed');
         script.wait(outageUs / 10);
         script.until('delivered', outageUs);
       }
-      if (isOfClients(strike.subject) && strike.cause.stopsNodes) interruptRecoveries(context, strike);
+      if (isOfClients(injection.subject) && injection.cause.stopsNodes) interruptRecoveries(context, injection);
     },
   }),
 
@@ -254,19 +254,19 @@ export const injectionPoints = [
     name: 'before-a-burst',
     witness: 'the server awaits a call between the history and the subscription',
     classes: ['network'],
-    variants: (strike) => onceIf(isRepeatableEvent(strike) && !!strike.cause.stopsNodes && !!strike.subject.program),
-    write(context, strike) {
+    variants: (injection) => onceIf(isRepeatableEvent(injection) && !!injection.cause.stopsNodes && !!injection.subject.program),
+    write(context, injection) {
       const { script, parameters, system } = context;
-      const { nodes } = strike.subject;
+      const { nodes } = injection.subject;
       // The length of a catch-up is unknown, so each burst is twice as long as the one before.
       for (let round = 0; round < parameters.count; round++) {
-        begin(context, strike, 10_000);
+        begin(context, injection, 10_000);
         script.wait(10_000);
         script.keep(
           () => script.optional(() => script.fault({ verb: 'clog', target: { isolate: nodes }, forUs: 0 })),
           () => script.until({ reconnected: nodes }, reconnectPatienceUs),
         );
-        script.talk(peersOf(strike, system.talkers), { count: 4 * parameters.count, everyTrips: 2 ** round / 3 });
+        script.talk(peersOf(injection, system.talkers), { count: 4 * parameters.count, everyTrips: 2 ** round / 3 });
         script.wait(parameters.outageUs / 2);
       }
     },
@@ -280,25 +280,25 @@ export const injectionPoints = [
     name: 'in-a-reconnect',
     witness: 'a client saves the newest position at its login, before it has caught up',
     classes: ['disconnects'],
-    variants(strike, system) {
-      const client = strike.subject.nodes.find((name) => system.node(name)?.isClient);
+    variants(injection, system) {
+      const client = injection.subject.nodes.find((name) => system.node(name)?.isClient);
       const steps = system.profile.reconnectSteps.filter(
         ({ program }) => program === system.node(client ?? '')?.program,
       );
-      const { hasClient, program } = strike.subject;
-      const applies = client !== undefined && hasClient && isRepeatable(strike) && program !== undefined;
+      const { hasClient, program } = injection.subject;
+      const applies = client !== undefined && hasClient && isRepeatable(injection) && program !== undefined;
       return applies ? steps.map((step) => ({ label: step.label, step, client })) : [];
     },
-    write(context, strike, { step: { event, nth }, client }) {
+    write(context, injection, { step: { event, nth }, client }) {
       const { script, parameters, system } = context;
       const { outageUs } = parameters;
       const own = 'sent' in event ? { ...event, from: client } : 'received' in event ? { ...event, to: client } : event;
-      const subject = isOfClients(strike.subject) ? { ...strike.subject, target: client } : strike.subject;
+      const subject = isOfClients(injection.subject) ? { ...injection.subject, target: client } : injection.subject;
       script.talk(system.senders);
-      const away = clientSubject([defined(system.node(client), 'the client of a strike')]);
+      const away = clientSubject([defined(system.node(client), 'the client of an injection')]);
       beginWithMessages(context, { cause: reconnects, subject: away }, system.talkers);
       const trigger = { event: own, nth, windowUs: 3 * reconnectPatienceUs };
-      beginAtStep(context, { ...strike, subject }, trigger, () =>
+      beginAtStep(context, { ...injection, subject }, trigger, () =>
         script.later(0.9 * outageUs, () => script.send(system.talkers)),
       );
       script.wait(2 * outageUs);
@@ -310,11 +310,11 @@ export const injectionPoints = [
     name: 'for-each-length',
     witness: 'a session lasts longer than the buffer from which it resumes',
     classes: [],
-    variants: (strike, system) =>
-      isLastingCondition(strike) ? ladderOf(system).map((us) => ({ label: formatDuration(us), us })) : [],
-    write(context, strike, { us }) {
-      if (sparesSender(strike, context.system.senders)) writeWithOldMessages(context, strike, us);
-      else writeInTraffic(context, strike, us);
+    variants: (injection, system) =>
+      isLastingCondition(injection) ? ladderOf(system).map((us) => ({ label: formatDuration(us), us })) : [],
+    write(context, injection, { us }) {
+      if (sparesSender(injection, context.system.senders)) writeWithOldMessages(context, injection, us);
+      else writeInTraffic(context, injection, us);
     },
   }),
 
@@ -323,18 +323,18 @@ export const injectionPoints = [
     name: 'in-a-failover',
     witness: 'a server saves its new role in two writes',
     classes: ['network'],
-    variants(strike, system) {
-      const { program = '', atWork, peer } = strike.subject;
+    variants(injection, system) {
+      const { program = '', atWork, peer } = injection.subject;
       const hasLeader = atWork !== undefined && peer === undefined && system.isReplicated(program);
       const synced = system.copiesOf(program);
       const steps = [1, 2, 3, 4, 5, 6].map((nth) => ({ label: `${nth}`, trigger: { event: { synced }, nth } }));
-      return hasLeader && isRepeatable(strike) ? steps : [];
+      return hasLeader && isRepeatable(injection) ? steps : [];
     },
-    write(context, strike, { trigger }) {
+    write(context, injection, { trigger }) {
       const { script, parameters, system } = context;
-      const { program = '' } = strike.subject;
-      const aimed = { ...strike, subject: { ...strike.subject, target: 'it' } };
-      const lengthUs = strike.cause.role === 'event' ? 10_000 : parameters.shortUs;
+      const { program = '' } = injection.subject;
+      const aimed = { ...injection, subject: { ...injection.subject, target: 'it' } };
+      const lengthUs = injection.cause.role === 'event' ? 10_000 : parameters.shortUs;
       script.talk(system.senders);
       script.after({ ...trigger, windowUs: failoversUs(context, program) }, () => begin(context, aimed, lengthUs));
       forceFailovers(context, program);
@@ -347,22 +347,22 @@ export const injectionPoints = [
     name: 'during-a-command',
     witness: 'a compaction removes the old log before the new one is complete',
     classes: [],
-    variants(strike, system) {
-      const { program, peer } = strike.subject;
-      const applies = isRepeatableEvent(strike) && peer === undefined;
+    variants(injection, system) {
+      const { program, peer } = injection.subject;
+      const applies = isRepeatableEvent(injection) && peer === undefined;
       return applies ? commandsOf(program, system).map((spec) => ({ label: spec.name, spec })) : [];
     },
-    write(context, strike, { spec }) {
+    write(context, injection, { spec }) {
       const { script, parameters, system } = context;
       const { outageUs } = parameters;
       for (let round = 0; round < 6; round++) {
         script.send(system.oneSender, { count: 2 });
         script.waitTrips(2);
-        giveCommand(context, itemAt(strike.subject.nodes, 0), spec, round);
+        giveCommand(context, itemAt(injection.subject.nodes, 0), spec, round);
         // The last round leaves the command time to finish, and sends messages into its result.
         if (round === 5) script.spread(system.senders, parameters.count, outageUs / 2);
         script.wait(round === 5 ? outageUs : 4 ** round * 1_000);
-        begin(context, strike);
+        begin(context, injection);
         script.until('healed');
         script.talk(system.oneSender);
       }
@@ -373,8 +373,8 @@ export const injectionPoints = [
     name: 'in-the-first-boot',
     witness: 'the server takes a half-made data directory for a complete one',
     classes: [],
-    variants: (strike, system) =>
-      isRepeatableEvent(strike) && !strike.subject.hasClient ? stepsOf(strike, system.profile.bootSteps, system) : [],
+    variants: (injection, system) =>
+      isRepeatableEvent(injection) && !injection.subject.hasClient ? stepsOf(injection, system.profile.bootSteps, system) : [],
     write(context, _, { step, aimed }) {
       const { script, parameters, system } = context;
       script.inStartup(step, () => begin(context, aimed));
@@ -387,14 +387,14 @@ export const injectionPoints = [
     name: 'after-a-silence',
     witness: 'a client that has been quiet for minutes gets no catch-up',
     classes: [],
-    variants: (strike) => onceIf(isRepeatableEvent(strike) && strike.subject.hasClient),
-    write(context, strike) {
+    variants: (injection) => onceIf(isRepeatableEvent(injection) && injection.subject.hasClient),
+    write(context, injection) {
       const { script, parameters, system } = context;
       script.talk(system.oneSender);
       script.wait(2 * parameters.longUs);
-      beginInTraffic(context, strike, strike.cause.lengthUs(parameters), () => {
+      beginInTraffic(context, injection, injection.cause.lengthUs(parameters), () => {
         script.wait(parameters.outageUs / 2);
-        script.send(peersOf(strike, system.oneSender));
+        script.send(peersOf(injection, system.oneSender));
       });
     },
   }),
@@ -404,20 +404,20 @@ export const injectionPoints = [
     name: 'around-a-timer',
     witness: 'a timer cleans up after a client that has just returned',
     classes: [],
-    variants(strike, system) {
-      const timersUs = isRepeatableEvent(strike) && strike.cause.stopsNodes ? affordableTimers(system) : [];
+    variants(injection, system) {
+      const timersUs = isRepeatableEvent(injection) && injection.cause.stopsNodes ? affordableTimers(system) : [];
       return timersUs.flatMap((timerUs) => [
         { label: `${formatDuration(timerUs)}/before`, timerUs, sign: -1 },
         { label: `${formatDuration(timerUs)}/after`, timerUs, sign: 1 },
       ]);
     },
-    write(context, strike, { timerUs, sign }) {
+    write(context, injection, { timerUs, sign }) {
       const { script, parameters, system } = context;
       const aroundUs = timerUs + sign * aroundTimerUs;
       script.send(system.oneSender);
       script.wait(aroundUs);
       // The outage ends around the timer too.
-      begin(context, strike, aroundUs);
+      begin(context, injection, aroundUs);
       script.until('healed');
       script.talk(system.oneSender, { count: parameters.count });
     },
@@ -428,21 +428,21 @@ export const injectionPoints = [
     name: 'at-a-rare-branch',
     witness: 'a rare step empties both copies of a log before it writes them again',
     classes: [],
-    variants(strike, system) {
-      const { nodes, hasClient } = strike.subject;
+    variants(injection, system) {
+      const { nodes, hasClient } = injection.subject;
       const isOfAll =
         !hasClient && [system.servers, system.peers].some((all) => all.map(({ name }) => name).join() === nodes.join());
-      const applies = isRepeatableEvent(strike) && isOfAll && strike.subject.peer === undefined;
+      const applies = isRepeatableEvent(injection) && isOfAll && injection.subject.peer === undefined;
       return applies ? system.declared.sometimes.map((name) => ({ label: name.replace(/\W+/g, '-'), name })) : [];
     },
-    write(context, strike, { name }) {
+    write(context, injection, { name }) {
       const { script, parameters, system } = context;
-      const program = system.node(itemAt(strike.subject.nodes, 0))?.program;
+      const program = system.node(itemAt(injection.subject.nodes, 0))?.program;
       const { smallSettings: settings } = system.declared;
       if (Object.keys(settings).length > 0) script.world = { ...script.world, settings };
       const spanUs = failoversUs(context, program) + parameters.shortUs;
-      const aimed = { ...strike, subject: { ...strike.subject, target: 'it' } };
-      const trigger = { event: { sometimes: name, of: strike.subject.nodes }, nth: 1, windowUs: spanUs };
+      const aimed = { ...injection, subject: { ...injection.subject, target: 'it' } };
+      const trigger = { event: { sometimes: name, of: injection.subject.nodes }, nth: 1, windowUs: spanUs };
       script.after(trigger, () => begin(context, aimed, 10_000));
       script.spread(system.talkers, 10 * parameters.count, spanUs);
       forceFailovers(context, program);
@@ -460,8 +460,8 @@ export const injectionPoints = [
     name: 'for-very-long',
     witness: 'a catch-up has only the messages of the last ten minutes',
     classes: [],
-    variants: (strike) => onceIf(isLastingCondition(strike) && !strike.subject.isRepeat),
-    write: (context, strike) => writeWithOldMessages(context, strike, context.parameters.extremeUs),
+    variants: (injection) => onceIf(isLastingCondition(injection) && !injection.subject.isRepeat),
+    write: (context, injection) => writeWithOldMessages(context, injection, context.parameters.extremeUs),
   }),
 
   withAThousandMessages,

@@ -1,7 +1,7 @@
 /** Injection points with a load: many messages, many bytes, many writers, or a crowd. */
 import { itemAt } from '../../base/lists.ts';
 import type { Sender } from '../script.ts';
-import { type Context, defineInjectionPoint, type InjectionPoint, onceIf, type Strike } from './define.ts';
+import { type Context, defineInjectionPoint, type InjectionPoint, onceIf, type Injection } from './define.ts';
 import {
   begin,
   blockedPatienceUs,
@@ -10,7 +10,7 @@ import {
   isRepeatable,
   peersOf,
   sparesSender,
-} from './strikes.ts';
+} from './injections.ts';
 import type { Subject } from './subjects.ts';
 import type { System } from './system.ts';
 
@@ -26,44 +26,44 @@ interface Load {
 /** The load comes during a condition, or before an event. */
 function defineLoad<Name extends string>(
   generator: Pick<InjectionPoint<Name>, 'name' | 'witness'>,
-  applies: (strike: Strike, system: System) => boolean,
+  applies: (injection: Injection, system: System) => boolean,
   loadOf: (context: Context) => Load,
 ): InjectionPoint<Name> {
   return defineInjectionPoint({
     ...generator,
     classes: [],
-    variants: (strike, system) => onceIf(applies(strike, system)),
-    write(context, strike) {
+    variants: (injection, system) => onceIf(applies(injection, system)),
+    write(context, injection) {
       const { script, parameters, system } = context;
       const { outageUs, shortUs, failoverUs } = parameters;
       const { endsRun, lengthUs = outageUs, ...load } = loadOf(context);
       const isLarge = load.sizeBytes !== undefined;
-      const oneOfEach = peersOf(strike, system.oneSender);
+      const oneOfEach = peersOf(injection, system.oneSender);
       // Buffers must fill before a timeout ends the connection, and a rate limit applies to each sender.
-      const peers = isLarge ? peersOf(strike, system.senders) : oneOfEach;
+      const peers = isLarge ? peersOf(injection, system.senders) : oneOfEach;
       if (endsRun) script.endRun();
       script.talk(peers);
       const count = Math.ceil((load.count * oneOfEach.length) / peers.length);
       const spacing = isLarge && { everyUs: Math.min(lengthUs / 2, 3_000_000) / count };
       const series = { ...load, count, ...spacing, isLoad: true as const };
-      if (strike.cause.role === 'event') {
+      if (injection.cause.role === 'event') {
         script.talk(peers, series);
         script.wait(outageUs);
-        begin(context, strike);
+        begin(context, injection);
         return;
       }
-      const isSpared = sparesSender(strike, peers);
+      const isSpared = sparesSender(injection, peers);
       const sendLoad = () => {
         // The other servers must first take over.
-        script.wait(system.isReplicated(strike.subject.program ?? '') ? failoverUs : outageUs / 10);
+        script.wait(system.isReplicated(injection.subject.program ?? '') ? failoverUs : outageUs / 10);
         script.send(peers, series);
         // A fault of a server may rightly block or refuse the load. An absent client may not.
         if (!isSpared) script.until('confirmed', shortUs);
-        else script.until('confirmed', strike.cause.classes.includes('disconnects') ? undefined : blockedPatienceUs);
+        else script.until('confirmed', injection.cause.classes.includes('disconnects') ? undefined : blockedPatienceUs);
         script.wait(outageUs);
         script.nextPhase();
       };
-      script.keep(() => begin(context, strike, lengthUs), sendLoad);
+      script.keep(() => begin(context, injection, lengthUs), sendLoad);
     },
   });
 }
@@ -84,8 +84,8 @@ function briefStallUs({ parameters: { shortUs, longUs }, system }: Context): num
 }
 
 /** Other events do not depend on the amount of data. */
-const takesLoad = (strike: Strike) => isLastingCondition(strike) || (isRepeatable(strike) && !!strike.cause.stopsNodes);
-const takesExtremeLoad = (strike: Strike) => isLastingCondition(strike) && isOfClients(strike.subject);
+const takesLoad = (injection: Injection) => isLastingCondition(injection) || (isRepeatable(injection) && !!injection.cause.stopsNodes);
+const takesExtremeLoad = (injection: Injection) => isLastingCondition(injection) && isOfClients(injection.subject);
 
 /** The writers of one test. More make it dearer by their square, because each also receives. */
 const maxWriters = 48;
@@ -101,7 +101,7 @@ export const withABacklog = defineLoad(
 
 export const withMegabytes = defineLoad(
   { name: 'with-megabytes', witness: 'a start reads only the first megabytes of the log' },
-  (strike, { hasPrograms }) => takesLoad(strike) && (hasPrograms || isOfClients(strike.subject)),
+  (injection, { hasPrograms }) => takesLoad(injection) && (hasPrograms || isOfClients(injection.subject)),
   // The buffers of a busy connection grow to 3 MB.
   (context) => ({ ...loadOfBytes(3_600_000, context), lengthUs: briefStallUs(context) }),
 );
@@ -114,7 +114,7 @@ export const withAThousandMessages = defineLoad(
 
 export const withManyMegabytes = defineLoad(
   { name: 'with-many-megabytes', witness: 'the server skips a client with a backlog above 8 MiB' },
-  (strike, { hasPrograms }) => hasPrograms && takesExtremeLoad(strike),
+  (injection, { hasPrograms }) => hasPrograms && takesExtremeLoad(injection),
   (context) => ({ ...loadOfBytes(13_000_000, context), lengthUs: context.parameters.longUs }),
 );
 
@@ -122,22 +122,22 @@ export const withManyWriters = defineInjectionPoint({
   name: 'with-many-writers',
   witness: 'a full batch leaves out the rest of the queue, which counts as stored',
   classes: [],
-  variants: (strike, system) => onceIf(isRepeatable(strike) && writersOf(system).length > 1),
-  write(context, strike) {
+  variants: (injection, system) => onceIf(isRepeatable(injection) && writersOf(system).length > 1),
+  write(context, injection) {
     const { script, parameters, system } = context;
     const { count, shortUs } = parameters;
     const writers = writersOf(system);
     const isCrowd = writers.some(({ client }) => system.node(client) === undefined);
     if (isCrowd) script.world = { ...script.world, clients: writers.length };
     const series = { count: Math.ceil((20 * count) / writers.length), everyUs: 0 };
-    const isCondition = strike.cause.role === 'condition';
+    const isCondition = injection.cause.role === 'condition';
     // An event meets their requests, and their retries meet new ones. A condition lets them queue up.
     if (!isCondition) {
       script.send(writers, series);
       script.until('first-confirmed');
       script.waitTrips(0.7);
     }
-    begin(context, strike, isCondition ? 2 * shortUs : 10_000);
+    begin(context, injection, isCondition ? 2 * shortUs : 10_000);
     script.waitTrips(1);
     script.send(writers, series);
   },
@@ -148,26 +148,26 @@ export const inACrowd = defineInjectionPoint({
   name: 'in-a-crowd',
   witness: 'the server skips the catch-up of clients that exceed its limit of reconnects',
   classes: [],
-  variants(strike, system) {
-    const { cause, subject } = strike;
+  variants(injection, system) {
+    const { cause, subject } = injection;
     // One user's event is no harder in a crowd. One user's condition may hold up all others.
     const isOfOneUser = isOfClients(subject) && subject.program !== undefined;
     const matters = !subject.isRepeat && !(isOfOneUser && cause.role === 'event');
-    return onceIf(system.crowdPrograms.length > 0 && isRepeatable(strike) && matters);
+    return onceIf(system.crowdPrograms.length > 0 && isRepeatable(injection) && matters);
   },
-  write(context, strike) {
+  write(context, injection) {
     const { script, parameters, system } = context;
     const { oneSender, stated } = system;
     const { outageUs, largeBytes } = parameters;
     script.world = { ...script.world, clients: stated.clients };
     script.send(oneSender);
     script.waitTrips(0.5);
-    begin(context, { ...strike, subject: inCrowd(strike.subject, system) });
+    begin(context, { ...injection, subject: inCrowd(injection.subject, system) });
     script.wait(outageUs / 2);
     const count = 4;
     const sizeBytes = Math.min(largeBytes, Math.ceil(maxFanOutBytes / stated.clients / count));
     const everyUs = (2 * outageUs) / count;
-    script.send(oneSender, { count, everyUs, ...(isLastingCondition(strike) && { sizeBytes }) });
+    script.send(oneSender, { count, everyUs, ...(isLastingCondition(injection) && { sizeBytes }) });
   },
 });
 

@@ -1,6 +1,6 @@
 /** Groups the tests of a system into kinds, and orders them by the table of `priorities.ts`. */
 import { changes, hasChanges, withChanges } from './changes.ts';
-import { causes, kindAt, pairsOf, type Test, testsAt, strikesOf, trafficTests } from './combine.ts';
+import { causes, kindAt, pairsOf, type Test, testsAt, injectionsOf, trafficTests } from './combine.ts';
 import { conditions } from './conditions.ts';
 import { type Cause, isOfTabs } from './define.ts';
 import { events } from './events.ts';
@@ -28,14 +28,14 @@ export interface Kind {
 
 /** All kinds that apply to the system. */
 export function kindsOf(system: System): readonly Kind[] {
-  const strikes = new Map(causes.map((cause) => [cause, strikesOf(cause, system)]));
+  const injections = new Map(causes.map((cause) => [cause, injectionsOf(cause, system)]));
   const plain = traffic.map((generator, place): Kind => {
     const tests = trafficTests(generator, system);
     return { name: generator.name, rank: firstRankOfTraffic + place, tests };
   });
   const steps = causes.flatMap((cause) =>
     injectionPoints.map((point, place): Kind => {
-      const tests = testsAt(strikes.get(cause) ?? [], point, system);
+      const tests = testsAt(injections.get(cause) ?? [], point, system);
       const rank = placeOf(cause) * (1 + place);
       return { name: kindAt(cause, point), rank, tests };
     }),
@@ -44,7 +44,7 @@ export function kindsOf(system: System): readonly Kind[] {
     events.flatMap((event) => [[condition, event] as const, [event, condition] as const]),
   );
   const pairs = orders.map(([first, second]): Kind => {
-    const tests = pairsOf(strikes.get(first) ?? [], strikes.get(second) ?? [], system);
+    const tests = pairsOf(injections.get(first) ?? [], injections.get(second) ?? [], system);
     const rank = placeOf(first) * placeOf(second);
     return { name: `${first.name}+${second.name}`, rank, tests };
   });

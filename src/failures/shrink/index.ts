@@ -189,14 +189,14 @@ function shrunkFailureOf(run: FailingRun, original: Failure, { verdictWithout, .
 }
 
 function failureAsFound(failure: Failure): FailureAsFound {
-  const { found, scenario, schedule, violation, otherKeys, struckFaults, cluster, keepGoing, events, digest } = failure;
+  const { found, scenario, schedule, violation, otherKeys, injectedRules, cluster, keepGoing, events, digest } = failure;
   if (found !== undefined) return found;
   return {
     scenario,
     schedule,
     violation,
     ...(otherKeys && { otherKeys }),
-    ...(struckFaults && { struckFaults }),
+    ...(injectedRules && { injectedRules }),
     ...(cluster && { cluster }),
     ...(keepGoing && { keepGoing }),
     ...(events !== undefined && { events }),

@@ -7,7 +7,7 @@ import type { Target } from '../../values/targets.ts';
 import type { FaultContext } from '../context.ts';
 import type { FaultTarget } from '../control.ts';
 import type { FaultDecisions } from '../decisions.ts';
-import { defineFault, durationKey, type Injection } from '../define.ts';
+import { defineFault, durationKey, type InjectionContext } from '../define.ts';
 
 export const diskFaults = [
   defineFault({
@@ -128,7 +128,7 @@ export const diskFaults = [
 export type RotExemption = 'budget' | 'last-batch' | 'nothing';
 
 /** Skips retired nodes, and gateways and plain clients without files. */
-function drawDisks(target: Target, isEligible: (id: NodeId) => boolean, { context, draw }: Injection) {
+function drawDisks(target: Target, isEligible: (id: NodeId) => boolean, { context, draw }: InjectionContext) {
   const hasDisk = ({ id, spec }: FaultTarget) =>
     storesMessages(spec.role) || spec.isPeer === true || context.simulator.disks.files(id).length > 0;
   return draw.nodes(target, (node) => !node.retired && hasDisk(node) && isEligible(node.id));

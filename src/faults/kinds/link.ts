@@ -5,7 +5,7 @@ import { quantity, quantityRange, text } from '../../values/fields.ts';
 import { onlyFor } from '../../values/system-kind.ts';
 import { duration, formatDuration, fraction, type Range } from '../../values/units.ts';
 import { cutDecisions, linksOf } from '../cuts.ts';
-import { defineFault, durationKey, type Injection } from '../define.ts';
+import { defineFault, durationKey, type InjectionContext } from '../define.ts';
 
 /** Shorter outages would end before any process notices them. */
 const minLinkStateUs = 1_000;
@@ -91,7 +91,7 @@ function linkDurationKey(defaultText: string, description: string) {
 function countAndEndLater(
   begun: readonly LinkFault[],
   action: { readonly verb: string; readonly for: Range },
-  { context, draw }: Injection,
+  { context, draw }: InjectionContext,
 ): boolean {
   if (begun.length === 0) return false;
   draw.expectEffect(() => begun.some((linkFault) => context.simulator.links.hasMetTraffic(linkFault)));

@@ -5,7 +5,7 @@ import type { Target } from '../../values/targets.ts';
 import { duration, type Range } from '../../values/units.ts';
 import { type FaultTarget, isRunning } from '../control.ts';
 import { perNode } from '../decisions.ts';
-import { defineFault, durationKey, type Injection } from '../define.ts';
+import { defineFault, durationKey, type InjectionContext } from '../define.ts';
 
 export const nodeFaults = [
   defineFault({
@@ -106,15 +106,15 @@ interface Outage {
   readonly restart: Range | 'never';
 }
 
-function victimsOfCrash({ target }: Outage, { draw }: Injection): readonly FaultTarget[] {
+function victimsOfCrash({ target }: Outage, { draw }: InjectionContext): readonly FaultTarget[] {
   return draw.victims(target, (node) => isRunning(node) && !hasFinished(node));
 }
 
-function victimsOfPowerLoss({ target }: Outage, { draw }: Injection): readonly FaultTarget[] {
+function victimsOfPowerLoss({ target }: Outage, { draw }: InjectionContext): readonly FaultTarget[] {
   return draw.victims(target, isRunning);
 }
 
-function victimsOfWipe({ target }: Pick<Outage, 'target'>, { draw }: Injection): readonly FaultTarget[] {
+function victimsOfWipe({ target }: Pick<Outage, 'target'>, { draw }: InjectionContext): readonly FaultTarget[] {
   return draw.victims(target, ({ retired }) => !retired);
 }
 
@@ -135,7 +135,7 @@ function longestOutageUs({ restart }: Outage): number {
   return restart === 'never' ? 0 : restart.max;
 }
 
-function restartOrRetire(nodes: readonly FaultTarget[], { target, restart }: Outage, { context, draw }: Injection) {
+function restartOrRetire(nodes: readonly FaultTarget[], { target, restart }: Outage, { context, draw }: InjectionContext) {
   for (const node of nodes) {
     const { nodeControl } = context.simulator;
     const { id, incarnation } = node;

@@ -4,7 +4,7 @@ import type { Target } from '../../values/targets.ts';
 import type { Range } from '../../values/units.ts';
 import { type FaultTarget, isRunning } from '../control.ts';
 import { perNode } from '../decisions.ts';
-import { defineFault, durationKey, type Injection } from '../define.ts';
+import { defineFault, durationKey, type InjectionContext } from '../define.ts';
 
 interface PageAction {
   readonly verb: TabFault;
@@ -60,7 +60,7 @@ function isFreePage(node: FaultTarget): boolean {
   return isRunning(node) && isPage && node.tabFault === undefined;
 }
 
-function inject({ verb, target, for: lengthUs }: PageAction, { context, draw }: Injection): boolean {
+function inject({ verb, target, for: lengthUs }: PageAction, { context, draw }: InjectionContext): boolean {
   const { tabs } = context.simulator;
   const nodes = draw.nodes(target, isFreePage);
   for (const node of nodes) {

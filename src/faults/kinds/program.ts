@@ -6,7 +6,7 @@ import type { FaultContext } from '../context.ts';
 import { type FaultTarget, isRunning } from '../control.ts';
 import { cutDecisions, linksOf } from '../cuts.ts';
 import { perNode } from '../decisions.ts';
-import { defineFault, durationKey, type Injection, type PlannedNode } from '../define.ts';
+import { defineFault, durationKey, type InjectionContext, type PlannedNode } from '../define.ts';
 
 const readinessPollUs = 10_000;
 
@@ -115,7 +115,7 @@ function longestDeployUs({ target, grace, restart }: Deploy, nodes: readonly Pla
   return count * ((grace?.max ?? Math.max(0, ...targets.map(ownGraceUs))) + restart.max + deployStartupUs);
 }
 
-function injectDeploy({ verb, target, grace, restart }: Deploy, { context, draw }: Injection): boolean {
+function injectDeploy({ verb, target, grace, restart }: Deploy, { context, draw }: InjectionContext): boolean {
   const { counters, nodeControl } = context.simulator;
   const deploying = context.affectedBy('deploy');
   // For other faults, the name of a program means one random copy.

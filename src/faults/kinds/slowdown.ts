@@ -4,7 +4,7 @@ import type { Target } from '../../values/targets.ts';
 import { duration, type Range } from '../../values/units.ts';
 import { type FaultTarget, isRunning } from '../control.ts';
 import { perNode } from '../decisions.ts';
-import { defineFault, durationKey, type Injection } from '../define.ts';
+import { defineFault, durationKey, type InjectionContext } from '../define.ts';
 import type { IsEligible } from '../target-resolver.ts';
 
 export const slowdownFaults = [
@@ -65,7 +65,7 @@ type Slowdown = { readonly target: Target; readonly for: Range } & (
   | { readonly verb: 'slow'; readonly cost: Range }
 );
 
-function slowDown(action: Slowdown, isEligible: IsEligible, { context, draw }: Injection): boolean {
+function slowDown(action: Slowdown, isEligible: IsEligible, { context, draw }: InjectionContext): boolean {
   const { verb, target } = action;
   const { nodeControl } = context.simulator;
   const slowed = context.affectedBy(verb);

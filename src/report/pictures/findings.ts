@@ -4,7 +4,7 @@ import type { Counterexample } from '../../failures/failure.ts';
 import { type FailureReport, nameOfRun, type RunResult } from '../../run/index.ts';
 import type { FoundFailure } from '../../search/entries.ts';
 import { commandLine } from '../command.ts';
-import { entryLabel, entryTitle, linkLines, sidesLines, struckText } from '../entries.ts';
+import { entryLabel, entryTitle, linkLines, sidesLines, occurrenceText } from '../entries.ts';
 import { explanationLines, findingTitle } from '../finding.ts';
 import { runTitle } from '../run-text.ts';
 import { counterexampleSection, detailLines, neededLines, timelineLines } from '../violation.ts';
@@ -71,15 +71,15 @@ function factsOf({ result, entry, counterexample, command, file }: PageRun): Mar
   const accept = finding && file && !entry?.comparison && `${commandLine({ command: 'accept', file })} --reason TEXT`;
   return markup`<dl>
 <dt>run<dd>${title}${isPlanned && `, ${nameOfRun(result)}`}
-${entry && markup`${sidesLines(entry).map((line) => markup`<dt>counts<dd>${line}`)}<dt>struck<dd>${struckOf(entry)}`}
+${entry && markup`${sidesLines(entry).map((line) => markup`<dt>counts<dd>${line}`)}<dt>occurred<dd>${occurrencesOf(entry)}`}
 ${needs && markup`<dt>shrunk<dd>${needs}`}
 <dt>replay<dd><code class="command">${command}</code>
 ${accept && markup`<dt>accept<dd><code class="command">${accept}</code>`}
 </dl>`;
 }
 
-function struckOf(entry: FoundFailure): Markup {
+function occurrencesOf(entry: FoundFailure): Markup {
   const names = [...entry.tests, ...entry.seeds.map((seed) => `seed ${seed}`)];
-  if (names.length <= 1) return markup`${struckText(entry)}`;
-  return markup`<details><summary>${struckText(entry)}</summary>${names.map((name) => markup`<code>${name}</code> `)}</details>`;
+  if (names.length <= 1) return markup`${occurrenceText(entry)}`;
+  return markup`<details><summary>${occurrenceText(entry)}</summary>${names.map((name) => markup`<code>${name}</code> `)}</details>`;
 }

@@ -1,4 +1,4 @@
-/** Lists the fault classes that have struck before a timestamp. Only control runs tell which of them a finding needs. */
+/** Lists the fault classes that were injected before a timestamp. Only control runs tell which of them a finding needs. */
 import { getOrCreate } from '../../base/maps.ts';
 import type { Violation } from '../../contract/index.ts';
 import { classOfOperation, distinctClasses, hasWrongClocks } from '../../scenario/control.ts';

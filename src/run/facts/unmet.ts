@@ -74,7 +74,7 @@ export function unmetExpectations(scenario: Scenario, runCounts: RunCounts): rea
   return unmet;
 }
 
-/** A fault of a page has struck only if the page has reported it. */
+/** A fault of a page counts as injected only if the page has reported it. */
 function countOfRule(rule: number, scenario: Scenario, { faults, nemesis }: RunCounts): number {
   const injected = nemesis.faultCounts[rule] ?? 0;
   const { verb = '' } = scenario.faults[rule] ?? {};

@@ -9,7 +9,7 @@ import type { NodeId } from '../../contract/index.ts';
 import { FaultContext, type FaultContextOptions } from '../../faults/context.ts';
 import type { SimulatorControl } from '../../faults/control.ts';
 import { FaultDecisions } from '../../faults/decisions.ts';
-import type { Injection } from '../../faults/define.ts';
+import type { InjectionContext } from '../../faults/define.ts';
 import type { Extensions } from '../../faults/extensions.ts';
 import { kindOf, longestFaultUs } from '../../faults/index.ts';
 import type { TriggerEvent } from '../../faults/match-event.ts';
@@ -305,7 +305,7 @@ export class Nemesis {
     if (delayUs === 0 && isInHandler) crashPoints.offer({ endsProcessOf, inject });
   }
 
-  #endsProcessOf(node: NodeId, rule: number, injection: Injection): boolean {
+  #endsProcessOf(node: NodeId, rule: number, injection: InjectionContext): boolean {
     if (!this.#mayInject(rule)) return false;
     const faultRule = itemAt(this.#rules, rule);
     const victims = kindOf(faultRule).victims?.(faultRule, injection) ?? [];
@@ -313,7 +313,7 @@ export class Nemesis {
   }
 
   /** Also makes `it` mean the node of the event. */
-  #injectionOf(draw: FaultDecisions, event?: TriggerEvent): Injection {
+  #injectionOf(draw: FaultDecisions, event?: TriggerEvent): InjectionContext {
     this.#context.setEventNode(event?.node ?? 0);
     return { context: this.#context, draw, connection: event && connectionOf(event) };
   }

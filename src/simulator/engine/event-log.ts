@@ -126,18 +126,18 @@ export class Counters {
     this.#currentEvent = currentEvent;
   }
 
-  /** `struckNode` is given for a fault without a duration, which no other event reports to the checker. */
-  count(name: string, struckNode?: NodeId, node = struckNode): void {
+  /** `affectedNode` is given for a fault without a duration, which no other event reports to the checker. */
+  count(name: string, affectedNode?: NodeId, node = affectedNode): void {
     if (node !== undefined) this.#countsAtNodes.set(`${name} ${node}`, this.at(name, node) + 1);
-    this.attempt(name, struckNode);
+    this.attempt(name, affectedNode);
     if (!this.#isClosed) this.#counts.set(name, this.of(name) + 1);
   }
 
-  /** Like `count`, for a fault that may have harmed the system, but is not yet known to have struck. */
-  attempt(name: string, struckNode?: NodeId): void {
+  /** Like `count`, for a fault that may have harmed the system, but is not yet known to have been injected. */
+  attempt(name: string, affectedNode?: NodeId): void {
     this.firstFaultEvent = Math.min(this.firstFaultEvent, this.#currentEvent());
     if (name !== 'restart') this.firstInjectedFaultEvent = Math.min(this.firstInjectedFaultEvent, this.#currentEvent());
-    if (struckNode !== undefined) this.onInstantFault?.(name, struckNode);
+    if (affectedNode !== undefined) this.onInstantFault?.(name, affectedNode);
     if (!this.#isClosed && !this.firstEvents.has(name)) this.firstEvents.set(name, this.#currentEvent());
   }
 

@@ -56,7 +56,7 @@ export class CrashPoints {
   }
 
   /**
-   * If the fault ends the running process, it strikes at the next crash point, or at the end of the handler. Any other
+   * If the fault ends the running process, it is injected at the next crash point, or at the end of the handler. Any other
    * fault is dropped here. Only a watcher may call this.
    */
   offer(fault: DueFault): void {

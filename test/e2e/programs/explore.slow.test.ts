@@ -52,7 +52,7 @@ it('a run with two kinds of findings has two shrunk failures that replay', async
   }
 });
 
-it('a bug that strikes several rows is printed, shrunk and saved once', async () => {
+it('a bug that occurs in several rows is printed, shrunk and saved once', async () => {
   const folder = chaosChat('double no-dedupe', { ...small, chaos: [] });
   const { out, err } = await tutti(folder, ['explore', 'chat.yaml', '--test', 'long-silence']);
   expect(err).not.toContain('✗');

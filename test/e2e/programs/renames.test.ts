@@ -78,7 +78,7 @@ it('the decisions and faults of a shrunk failure get the new names', () => {
   const { file, edit } = project((failure) => asRegression({ ...failure, schedule: scheduleOn('web2', '1.4') }));
   // The id of db changes from 1 to 3.
   edit('web', 'api');
-  expect(loadFailure(file)).toMatchObject({ schedule: scheduleOn('api2', '3.4'), struckFaults: ['crash-api2'] });
+  expect(loadFailure(file)).toMatchObject({ schedule: scheduleOn('api2', '3.4'), injectedRules: ['crash-api2'] });
 });
 
 it('a renamed function is no fix, even if its error is known', () => {

@@ -45,7 +45,7 @@ it('a page gets the actions of each fault, one fault at a time', () => {
   });
 });
 
-it('a fault that the page refuses has not struck', () => {
+it('a fault that the page refuses does not count as injected', () => {
   const result = run([{ at: '1s', 'second-tab': 'page', for: '1s' }], { REFUSES: 'open' });
   expect(result).toMatchObject({ verdict: 'unknown', unmet: [{ kind: 'fault-rule', name: 'second-tab-page' }] });
 });

@@ -43,7 +43,7 @@ it('only the class that causes a finding waives it', () => {
   expect(waiverBy(['power-loss'], ['deploys'])).toEqual({ by: 'known', entry: 1 });
 });
 
-it('makes no run for `any`, or for a class that has not struck, and no run twice', () => {
+it('makes no run for `any`, or for a class that was not injected, and no run twice', () => {
   const { waiverBy, made } = judge(atDeploy);
   expect([waiverBy('any'), waiverBy(['clocks']), made.length]).toEqual([waived, null, 0]);
   waiverBy(['deploys']);

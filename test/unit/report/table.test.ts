@@ -222,7 +222,7 @@ describe('the list of findings', () => {
     findings: [{ ...violationOf('lost/y'), kind: 'lost' as const, faults }],
   });
 
-  it('ends the report, with the worst first, and says where each has struck', () => {
+  it('ends the report, with the worst first, and says where each has occurred', () => {
     const states = { 'restarts/client': 'duplicated', 'is-paused/db': 'duplicated' } as const;
     const random = [lostUnder('crashes'), lostUnder('crashes'), lostUnder('deploys', 'power-loss')];
     const lines = textOf(states, random).split('\n').slice(-7);

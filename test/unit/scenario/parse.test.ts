@@ -123,7 +123,7 @@ describe('a scenario file', () => {
 
   it('may use anchors and aliases', () => {
     const { faults } = scenario(
-      'faults:\n  - &strike { every: 1s, crash: q1, restart: &r 5ms }\n  - *strike\n  - { every: 2s, pause: q1, for: *r }',
+      'faults:\n  - &fault { every: 1s, crash: q1, restart: &r 5ms }\n  - *fault\n  - { every: 2s, pause: q1, for: *r }',
     );
     expect(faults[1]).toEqual(faults[0]);
     expect(faults[2]).toMatchObject({ for: { min: 5_000, max: 5_000 } });
@@ -358,7 +358,7 @@ describe('a fault', () => {
     ['s1.r2', { kind: 'named', names: ['s1.r2'] }],
     ['hub', { kind: 'named', names: ['hub'] }],
     ['[q1, leader]', { kind: 'named', names: ['q1', 'leader'] }],
-  ])('strikes %s', (told, target) => {
+  ])('targets %s', (told, target) => {
     expect(rule(`at: 1s, crash: ${told}`)).toMatchObject({ target });
   });
 
@@ -371,7 +371,7 @@ describe('a fault', () => {
     expect(rule(`at: 1s, partition: ${told}, for: 1s`)).toMatchObject({ verb: 'partition', cut });
   });
 
-  it('strikes once, or again and again between two times', () => {
+  it('is injected once, or again and again between two times', () => {
     expect(rule('every: 1s, crash: q1')?.timing).toEqual({
       kind: 'every',
       everyUs: { min: 1_000_000, max: 1_000_000 },

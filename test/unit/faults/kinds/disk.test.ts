@@ -16,7 +16,7 @@ const exactly = (us: number) => ({ min: us, max: us });
  * A world of three replicas, two of them with files, and a client; the act is planned for 500 µs, and what is decided
  * otherwise is plain.
  */
-function strike(
+function inject(
   act: DiskAction,
   decided: readonly (readonly [string, number])[] = [],
   allowed: readonly NodeId[] = [],
@@ -49,16 +49,16 @@ function strike(
 
 describe('disk faults', () => {
   it('stall a disk, or fill it, for a time', () => {
-    expect(strike({ verb: 'disk-stall', target: s2, for: exactly(300) }).log).toEqual(['500 stall s2', '800 go on s2']);
-    const full = strike({ verb: 'disk-full', target: s2, for: exactly(300) });
+    expect(inject({ verb: 'disk-stall', target: s2, for: exactly(300) }).log).toEqual(['500 stall s2', '800 go on s2']);
+    const full = inject({ verb: 'disk-full', target: s2, for: exactly(300) });
     expect(full.log).toEqual(['500 full s2', '800 room s2']);
     expect(full.world.counters.of('disk-full')).toBe(1);
   });
 
   it('do not hit nodes that use no disk', () => {
     const c1: Target = { kind: 'named', names: ['c1'] };
-    expect(strike({ verb: 'disk-full', target: c1, for: exactly(300) }).acts).toBe(0);
-    expect(strike({ verb: 'disk-full', target: s3, for: exactly(300) }).acts).toBe(1);
+    expect(inject({ verb: 'disk-full', target: c1, for: exactly(300) }).acts).toBe(0);
+    expect(inject({ verb: 'disk-full', target: s3, for: exactly(300) }).acts).toBe(1);
   });
 
   const rot = (exempt: RotExemption, target: Target = s2): DiskAction => ({ verb: 'rot', target, exempt });
@@ -69,22 +69,22 @@ describe('disk faults', () => {
       ['s2 place', 2 ** 31],
       ['s2 bits', 7],
     ] as const;
-    expect(strike(rot('nothing'), drawn).log).toEqual(['500 rot vote 2 7 of s2']);
+    expect(inject(rot('nothing'), drawn).log).toEqual(['500 rot vote 2 7 of s2']);
   });
 
   it('spare files without content older than the last sync', () => {
-    expect(strike(rot('last-batch'), [['s2 file', 2 ** 31]]).log).toEqual(['500 rot log 0 1 of s2']);
+    expect(inject(rot('last-batch'), [['s2 file', 2 ** 31]]).log).toEqual(['500 rot log 0 1 of s2']);
   });
 
   it('spare copies that the model protects', () => {
-    expect(strike(rot('budget')).acts).toBe(0);
-    expect(strike(rot('budget'), [], [2]).log).toEqual(['500 rot log 0 1 of s2']);
-    expect(strike(rot('budget', replicas), [], [1]).log).toEqual(['500 rot log 0 1 of s1']);
+    expect(inject(rot('budget')).acts).toBe(0);
+    expect(inject(rot('budget'), [], [2]).log).toEqual(['500 rot log 0 1 of s2']);
+    expect(inject(rot('budget', replicas), [], [1]).log).toEqual(['500 rot log 0 1 of s1']);
   });
 
   it('do not hit nodes without files', () => {
     const act = rot('nothing', s3);
-    expect(strike({ ...act, target: s2 }).acts).toBe(1);
+    expect(inject({ ...act, target: s2 }).acts).toBe(1);
     const simulator = new FakeSimulator('s1 s2 s3', byHand([['fault rot-s3 #1 happens', 1]]));
     const rule = { timing: { kind: 'at', atUs: 5 }, atLeast: undefined, ...act } as const;
     const made = new Nemesis({ simulator, rules: [rule], leaderOf: () => undefined, chaosEndUs: 90 });

@@ -13,7 +13,7 @@ const once = (atUs: number, act: FaultAction): FaultRule => ({
   ...act,
 });
 
-function strike(simulator: FakeSimulator, ...rules: readonly FaultRule[]) {
+function inject(simulator: FakeSimulator, ...rules: readonly FaultRule[]) {
   const nemesis = new Nemesis({ simulator, rules, leaderOf: () => undefined, chaosEndUs: 100_000 });
   nemesis.start();
   return { log: simulator.runUntil(90_000), acts: nemesis.faultCounts };
@@ -29,7 +29,7 @@ describe('slowdowns', () => {
         ['fault slow-s1+c1 #1 cost c1', 7],
       ]),
     );
-    expect(strike(world, once(10, slow)).log).toEqual([
+    expect(inject(world, once(10, slow)).log).toEqual([
       '10 slow at 50 s1',
       '10 slow at 7 c1',
       '60 no more slow s1',
@@ -41,7 +41,7 @@ describe('slowdowns', () => {
     const node: Target = { kind: 'one', role: 'node' };
     const stop: FaultAction = { verb: 'stop-reading', target: node, for: exactly(50) };
     const world = new FakeSimulator('s1 c1');
-    const { log, acts } = strike(world, once(10, stop), once(20, stop));
+    const { log, acts } = inject(world, once(10, stop), once(20, stop));
     expect(log).toEqual(['10 stop-reading c1', '60 no more stop-reading c1']);
     expect(acts).toEqual([1, 0]);
   });
@@ -49,7 +49,7 @@ describe('slowdowns', () => {
   it('end with a restart, which leaves later ones alone', () => {
     const stop: FaultAction = { verb: 'stop-reading', target: named('c1'), for: exactly(100) };
     const crash: FaultAction = { verb: 'crash', target: named('c1'), restart: exactly(5) };
-    const { log } = strike(new FakeSimulator('c1'), once(10, stop), once(20, crash), once(50, stop));
+    const { log } = inject(new FakeSimulator('c1'), once(10, stop), once(20, crash), once(50, stop));
     expect(log).toEqual([
       '10 stop-reading c1',
       '20 crash c1',
@@ -67,7 +67,7 @@ describe('a storm', () => {
 
   it('disconnects all clients at once, and connects them again within a window', () => {
     const world = new FakeSimulator('s1 c1 c2 c3 c4 c5 c6');
-    const { log, acts } = strike(world, once(10, storm(1_000_000)));
+    const { log, acts } = inject(world, once(10, storm(1_000_000)));
     expect(log.slice(0, 6)).toEqual(['c1', 'c2', 'c3', 'c4', 'c5', 'c6'].map((name) => `10 disconnect ${name}`));
     const back = log.slice(6).map((line) => line.split(' '));
     expect(back.map(([, verb]) => verb)).toEqual(Array(6).fill('connect'));
@@ -81,18 +81,18 @@ describe('a storm', () => {
 
   it('includes a share of the clients; excluding one does not change the others', () => {
     const names = 'c1 c2 c3 c4 c5 c6 c7 c8';
-    const whole = strike(new FakeSimulator(names), once(10, storm(500_000))).log;
+    const whole = inject(new FakeSimulator(names), once(10, storm(500_000))).log;
     const taken = whole.filter((line) => line.includes('disconnect')).map((line) => line.split(' ')[2]);
     expect(taken.length).toBeGreaterThan(1);
     expect(taken.length).toBeLessThan(8);
     const without = overrideOf(`fault storm-clients #1 joins ${taken[0]}`, 0);
     const less = new FakeSimulator(names, { base: { seed: '1' }, overrides: [without] });
-    expect(strike(less, once(10, storm(500_000))).log).toEqual(whole.filter((line) => !line.endsWith(` ${taken[0]}`)));
+    expect(inject(less, once(10, storm(500_000))).log).toEqual(whole.filter((line) => !line.endsWith(` ${taken[0]}`)));
   });
 
   it('does not happen if no client is included', () => {
     const world = new FakeSimulator('c1', byHand([['fault storm-clients #1 happens', 1]]));
-    expect(strike(world, once(10, storm(1_000_000)))).toEqual({ log: [], acts: [0] });
+    expect(inject(world, once(10, storm(1_000_000)))).toEqual({ log: [], acts: [0] });
   });
 });
 
@@ -103,7 +103,7 @@ describe('clock faults', () => {
     };
     const taken = ['', '/2', '/3', '/4'].map((nth) => [`fault clock-step-s1${nth} #1 happens`, 1] as const);
     const world = new FakeSimulator('s1', byHand([...taken, ['fault clock-step-s1/2 #1 direction s1', 1]]));
-    const { log } = strike(
+    const { log } = inject(
       world,
       once(1, step('either')),
       once(2, step('either')),
@@ -119,7 +119,7 @@ describe('clock faults', () => {
     };
     const world = new FakeSimulator('s1');
     world.named('s1').state = 'down';
-    const { log, acts } = strike(
+    const { log, acts } = inject(
       world,
       once(10, freeze('wall')),
       once(20, freeze('wall')),
@@ -134,7 +134,7 @@ describe('a wipe', () => {
   it('hits a node once, whether it runs or not, and is never undone', () => {
     const wipe: FaultAction = { verb: 'wipe', target: { kind: 'one', role: 'replica' } };
     const crash: FaultAction = { verb: 'crash', target: named('s1'), restart: exactly(20) };
-    const { log, acts } = strike(new FakeSimulator('s1 c1'), once(5, crash), once(10, wipe), once(50, wipe));
+    const { log, acts } = inject(new FakeSimulator('s1 c1'), once(5, crash), once(10, wipe), once(50, wipe));
     expect(log).toEqual(['5 crash s1', '10 wipe s1']);
     expect(acts).toEqual([1, 1, 0]);
   });
@@ -149,7 +149,7 @@ describe('a crash or a power loss with `restart: never`', () => {
       target: named('s1', 's2'),
       restart: 'never',
     };
-    const { log, acts } = strike(new FakeSimulator('s1 s2 c1'), once(5, crash), once(10, dark), once(20, crash));
+    const { log, acts } = inject(new FakeSimulator('s1 s2 c1'), once(5, crash), once(10, dark), once(20, crash));
     expect(log).toEqual(['5 crash c1', '5 retire c1', '10 power-loss s1 s2', '10 retire s1', '10 retire s2']);
     expect(acts).toEqual([1, 1, 0]);
   });
@@ -162,7 +162,7 @@ describe('a crash or a power loss with `restart: never`', () => {
       target: named('s1', 's2'),
       restart: 'never',
     };
-    const { log } = strike(new FakeSimulator('s1 s2'), once(5, soon), once(10, never));
+    const { log } = inject(new FakeSimulator('s1 s2'), once(5, soon), once(10, never));
     expect(log).toEqual(['5 power-loss s1', '10 power-loss s1 s2', '10 retire s1', '10 retire s2']);
   });
 });

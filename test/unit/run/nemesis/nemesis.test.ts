@@ -95,7 +95,7 @@ describe('the time of a fault', () => {
 });
 
 describe('the target', () => {
-  const strike = (names: string, act: FaultAction, prepare?: (world: FakeSimulator) => void, leads?: NodeId) => {
+  const inject = (names: string, act: FaultAction, prepare?: (world: FakeSimulator) => void, leads?: NodeId) => {
     const world = new FakeSimulator(names);
     prepare?.(world);
     const made = nemesis(world, [once(0, act)], { leaderOf: () => leads });
@@ -104,7 +104,7 @@ describe('the target', () => {
   const crash = (target: Target): FaultAction => ({ verb: 'crash', target, restart: exactly(1000) });
 
   it('is the leader, or another replica of the shard if the leader is not eligible', () => {
-    expect(strike('s1 s2 s3', crash(leader), undefined, 3).log).toEqual(['0 crash s3']);
+    expect(inject('s1 s2 s3', crash(leader), undefined, 3).log).toEqual(['0 crash s3']);
     const instead = ['1', '2', '3', '4', '5', '6', '7', '8'].map((seed) => {
       const world = new FakeSimulator('s1 s2 s3', { base: { seed }, overrides: [] });
       world.nodeControl.crash(3);
@@ -112,7 +112,7 @@ describe('the target', () => {
       return world.runUntil(0)[1];
     });
     expect(new Set(instead)).toEqual(new Set(['0 crash s1', '0 crash s2']));
-    const other = strike('s1 s2 t1 g1 c1', crash({ kind: 'leader', shard: 2 }));
+    const other = inject('s1 s2 t1 g1 c1', crash({ kind: 'leader', shard: 2 }));
     expect(other.log).toEqual(['0 crash t1']);
   });
 
@@ -121,17 +121,17 @@ describe('the target', () => {
       world.nodeControl.crash(1);
       world.nodeControl.crash(2);
     };
-    expect(strike('s1 s2 s3 c1', crash(one('replica')), prepare).log.slice(2)).toEqual(['0 crash s3']);
-    const none = strike('s1 s2 c1', crash(all('replica')), prepare);
+    expect(inject('s1 s2 s3 c1', crash(one('replica')), prepare).log.slice(2)).toEqual(['0 crash s3']);
+    const none = inject('s1 s2 c1', crash(all('replica')), prepare);
     expect([none.log.slice(2), none.acts]).toEqual([[], 0]);
     const paused = (world: FakeSimulator) => world.nodeControl.pause(1);
-    expect(strike('s1 c1', { verb: 'pause', target: one('replica'), for: exactly(9) }, paused).acts).toBe(0);
-    expect(strike('s1 c1', crash(one('replica')), paused).acts).toBe(1);
+    expect(inject('s1 c1', { verb: 'pause', target: one('replica'), for: exactly(9) }, paused).acts).toBe(0);
+    expect(inject('s1 c1', crash(one('replica')), paused).acts).toBe(1);
   });
 
   it('can be a role, all of a role, a minority or a majority', () => {
     const sorted = (target: Target, names: string) =>
-      strike(names, crash(target))
+      inject(names, crash(target))
         .log.map((line) => line.split(' ')[2])
         .sort();
     expect(sorted(all('server'), 's1 g1 c1 c2')).toEqual(['g1', 's1']);
@@ -174,7 +174,7 @@ describe('the target', () => {
   });
 
   it('must exist if it is named', () => {
-    expect(() => strike('s1', crash(named('s9')))).toThrow("none is named 's9'");
+    expect(() => inject('s1', crash(named('s9')))).toThrow("none is named 's9'");
   });
 });
 

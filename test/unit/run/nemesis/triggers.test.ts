@@ -127,7 +127,7 @@ describe('a fault that waits for an event', () => {
 
   it('matches any possible node if leaders or connections are not reported', () => {
     const client = { kind: 'named', names: ['c1'] } as const;
-    const struckBy = (of: Target, names: string) => {
+    const injectedInto = (of: Target, names: string) => {
       const simulator = new FakeSimulator(names);
       const rules = [crashing(awaiting({ kind: 'synced', of }, { times: 9 }))];
       const nemesis = new Nemesis({ simulator, rules, leaderOf: undefined, chaosEndUs: 100 });
@@ -137,11 +137,11 @@ describe('a fault that waits for an event', () => {
       }
       return simulator.log;
     };
-    expect(struckBy(leader, 's1 t1 g1 c1')).toEqual(['0 crash s1', '0 crash t1']);
-    expect(struckBy({ kind: 'leader', shard: 2 }, 's1 t1 g1 c1')).toEqual(['0 crash t1']);
-    expect(struckBy({ kind: 'gateway-of', client }, 's1 g1 c1')).toEqual(['0 crash g1']);
-    expect(struckBy({ kind: 'gateway-of', client }, 's1 c1')).toEqual(['0 crash s1']);
-    expect(struckBy({ kind: 'gateway-of', client }, 's1 g1 c2')).toEqual([]);
+    expect(injectedInto(leader, 's1 t1 g1 c1')).toEqual(['0 crash s1', '0 crash t1']);
+    expect(injectedInto({ kind: 'leader', shard: 2 }, 's1 t1 g1 c1')).toEqual(['0 crash t1']);
+    expect(injectedInto({ kind: 'gateway-of', client }, 's1 g1 c1')).toEqual(['0 crash g1']);
+    expect(injectedInto({ kind: 'gateway-of', client }, 's1 c1')).toEqual(['0 crash s1']);
+    expect(injectedInto({ kind: 'gateway-of', client }, 's1 g1 c2')).toEqual([]);
   });
 
   it('matches both ends of a packet', () => {
