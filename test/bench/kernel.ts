@@ -8,7 +8,7 @@ import { latencyDistribution, Simulator } from '../../src/simulator/index.ts';
 import { Decisions, scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import { bareLoop } from './bare-loop.ts';
 import { cpuUs } from './cpu.ts';
-import { silentWitness } from './silence.ts';
+import { silentObserver } from './silence.ts';
 import { type Row, ratioOf } from './table.ts';
 
 const nodes = 64;
@@ -50,7 +50,7 @@ function kernelNs(events: number, pending: number, fresh: boolean): number {
     clocks: { skewUs: 0, driftPpm: 0 },
     startDateUs: Date.UTC(2026, 0) * 1_000,
     limits: { events, virtualUs: Number.MAX_SAFE_INTEGER, handlerMs: 60_000 },
-    observer: silentWitness(),
+    observer: silentObserver(),
   });
   simulator.schedule(0, () => {
     for (let id = nodes; id >= 1; id--) simulator.nodeControl.restart(id);

@@ -3,7 +3,7 @@ import type { RunObserver } from '../../src/simulator/index.ts';
 const nothing = () => undefined;
 
 /** An observer that ignores everything. */
-export function silentWitness(): RunObserver {
+export function silentObserver(): RunObserver {
   return {
     isDecided: false,
     broadcast: nothing,

@@ -17,7 +17,7 @@ interface Client {
 /** A room whose clients come and go as a script of numbers says. No client needs to be there all the time. */
 class Room {
   readonly #name: string;
-  readonly #hasWitness: boolean;
+  readonly #hasPermanentMember: boolean;
   readonly #lines: Line[];
   readonly #clients: readonly Client[];
   /** Messages that the server does not have yet. */
@@ -25,9 +25,9 @@ class Room {
   readonly #order: string[] = [];
   #count = 0;
 
-  constructor(name: string, clients: readonly string[], hasWitness: boolean, lines: Line[]) {
+  constructor(name: string, clients: readonly string[], hasPermanentMember: boolean, lines: Line[]) {
     this.#name = name;
-    this.#hasWitness = hasWitness;
+    this.#hasPermanentMember = hasPermanentMember;
     this.#lines = lines;
     this.#clients = clients.map((client, index) => ({ name: client, cursor: index < 2 ? 0 : undefined }));
   }
@@ -38,7 +38,7 @@ class Room {
     if (action < 3) this.#send(client.name);
     else if (action < 6) this.#accept(step);
     else if (action < 10) this.#show(client);
-    else if (this.#hasWitness && client === this.#clients[0]) return;
+    else if (this.#hasPermanentMember && client === this.#clients[0]) return;
     else if (client.cursor === undefined || action === 10) this.#join(client, step);
     else this.#leave(client);
   }
@@ -94,24 +94,24 @@ export interface Chat {
   readonly clients: number;
   readonly rooms: number;
   /** Whether the first client stays in all rooms and so is shown all messages. */
-  readonly hasWitness: boolean;
+  readonly hasPermanentMember: boolean;
   readonly steps: readonly number[];
 }
 
-export function linesOf({ clients, rooms, hasWitness, steps }: Chat): readonly Line[] {
+export function linesOf({ clients, rooms, hasPermanentMember, steps }: Chat): readonly Line[] {
   const lines: Line[] = [];
   const names = Array.from({ length: clients }, (_, index) => `c${index + 1}`);
-  const all = Array.from({ length: rooms }, (_, index) => new Room('xyz'.charAt(index), names, hasWitness, lines));
+  const all = Array.from({ length: rooms }, (_, index) => new Room('xyz'.charAt(index), names, hasPermanentMember, lines));
   for (const step of steps) all[step % rooms]!.play(Math.floor(step / rooms));
   for (const room of all) room.finish();
   return lines;
 }
 
-export function chats(maxSteps: number, maxRooms: number, hasWitness = false): fc.Arbitrary<Chat> {
+export function chats(maxSteps: number, maxRooms: number, hasPermanentMember = false): fc.Arbitrary<Chat> {
   return fc.record({
     clients: fc.integer({ min: 1, max: 5 }),
     rooms: fc.integer({ min: 1, max: maxRooms }),
-    hasWitness: fc.constant(hasWitness),
+    hasPermanentMember: fc.constant(hasPermanentMember),
     steps: fc.array(fc.nat(100_000), { minLength: 1, maxLength: maxSteps, size: 'max' }),
   });
 }

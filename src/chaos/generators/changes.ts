@@ -11,7 +11,7 @@ import type { System } from './system.ts';
 
 export const changes: PlanGenerator = {
   name: 'changes',
-  witness: 'a catch-up has the new messages, and no edits or deletions of old ones',
+  seededBug: 'a catch-up has the new messages, and no edits or deletions of old ones',
   classes: [],
 };
 

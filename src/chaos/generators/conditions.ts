@@ -59,7 +59,7 @@ export function splitOff(
 export const conditions = [
   defineCondition({
     name: 'is-down',
-    witness: 'a server gives up its back end after a few failed attempts',
+    seededBug: 'a server gives up its back end after a few failed attempts',
     classes: [],
     stopsNodes: true,
     subjects(system) {
@@ -75,7 +75,7 @@ export const conditions = [
 
   defineCondition({
     name: 'is-away',
-    witness: 'a client whose session has expired gets no catch-up',
+    seededBug: 'a client whose session has expired gets no catch-up',
     classes: ['disconnects'],
     stopsNodes: true,
     subjects: (system) =>
@@ -89,7 +89,7 @@ export const conditions = [
 
   defineCondition({
     name: 'is-paused',
-    witness: 'a process renews a lease that has ended while it was paused',
+    seededBug: 'a process renews a lease that has ended while it was paused',
     classes: ['clocks'],
     onlyDelays: true,
     stopsNodes: true,
@@ -100,7 +100,7 @@ export const conditions = [
 
   defineCondition({
     name: 'is-split-off',
-    witness: 'a server that cannot reach the others still confirms messages',
+    seededBug: 'a server that cannot reach the others still confirms messages',
     classes: ['network'],
     subjects: (system) => servers(system, (node) => canBeSplitOff(node, system)),
     lengthUs: long,
@@ -109,7 +109,7 @@ export const conditions = [
 
   defineCondition({
     name: 'disk-stalls',
-    witness: 'the server does not recognize a retry while the first write is under way',
+    seededBug: 'the server does not recognize a retry while the first write is under way',
     classes: ['disk-errors'],
     onlyDelays: true,
     subjects: disks,
@@ -119,7 +119,7 @@ export const conditions = [
 
   defineCondition({
     name: 'link-stalls',
-    witness: 'a request that has timed out counts as refused, and arrives after all',
+    seededBug: 'a request that has timed out counts as refused, and arrives after all',
     classes: ['network'],
     onlyDelays: true,
     subjects: undirectedLinks,
@@ -129,7 +129,7 @@ export const conditions = [
 
   defineCondition({
     name: 'link-is-cut',
-    witness: 'a connection attempt that gets no answer is never repeated',
+    seededBug: 'a connection attempt that gets no answer is never repeated',
     classes: ['network'],
     subjects: undirectedLinks,
     lengthUs: long,
@@ -138,7 +138,7 @@ export const conditions = [
 
   defineCondition({
     name: 'has-slow-links',
-    witness: 'a client repeats a slow request under a new key',
+    seededBug: 'a client repeats a slow request under a new key',
     classes: ['network'],
     subjects: (system) => [...clients(system), ...servers(system)],
     lengthUs: short,
@@ -149,7 +149,7 @@ export const conditions = [
 
   defineCondition({
     name: 'link-fails-one-way',
-    witness: 'a request whose answer is lost counts as not done',
+    seededBug: 'a request whose answer is lost counts as not done',
     classes: ['network'],
     subjects: directedLinks,
     lengthUs: long,
@@ -161,7 +161,7 @@ export const conditions = [
 
   defineCondition({
     name: 'is-silently-offline',
-    witness: "the end of a client's old connection ends its new session",
+    seededBug: "the end of a client's old connection ends its new session",
     classes: ['disconnects'],
     stopsNodes: true,
     subjects: (system) => (system.hasPrograms ? clients(system) : []),
@@ -171,7 +171,7 @@ export const conditions = [
 
   defineCondition({
     name: 'holds-a-message',
-    witness: 'a message whose handler is slow is handed over again',
+    seededBug: 'a message whose handler is slow is handed over again',
     classes: ['crashes'],
     subjects: (system) =>
       withPeers(
@@ -184,7 +184,7 @@ export const conditions = [
 
   defineCondition({
     name: 'stops-reading',
-    witness: 'the server skips a client under backpressure',
+    seededBug: 'the server skips a client under backpressure',
     classes: ['network'],
     subjects: (system) =>
       withPeers(
@@ -197,7 +197,7 @@ export const conditions = [
 
   defineCondition({
     name: 'is-slow',
-    witness: 'a server that falls behind drops the requests that have waited',
+    seededBug: 'a server that falls behind drops the requests that have waited',
     classes: ['clocks'],
     subjects: (system) => servers(system),
     lengthUs: short,
@@ -208,7 +208,7 @@ export const conditions = [
 
   defineCondition({
     name: 'disk-is-full',
-    witness: 'the server confirms a message that it had no space for',
+    seededBug: 'the server confirms a message that it had no space for',
     classes: ['disk-errors'],
     subjects: disks,
     lengthUs: ({ outageUs }) => outageUs,
@@ -217,7 +217,7 @@ export const conditions = [
 
   defineCondition({
     name: 'has-small-settings',
-    witness: 'a protocol confirms and drops a message when its window is full',
+    seededBug: 'a protocol confirms and drops a message when its window is full',
     classes: [],
     subjects({ declared }) {
       const all = { label: '', program: undefined, nodes: [], target: [], hasClient: false, isRepeat: false };
@@ -231,7 +231,7 @@ export const conditions = [
 
   defineCondition({
     name: 'tab-is-hidden',
-    witness: 'a page closes its connection in the background, and does not catch up',
+    seededBug: 'a page closes its connection in the background, and does not catch up',
     classes: ['tabs'],
     stopsNodes: true,
     subjects: (system) => withPeers(pages(system), system),

@@ -10,8 +10,8 @@ import type { System } from './system.ts';
 
 export interface PlanGenerator<Name extends string = string> {
   readonly name: Name;
-  /** A mistake that the generator exposes. The systems of `test/witnesses` have it under the generator's name. */
-  readonly witness: string;
+  /** A mistake that the generator exposes. The systems of `test/seeded-bugs` have it under the generator's name. */
+  readonly seededBug: string;
   /** The scenario's `chaos` must allow each of these. */
   readonly classes: readonly FaultClass[];
 }
@@ -38,7 +38,7 @@ export function defineTraffic<Name extends string, Own extends Variant>({
   variants,
   write,
   ...generator
-}: Pick<Traffic<Name>, 'name' | 'witness'> & {
+}: Pick<Traffic<Name>, 'name' | 'seededBug'> & {
   variants(system: System): readonly Own[];
   write(context: Context, variant: NoInfer<Own>): void;
 }): Traffic<Name> {

@@ -153,7 +153,7 @@ function removalOf(system: System): (Sender & { readonly member: string }) | und
 /** The others talk after the removal, also once the member has connected again. */
 const kicks = defineEvent({
   name: 'kicks',
-  witness: 'the server checks membership only when a client subscribes',
+  seededBug: 'the server checks membership only when a client subscribes',
   classes: [],
   isRequest: true,
   isFinal: true,
@@ -194,7 +194,7 @@ const ofPage = { classes: ['tabs'], subjects: pages, lengthUs: outage, expose: t
 
 export const reconnects = defineEvent({
   name: 'reconnects',
-  witness: 'a client does not catch up on the messages that it has missed',
+  seededBug: 'a client does not catch up on the messages that it has missed',
   classes: ['disconnects'],
   stopsNodes: true,
   subjects: (system) => [...clients(system), ...allClients(system)],
@@ -213,7 +213,7 @@ export const reconnects = defineEvent({
 
 export const crashes = defineEvent({
   name: 'crashes',
-  witness: 'a new process does not recognize the retry of a stored message',
+  seededBug: 'a new process does not recognize the retry of a stored message',
   classes: ['crashes'],
   cutsFanOuts: true,
   stopsNodes: true,
@@ -227,7 +227,7 @@ export const events = [
 
   defineEvent({
     name: 'loses-power',
-    witness: 'the server confirms a message before its sync',
+    seededBug: 'the server confirms a message before its sync',
     classes: ['power-loss'],
     cutsFanOuts: true,
     stopsNodes: true,
@@ -238,7 +238,7 @@ export const events = [
 
   defineEvent({
     name: 'runs-commands',
-    witness: 'after a compaction, the server still appends to the old file',
+    seededBug: 'after a compaction, the server still appends to the old file',
     classes: [],
     isRequest: true,
     subjects(system) {
@@ -269,7 +269,7 @@ export const events = [
 
   defineEvent({
     name: 'connection-is-reset',
-    witness: 'a server subscribes again, but does not fetch the message that was under way',
+    seededBug: 'a server subscribes again, but does not fetch the message that was under way',
     classes: ['network'],
     subjects: (system) => connections(undirectedLinks(system), system),
     lengthUs: noOutage,
@@ -278,7 +278,7 @@ export const events = [
 
   defineEvent({
     name: 'is-deployed',
-    witness: 'a graceful stop confirms the messages in its queue, and drops them',
+    seededBug: 'a graceful stop confirms the messages in its queue, and drops them',
     classes: ['deploys'],
     stopsNodes: true,
     subjects: (system) => [...eachAndAll(system), ...workers(system)],
@@ -288,7 +288,7 @@ export const events = [
 
   defineEvent({
     name: 'restarts',
-    witness: 'a new process of a client reuses the numbers of its old messages',
+    seededBug: 'a new process of a client reuses the numbers of its old messages',
     classes: ['crashes'],
     cutsFanOuts: true,
     stopsNodes: true,
@@ -299,7 +299,7 @@ export const events = [
 
   defineEvent({
     name: 'sync-fails',
-    witness: 'the server confirms a message whose sync has failed',
+    seededBug: 'the server confirms a message whose sync has failed',
     classes: ['disk-errors'],
     subjects: (system) => servers(system, ({ syncs }) => syncs),
     lengthUs: outage,
@@ -317,7 +317,7 @@ export const events = [
 
   defineEvent({
     name: 'one-end-is-reset',
-    witness: 'a server that only listens on a connection never notices that its peer has lost it',
+    seededBug: 'a server that only listens on a connection never notices that its peer has lost it',
     classes: ['network'],
     subjects: (system) => connections(directedLinks(system), system),
     lengthUs: noOutage,
@@ -332,7 +332,7 @@ export const events = [
 
   defineEvent({
     name: 'loses-power-on-posix',
-    witness: 'the server does not sync the directory of a new file',
+    seededBug: 'the server does not sync the directory of a new file',
     classes: ['posix-power-loss'],
     stopsNodes: true,
     subjects: disks,
@@ -342,7 +342,7 @@ export const events = [
 
   defineEvent({
     name: 'clock-steps-back',
-    witness: 'messages are ordered by the wall clock',
+    seededBug: 'messages are ordered by the wall clock',
     classes: ['clocks'],
     subjects: (system) => (mayStepClocks(system) ? [...servers(system), ...clients(system)] : []),
     lengthUs: noOutage,
@@ -351,7 +351,7 @@ export const events = [
 
   defineEvent({
     name: 'write-fails',
-    witness: 'the server confirms a message whose write has failed',
+    seededBug: 'the server confirms a message whose write has failed',
     classes: ['disk-errors'],
     subjects: disks,
     lengthUs: outage,
@@ -360,7 +360,7 @@ export const events = [
 
   defineEvent({
     name: 'joins',
-    witness: 'the server keeps using the list of rooms from the login',
+    seededBug: 'the server keeps using the list of rooms from the login',
     classes: [],
     isRequest: true,
     isFinal: true,
@@ -371,7 +371,7 @@ export const events = [
 
   defineEvent({
     name: 'leaves-and-returns',
-    witness: "one member's leave closes the room for all",
+    seededBug: "one member's leave closes the room for all",
     classes: [],
     isRequest: true,
     isFinal: true,
@@ -382,7 +382,7 @@ export const events = [
 
   defineEvent({
     name: 'never-returns',
-    witness: 'a client keeps trying the one server that it has chosen',
+    seededBug: 'a client keeps trying the one server that it has chosen',
     classes: [],
     stopsNodes: true,
     isFinal: true,
@@ -397,7 +397,7 @@ export const events = [
 
   defineEvent({
     name: 'is-upgraded',
-    witness: 'the next version converts the log at its first start, and cannot read the result',
+    seededBug: 'the next version converts the log at its first start, and cannot read the result',
     classes: ['deploys'],
     stopsNodes: true,
     isFinal: true,
@@ -415,7 +415,7 @@ export const events = [
 
   defineEvent({
     name: 'clock-jumps-ahead',
-    witness: 'the server expires messages by the wall clock',
+    seededBug: 'the server expires messages by the wall clock',
     classes: ['clocks'],
     isFinal: true,
     subjects: (system) => (mayStepClocks(system) ? servers(system) : []),
@@ -427,7 +427,7 @@ export const events = [
 
   defineEvent({
     name: 'disk-rots',
-    witness: 'a server takes a damaged record for the end of its log, and ignores the intact copy',
+    seededBug: 'a server takes a damaged record for the end of its log, and ignores the intact copy',
     classes: ['disk-errors', 'crashes'],
     isFinal: true,
     subjects: (system) => (system.scenario.model.damaged > 0 ? disks(system) : []),
@@ -446,7 +446,7 @@ export const events = [
 
   defineEvent({
     name: 'reloads',
-    witness: 'after each load, a page numbers its messages from 1 again',
+    seededBug: 'after each load, a page numbers its messages from 1 again',
     ...ofPage,
     stopsNodes: true,
     lengthUs: noOutage,
@@ -460,7 +460,7 @@ export const events = [
 
   defineEvent({
     name: 'opens-a-second-tab',
-    witness: 'two tabs of a user give their messages the same numbers',
+    seededBug: 'two tabs of a user give their messages the same numbers',
     ...ofPage,
     // The tab stays until it has loaded, also if a condition fails its first attempt. Then all talk.
     begin({ script, system, parameters: { shortUs } }, { target }, lengthUs) {
@@ -471,7 +471,7 @@ export const events = [
 
   defineEvent({
     name: 'restarts-its-browser',
-    witness: 'a page keeps the number of its last message in a session cookie',
+    seededBug: 'a page keeps the number of its last message in a session cookie',
     ...ofPage,
     stopsNodes: true,
     begin: ({ script }, { target }, forUs) => script.fault({ verb: 'restart-browser', target, forUs }),

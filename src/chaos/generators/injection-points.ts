@@ -61,7 +61,7 @@ function writeInTraffic(context: Context, injection: Injection, lengthUs = injec
 
 export const inTraffic = defineInjectionPoint({
   name: 'in-traffic',
-  witness: 'a server confirms the messages that come while its back end restarts',
+  seededBug: 'a server confirms the messages that come while its back end restarts',
   classes: [],
   variants: once,
   write: (context, injection) => writeInTraffic(context, injection),
@@ -78,7 +78,7 @@ function beginWithMessages(context: Context, injection: Injection, senders: read
 
 export const whenIdle = defineInjectionPoint({
   name: 'when-idle',
-  witness: 'the server writes a confirmed message only with the next one',
+  seededBug: 'the server writes a confirmed message only with the next one',
   classes: [],
   // Other faults need traffic to have an effect.
   variants: ({ cause, subject }) =>
@@ -181,7 +181,7 @@ function sequencesOf(length: number): readonly (readonly ('quiet' | 'busy')[])[]
 }
 
 /** A later injection finds what the recovery from an earlier one has rewritten, or has not saved. */
-function defineSequence<const Name extends string>(length: number, generator: { name: Name; witness: string }) {
+function defineSequence<const Name extends string>(length: number, generator: { name: Name; seededBug: string }) {
   return defineInjectionPoint({
     ...generator,
     classes: [],
@@ -213,7 +213,7 @@ export const injectionPoints = [
 
   defineInjectionPoint({
     name: 'at-each-step',
-    witness: 'the server stores a message and its key in two writes',
+    seededBug: 'the server stores a message and its key in two writes',
     classes: [],
     variants: (injection, system) => stepsOf(injection, system.profile.messageSteps, system),
     write: (context, _, { step, aimed }) => writeAtStep(context, aimed, step),
@@ -221,12 +221,12 @@ export const injectionPoints = [
 
   defineSequence(2, {
     name: 'twice',
-    witness: 'the server rewrites its log at each start, and does not sync the new one',
+    seededBug: 'the server rewrites its log at each start, and does not sync the new one',
   }),
 
   defineInjectionPoint({
     name: 'again-and-again',
-    witness: 'the server keeps counting closed connections, and refuses more than a few',
+    seededBug: 'the server keeps counting closed connections, and refuses more than a few',
     classes: [],
     variants: (injection) => onceIf(isRepeatableEvent(injection)),
     write(context, injection) {
@@ -252,7 +252,7 @@ export const injectionPoints = [
   defineInjectionPoint({
     // A clog holds the handshake, so the time of the recovery is known whatever the retry timer is.
     name: 'before-a-burst',
-    witness: 'the server awaits a call between the history and the subscription',
+    seededBug: 'the server awaits a call between the history and the subscription',
     classes: ['network'],
     variants: (injection) => onceIf(isRepeatableEvent(injection) && !!injection.cause.stopsNodes && !!injection.subject.program),
     write(context, injection) {
@@ -278,7 +278,7 @@ export const injectionPoints = [
 
   defineInjectionPoint({
     name: 'in-a-reconnect',
-    witness: 'a client saves the newest position at its login, before it has caught up',
+    seededBug: 'a client saves the newest position at its login, before it has caught up',
     classes: ['disconnects'],
     variants(injection, system) {
       const client = injection.subject.nodes.find((name) => system.node(name)?.isClient);
@@ -308,7 +308,7 @@ export const injectionPoints = [
 
   defineInjectionPoint({
     name: 'for-each-length',
-    witness: 'a session lasts longer than the buffer from which it resumes',
+    seededBug: 'a session lasts longer than the buffer from which it resumes',
     classes: [],
     variants: (injection, system) =>
       isLastingCondition(injection) ? ladderOf(system).map((us) => ({ label: formatDuration(us), us })) : [],
@@ -321,7 +321,7 @@ export const injectionPoints = [
   defineInjectionPoint({
     // Nobody sends, so each sync is one of an election.
     name: 'in-a-failover',
-    witness: 'a server saves its new role in two writes',
+    seededBug: 'a server saves its new role in two writes',
     classes: ['network'],
     variants(injection, system) {
       const { program = '', atWork, peer } = injection.subject;
@@ -345,7 +345,7 @@ export const injectionPoints = [
   defineInjectionPoint({
     // The length of the command's work is unknown, so each round waits four times as long as the one before.
     name: 'during-a-command',
-    witness: 'a compaction removes the old log before the new one is complete',
+    seededBug: 'a compaction removes the old log before the new one is complete',
     classes: [],
     variants(injection, system) {
       const { program, peer } = injection.subject;
@@ -371,7 +371,7 @@ export const injectionPoints = [
 
   defineInjectionPoint({
     name: 'in-the-first-boot',
-    witness: 'the server takes a half-made data directory for a complete one',
+    seededBug: 'the server takes a half-made data directory for a complete one',
     classes: [],
     variants: (injection, system) =>
       isRepeatableEvent(injection) && !injection.subject.hasClient ? stepsOf(injection, system.profile.bootSteps, system) : [],
@@ -385,7 +385,7 @@ export const injectionPoints = [
 
   defineInjectionPoint({
     name: 'after-a-silence',
-    witness: 'a client that has been quiet for minutes gets no catch-up',
+    seededBug: 'a client that has been quiet for minutes gets no catch-up',
     classes: [],
     variants: (injection) => onceIf(isRepeatableEvent(injection) && injection.subject.hasClient),
     write(context, injection) {
@@ -402,7 +402,7 @@ export const injectionPoints = [
   defineInjectionPoint({
     // A message may start the timer anywhere on its path.
     name: 'around-a-timer',
-    witness: 'a timer cleans up after a client that has just returned',
+    seededBug: 'a timer cleans up after a client that has just returned',
     classes: [],
     variants(injection, system) {
       const timersUs = isRepeatableEvent(injection) && injection.cause.stopsNodes ? affordableTimers(system) : [];
@@ -426,7 +426,7 @@ export const injectionPoints = [
   defineInjectionPoint({
     // Small settings, a backlog and failovers make the rare branches likely.
     name: 'at-a-rare-branch',
-    witness: 'a rare step empties both copies of a log before it writes them again',
+    seededBug: 'a rare step empties both copies of a log before it writes them again',
     classes: [],
     variants(injection, system) {
       const { nodes, hasClient } = injection.subject;
@@ -451,14 +451,14 @@ export const injectionPoints = [
 
   defineSequence(3, {
     name: 'three-times',
-    witness: 'a client never resets its count of attempts, and stops catching up',
+    seededBug: 'a client never resets its count of attempts, and stops catching up',
   }),
 
   withMegabytes,
 
   defineInjectionPoint({
     name: 'for-very-long',
-    witness: 'a catch-up has only the messages of the last ten minutes',
+    seededBug: 'a catch-up has only the messages of the last ten minutes',
     classes: [],
     variants: (injection) => onceIf(isLastingCondition(injection) && !injection.subject.isRepeat),
     write: (context, injection) => writeWithOldMessages(context, injection, context.parameters.extremeUs),

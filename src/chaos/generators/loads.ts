@@ -25,7 +25,7 @@ interface Load {
 
 /** The load comes during a condition, or before an event. */
 function defineLoad<Name extends string>(
-  generator: Pick<InjectionPoint<Name>, 'name' | 'witness'>,
+  generator: Pick<InjectionPoint<Name>, 'name' | 'seededBug'>,
   applies: (injection: Injection, system: System) => boolean,
   loadOf: (context: Context) => Load,
 ): InjectionPoint<Name> {
@@ -94,33 +94,33 @@ const maxWriters = 48;
 const maxFanOutBytes = 100_000_000;
 
 export const withABacklog = defineLoad(
-  { name: 'with-a-backlog', witness: 'a catch-up ends after its first page' },
+  { name: 'with-a-backlog', seededBug: 'a catch-up ends after its first page' },
   takesLoad,
   ({ parameters }) => ({ count: parameters.backlog, endsRun: false }),
 );
 
 export const withMegabytes = defineLoad(
-  { name: 'with-megabytes', witness: 'a start reads only the first megabytes of the log' },
+  { name: 'with-megabytes', seededBug: 'a start reads only the first megabytes of the log' },
   (injection, { hasPrograms }) => takesLoad(injection) && (hasPrograms || isOfClients(injection.subject)),
   // The buffers of a busy connection grow to 3 MB.
   (context) => ({ ...loadOfBytes(3_600_000, context), lengthUs: briefStallUs(context) }),
 );
 
 export const withAThousandMessages = defineLoad(
-  { name: 'with-a-thousand-messages', witness: 'the server keeps only the last 1,000 messages for a client' },
+  { name: 'with-a-thousand-messages', seededBug: 'the server keeps only the last 1,000 messages for a client' },
   takesExtremeLoad,
   ({ parameters }) => ({ count: Math.min(1_100, parameters.messagesFor(40_000)), endsRun: true }),
 );
 
 export const withManyMegabytes = defineLoad(
-  { name: 'with-many-megabytes', witness: 'the server skips a client with a backlog above 8 MiB' },
+  { name: 'with-many-megabytes', seededBug: 'the server skips a client with a backlog above 8 MiB' },
   (injection, { hasPrograms }) => hasPrograms && takesExtremeLoad(injection),
   (context) => ({ ...loadOfBytes(13_000_000, context), lengthUs: context.parameters.longUs }),
 );
 
 export const withManyWriters = defineInjectionPoint({
   name: 'with-many-writers',
-  witness: 'a full batch leaves out the rest of the queue, which counts as stored',
+  seededBug: 'a full batch leaves out the rest of the queue, which counts as stored',
   classes: [],
   variants: (injection, system) => onceIf(isRepeatable(injection) && writersOf(system).length > 1),
   write(context, injection) {
@@ -146,7 +146,7 @@ export const withManyWriters = defineInjectionPoint({
 export const inACrowd = defineInjectionPoint({
   // Each message costs a delivery per user, so there are only a few.
   name: 'in-a-crowd',
-  witness: 'the server skips the catch-up of clients that exceed its limit of reconnects',
+  seededBug: 'the server skips the catch-up of clients that exceed its limit of reconnects',
   classes: [],
   variants(injection, system) {
     const { cause, subject } = injection;

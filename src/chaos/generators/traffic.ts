@@ -17,7 +17,7 @@ const afterMessageUs = 250_000;
 
 export const singleMessages = defineTraffic({
   name: 'single-messages',
-  witness: 'a message waits in a buffer until the next one comes',
+  seededBug: 'a message waits in a buffer until the next one comes',
   variants: once,
   write({ script, system: { senders } }) {
     for (const sender of [...senders, ...senders.slice(0, 1)]) {
@@ -36,7 +36,7 @@ const hugeSizes = [110_000, 270_000, 1_100_000, 4_300_000];
 
 export const largeMessages = defineTraffic({
   name: 'large-messages',
-  witness: 'the server cuts a message at 4 KiB',
+  seededBug: 'the server cuts a message at 4 KiB',
   variants: (system) => onceIf(maxBytesOf(system) > usualBodyBytes),
   write: (context) => sendSizes(context, largeSizes),
 });
@@ -78,7 +78,7 @@ const similarNames = ['team-1', 'team-12', 'team-1-2'];
 
 export const similarRooms = defineTraffic({
   name: 'rooms-with-similar-names',
-  witness: 'the server matches a room by its prefix',
+  seededBug: 'the server matches a room by its prefix',
   variants: ({ takesAnyRoom }) => onceIf(takesAnyRoom),
   write({ script, parameters: { count }, system: { oneSender } }) {
     script.world = { rooms: similarNames };
@@ -96,7 +96,7 @@ export const traffic = [
 
   defineTraffic({
     name: 'all-send-at-once',
-    witness: 'a batch of concurrent messages goes to the room of the first',
+    seededBug: 'a batch of concurrent messages goes to the room of the first',
     variants: once,
     write({ script, parameters, system }) {
       const senders = system.rooms.slice(0, 5).flatMap((room) => system.sendersIn(room));
@@ -106,7 +106,7 @@ export const traffic = [
 
   defineTraffic({
     name: 'hard-texts',
-    witness: 'a character that is split between two reads is garbled',
+    seededBug: 'a character that is split between two reads is garbled',
     variants: (system) => onceIf(takesOtherTexts(system)),
     write({ script, parameters: { count, largeBytes }, system: { oneSender } }) {
       script.talk(oneSender, { count, alphabet: 'punctuation' });
@@ -118,7 +118,7 @@ export const traffic = [
 
   defineTraffic({
     name: 'line-breaks',
-    witness: 'the server cuts a text at its first line break',
+    seededBug: 'the server cuts a text at its first line break',
     variants: (system) => onceIf(takesOtherTexts(system)),
     write: ({ script, parameters: { count }, system }) =>
       script.talk(system.oneSender, { count, alphabet: 'multiline' }),
@@ -126,7 +126,7 @@ export const traffic = [
 
   defineTraffic({
     name: 'steady-traffic',
-    witness: 'the server loses the messages that trigger a compaction of its log',
+    seededBug: 'the server loses the messages that trigger a compaction of its log',
     variants: once,
     write({ script, parameters: { messagesFor }, system: { senders } }) {
       script.talk(senders, { count: Math.ceil(messagesFor(3_000) / senders.length), everyTrips: 1.3 });
@@ -136,7 +136,7 @@ export const traffic = [
   defineTraffic({
     // A client that waits for each confirmation sends them back to back.
     name: 'pipelined-sends',
-    witness: 'a client takes the answer of a rate limit for a confirmation',
+    seededBug: 'a client takes the answer of a rate limit for a confirmation',
     variants: once,
     write: ({ script, parameters, system }) =>
       script.talk(system.oneSender, { count: 20 * parameters.count, everyUs: 0 }),
@@ -144,7 +144,7 @@ export const traffic = [
 
   defineTraffic({
     name: 'gaps-around-a-timer',
-    witness: 'a message that arrives while the server closes an idle connection is lost',
+    seededBug: 'a message that arrives while the server closes an idle connection is lost',
     variants: (system) => affordableTimers(system).map((timerUs) => ({ label: formatDuration(timerUs), timerUs })),
     write({ script, system: { oneSender } }, { timerUs }) {
       // The timer may start anywhere on the path of a message.
@@ -159,7 +159,7 @@ export const traffic = [
 
   defineTraffic({
     name: 'burst-of-large-messages',
-    witness: 'a batch exceeds a limit that each of its messages respects',
+    seededBug: 'a batch exceeds a limit that each of its messages respects',
     variants: ({ hasPrograms, profile }) => onceIf(hasPrograms && profile.maxBytes > smallBytes),
     write({ script, parameters: { count, largeBytes }, system }) {
       script.talk(system.oneSender, { count: 7 * count, everyUs: 0, sizeBytes: largeBytes });
@@ -168,14 +168,14 @@ export const traffic = [
 
   defineTraffic({
     name: 'long-silence',
-    witness: 'the server drops an idle subscription, and keeps its connection',
+    seededBug: 'the server drops an idle subscription, and keeps its connection',
     variants: once,
     write: (context) => keepSilent(context, context.parameters.longUs),
   }),
 
   defineTraffic({
     name: 'a-crowd-is-present',
-    witness: 'the server sends a message only to the first members of a room',
+    seededBug: 'the server sends a message only to the first members of a room',
     variants: ({ crowdPrograms, senders }) => onceIf(crowdPrograms.length > 0 && senders.length > 0),
     write({ script, system }) {
       script.world = { clients: system.stated.clients };
@@ -185,7 +185,7 @@ export const traffic = [
 
   defineTraffic({
     name: 'outlives-each-timer',
-    witness: 'the refresh of a token drops the subscriptions of its connection',
+    seededBug: 'the refresh of a token drops the subscriptions of its connection',
     variants: once,
     write(context) {
       const { system, parameters } = context;
@@ -195,7 +195,7 @@ export const traffic = [
 
   defineTraffic({
     name: 'huge-messages',
-    witness: 'the server drops a message above 100 KiB',
+    seededBug: 'the server drops a message above 100 KiB',
     variants(system) {
       const largest = Math.max(...largeSizes);
       return onceIf(system.hasPrograms && system.profile.maxBytes >= largest && maxBytesOf(system) > largest);

@@ -7,7 +7,7 @@ import type { EventOf, Receipt } from './events.ts';
 import { type MessageCheckerOptions, type MessageName, type MessageRecord, nameOfMessage, never } from './records.ts';
 
 /** The client that shows an anomaly, and the copy of a server to which its read was confined. */
-interface Witnesses {
+interface AnomalyObserver {
   readonly node: NodeId | undefined;
   readonly copy?: NodeId;
   readonly extent?: EventOf<'read'>['extent'];
@@ -72,7 +72,7 @@ export class AnomalyReporter {
   report(
     check: Anomaly['check'],
     message: MessageName,
-    { node, copy, extent, room, seq, takenSeq }: Pick<Anomaly, 'room' | 'seq' | 'takenSeq'> & Witnesses,
+    { node, copy, extent, room, seq, takenSeq }: Pick<Anomaly, 'room' | 'seq' | 'takenSeq'> & AnomalyObserver,
     text: (message: string, node: string) => string,
     note?: string,
   ): void {

@@ -208,7 +208,7 @@ export class ListCheck {
         const effect = findEffect(message, possibleEffects(entries, index, message));
         const evidenceOf = (earlier: MessageRecord) => ({
           excerpt: list.describe(message, earlier),
-          witness: this.#findWitness(message, earlier),
+          observer: this.#findObserver(message, earlier),
         });
         this.#order.check({ node, message, seq, last, newest, ofSender, effect, evidenceOf });
         logicalTime = Math.max(logicalTime, message.logicalTime);
@@ -241,7 +241,7 @@ export class ListCheck {
   }
 
   /** A client whose list has the first message above the second. */
-  #findWitness(first: MessageRecord, second: MessageRecord): NodeId | undefined {
+  #findObserver(first: MessageRecord, second: MessageRecord): NodeId | undefined {
     for (const [node, list] of this.#lists.get(first.room) ?? [])
       if (list.has(first) && list.indexOf(first) < list.indexOf(second)) return node;
     return undefined;

@@ -445,10 +445,10 @@ export class LossCheck {
     const name = nameOfMessage(message.id);
     if (firstReceiver !== undefined) {
       const [correct] = clients.isStopped(firstReceiver) ? clients.correctReceiversOf(message) : [];
-      const witness = correct?.node ?? firstReceiver;
-      const when = clients.isStopped(witness) || clients.dependsOnDisks(message) ? ' before it crashed' : '';
-      const description = `${nameOfNode(node)} never got ${name}, which ${nameOfNode(witness)} got${when}`;
-      return { description, nodes: [node, witness] };
+      const observer = correct?.node ?? firstReceiver;
+      const when = clients.isStopped(observer) || clients.dependsOnDisks(message) ? ' before it crashed' : '';
+      const description = `${nameOfNode(node)} never got ${name}, which ${nameOfNode(observer)} got${when}`;
+      return { description, nodes: [node, observer] };
     }
     const server = this.stored.get(message);
     const where = server === undefined ? "in the room's history" : `on the disk of ${nameOfNode(server)}`;

@@ -35,10 +35,10 @@ interface Inversion {
   readonly earlier: MessageRecord;
 }
 
-/** An inversion in a list. `witness` has a list in the opposite order. */
+/** An inversion in a list. `observer` has a list in the opposite order. */
 interface ListEvidence {
   readonly excerpt: string;
-  readonly witness: NodeId | undefined;
+  readonly observer: NodeId | undefined;
 }
 
 /** A message takes its place in a sequence or a list. All other messages here stand before it. */
@@ -259,8 +259,8 @@ export class OrderCheck {
       return { conflict: `${nameOfNode(sender)} had got ${cause} before it sent ${early}`, other: sender };
     }
     if (descends) return { conflict: `${late} does not have a higher position` };
-    if (list?.witness !== undefined)
-      return { conflict: `${nameOfNode(list.witness)} shows ${late} first`, other: list.witness };
+    if (list?.observer !== undefined)
+      return { conflict: `${nameOfNode(list.observer)} shows ${late} first`, other: list.observer };
     const counts = (each: Receiver) => !each.showsList && (guarantees.uniform || !clients.isStopped(each.node));
     const other = receivers.find((each) => counts(each) && hasInOrder(each, message, earlier))?.node;
     if (other === node) return { conflict: 'it had got them in the opposite order before' };

@@ -14,8 +14,8 @@ import { type MessageRecord, never, type Room } from './records.ts';
 export function isExpectedOnlyIfUniform(message: MessageRecord, { clients, guarantees, faults }: Facts): boolean {
   const { sender, firstReceiver, confirmedSeq, appliedSeq, wasRead, sentSeq } = message;
   const isOfPeer = clients.isPeer(sender);
-  const witness = firstReceiver ?? (isOfPeer ? sender : undefined);
-  if (!guarantees.uniform || guarantees.to === 'one' || !clients.isStopped(witness)) return false;
+  const observer = firstReceiver ?? (isOfPeer ? sender : undefined);
+  if (!guarantees.uniform || guarantees.to === 'one' || !clients.isStopped(observer)) return false;
   const [correctReceiver] = clients.correctReceiversOf(message);
   if (correctReceiver !== undefined) return false;
   if (!guarantees.persisted && faults.mayHaveCrashed(sentSeq) && !isOfPeer) return true;

@@ -294,8 +294,8 @@ export class VersionCheck {
     return exemptionOf({ ...miss, skippedSeq, stage }, this.#facts);
   }
 
-  /** `witness` shows the expected version. */
-  #divergence({ node, version }: Sighting, expected: Version, witness: NodeId | undefined, seq?: number): Anomaly {
+  /** `observer` shows the expected version. */
+  #divergence({ node, version }: Sighting, expected: Version, observer: NodeId | undefined, seq?: number): Anomaly {
     const { nameOfNode } = this.#facts;
     const message = messageOf(version);
     const isAhead = placeOf(version) > placeOf(expected);
@@ -310,10 +310,10 @@ export class VersionCheck {
       ? `${nameOfNode(node)} lacks ${name} after the request for ${nameOfVersion(version)}`
       : `${nameOfNode(node)} shows ${nameOfVersion(version)} of ${name}`;
     const other =
-      witness === undefined
+      observer === undefined
         ? this.#describeSettled(expected)
-        : `${nameOfNode(witness)} shows ${nameOfVersion(expected)}`;
-    const describe = () => ({ description: `${shown}${refusal}, but ${other}`, nodes: [node, witness] });
+        : `${nameOfNode(observer)} shows ${nameOfVersion(expected)}`;
+    const describe = () => ({ description: `${shown}${refusal}, but ${other}`, nodes: [node, observer] });
     return { check: isUnmade ? 'change-not-made' : missed, message, related, room: message.room.name, seq, describe };
   }
 

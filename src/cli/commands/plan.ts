@@ -57,7 +57,7 @@ function overviewText({ entries, parts, omissions }: TestPlan, { colors }: Termi
   const width = Math.max(...parts.flatMap(({ generators }) => generators.map(({ name }) => name.length)));
   const sections = parts.map(({ title, generators }) => [
     colors.strong(`${title.padEnd(width + 2)}  count  finds`),
-    ...generators.map(({ name, count, witness }) => `  ${name.padEnd(width)}  ${`${count}`.padStart(5)}  ${witness}`),
+    ...generators.map(({ name, count, seededBug }) => `  ${name.padEnd(width)}  ${`${count}`.padStart(5)}  ${seededBug}`),
     '',
   ]);
   const counts = stages.map((stage) => `${stage} ${entries.filter((entry) => entry.stage === stage).length}`);

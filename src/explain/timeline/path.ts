@@ -25,7 +25,7 @@ export function pathLines(subject: MessageSubject, title: Title): readonly Line[
     deliveries.filter(({ node }) => finding.nodes.includes(node)),
     ({ node }) => node,
   ).flatMap(endsOf);
-  const witness = isMissing && named.length === 0 ? deliveries[0] : undefined;
+  const observer = isMissing && named.length === 0 ? deliveries[0] : undefined;
   const requests = [
     { id: path.id, index: path.sentIndex },
     ...endsOf(path.changes.filter(({ index }) => isEarlier(index))),
@@ -36,7 +36,7 @@ export function pathLines(subject: MessageSubject, title: Title): readonly Line[
   const lastHops = [...title.hops.filter(({ ids }) => ids.includes(path.id)), ...intoStores];
   return [
     ...linesAt(...requests.flatMap(({ id, index }) => [index, graph.outcomes.get(id)]).filter(isEarlier)),
-    ...linesAt(witness?.index, ...named.map(({ index }) => index), firstApplication(subject)),
+    ...linesAt(observer?.index, ...named.map(({ index }) => index), firstApplication(subject)),
     ...linesAt(isMissing ? nextFaultOf(subject, title) : undefined),
     ...lastHops.flatMap((last) => hopLines(graph, path, last)),
     ...stores.flatMap((node) => storageLines(subject, node, isAboutStorage)),

@@ -34,14 +34,14 @@ export function stepsOf(subject: Subject, title: Title, isShrunk: boolean): read
   if (endIndex === 0) return withViolation(subject, [], undefined);
   const other = finding.kind === 'out-of-order' ? graph.paths.get(finding.related ?? '') : undefined;
   const paths = [path, other].filter((each) => each !== undefined);
-  const [ofVictim = [], ...ofWitnesses] = finding.nodes.slice(0, 2).map((node) => screenLines(subject, node));
+  const [ofVictim = [], ...ofObservers] = finding.nodes.slice(0, 2).map((node) => screenLines(subject, node));
   const violatingIndex =
     ofVictim.findLast(({ index }) => graph.at(index).event === finding.event)?.index ?? violatingIndexOf(subject);
   const ofPath = [
     ...linesAt(violatingIndex, ...title.clauses.flatMap(({ shows }) => shows)),
     ...paths.flatMap((each) => pathLines({ ...subject, path: each }, title)),
     ...ofVictim.slice(-maxPerRule),
-    ...ofWitnesses.flatMap((lines) => lines.slice(-1)),
+    ...ofObservers.flatMap((lines) => lines.slice(-1)),
     ...failureLines(subject, violatingIndex),
   ];
   const healthy = linesAt(...title.clauses.map(({ healthyIndex }) => healthyIndex));

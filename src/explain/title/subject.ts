@@ -46,8 +46,8 @@ export function subjectOf(graph: HopGraph, finding: Violation): Subject {
  * The same holds for a late confirmation.
  */
 function expectedIndexOf(graph: HopGraph, { kind, nodes }: Violation, { id, sentIndex, deliveries }: MessagePath): number {
-  const ofWitness = kind === 'not-delivered' ? deliveries.find(({ node }) => node === nodes[1])?.index : undefined;
-  return (kind === 'lost' ? graph.outcomes.get(id) : ofWitness) ?? sentIndex;
+  const ofObserver = kind === 'not-delivered' ? deliveries.find(({ node }) => node === nodes[1])?.index : undefined;
+  return (kind === 'lost' ? graph.outcomes.get(id) : ofObserver) ?? sentIndex;
 }
 
 /** If no client got the message, the finding names its sender or any consumer. The message may have gone to another one. */

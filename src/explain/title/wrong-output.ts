@@ -116,10 +116,10 @@ function retryTitle({ graph, path, endIndex }: MessageSubject, hops: readonly Tr
 
 /** `early` has overtaken the subject's message at the target. The second node of the finding has the opposite order. */
 export function orderTitle({ graph, finding, path, target }: MessageSubject, early: MessagePath): Title | undefined {
-  const [, witness] = finding.nodes;
+  const [, observer] = finding.nodes;
   const titles = [
     inversionAt(graph, target, early, path),
-    witness ? inversionAt(graph, witness, path, early) : undefined,
+    observer ? inversionAt(graph, observer, path, early) : undefined,
   ];
   // Either client may be the one with the wrong order.
   return titles.find((title) => title?.step !== undefined) ?? titles[0];

@@ -9,7 +9,7 @@ import { reportSchema } from '../../../src/report/index.ts';
 import { tutti } from '../../support/command.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
-const scenario = resolve('test/witnesses/editable-chat/tutti.yaml');
+const scenario = resolve('test/seeded-bugs/editable-chat/tutti.yaml');
 
 /** `env` goes to the server and to the clients. */
 function explore(tests: readonly string[], env: string, ...options: string[]) {
@@ -56,7 +56,7 @@ it('follows a missed edit in the timeline, and shrinks to one message and its ed
   expect((await tutti(folder, ['replay', file])).code).toBe(1);
 });
 
-const source = (name: string) => resolve(`test/witnesses/editable-chat/${name}.mjs`);
+const source = (name: string) => resolve(`test/seeded-bugs/editable-chat/${name}.mjs`);
 const client = { run: source('client'), role: 'client', count: 3, after: ['server'] };
 
 function run(clients: object, operations: readonly object[], files: Record<string, string> = {}) {

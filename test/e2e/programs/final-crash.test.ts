@@ -6,7 +6,7 @@ import { tutti } from '../../support/command.ts';
 import { type Simulated, withNeededFaults } from '../../support/needed-faults.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
-const source = (name: string) => resolve(`test/witnesses/editable-chat/${name}.mjs`);
+const source = (name: string) => resolve(`test/seeded-bugs/editable-chat/${name}.mjs`);
 
 function folderOf(MISTAKE: string, keys: object): string {
   const programs = {

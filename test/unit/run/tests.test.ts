@@ -52,7 +52,7 @@ it.each([
 });
 
 it('the history that a new member gets is no slow delivery', () => {
-  const run = (name: string) => `./test/witnesses/chat/${name}.mjs`;
+  const run = (name: string) => `./test/seeded-bugs/chat/${name}.mjs`;
   const { deliveries, latencyUs } = simulate({
     programs: {
       store: { run: run('store'), files: { '/data/': '' } },

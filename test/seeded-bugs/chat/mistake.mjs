@@ -1,4 +1,4 @@
-/** Whether the environment plants the witness of this generator. Without `MISTAKE`, the chat is correct. */
+/** Whether the environment plants the seeded bug of this generator. Without `MISTAKE`, the chat is correct. */
 export const has = (generator) => process.env.MISTAKE === generator;
 
 /** Whether the chat has this form. Each form is as correct as the usual one. */

@@ -1,4 +1,4 @@
-/** Each generator of the plan exposes its witness, and the correct system holds in the same tests. */
+/** Each generator of the plan exposes its seeded bug, and the correct system holds in the same tests. */
 import { describe, expect, it } from 'vitest';
 import { getOrCreate } from '../../src/base/maps.ts';
 import { generators } from '../../src/chaos/index.ts';
@@ -11,7 +11,7 @@ import { testsMeant } from '../../src/harness/generated.ts';
 import { describeLinux } from '../linux/compare.ts';
 import { ReferenceSystem, type Shape, shapes } from './systems.ts';
 
-interface Witness {
+interface SeededBug {
   /** A name or a prefix, as for `--test`. One of its tests must expose the mistake. */
   readonly in: string;
   readonly finds: FindingKind;
@@ -21,7 +21,7 @@ interface Witness {
   readonly needsFinalCrash?: true;
 }
 
-const witnesses: Readonly<Record<string, Witness>> = {
+const seededBugs: Readonly<Record<string, SeededBug>> = {
   // Traffic
   'single-messages': { in: 'single-messages', finds: 'not-delivered' },
   'large-messages': { in: 'large-messages', finds: 'altered' },
@@ -119,7 +119,7 @@ function systemOf(shape: Shape): ReferenceSystem {
 
 /** The first test that exposes the mistake of this generator. Empty if none does. */
 function exposureOf(generator: string): readonly string[] {
-  const { in: prefix, finds, shape = 'plain', needsFinalCrash = false } = witnesses[generator]!;
+  const { in: prefix, finds, shape = 'plain', needsFinalCrash = false } = seededBugs[generator]!;
   const system = systemOf(shape);
   return getOrCreate(exposures, generator, () => {
     for (let seed = 1; seed <= maxSeeds; seed++)
@@ -139,9 +139,9 @@ function kindsWith(generator: string): readonly string[] {
   return traffic.some(({ name }) => name === generator) ? [generator] : kinds;
 }
 
-it('each generator has a witness', () => {
+it('each generator has a seeded bug', () => {
   const names = Object.values(generators).flatMap((all) => all.map(({ name }) => name));
-  expect(Object.keys(witnesses).sort()).toEqual(names.sort());
+  expect(Object.keys(seededBugs).sort()).toEqual(names.sort());
 });
 
 it('the smoke tests cut the fan-out of a server', () => {
@@ -155,14 +155,14 @@ it('the smoke tests cut the fan-out of a server', () => {
 });
 
 for (const shape of shapes) {
-  if (shape === 'page') describeLinux('the page system', ['chromium'], () => testWitnesses(shape));
-  else describe(`the ${shape} system`, () => testWitnesses(shape));
+  if (shape === 'page') describeLinux('the page system', ['chromium'], () => testSeededBugs(shape));
+  else describe(`the ${shape} system`, () => testSeededBugs(shape));
 }
 
-function testWitnesses(shape: Shape): void {
-  const own = Object.keys(witnesses).filter((generator) => (witnesses[generator]!.shape ?? 'plain') === shape);
+function testSeededBugs(shape: Shape): void {
+  const own = Object.keys(seededBugs).filter((generator) => (seededBugs[generator]!.shape ?? 'plain') === shape);
 
-  it.each(own)('%s exposes its witness', (generator) => {
+  it.each(own)('%s exposes its seeded bug', (generator) => {
     const exposure = exposureOf(generator);
     expect(exposure).toHaveLength(1);
     if (generator === changes.name) expect(exposure[0]).toMatch(/\+changes$/);
