@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../scenario.schema.json
 name: steady
-summary: Nothing fails, and messages are far apart; every protocol must hold here.
+summary: Nothing fails, and messages are far apart; every protocol must pass here.
 protocol: rooms
 
 # All eight clients are members of both rooms, general and random.

@@ -49,7 +49,7 @@ export function loadFailure(file: string | URL): Failure {
 }
 
 /**
- * Repeats the run of a failure. `isReproduced` tells whether it fails in the same way. If it holds after a change of the
+ * Repeats the run of a failure. `isReproduced` tells whether it fails in the same way. If it passes after a change of the
  * code, its variations decide whether the bug is fixed.
  *
  * @throws InputError if the protocol is missing, or scenario, protocol and recorded run no longer fit each other.
@@ -74,7 +74,7 @@ export function replay(failure: Failure | string | URL, options: FailureOptions 
  * @throws InputError as `replay` does, and if the run does not fail.
  * @example
  * const run = simulate('tutti.yaml', { seed: 7 });
- * if (run.verdict === 'violated') console.log(shrink(run, { runs: 300 }).counterexample);
+ * if (run.verdict === 'failed') console.log(shrink(run, { runs: 300 }).counterexample);
  */
 export function shrink(failing: Run | Failure, options: FailureOptions & ShrinkOptions = {}): Failure {
   rejectUnknownOptions('shrink', options, { protocol: true, runs: true, progress: true });

@@ -6,11 +6,11 @@ const maxSeed = 999_999;
 
 /**
  * The scenario with one seed after another, for `simulate`. Without a key `chaos`, it gets `chaos: everything`. A
- * smaller seed is no simpler run, so fast-check does not shrink it. `toHold()` shrinks the run itself.
+ * smaller seed is no simpler run, so fast-check does not shrink it. `toPass()` shrinks the run itself.
  *
  * @throws InputError for a wrong scenario, protocol or option.
  * @example
- * fc.assert(fc.property(scenarios({ protocol: 'rooms' }), (scenario) => simulate(scenario).verdict !== 'violated'));
+ * fc.assert(fc.property(scenarios({ protocol: 'rooms' }), (scenario) => simulate(scenario).verdict !== 'failed'));
  */
 export function scenarios(scenario: ScenarioSource, options: LoadOptions = {}): fc.Arbitrary<LoadedScenario> {
   const stated = loadScenario(scenario, options);

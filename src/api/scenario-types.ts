@@ -471,7 +471,7 @@ export interface ScenarioKeys {
     readonly alphabet?: 'ascii' | 'unicode' | 'punctuation' | 'multiline';
     /** Number of history reads, spread over the same time. Default: 0. */
     readonly reads?: number;
-    /** Largest fraction of broadcasts that the system may refuse. Beyond it the run is unknown. Default: 10%. */
+    /** Largest fraction of broadcasts that the system may refuse. Beyond it the run is inconclusive. Default: 10%. */
     readonly refused?: Fraction;
     /** Number of joins and leaves, spread over the same time. Default: 0. */
     readonly membership?: number;
@@ -496,7 +496,7 @@ export interface ScenarioKeys {
           /** Each of these nodes has opened or accepted a connection. */
           readonly reconnected: readonly string[];
         };
-    /** After this time without progress, the script goes on without the event. Default: it ends after heal.within, and is unknown. */
+    /** After this time without progress, the script goes on without the event. Default: it ends after heal.within, and is inconclusive. */
     readonly patience?: Duration;
   }[];
   /** Scripted operations. Scripted broadcasts replace the default of workload.broadcasts. */
@@ -587,13 +587,13 @@ export interface ScenarioKeys {
     /** Longest processor time for one event, such as a packet or a timer. Default: 10s. */
     readonly handler?: Duration;
   };
-  /** Rare events of the tested code that must happen, by name. Else the run is unknown. */
+  /** Rare events of the tested code that must happen, by name. Else the run is inconclusive. */
   readonly sometimes?: readonly string[];
-  /** Minimum counts of faults, by name. Below them the run is unknown. 0: the fault need not happen. */
+  /** Minimum counts of faults, by name. Below them the run is inconclusive. 0: the fault need not happen. */
   readonly 'at-least'?: { readonly [name: string]: ScenarioAtLeast };
-  /** Expected result: held, stuck, a kind of finding such as lost, or { violated: [duplicated, persisted] }. Default: held. */
+  /** Expected result: passed, stuck, a kind of finding such as lost, or { violated: [duplicated, persisted] }. Default: passed. */
   readonly expect?:
-    | 'held'
+    | 'passed'
     | 'lost'
     | 'not-delivered'
     | 'duplicated'
@@ -790,7 +790,7 @@ export type ScenarioFault = {
   readonly times?: number;
   /** With after: the delay. Default: none, so a crash comes before the next send or disk call. */
   readonly wait?: DurationRange;
-  /** Minimum number of these faults in a run; below it the run is unknown. Default: 1. */
+  /** Minimum number of these faults in a run; below it the run is inconclusive. Default: 1. */
   readonly 'at-least'?: ScenarioAtLeast;
 } & (
   | {

@@ -50,7 +50,7 @@ export interface Run extends RunResult {
  * @throws InputError for a wrong scenario, protocol or option.
  * @example
  * const run = simulate({ protocol: 'rooms', faults: [{ at: '500ms', crash: 'leader' }] }, { seed: 7 });
- * run.verdict; // 'held': no guarantee was broken
+ * run.verdict; // 'passed': no guarantee was broken
  */
 export function simulate(scenario: ScenarioSource, options: SimulateOptions = {}): Run {
   rejectUnknownOptions('simulate', options, optionNames);

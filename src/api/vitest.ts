@@ -1,5 +1,5 @@
 /**
- * `import 'tutti/vitest'` adds a matcher to vitest: `expect(simulate(…)).toHold()`. A pass prints what it exercised. If
+ * `import 'tutti/vitest'` adds a matcher to vitest: `expect(simulate(…)).toPass()`. A pass prints what it exercised. If
  * the run fails, the matcher shrinks the failure, prints it, and writes a failure file for `tutti replay`. `explore()`
  * and the matcher stop before the timeout of the test, and print what they have found.
  */
@@ -21,12 +21,12 @@ import type { Run } from './simulate.ts';
 import { counterexampleText, runText } from './texts.ts';
 import { currentTimeLimit, provideTimeLimit, type TimeLimit, timeToExploreMs } from './time-limit.ts';
 
-export interface HoldOptions {
+export interface PassOptions {
   /** The most runs for shrinking the failure of `simulate()`. Default: 300; 0 does not shrink. */
   readonly shrinkRuns?: number;
   /** The folder for failure files, relative to the current one. Default: `failures`; `false` writes none. */
   readonly failureFolder?: string | false;
-  /** Accepts runs that are `unknown` only because they have tested too little, as when a fault has missed. */
+  /** Accepts runs that are `inconclusive` only because they have tested too little, as when a fault has missed. */
   readonly allowCoverageGaps?: boolean;
 }
 
@@ -35,39 +35,39 @@ export type RunOrExploration = Run | Exploration;
 declare module 'vitest' {
   interface Matchers<T> {
     /**
-     * The run, or every run of the exploration, has the verdict `held`. If it is `unknown`, both `toHold` and
-     * `not.toHold` fail. `not.toHold` writes no file.
+     * The run, or every run of the exploration, has the verdict `passed`. If it is `inconclusive`, both `toPass` and
+     * `not.toPass` fail. `not.toPass` writes no file.
      *
      * Give the test a timeout of a minute: `it(name, test, 60_000)`. To run many seeds and shrink a failure takes
      * longer than the 5 seconds of vitest.
      *
      * @example
-     * expect(await explore('tutti.yaml', { seeds: 20 })).toHold({ failureFolder: false });
+     * expect(await explore('tutti.yaml', { seeds: 20 })).toPass({ failureFolder: false });
      */
-    toHold(
-      ...options: T extends RunOrExploration | PromiseLike<RunOrExploration> ? [options?: HoldOptions] : [never]
+    toPass(
+      ...options: T extends RunOrExploration | PromiseLike<RunOrExploration> ? [options?: PassOptions] : [never]
     ): void;
   }
 }
 
 expect.extend({
-  toHold(received: unknown, options: HoldOptions = {}) {
-    rejectUnknownOptions('toHold', options, { shrinkRuns: true, failureFolder: true, allowCoverageGaps: true });
+  toPass(received: unknown, options: PassOptions = {}) {
+    rejectUnknownOptions('toPass', options, { shrinkRuns: true, failureFolder: true, allowCoverageGaps: true });
     const { shrinkRuns = 300, failureFolder = 'failures', allowCoverageGaps = false } = options;
     if (!isRunOrExploration(received)) {
-      throw new TypeError('toHold() needs the result of simulate(), or the awaited result of explore()');
+      throw new TypeError('toPass() needs the result of simulate(), or the awaited result of explore()');
     }
     const { verdict } = allowCoverageGaps ? withoutCoverageGaps(received) : received;
     const runs = isRun(received) ? [received] : received.batches.flatMap((batch) => batch.runs);
-    if (verdict === 'held' && !this.isNot) reportPass(runs);
-    const expectation = `expected ${this.isNot ? 'not ' : ''}to hold, but the verdict is ${verdict}`;
+    if (verdict === 'passed' && !this.isNot) reportPass(runs);
+    const expectation = `expected ${this.isNot ? 'not ' : ''}to pass, but the verdict is ${verdict}`;
     return {
       // With `not`, vitest fails the test if this is true.
-      pass: this.isNot ? verdict !== 'violated' : verdict === 'held',
+      pass: this.isNot ? verdict !== 'failed' : verdict === 'passed',
       message: () => {
         const text =
-          verdict === 'violated' ? failuresText(received, { shrinkRuns, failureFolder }) : summaryOf(received);
-        return `${expectation}\n\n${text}${verdict === 'held' ? '' : timeoutNote(received)}`;
+          verdict === 'failed' ? failuresText(received, { shrinkRuns, failureFolder }) : summaryOf(received);
+        return `${expectation}\n\n${text}${verdict === 'passed' ? '' : timeoutNote(received)}`;
       },
     };
   },
@@ -133,7 +133,7 @@ function summaryOf(received: RunOrExploration): string {
   return isRun(received) ? runText(received) : reportText(received, false);
 }
 
-type FailureTextOptions = Required<Pick<HoldOptions, 'shrinkRuns' | 'failureFolder'>>;
+type FailureTextOptions = Required<Pick<PassOptions, 'shrinkRuns' | 'failureFolder'>>;
 
 function failuresText(received: RunOrExploration, options: FailureTextOptions): string {
   return isRun(received) ? failureText(received, options) : reportText(received, options.failureFolder);

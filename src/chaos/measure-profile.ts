@@ -119,7 +119,7 @@ export function withTrial(profile: Profile, names: readonly string[], trial: Tri
 /** A service that ignores rooms, or lacks them, would fail each later run. */
 function withTriedRooms(profile: Profile, trial: RunResult | undefined): Profile {
   const isAboutRooms = ({ kind }: RunResult['findings'][number]) => kind === 'unexpected' || kind === 'stuck';
-  const hasWorked = trial !== undefined && trial.deliveries > 0 && trial.verdict !== 'unknown';
+  const hasWorked = trial !== undefined && trial.deliveries > 0 && trial.verdict !== 'inconclusive';
   return { ...profile, keepsRoomsApart: hasWorked && !trial.findings.some(isAboutRooms) };
 }
 

@@ -286,11 +286,11 @@ function recordFailure(given: string, protocol: string | undefined): string {
   const schedule = scheduleOfSeed(chosenSeed);
   const { result, failure } = withInputErrors(prepared, () => runToFailure(prepared, schedule, nameAndVersion));
   if (failure !== undefined) return writeFailure(failure, prepared, chosenSeed);
-  const [question] = judgeRun(result, { kind: 'held' }).questions;
+  const [question] = judgeRun(result, { kind: 'passed' }).questions;
   const error =
     question === undefined
       ? usageError(given, `does not fail with seed ${chosenSeed}`, 'tutti explore finds seeds that fail')
-      : usageError(given, `is unknown with seed ${chosenSeed}: ${question.reason}`, question.remedy);
+      : usageError(given, `is inconclusive with seed ${chosenSeed}: ${question.reason}`, question.remedy);
   throw new NoFailureError([error]);
 }
 

@@ -106,7 +106,7 @@ function record(run: RunToDraw, limits: DiagramLimits): RecordedRun {
   const { options, key } = run;
   const recorded = { ...run, ...recordDiagram(options, limits, key, run.counterexample?.isMinimal) };
   if (isSameKey(firstKeyOf(recorded.result), key)) return recorded;
-  const warning = `This is not the original run, whose result was ${key === undefined ? 'held' : describeKey(key)}: the code has changed, or is not deterministic.`;
+  const warning = `This is not the original run, whose result was ${key === undefined ? 'passed' : describeKey(key)}: the code has changed, or is not deterministic.`;
   return { ...recorded, counterexample: undefined, file: undefined, warning };
 }
 
@@ -173,8 +173,8 @@ function withPicture(run: PageRun & RunToDraw, limits: DiagramLimits): PageRun {
 
 export function failureToDraw(failure: Failure, prepared: PreparedScenario, command: string): RunToDraw {
   const { violation, counterexample, expect } = failure;
-  // A saved failure expects `held` once its bug is fixed.
-  const key = expect === 'held' ? undefined : violation.key;
+  // A saved failure expects `passed` once its bug is fixed.
+  const key = expect === 'passed' ? undefined : violation.key;
   return {
     options: replayOptionsOf(failure, prepared),
     folder: prepared.folder ?? '.',

@@ -57,5 +57,5 @@ function execute({ options }: OpenedRun, request: ReplayRequest): RunResult {
     withExplanations(runWithDetails(options, { tracer, keepsTrace: true })),
   );
   const trace = traceOf(result.findings.length > 0 ? withStates(options, details) : details);
-  return withTimeline(trace, { ...result, ...judgeRun(result, { kind: 'held' }) });
+  return withTimeline(trace, { ...result, ...judgeRun(result, { kind: 'passed' }) });
 }

@@ -40,7 +40,7 @@ export function batchPrinter(
         protocol: system.name,
         mutant,
         seeds: runs.map(labelOfRun),
-        expectsViolation: scenario.expect.kind !== 'held',
+        expectsViolation: scenario.expect.kind !== 'passed',
         unit: runs[0]?.planned || regression ? 'run' : 'seed',
       };
     }),

@@ -37,7 +37,7 @@ export async function decideReplay(
   const varied = needsVariations(recorded) ? await tryUntilInterrupt(opened, recorded, terminal) : undefined;
   const isInterrupted = varied?.isInterrupted === true;
   const replayed = varied ? withVariations(recorded, varied.tried, isInterrupted) : recorded;
-  const folder = failure.expect === 'held' ? defaultFolder : dirname(file);
+  const folder = failure.expect === 'passed' ? defaultFolder : dirname(file);
   const output = new OutputFolder(folder, (problem) => terminal.log(formatError(problem)), prepared.system.projects);
   const save = (found: Failure, run: string) => {
     const name = failureFileName(found, { ...fileNamePartsOf(prepared), run });
@@ -58,7 +58,7 @@ async function tryUntilInterrupt(opened: PreparedFailure, recorded: Replay, term
   const tried: TriedVariation[] = [];
   try {
     for (;;) {
-      terminal.progress(`${opened.file}  the recorded run holds; variation ${tried.length + 1}`);
+      terminal.progress(`${opened.file}  the recorded run passes; variation ${tried.length + 1}`);
       const step = interrupts.withInterrupts(() => withErrorsInFile(opened, () => variations.next()));
       if (step === undefined || step.done) return { tried, isInterrupted: step === undefined };
       tried.push(step.value);

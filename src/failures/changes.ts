@@ -67,7 +67,7 @@ export function changesSinceRecording(
     otherMachine: otherMachineOf(failure),
     changedBinaries: isOtherArchitecture ? [] : changedBinariesOf(failure, prepared),
     // A regression runs with the current sections.
-    changedScenario: sets.length > 0 || failure.expect === 'held' ? undefined : changedScenarioOf(failure, folder),
+    changedScenario: sets.length > 0 || failure.expect === 'passed' ? undefined : changedScenarioOf(failure, folder),
   };
   const isOtherEnvironment = changes.otherMachine !== undefined || changes.changedBinaries.length > 0;
   const mayBeFixed = sets.length > 0 || hasOtherFingerprint(failure, prepared) || hasOwnChange(changes, folder);

@@ -87,8 +87,8 @@ export interface Failure {
   readonly variations?: VariationCounts;
   /** Set by shrinking: the other keys that the harder variations had with that code. */
   readonly harderKeys?: readonly FindingKey[];
-  /** Set by `tutti keep`: the verdict must be `held`. The file is then a regression test. */
-  readonly expect?: 'held';
+  /** Set by `tutti keep`: the verdict must be `passed`. The file is then a regression test. */
+  readonly expect?: 'passed';
   /** Set by shrinking. */
   readonly counterexample?: Counterexample;
   /** Set by shrinking: the failure as it was found. */
@@ -257,7 +257,7 @@ export interface CounterexampleElement {
 /** The elements that remain after shrinking. */
 export interface Counterexample {
   readonly elements: readonly CounterexampleElement[];
-  /** The values without which the run holds: `a text with line breaks`. */
+  /** The values without which the run passes: `a text with line breaks`. */
   readonly values?: readonly string[];
   /** The number of elements, if a group of them counts as one. `sizeBeforeShrinking` counts in the same way. */
   readonly size?: number;

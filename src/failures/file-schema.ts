@@ -97,7 +97,7 @@ export const failureSchema = z.strictObject({
   variations: variationsSchema.optional(),
   harderKeys: z.array(findingKeySchema).optional().describe('the other findings of harder variations, before any fix'),
   expect: z
-    .literal('held', { error: ({ input }) => `expected held, found ${quoteValue(input)}` })
+    .literal('passed', { error: ({ input }) => `expected passed, found ${quoteValue(input)}` })
     .optional()
     .describe('set by tutti keep: the file is a regression'),
   counterexample: counterexampleSchema.optional(),

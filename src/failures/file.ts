@@ -68,7 +68,7 @@ export function prepareFailure(
 /** The error with its position in the file. Undefined if it concerns the protocol's code. */
 export function setupErrorIn({ file, text, failure }: RunFile, error: SetupError): ScenarioError | undefined {
   const path = error instanceof ScheduleError ? ['schedule', ...error.keyPath] : ['scenario', ...error.path];
-  const remedy = failure.expect === 'held' ? 'if this regression no longer fits your system, delete it' : undefined;
+  const remedy = failure.expect === 'passed' ? 'if this regression no longer fits your system, delete it' : undefined;
   return path.length === 1 ? undefined : errorAt(locationOfValue(text, file, path), error.message, remedy);
 }
 
@@ -88,7 +88,7 @@ function protocolOfFailure(failureFile: RunFile): ChosenProtocol | undefined {
 
 /** Where the path of a failure's protocol starts. A regression takes that path from its scenario. */
 export function findProtocolFolder({ file, failure }: RunFile, path: string): string | undefined {
-  const scenarioFile = failure.expect === 'held' ? findScenarioFile(failure, file) : undefined;
+  const scenarioFile = failure.expect === 'passed' ? findScenarioFile(failure, file) : undefined;
   if (scenarioFile !== undefined && existsSync(join(dirname(scenarioFile), path))) return dirname(scenarioFile);
   return findBaseFolder(file, path);
 }
@@ -118,7 +118,7 @@ function findProtocolFile(failureFile: RunFile, protocolSpecifier: string): Chos
 export function findProgramsFolder(failure: RunSource, file: string): string | undefined {
   const { folder, scenario, scenarioFile, expect } = failure;
   if (folder === undefined) return undefined;
-  if (expect === 'held' && scenarioFile !== undefined && isInRegressionFolder(file))
+  if (expect === 'passed' && scenarioFile !== undefined && isInRegressionFolder(file))
     return dirname(findScenarioFile(failure, file) ?? join(dirname(file), '..', basename(scenarioFile)));
   if (isAbsolute(folder)) return folder;
   const programs = Object.values((scenario.programs ?? {}) as Readonly<Record<string, { readonly run?: string }>>);
@@ -137,7 +137,7 @@ export function findProgramsFolder(failure: RunSource, file: string): string | u
 export function findScenarioFile({ scenarioFile, expect }: RunSource, file: string): string | undefined {
   if (scenarioFile === undefined) return undefined;
   const isFile = (path: string) => existsSync(path) && kindOf(path) === 'file';
-  if (expect === 'held' && isInRegressionFolder(file)) {
+  if (expect === 'passed' && isInRegressionFolder(file)) {
     const paths = scenarioFoldersOf(file).map((folder) => join(folder, basename(scenarioFile)));
     return paths.find(isFile);
   }

@@ -35,7 +35,7 @@ export interface Regression {
 
 /** Replaces `expect` and `seed` of a regression's scenario. The file's schedule takes the place of a seed. */
 export const regressionExpectation: { readonly expect: Expectation; readonly seed: string } = {
-  expect: { kind: 'held' },
+  expect: { kind: 'passed' },
   seed: '',
 };
 
@@ -96,11 +96,11 @@ function hasProtocol(failureFile: FailureFile, chosen: ChosenProtocol): boolean 
   return resolve(findProtocolFolder(failureFile, protocol) ?? '.', protocol) === resolve(chosen.protocolSpecifier);
 }
 
-/** Fails for a failure without `expect: held`, which is no regression. */
+/** Fails for a failure without `expect: passed`, which is no regression. */
 export function readRegression(text: string, file: string): FailureFile | ScenarioError {
   const failure = readFailure(text, file);
   if (!('schedule' in failure)) return failure;
-  if (failure.expect === 'held') return { file, text, failure };
+  if (failure.expect === 'passed') return { file, text, failure };
   return errorAt(
     { file, line: 1, column: 1 },
     'is the failure of a bug that is not marked as fixed, so it is no regression test',
@@ -125,7 +125,7 @@ export function withCurrentScenario(failureFile: FailureFile, set: readonly stri
   const { file, failure } = failureFile;
   trustProjectAround(file);
   const scenarioFile = findScenarioFile(failure, file);
-  const isRegression = failure.expect === 'held';
+  const isRegression = failure.expect === 'passed';
   if (scenarioFile === undefined) {
     if (isRegression && isInRegressionFolder(file)) rejectLostPrograms(failureFile);
     return failureFile;
@@ -197,5 +197,5 @@ export function asRegression(given: Failure): Failure {
     : asFound(given);
   // These paths show whether the function of the error still exists.
   const kept = filesOfError(given);
-  return { ...failure, ...(kept.length > 0 && { files: Object.fromEntries(kept) }), expect: 'held' };
+  return { ...failure, ...(kept.length > 0 && { files: Object.fromEntries(kept) }), expect: 'passed' };
 }

@@ -22,7 +22,7 @@ type Data = Failure['scenario'];
 
 /** `current` is the data of the scenario file, which lies in `folder`. Invalid programs leave the failure as it is. */
 export function withCurrentNames(failure: Failure, current: Data, folder: string): Failure {
-  const isRegression = failure.expect === 'held';
+  const isRegression = failure.expect === 'passed';
   const services = servicesOf(current, folder);
   const programs = programsOf(current, services);
   const pairs = matchPrograms(programsOf((failure.found ?? failure).scenario, failure.services), programs);

@@ -64,7 +64,7 @@ import {
   variationCount,
 } from './variations.ts';
 
-/** `held`: the recorded finding is gone after a change, also from the variations, and no new one has come. */
+/** `passed`: the recorded finding is gone after a change, also from the variations, and no new one has come. */
 export interface Replay extends Changes, Judgement {
   /** Whether the run has the recorded finding. Its variations do not count here. */
   readonly hasRecordedFinding: boolean;
@@ -85,7 +85,7 @@ export interface Replay extends Changes, Judgement {
   readonly violation: Finding | undefined;
   /** The events between which the runs first differ. Undefined if they are the same, or the file has no checkpoints. */
   readonly divergence: ReplayDivergence | undefined;
-  /** Undefined unless the recorded run holds after a change. */
+  /** Undefined unless the recorded run passes after a change. */
   readonly variations: Variations | undefined;
   /** Decisions and faults in the file that this run never used. */
   readonly unusedDecisions: readonly string[];
@@ -93,7 +93,7 @@ export interface Replay extends Changes, Judgement {
 
 /** How the variations of a failure end with the current code. `Failure.variations` has the counts before the change. */
 export interface Variations extends VariationCounts {
-  /** Whether too few are known to have failed before, so that they may also hold by luck. */
+  /** Whether too few are known to have failed before, so that they may also pass by luck. */
   readonly isWeak: boolean;
   /** For the first variation that does not count. */
   readonly whyNotCounted: string | null;
@@ -108,7 +108,7 @@ export interface HarderVariation {
   /** Such as `10 times the messages and lengths`. */
   readonly change: string;
   readonly verdict: Verdict;
-  /** Null unless it is `unknown`. */
+  /** Null unless it is `inconclusive`. */
   readonly whyNotCounted: string | null;
 }
 
@@ -126,7 +126,7 @@ export interface ReplayDivergence {
 export function replayOptionsOf(failure: Failure, prepared: PreparedScenario): RunOptions {
   const { schedule, violation } = failure;
   // With its own code, a failure must repeat its digest, and so cannot go on for the sake of known findings.
-  const mayDiffer = () => failure.expect === 'held' || prepared.sets.length > 0 || isCodeChanged(failure, prepared);
+  const mayDiffer = () => failure.expect === 'passed' || prepared.sets.length > 0 || isCodeChanged(failure, prepared);
   const keepGoing = failure.keepGoing === true || (keepsGoing(failure, prepared) && mayDiffer());
   return { ...runOptionsOf(withLeadingKey(prepared, violation), schedule), keepGoing };
 }
@@ -175,10 +175,10 @@ export function replay(
   const isExact = isSameRun && violation?.event === failure.violation.event;
   const hasFinding = hasKey(judged, key);
   const isReproduced = hasFinding && (isExact || isOtherSetup(changes));
-  const isRegression = failure.expect === 'held';
+  const isRegression = failure.expect === 'passed';
   const isExplained = hasFinding ? isReproduced || changes.isChanged : hasChange(failure, changes);
-  // A run that is `unknown` does not show that the finding is absent.
-  const differs = !isRegression && !isExplained && judged.verdict !== 'unknown';
+  // A run that is `inconclusive` does not show that the finding is absent.
+  const differs = !isRegression && !isExplained && judged.verdict !== 'inconclusive';
   return {
     ...judgementOf(differs ? withUnexplainedDifference(judged) : judged),
     hasRecordedFinding: hasFinding,
@@ -227,7 +227,7 @@ function isKnown(known: readonly KnownFinding[], key: FindingKey, { findings }: 
 /** Whether the recorded run has lost its finding after a change, so that variations must decide. */
 export function needsVariations(replayed: Replay): boolean {
   const { failure } = replayed;
-  return awaitsVariations(replayed) && (failure.expect === 'held' || hasChange(failure, replayed));
+  return awaitsVariations(replayed) && (failure.expect === 'passed' || hasChange(failure, replayed));
 }
 
 /** Without a fingerprint, the code counts as changed. In another environment, variations search for the finding. */
@@ -240,7 +240,7 @@ export interface TriedVariation {
   readonly result: Judgement;
   /** Only for a harder one. */
   readonly change: string | undefined;
-  /** Set if it is violated: the recorded finding, or else a new one. */
+  /** Set if it has failed: the recorded finding, or else a new one. */
   readonly found: ExplainedFailure | undefined;
 }
 
@@ -265,7 +265,7 @@ export function* tryVariations(
 
 function triedVariationOf(ran: VariationRun, failure: Failure, toolVersion: string): TriedVariation {
   const { change } = ran;
-  if (ran.result.verdict !== 'violated') return { result: judgementOf(ran.result), change, found: undefined };
+  if (ran.result.verdict !== 'failed') return { result: judgementOf(ran.result), change, found: undefined };
   const { result } = withExplanations(ran);
   const failed = withUnwaivedFirst(result, failure.violation.key);
   const found = defined(
@@ -292,7 +292,7 @@ export function withVariations(replayed: Replay, tried: readonly TriedVariation[
     harder: harder.map(({ change, verdict, questions }) => ({
       change,
       verdict,
-      whyNotCounted: verdict === 'unknown' ? (questions[0]?.reason ?? null) : null,
+      whyNotCounted: verdict === 'inconclusive' ? (questions[0]?.reason ?? null) : null,
     })),
     // These counts were made with the bug and the same scenario, so they serve the next fix.
     sameFinding: same && harder.length === 0 ? { ...same, failure: { ...same.failure, variations: counts } } : same,
@@ -305,7 +305,7 @@ export function withVariations(replayed: Replay, tried: readonly TriedVariation[
     before: failure.variations,
     now: counts,
     isInterrupted,
-    isRegression: failure.expect === 'held',
+    isRegression: failure.expect === 'passed',
     isOnlyEnvironment: replayed.isOnlyEnvironment,
   });
   return { ...replayed, ...judgement, variations, isOtherFinding: replayed.isOtherFinding && same === undefined };

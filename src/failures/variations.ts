@@ -50,7 +50,7 @@ export function asRecordedRun(
     key: failure.violation.key,
     test: violation.test,
     otherKeys,
-    shownBefore: failure.expect === 'held' ? [] : keysShownBefore(failure),
+    shownBefore: failure.expect === 'passed' ? [] : keysShownBefore(failure),
     known: scenario.known,
     controls,
   });

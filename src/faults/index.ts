@@ -46,7 +46,7 @@ export type FaultRule = FaultAction &
     readonly timing: Timing;
     /** The fault lasts at least until the end of this phase. */
     readonly through?: number;
-    /** Minimum number of these faults; below it the run is unknown. */
+    /** Minimum number of these faults; below it the run is inconclusive. */
     readonly atLeast: AtLeast | undefined;
     /** A control run injects none of these faults, and no phase waits for them. */
     readonly isSkipped?: boolean;

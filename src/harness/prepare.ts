@@ -407,7 +407,7 @@ export function executePrepared(given: PreparedScenario, schedule: Schedule, ext
   const { result, details } = finished;
   // The first run of a plan has no faults.
   if (!prepared.isGenerated) rejectBrokenSteps(options, details);
-  if (result.verdict !== 'held')
+  if (result.verdict !== 'passed')
     rejectBrokenOpen(prepared.system, details, (script) => controlOptionsOf(prepared, script));
   const wallMs = performance.now() - startedMs;
   const controls = controlsOf(options, finished, extra.onControlRun);

@@ -51,8 +51,8 @@ export function judgeBatch(runs: readonly BatchRun[], options: BatchOptions): Ju
     { questions: doubtsOf(runs, nameRuns) },
     { questions: options.isPartial ? [] : [...coverageGapsOf(runs, options), ...missingFindings(runs, options)] },
   );
-  const hasViolatedRun = runs.some(({ verdict }) => verdict === 'violated');
-  assert(hasViolatedRun === (judgement.verdict === 'violated'), 'a batch is violated if one of its runs is');
+  const hasFailedRun = runs.some(({ verdict }) => verdict === 'failed');
+  assert(hasFailedRun === (judgement.verdict === 'failed'), 'a batch fails if one of its runs does');
   return judgement;
 }
 
@@ -109,9 +109,9 @@ function tooFewRuns(atLeast: UnmetExpectation, metCount: number, runCount: numbe
   return [tooRare(`"${name}" reached ${wanted} with ${metCount} of ${runCount} ${unit}s, ${needed} required`)];
 }
 
-/** Some run must show each expected finding. Other seeds may miss them, but the scenario's own seed must hold alone. */
+/** Some run must show each expected finding. Other seeds may miss them, but the scenario's own seed must pass alone. */
 function missingFindings(runs: readonly BatchRun[], { expect, seed, unit }: BatchOptions): readonly OpenQuestion[] {
-  if (expect.kind === 'held') return [];
+  if (expect.kind === 'passed') return [];
   const shown = runs.flatMap(({ findings }) => findings).flatMap(({ kind, property }) => [kind, property]);
   const missing = expect.names.filter((name) => !shown.includes(name));
   if (missing.length > 0) return missing.map((name) => missingFinding([name], `with any of ${runs.length} ${unit}s`));

@@ -3,12 +3,12 @@ import type { Judgement } from './verdict.ts';
 
 /** `--help` of each command explains its exit codes. */
 export const ExitCode = {
-  /** The verdict is `held`, or the command has none. */
+  /** The verdict is `passed`, or the command has none. */
   ok: 0,
-  violated: 1,
+  failed: 1,
   /** Wrong options, a wrong scenario, a protocol that cannot be loaded or cannot create its nodes. */
   usage: 2,
-  unknown: 3,
+  inconclusive: 3,
   /** A replayed or repeated run differs from the original one. */
   diverged: 4,
   /** A bug in tutti. */
@@ -23,8 +23,8 @@ const bySeverity: readonly ExitCode[] = [
   ExitCode.bug,
   ExitCode.usage,
   ExitCode.diverged,
-  ExitCode.violated,
-  ExitCode.unknown,
+  ExitCode.failed,
+  ExitCode.inconclusive,
 ];
 
 /** The exit code if several apply. */
@@ -32,7 +32,7 @@ export function mostSevere(codes: readonly ExitCode[]): ExitCode {
   return bySeverity.find((code) => codes.includes(code)) ?? ExitCode.ok;
 }
 
-const ofVerdicts = { held: ExitCode.ok, violated: ExitCode.violated, unknown: ExitCode.unknown } as const;
+const ofVerdicts = { passed: ExitCode.ok, failed: ExitCode.failed, inconclusive: ExitCode.inconclusive } as const;
 
 /** What has happened to the command, whatever its runs show. */
 interface Mishaps {
@@ -50,11 +50,11 @@ export function exitCodeOf({ verdict, questions }: Judgement, mishaps: Mishaps =
   return ofVerdicts[verdict];
 }
 
-/** `git bisect run` must tell the recorded finding from another one, so only the recorded one gives `violated`. */
+/** `git bisect run` must tell the recorded finding from another one, so only the recorded one gives `failed`. */
 export function exitCodeOfReplay(
   replay: Judgement & { readonly isOtherFinding: boolean },
   mishaps: Mishaps = {},
 ): ExitCode {
   const code = exitCodeOf(replay, mishaps);
-  return code === ExitCode.violated && replay.isOtherFinding ? ExitCode.diverged : code;
+  return code === ExitCode.failed && replay.isOtherFinding ? ExitCode.diverged : code;
 }

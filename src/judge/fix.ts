@@ -44,9 +44,9 @@ export interface Recording {
   readonly controls?: ControlRuns;
 }
 
-/** `held` means that the run shows that the recorded finding is absent, and has no new one. */
+/** `passed` means that the run shows that the recorded finding is absent, and has no new one. */
 export function judgeRecordedRun(run: RunFacts, recording: Recording): Judgement {
-  const { findings } = judgeRun(run, { kind: 'held' });
+  const { findings } = judgeRun(run, { kind: 'passed' });
   const isEarlier = recording.missedFault !== undefined || recording.isMessageUntested;
   const doubts = mayHaltHideFinding(run, recording.otherKeys, isEarlier) ? [haltedByOther] : doubtsOf(run);
   const gaps = doubts.length > 0 ? [] : coverageGapsOf(run, recording);
@@ -100,7 +100,7 @@ function coverageGapsOf(run: RunFacts, recording: Recording): readonly OpenQuest
  * has dropped faults and messages on purpose, so gaps in its coverage do not count.
  */
 export function judgeTrial(run: RunFacts, otherKeys: readonly FindingKey[]): Judgement {
-  const { findings } = judgeRun(run, { kind: 'held' });
+  const { findings } = judgeRun(run, { kind: 'passed' });
   const mayHide = mayHaltHideFinding(run, otherKeys);
   const judgement = merge({ findings, questions: mayHide ? [haltedByOther] : doubtsOf(run) });
   return waive(judgement, ({ key }) => (includesKey(otherKeys, key) ? { by: 'recorded' } : null));
@@ -126,16 +126,16 @@ export function withUnexplainedDifference<Judged extends Judgement>(judged: Judg
  * remove. That is a gap in its coverage, and its variations still have their faults.
  */
 export function awaitsVariations({ verdict, questions }: Judgement): boolean {
-  return verdict !== 'violated' && questions.every(isCoverageGap);
+  return verdict !== 'failed' && questions.every(isCoverageGap);
 }
 
 /**
- * The runs that count: the recorded one, which comes first, and its variations. A variation that is `unknown` has
+ * The runs that count: the recorded one, which comes first, and its variations. A variation that is `inconclusive` has
  * missed its aim, and says nothing about the fix. If no run counts, the recorded one says why.
  */
 export function conclusiveRuns<Run extends Judgement>(runs: readonly Run[]): readonly Run[] {
   const isInDoubt = (run: Run) => !awaitsVariations(run);
-  const counted = runs.filter((run, index) => run.verdict !== 'unknown' || (index === 0 && isInDoubt(run)));
+  const counted = runs.filter((run, index) => run.verdict !== 'inconclusive' || (index === 0 && isInDoubt(run)));
   return counted.length === 0 ? runs.slice(0, 1) : counted;
 }
 
@@ -164,12 +164,12 @@ export function judgeFix(facts: FixFacts): Judgement {
   const { recorded, isInterrupted, isRegression } = facts;
   const variations = facts.variations.map((variation) => withoutOutgrownWaivers(variation, facts));
   const questions: OpenQuestion[] = [];
-  const hasConclusiveVariation = variations.some(({ verdict }) => verdict !== 'unknown');
+  const hasConclusiveVariation = variations.some(({ verdict }) => verdict !== 'inconclusive');
   if (isInterrupted) {
     questions.push({ kind: 'no-result', reason: 'interrupted during the variations', remedy: 'replay it again' });
   } else if (facts.isOnlyEnvironment) {
     const runs = [...variations, ...facts.harder];
-    if (runs.every(({ verdict }) => verdict !== 'violated')) questions.push(noFixInOtherEnvironment);
+    if (runs.every(({ verdict }) => verdict !== 'failed')) questions.push(noFixInOtherEnvironment);
   } else if (!hasConclusiveVariation && !isRegression) {
     questions.push(unmet('no variation counts', exploreAgain));
   }

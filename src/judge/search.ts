@@ -31,11 +31,11 @@ export function questionsOfPlan(
 }
 
 /**
- * A selection has tested nothing if each of its results is `unknown`. `selected` has its tests and random runs,
+ * A selection has tested nothing if each of its results is `inconclusive`. `selected` has its tests and random runs,
  * without the other tests of the first run.
  */
 export function questionsOfSelection(selected: readonly Judgement[]): readonly OpenQuestion[] {
-  if (selected.some(({ verdict }) => verdict !== 'unknown')) return [];
+  if (selected.some(({ verdict }) => verdict !== 'inconclusive')) return [];
   // The batch has the doubts already.
   const gap = selected.flatMap(({ questions }) => questions).find(isCoverageGap);
   return gap === undefined ? [] : [{ ...gap, reason: `the selection has tested nothing: ${gap.reason}` }];

@@ -1,4 +1,4 @@
-/** Judges one test of a plan. It has held only if its script has reached its end. */
+/** Judges one test of a plan. It has passed only if its script has reached its end. */
 import { type Judgement, merge, type OpenQuestion } from './verdict.ts';
 
 export interface TestFacts {

@@ -5,8 +5,8 @@ import type { Violation } from '../contract/index.ts';
 import type { FaultClass } from '../scenario/index.ts';
 import type { BaseComparison } from './comparison.ts';
 
-/** `violated`: a finding has no waiver. `unknown`: else, a question is open. `held`: else. */
-export type Verdict = 'held' | 'violated' | 'unknown';
+/** `failed`: a finding has no waiver. `inconclusive`: else, a question is open. `passed`: else. */
+export type Verdict = 'passed' | 'failed' | 'inconclusive';
 
 /**
  * - `expect`: the scenario's `expect` names the finding.
@@ -100,8 +100,8 @@ export interface Judgement {
 export function merge(...parts: readonly Partial<Omit<Judgement, 'verdict'>>[]): Judgement {
   const findings = parts.flatMap((part) => part.findings ?? []);
   const questions = parts.flatMap((part) => part.questions ?? []);
-  if (findings.some(isUnwaived)) return { verdict: 'violated', findings, questions };
-  return { verdict: questions.length > 0 ? 'unknown' : 'held', findings, questions };
+  if (findings.some(isUnwaived)) return { verdict: 'failed', findings, questions };
+  return { verdict: questions.length > 0 ? 'inconclusive' : 'passed', findings, questions };
 }
 
 export function isUnwaived({ waiver }: Finding): boolean {

@@ -14,7 +14,7 @@ import { sumOf, uniqueTexts } from './totals.ts';
 /** The guarantees, the model, and the gaps in coverage. `isVerbose` adds the ledger and the checks without a gap. */
 export function checkedLines(runs: readonly RunResult[], isVerbose = true): string[] {
   const hasCleanRun = runs.some(({ findings }) => findings.length === 0);
-  const isPass = hasCleanRun && runs.every(({ verdict }) => verdict !== 'violated');
+  const isPass = hasCleanRun && runs.every(({ verdict }) => verdict !== 'failed');
   return [
     ...guaranteesLines(runs),
     ...uniqueTexts(runs.map((run) => `model: ${modelText(run)}`)),

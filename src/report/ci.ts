@@ -157,8 +157,8 @@ interface JUnitCase {
 }
 
 /**
- * JUnit XML with a test case for each scenario over all its runs, and for each test of its plan. A scenario that is
- * `violated` is a `failure`, and one that is `unknown` an `error`. A test that is `unknown` is `skipped`, because
+ * JUnit XML with a test case for each scenario over all its runs, and for each test of its plan. A scenario that has
+ * `failed` is a `failure`, and one that is `inconclusive` an `error`. A test that is `inconclusive` is `skipped`, because
  * its scenario says whether that matters. `out` is the folder of failure files.
  */
 export function junitText(exploration: ExplorationSummary, errors: readonly ErrorJson[], out: string): string {
@@ -179,7 +179,7 @@ export function junitText(exploration: ExplorationSummary, errors: readonly Erro
       cases.push({ name: suite.name, classname: protocolLabel(suite), wallMs: 0, problems: all });
   }
   for (const { file, message } of errors) {
-    const problem = { kind: 'error', title: 'unknown', description: message, details: [] } as const;
+    const problem = { kind: 'error', title: 'inconclusive', description: message, details: [] } as const;
     cases.push({ name: file, classname: 'tutti', wallMs: 0, problems: [problem] });
   }
   return documentOf(cases, [...existingLines(results, noColors), ...gapLines(exploration)], results.timing.wallMs);
@@ -200,10 +200,10 @@ function junitCasesOfTests(table: PlanTable, isShard: boolean, out: string): rea
   const caseOf = (test: TriedTest): JUnitCase => {
     const { name, verdict, findings, questions, wallMs } = test;
     const own = { name, classname: suite.name, wallMs, problems: [] };
-    const labels = (verdict === 'violated' ? findingsToReport(test) : findings).map(findingLabel);
+    const labels = (verdict === 'failed' ? findingsToReport(test) : findings).map(findingLabel);
     const title = [...new Set(labels)].join(', ');
-    if (verdict === 'unknown') return { ...own, skipped: `unknown: ${questions.map(questionText).join('. ')}` };
-    if (verdict === 'held') return findings.length === 0 ? own : { ...own, skipped: title };
+    if (verdict === 'inconclusive') return { ...own, skipped: `inconclusive: ${questions.map(questionText).join('. ')}` };
+    if (verdict === 'passed') return findings.length === 0 ? own : { ...own, skipped: title };
     const details = entriesOf(table, test).flatMap((found) => [
       numberedTitle(found),
       ...sidesLines(found),
@@ -238,7 +238,7 @@ function caseLines({ name, classname, wallMs, problems, skipped }: JUnitCase): s
   if (skipped !== undefined) return [`${head}>`, `      <skipped message="${escapeXml(skipped)}"/>`, '    </testcase>'];
   if (first === undefined) return [`${head}/>`];
   const element = first.kind;
-  const message = `${element === 'failure' ? 'violated' : 'unknown'}: ${first.description}`;
+  const message = `${element === 'failure' ? 'failed' : 'inconclusive'}: ${first.description}`;
   const text = problems.map(({ title, description, details }) => [`${title}: ${description}`, ...details].join('\n'));
   return [
     `${head}>`,
@@ -280,7 +280,7 @@ interface SuiteProblem extends Problem {
 }
 
 function problemOfQuestion({ reason, remedy }: OpenQuestion): Problem {
-  return { kind: 'error', title: 'unknown', description: reason, details: [remedy] };
+  return { kind: 'error', title: 'inconclusive', description: reason, details: [remedy] };
 }
 
 const noColors = colorsAt(0);
@@ -335,7 +335,7 @@ function problemsOf(exploration: ExplorationSummary, out: string): readonly Suit
       });
     }
     // A finding can end its run early, and so leave gaps in coverage.
-    const { questions } = batch.verdict === 'violated' ? withoutCoverageGaps(batch) : batch;
+    const { questions } = batch.verdict === 'failed' ? withoutCoverageGaps(batch) : batch;
     for (const question of questions) problems.push({ suite, ...problemOfQuestion(question) });
   }
   for (const [index, suite] of results.suites.entries()) {

@@ -41,7 +41,7 @@ interface CostsJson {
 export interface ProtocolJson {
   readonly protocol: string;
   readonly ownModel: ModelPlan;
-  /** Null if the run without faults has not held. */
+  /** Null if the run without faults has not passed. */
   readonly costs: CostsJson | null;
   readonly models: readonly ModelJson[];
 }
@@ -90,10 +90,10 @@ function modelJson(protocol: string, { cells, otherFailures, ...result }: ModelR
 }
 
 const marks = {
-  held: { mark: '✓', color: 'good' },
-  violated: { mark: '✗', color: 'bad' },
+  passed: { mark: '✓', color: 'good' },
+  failed: { mark: '✗', color: 'bad' },
   untested: { mark: '-', color: 'faint' },
-  unknown: { mark: '?', color: 'warn' },
+  inconclusive: { mark: '?', color: 'warn' },
 } as const;
 
 /** Without a final line end. `seeds` is the number of random runs for each protocol and model. */
@@ -101,7 +101,7 @@ export function comparisonText(rows: readonly ProtocolJson[], seeds: number, col
   const models = (rows[0]?.models ?? []).map(
     ({ name, model }, index) => `${index + 1}. ${name}: ${modelText({ model, protocol: '' })}`,
   );
-  const meanings = `✓ held in ${pluralize(seeds, 'random run')}   ✗ violated   - not tested   ? unknown`;
+  const meanings = `✓ passed in ${pluralize(seeds, 'random run')}   ✗ failed   - not tested   ? inconclusive`;
   return [
     ...tableLines(rows, colors),
     '',
@@ -119,7 +119,7 @@ export function comparisonText(rows: readonly ProtocolJson[], seeds: number, col
     ...section('costs', costsLines(rows), colors.strong),
     ...section('assumes', assumptionLines(rows), colors.strong),
     ...section('not tested', reasonLines(rows, 'untested'), colors.strong),
-    ...section('unknown', reasonLines(rows, 'unknown'), colors.warn),
+    ...section('inconclusive', reasonLines(rows, 'inconclusive'), colors.warn),
     ...section('also found', otherFindingLines(rows), colors.bad),
     ...section('repeat', repeatLines(rows), colors.strong),
   ].join('\n');
@@ -139,7 +139,7 @@ function tableLines(rows: readonly ProtocolJson[], colors: Colors): readonly str
   );
   const body = rows.map(({ protocol, models, costs }) => {
     const cellText = (claim: Claim) => {
-      const styles = models.map(({ claims }) => marks[claims[claim]?.verdict ?? 'unknown']);
+      const styles = models.map(({ claims }) => marks[claims[claim]?.verdict ?? 'inconclusive']);
       return styles.map(({ mark, color }) => colors[color](mark)).join(' ') + ' '.repeat(claim.length - cellWidth);
     };
     const cells = groups.flatMap(([, claims]) => claims.map(cellText));

@@ -108,12 +108,12 @@ function searchTiming({ result, wallMs, workers }: ExhaustiveReport): NonNullabl
 function describeBound({ result, deviations, found, verdict }: ExhaustiveReport): readonly string[] {
   const bound = deviations === 0 ? 'no deviation' : `at most ${describeDeviations(deviations)}`;
   if (result.isComplete)
-    return [`completed: ${bound}${found.length === 0 && verdict === 'held' ? ', and everything holds' : ''}`];
+    return [`completed: ${bound}${found.length === 0 && verdict === 'passed' ? ', and everything passes' : ''}`];
   if (result.isInterrupted) return [`not completed (${bound}): interrupted`];
   if (result.workerDeaths.length > 0) return [`not completed (${bound}): a worker died`];
   const fewer = result.runs.length - 2;
-  const held = fewer < 0 ? [] : [`with ${describeDeviations(fewer)} everything holds`];
-  return [`not completed (${bound}): the search ended with the first failure`, ...held];
+  const passed = fewer < 0 ? [] : [`with ${describeDeviations(fewer)} everything passes`];
+  return [`not completed (${bound}): the search ended with the first failure`, ...passed];
 }
 
 function describeDeviations(deviations: number): string {

@@ -23,7 +23,7 @@ import { section, wrapItems } from './sections.ts';
 import { slownessLines } from './slowness.ts';
 import { extentText, resultTable, tableText } from './table.ts';
 import { sumCounts } from './totals.ts';
-import { verdictInWords, violatedAsExpected } from './verdict.ts';
+import { verdictInWords, failedAsExpected } from './verdict.ts';
 import { findingLines } from './violation.ts';
 
 /** Longer lists of names are shortened. */
@@ -38,7 +38,7 @@ export function explorationText(exploration: ExplorationSummary, options: EntryO
     batches.map((batch) => ({
       ...batch,
       seeds: batch.runs.map(({ seed }) => seed),
-      expectsViolation: verdictInWords(batch) === violatedAsExpected,
+      expectsViolation: verdictInWords(batch) === failedAsExpected,
     })),
   );
   const scenarios = exploration.batches.map(({ batch, suite }) => {

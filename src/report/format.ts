@@ -74,7 +74,7 @@ export function formatRow(row: readonly string[], widths: readonly number[], col
 export interface Colors {
   /** As expected. */
   good(text: string): string;
-  /** Violated. */
+  /** Failed. */
   bad(text: string): string;
   /** Faults and warnings. */
   warn(text: string): string;

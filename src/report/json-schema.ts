@@ -16,8 +16,8 @@ const countSchema = z.int().nonnegative();
 const changeCountsSchema = z.strictObject({ edit: countSchema, delete: countSchema, kick: countSchema });
 const countsSchema = z.record(z.string(), countSchema);
 const verdictSchema = z
-  .enum(['held', 'violated', 'unknown'])
-  .describe('violated if a finding has no waiver; else unknown if a question is open');
+  .enum(['passed', 'failed', 'inconclusive'])
+  .describe('failed if a finding has no waiver; else inconclusive if a question is open');
 const questionsSchema = z
   .array(
     z.strictObject({

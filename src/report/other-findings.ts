@@ -33,7 +33,7 @@ export function otherFindingLines(replay: Replay, file: string): string[] {
 function statusOf(key: FindingKey, { findings, failure, result }: Replay): Status {
   const waivers = findings.filter((finding) => isSameKey(finding.key, key)).map(({ waiver }) => waiver?.by);
   if (waivers.every((by) => by === 'known')) return 'known';
-  if (failure.expect === 'held') return 'not known';
+  if (failure.expect === 'passed') return 'not known';
   if (!waivers.includes(undefined)) return 'as before';
   if (includesKey(keysShownBefore(failure), key)) return 'more often';
   // The old code has always made the recorded run.

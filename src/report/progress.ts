@@ -59,7 +59,7 @@ export class ExplorationProgress {
   addResult(result: RunResult): void {
     const { scenario, verdict } = result;
     this.#runs++;
-    if (verdict === 'violated') this.#failedRuns++;
+    if (verdict === 'failed') this.#failedRuns++;
     this.#last = `${scenario} ${nameOfRun(result)}`;
   }
 

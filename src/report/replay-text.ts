@@ -47,7 +47,7 @@ export function replayText(
   const isSameRun = result.digest === failure.digest;
   const lines = [
     replayHeadline(replay, colors),
-    ...(replay.verdict === 'unknown' ? questionLines(replay, colors) : []),
+    ...(replay.verdict === 'inconclusive' ? questionLines(replay, colors) : []),
     '',
   ];
   const unwaived = unwaivedKeys(result);
@@ -101,17 +101,17 @@ export function timelineStepLines(listed: readonly TimelineStep[], colors: Color
 /** What has become of the recorded finding. Empty if the open questions say it. */
 function describeOutcome(replay: Replay): string {
   const { verdict, failure, divergence, variations, sets } = replay;
-  const isRegression = failure.expect === 'held';
+  const isRegression = failure.expect === 'passed';
   const range = divergence === undefined ? '' : ` ${describeRange(divergence)}`;
-  if (verdict === 'held') return isRegression ? 'still fixed' : describeFix(replay);
+  if (verdict === 'passed') return isRegression ? 'still fixed' : describeFix(replay);
   if (replay.isOnlyEnvironment && variations?.sameFinding !== undefined)
     return 'reproduced by a variation, in another environment';
   if (replay.isOnlyEnvironment && variations?.newFinding !== undefined)
     return 'not reproduced in another environment, but a variation has another finding';
   if (replay.recordedAgain !== undefined) return 'reproduced, in another environment';
-  if (variations?.sameFinding !== undefined) return 'not fixed: the recorded run holds, but a variation fails';
+  if (variations?.sameFinding !== undefined) return 'not fixed: the recorded run passes, but a variation fails';
   if (variations?.newFinding !== undefined) return 'the recorded finding is gone, but a variation has another one';
-  if (verdict === 'unknown' && !hasDiverged(replay)) return '';
+  if (verdict === 'inconclusive' && !hasDiverged(replay)) return '';
   if (variations !== undefined) return 'not fixed: another finding has become more frequent';
   if (isRegression) return replay.hasRecordedFinding ? 'fails again' : 'fails with another finding';
   if (replay.isReproduced) return sets.length > 0 ? 'still fails' : 'reproduced';
@@ -144,13 +144,13 @@ export function replayHeadline(replay: Replay, colors: Colors): string {
 }
 
 function isFixed({ verdict, failure }: Replay): boolean {
-  return verdict === 'held' && failure.expect === undefined;
+  return verdict === 'passed' && failure.expect === undefined;
 }
 
 /** Only a run that was to equal the recorded one has a difference worth printing. A regression has no checkpoints. */
 function hasDifference(replay: Replay): boolean {
-  const isOtherRun = replay.sets.length > 0 || replay.isOtherArchitecture || replay.failure.expect === 'held';
-  const isDecided = replay.isReproduced || replay.verdict === 'held' || replay.variations !== undefined;
+  const isOtherRun = replay.sets.length > 0 || replay.isOtherArchitecture || replay.failure.expect === 'passed';
+  const isDecided = replay.isReproduced || replay.verdict === 'passed' || replay.variations !== undefined;
   return !isOtherRun && !isDecided;
 }
 
@@ -170,7 +170,7 @@ export function variationLines({ variations, failure }: Replay): string[] {
 }
 
 function harderLines({ variations }: Replay): string[] {
-  const outcomes = { held: 'held', unknown: 'did not count', violated: 'failed' } as const;
+  const outcomes = { passed: 'passed', inconclusive: 'did not count', failed: 'failed' } as const;
   const lines = (variations?.harder ?? []).map(
     ({ change, verdict, whyNotCounted }) =>
       `${change}: ${[outcomes[verdict], whyNotCounted ?? []].flat().join(', since ')}`,
@@ -182,7 +182,7 @@ function harderLines({ variations }: Replay): string[] {
 }
 
 function weakLines({ variations, failure, verdict }: Replay): string[] {
-  if (!variations?.isWeak || verdict !== 'held') return [];
+  if (!variations?.isWeak || verdict !== 'passed') return [];
   return [
     failure.variations === undefined
       ? 'it is unknown how many failed before; `tutti shrink` records that while the bug is there'
@@ -193,7 +193,7 @@ function weakLines({ variations, failure, verdict }: Replay): string[] {
 
 function knownLines({ isKnown, verdict }: Replay): string[] {
   if (!isKnown) return [];
-  if (verdict === 'held') return ['its entry in `known` can go once a whole search calls it stale'];
+  if (verdict === 'passed') return ['its entry in `known` can go once a whole search calls it stale'];
   return ['the recorded finding is known, so it fails no search without --base; a replay still reports it'];
 }
 
@@ -208,7 +208,7 @@ function nextStepLines(replay: Replay, file: string): string[] {
 /** The violation in the file, unless the replay reproduced it. */
 function recordedLines(replay: Replay): string[] {
   const { failure, violation, sets, variations } = replay;
-  const isRegression = failure.expect === 'held';
+  const isRegression = failure.expect === 'passed';
   if (replay.isReproduced && !isRegression && sets.length === 0) return [];
   const { key, description, explanation, event, atUs } = failure.violation;
   const hasSameKey = isSameKey(violation?.key, key);
@@ -217,7 +217,7 @@ function recordedLines(replay: Replay): string[] {
     description,
     ...(explanation ? [explanation.text] : []),
   ];
-  const isOpen = replay.verdict === 'unknown' && !hasDiverged(replay);
+  const isOpen = replay.verdict === 'inconclusive' && !hasDiverged(replay);
   if (isOpen || variations !== undefined) return lines;
   if (replay.hasRecordedFinding || isRegression)
     return hasSameKey && violation?.description === description ? lines.slice(0, 1) : lines;

@@ -149,7 +149,7 @@ function latencySummary(quantiles: readonly Percentiles[]): string {
 /** If there is only one run, its planned faults that never happened. For several, their common verdict reports this. */
 function missedFaults(runs: readonly RunResult[]): string[] {
   const [run] = runs;
-  if (runs.length !== 1 || run === undefined || run.verdict !== 'held') return [];
+  if (runs.length !== 1 || run === undefined || run.verdict !== 'passed') return [];
   const names = run.unmet
     .filter(({ kind }) => ['fault-rule', 'outside-model', 'fault-setting'].includes(kind))
     .map(({ name }) => name);

@@ -1,5 +1,5 @@
 /**
- * Results of runs as text. A batch is one line. A result that has not held adds the violation and the command that repeats
+ * Results of runs as text. A batch is one line. A result that has not passed adds the violation and the command that repeats
  * it. A single batch also says what it has exercised.
  */
 
@@ -26,7 +26,7 @@ import {
   questionLines,
   verdictInWords,
   verdictStyles,
-  violatedAsExpected,
+  failedAsExpected,
 } from './verdict.ts';
 import { checkedSection, counterexampleSection, countsSection, violationLines } from './violation.ts';
 
@@ -72,7 +72,7 @@ export function batchWidths(planned: readonly BatchOutline[]): number[] {
   const protocols = widest(planned.map(protocolLabel));
   return [
     1,
-    widest(planned.map(({ expectsViolation }) => (expectsViolation ? violatedAsExpected : 'violated'))),
+    widest(planned.map(({ expectsViolation }) => (expectsViolation ? failedAsExpected : 'inconclusive'))),
     names,
     protocols,
     widest(planned.map(({ seeds, unit }) => describeSeeds(seeds, unit))),
@@ -87,7 +87,7 @@ export function batchText(batch: Batch, options: BatchTextOptions): string {
   const { colors, detail, isVerbose, hasShownFailures = false } = options;
   const { selfChecks, runs, verdict } = batch;
   const only = runs.length === 1 ? runs[0] : undefined;
-  const showsFailure = detail === 'line' && verdict !== 'held';
+  const showsFailure = detail === 'line' && verdict !== 'passed';
   const full = detail === 'full' || (showsFailure && only !== undefined);
   const lines = [batchHeadline(batch, options), ...outsideModelLines(batch, colors)];
   if (!full && detail !== 'title') {
@@ -115,7 +115,7 @@ export function batchText(batch: Batch, options: BatchTextOptions): string {
     if (hasShownFailures && only) lines.push(...countsSection(only, colors));
     lines.push(...fullSections(batch, options));
   }
-  const runInDoubt = runs.find((run) => verdict === 'unknown' && withoutCoverageGaps(run).verdict === 'unknown');
+  const runInDoubt = runs.find((run) => verdict === 'inconclusive' && withoutCoverageGaps(run).verdict === 'inconclusive');
   const divergedRun = diverged && runs.find((run) => labelOfRun(run) === labelOfRun(diverged));
   const notableRuns = [...new Set([...shownRuns, runInDoubt ?? []].flat())];
   const needsExample = full && !hasShownFailures && notableRuns.length === 0 && divergedRun === undefined;
@@ -144,7 +144,7 @@ function fullSections(batch: Batch, { colors, isVerbose, hasShownFailures }: Bat
   return [...section('checked', checkedLines(runs, false), colors.strong), ...remarkSections(runs, colors)];
 }
 
-/** The last lines of a command: the scenarios that have not held, and totals. */
+/** The last lines of a command: the scenarios that have not passed, and totals. */
 export function batchesSummary(batches: readonly Batch[], wallMs: number, colors: Colors): string {
   const runs = batches.reduce((total, batch) => total + batch.runs.length, 0);
   const figures = [
@@ -153,7 +153,7 @@ export function batchesSummary(batches: readonly Batch[], wallMs: number, colors
     formatWallTime(wallMs),
   ];
   const names = batches
-    .filter(({ verdict }) => verdict !== 'held')
+    .filter(({ verdict }) => verdict !== 'passed')
     .map((batch) => {
       const { mark, color } = verdictStyles[batch.verdict];
       return `  ${colors[color](mark)} ${batch.scenario}  ${protocolLabel(batch)}`;
@@ -161,9 +161,9 @@ export function batchesSummary(batches: readonly Batch[], wallMs: number, colors
   return [...names, figures.join(', ')].join('\n');
 }
 
-/** `5 scenarios: 4 held, 1 violated` */
+/** `5 scenarios: 4 passed, 1 failed` */
 export function verdictCounts(batches: readonly Batch[], colors: Colors = noColors): string {
-  const counts = ['held', violatedAsExpected, 'violated', 'unknown'].flatMap((words) => {
+  const counts = ['passed', failedAsExpected, 'failed', 'inconclusive'].flatMap((words) => {
     const alike = batches.filter((batch) => verdictInWords(batch) === words);
     const [first] = alike;
     // Commas separate the counts.
@@ -205,7 +205,7 @@ function batchHeadline(batch: Batch, { colors, widths, extent, wallMs }: BatchTe
 /** One run for each key. Beside findings without a waiver, the others are left out. */
 function runsToShow({ runs, verdict }: Batch): readonly RunResult[] {
   const byKey = new Map<string, RunResult>();
-  for (const run of verdict === 'violated' ? runs.filter((each) => each.verdict === 'violated') : runs) {
+  for (const run of verdict === 'failed' ? runs.filter((each) => each.verdict === 'failed') : runs) {
     const key = firstKeyOf(run);
     if (key !== undefined && !byKey.has(idOfKey(key))) byKey.set(idOfKey(key), run);
   }

@@ -9,12 +9,13 @@ const labelWidth = 11;
 
 /** Lines with a label in the left margin. Empty if there are no lines. */
 export function section(label: string, lines: readonly string[], color: (text: string) => string): string[] {
+  const width = Math.max(labelWidth + 1, label.length + 2);
   return lines
     .map(escapeLineBreaks)
     .map((text, index) =>
       index === 0
-        ? `  ${color(label)}${' '.repeat(Math.max(2, labelWidth + 1 - label.length))}${text}`
-        : `${' '.repeat(labelWidth + 3)}${text}`,
+        ? `  ${color(label)}${' '.repeat(width - label.length)}${text}`
+        : `${' '.repeat(width + 2)}${text}`,
     );
 }
 

@@ -46,9 +46,9 @@ interface TableCell {
   readonly text: string;
   /** The number of runs behind a tick. 0 for any other text. */
   readonly runs: number;
-  /** The number of unknown results that `text` counts beside other results. */
-  readonly unknown: number;
-  /** `warn`: some are unknown, or only waived findings. `faint`: not all has run. */
+  /** The number of inconclusive results that `text` counts beside other results. */
+  readonly inconclusive: number;
+  /** `warn`: some are inconclusive, or only waived findings. `faint`: not all has run. */
   readonly mark: 'good' | 'warn' | 'bad' | 'faint';
   /** The path of the failure file of each finding with which `text` begins. */
   readonly files: readonly string[];
@@ -94,12 +94,12 @@ export function resultTable(table: PlanTable, out: string, isVerbose = true): Re
     rows: [...rows, ...rowOfRuns(finalCrashRow, table.finalCrashes), ...rowOfRuns(randomRow, table.randomRuns)],
     facts: [
       { label: 'plan', lines: planLines(table) },
-      { label: 'unknown', lines: unknownLines(tests) },
+      { label: 'inconclusive', lines: inconclusiveLines(tests) },
       { label: 'refused', lines: refusedLines(table) },
       { label: 'crashed', lines: crashLines(runs) },
       { label: 'checked', lines: checkedLines(runs, isVerbose) },
       { label: 'waits', lines: isVerbose ? [...slowestLines(runs), ...slowestWithoutFaults(tests)] : [] },
-      { label: 'tried', lines: isVerbose ? triedLines(runs.filter(({ verdict }) => verdict === 'held')) : [] },
+      { label: 'tried', lines: isVerbose ? triedLines(runs.filter(({ verdict }) => verdict === 'passed')) : [] },
       { label: 'reduced', lines: table.omissions },
     ],
     advice: adviceOf(table).slice(0, maxAdvice),
@@ -112,11 +112,11 @@ function withVerdict(tests: readonly TriedTest[], verdict: Verdict): readonly Tr
 }
 
 function tickOf(runs: number): TableCell {
-  return { text: `✓ ${formatCount(runs)}`, runs, unknown: 0, mark: 'good', files: [] };
+  return { text: `✓ ${formatCount(runs)}`, runs, inconclusive: 0, mark: 'good', files: [] };
 }
 
 function otherCellOf(text: string, mark: TableCell['mark'], files: readonly string[] = []): TableCell {
-  return { text, runs: 0, unknown: 0, mark, files };
+  return { text, runs: 0, inconclusive: 0, mark, files };
 }
 
 function cellOf(tests: readonly TriedTest[], table: PlanTable, out: string): TableCell {
@@ -125,24 +125,24 @@ function cellOf(tests: readonly TriedTest[], table: PlanTable, out: string): Tab
   return cellOfResults(ran, table, out);
 }
 
-/** Such as `✓ 3`, `#1 #2`, `k1 (2 unknown)`, or `unknown` if all results are. */
+/** Such as `✓ 3`, `#1 #2`, `k1 (2 inconclusive)`, or `inconclusive` if all results are. */
 function cellOfResults(results: readonly Judgement[], table: PlanTable, out: string): TableCell {
-  const decided = results.filter(({ verdict }) => verdict !== 'unknown');
-  if (decided.length === 0) return otherCellOf('unknown', 'warn');
+  const decided = results.filter(({ verdict }) => verdict !== 'inconclusive');
+  if (decided.length === 0) return otherCellOf('inconclusive', 'warn');
   const cell = cellOfFindings(merge(...results), table, out) ?? tickOf(decided.length);
-  const unknown = results.length - decided.length;
-  if (unknown === 0) return cell;
-  const text = `${cell.text} (${formatCount(unknown)} unknown)`;
-  return { ...cell, text, unknown, mark: cell.mark === 'bad' ? 'bad' : 'warn' };
+  const inconclusive = results.length - decided.length;
+  if (inconclusive === 0) return cell;
+  const text = `${cell.text} (${formatCount(inconclusive)} inconclusive)`;
+  return { ...cell, text, inconclusive, mark: cell.mark === 'bad' ? 'bad' : 'warn' };
 }
 
 /** Undefined without findings. New findings hide waived ones. */
 function cellOfFindings(cell: Judgement, table: PlanTable, out: string): TableCell | undefined {
-  if (cell.verdict === 'violated') {
+  if (cell.verdict === 'failed') {
     const entries = entriesOf(table, cell);
     const files = entries.map(({ file }) => pathInFolder(out, file.name));
     // The later findings of a mutant have no entries.
-    return otherCellOf(entries.map(entryLabel).join(' ') || 'violated', 'bad', files);
+    return otherCellOf(entries.map(entryLabel).join(' ') || 'failed', 'bad', files);
   }
   const labels = cell.findings.flatMap(({ waiver, comparison }) => {
     if (waiver?.by === 'base') return comparison?.result ?? [];
@@ -167,7 +167,7 @@ export function extentText(table: PlanTable): string {
 
 /** The processor time of the tests that have not run, at the speed of those that have. 0 after a finding. */
 function restSecondsOf({ tests, totals, runs }: PlanTable): number {
-  if (totals === undefined || runs.some(({ verdict }) => verdict === 'violated')) return 0;
+  if (totals === undefined || runs.some(({ verdict }) => verdict === 'failed')) return 0;
   const doneUs = tests.reduce((sum, { hasRun, costUs }) => sum + (hasRun ? costUs : 0), 0);
   const leftUs = stages.reduce((sum, stage) => sum + totals[stage].costUs, 0) - doneUs;
   const spentMs = runs.reduce((sum, { planned, wallMs }) => sum + (planned.length > 0 ? wallMs : 0), 0);
@@ -175,13 +175,13 @@ function restSecondsOf({ tests, totals, runs }: PlanTable): number {
 }
 
 function planLines({ tests, runs }: PlanTable): string[] {
-  const held = withVerdict(tests, 'held');
+  const passed = withVerdict(tests, 'passed');
   const notRun = tests.filter(({ hasRun }) => !hasRun);
-  const waived = held.filter(({ findings }) => findings.length > 0);
+  const waived = passed.filter(({ findings }) => findings.length > 0);
   const counts = [
-    [held.length, waived.length === 0 ? 'held' : `held (${waived.length} with waived findings)`],
-    [withVerdict(tests, 'violated').length, 'violated'],
-    [withVerdict(tests, 'unknown').length, 'unknown'],
+    [passed.length, waived.length === 0 ? 'passed' : `passed (${waived.length} with waived findings)`],
+    [withVerdict(tests, 'failed').length, 'failed'],
+    [withVerdict(tests, 'inconclusive').length, 'inconclusive'],
     [notRun.length, 'not run'],
   ] as const;
   const states = counts.flatMap(([count, words]) => (count === 0 ? [] : `${count} ${words}`));
@@ -195,9 +195,9 @@ function nameTests([first, ...others]: readonly TriedTest[]): string {
 }
 
 /** Each reason with its tests, and then its remedy. */
-function unknownLines(tests: readonly TriedTest[]): string[] {
+function inconclusiveLines(tests: readonly TriedTest[]): string[] {
   const byReason = new Map<string, { readonly remedy: string; readonly own: TriedTest[] }>();
-  for (const test of withVerdict(tests, 'unknown')) {
+  for (const test of withVerdict(tests, 'inconclusive')) {
     const { reason, remedy } = itemAt(test.questions, 0);
     getOrCreate(byReason, reason, () => ({ remedy, own: [] as TriedTest[] })).own.push(test);
   }
@@ -233,25 +233,25 @@ function adviceOf({ suite, runs, tests, totals, randomRuns, weakerGuarantees }: 
     text,
     command: commandLine({ command, file: suite.file, options: { ...options, ...scenarioOptionsOf(suite) } }),
   });
-  const unknown = withVerdict(tests, 'unknown').find(({ stage }) => stage === 'smoke');
-  const unknownRuns = randomRuns.filter(({ verdict }) => verdict === 'unknown');
+  const inconclusive = withVerdict(tests, 'inconclusive').find(({ stage }) => stage === 'smoke');
+  const inconclusiveRuns = randomRuns.filter(({ verdict }) => verdict === 'inconclusive');
   const claims = Object.entries(weakerGuarantees ?? {}).map(
     ([key, value]) => `\`${key}: ${Array.isArray(value) ? formatOrder(value) : value}\``,
   );
   const slowness = slownessLines(runs);
-  const isGreen = runs.every(({ verdict }) => verdict !== 'violated');
+  const isGreen = runs.every(({ verdict }) => verdict !== 'failed');
   const hasSmokeTests = tests.filter(({ hasRun, stage }) => hasRun && stage === 'smoke').length === totals?.smoke.count;
   const hasPrograms = runs.some(({ protocol }) => protocol === 'programs');
-  const failsWithRooms = withVerdict(tests, 'violated').some(({ row }) => row === roomsRow);
+  const failsWithRooms = withVerdict(tests, 'failed').some(({ row }) => row === roomsRow);
   const advice = [
     claims.length > 0 && { text: `If these findings are by design, claim ${claims.join(' and ')} in \`guarantees\`.` },
     failsWithRooms && {
       text: 'If the service has only certain rooms, or ignores rooms, state them in `topology.rooms`.',
     },
-    unknown !== undefined && withCommand('To see an unknown test:', 'run', { test: unknown.name }),
-    unknownRuns[0] !== undefined &&
-      withCommand(`${pluralize(unknownRuns.length, 'random run is', 'random runs are')} unknown. See why:`, 'run', {
-        seed: unknownRuns[0].seed,
+    inconclusive !== undefined && withCommand('To see an inconclusive test:', 'run', { test: inconclusive.name }),
+    inconclusiveRuns[0] !== undefined &&
+      withCommand(`${pluralize(inconclusiveRuns.length, 'random run is', 'random runs are')} inconclusive. See why:`, 'run', {
+        seed: inconclusiveRuns[0].seed,
       }),
     slowness.length > 0 && { text: `Slow: ${slowness.join('; ')}.` },
     isPowerLossHarmless(runs) && { text: 'Not tested: recovery from lost writes (no power loss hit unsynced data).' },
@@ -271,10 +271,10 @@ function adviceOf({ suite, runs, tests, totals, randomRuns, weakerGuarantees }: 
   return advice.filter((each) => each !== false);
 }
 
-/** Whether all runs with a power loss have held, and none of them lost or tore unsynced data. */
+/** Whether all runs with a power loss have passed, and none of them lost or tore unsynced data. */
 function isPowerLossHarmless(runs: readonly RunResult[]): boolean {
   const hasPowerLoss = ({ faults }: RunResult) => faults.has('power-loss') || faults.has('posix-power-loss');
-  const own = runs.filter((run) => hasPowerLoss(run) && run.verdict !== 'unknown');
+  const own = runs.filter((run) => hasPowerLoss(run) && run.verdict !== 'inconclusive');
   const damage = ['lost-sector', 'torn-sector', 'lost-directory-entry'];
   const isHarmless = ({ faults, findings }: RunResult) =>
     findings.length === 0 && !damage.some((name) => faults.has(name));
@@ -294,7 +294,7 @@ function folded(rows: readonly TableRow[]): readonly TableRow[] {
   const byCells = new Map<string, TableRow[]>();
   for (const row of rows) {
     const key = row.cells.map(({ text, runs }) => (runs > 0 ? '✓' : text)).join();
-    const hasOwnLine = ownLines.includes(row.name) || row.cells.some(({ unknown }) => unknown > 0);
+    const hasOwnLine = ownLines.includes(row.name) || row.cells.some(({ inconclusive }) => inconclusive > 0);
     getOrCreate(byCells, hasOwnLine ? row.name : key, () => []).push(row);
   }
   return [...byCells.values()].flatMap((equal) => {

@@ -13,28 +13,28 @@ import { explanationLines, kindInWords } from './finding.ts';
 import type { Colors } from './format.ts';
 
 export const verdictStyles = {
-  held: { mark: '✓', color: 'good' },
-  violated: { mark: '✗', color: 'bad' },
-  unknown: { mark: '?', color: 'warn' },
+  passed: { mark: '✓', color: 'good' },
+  failed: { mark: '✗', color: 'bad' },
+  inconclusive: { mark: '?', color: 'warn' },
 } as const satisfies Record<Verdict, { mark: string; color: keyof Colors }>;
 
-export const violatedAsExpected = 'violated, as expected';
+export const failedAsExpected = 'failed, as expected';
 
 /** A run with the findings that its scenario expects passes, but its guarantees have not held. */
 export function verdictInWords({ verdict, findings }: Pick<Judgement, 'verdict' | 'findings'>): string {
-  const isExpected = verdict === 'held' && findings.some(({ waiver }) => waiver?.by === 'expect');
-  return isExpected ? violatedAsExpected : verdict;
+  const isExpected = verdict === 'passed' && findings.some(({ waiver }) => waiver?.by === 'expect');
+  return isExpected ? failedAsExpected : verdict;
 }
 
-/** `✓  held`, in its colour. */
+/** `✓  passed`, in its colour. */
 export function verdictText(judgement: Pick<Judgement, 'verdict' | 'findings'>, colors: Colors): string {
   const { mark, color } = verdictStyles[judgement.verdict];
   return `${colors[color](mark)}  ${colors[color](verdictInWords(judgement))}`;
 }
 
-/** Each reason with its remedy. Empty unless the verdict is `unknown`: a finding comes first. */
+/** Each reason with its remedy. Empty unless the verdict is `inconclusive`: a finding comes first. */
 export function questionLines({ verdict, questions }: Omit<Judgement, 'findings'>, colors: Colors): string[] {
-  const shown = questions.filter(({ kind }) => verdict === 'unknown' || kind === 'diverged');
+  const shown = questions.filter(({ kind }) => verdict === 'inconclusive' || kind === 'diverged');
   return shown.flatMap(({ reason, remedy }) => [`  ${colors.warn(`? ${reason}`)}`, `    ${remedy}`]);
 }
 

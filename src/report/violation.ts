@@ -174,7 +174,7 @@ function counterexampleLines(failure: ShrunkFailure): string[] {
   }
   const countLines = counted.length === 0 ? [] : [pluralize(counted.length, 'message')];
   const restLines = rest === 0 ? [] : [`and ${formatCount(rest)} more`];
-  const valueLines = values.map((value) => `${value} (without this: held)`);
+  const valueLines = values.map((value) => `${value} (without this: passed)`);
   return [needed, ...elementLines, ...countLines, ...restLines, ...valueLines];
 }
 

@@ -33,7 +33,7 @@ export function withoutFindings(report: (milestone: Milestone) => void): (milest
 }
 
 export function findingMilestone(description: string): Milestone {
-  return { kind: 'finding', text: `violated: ${description}` };
+  return { kind: 'finding', text: `failed: ${description}` };
 }
 
 /** An observer of the checker. It only collects, because output is not safe while a handler runs. */
@@ -48,7 +48,7 @@ export class Milestones implements Property {
   constructor(simulator: Simulator, checker: Checker, { known, expect }: Scenario) {
     this.#simulator = simulator;
     this.#checker = checker;
-    this.#hasWaivers = known.length > 0 || expect.kind !== 'held';
+    this.#hasWaivers = known.length > 0 || expect.kind !== 'passed';
   }
 
   /** The milestones since the last call, in order. */

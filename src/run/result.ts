@@ -185,10 +185,10 @@ export interface RunResult extends Judgement {
   readonly stuck: Stuck | null;
   /** One for each node with a capacity. */
   readonly backlogs: readonly Backlog[];
-  /** Likely mistakes in the set-up, even if the run holds. */
+  /** Likely mistakes in the set-up, even if the run passes. */
   readonly warnings: readonly string[];
   /**
-   * The distinct errors with which programs crashed by themselves. `restart` started them again, so the run may hold.
+   * The distinct errors with which programs crashed by themselves. `restart` started them again, so the run may pass.
    */
   readonly crashes: readonly { readonly program: string; readonly reason: string }[];
   /** Set if a page has shown entries without a message id, which no check sees: the most in one list, and one text. */

@@ -157,7 +157,7 @@ function resultOf(options: RunOptions, execution: Execution, allowedExits: reado
     deliveryDeadlineUs: scenario.deadlines.hasDeliveryDeadline ? scenario.deadlines.deliveryUs : null,
     persistence,
     backlogs: phases.backlogs,
-    ...diagnosisOf(execution, findings, judgement.verdict === 'held' && findings.length === 0),
+    ...diagnosisOf(execution, findings, judgement.verdict === 'passed' && findings.length === 0),
     failedChecks,
     digest: simulator.digest.hex(),
     events: simulator.events,
@@ -275,7 +275,7 @@ function rejectBrokenClient({ verdict, findings, stuck, crashes }: RunResult, ex
     crashes.length > 0 ||
     findings.some(({ kind }) => kind === undefined) ||
     ['crash-loop', 'exited', 'not-ready', 'overloaded'].includes(stuck?.cause ?? '');
-  const isFlawless = verdict === 'held' && findings.length === 0;
+  const isFlawless = verdict === 'passed' && findings.length === 0;
   const mistake = isFlawless || hasOtherCause ? undefined : execution.diagnosis.findBrokenClient();
   if (mistake === undefined) return;
   const remedy = 'The run had no fault, so check the client, and the address and credentials that it uses';

@@ -10,7 +10,7 @@ import { quoteValue } from '../values/wording.ts';
 
 /** The findings that a scenario expects, and so waives. */
 export type Expectation =
-  | { readonly kind: 'held' }
+  | { readonly kind: 'passed' }
   /** `names` are kinds of findings, such as `lost`, and checked properties, such as `persisted`. */
   | { readonly kind: 'violated'; readonly names: readonly string[] };
 
@@ -19,9 +19,9 @@ export const atLeastsSchema = mapOf('counts', atLeastSchema);
 export const sometimesSchema = list('names', text());
 
 const verdictWord: z.ZodType<Expectation> = keyword(
-  ['held', ...findingKinds],
+  ['passed', ...findingKinds],
   ', or { violated: [persisted] }',
-).transform((kind): Expectation => (kind === 'held' ? { kind } : { kind: 'violated', names: [kind] }));
+).transform((kind): Expectation => (kind === 'passed' ? { kind } : { kind: 'violated', names: [kind] }));
 
 const violated: z.ZodType<Expectation> = mapping({
   violated: list('properties', text())
@@ -29,7 +29,7 @@ const violated: z.ZodType<Expectation> = mapping({
     .describe('Kinds of findings, or properties. At least one must be found, and no other.'),
 }).transform((input): Expectation => ({ kind: 'violated', names: input.violated }));
 
-/** `held`, a finding such as `lost` or `stuck`, or `{ violated: [duplicated, persisted] }`. */
+/** `passed`, a finding such as `lost` or `stuck`, or `{ violated: [duplicated, persisted] }`. */
 export const expectSchema = oneOf<Expectation>([verdictWord, violated], (value) => {
   if (typeof value === 'object' && value !== null) return violated;
   return value === 'violated'

@@ -32,7 +32,7 @@ export const phaseSchema = mapping({
   patience: quantity(duration)
     .optional()
     .describe(
-      'After this time without progress, the script goes on without the event. Default: it ends after heal.within, and is unknown.',
+      'After this time without progress, the script goes on without the event. Default: it ends after heal.within, and is inconclusive.',
     ),
 }).transform((input) => ({
   test: input.in,

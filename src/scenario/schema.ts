@@ -184,14 +184,14 @@ export const sections = {
   limits: limitsSchema.prefault({}).describe('Limits that end a run, and limits for chaos.'),
   sometimes: sometimesSchema
     .prefault([])
-    .describe('Rare events of the tested code that must happen, by name. Else the run is unknown.'),
+    .describe('Rare events of the tested code that must happen, by name. Else the run is inconclusive.'),
   'at-least': atLeastsSchema
     .prefault({})
-    .describe('Minimum counts of faults, by name. Below them the run is unknown. 0: the fault need not happen.'),
+    .describe('Minimum counts of faults, by name. Below them the run is inconclusive. 0: the fault need not happen.'),
   expect: expectSchema
-    .prefault('held')
+    .prefault('passed')
     .describe(
-      'Expected result: held, stuck, a kind of finding such as lost, or { violated: [duplicated, persisted] }.',
+      'Expected result: passed, stuck, a kind of finding such as lost, or { violated: [duplicated, persisted] }.',
     ),
 };
 

@@ -105,7 +105,7 @@ export const workloadSchema = mapping({
   reads: count(0, 1_000_000).prefault(0).describe('Number of history reads, spread over the same time.'),
   refused: quantity(fraction)
     .prefault('10%')
-    .describe('Largest fraction of broadcasts that the system may refuse. Beyond it the run is unknown.'),
+    .describe('Largest fraction of broadcasts that the system may refuse. Beyond it the run is inconclusive.'),
   membership: count(0, 1_000_000).prefault(0).describe('Number of joins and leaves, spread over the same time.'),
 }).transform((input) => ({
   broadcasts: input.broadcasts,

@@ -55,7 +55,7 @@ export function planTableOf(
     randomRuns: runs.filter(({ planned }) => planned.length === 0),
     failures: failures.filter((found) => found.suite === suite),
     known: known.filter((entry) => entry.suite === suite),
-    weakerGuarantees: weakerGuarantees(runs.filter(({ verdict }) => verdict === 'violated')),
+    weakerGuarantees: weakerGuarantees(runs.filter(({ verdict }) => verdict === 'failed')),
   };
 }
 

@@ -221,7 +221,7 @@ function failureOfDeviations(
   });
   const elements = deviations.map(({ outage, overrides: [first] }, nth): CounterexampleElement => {
     const keyWithout = keysWithout[nth];
-    const resultWithout = keyWithout === undefined ? 'held' : describeKey(keyWithout);
+    const resultWithout = keyWithout === undefined ? 'passed' : describeKey(keyWithout);
     const description = describe(
       outage === undefined
         ? elementOf(defined(first, 'the override of a deviation').decision)

@@ -126,7 +126,7 @@ export class SeedLoop {
     const { result } = ran;
     for (const found of reply.failures) this.failures.add(job, recordOf(found, request));
     this.#options.listener.onRun?.(ran);
-    if (result.verdict === 'violated') this.order.stopAt(request);
+    if (result.verdict === 'failed') this.order.stopAt(request);
     return { request, result, profile: reply.profile };
   }
 

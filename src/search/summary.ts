@@ -84,14 +84,14 @@ export function summarize(results: ExplorationResults, save: SaveFailure = (name
       records,
       suite.isRegression ? records.length > 1 : isPartial || isAborted,
     );
-    if (isAborted && batch.verdict === 'held') return [];
+    if (isAborted && batch.verdict === 'passed') return [];
     const unfinished = results.runsWithoutResult.filter((run) => run.suite === index).map(questionOfUnfinished);
     const plan = results.plans.find((each) => each.suite === index);
     // A shard, and a search that has stopped early, say that they are a part.
     const requiresSmokeTests = plan !== undefined && (shard?.of ?? 1) === 1 && ended === 'done';
     const ofPlan = [...questionsOfPlan(plan?.outcomes ?? []), ...(requiresSmokeTests ? questionsOfSmokeTests(smokeFactsOf(plan)) : [])];
     const ofSelection = requiresSmokeTests ? questionsOfSelection(selectedResultsOf(plan, batch)) : [];
-    const lacksRuns = batch.verdict === 'held' && (ended === 'interrupted' || ended === 'partial');
+    const lacksRuns = batch.verdict === 'passed' && (ended === 'interrupted' || ended === 'partial');
     const questions = [...unfinished, ...ofPlan, ...ofSelection, ...(lacksRuns ? [incomplete] : [])];
     return { suite, batch: withQuestions(batch, questions) };
   });

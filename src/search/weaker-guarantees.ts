@@ -1,4 +1,4 @@
-/** Finds the guarantees that a system could claim, so that its failed runs would hold. */
+/** Finds the guarantees that a system could claim, so that its failed runs would pass. */
 import { itemAt } from '../base/lists.ts';
 import type { Guarantees, OrderClaim } from '../contract/index.ts';
 import type { RunResult } from '../run/index.ts';
@@ -14,7 +14,7 @@ const refutedClaims = new Map<string, readonly OrderClaim[]>([
 /** No guarantee drops the other checks of missing messages: it only exempts some of them. */
 const optionalChecks = new Set([...refutedClaims.keys(), 'delivered-twice', 'uniformity']);
 
-/** The changes to the guarantees with which all these failed runs hold. Undefined if none are known. */
+/** The changes to the guarantees with which all these failed runs pass. Undefined if none are known. */
 export function weakerGuarantees(
   failed: readonly Pick<RunResult, 'guarantees' | 'findings' | 'failedChecks' | 'counts'>[],
 ): Partial<Guarantees> | undefined {

@@ -125,7 +125,7 @@ export const timingKeys = {
     .describe('With after: the delay. Default: none, so a crash comes before the next send or disk call.'),
   'at-least': atLeastSchema
     .optional()
-    .describe('Minimum number of these faults in a run; below it the run is unknown. Default: 1.'),
+    .describe('Minimum number of these faults in a run; below it the run is inconclusive. Default: 1.'),
 };
 
 export type TimingInput = z.output<z.ZodObject<typeof timingKeys>>;

@@ -26,7 +26,7 @@ describe.runIf(process.arch === 'arm64')('on arm64', () => {
       it.each([1, 2, 3])(`${name} delivers through a power loss, and repeats its digest with seed %i`, (seed) => {
         const run = () => simulate(file, { seed, set: [...short, ...set] });
         const { verdict, questions, findings, faults, digest } = run();
-        expect({ verdict, questions, findings }).toMatchObject({ verdict: 'held' });
+        expect({ verdict, questions, findings }).toMatchObject({ verdict: 'passed' });
         expect(faults.get('power-loss')).toBe(1);
         expect(run().digest).toBe(digest);
       });

@@ -92,7 +92,7 @@ function prepareBoot({ port, user }: Boot, folder: string): PreparedScenario {
 function bootInside(prepared: PreparedScenario, seed: number): void {
   const result = run(runOptionsOf(prepared, scheduleOfSeed(String(seed))));
   const { verdict, limit, crashes } = result;
-  const hasOnlyBooted = verdict === 'unknown' && limit === null && crashes.length === 0;
+  const hasOnlyBooted = verdict === 'inconclusive' && limit === null && crashes.length === 0;
   if (!hasOnlyBooted) throw new Error(`the boot ends as ${verdict}: ${reasonOf(result)}`);
 }
 

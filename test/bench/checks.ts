@@ -25,7 +25,7 @@ interface Recording {
 function recordingOf(options: RunOptions): Recording {
   const history: HistoryEvent[] = [];
   const { events, verdict } = runWithDetails(options, { onHistoryEvent: (event) => history.push(event) }).result;
-  if (verdict === 'violated') throw new Error('a run that is measured must hold');
+  if (verdict === 'failed') throw new Error('a run that is measured must pass');
   return { history, scenario: options.scenario, events };
 }
 

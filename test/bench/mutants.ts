@@ -1,6 +1,6 @@
 /**
  * `npm run bench mutants`: the processor time that a search with `chaos: everything` needs to catch each mutant. A catch
- * counts only if the sound protocol holds in the same run. Exits with 1 if it does not.
+ * counts only if the sound protocol passes in the same run. Exits with 1 if it does not.
  *
  * Options after `--`: `--starts 3` searches from so many places, `--seconds 60` limits each search,
  * `--only REGEX` selects mutants by name, `--first 1` is the first seed, and `--test` is that of `tutti explore`.
@@ -38,7 +38,7 @@ function usedSeconds(): number {
   return (user + system) / 1e6;
 }
 
-function holdsWithoutMutant(run: RunResult): boolean {
+function passesWithoutMutant(run: RunResult): boolean {
   const unsound = ruleOf(simulate(run.generatedScenario!, { seed: run.seed }));
   if (unsound === undefined) return true;
   console.log(`the sound ${run.protocol} fails in ${nameOfRun(run)}: ${unsound}`);
@@ -57,7 +57,7 @@ async function search(protocol: string, mutant: string, firstSeed: number): Prom
     const seconds = usedSeconds() - since;
     const rule = ruleOf(result);
     if (seconds > Number(values.seconds)) deadline.interrupt();
-    else if (caught === undefined && rule !== undefined && holdsWithoutMutant(result)) {
+    else if (caught === undefined && rule !== undefined && passesWithoutMutant(result)) {
       caught = { seconds, text: `${seconds.toFixed(1)} s (${nameOfRun(result)}, ${rule})` };
       deadline.interrupt();
     }

@@ -17,10 +17,10 @@ function firstViolation(scenario: Parameters<typeof simulate>[0], property: stri
   throw new Error(`20 seeds do not violate ${property}`);
 }
 
-it.each(['rooms', 'chat-server'])('%s holds', (protocol) => {
+it.each(['rooms', 'chat-server'])('%s passes', (protocol) => {
   const runs = Array.from({ length: 15 }, (_, seed) => simulate({ protocol, chaos: 'everything' }, { seed }));
   // A run has a gap in its coverage if an operator deletes its only room early.
-  expect(runs.filter((run) => withoutCoverageGaps(run).verdict !== 'held')).toEqual([]);
+  expect(runs.filter((run) => withoutCoverageGaps(run).verdict !== 'passed')).toEqual([]);
 });
 
 it('a failure has the drawn scenario, and shrinking takes its lines away', () => {
@@ -57,5 +57,5 @@ it('finds the message that a plain Socket.IO chat loses', () => {
 it('a durable client delivers although its cursors alone exceed storeBytes', () => {
   const settings = { durable: 1, storeBytes: 64 };
   const scenario = { summary: 'Many cursors.', protocol: 'rooms', topology: { clients: 1, rooms: 4 }, settings };
-  expect(simulate(scenario).verdict).toBe('held');
+  expect(simulate(scenario).verdict).toBe('passed');
 });

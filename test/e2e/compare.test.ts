@@ -51,21 +51,21 @@ describe('tutti compare', () => {
     writePeer(folder, 'mine.ts', 'host.deliver(message);');
     const { code, protocols, verdicts } = await compare(folder, './mine.ts eager-reliable --seeds 20');
     expect(code).toBe(0);
-    expect(verdicts(0, 'reliable')).toEqual(['held', 'violated', 'violated']);
-    expect(verdicts(0, 'persisted')).toEqual(['untested', 'untested', 'violated']);
-    expect(verdicts(1, 'reliable')).toEqual(['held', 'held', 'violated']);
-    expect(verdicts(1, 'uniform')).toEqual(['held', 'violated', 'violated']);
+    expect(verdicts(0, 'reliable')).toEqual(['passed', 'failed', 'failed']);
+    expect(verdicts(0, 'persisted')).toEqual(['untested', 'untested', 'failed']);
+    expect(verdicts(1, 'reliable')).toEqual(['passed', 'passed', 'failed']);
+    expect(verdicts(1, 'uniform')).toEqual(['passed', 'failed', 'failed']);
     expect(protocols.map(({ costs }) => costs?.packetsPerBroadcast)).toEqual([4, 20]);
     const replayed = await tutti(folder, ['replay', protocols[0]?.models[1]?.claims.reliable?.file ?? '']);
-    expect(replayed.out).toMatch(/violated +reproduced/);
+    expect(replayed.out).toMatch(/failed +reproduced/);
     expect(replayed.out).toContain('at-least-once, any order');
   });
 
   it('repeats the runs without a claim whose violation has ended them', async () => {
     const folder = temporaryFolder({ 'twice.ts': appliesTwice });
     const { verdicts } = await compare(folder, './twice.ts --seeds 2');
-    expect(verdicts(0, 'exactly-once')?.[0]).toBe('violated');
-    expect(verdicts(0, 'reliable')?.[0]).toBe('violated');
+    expect(verdicts(0, 'exactly-once')?.[0]).toBe('failed');
+    expect(verdicts(0, 'reliable')?.[0]).toBe('failed');
   });
 
   it('gives no tick to a protocol that throws, or that delivers nothing', async () => {
@@ -75,7 +75,7 @@ describe('tutti compare', () => {
     const { code, protocols } = await compare(folder, './throws.ts ./silent.ts --seeds 3');
     expect(code).toBe(3);
     expect(protocols.map(({ protocol }) => protocol)).toEqual(['mine', 'mine_2']);
-    expect(JSON.stringify(protocols)).not.toContain('"held"');
+    expect(JSON.stringify(protocols)).not.toContain('"passed"');
     expect(protocols[0]?.models[0]?.otherFindings[0]?.reason).toContain('oops');
   });
 
@@ -87,7 +87,7 @@ describe('tutti compare', () => {
   it('applies --set to each model, and gives no tick to a model whose failures did not happen', async () => {
     const set = '--set model.links=fifo --set model.faulty=1 --set topology.clients=7';
     const { protocols, verdicts } = await compare(temporaryFolder(), `skeen --seeds 2 ${set}`);
-    expect(verdicts(0, 'per-sender')).toEqual(['held', 'untested', 'untested']);
+    expect(verdicts(0, 'per-sender')).toEqual(['passed', 'untested', 'untested']);
     expect(protocols[0]?.costs?.packetsPerBroadcast).toBe(18);
   });
 });

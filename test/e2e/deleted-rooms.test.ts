@@ -53,9 +53,9 @@ function isTold(value: unknown): boolean {
 }
 
 describe('a room that is deleted and created again', () => {
-  it('holds, and only the new room is probed and read back', () => {
+  it('passes, and only the new room is probed and read back', () => {
     const { verdict, questions, findings, reports } = outcomeOf();
-    expect({ verdict, questions, findings }).toEqual({ verdict: 'held', questions: [], findings: [] });
+    expect({ verdict, questions, findings }).toEqual({ verdict: 'passed', questions: [], findings: [] });
     expect(reports).toContain('outcome general c2-s1 refused');
     expect(reports).toContain('delivered general~2 1');
     const probed = reports.filter((report) => report.startsWith('broadcast') && report.includes('probe-'));
@@ -64,17 +64,17 @@ describe('a room that is deleted and created again', () => {
     expect(readBack.map((report) => report.split(' ')[2])).toEqual(['side', 'general~2']);
   });
 
-  it('holds if it is deleted after heal, between two probes', () => {
+  it('passes if it is deleted after heal, between two probes', () => {
     const late = `${scenario}  - { at: 2s, node: s1, command: delete, arguments: { room: side } }\n`;
     const { verdict, questions, findings, reports } = outcomeOf({ deletesAfterUs: 30_000 }, late);
-    expect({ verdict, questions, findings }).toEqual({ verdict: 'held', questions: [], findings: [] });
+    expect({ verdict, questions, findings }).toEqual({ verdict: 'passed', questions: [], findings: [] });
     const probed = reports.filter((report) => report.startsWith('broadcast side probe-'));
     expect(probed).toEqual(['broadcast side probe-side-c1']);
   });
 
   it('is named by a stuck run if the new room accepts nothing', () => {
     const result = outcomeOf({ refuses: true }, scenario.replace('[general, side]', '[general]'));
-    expect(result).toMatchObject({ verdict: 'violated', findings: [{ kind: 'stuck' }] });
+    expect(result).toMatchObject({ verdict: 'failed', findings: [{ kind: 'stuck' }] });
     expect(reasonOf(result)).toBe('c1 got only refusals in general~2 within 10s after heal; s1 runs');
   });
 });

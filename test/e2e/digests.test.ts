@@ -39,7 +39,7 @@ describe('the scenario', () => {
     if (scenario.large || (scenario.programs !== undefined && faults.length === 0)) continue;
     it(`${scenario.name} ends as it expects, with the pinned digest and the faults of the catalogue`, () => {
       const { digest, ...result } = simulate(path);
-      expect(result).toMatchObject({ verdict: 'held', unmet: [] });
+      expect(result).toMatchObject({ verdict: 'passed', unmet: [] });
       // What programs send also depends on Node and their packages. See programs/examples.slow.test.ts.
       if (scenario.programs === undefined) check(scenario.name, digest);
       for (const fault of faults) {
@@ -52,10 +52,10 @@ describe('the scenario', () => {
 
 describe('the regression', () => {
   for (const path of shipped.filter((name) => /regressions\/.*\.json$/.test(name))) {
-    it(`${basename(path)} holds, and runs as pinned`, () => {
+    it(`${basename(path)} passes, and runs as pinned`, () => {
       const { verdict, result } = replay(path);
       // Not pinned, so that recording new digests cannot approve a bug that has returned.
-      expect(verdict).toBe('held');
+      expect(verdict).toBe('passed');
       check(`regressions/${basename(path)}`, result.digest);
     });
   }

@@ -36,13 +36,13 @@ it('the crash shrinks and replays', () => {
 it('a crash that the model refuses cuts nothing', () => {
   const faults = [{ after: { sent: 'data' }, nth: 2, crash: 'clients', 'at-least': 0 }] as const;
   const run = simulate({ ...bestEffort, ...afterSecondSend, faults, model: { failures: 'crash-stop', faulty: 1 } });
-  expect(run.verdict).toBe('held');
+  expect(run.verdict).toBe('passed');
 });
 
 it('the smoke tests cut a fan-out', async () => {
   const { plans } = await explore({ ...bestEffort, chaos: ['crashes'] }, { tests: ['smoke'] });
   expect(plans[0]?.tests).toContainEqual(
-    expect.objectContaining({ name: 'crashes-at-each-step/c1/sent-data-to-client-2', verdict: 'violated' }),
+    expect.objectContaining({ name: 'crashes-at-each-step/c1/sent-data-to-client-2', verdict: 'failed' }),
   );
 });
 

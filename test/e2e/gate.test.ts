@@ -15,11 +15,11 @@ const gate = (code: string) =>
 it('passes a change with an existing bug', async () => {
   const { verdict, findings } = await gate(`${protocolTemplate}\n// A comment.`);
   expect(findings[0]).toMatchObject({ waiver: { by: 'base' }, comparison: { result: 'existing' } });
-  expect(verdict).toBe('held');
+  expect(verdict).toBe('passed');
 });
 
 it('fails a change that delivers each message twice', async () => {
   const { verdict, findings } = await gate(protocolTemplate.replace(/host\.observe\.delivered\(.*\);/, '{ $& $& }'));
   expect(findings.find(({ kind }) => kind === 'duplicated')).toMatchObject({ comparison: { result: 'new' } });
-  expect(verdict).toBe('violated');
+  expect(verdict).toBe('failed');
 });

@@ -67,9 +67,9 @@ function shortSessions(begin: string, end: string): string {
 }
 
 it.each([
-  ['joined', 'left', {}, 'held'],
-  ['subscribed', 'unsubscribed', { to: 'connected' }, 'held'],
-  ['subscribed', 'unsubscribed', {}, 'violated'],
+  ['joined', 'left', {}, 'passed'],
+  ['subscribed', 'unsubscribed', { to: 'connected' }, 'passed'],
+  ['subscribed', 'unsubscribed', {}, 'failed'],
 ] as const)('judges 30,000 sessions from %s to %s by %j', (begin, end, guarantees, verdict) => {
   const checked = checkLogs([shortSessions(begin, end)], { guarantees });
   expect(checked.verdict).toBe(verdict);

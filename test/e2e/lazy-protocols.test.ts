@@ -10,7 +10,7 @@ import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import { chat, type Laziness } from '../fixtures/lazy/chat.ts';
 import { causesOf, reasonOf } from '../support/results.ts';
 
-/** One client is frozen for a while; nothing else happens, and a chat without ambition holds. */
+/** One client is frozen for a while; nothing else happens, and a chat without ambition passes. */
 const scenario = `
 summary: A quiet afternoon.
 protocol: chat
@@ -42,14 +42,14 @@ function checksOf(laziness: Laziness): readonly string[] {
 }
 
 describe('a chat that', () => {
-  it('does everything holds', () => {
-    expect(outcomeOf({})).toMatchObject({ verdict: 'held', questions: [], skippedChecks: expect.any(Array) });
+  it('does everything passes', () => {
+    expect(outcomeOf({})).toMatchObject({ verdict: 'passed', questions: [], skippedChecks: expect.any(Array) });
   });
 
   it('refuses everything is stuck by liveness', () => {
     const result = outcomeOf({ refuses: true });
     expect(result).toMatchObject({
-      verdict: 'violated',
+      verdict: 'failed',
       findings: [{ kind: 'stuck', property: 'liveness', check: 'probe-unaccepted' }],
     });
     expect(reasonOf(result)).toBe('c1, c2 got only refusals in general within 10s after heal; s1 runs');

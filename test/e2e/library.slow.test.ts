@@ -28,7 +28,7 @@ describe.concurrent('a program', () => {
     const [here, threads] = JSON.parse(await runProgram(folder, 'explores.mjs'));
     expect(threads).toEqual(here);
     expect(here).toMatchObject({
-      verdict: 'violated',
+      verdict: 'failed',
       runsWithoutResult: [],
       checks: [[{ seed: '1' }], [{ seed: '1' }]],
     });
@@ -40,5 +40,5 @@ describe.concurrent('a program', () => {
 it.each([0, 1])('explore() loads the protocol file that a scenario names, with %i worker threads', async (workers) => {
   const folder = temporaryFolder({ 'echo-room.ts': protocolTemplate, 'tutti.yaml': scenarioTemplate });
   const { verdict, batches } = await explore(join(folder, 'tutti.yaml'), { seeds: [1], workers });
-  expect({ verdict, protocol: batches[0]?.protocol }).toEqual({ verdict: 'held', protocol: 'echo-room' });
+  expect({ verdict, protocol: batches[0]?.protocol }).toEqual({ verdict: 'passed', protocol: 'echo-room' });
 });

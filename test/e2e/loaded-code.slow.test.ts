@@ -89,7 +89,7 @@ it.each([
   const words = ['--no-warnings', '--input-type=module', '--eval', changesByImport, entry, peer];
   const changed: string[] = JSON.parse(execFileSync(process.execPath, words, { encoding: 'utf8' }));
   // zod and vitest keep their own state in globals, and the matcher is part of that.
-  expect(changed.filter((path) => !/\.__zod_|\.toHold$/.test(path))).toEqual([]);
+  expect(changed.filter((path) => !/\.__zod_|\.toPass$/.test(path))).toEqual([]);
 });
 
 it('traps a nondeterministic call in a protocol that was imported before tutti ran anything', () => {

@@ -25,7 +25,7 @@ it('explore() has the runs, the plan and the failures of the command', async () 
   expect(seedsAndDigests(batches[0]?.runs)).toEqual(seedsAndDigests(report.runs));
   expect(plans[0]?.tests.map(({ name }) => name)).toContain('long-silence');
   expect(report.plans).toMatchObject(plans);
-  expect([verdict, report.verdict]).toEqual(['violated', 'violated']);
+  expect([verdict, report.verdict]).toEqual(['failed', 'failed']);
   const saved = report.failures?.map(({ file }) => loadFailure(join(folder, file ?? ''))) ?? [];
   expect(saved[0]?.counterexample).toBeDefined();
   expect(failures.map(({ violation, digest }) => [violation, digest])).toEqual(

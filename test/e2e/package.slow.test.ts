@@ -38,9 +38,9 @@ function shell(command: string, cwd = project): string {
 /** Not `npx`, which would fetch another package of this name if ours had no command. */
 const tutti = 'node_modules/.bin/tutti';
 
-it('`init` writes a protocol that holds', () => {
+it('`init` writes a protocol that passes', () => {
   shell(`${tutti} init my-room`);
-  expect(shell(`${tutti} run my-room/tutti.yaml`)).toMatch(/✓ +held/);
+  expect(shell(`${tutti} run my-room/tutti.yaml`)).toMatch(/✓ +passed/);
 });
 
 it.skipIf(chromiumPath === undefined)("`play` runs a user's protocol, and `replay` repeats the saved run", async () => {

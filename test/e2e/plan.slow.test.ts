@@ -32,7 +32,7 @@ it('tutti plan lists the tests that explore tries, and random runs alternate wit
   expect((await reportOf(folder, 'run', '--seed', '2')).runs[0]?.digest).toBe(second?.digest);
 });
 
-it('a search is unknown until its smoke tests have run, unless it is a selection', async () => {
+it('a search is inconclusive until its smoke tests have run, unless it is a selection', async () => {
   const explore = (words: string) => tutti(temporaryFolder(files), `explore --workers 0 ${words}`.split(' '));
   expect(await explore('--seeds 2')).toMatchObject({ code: 3, out: expect.stringContaining('smoke tests have run') });
   expect(await explore('--seeds 3 --test random')).toMatchObject({
@@ -49,7 +49,7 @@ it('a test is the same run in explore, in run, and as a printed scenario', async
   const ran = await reportOf(folder, 'run', '--test', test, '--seeds', '2');
   const printed = await reportOf(folder, 'run', 'printed.yaml');
   expect(out).not.toContain('chaos');
-  expect(printed.runs).toMatchObject([{ verdict: 'held', faults: { 'power-loss': 1 } }]);
+  expect(printed.runs).toMatchObject([{ verdict: 'passed', faults: { 'power-loss': 1 } }]);
   expect([explored.runs.at(-1)?.digest, ran.runs[0]?.digest]).toEqual([
     printed.runs[0]?.digest,
     printed.runs[0]?.digest,
@@ -74,7 +74,7 @@ it('one worker, two workers and three merged shards make the same runs, and deci
   };
   const one = lasting(await explore('--workers', '1'));
   expect(one.plans?.[0]?.tests.map(({ verdict }) => verdict)).toEqual(
-    expect.arrayContaining(['held', 'violated']),
+    expect.arrayContaining(['passed', 'failed']),
   );
   expect(lasting(await explore('--workers', '2'))).toEqual(one);
   for (const shard of ['1/3', '2/3', '3/3'])
@@ -136,7 +136,7 @@ it('the first run is made again if it has taken a consumer for a sender', async 
   const { exitCode, plans } = await reportOf(folder, 'explore', '--test', 'single-messages', '--workers', '0');
   expect(exitCode).toBe(0);
   expect(plans?.[0]?.tests).toContainEqual(
-    expect.objectContaining({ name: 'reconnects-when-idle/worker', verdict: 'held' }),
+    expect.objectContaining({ name: 'reconnects-when-idle/worker', verdict: 'passed' }),
   );
 });
 

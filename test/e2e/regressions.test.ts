@@ -27,10 +27,10 @@ it('every regression has a mutant', () => {
 
 it.each(Object.entries(mutants))('%s fails only with its mutant, which uses every decision', (name, wrongRules) => {
   const replayWith = (rules: Rules) => replay(`${folder}/${name}`, { protocol: roomsWith(rules) });
-  expect(replayWith(correctRules).verdict).toBe('held');
+  expect(replayWith(correctRules).verdict).toBe('passed');
 
   const { verdict, questions, violation, failure, unusedDecisions } = replayWith({ ...correctRules, ...wrongRules });
   const outcome = [verdict, violation?.key ?? questions[0]?.kind];
-  expect(outcome).toEqual(name === reachesLimit ? ['unknown', 'limit'] : ['violated', failure.violation.key]);
+  expect(outcome).toEqual(name === reachesLimit ? ['inconclusive', 'limit'] : ['failed', failure.violation.key]);
   expect(unusedDecisions).toEqual([]);
 });

@@ -19,7 +19,7 @@ it('leads from a seed to a file, and from there to the same failure', async () =
   const run = await tutti(folder, ['run', 'lossy.yaml', '--seed', '3']);
   const [, file = ''] = /^ {2}shrink +npx tutti shrink (failures\/\S+\.json)$/m.exec(run.out) ?? [];
   expect((await tutti(folder, ['replay', file])).out).toMatch(
-    /^✗ {2}violated {2}reproduced {2}lossy {2}newsfeed {2}seed 3\n/,
+    /^✗ {2}failed {2}reproduced {2}lossy {2}newsfeed {2}seed 3\n/,
   );
 
   const { code, out } = await tutti(folder, ['run', 'lossy.yaml', '-n', '3', '--json']);
@@ -31,8 +31,8 @@ it('leads from a seed to a file, and from there to the same failure', async () =
 
 it('replay and shrink take a scenario with a seed', async () => {
   const folder = temporaryFolder({ 'lossy.yaml': lossy, 'calm.yaml': lossy.replace('40%', '0%') });
-  const held = await tutti(folder, ['replay', 'calm.yaml:3']);
-  expect(held).toMatchObject({ code: 0, out: expect.stringMatching(/^✓ {2}held {2}.*seed 3\n/) });
+  const passed = await tutti(folder, ['replay', 'calm.yaml:3']);
+  expect(passed).toMatchObject({ code: 0, out: expect.stringMatching(/^✓ {2}passed {2}.*seed 3\n/) });
   for (const command of ['replay', 'shrink']) {
     const { code, out } = await tutti(folder, [command, 'lossy.yaml:3']);
     expect(code).toBe(command === 'replay' ? 1 : 0);
@@ -51,5 +51,5 @@ it('run writes the failure and the page to --out', async () => {
 it('replay of a seed that reaches a limit is no pass', async () => {
   const folder = temporaryFolder({ 'short.yaml': '{ protocol: chat-server, limits: { events: 60 } }' });
   const { code, out } = await tutti(folder, ['replay', 'short.yaml:3']);
-  expect([code, out]).toEqual([3, expect.stringMatching(/unknown .*seed 3.*raise `limits.events`/s)]);
+  expect([code, out]).toEqual([3, expect.stringMatching(/inconclusive .*seed 3.*raise `limits.events`/s)]);
 });

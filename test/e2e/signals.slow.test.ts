@@ -45,7 +45,7 @@ it.each([
   const { code, out, failures } = await interrupted(words.split(' '), signal);
   const { runs } = reportSchema.parse(JSON.parse(out));
   expect([code, failures.length]).toEqual([130, 1]);
-  expect(runs).toMatchObject([{ scenario: 'lossy', verdict: 'violated' }]);
+  expect(runs).toMatchObject([{ scenario: 'lossy', verdict: 'failed' }]);
 });
 
 it('tutti run has saved a failure before it is killed', async () => {

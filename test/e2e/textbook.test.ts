@@ -24,7 +24,7 @@ describe.each([4, 7])('the published costs with %i peers', (n) => {
       network: { latency: { min: '10ms', p50: '10ms', p90: '10ms', p99: '10ms', max: '10ms' } },
       workload: { broadcasts: 10, every: '100ms', senders: ['c2', 'c3'] },
     });
-    expect(run.verdict).toBe('held');
+    expect(run.verdict).toBe('passed');
     expect(packetsPerBroadcast([run])).toBe(packets);
     // A packet to oneself takes a microsecond.
     expect(run.latencyUs.max / 10_000).toBeCloseTo(delays, 3);

@@ -11,18 +11,18 @@ it('`npm start` shows the table of a plan, a lost message, its replay, a fix tha
   const env = { PATH: process.env.PATH, HOME: process.env.HOME, TMPDIR: folder, TEMP: folder, NO_COLOR: '1' };
   const out = execSync('npm start', { cwd: folder, env, encoding: 'utf8' });
 
-  expect(out).toMatch(/atomic broadcast.*newsfeed +✗ +violated.*rooms +✓ +held/s);
+  expect(out).toMatch(/atomic broadcast.*newsfeed +✗ +failed.*rooms +✓ +passed/s);
   expect(out).toMatch(/crashes +✓/);
   expect(out).toMatch(/loses power +#1/);
   expect(out).toMatch(/✗ lost .*\(persisted\)/);
   expect(readFileSync(/in a browser: (.*)/.exec(out)![1]!, 'utf8')).toContain('a power loss took it before a sync');
   expect(out).toMatch(/Findings, worst first.*\n +#\d .*\n.*\n.*\n +in 2 tests/);
   expect(out.match(/^#\d/gm)).toHaveLength(1);
-  expect(out).toMatch(/✗ +violated +reproduced/);
-  expect(out).toMatch(/✓ +held +100,000 deliveries checked/);
+  expect(out).toMatch(/✗ +failed +reproduced/);
+  expect(out).toMatch(/✓ +passed +100,000 deliveries checked/);
 
   const [, options, server = ''] = /pass (.*) to appendFileSync in (.*)\./.exec(out)!;
   writeFileSync(server, readFileSync(server, 'utf8').replace('(log, record)', `(log, record, ${options})`));
   const words = ['dist/cli/main.js', 'replay', /npx tutti replay "?([^"\n]*)/.exec(out)![1]!];
-  expect(execFileSync('node', words, { env, encoding: 'utf8' })).toMatch(/✓ +held +no longer fails/);
+  expect(execFileSync('node', words, { env, encoding: 'utf8' })).toMatch(/✓ +passed +no longer fails/);
 });

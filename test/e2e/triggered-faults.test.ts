@@ -28,7 +28,7 @@ function run(options: RunOptions) {
 it('lasts beyond the last operation, also in a materialized schedule', () => {
   const options = optionsWith({});
   const seeded = run(options);
-  expect(seeded).toMatchObject({ verdict: 'held', pausedUs: 30_000_000, bounds: { faultUs: 30_000_000 } });
+  expect(seeded).toMatchObject({ verdict: 'passed', pausedUs: 30_000_000, bounds: { faultUs: 30_000_000 } });
   expect(run({ ...options, schedule: materialize(options) }).digest).toBe(seeded.digest);
 });
 
@@ -38,7 +38,7 @@ it('begins no further fault while the heal waits', () => {
   expect(pausedUs).toBe(30_000_000);
 });
 
-it('leaves the run unknown if a limit cuts it short', () => {
+it('leaves the run inconclusive if a limit cuts it short', () => {
   const options = optionsWith({ limits: { virtual: '25s' } });
-  expect(run(options)).toMatchObject({ verdict: 'unknown', limit: { key: 'virtual' } });
+  expect(run(options)).toMatchObject({ verdict: 'inconclusive', limit: { key: 'virtual' } });
 });

@@ -37,7 +37,7 @@ describe('a protocol', () => {
 describe('a log', () => {
   it('may have messages that are named like probes', () => {
     const log = 'a broadcast probe-1 \n a delivered probe-1 \n b delivered probe-1';
-    expect(checkLogs([log])).toMatchObject({ verdict: 'held', counts: { sent: 1 } });
+    expect(checkLogs([log])).toMatchObject({ verdict: 'passed', counts: { sent: 1 } });
     const broken = `a broadcast m \n b delivered m \n b delivered m \n a delivered m \n a broadcast probe-1 \n a delivered probe-1`;
     expect(checkLogs([broken]).counts.violated).toEqual({ duplicated: 1, 'not-delivered': 1 });
   });
@@ -70,7 +70,7 @@ describe('a durable subscription', () => {
 
   it('need not get the messages from before it began', () => {
     const run = runChat('session', lateAndOffline);
-    expect(outcomeOf(run)).toBe('held');
+    expect(outcomeOf(run)).toBe('passed');
     expect(run.counts.exempted).toMatchObject([{ kind: 'not-delivered', reason: 'not-subscribed' }]);
   });
 
@@ -96,7 +96,7 @@ describe('a subscriber that misses a message without a confirmation', () => {
 describe('the text of a message', () => {
   it('survives a server that trims it', () => {
     const operations = [{ at: '50ms', client: 'c1', broadcast: 'general' }];
-    expect(outcomeOf(runChat('trim', { workload: { broadcasts: 60, every: '10ms' }, operations }))).toBe('held');
+    expect(outcomeOf(runChat('trim', { workload: { broadcasts: 60, every: '10ms' }, operations }))).toBe('passed');
   });
 
   it('is shown where it first differs', () => {
@@ -106,10 +106,10 @@ describe('the text of a message', () => {
   });
 });
 
-describe('a run is unknown', () => {
+describe('a run is inconclusive', () => {
   it('not because only the broker of a queue restarts', () => {
     const run = runChat('queue', { guarantees: { to: 'one' }, ...lateCrash });
-    expect(run).toMatchObject({ verdict: 'held', persistence: 'not-exercised' });
+    expect(run).toMatchObject({ verdict: 'passed', persistence: 'not-exercised' });
   });
 
   it('not if a subscriber lacks what senders have echoed, and the report does not deny those deliveries', () => {

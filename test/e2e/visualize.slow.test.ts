@@ -51,7 +51,7 @@ it.each([
   const out = join(folder, signal);
   const words = [command, ...failing, '--seeds', '100000', '--reporter', 'html', '--out', out];
   const interruptAt = () => existsSync(out) && readdirSync(out).some((name) => name.endsWith('.json'));
-  expect((await tutti(folder, [...words, '--set', 'expect=held'], { signal, interruptAt })).code).toBe(130);
+  expect((await tutti(folder, [...words, '--set', 'expect=passed'], { signal, interruptAt })).code).toBe(130);
   expect(readFileSync(join(out, 'report.html'), 'utf8')).toMatch(/was interrupted.*✗ lost.*data-diagram/s);
 });
 
@@ -80,7 +80,7 @@ describe.skipIf(chromiumPath === undefined)('in a browser (skipped if Chromium i
   it('a report opens with its findings and their commands, and leads to the story of the terminal', async () => {
     const { page, pane } = await open('failures/report.html');
     expect(await page.textContent('.overview')).toMatch(
-      /violated.*✗ lost.*tutti replay .*tutti accept .*power-loss \d/s,
+      /failed.*✗ lost.*tutti replay .*tutti accept .*power-loss \d/s,
     );
     await page.click('.card a');
     await pane('Story').waitFor();

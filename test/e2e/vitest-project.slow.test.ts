@@ -21,7 +21,7 @@ import 'tutti/vitest';
 import { expect, it } from 'vitest';
 
 it('explores too many seeds', async () => {
-  expect(await explore('forgets.yaml', { seeds: 100_000, set: ['expect=held'] })).toHold();
+  expect(await explore('forgets.yaml', { seeds: 100_000, set: ['expect=passed'] })).toPass();
 }, 3_000);
 `;
 

@@ -12,5 +12,5 @@ const combinations = guaranteeValues.delivery
 it.each(combinations)('atomic broadcast also keeps %j', (guarantees) => {
   const set = [`guarantees=${JSON.stringify(guarantees)}`];
   const { verdict, findings } = simulate('scenarios/protocols/clients/reconnects.yaml', { set });
-  expect({ verdict, findings }).toEqual({ verdict: 'held', findings: [] });
+  expect({ verdict, findings }).toEqual({ verdict: 'passed', findings: [] });
 });

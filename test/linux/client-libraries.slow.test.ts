@@ -75,7 +75,7 @@ const removalAt = (at: string) => ({
 function suite(command: object): void {
   it('gives up a hung connect and a hung send, closes their connections, and does not retry', () => {
     const result = run(command, 'late-login late-answer');
-    expect(outcomeOf(result)).toBe('held');
+    expect(outcomeOf(result)).toBe('passed');
     expect(result.outcomes.unknown).toBe(1);
     // The first login of the final reader hangs too.
     expect(Object.fromEntries(result.sometimes)).toEqual({ 'closed-late': 3, closed: 1 });
@@ -91,7 +91,7 @@ function suite(command: object): void {
       ],
       faults: [offline, { at: '1600ms', crash: 'c2', restart: '100ms' }, lateCrash],
     });
-    expect(outcomeOf(result)).toBe('held');
+    expect(outcomeOf(result)).toBe('passed');
     expect(result).toMatchObject({ persistence: 'tested', outcomes: { refused: 1, unknown: 0 } });
   });
 
@@ -110,7 +110,7 @@ function suite(command: object): void {
       },
       { client: { ...clientOf(command, 'retry'), count: 2, users: 6, devices: 2 } },
     );
-    expect(outcomeOf(result)).toBe('held');
+    expect(outcomeOf(result)).toBe('passed');
     expect(result.faults.get('disconnect')).toBe(13);
     expect(result.deliveries).toBeGreaterThanOrEqual(12 * 10);
   });
@@ -135,7 +135,7 @@ function suite(command: object): void {
 
     it('resets its own connection, and no other', () => {
       const result = runWith('counts-resets');
-      expect(outcomeOf(result)).toBe('held');
+      expect(outcomeOf(result)).toBe('passed');
       expect(result.outcomes.unknown).toBe(1);
       expect(Object.fromEntries(result.sometimes)).toEqual({ reset: 1, closed: 1 });
     });
@@ -143,12 +143,12 @@ function suite(command: object): void {
 
   it('leaves the outcome unknown if only a retry is refused', () => {
     const result = run(command, 'retry refuses-retry callback');
-    expect(outcomeOf(result)).toBe('held');
+    expect(outcomeOf(result)).toBe('passed');
     expect(result.outcomes).toMatchObject({ refused: 0, unknown: 1 });
   });
 
   it.each([
-    ['connected', 'held'],
+    ['connected', 'passed'],
     ['subscribed', 'not-delivered'],
   ])('reports subscriptions, so a server without history and `to: %s` gives %s', (to, outcome) => {
     expect(outcomeOf(run(command, 'live', { guarantees: { to }, faults: [offline] }))).toBe(outcome);
@@ -165,7 +165,7 @@ function suite(command: object): void {
   const missing = /^(lost|not-delivered)$/;
 
   it.each([
-    ['queue', /^held$/],
+    ['queue', /^passed$/],
     ['queue no-requeue', missing],
   ])('acknowledges only the jobs that it has reported: %s gives %s', (traits, outcome) => {
     const keys = {
@@ -180,7 +180,7 @@ function suite(command: object): void {
   });
 
   it.each([
-    ['queue', /^held$/],
+    ['queue', /^passed$/],
     ['queue acks-by-timer', missing],
   ])('neither reports nor acknowledges a held job before a crash: %s gives %s', (traits, outcome) => {
     const keys = {
@@ -199,12 +199,12 @@ function suite(command: object): void {
 
   it.each(['', 'callback no-await'])('reports held messages once and in order, across a disconnect: %s', (traits) => {
     const result = run(command, traits, { faults: [{ at: '100ms', 'slow-handler': 'c2', for: '2s' }, offline] });
-    expect(outcomeOf(result)).toBe('held');
+    expect(outcomeOf(result)).toBe('passed');
     expect(result.faults.get('held-message')).toBeGreaterThan(0);
   });
 
   it.each([
-    ['list', 'held'],
+    ['list', 'passed'],
     ['list stays-pending', 'lost'],
   ])('reports lists with their pending entries and their start: %s gives %s', (traits, outcome) => {
     const faults = [{ at: '100ms', 'slow-handler': 'c2', for: '1s' }, offline];
@@ -213,16 +213,16 @@ function suite(command: object): void {
 
   it('pipelines for longer than the time limit, and keeps the order', () => {
     const result = run(command, 'pipeline refuses', burst(30));
-    expect(outcomeOf(result)).toBe('held');
+    expect(outcomeOf(result)).toBe('passed');
     expect(result.outcomes).toEqual({ accepted: 29, refused: 1, unknown: 0 });
     expect(result.sometimes.has('ten-unanswered')).toBe(true);
   });
 
   it.each([
-    ['retry late-answer', 'held', 0],
-    ['retry fails-once', 'held', 0],
-    ['retry refuses-retry', 'held', 1],
-    ['late-answer', 'held', 8],
+    ['retry late-answer', 'passed', 0],
+    ['retry fails-once', 'passed', 0],
+    ['retry refuses-retry', 'passed', 1],
+    ['late-answer', 'passed', 8],
     ['retry parallel', 'out-of-order', 0],
   ])('reports the outcomes of a pipeline: %s gives %s with %i unknown', (traits, outcome, unknown) => {
     const result = run(command, `pipeline ${traits}`, burst(10));
@@ -254,7 +254,7 @@ function suite(command: object): void {
     };
     const faults = [{ at: '200ms', crash: 'early1', restart: '100ms' }];
     const result = run(command, 'setup', { workload: { broadcasts: 4, senders: ['one1'] }, faults }, clients);
-    expect(outcomeOf(result)).toBe('held');
+    expect(outcomeOf(result)).toBe('passed');
     expect(result.finalReads?.isHistoryUnchecked).toBe(false);
     expect(result.sometimes.get('registered')).toBe(1);
   });
@@ -272,13 +272,13 @@ function suite(command: object): void {
     const result = run(command, `sdk counts-logins late-answer ${traits}`, {
       workload: { broadcasts: 5, every: '50ms', senders: ['c1'] },
     });
-    expect(outcomeOf(result)).toBe('held');
+    expect(outcomeOf(result)).toBe('passed');
     expect(result.outcomes).toMatchObject({ accepted: 5 - unknown, unknown });
     expect(result.sometimes.get('login-c1')).toBe(1);
   });
 
   it.each([
-    ['follows-again', 'held'],
+    ['follows-again', 'passed'],
     ['', 'stuck'],
   ])('takes the machine of such a client offline, with all its users: %s gives %s', (traits, outcome) => {
     const worker = { ...clientOf(command, `sdk no-send ${traits}`), count: 1, users: 3 };
@@ -305,7 +305,7 @@ function suite(command: object): void {
 
   it('makes changes in order, outside the pipeline, and reports their outcomes', () => {
     const result = run(command, 'changes pipeline', changes);
-    expect(outcomeOf(result)).toBe('held');
+    expect(outcomeOf(result)).toBe('passed');
     expect(result.confirmedChanges).toEqual({ edit: 1, delete: 1, kick: 0 });
   });
 
@@ -320,7 +320,7 @@ function suite(command: object): void {
   });
 
   it.each([
-    ['', 'held'],
+    ['', 'passed'],
     ['leaks', 'unexpected'],
   ])('keeps the connection of a removed member: %s gives %s', (traits, outcome) => {
     const result = run(command, `changes counts-logins ${traits}`, removalAt('500ms'));
@@ -336,7 +336,7 @@ function suite(command: object): void {
       arguments: { room: 'admin' },
     }));
     const result = run(command, 'refuses', { operations });
-    expect(outcomeOf(result)).toBe('held');
+    expect(outcomeOf(result)).toBe('passed');
     expect(Object.fromEntries(result.sometimes)).toMatchObject({ ban: 1, kick: 1 });
     expect(result.warnings).toEqual([expect.stringContaining('command ban'), expect.stringContaining('command kick')]);
   });
@@ -359,14 +359,14 @@ for (const { name, binaries, command } of languages) {
       isolateImages();
       const image = craftedImage([tarOf({ path: 'empty' })]);
       const container = { image, mounts: { '/main': './main' }, exec: '/main', user: '5:5' };
-      expect(outcomeOf(run(container, '', { faults: [offline] }))).toBe('held');
+      expect(outcomeOf(run(container, '', { faults: [offline] }))).toBe('passed');
     });
   });
 }
 
 describeLinux('defineClient', ['node'], () => {
   it('works under `exec`', () => {
-    expect(outcomeOf(run({ exec: 'node client.mjs' }, '', { faults: [offline] }))).toBe('held');
+    expect(outcomeOf(run({ exec: 'node client.mjs' }, '', { faults: [offline] }))).toBe('passed');
   });
 
   it.each([
@@ -374,7 +374,7 @@ describeLinux('defineClient', ['node'], () => {
     ['later', { disconnect: 'c2', for: '10ms' }],
   ])('reports nothing of a room from which it is removed during a %s login', (_, fault) => {
     const keys = { ...removalAt('1s'), faults: [{ at: '100ms', ...fault }] };
-    expect(outcomeOf(run({ run: './client.mjs' }, 'changes leaks slow-login subscribes-at-once', keys))).toBe('held');
+    expect(outcomeOf(run({ run: './client.mjs' }, 'changes leaks slow-login subscribes-at-once', keys))).toBe('passed');
   });
 
   it.each([
@@ -410,12 +410,12 @@ describe('the setup of a client', () => {
   it('triggers no fault of the startup', () => {
     const result = run(node, 'setup', faultAt('synced'));
     expect(result.sometimes.get('registered')).toBe(1);
-    expect(outcomeOf(result)).toBe('held');
+    expect(outcomeOf(result)).toBe('passed');
   });
 
   it.each([
-    ['', 'held'],
-    ['full', 'unknown'],
+    ['', 'passed'],
+    ['full', 'inconclusive'],
   ])(
     'waits for the recovery from an earlier fault, and blames nobody for a failure: %s gives %s',
     (traits, verdict) => {
@@ -434,7 +434,7 @@ describe('the setup of a client', () => {
     writeFileSync(join(folder, 'silent.cjs'), 'setInterval(() => {}, 1e6);');
     const silent = clientOf({ run: './silent.cjs' }, '');
     const keys = { topology: { rooms: { general: { members: ['c1'] } } } };
-    expect(outcomeOf(run(node, 'setup', keys, { client: clientOf(node, 'setup'), silent }))).toBe('held');
+    expect(outcomeOf(run(node, 'setup', keys, { client: clientOf(node, 'setup'), silent }))).toBe('passed');
     const result = run(node, '', keys, { client: { ...clientOf(node, ''), after: ['silent'] }, silent });
     expect(result.findings[0]?.description).toContain('so c1 cannot start (see `after`): it has not logged in');
   });

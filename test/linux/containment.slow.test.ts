@@ -39,7 +39,7 @@ describeLinux('a Linux guest', ['gcc'], () => {
   ])('ends the run with the cause: %s', (how, description) => {
     const { result } = runAlone(compile('misbehave.c'), `main ${how}`, { key: 'exec', limits: { handler: '100s' } });
     expect(result).toMatchObject({
-      verdict: 'unknown',
+      verdict: 'inconclusive',
       questions: [{ kind: 'limit', reason: expect.stringContaining(description) }],
     });
   });
@@ -68,7 +68,7 @@ describeLinux('a Linux guest', ['gcc'], () => {
     chmodSync(resolve(folder, 'fill'), 0o755);
     const { result } = runAlone(folder, 'fill', { key: 'exec', limits: { handler: '100s' } });
     expect(result).toMatchObject({
-      verdict: 'unknown',
+      verdict: 'inconclusive',
       questions: [{ kind: 'limit', reason: expect.stringContaining(description) }],
     });
   });

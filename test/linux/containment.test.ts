@@ -19,13 +19,13 @@ describeLinux('a Linux guest', ['gcc'], () => {
     ['reopen', '100ms', 'does not become idle'],
     ['fork-and-wait', '100ms', 'does not become idle'],
     ['fork', '10s', 'has more than 256 processes'],
-  ])('is unknown at a limit, and is not blamed: %s', (how, limit, description) => {
+  ])('is inconclusive at a limit, and is not blamed: %s', (how, limit, description) => {
     const { result } = misbehave(compile('misbehave.c'), how, 1, limit);
-    expect(result).toMatchObject({ verdict: 'unknown', questions: [{ kind: 'limit' }], findings: [], crashes: [] });
+    expect(result).toMatchObject({ verdict: 'inconclusive', questions: [{ kind: 'limit' }], findings: [], crashes: [] });
     expect(reasonOf(result)).toMatch(new RegExp(`^main .*thread \\d+.*${description}`));
   });
 
-  it('leaves its test unknown at a limit, and exits with 3', () => {
+  it('leaves its test inconclusive at a limit, and exits with 3', () => {
     const programs = { main: { exec: './main fork' }, client: { exec: 'sleep 9', role: 'client' } };
     const files = { 'tutti.yaml': JSON.stringify({ programs, chaos: ['crashes'] }) };
     const command = [resolve('dist/cli/main.js'), 'explore', 'tutti.yaml', '--seeds=1', '--workers=1', '--no-shrink'];
@@ -33,8 +33,8 @@ describeLinux('a Linux guest', ['gcc'], () => {
       cwd: compile('misbehave.c', { files }),
       encoding: 'utf8',
     });
-    expect(stdout).toMatch(/\n +unknown +single-messages: .* more than 256 processes\n/);
-    expect(stdout).not.toContain('violated');
+    expect(stdout).toMatch(/\n +inconclusive +single-messages: .* more than 256 processes\n/);
+    expect(stdout).not.toMatch(/✗ +failed|\d failed/);
     expect(status).toBe(3);
   });
 

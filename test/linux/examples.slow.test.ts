@@ -15,7 +15,7 @@ const pageFaults = catalogue.filter(({ chaosClass }) => chaosClass === 'tabs');
 
 function endsAsExpected(name: string, file: string): void {
   const { verdict, findings, questions, unmet, faults } = simulate(file);
-  expect({ verdict, unmet }, JSON.stringify({ findings, questions })).toEqual({ verdict: 'held', unmet: [] });
+  expect({ verdict, unmet }, JSON.stringify({ findings, questions })).toEqual({ verdict: 'passed', unmet: [] });
   const shown = pageFaults.filter(({ scenario }) => scenario === name).map((fault) => fault.name);
   if (shown.length > 0) expect([...faults.keys()].sort()).toEqual(shown.sort());
 }

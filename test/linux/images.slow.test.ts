@@ -98,7 +98,7 @@ describeLinux('images', [...imageTools, 'skopeo', 'docker-registry', 'zstd'], ()
     appendFileSync(join(folder, 'Dockerfile'), 'ENV A=1');
     expect((await command('replay', file)).out).toMatch(/another build of the image of main/);
 
-    writeFileSync(join(folder, 'moved.json'), JSON.stringify({ ...failure, folder: 'other', expect: 'held' }));
+    writeFileSync(join(folder, 'moved.json'), JSON.stringify({ ...failure, folder: 'other', expect: 'passed' }));
     const { code, err } = await command('run', 'tutti.yaml', 'moved.json');
     expect([code, err]).toEqual([2, expect.stringContaining('may not use the image')]);
   });

@@ -8,7 +8,7 @@ const scenario = 'test/fixtures/pages/virtualized/virtualized.yaml';
 describeLinux('a virtualized list with markup', ['chromium'], () => {
   it('loses and alters nothing, and a fresh client scrolls through all of it', () => {
     const { verdict, findings, questions } = simulate(scenario);
-    expect({ verdict, findings, questions }).toEqual({ verdict: 'held', findings: [], questions: [] });
+    expect({ verdict, findings, questions }).toEqual({ verdict: 'passed', findings: [], questions: [] });
   });
 
   it('shows a hole in an older page', () => {
@@ -18,7 +18,7 @@ describeLinux('a virtualized list with markup', ['chromium'], () => {
 
   it('shares its room with a plain client', () => {
     const { verdict, findings, questions } = simulate(scenario.replace('virtualized.yaml', 'mixed.yaml'));
-    expect({ verdict, findings, questions }).toEqual({ verdict: 'held', findings: [], questions: [] });
+    expect({ verdict, findings, questions }).toEqual({ verdict: 'passed', findings: [], questions: [] });
   });
 });
 
@@ -26,8 +26,8 @@ describeLinux('a page that only one tab may use', ['chromium'], () => {
   const runWith = (bug: string) =>
     simulate('test/fixtures/pages/one-tab/one-tab.yaml', { set: [`programs.server.env.BUG=${bug}`] });
 
-  it('holds, because the user opens the room again', () => {
-    expect(runWith('none')).toMatchObject({ verdict: 'held' });
+  it('passes, because the user opens the room again', () => {
+    expect(runWith('none')).toMatchObject({ verdict: 'passed' });
   });
 
   it('shows a history that is lost behind a full box', () => {
@@ -37,14 +37,14 @@ describeLinux('a page that only one tab may use', ['chromium'], () => {
   });
 
   it('is not reloaded after it has gone blank', () => {
-    expect(runWith('blank')).toMatchObject({ verdict: 'violated' });
+    expect(runWith('blank')).toMatchObject({ verdict: 'failed' });
   });
 });
 
 describeLinux('a page that rejects a message', ['chromium'], () => {
-  it('holds with a refusal, and its notice counts as not checked', () => {
+  it('passes with a refusal, and its notice counts as not checked', () => {
     expect(simulate('test/fixtures/screens/refusal.yaml')).toMatchObject({
-      verdict: 'held',
+      verdict: 'passed',
       outcomes: { accepted: 2, refused: 1, unknown: 0 },
       uncheckedEntries: { count: 1, example: 'Slow down' },
     });

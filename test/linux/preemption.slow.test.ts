@@ -15,13 +15,13 @@ function scenarioOf(exec: string): string {
 describeLinux('preemption', ['gcc'], () => {
   it('finds a race between two locks far from any call, and shrinks it to the preemptions that it needs', () => {
     const scenario = scenarioOf('./main racy');
-    const seed = seeds.find((each) => simulate(scenario, { seed: each }).verdict === 'violated');
+    const seed = seeds.find((each) => simulate(scenario, { seed: each }).verdict === 'failed');
     expect(seed).toBeDefined();
     const failure = shrink(simulate(scenario, { seed }));
     expect(failure.counterexample).toMatchObject({
       isMinimal: true,
       elements: expect.arrayContaining([
-        expect.objectContaining({ description: expect.stringContaining('preempted'), resultWithout: 'held' }),
+        expect.objectContaining({ description: expect.stringContaining('preempted'), resultWithout: 'passed' }),
       ]),
     });
     const replayed = replay(failure);

@@ -27,7 +27,7 @@ describeLinux('a command in ready', [], () => {
     ['echo waits; sleep 1000', /^main is not ready.*`echo`.*does not end.*"waits"/],
   ])('is reported with its output if it never passes: %s', (ready, reason) => {
     const { result } = runWith({ exec: 'sleep 1000', ready });
-    expect(result).toMatchObject({ verdict: 'violated', stuck: { cause: 'not-ready', nodes: ['main'] } });
+    expect(result).toMatchObject({ verdict: 'failed', stuck: { cause: 'not-ready', nodes: ['main'] } });
     expect(reasonOf(result)).toMatch(reason);
   });
 

@@ -238,7 +238,7 @@ describeLinux('nginx with php-fpm', [...imageTools, 'nginx', fpm, ...(hasPlugin 
       JSON.parse((await tutti(folder, ['run', 'tutti.yaml', '--json'], { environment })).out).runs[0];
     const first = await run();
     const finalReads = { restarted: ['php', 'proxy'] };
-    expect(first).toMatchObject({ verdict: 'held', persistence: 'tested', finalReads });
+    expect(first).toMatchObject({ verdict: 'passed', persistence: 'tested', finalReads });
     expect(first.finalReads).not.toHaveProperty('sparedVolumes');
     expect(first.counts.confirmed).toBeGreaterThan(10);
     expect((await run()).digest).toBe(first.digest);

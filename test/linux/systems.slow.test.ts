@@ -19,9 +19,9 @@ for (const { name, binary, hasUnsyncedTwin } of systems) {
   const run = (suffix = '') => simulate(join(import.meta.dirname, 'systems', name, `${name}${suffix}.yaml`));
 
   describeLinux(name, [binary], () => {
-    it('holds, and repeats its digest', () => {
+    it('passes, and repeats its digest', () => {
       const { verdict, digest } = run();
-      expect({ verdict, digest }).toEqual({ verdict: 'held', digest: run().digest });
+      expect({ verdict, digest }).toEqual({ verdict: 'passed', digest: run().digest });
     });
 
     if (hasUnsyncedTwin) {

@@ -75,7 +75,7 @@ describeLinux('a failure file', [], () => {
     const failure = { ...runScript(assertion).failure()!, ...elsewhere };
     expect(replay(failure)).toMatchObject({ isReproduced: true, isOtherArchitecture: true, divergence: undefined });
     const unfound = { ...failure, violation: { ...failure.violation, key: { check: 'persisted/overwritten' } } };
-    expect(replay(unfound)).toMatchObject({ hasRecordedFinding: false, verdict: 'violated', changedBinaries: [] });
-    expect(replay({ ...unfound, fingerprint: '' }).verdict).toBe('violated');
+    expect(replay(unfound)).toMatchObject({ hasRecordedFinding: false, verdict: 'failed', changedBinaries: [] });
+    expect(replay({ ...unfound, fingerprint: '' }).verdict).toBe('failed');
   });
 });

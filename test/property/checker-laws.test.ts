@@ -62,7 +62,7 @@ describe('findings and counts are the same with and without the compressed stora
   });
 });
 
-it('a history holds under the weaker guarantees that the advice names', () => {
+it('a history passes under the weaker guarantees that the advice names', () => {
   const advised = new Set<string>();
   const law = fc.property(fc.constantFrom(...combinations), choiceBytes, (guarantees, bytes) => {
     const choices = new Choices(bytes);

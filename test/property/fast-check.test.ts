@@ -9,13 +9,13 @@ const seed = 20_26;
 it('finds a mutant, and names a seed of `chaos` that repeats the run', () => {
   const mutant = 'ack-before-sync';
   const property = fc.property(scenarios({ protocol: 'chat-server' }), (scenario) => {
-    return simulate(scenario, { mutant }).verdict !== 'violated';
+    return simulate(scenario, { mutant }).verdict !== 'failed';
   });
   const [scenario] = fc.check(property, { seed, numRuns: 200 }).counterexample!;
   const found = { seed: fc.stringify(scenario).replace('seed ', ''), mutant };
   const repeated = simulate({ protocol: 'chat-server', chaos: 'everything' }, found);
-  expect(repeated).toMatchObject({ verdict: 'violated', digest: simulate(scenario, { mutant }).digest });
-  expect(simulate(scenario).verdict).toBe('held');
+  expect(repeated).toMatchObject({ verdict: 'failed', digest: simulate(scenario, { mutant }).digest });
+  expect(simulate(scenario).verdict).toBe('passed');
 });
 
 it('keeps the stated classes of faults, and takes a protocol as a value', () => {

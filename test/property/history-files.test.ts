@@ -1,5 +1,5 @@
 /**
- * A recorded history is violated exactly if no order of its messages makes it correct. Long logs come from a simulated
+ * A recorded history fails exactly if no order of its messages makes it correct. Long logs come from a simulated
  * chat, so there is such an order. For short ones, correct or not, a reference tries all orders. If one client was
  * shown everything, every wrong delivery to another one is found.
  */
@@ -18,7 +18,7 @@ import {
 import { runs } from './runs.ts';
 
 describe('a recorded chat whose clients come and go', () => {
-  it('holds if it is correct', () => {
+  it('passes if it is correct', () => {
     fc.assert(
       fc.property(chats(150, 3), machineCounts, (chat, machines) => {
         expect(checkLogs(filesOf(linesOf(chat), machines)).findings).toEqual([]);
@@ -27,7 +27,7 @@ describe('a recorded chat whose clients come and go', () => {
     );
   });
 
-  it('holds if it is correct, but its only file begins in the middle', () => {
+  it('passes if it is correct, but its only file begins in the middle', () => {
     fc.assert(
       fc.property(chats(150, 2), fc.nat(100), (chat, cut) => {
         const lines = linesOf(chat).slice(cut);
@@ -37,7 +37,7 @@ describe('a recorded chat whose clients come and go', () => {
     );
   });
 
-  it('holds if it is correct, but its files begin and end in the middle', () => {
+  it('passes if it is correct, but its files begin and end in the middle', () => {
     const cuts = fc.infiniteStream(fc.nat(60));
     fc.assert(
       fc.property(chats(150, 2), machineCounts, cuts, (chat, machines, lengths) => {
@@ -55,7 +55,7 @@ describe('a recorded chat whose clients come and go', () => {
     );
   });
 
-  it('holds if it is correct, and each connection is logged on another machine', () => {
+  it('passes if it is correct, and each connection is logged on another machine', () => {
     fc.assert(
       fc.property(chats(150, 1), machineCounts, (chat, machines) => {
         expect(checkLogs(filesOfMovingClients(linesOf(chat), machines)).findings).toEqual([]);
@@ -64,7 +64,7 @@ describe('a recorded chat whose clients come and go', () => {
     );
   });
 
-  it('is violated exactly if no order of the messages makes it correct', () => {
+  it('fails exactly if no order of the messages makes it correct', () => {
     const counts = { correct: 0, wrong: 0 };
     fc.assert(
       fc.property(

@@ -75,7 +75,7 @@ describe('a materialized schedule', () => {
   it('has the same unmet expectations, such as a rule that injected nothing', () => {
     const options = planned('{ every: 60m, crash: client }, { every: 50ms, pause: replica }');
     const [first, told] = [run(options), run({ ...options, schedule: materialize(options) })];
-    expect(first).toMatchObject({ verdict: 'held', unmet: [{ kind: 'fault-rule', name: 'crash-client' }] });
+    expect(first).toMatchObject({ verdict: 'passed', unmet: [{ kind: 'fault-rule', name: 'crash-client' }] });
     expect(told).toMatchObject({ unmet: first.unmet, verdict: first.verdict, questions: first.questions });
   });
 

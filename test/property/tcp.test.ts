@@ -121,7 +121,7 @@ it('streams between programs arrive intact and once under every network fault of
     const { verdict, findings } = simulate(`${temporaryFolder({ ...echoChat, 'tutti.yaml': scenario })}/tutti.yaml`, {
       seed,
     });
-    expect({ verdict, findings }).toEqual({ verdict: 'held', findings: [] });
+    expect({ verdict, findings }).toEqual({ verdict: 'passed', findings: [] });
   };
   fc.assert(fc.property(fc.nat(), fc.subarray(packetFaults), fc.subarray(linkFaults), check), {
     numRuns: Math.ceil((fc.readConfigureGlobal().numRuns ?? 100) / 25),

@@ -10,12 +10,12 @@ const exposures = {
 };
 
 describe.each(Object.keys(forms) as Form[])('the %s chat', (form) => {
-  it('holds, each test has its effect, and mistakes are found', () => {
+  it('passes, each test has its effect, and mistakes are found', () => {
     const system = new ReferenceSystem(form);
     const tests = ['connection-is-reset/front/client', ...Object.values(exposures)];
-    expect(system.run(tests)).toMatchObject({ verdict: 'held', questions: [] });
+    expect(system.run(tests)).toMatchObject({ verdict: 'passed', questions: [] });
     for (const [mistake, test] of Object.entries(exposures)) {
-      const isFound = [1, 2, 3].some((seed) => system.run([test], { mistake, seed }).verdict === 'violated');
+      const isFound = [1, 2, 3].some((seed) => system.run([test], { mistake, seed }).verdict === 'failed');
       expect.soft(isFound, mistake).toBe(true);
     }
   });

@@ -1,4 +1,4 @@
-/** Each generator of the plan exposes its seeded bug, and the correct system holds in the same tests. */
+/** Each generator of the plan exposes its seeded bug, and the correct system passes in the same tests. */
 import { describe, expect, it } from 'vitest';
 import { getOrCreate } from '../../src/base/maps.ts';
 import { generators } from '../../src/chaos/index.ts';
@@ -125,7 +125,7 @@ function exposureOf(generator: string): readonly string[] {
     for (let seed = 1; seed <= maxSeeds; seed++)
       for (const test of testsMeant([prefix], system.plan)) {
         const { verdict, findings } = system.run([test], { mistake: generator, seed, hasFinalCrash: needsFinalCrash });
-        if (verdict === 'violated' && findings.some(({ kind }) => kind === finds)) return [test];
+        if (verdict === 'failed' && findings.some(({ kind }) => kind === finds)) return [test];
       }
     return [];
   });
@@ -169,7 +169,7 @@ function testSeededBugs(shape: Shape): void {
     else expect(kindsWith(generator)).toContain(exposure[0]!.split(/[/#]/)[0]);
   });
 
-  it('holds in the same tests without a mistake', () => {
+  it('passes in the same tests without a mistake', () => {
     const system = systemOf(shape);
     const tests = own.flatMap(exposureOf);
     const groups = system.groupsOf(tests);
@@ -178,7 +178,7 @@ function testSeededBugs(shape: Shape): void {
       const { verdict, findings, questions } = system.run(group);
       expect
         .soft({ verdict, findings, questions }, group.join())
-        .toEqual({ verdict: 'held', findings: [], questions: [] });
+        .toEqual({ verdict: 'passed', findings: [], questions: [] });
     }
   });
 }

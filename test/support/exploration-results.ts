@@ -15,7 +15,7 @@ export function suiteWith(given: Partial<Suite> = {}): Suite {
     sets: [],
     inputHash: '0c9a1f',
     isRegression: false,
-    expect: { kind: 'held' },
+    expect: { kind: 'passed' },
     seed: '1',
     sometimes: [],
     known: [],
@@ -89,7 +89,7 @@ export function recordedAt(ran: RunRecord, acts?: readonly string[]): RecordedFa
       faults: acts.map((name) => ({ fault: faultOf(name), when: { atUs: 1 } })),
     },
     counterexample: {
-      elements: acts.map((act) => ({ kind: 'fault' as const, description: `${act} happens`, resultWithout: 'held' })),
+      elements: acts.map((act) => ({ kind: 'fault' as const, description: `${act} happens`, resultWithout: 'passed' })),
       sizeBeforeShrinking: 120,
       runs: 40,
       isMinimal: true,

@@ -16,7 +16,7 @@ export interface PrepareOptions {
 
 /** Two people use the chat server, and nothing fails. */
 export const twoPeople = 'test/fixtures/scenarios/two-people.yaml';
-/** The chat server loses power right after an acknowledgement. It holds, but not with `ackBeforeSync`. */
+/** The chat server loses power right after an acknowledgement. It passes, but not with `ackBeforeSync`. */
 export const powerLoss = 'test/fixtures/scenarios/power-loss.yaml';
 export const ackBeforeSync = { mutant: 'ack-before-sync' };
 /** The same with `ackBeforeSync`, and expected to fail. */
@@ -55,7 +55,7 @@ export function failing(
     const failure = failureOfSeed(prepared, String(Number(firstSeed) + nth));
     if (failure !== undefined) return { prepared, failure };
   }
-  throw new Error(`${name} holds with ${maxSeeds} seeds from ${firstSeed}`);
+  throw new Error(`${name} passes with ${maxSeeds} seeds from ${firstSeed}`);
 }
 
 export function protocolOfScenario({ chosen, scenario }: PreparedScenario): Protocol {

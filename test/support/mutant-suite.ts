@@ -1,5 +1,5 @@
 /**
- * Each mutant is caught within a bound of seeds, also in the exported history. As controls, the same seed holds without
+ * Each mutant is caught within a bound of seeds, also in the exported history. As controls, the same seed passes without
  * the bug or the fault.
  */
 

@@ -5,15 +5,15 @@ import { type Finding, judgeRun } from '../../src/judge/index.ts';
 import type { RunResult } from '../../src/run/result.ts';
 import type { Scenario } from '../../src/scenario/types.ts';
 
-/** The counts of a run that held, with these changes. */
+/** The counts of a run that passed, with these changes. */
 export function countsWith(given: Partial<RunResult['counts']> = {}): RunResult['counts'] {
   const states = { delivered: 796, notExpected: 4, tolerated: 0, findings: 0, undecided: 0 };
   const ledger = { total: 800, ...states, toleratedLosses: [], undecidedConfirmed: [] };
   return { sent: 400, confirmed: 398, violated: {}, exempted: [], ledger, longestOutage: null, ...given };
 }
 
-/** The result of a run that held, with these changes of its facts, and judged by them. */
-export function resultWith(given: Partial<RunResult> = {}, expect: Scenario['expect'] = { kind: 'held' }): RunResult {
+/** The result of a run that passed, with these changes of its facts, and judged by them. */
+export function resultWith(given: Partial<RunResult> = {}, expect: Scenario['expect'] = { kind: 'passed' }): RunResult {
   const facts: Omit<RunResult, 'verdict' | 'questions'> = {
     scenario: 'leader-crash',
     protocol: 'rooms',
@@ -95,7 +95,7 @@ export function undecidedFor(reason: LedgerEntry['reason'] = 'own-exit'): Partia
   return { counts: countsWith({ ledger: { ...countsWith().ledger, undecidedConfirmed: [entry] } }) };
 }
 
-/** Why a run is stuck, or else why it is unknown. */
+/** Why a run is stuck, or else why it is inconclusive. */
 export function reasonOf({ stuck, findings, questions }: RunResult): string | undefined {
   const stall = findings.find(({ check }) => check === stuck?.cause);
   return stall === undefined ? questions[0]?.reason : withNotes(stall);

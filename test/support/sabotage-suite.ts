@@ -13,7 +13,7 @@ import { temporaryFolder } from './temporary-folder.ts';
 
 interface Sabotage {
   readonly bug: string;
-  /** The finding that must be reported. Without one, no run can show the bug, and the verdict must be `unknown`. */
+  /** The finding that must be reported. Without one, no run can show the bug, and the verdict must be `inconclusive`. */
   readonly finding?: string;
   /** The test that the bug needs, and its class of faults. Default: the plan's first run is enough. */
   readonly needs?: readonly [test: string, faultClass: string];

@@ -34,7 +34,7 @@ async function search(protocol: string, set: string, jobs: number, wanted?: Clai
 
 /** Each row has a protocol, and values of `--set`. */
 export function testTheorems(rows: readonly (readonly [string, string])[]): void {
-  it.each(rows)('%s holds %s', async (name, set) => {
+  it.each(rows)('%s passes %s', async (name, set) => {
     expect(await search(name, set, 12)).toEqual({ findings: [], doubts: [], refuted: [] });
   });
 }

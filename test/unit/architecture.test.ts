@@ -256,6 +256,6 @@ describe('the checker lets pass', () => {
 it('no file outside the judge writes a verdict', () => {
   const paths = readdirSync('src', { recursive: true, encoding: 'utf8' }).filter((path) => path.endsWith('.ts'));
   const writesVerdict = (path: string) =>
-    /\bverdict(: | = )'(held|violated|unknown)'/.test(readFileSync(`src/${path}`, 'utf8'));
+    /\bverdict(: | = )'(passed|failed|inconclusive)'/.test(readFileSync(`src/${path}`, 'utf8'));
   expect(paths.filter(writesVerdict).map(withForwardSlashes)).toEqual(['judge/verdict.ts']);
 });

@@ -6,11 +6,11 @@ digests() { grep -hE '"(digest|verdict)":' "$@"; }
 
 windows 0 npm start
 expect 'a power loss took it before a sync'
-expect 'violated +reproduced'
+expect 'failed +reproduced'
 
 # Protocols, and programs in CommonJS, ES modules and TypeScript, with packages and addons.
 scenarios='test/fixtures/programs/portable/portable.yaml test/fixtures/chats/socketio-restart.yaml leader-crash'
-# The first scenario sends no message, so its verdict is unknown.
+# The first scenario sends no message, so its verdict is inconclusive.
 windows 3 "$tutti run $scenarios --json"
 expect '"digest":'
 diff <(cd "$checkout" && linux run $scenarios --json | digests) <(digests "$output")
@@ -26,6 +26,6 @@ windows 1 "$tutti $search chats\\program\\tutti.yaml chats\\protocol\\tutti.yaml
 linux $search chats/*/tutti.yaml --out linux >/dev/null
 diff <(digests linux/*.json) <(digests windows/*.json)
 windows 1 "$tutti replay linux\\*.json"
-expect 'violated +reproduced'
-diff <(linux replay windows/*.json | grep ' violated ') <(grep ' violated ' "$output")
+expect 'failed +reproduced'
+diff <(linux replay windows/*.json | grep ' failed ') <(grep ' failed ' "$output")
 echo 'All checks have passed under Wine.'

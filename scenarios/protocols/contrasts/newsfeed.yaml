@@ -8,7 +8,7 @@ topology: { clients: 8, rooms: 2 }
 # Readers need only agree with each other, in any order.
 guarantees: { order: total }
 
-# A post travels longer than the gap to the next one. On a fast network without loss this protocol holds (see steady).
+# A post travels longer than the gap to the next one. On a fast network without loss this protocol passes (see steady).
 network: { latency: wan, loss: 3% }
 
 workload: { broadcasts: 200, every: 5ms..15ms }

@@ -9,6 +9,6 @@ network: { latency: zone, loss: 3%, duplicate: 2%, reorder: 3% }
 event-order: random
 workload: { broadcasts: 200, every: 5ms..15ms, senders: skewed, reads: 20 }
 
-# A run without these faults would prove nothing: it counts as unknown, not as held.
+# A run without these faults would prove nothing: it counts as inconclusive, not as passed.
 at-least: { drop: 30, duplicate: 20, reorder: 30 }
 sometimes: [duplicate-dropped]

@@ -101,7 +101,7 @@ function withoutAllowedExits(all: readonly { readonly file: string; readonly fai
 function readAcceptable(file: string): Failure {
   const failure = readFailure(readText(file), file);
   if (!('schedule' in failure)) throw new InputError([failure]);
-  if (failure.expect === 'held') {
+  if (failure.expect === 'passed') {
     const remedy = 'to live with its bug again, delete the regression, and accept the failure of a new search';
     throw InputError.of(file, 'is a regression, and no known finding exempts a regression', remedy);
   }

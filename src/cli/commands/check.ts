@@ -30,10 +30,10 @@ export const checkCommand = defineCommand({
   options: checkOptions,
   example: 'tutti check chat.jsonl',
   details: `Exit codes:
-  0   held
-  1   violated
+  0   passed
+  1   failed
   2   wrong options, or a file that cannot be read
-  3   unknown: nothing was delivered, or a confirmed message is undecided
+  3   inconclusive: nothing was delivered, or a confirmed message is undecided
   70  a bug in tutti`,
   action: checkAndPrint,
 });

@@ -47,7 +47,7 @@ export const compareCommand = defineCommand({
   options: compareOptions,
   example: 'tutti compare ./my-protocol.ts skeen rooms',
   details: `Each protocol is tested for all guarantees under the same three models, whatever it claims and assumes.
-A violated guarantee is a result, so the exit code is 0. It is 3 if a cell is unknown.`,
+A violated guarantee is a result, so the exit code is 0. It is 3 if a cell is inconclusive.`,
   action: compareProtocols,
 });
 
@@ -110,5 +110,5 @@ function candidatesOf(given: readonly string[]): readonly Candidate[] {
 function exitCodeOfTable(rows: readonly ComparisonRow[], output: OutputFolder): ExitCode {
   if (output.problems.length > 0) return ExitCode.usage;
   const cells = rows.flatMap(({ models }) => models.flatMap((result) => [...result.cells.values()]));
-  return cells.some(isInDoubt) ? ExitCode.unknown : ExitCode.ok;
+  return cells.some(isInDoubt) ? ExitCode.inconclusive : ExitCode.ok;
 }

@@ -87,10 +87,10 @@ export const exploreCommand = defineCommand({
   details: `Under chaos, the default is the smoke tests, and as much more as about five minutes of one processor buy.
 
 Exit codes:
-  0    held
-  1    violated: a finding has no waiver
+  0    passed
+  1    failed: a finding has no waiver
   2    wrong options, scenario or protocol, or a report could not be written
-  3    unknown: the report gives the reason and the remedy
+  3    inconclusive: the report gives the reason and the remedy
   4    a repeated run differs from the first one
   70   a bug in tutti
   130  interrupted by Ctrl-C or SIGTERM; what was found is reported`,

@@ -36,7 +36,7 @@ ${chaosHint}
 # faults:
 #   - { every: 400ms..900ms, crash: s1, restart: 50ms }
 
-expect: held
+expect: passed
 `;
 
 export const protocolTemplate = `// One server numbers each message and sends it to everyone once. To watch it fail, write "loss: 1%" in tutti.yaml.

@@ -22,14 +22,14 @@ export const keepCommand = defineCommand({
   arguments: [{ syntax: '<files...>', help: 'failure files of fixed bugs' }],
   options: keepOptions,
   example: 'tutti keep failures/FILE.json',
-  details: `Runs the failure and its variations with the scenario's current programs. If they hold, it writes the
+  details: `Runs the failure and its variations with the scenario's current programs. If they pass, it writes the
 failure to regressions/ beside the scenario. tutti explore then runs it with that scenario.
 
 Exit codes:
-  0    held, and kept
-  1    violated: the run or a variation has the recorded finding
+  0    passed, and kept
+  1    failed: the run or a variation has the recorded finding
   2    wrong options, or a file that cannot be replayed
-  3    unknown: the runs do not show that the bug is gone
+  3    inconclusive: the runs do not show that the bug is gone
   4    there is another finding that is not known
   70   a bug in tutti
   130  interrupted`,

@@ -84,15 +84,15 @@ export const replayCommand = defineCommand({
   arguments: [{ syntax: '<files...>', help: `failure files, saved runs of tutti play, or ${scenarioRunSyntax}` }],
   options: replayOptions,
   example: 'tutti replay failures/FILE.json --follow c3',
-  details: `If the recorded run holds after a change, eight variations follow: the same faults, with other timing.
+  details: `If the recorded run passes after a change, eight variations follow: the same faults, with other timing.
 Harder ones then move the fault to each step of a message, and raise counts, lengths and sizes.
-For a scenario whose run holds, it shows the faults and the messages next to them.
+For a scenario whose run passes, it shows the faults and the messages next to them.
 
 Exit codes:
-  0   held: the finding is gone, also from the variations, and there is no new one
-  1   violated: the run or a variation has the recorded finding, even if that is known
+  0   passed: the finding is gone, also from the variations, and there is no new one
+  1   failed: the run or a variation has the recorded finding, even if that is known
   2   wrong options, or a file that cannot be replayed
-  3   unknown: the runs do not show whether the finding is gone
+  3   inconclusive: the runs do not show whether the finding is gone
   4   there is a new finding that is not known, or the run differs although the code has not changed
   70  a bug in tutti
 

@@ -35,10 +35,10 @@ export const runCommand = defineCommand({
   options: runOptions,
   example: 'tutti run tutti.yaml --protocol ./my-room.ts --seeds 100',
   details: `Exit codes; if several apply, the first of 130, 70, 2, 4, 1, 3, 0:
-  0    held
-  1    violated: a finding has no waiver
+  0    passed
+  1    failed: a finding has no waiver
   2    wrong options, scenario or protocol
-  3    unknown: the report gives the reason and the remedy
+  3    inconclusive: the report gives the reason and the remedy
   4    a failure or the first of several seeds was run twice, and the runs differ
   70   a bug in tutti
   130  interrupted by Ctrl-C or SIGTERM; what was found is reported`,

@@ -29,12 +29,12 @@ export function* smallerCrowds(
     const prepared = prepareWith(crowd, withKeys(withRooms(crowd.data, rooms, crowd), 'topology', { clients }));
     return prepared && trials.reproduce({ prepared, schedule });
   };
-  let holds = copies - 1;
+  let passes = copies - 1;
   let fails = topology.clients;
-  while (fails - holds > Math.max(1, fails * precision) && !trials.isOver) {
-    const clients = holds < copies ? copies : Math.min(2 * holds, Math.floor((holds + fails) / 2));
+  while (fails - passes > Math.max(1, fails * precision) && !trials.isOver) {
+    const clients = passes < copies ? copies : Math.min(2 * passes, Math.floor((passes + fails) / 2));
     const run = runWith(clients);
-    if (run === undefined) holds = clients;
+    if (run === undefined) passes = clients;
     else fails = clients;
     if (run !== undefined) yield run;
   }

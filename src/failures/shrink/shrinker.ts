@@ -54,13 +54,13 @@ export class Shrinker {
     return this.#trials.verdict(this.#without(name));
   }
 
-  /** The values without which the smallest run has held. Of each kind, the largest. */
+  /** The values without which the smallest run has passed. Of each kind, the largest. */
   neededValues(): readonly string[] {
-    const holds = (change: Change) => {
+    const passes = (change: Change) => {
       const candidate = candidateOf(this.best, [change]);
-      return candidate !== undefined && this.#trials.verdict(candidate) === 'held';
+      return candidate !== undefined && this.#trials.verdict(candidate) === 'passed';
     };
-    return this.#milderValues.flatMap((changesOf) => changesOf(this.best).findLast(holds)?.value ?? []);
+    return this.#milderValues.flatMap((changesOf) => changesOf(this.best).findLast(passes)?.value ?? []);
   }
 
   #reduce(pass: Pass): void {

@@ -137,7 +137,7 @@ export class Trials {
   }
 
   /**
-   * `held`, `unknown`, `cannot be run`, `runs too long`, or a key in words. The original's key has the prefix `another`.
+   * `passed`, `inconclusive`, `cannot be run`, `runs too long`, or a key in words. The original's key has the prefix `another`.
    * Undefined unless the candidate was rejected.
    */
   verdict(candidate: Candidate): string | undefined {
@@ -173,7 +173,7 @@ export class Trials {
     return this.#faultFreeKeys(prepared).every((each) => includesKey(this.#faultFreeKeys(original), each));
   }
 
-  /** Empty if the scenario holds without faults and operations. */
+  /** Empty if the scenario passes without faults and operations. */
   #faultFreeKeys(prepared: PreparedScenario): readonly FindingKey[] {
     return getOrCreate(this.#faultFree, clusterOf(prepared), () => {
       const run = this.#run({ prepared, schedule: emptySchedule });

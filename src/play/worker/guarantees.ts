@@ -54,12 +54,12 @@ function gapOf(name: Name, { result, details }: FinishedRun): string | undefined
   const isOpen = result.questions.some((question) => !isCoverageGap(question));
   const isBroken = result.stuck !== null || result.findings.some(({ property }) => property === 'contract');
   const isSilent = result.deliveries === 0 || result.unmet.some(({ kind }) => kind === 'echoes');
-  if (!details.isFinished || isBroken) return 'unknown: unfinished run';
-  if (isOpen) return 'unknown';
+  if (!details.isFinished || isBroken) return 'inconclusive: unfinished run';
+  if (isOpen) return 'inconclusive';
   if (result.outsideModel.length > 0) return 'outside the model';
   // The checker charges a loss to one of these two, which does not clear the other.
   const forbidsLoss = name === 'all-or-nothing' || name === 'persisted';
-  if (forbidsLoss && result.findings.some(({ kind }) => kind === 'lost')) return 'unknown after a loss';
+  if (forbidsLoss && result.findings.some(({ kind }) => kind === 'lost')) return 'inconclusive after a loss';
   if (isSilent) return 'not tested: no delivery';
   if (name === 'persisted' && result.persistence !== 'tested') return 'not tested';
   if (name === 'ordered' && details.arrivedMessages.length < 2) return 'not tested: one message';

@@ -107,6 +107,6 @@ function warningsOf({ result, details }: FinishedRun, { schedule }: SavedRun, pr
   return [
     isOutsideModel && `${protocol.name} assumes that no node crashes. This run drops that assumption.`,
     missed.length > 0 && `These faults did not happen: ${missed.join(', ')}.${limit}`,
-    ...result.questions.filter(({ kind }) => kind !== 'expectation').map(({ reason }) => `Unknown: ${reason}.`),
+    ...result.questions.filter(({ kind }) => kind !== 'expectation').map(({ reason }) => `Inconclusive: ${reason}.`),
   ].filter((warning) => warning !== false);
 }

@@ -51,7 +51,7 @@ ${factsOf(run)}${terminalText([...details, ...shrunk])}${below}`;
 function headlineOf({ result, entry }: PageRun): Markup {
   const [finding] = result.findings;
   if (finding === undefined) return verdictOf(result);
-  if (entry === undefined && result.verdict !== 'violated')
+  if (entry === undefined && result.verdict !== 'failed')
     return markup`${verdictOf({ verdict: result.verdict })}, with a known or expected finding: ${describeKeyUnder(result.guarantees.to, finding.key)}`;
   return markup`${entry && markup`<span class="bad">${entryLabel(entry)}</span> `}${entryTitle(entry ?? finding, result.guarantees)}`;
 }

@@ -44,16 +44,16 @@ ${[...notes, ...questions].map((note) => markup`<p class="warn">${note}</p>`)}
 
 /** The known findings, and the table, the bounds and the advice of each scenario. */
 export function coverageOf({ batches, tables, known, results }: Overview, linkTo: LinkTo): Markup {
-  const held = batches.filter(({ verdict }) => verdict === 'held');
-  const others = batches.filter(({ verdict }) => verdict !== 'held');
-  const parts = [...others, ...held].map((batch) => {
+  const passed = batches.filter(({ verdict }) => verdict === 'passed');
+  const others = batches.filter(({ verdict }) => verdict !== 'passed');
+  const parts = [...others, ...passed].map((batch) => {
     const table = tables?.get(batch);
     const bounds = table
       ? [tableOf(table, linkTo), factsOf(table, batch)]
       : terminalText(exercisedSections(batch.runs, colors, false));
     if (batches.length === 1) return bounds;
     const runs = `${protocolLabel(batch)}, ${pluralize(batch.runs.length, 'run')}`;
-    return markup`<details${(table !== undefined || batch.verdict !== 'held') && ' open'}>
+    return markup`<details${(table !== undefined || batch.verdict !== 'passed') && ' open'}>
 <summary>${verdictOf(batch)} <b>${batch.scenario}</b> <span class="faint">${runs}</span></summary>${bounds}</details>`;
   });
   const knownLines = entryLines([], known, batches.length > 1, { colors, out: '.', unwritten: new Set() });

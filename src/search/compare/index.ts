@@ -40,9 +40,9 @@ export interface Cell extends Judgement {
   readonly failure: Failure | undefined;
 }
 
-/** Whether a violation may be hidden. Any other cell that is `unknown` is merely untested. */
+/** Whether a violation may be hidden. Any other cell that is `inconclusive` is merely untested. */
 export function isInDoubt(cell: Cell): boolean {
-  return withoutCoverageGaps(cell).verdict === 'unknown';
+  return withoutCoverageGaps(cell).verdict === 'inconclusive';
 }
 
 /** One protocol under one model. */
@@ -60,7 +60,7 @@ export interface ComparisonRow {
   /** The model that the protocol declares. */
   readonly ownModel: ModelPlan;
   readonly models: readonly ModelResult[];
-  /** The run without faults. Undefined if it has not held. */
+  /** The run without faults. Undefined if it has not passed. */
   readonly costs: RunResult | undefined;
 }
 
@@ -84,7 +84,7 @@ const diverged: OpenQuestion = {
   remedy: 'tutti explore shows where',
 };
 
-/** After an interrupt, the claims without a finding are unknown. @throws InputError for a scenario that cannot run. */
+/** After an interrupt, the claims without a finding are inconclusive. @throws InputError for a scenario that cannot run. */
 export async function compare(
   candidates: readonly Candidate[],
   options: ComparisonOptions,
@@ -106,7 +106,7 @@ export async function compare(
     name,
     ownModel: completeModel({}, chosen.protocol.model),
     models: itemAt(trials, index).map((trial) => trial.result),
-    costs: itemAt(costs, index).runs.find(({ verdict }) => verdict === 'held'),
+    costs: itemAt(costs, index).runs.find(({ verdict }) => verdict === 'passed'),
   }));
 }
 
@@ -211,7 +211,7 @@ class Trial {
   }
 
   #isViolated(claim: Claim): boolean {
-    return this.#cells.get(claim)?.verdict === 'violated';
+    return this.#cells.get(claim)?.verdict === 'failed';
   }
 }
 

@@ -219,7 +219,7 @@ function judgeFindings(task: RunTask, { base }: LoadedSuite, ran: ExecutedRun, h
     ? askBase({ ...hooks, base, ran, scenariosAlone: task.scenariosAlone, provesBase })
     : withWaiversUntilAbort(result, prepared.scenario, controls);
   // The end of the search's time leaves no question: the run counts as not made.
-  if (result.verdict === 'violated' && judged.verdict === 'unknown') hooks.abortIfTimeIsOver();
+  if (result.verdict === 'failed' && judged.verdict === 'inconclusive') hooks.abortIfTimeIsOver();
   return judged;
 }
 
@@ -245,7 +245,7 @@ function runRegression(
   const finished = nth === 0 ? runRecorded() : runVariation(failure, prepared, nth, hooks);
   const { result, withTimeline, details } = withExplanations(finished);
   const failed = withUnwaivedFirst(result);
-  const explained = result.verdict === 'violated' ? withTimeline(failed) : failed;
+  const explained = result.verdict === 'failed' ? withTimeline(failed) : failed;
   return { kind: 'ran', result: { ...explained, scenario: name }, failures: [], filesRead: details.filesRead };
 }
 

@@ -57,7 +57,7 @@ describe('a change of programs', () => {
     expect(code).toBe(1);
   });
 
-  it('is unknown if the base lacks the target of a fault', async () => {
+  it('is inconclusive if the base lacks the target of a fault', async () => {
     const programs = { cache: { run: './server.mjs', files: { '/data/': '' }, env: { BUGS: '' } } };
     const keys = { faults: [{ at: '1ms', pause: 'cache', for: '1ms' }] };
     const { code, out } = await gate(checkout({ programs, keys }));

@@ -52,7 +52,7 @@ it('shrinking keeps only the extreme value that a finding needs, and the report 
     ],
   });
   const { out } = await tutti(folder, ['shrink', 'chat.yaml:1']);
-  expect(out.match(/ a (fault|text|clock) .*/g)).toEqual([' a fault or a silence above 30s (without this: held)']);
+  expect(out.match(/ a (fault|text|clock) .*/g)).toEqual([' a fault or a silence above 30s (without this: passed)']);
 });
 
 it('explore lists the events of programs that happened, and those that never did', async () => {

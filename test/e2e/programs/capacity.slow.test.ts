@@ -41,7 +41,7 @@ describe('a small capacity', () => {
     { slow: 'server', cost: '1ms', for: '30s' },
   ])('still applies with %j', (fault) => {
     const run = burst({ faults: [{ at: '1s', ...fault }] });
-    expect(outcomeOf(run), runText(run)).toBe('held');
+    expect(outcomeOf(run), runText(run)).toBe('passed');
     expect(run.latencyUs.max).toBeGreaterThan(1_000_000);
   });
 
@@ -52,7 +52,7 @@ describe('a small capacity', () => {
     });
     const programs = { server: { ...server, capacity: 8 }, job: { run: resolve(folder, 'job.mjs') } };
     const run = burst({ workload: { broadcasts: 1 }, heal: { within: '15s' } }, programs);
-    expect(outcomeOf(run), runText(run)).toBe('held');
+    expect(outcomeOf(run), runText(run)).toBe('passed');
     expect(run.backlogs[0]!.busyUs).toBeGreaterThan(45_000_000);
   });
 });
@@ -60,7 +60,7 @@ describe('a small capacity', () => {
 describe('after the crash of a server', () => {
   const crash = (name: string, ...set: string[]) =>
     simulate(`scenarios/examples/node/${name}.yaml`, {
-      set: ['faults=[{ at: 500ms, crash: chat }]', 'expect=held', ...set],
+      set: ['faults=[{ at: 500ms, crash: chat }]', 'expect=passed', ...set],
     });
 
   it('a crowd that does not return is stuck, and the finding shows the backlog', () => {
@@ -80,6 +80,6 @@ describe('after the crash of a server', () => {
   });
 
   it('admission control lets all users return', () => {
-    expect(outcomeOf(crash('storm-ends'))).toBe('held');
+    expect(outcomeOf(crash('storm-ends'))).toBe('passed');
   });
 });

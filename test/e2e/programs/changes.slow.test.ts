@@ -1,4 +1,4 @@
-/** Edits, deletions, removals and `state`, from the plan to the report. Each correct design holds. */
+/** Edits, deletions, removals and `state`, from the plan to the report. Each correct design passes. */
 
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
@@ -24,7 +24,7 @@ it.each([
   ['placeholders for deleted messages', 'placeholders', []],
   ['edits that are merged into one', 'merges-edits', []],
   ['a bounded list', 'bounded-list', ['--set', 'guarantees.history=8']],
-])('a chat with %s holds', async (_, style, options) => {
+])('a chat with %s passes', async (_, style, options) => {
   const { code, out } = await explore(['crashes+changes', 'all-send-at-once+changes'], `STYLE: ${style}`, ...options);
   expect(out).toMatch(/confirmed changes: \d+ edits, \d+ deletions/);
   expect(code, out).toBe(0);

@@ -105,7 +105,7 @@ it.each([
 });
 
 it.each(['late-subscription', 'lost-syn', 'waiting-jobs'])('the script %s hits its race', (name) => {
-  expect(simulate(`test/bugs/scripts/${name}.yaml`).verdict).toBe('held');
+  expect(simulate(`test/bugs/scripts/${name}.yaml`).verdict).toBe('passed');
 });
 
 it('only a stated sender probes a room in which nobody has sent', () => {

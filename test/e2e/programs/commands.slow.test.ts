@@ -23,12 +23,12 @@ it('the plan finds a compaction that a crash must interrupt', async () => {
     const { plans } = await explore(scenarioOf(traits), { tests: ['crashes-during-a-command'] });
     return plans[0]?.tests.at(-1)?.verdict;
   };
-  expect([await verdictOf('compacts in-place'), await verdictOf('compacts')]).toEqual(['violated', 'held']);
+  expect([await verdictOf('compacts in-place'), await verdictOf('compacts')]).toEqual(['failed', 'passed']);
 });
 
 it('the plan gives each command twice', async () => {
   const { plans, batches } = await explore(scenarioOf('compacts'), { tests: ['runs-commands'] });
-  expect(plans[0]?.tests.at(-1)).toMatchObject({ name: 'runs-commands/server', verdict: 'held' });
+  expect(plans[0]?.tests.at(-1)).toMatchObject({ name: 'runs-commands/server', verdict: 'passed' });
   expect(JSON.stringify(batches[0]?.runs.at(-1)?.generatedScenario).match(/"command":"compact"/g)).toHaveLength(2);
 });
 
@@ -36,7 +36,7 @@ it('a test in which each command fails gets no tick', async () => {
   const { plans } = await explore(scenarioOf(''), {
     tests: ['runs-commands'],
   });
-  expect(plans[0]?.tests.at(-1)).toMatchObject({ name: 'runs-commands/server', verdict: 'unknown' });
+  expect(plans[0]?.tests.at(-1)).toMatchObject({ name: 'runs-commands/server', verdict: 'inconclusive' });
 });
 
 it('a line needs exec', () => {

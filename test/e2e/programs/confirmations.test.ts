@@ -6,7 +6,7 @@ const run = (traits: string) => runChat(traits, { ...oneSender, ...lateCrash });
 
 it('a server that delivers, but confirms nothing after its restart, is stuck', () => {
   const { verdict, stuck, findings } = run('restart-ends-confirms');
-  expect(verdict).toBe('violated');
+  expect(verdict).toBe('failed');
   expect(stuck).toMatchObject({ cause: 'not-confirmed', nodes: ['c1'] });
   expect(findings).toHaveLength(1);
 });
@@ -15,8 +15,8 @@ it.each([
   { trait: 'restart-loses-confirm', probes: 3 },
   { trait: 'late-confirm', probes: 1 },
   { trait: 'no-confirms', probes: 1 },
-])('a server with $trait holds, and gets $probes probes', ({ trait, probes }) => {
+])('a server with $trait passes, and gets $probes probes', ({ trait, probes }) => {
   const { verdict, packets, broadcasts } = run(trait);
-  expect(verdict).toBe('held');
+  expect(verdict).toBe('passed');
   expect(packets.broadcasts - broadcasts).toBe(probes);
 });

@@ -36,13 +36,13 @@ it('a script goes on without a removed fault, and so shows that the bug needs no
     faults: [{ in: 'a', phase: 1, at: '1s', disconnect: 'c2', for: '1s' }],
     operations: [{ in: 'a', phase: 2, ...send('1s'), size: '9KiB' }],
   };
-  expect(verdictsUnder(['disconnects'], 'drops-large-messages', keys)).toEqual(['violated']);
+  expect(verdictsUnder(['disconnects'], 'drops-large-messages', keys)).toEqual(['failed']);
 });
 
 it("a bug of the final crash stays known after a disk error, and that error does not waive it", () => {
   const faults = [{ at: '0s', 'disk-stall': 'server', for: '10ms' }];
   const keys = { operations: [send('1s')], faults, 'final-reads': { crash: true } };
-  expect(verdictsUnder(['crashes', 'disk-errors'], 'stores-upper-case', keys)).toEqual(['held', 'violated']);
+  expect(verdictsUnder(['crashes', 'disk-errors'], 'stores-upper-case', keys)).toEqual(['passed', 'failed']);
 });
 
 it('a later fault is no possible cause, unless a later message shows the finding too', () => {

@@ -26,7 +26,7 @@ describe('users', () => {
   it('are clients in the ledger, share the copies, and repeat their digest', () => {
     const scenario = crowd('', { users: 30, count: 2 }, { workload });
     const run = simulate(scenario);
-    expect(outcomeOf(run)).toBe('held');
+    expect(outcomeOf(run)).toBe('passed');
     expect(run.deliveries).toBe(30 * 4);
     // The two copies, and the final reader.
     expect(run.sometimes.get('process-started')).toBe(3);
@@ -44,13 +44,13 @@ describe('users', () => {
   it('get a machine of their own if a fault of machines names them', () => {
     const faults = [{ at: '700ms', crash: 'c9', restart: '100ms' }];
     const run = simulate(crowd('', { users: 10, count: 1 }, { workload, faults }));
-    expect(outcomeOf(run)).toBe('held');
+    expect(outcomeOf(run)).toBe('passed');
     // Only c9 gets the first message again.
     expect(run.deliveries).toBe(10 * 4 + 1);
   });
 
   it.each([
-    [{ pause: 'c2' }, 'held'],
+    [{ pause: 'c2' }, 'passed'],
     [{ disconnect: 'c2' }, 'not-delivered'],
     [{ disconnect: 'c6' }, 'not-delivered'],
   ])('share only the faults of their machine: if c4 misses a message during %j, the run is %s', (fault, outcome) => {
@@ -81,12 +81,12 @@ describe('the plan', () => {
   const run = async (folder: string, test: string) =>
     JSON.parse((await tutti(folder, ['run', '--test', test, '--json'])).out).runs[0];
 
-  it('has a crowd only with users, and a correct chat holds in it', async () => {
+  it('has a crowd only with users, and a correct chat passes in it', async () => {
     const folder = folderOf('', { users: 24 });
     const chosen = tests.flatMap((name) => ['--test', name]);
     const { out, code } = await tutti(folder, ['explore', '--verbose', '--workers', '0', ...chosen]);
     expect(code).toBe(0);
-    expect(out).toContain('9 held');
+    expect(out).toContain('9 passed');
     expect(out).toContain('up to 24 clients');
     expect((await tutti(folderOf('', { count: 3 }), ['plan'])).out).not.toContain('crowd');
   });
@@ -103,7 +103,7 @@ describe('the plan', () => {
     ['one-socket-per-user', 'steady-traffic', 3],
   ])('finds %s in %s, with %i clients', async (bug, test, clients) => {
     const found = await run(folderOf(bug, { users: 12, devices: 2 }), test);
-    expect(found.verdict).toBe('violated');
+    expect(found.verdict).toBe('failed');
     expect(found.bounds.clients).toBe(clients);
   });
 });

@@ -119,7 +119,7 @@ describe('after', () => {
 
   it('names the program that never listens', () => {
     const result = run({ programs: { a: idleAfter('b'), b: idleAfter('c'), c: idleAfter() } });
-    expect(result).toMatchObject({ verdict: 'violated', stuck: { cause: 'not-ready', nodes: ['c'] } });
+    expect(result).toMatchObject({ verdict: 'failed', stuck: { cause: 'not-ready', nodes: ['c'] } });
   });
 
   it('says that a port on localhost does not count', () => {
@@ -153,7 +153,7 @@ describe('ready', () => {
     ['http://localhost:9093', /^a is not ready.*9093.*no answer/],
   ])('as %s is reported if it never passes, also if no program waits', (ready, reason) => {
     const result = run({ programs: { a: { run: 'phases.cjs', ready } } });
-    expect(result).toMatchObject({ verdict: 'violated', stuck: { cause: 'not-ready', nodes: ['a'] } });
+    expect(result).toMatchObject({ verdict: 'failed', stuck: { cause: 'not-ready', nodes: ['a'] } });
     expect(reasonOf(result)).toMatch(reason);
   });
 });
@@ -198,7 +198,7 @@ it('an exhaustive search begins its deviations with the workload', async () => {
   });
   const folder = temporaryFolder({ ...sources, 'tutti.yaml': scenario });
   const { out } = await tutti(folder, ['explore', 'tutti.yaml', '--exhaustive', '--deviations', '1', '--workers', '0']);
-  expect(out).toMatch(/a crashes just before a send \(1\.0.*without this: held/);
+  expect(out).toMatch(/a crashes just before a send \(1\.0.*without this: passed/);
 });
 
 it.each([

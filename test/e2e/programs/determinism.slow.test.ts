@@ -42,7 +42,7 @@ const otherFlags = { NODE_OPTIONS: '--max-old-space-size=1000' };
 async function digestsOf(words: readonly string[], environment = {}): Promise<Record<string, string>> {
   const { out } = await tutti(temporaryFolder(files), [...words, 'tutti.yaml', '--json'], { environment });
   const results: { seed: string; digest: string; verdict: string }[] = JSON.parse(out).runs;
-  expect(results.map(({ verdict }) => verdict)).not.toContain('violated');
+  expect(results.map(({ verdict }) => verdict)).not.toContain('failed');
   return Object.fromEntries(results.map(({ seed, digest }) => [seed, digest]));
 }
 

@@ -14,7 +14,7 @@ const scenarios = [...examples, ...filesIn('test/fixtures/chats', '.yaml')];
 describe('the programs of', () => {
   it.each(scenarios)('%s end as the scenario expects', (file) => {
     const { verdict, findings, questions, unmet } = simulate(file);
-    expect({ verdict, unmet }, JSON.stringify({ findings, questions })).toEqual({ verdict: 'held', unmet: [] });
+    expect({ verdict, unmet }, JSON.stringify({ findings, questions })).toEqual({ verdict: 'passed', unmet: [] });
   });
 });
 
@@ -42,8 +42,8 @@ it('a failure of programs repeats from any folder, and reports that their code h
 });
 
 it('the matcher of vitest shrinks a failure of programs to what it needs', () => {
-  const run = simulate('scenarios/examples/node/http-chat.yaml', { set: ['expect=held'] });
-  expect(() => expect(run).toHold({ failureFolder: false })).toThrow(
+  const run = simulate('scenarios/examples/node/http-chat.yaml', { set: ['expect=passed'] });
+  expect(() => expect(run).toPass({ failureFolder: false })).toThrow(
     /to 2, and each one is needed\n.*c1 is asked to disconnect.*\n.*is asked to broadcast/,
   );
 });

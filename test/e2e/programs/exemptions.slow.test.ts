@@ -24,7 +24,7 @@ it.each([
 ])('a server that %s after a restart must recover within heal.within', (MISTAKE, kind) => {
   const faults = [{ at: '3s', crash: 'server', restart: '100ms' }];
   expect(outcomeOf(runFeed({ MISTAKE, OUTAGE_S: '20' }, { faults }))).toBe(kind);
-  expect(outcomeOf(runFeed({ MISTAKE, OUTAGE_S: '8' }, { faults }))).toBe('held');
+  expect(outcomeOf(runFeed({ MISTAKE, OUTAGE_S: '8' }, { faults }))).toBe('passed');
 });
 
 it.each([
@@ -35,17 +35,17 @@ it.each([
   const { counts } = runFeed({ MISTAKE }, keys);
   // A probe may be lost too.
   expect(counts.violated).toEqual({ lost: expect.toBeOneOf([5, 6]) });
-  expect(outcomeOf(runFeed({}, keys))).toBe('held');
+  expect(outcomeOf(runFeed({}, keys))).toBe('passed');
 });
 
 it("an operator's command may lose messages like a fault, until heal.within has passed", () => {
   const keys = { operations: [{ at: '3s', node: 'server', command: 'rebalance' }] };
-  expect(outcomeOf(runFeed({ COMMAND_S: '4' }, keys))).toBe('held');
+  expect(outcomeOf(runFeed({ COMMAND_S: '4' }, keys))).toBe('passed');
   expect(outcomeOf(runFeed({ COMMAND_S: '20' }, keys))).toBe('lost');
 });
 
 it.each([
-  ['1d', 'held'],
+  ['1d', 'passed'],
   ['3d', 'lost'],
 ])('a server that keeps a day, and whose clock steps by two, under `history: %s` gives %s', (history, outcome) => {
   const program = (name: string) => ({
@@ -67,16 +67,16 @@ it('a fault of a program that was called only at the start exempts nothing', () 
 });
 
 it('a server that ends a durable subscription instead of delivering does not pass', () => {
-  expect(runFeed({ MISTAKE: 'kicks' }, { guarantees: { to: 'subscribed' } }).verdict).not.toBe('held');
+  expect(runFeed({ MISTAKE: 'kicks' }, { guarantees: { to: 'subscribed' } }).verdict).not.toBe('passed');
 });
 
-it('a server that closes connections instead of delivering is unknown', () => {
+it('a server that closes connections instead of delivering is inconclusive', () => {
   expect(runFeed({ MISTAKE: 'kicks' })).toMatchObject({
-    verdict: 'unknown',
+    verdict: 'inconclusive',
     questions: [{ kind: 'undecided' }],
   });
 });
 
 it('a disconnect at the very end of the workload does not outlast the heal', () => {
-  expect(outcomeOf(runFeed({}, { operations: [{ at: '40s', disconnect: 'c1' }] }))).toBe('held');
+  expect(outcomeOf(runFeed({}, { operations: [{ at: '40s', disconnect: 'c1' }] }))).toBe('passed');
 });

@@ -30,8 +30,8 @@ it.each([
   ['after a fault elsewhere', 'process.exit(1)', 500, pauseOf('server'), finding],
   ['long after a fault', 'process.exit(1)', 2000, pauseOf('job'), finding],
   ['by SIGSEGV after a fault', 'process.kill(process.pid, "SIGSEGV")', 500, pauseOf('job'), finding],
-  ['by SIGABRT after a fault', 'process.abort()', 500, pauseOf('job'), /^held$/],
-  ['before the workload', 'throw new Error("too early")', 10, [], /^held$/],
+  ['by SIGABRT after a fault', 'process.abort()', 500, pauseOf('job'), /^passed$/],
+  ['before the workload', 'throw new Error("too early")', 10, [], /^passed$/],
 ])('judges and counts an exit %s', (_, ending, afterMs, faults, outcome) => {
   const run = runWithJob(ending, afterMs, faults);
   expect(outcomeOf(run)).toMatch(outcome);
@@ -39,8 +39,8 @@ it.each([
 });
 
 it.each([
-  ['process.exit(1)', /^held$/, 0],
-  ['throw new Error("closed twice")', /^held$/, 0],
+  ['process.exit(1)', /^passed$/, 0],
+  ['throw new Error("closed twice")', /^passed$/, 0],
   ['process.abort()', finding, 1],
   ['process.kill(process.pid, "SIGSEGV")', finding, 1],
 ])('judges %s after the stop signal of a deploy', (ending, outcome, crashCount) => {

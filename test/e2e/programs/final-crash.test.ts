@@ -31,7 +31,7 @@ const message = { in: 'a', at: '1s', client: 'c1', broadcast: 'general' };
 const kick = { in: 'a', at: '2s', client: 'c1', kick: 'c3', room: 'general' };
 
 it('a removal must last through a restart', () => {
-  expect(run('', [message, kick]).verdict).toBe('held');
+  expect(run('', [message, kick]).verdict).toBe('passed');
   expect(findingsOf(run('restart-forgets-removals', [message, kick]))).toEqual(['final-crash: unexpected crashes']);
 });
 

@@ -70,7 +70,7 @@ describe('a reader for each copy', () => {
       { kind: 'not-delivered', description: expect.stringMatching(/^chat3 lags/) },
     ]);
     const patient = run(programsOf('lags-briefly from-list', three), { heal: { within: '1m' } });
-    expect([outcomeOf(patient), patient.finalReads?.copiesRead]).toEqual(['held', all]);
+    expect([outcomeOf(patient), patient.finalReads?.copiesRead]).toEqual(['passed', all]);
   });
 
   it('finds a copy that answers with an empty history', () => {
@@ -81,7 +81,7 @@ describe('a reader for each copy', () => {
 
   it('lists the copies that redirect as not read', () => {
     const result = run(programsOf('redirects by-name', three));
-    expect(outcomeOf(result)).toBe('held');
+    expect(outcomeOf(result)).toBe('passed');
     expect(checkedLines([result])).toContain('copies read one by one: chat1; copies not read: chat2, chat3');
   });
 
@@ -89,9 +89,9 @@ describe('a reader for each copy', () => {
     ['divides-rooms', { topology: { rooms: ['general', 'random'] } }],
     ['divides-rooms read', { topology: { rooms: ['general', 'random'] } }],
     ['divides-messages', { guarantees: { order: 'none' } }],
-  ])('holds for a server that %s', (traits, keys) => {
+  ])('passes for a server that %s', (traits, keys) => {
     const result = run(programsOf(traits, three), { ...keys, 'final-reads': { crash: true } });
-    expect(outcomeOf(result)).toBe('held');
+    expect(outcomeOf(result)).toBe('passed');
     expect(result.finalReads).toMatchObject({ isHistoryUnchecked: false, hasCrashedServers: true });
     expect(result.finalReads?.copiesNotRead).toContain('chat3');
   });
@@ -99,7 +99,7 @@ describe('a reader for each copy', () => {
   it('does not wait for a copy that never returns', () => {
     const faults = [{ at: '100ms', 'power-loss': 'chat3', restart: 'never' }];
     const result = run(programsOf('from-list', three), { faults, 'final-reads': { crash: true } });
-    expect([outcomeOf(result), result.finalReads?.copiesNotRead]).toEqual(['held', ['chat3']]);
+    expect([outcomeOf(result), result.finalReads?.copiesNotRead]).toEqual(['passed', ['chat3']]);
   });
 });
 
@@ -108,7 +108,7 @@ describe('the crash of all servers', () => {
 
   it('tests persistence, and counts as no fault of the scenario', () => {
     const result = run(programsOf(''), crash);
-    expect([outcomeOf(result), result.persistence, [...result.faults]]).toEqual(['held', 'tested', []]);
+    expect([outcomeOf(result), result.persistence, [...result.faults]]).toEqual(['passed', 'tested', []]);
     expect(checkedLines([result])).toContain('history read again after a crash of all servers');
   });
 
@@ -130,7 +130,7 @@ describe('the crash of all servers', () => {
 
   it('spares a reliable server', () => {
     const result = run(programsOf('memory', { reliable: true }), crash);
-    expect([outcomeOf(result), result.finalReads?.hasCrashedServers]).toEqual(['held', false]);
+    expect([outcomeOf(result), result.finalReads?.hasCrashedServers]).toEqual(['passed', false]);
   });
 
   it('follows other findings', () => {

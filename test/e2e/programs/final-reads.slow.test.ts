@@ -16,7 +16,7 @@ it('proves the loss of the last message within seconds', () => {
 });
 
 it('tells a slow message from one that an early probe has released', () => {
-  expect(outcomeOf(runChat('slow', threeMessages))).toBe('held');
+  expect(outcomeOf(runChat('slow', threeMessages))).toBe('passed');
   const { stuck } = runChat('lost-wake-up', threeMessages);
   expect(stuck?.stalledMessage?.messageId).toBe('c1-3');
   expect(stuck?.stalledMessage?.atUs).toBeLessThan(10e6);
@@ -36,14 +36,14 @@ it('reads the history without a restart', () => {
 });
 
 it('lets a fresh client wait for a slow history, and for duplicates in it', () => {
-  expect(outcomeOf(runChat('slow-history', threeMessages))).toBe('held');
+  expect(outcomeOf(runChat('slow-history', threeMessages))).toBe('passed');
   expect(outcomeOf(runChat('history-twice no-dedupe', threeMessages))).toBe('duplicated');
 });
 
-it('holds if a bounded history has dropped all messages from before the restart', () => {
+it('passes if a bounded history has dropped all messages from before the restart', () => {
   const faults = [{ at: '250ms', crash: 'server', restart: '10ms' }];
   expect(runChat('window', { faults, guarantees: { history: 6 } })).toMatchObject({
-    verdict: 'held',
+    verdict: 'passed',
     persistence: 'not-exercised',
   });
 });
@@ -52,7 +52,7 @@ it('reports a history that no client can read, which is no pass after a restart'
   expect(checkedLines([runChat('live')]).join()).toMatch(/history not checked.*waited .* for late duplicates/);
   const keys = { faults: [...lateCrash.faults, { at: '4s', pause: 'c1', for: '1ms' }] };
   const runs = [runChat('live memory', keys), runChat('plain', keys)];
-  expect(batchOf({ expect: { kind: 'held' }, seed: '1' }, runs).verdict).toBe('unknown');
+  expect(batchOf({ expect: { kind: 'passed' }, seed: '1' }, runs).verdict).toBe('inconclusive');
 });
 
 it('names the servers whose persistence is untested', () => {

@@ -108,7 +108,7 @@ it('a failure is replayed with its own project, also from a folder that has file
   const buggy = projectWith(`${programs('on')}workload: { broadcasts: 2 }`, 2);
   const fixed = projectWith(`${programs('on')}workload: { broadcasts: 2 }`);
   const { code, out } = await tutti(fixed, ['replay', join(buggy, await failureIn(buggy))]);
-  expect([code, out]).toEqual([1, expect.stringMatching(/^✗ {2}violated {2}reproduced /)]);
+  expect([code, out]).toEqual([1, expect.stringMatching(/^✗ {2}failed {2}reproduced /)]);
 });
 
 it('a known finding exempts a new one in a replay only under its classes of faults', async () => {

@@ -50,7 +50,7 @@ it.each([
   expect(await replayWith('EXTENT=1')).toMatchObject(notFixed('crash-\\w+ at a step of c1-s1'));
   expect(await replayWith('BUGS=none')).toMatchObject({
     code: 0,
-    out: expect.stringMatching(/at a step of c1-s1: held \(\d runs\).*10 times the messages and lengths: held/s),
+    out: expect.stringMatching(/at a step of c1-s1: passed \(\d runs\).*10 times the messages and lengths: passed/s),
   });
 });
 
@@ -67,7 +67,7 @@ faults: [{ in: late, phase: 3, at: 200ms, trips: 1, crash: server, restart: 100m
   expect(await replayWith('EXTENT=1')).toMatchObject(notFixed('crash-server at a step of c1-s1-2-1'));
   expect(await replayWith('BUGS=none')).toMatchObject({
     code: 0,
-    out: expect.stringMatching(/at a step of \S+: held \(\d runs\).*10 times the messages and lengths: held/s),
+    out: expect.stringMatching(/at a step of \S+: passed \(\d runs\).*10 times the messages and lengths: passed/s),
   });
 });
 
@@ -87,7 +87,7 @@ it('a large size grows, up to the one that the current scenario states', async (
   const replayed = await replayWith('EXTENT=16000');
   expect(replayed).toMatchObject(notFixed('larger messages'));
   // The message comes after a silence of one second.
-  expect(replayed.out).toContain('3 times the messages and lengths: held');
+  expect(replayed.out).toContain('3 times the messages and lengths: passed');
   addToScenario('workload: { size: 16B..12kB }');
   expect((await replayWith('EXTENT=16000')).code).toBe(0);
 });

@@ -62,7 +62,7 @@ it('a bug has one entry and a file for each class, costs no further run of the p
   expect(out).toMatch(/crashes +k1\n/);
 });
 
-it('a known finding holds in random runs', async () => {
+it('a known finding passes in random runs', async () => {
   const folder = projectWith('repeats-after-restart');
   const run = async () => {
     const { out } = await tutti(folder, ['run', '--seed', '2', '--seeds', '2', '--json']);

@@ -82,7 +82,7 @@ function runWith(edits: readonly Edit[], crashAt: string, guarantees = {}) {
 
 it('the newest page checks only a history that fits into it', () => {
   expect(runWith([onlyNewestPage], '2s').finalReads?.isHistoryUnchecked).toBe(true);
-  expect(runWith([onlyNewestPage], '850ms', { history: 5 }).verdict).toBe('held');
+  expect(runWith([onlyNewestPage], '850ms', { history: 5 }).verdict).toBe('passed');
 });
 
 it('a wiped history is lost if the list says that it is whole, and else no pass', () => {
@@ -92,5 +92,5 @@ it('a wiped history is lost if the list says that it is whole, and else no pass'
     "slice(0, searchParams.get('before') - 1)",
     "filter((each) => each.position < searchParams.get('before'))",
   ];
-  expect(runWith([forgets, numbersByTime, pagesByTime, withoutStart], '2s').verdict).toBe('unknown');
+  expect(runWith([forgets, numbersByTime, pagesByTime, withoutStart], '2s').verdict).toBe('inconclusive');
 });

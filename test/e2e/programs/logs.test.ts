@@ -26,7 +26,7 @@ async function tutti(...words: string[]) {
   return { code, out: printed.join('\n'), err: logged.join('\n') };
 }
 
-it('prints whole lines of all processes, with the faults between them, also if the run holds', async () => {
+it('prints whole lines of all processes, with the faults between them, also if the run passes', async () => {
   const { code, out, err } = await tutti('replay', `${join(projectWith(''), 'tutti.yaml')}:7`, '--logs');
   const ofProcess = ['hello', '\ta ]0;', '', long, 'rest'].map((line) => `api | ${line}`);
   const lines = out.split('\n').map((line) => line.replace(/ +\d+\.\d{6}s/, ''));

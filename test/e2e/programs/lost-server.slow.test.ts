@@ -46,7 +46,7 @@ function runWith(envOfA: object, envOfB: object, ...faults: readonly object[]) {
 }
 
 it('nothing waits for a lost server to be ready', () => {
-  expect(runWith({}, {}, { at: '2s', crash: 'b' }).verdict).toBe('held');
+  expect(runWith({}, {}, { at: '2s', crash: 'b' }).verdict).toBe('passed');
 });
 
 it('a message that only a lost server has stored is lost', () => {

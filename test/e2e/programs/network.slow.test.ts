@@ -39,7 +39,7 @@ it.each([
   { server: 'count: 2, balance: round-robin', clients: 1, check: 'validity' },
 ])('copies that share nothing work only if all connections reach the same one: %o', (options) => {
   const { verdict, findings } = runChat(options);
-  expect([verdict === 'held', findings[0]?.check]).toEqual([options.check === undefined, options.check]);
+  expect([verdict === 'passed', findings[0]?.check]).toEqual([options.check === undefined, options.check]);
 });
 
 it('with `balance: dns`, a name resolves to the addresses of all copies', () => {
@@ -56,7 +56,7 @@ it('connections survive a disconnect only if it is silent', () => {
   const disconnect = (silent: boolean) =>
     runChat({ fault: `{ at: 1500ms, disconnect: c1, for: 5s, silent: ${silent} }` });
   const { verdict, digest } = disconnect(true);
-  expect([verdict, disconnect(true).digest]).toEqual(['held', digest]);
+  expect([verdict, disconnect(true).digest]).toEqual(['passed', digest]);
   expect(disconnect(false).findings[0]?.description).toContain('c1 throws Error: read ECONNRESET');
 });
 

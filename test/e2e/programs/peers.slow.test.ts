@@ -29,5 +29,5 @@ it.each([
   );
   const verdictOf = (name: string) =>
     executePrepared(withGenerated(prepared, plan.scenarioOf([name])), scheduleOfSeed('1')).result.verdict;
-  expect([verdictOf('link-stalls/peer1/peer2'), verdictOf('link-is-cut/peer1/peer2')]).toEqual(['held', 'violated']);
+  expect([verdictOf('link-stalls/peer1/peer2'), verdictOf('link-is-cut/peer1/peer2')]).toEqual(['passed', 'failed']);
 });

@@ -32,5 +32,5 @@ it('a fault from which the client has recovered does not exempt a lost join', ()
         { at: '5s', client: 'c2', join: 'general' },
       ],
     });
-  expect(['rejoin', 'ok'].map(runOf).map(outcomeOf)).toEqual(['stuck', 'held']);
+  expect(['rejoin', 'ok'].map(runOf).map(outcomeOf)).toEqual(['stuck', 'passed']);
 });

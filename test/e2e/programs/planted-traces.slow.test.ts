@@ -66,7 +66,7 @@ it.each(Object.entries(scripts))('%s', (VARIANT, script) => {
   };
   for (let seed = 1; seed <= maxSeeds; seed++) {
     const traced = outcomeOf(seed, true);
-    if (traced.verdict !== 'violated') continue;
+    if (traced.verdict !== 'failed') continue;
     expect(outcomeOf(seed, false)).toEqual(traced);
     return;
   }

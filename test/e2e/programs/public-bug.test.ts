@@ -26,6 +26,6 @@ it.skipIf(isWindows)('explore finds that the client of Socket.IO 4.8.1 duplicate
   expect(runs.map(({ findings }) => findings[0]?.kind)).toContain('duplicated');
 });
 
-it.skipIf(isWindows)('the same search holds with the fixed release', async () => {
+it.skipIf(isWindows)('the same search passes with the fixed release', async () => {
   expect(await searchWith('socket.io-client')).toMatchObject({ exitCode: 0 });
 });

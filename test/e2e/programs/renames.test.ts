@@ -87,7 +87,7 @@ it('a renamed function is no fix, even if its error is known', () => {
   edit('workload:', `known: ${JSON.stringify([{ finding, faults: 'any', reason: 'later' }])}\nworkload:`);
   expect(loadFailure(file).scenario.known).toHaveLength(1);
   moveFile(server.replaceAll('recover', 'restore'));
-  expect(replay(file)).toMatchObject({ verdict: 'violated', violation: { key: finding } });
+  expect(replay(file)).toMatchObject({ verdict: 'failed', violation: { key: finding } });
 });
 
 it('`accept` writes the new names', async () => {

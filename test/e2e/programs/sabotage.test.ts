@@ -6,9 +6,9 @@ testSabotages(sabotages.filter(({ isInSample }) => isInSample));
 
 it('a test whose special messages are all refused gets no tick, and alone it is no pass', async () => {
   const { code, report } = await exploreSabotaged(['refuses-special-texts'], { needs: ['line-breaks', 'crashes'] });
-  const unknown = report.plans?.[0]?.tests.filter(({ verdict }) => verdict === 'unknown');
+  const inconclusive = report.plans?.[0]?.tests.filter(({ verdict }) => verdict === 'inconclusive');
   const refusedAll = { refused: expect.toSatisfy((count) => count > 0), questions: [{ kind: 'no-effect' }] };
-  expect(unknown).toMatchObject([
+  expect(inconclusive).toMatchObject([
     { name: 'large-messages', ...refusedAll },
     { name: 'line-breaks', ...refusedAll },
   ]);

@@ -92,7 +92,7 @@ it('masks them in all reports, and the failure files replay', async () => {
 it('masks them in the results and errors of the API', () => {
   const file = join(project(), 'tutti.yaml');
   const run = simulate(file);
-  expect(run.verdict).toBe('violated');
+  expect(run.verdict).toBe('failed');
   expect(Object.keys(run)).not.toContain('prepared');
   expect.soft(leaksIn(runText(run) + JSON.stringify(run))).toEqual([]);
   expect(() => simulate(file, { set: ['programs.client.env.BROKEN=yes'] })).toThrow(

@@ -30,11 +30,11 @@ async function explore(file: string, workers: string): Promise<ReadonlyMap<strin
   return new Map(runs.map(({ seed, verdict, digest }) => [seed, `${verdict} ${digest}`]));
 }
 
-it.each(services)('a service with %s holds, with the same digests for any number of workers', async (name) => {
+it.each(services)('a service with %s passes, with the same digests for any number of workers', async (name) => {
   const file = scenarioOf(name);
   const one = await explore(file, '1');
   expect(one.size).toBe(Number(seeds));
-  expect([...one.values()].filter((run) => !run.startsWith('held '))).toEqual([]);
+  expect([...one.values()].filter((run) => !run.startsWith('passed '))).toEqual([]);
   expect(await explore(file, '2')).toEqual(one);
 });
 

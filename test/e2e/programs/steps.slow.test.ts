@@ -53,20 +53,20 @@ chaos: [crashes]`,
 it('finds a rewrite in place, under a name that a log line does not change', () => {
   const { steps, verdictAt } = smokeWith(`fs.appendFileSync('/data/log', 'saving'); ${rewrite}`);
   expect(steps).toEqual(['truncated-1', 'wrote-1']);
-  expect(verdictAt('truncated-1')).toBe('violated');
+  expect(verdictAt('truncated-1')).toBe('failed');
 });
 
 it('finds a removal before the rename, and blames no other step', () => {
   const { steps, verdictAt } = smokeWith(`${writeNew} fs.unlinkSync('/data/texts'); ${rename}`);
   expect(steps).toEqual(['created-1', 'removed-1', 'renamed-1', 'wrote-1']);
-  expect(verdictAt('removed-1')).toBe('violated');
-  expect(verdictAt('created-1', 'wrote-1', 'renamed-1')).toBe('held');
+  expect(verdictAt('removed-1')).toBe('failed');
+  expect(verdictAt('created-1', 'wrote-1', 'renamed-1')).toBe('passed');
 });
 
 describeLinux('under exec', ['node'], () => {
   it('finds a rewrite in place', () => {
     const { steps, verdictAt } = smokeWith(rewrite, 'exec: node server.cjs');
     expect(steps).toEqual(['truncated-1', 'wrote-1']);
-    expect(verdictAt('truncated-1')).toBe('violated');
+    expect(verdictAt('truncated-1')).toBe('failed');
   });
 });

@@ -27,7 +27,7 @@ it('a page gets the actions of each fault, one fault at a time', () => {
     { at: '5s', 'restart-browser': 'page', for: '1s' },
   ];
   const result = run(faults);
-  expect(result.verdict).toBe('held');
+  expect(result.verdict).toBe('passed');
   expect(Object.fromEntries(result.faults)).toEqual({
     reload: 1,
     'second-tab': 1,
@@ -47,7 +47,7 @@ it('a page gets the actions of each fault, one fault at a time', () => {
 
 it('a fault that the page refuses does not count as injected', () => {
   const result = run([{ at: '1s', 'second-tab': 'page', for: '1s' }], { REFUSES: 'open' });
-  expect(result).toMatchObject({ verdict: 'unknown', unmet: [{ kind: 'fault-rule', name: 'second-tab-page' }] });
+  expect(result).toMatchObject({ verdict: 'inconclusive', unmet: [{ kind: 'fault-rule', name: 'second-tab-page' }] });
 });
 
 it('a crash of the client ends its fault', () => {
@@ -56,7 +56,7 @@ it('a crash of the client ends its fault', () => {
     { at: '2s', crash: 'page', restart: '100ms' },
     { at: '3s', reload: 'page' },
   ]);
-  expect(result.verdict).toBe('held');
+  expect(result.verdict).toBe('passed');
   expect([...result.sometimes.keys()].sort()).toEqual(['hide', 'reload']);
 });
 

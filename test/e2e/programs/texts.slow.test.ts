@@ -41,12 +41,12 @@ async function outcomeOf(name: string, file: string) {
   const { batches, tables, failures } = summarize(await runExploration(plan, { seeds: 'default', tests }));
   for (const { file } of failures) expect(replay(file.recorded.failure).isReproduced).toBe(true);
   const { verdict, questions } = tables[0]?.tests.find((each) => each.name === name) ?? {};
-  return { verdict, questions, passes: batches[0]?.batch.verdict === 'held' };
+  return { verdict, questions, passes: batches[0]?.batch.verdict === 'passed' };
 }
 
 const chaos = { chaos: [], heal: { within: '10s' } };
-const warning = { verdict: 'unknown', questions: [{ kind: 'no-effect' }], passes: true };
-const failure = { verdict: 'violated', passes: false };
+const warning = { verdict: 'inconclusive', questions: [{ kind: 'no-effect' }], passes: true };
+const failure = { verdict: 'failed', passes: false };
 
 it.each([
   ['response.writeHead(413).end()', { passes: true }],
@@ -70,6 +70,6 @@ it('the plan finds a service that does not carry line breaks', async () => {
 
 it('a stated alphabet is required', () => {
   const keys = { workload: { broadcasts: 5, alphabet: 'multiline' } };
-  expect(simulate(chat('undefined', keys)).verdict).toBe('held');
-  expect(simulate(chat('undefined', keys, '\\n')).verdict).toBe('violated');
+  expect(simulate(chat('undefined', keys)).verdict).toBe('passed');
+  expect(simulate(chat('undefined', keys, '\\n')).verdict).toBe('failed');
 });

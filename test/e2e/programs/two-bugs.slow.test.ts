@@ -79,7 +79,7 @@ it('each of two bugs has one file for all seeds, and shrinks to its own message'
   const small = shrink({ ...found, faults: ['crashes'] });
   expect(small.violation.key).toEqual(found.violation.key);
   expect(small.counterexample?.elements).toMatchObject([
-    { description: expect.stringContaining('c1-3'), resultWithout: 'held' },
+    { description: expect.stringContaining('c1-3'), resultWithout: 'passed' },
   ]);
   expect(small.faults).toBe('any');
   expect(small.variations?.others).toEqual([{ key: found.otherKeys?.[0], count: 8 }]);

@@ -35,7 +35,7 @@ async function runChat(keys: string, ...words: string[]) {
   return { folder, ...(await tutti(folder, ['run', 'tutti.yaml', ...words])) };
 }
 
-it('holds without faults', async () => {
+it('passes without faults', async () => {
   expect(await runChat('')).toMatchObject({ code: 0 });
 });
 

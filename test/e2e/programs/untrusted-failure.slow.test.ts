@@ -66,7 +66,7 @@ describe('a failure file', () => {
   it('gains none as a regression, by shrinking, or in the home folder', async () => {
     const { open } = home();
     const failure = failureWith({ run: 'main.cjs', cwd: '..' });
-    expect(await open({ ...failure, expect: 'held' }, 'run')).toMatchObject({ code: 2 });
+    expect(await open({ ...failure, expect: 'passed' }, 'run')).toMatchObject({ code: 2 });
     expect(await open(failure, 'shrink')).toMatchObject(refused);
     expect(await open(failureWith({ run: 'private/main.cjs' }), 'replay', '.')).toMatchObject(refused);
   });

@@ -6,12 +6,12 @@ import { causesOf, reasonOf } from '../../support/results.ts';
 
 describe('reports of clients', () => {
   it('may have ids with holes, as strings', () => {
-    expect(outcomeOf(runChat('ids', offline))).toBe('held');
+    expect(outcomeOf(runChat('ids', offline))).toBe('passed');
   });
 
   it('must say that an outcome is unknown if the client gives up', () => {
     expect(outcomeOf(runChat('no-retry', offline))).toBe('stuck');
-    expect(outcomeOf(runChat('give-up', offline))).toBe('held');
+    expect(outcomeOf(runChat('give-up', offline))).toBe('passed');
   });
 
   it('do not confirm a message by a local echo', () => {
@@ -31,18 +31,18 @@ describe('reports of clients', () => {
 
   it('may repeat the history after a restart by the supervisor', () => {
     const run = runChat('plain', { faults: [{ at: '550ms', signal: 'c1', restart: '200ms' }] });
-    expect([run.verdict, run.faults.get('restart')]).toEqual(['held', 1]);
+    expect([run.verdict, run.faults.get('restart')]).toEqual(['passed', 1]);
     expect(run.crashes).toEqual([]);
   });
 
   it('are held to a latency limit only if it is stated', () => {
-    expect(outcomeOf(runChat('slow'))).toBe('held');
+    expect(outcomeOf(runChat('slow'))).toBe('passed');
     expect(outcomeOf(runChat('slow', { deadlines: { delivery: '1s' } }))).toBe('late');
   });
 
   it('count as tolerated if a fault makes them late', () => {
     const run = runChat('ids', { ...offline, deadlines: { delivery: '100ms' } });
-    expect([outcomeOf(run), run.counts.exempted.map(({ kind }) => kind)]).toEqual(['held', ['late']]);
+    expect([outcomeOf(run), run.counts.exempted.map(({ kind }) => kind)]).toEqual(['passed', ['late']]);
   });
 
   it('are late if the fault ended longer ago than the limit after heal', () => {
@@ -50,7 +50,7 @@ describe('reports of clients', () => {
     const faults = [{ at: '2900ms', pause: 'server', for: '10ms' }];
     const keys = { workload: { broadcasts: 0 }, operations, faults, deadlines: { delivery: '1s' } };
     expect(runChat('lost-wake-up', keys).findings[0]?.description).toMatch(/had failed for over 10000 ms/);
-    expect(outcomeOf(runChat('lost-wake-up', { ...keys, heal: { within: '20s' } }))).toBe('held');
+    expect(outcomeOf(runChat('lost-wake-up', { ...keys, heal: { within: '20s' } }))).toBe('passed');
   });
 
   it('are late although another client has a fault', () => {
@@ -71,19 +71,19 @@ describe('persistence', () => {
   const settledCrash = { faults: [...lateCrash.faults, { at: '4s', pause: 'c1', for: '1ms' }] };
 
   it.each([
-    ['plain', 'held', 'tested'],
-    ['live read', 'held', 'tested'],
+    ['plain', 'passed', 'tested'],
+    ['live read', 'passed', 'tested'],
     ['live read memory', 'lost', 'tested'],
     ['live read holes', 'lost', 'tested'],
-    ['live memory', 'unknown', 'untestable'],
+    ['live memory', 'inconclusive', 'untestable'],
   ])('of the chat "%s" is %s after a crash', (traits, outcome, persistence) => {
     const run = runChat(traits, settledCrash);
     expect([outcomeOf(run), run.persistence]).toEqual([outcome, persistence]);
   });
 
   it.each([
-    ['plain', 'held', 'all'],
-    ['newest-page', 'held', 100],
+    ['plain', 'passed', 'all'],
+    ['newest-page', 'passed', 100],
     ['full-disk', 'lost', 'all'],
   ])('of more than a page in the chat "%s" is %s', (trait, outcome, history) => {
     const workload = { broadcasts: 105, every: '5ms' };
@@ -93,8 +93,8 @@ describe('persistence', () => {
   });
 
   it.each([
-    ['read window', 'held'],
-    ['memory no-dedupe', 'unknown'],
+    ['read window', 'passed'],
+    ['memory no-dedupe', 'inconclusive'],
   ])('with stored retries in the chat "%s" is %s', (traits, outcome) => {
     const keys = { ...settledCrash, ...oneSender, guarantees: { delivery: 'at-least-once', history: 6 } };
     expect(outcomeOf(runChat(`live store-retries late-confirm ${traits}`, keys))).toBe(outcome);
@@ -108,7 +108,7 @@ describe('persistence', () => {
 
   it('covers as much of the history as is claimed', () => {
     const keys = { ...settledCrash, guarantees: { history: 6 } };
-    expect(runChat('window', keys)).toMatchObject({ verdict: 'held', persistence: 'tested' });
+    expect(runChat('window', keys)).toMatchObject({ verdict: 'passed', persistence: 'tested' });
     expect(runChat('window memory', keys).findings[0]?.description).toMatch(/lacks it$/);
     expect(runChat('window', settledCrash).findings[0]?.notes?.[0]).toContain('guarantees: { history: 6 }');
   });
@@ -127,10 +127,10 @@ describe('persistence', () => {
     expect(outcomeOf(runChat('memory subscribe-once', lateCrash))).toBe('lost, stuck');
   });
 
-  it('leaves a batch unknown if no reader gets the claimed history', () => {
+  it('leaves a batch inconclusive if no reader gets the claimed history', () => {
     const runs = [runChat('live memory', settledCrash), runChat('live memory')];
-    const { verdict, questions } = batchOf({ expect: { kind: 'held' }, seed: '1' }, runs);
-    expect(verdict).toBe('unknown');
+    const { verdict, questions } = batchOf({ expect: { kind: 'passed' }, seed: '1' }, runs);
+    expect(verdict).toBe('inconclusive');
     expect(questions).toMatchObject([{ kind: 'history', remedy: expect.stringContaining('history: none') }]);
   });
 
@@ -145,17 +145,17 @@ describe('persistence', () => {
 describe('a work queue', () => {
   const queue = { ...oneSender, guarantees: { to: 'one' } };
 
-  it('holds if it was empty during a restart, and says that persistence was not exercised', () => {
+  it('passes if it was empty during a restart, and says that persistence was not exercised', () => {
     const run = runChat('queue roles', { ...queue, ...lateCrash });
-    expect([run.verdict, run.persistence]).toEqual(['held', 'not-exercised']);
+    expect([run.verdict, run.persistence]).toEqual(['passed', 'not-exercised']);
   });
 
-  it('holds if a server only restarts by itself, and says that persistence is untested', () => {
+  it('passes if a server only restarts by itself, and says that persistence is untested', () => {
     const faults = [{ at: '2s', 'disk-full': 'server', for: '150ms' }];
     const operations = [{ at: '2010ms', client: 'c1', broadcast: 'general' }];
     const run = runChat('queue roles', { ...queue, faults, operations });
     expect(run.crashes).toEqual([{ program: 'server', reason: expect.stringContaining('ENOSPC') }]);
-    expect([run.verdict, run.persistence, run.faults.get('restart')]).toEqual(['held', 'not-exercised', 1]);
+    expect([run.verdict, run.persistence, run.faults.get('restart')]).toEqual(['passed', 'not-exercised', 1]);
   });
 
   it('shows no persistence by a job that was on its way to a worker during a restart', () => {
@@ -199,7 +199,7 @@ describe('a program that exits by itself', () => {
 
   it('is only counted if it throws after it has lost its server', () => {
     const run = runChat('throw-offline', { ...oneSender, ...lateCrash });
-    expect([run.verdict, run.crashes]).toEqual(['held', [{ program: 'client', reason: 'Error: lost the server' }]]);
+    expect([run.verdict, run.crashes]).toEqual(['passed', [{ program: 'client', reason: 'Error: lost the server' }]]);
   });
 
   it('is a finding if it is a client that ends for good, although another does its work', () => {
@@ -309,5 +309,5 @@ it('a run stops waiting for a message that was skipped, but not for one that may
 });
 
 it('a pass warns of a host name that no program has', () => {
-  expect(runChat('optional-cache')).toMatchObject({ verdict: 'held', warnings: [expect.stringContaining('"cache"')] });
+  expect(runChat('optional-cache')).toMatchObject({ verdict: 'passed', warnings: [expect.stringContaining('"cache"')] });
 });

@@ -25,7 +25,7 @@ describe.each(['sse', 'polling', 'websocket', 'socketio'])('the client %s', (PRO
 
   it('resumes after a disconnect and a power loss', () => {
     const result = simulate({ ...chat('synced'), ...outages });
-    expect([outcomeOf(result), result.persistence]).toEqual(['held', 'tested']);
+    expect([outcomeOf(result), result.persistence]).toEqual(['passed', 'tested']);
   });
 
   it('finds the loss of a server that does not sync', () => {
@@ -34,16 +34,16 @@ describe.each(['sse', 'polling', 'websocket', 'socketio'])('the client %s', (PRO
 
   it.runIf(PROTOCOL === 'polling')('finds the gap of a server that answers with its newest page', () => {
     const scenario = { ...chat('synced'), workload: { broadcasts: 20, every: '20ms' } } as const;
-    expect(outcomeOf(simulate(scenario))).toBe('held');
+    expect(outcomeOf(simulate(scenario))).toBe('passed');
     expect(outcomeOf(simulate(scenario, { set: ['programs.server.env.PAGE=newest'] }))).toBe('lost');
   });
 
   it.skipIf(PROTOCOL === 'polling')('holds the guarantees that it states for a relay', () => {
     const guarantees = { to: 'connected', order: 'per-sender', persisted: false } as const;
-    expect(outcomeOf(simulate({ ...chat('none'), ...outages, guarantees }))).toBe('held');
+    expect(outcomeOf(simulate({ ...chat('none'), ...outages, guarantees }))).toBe('passed');
   });
 
-  it.runIf(seeds > 0)('holds under all classes of faults', { timeout: seeds * 30_000 }, async () => {
-    expect(await explore({ ...chat('synced'), chaos: 'everything' }, { seeds, tests: ['random'] })).toHold();
+  it.runIf(seeds > 0)('passes under all classes of faults', { timeout: seeds * 30_000 }, async () => {
+    expect(await explore({ ...chat('synced'), chaos: 'everything' }, { seeds, tests: ['random'] })).toPass();
   });
 });

@@ -40,7 +40,7 @@ describe('a mistake in the setup', () => {
   it('is a warning if a listener is missing after a fault', () => {
     const file = queueFile({ sender: 'worker1', last: 'faults: [{ at: 1s, crash: server, restart: 1s }]' });
     const { verdict, warnings } = simulate(file);
-    expect(verdict).not.toBe('held');
+    expect(verdict).not.toBe('passed');
     expect(warnings).toEqual([expect.stringContaining('worker cannot send messages')]);
   });
 });
@@ -55,7 +55,7 @@ describe('a client that adds its listener once it is connected', () => {
     'may be offline for a long time: %j',
     (keys) => {
       const result = runChat('late-listener', { guarantees: { to: 'connected' }, ...keys });
-      expect(result).toMatchObject({ verdict: 'held', warnings: [] });
+      expect(result).toMatchObject({ verdict: 'passed', warnings: [] });
     },
   );
 });

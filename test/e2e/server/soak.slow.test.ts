@@ -19,7 +19,7 @@ const shownTo = (node: string, history: string) =>
 const forMs = 1_000 * Number(process.env.TUTTI_SOAK_SECONDS ?? 3);
 
 describe('a real cluster under kills, pauses and partitions', { timeout: forMs + 400_000 }, () => {
-  it('holds, and a new client reads every accepted message', async () => {
+  it('passes, and a new client reads every accepted message', async () => {
     const folder = temporaryFolder();
     const result = await soak({ folder, forMs });
     expect(result, read(folder, 'soak.log')).toMatchObject({ problems: [], isFinished: true });

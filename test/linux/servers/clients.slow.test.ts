@@ -37,9 +37,9 @@ describe.runIf(process.env.TUTTI_ALL_SERVERS)('the shipped client', () => {
     const seeds = Array.from({ length: count }, (_, nth) => nth + 1);
 
     describeLinux(name, [binary], () => {
-      it.for(seeds)('holds with seed %i', options, (seed) => {
+      it.for(seeds)('passes with seed %i', options, (seed) => {
         const { verdict, questions, findings } = simulate(file, { seed });
-        expect({ verdict, questions, findings }).toEqual({ verdict: 'held', questions: [], findings: [] });
+        expect({ verdict, questions, findings }).toEqual({ verdict: 'passed', questions: [], findings: [] });
       });
 
       it('catches a loss under unsafe settings', options, async () => {

@@ -34,7 +34,7 @@ describeLinux('servers', [], () => {
       skip(!isInstalled(server), `not installed: ${server.install}`);
       const { verdict, questions, findings, crashes, before, after, persistence, digest } = runScenario(folder);
       expect({ verdict, questions, findings, crashes }).toEqual({
-        verdict: 'held',
+        verdict: 'passed',
         questions: [],
         findings: [],
         crashes: [],

@@ -84,7 +84,7 @@ describe.each([
   const membersOf = ({ events }: Recording) => events.flatMap((event) => (event.type === 'joined' ? event.node : []));
   const nounOf = ({ type }: Change) => (type === 'edit' ? 'edit' : 'deletion');
 
-  it('holds without a damage', () => {
+  it('passes without a damage', () => {
     expect(judge(soundRecording(weaker)).findings).toEqual([]);
   });
 

@@ -93,7 +93,7 @@ export function record({ keys, faults }: Example): Recording {
   };
   const { result } = runWithDetails(options, { onHistoryEvent });
   expect(result.findings.map(({ description }) => description)).toEqual([]);
-  expect(result.verdict).toBe('held');
+  expect(result.verdict).toBe('passed');
   return { scenario: options.scenario, events };
 }
 

@@ -13,11 +13,11 @@ describe('explore()', () => {
       ['two-people', ['1', '2']],
       ['power-loss', ['1', '2']],
     ]);
-    expect(explored).toMatchObject({ verdict: 'held', failures: [] });
+    expect(explored).toMatchObject({ verdict: 'passed', failures: [] });
   });
 
   it('runs the seeds of a list, and returns shrunk failures that can be replayed', async () => {
-    const { failures, batches } = await explore(forgets, { seeds: ['1', 2, 'three'], set: ['expect=held'] });
+    const { failures, batches } = await explore(forgets, { seeds: ['1', 2, 'three'], set: ['expect=passed'] });
     expect(batches[0]?.runs.map(({ seed }) => seed)).toEqual(['1', '2', 'three']);
     expect(failures[0]?.counterexample?.isMinimal).toBe(true);
     expect(failures.map((failure) => replay(failure).isReproduced)).toEqual(failures.map(() => true));
@@ -31,16 +31,16 @@ describe('explore()', () => {
       topology: { clients: 2 },
       workload: { broadcasts: 5 },
     };
-    expect(await explore(talk, { protocol, seeds: [1] })).toMatchObject({ verdict: 'held' });
+    expect(await explore(talk, { protocol, seeds: [1] })).toMatchObject({ verdict: 'passed' });
     expect(await explore(talk, { protocol: 'test/fixtures/protocols/sound-relay.ts', seeds: [1] })).toMatchObject({
-      verdict: 'held',
+      verdict: 'passed',
     });
   });
 
   it('reports a protocol that keeps state between runs', async () => {
     const talk = { summary: 'Two people talk.', protocol: countsRuns.name, topology: { clients: 2 } };
     const { verdict, batches } = await explore(talk, { protocol: countsRuns, seeds: 2 });
-    expect(verdict).not.toBe('held');
+    expect(verdict).not.toBe('passed');
     expect(batches[0]?.questions.map(({ kind }) => kind)).toContain('diverged');
     expect(batches[0]?.selfChecks.map(({ seed }) => seed)).toEqual(['1']);
   });
@@ -63,11 +63,11 @@ describe('explore()', () => {
       return relay.layout(topology);
     };
     const explored = await explore(talk, { protocol: { ...relay, layout }, signal: controller.signal });
-    expect(explored).toMatchObject({ isInterrupted: true, verdict: 'unknown', runsWithoutResult: [] });
-    expect(explored.batches[0]?.verdict).toBe('unknown');
+    expect(explored).toMatchObject({ isInterrupted: true, verdict: 'inconclusive', runsWithoutResult: [] });
+    expect(explored.batches[0]?.verdict).toBe('inconclusive');
     expect(explored.batches[0]?.runs.length).toBeLessThan(11);
     const nothing = await explore(talk, { protocol: relay, signal: AbortSignal.abort() });
-    expect(nothing).toMatchObject({ isInterrupted: true, verdict: 'unknown', batches: [], failures: [] });
+    expect(nothing).toMatchObject({ isInterrupted: true, verdict: 'inconclusive', batches: [], failures: [] });
   });
 
   it('refuses unknown options', async () => {

@@ -82,7 +82,7 @@ describe('shrink()', () => {
   it('gives a counterexample that can be printed', () => {
     const small = shrink(simulate(forgets), { runs: 300 });
     const printed = counterexampleText(replay(small), { file: 'failures/a b.json' });
-    expect(printed).toMatch(/^violated {2}forgets {2}chat-server\+ack-before-sync\n\n {2}✗ lost /);
+    expect(printed).toMatch(/^failed {2}forgets {2}chat-server\+ack-before-sync\n\n {2}✗ lost /);
     expect(printed).toMatch(
       /\n {2}shrunk {6}from \d+ elements to \d, .*\n(?: {14}.* \(without this: \w+\)\n)+ {2}cluster {5}1 replica and .*\n {2}unshrunk {4}c2-3 .*\n {2}repeat {6}/,
     );

@@ -66,7 +66,7 @@ describe('simulate()', () => {
   it('takes a protocol as a name, value or loaded protocol', () => {
     const loaded = loadProtocol(new URL('../../fixtures/protocols/sound-relay.ts', import.meta.url));
     const { digest, verdict, protocol } = simulate(talk, { protocol: relay });
-    expect([verdict, protocol]).toEqual(['held', 'sound-relay']);
+    expect([verdict, protocol]).toEqual(['passed', 'sound-relay']);
     expect(simulate(talk, { protocol: loaded }).digest).toBe(digest);
     expect(simulate(loadScenario(talk, { protocol: relay })).digest).toBe(digest);
     expect(simulate(twoPeople, { protocol: 'newsfeed' }).protocol).toBe('newsfeed');
@@ -92,7 +92,7 @@ describe('simulate()', () => {
     const [scenario, protocol] = [join(folder, 'scenarios/a.yaml'), join(folder, 'protocols/echo-room.ts')];
     const run = simulate(scenario);
     expect(run).toMatchObject({
-      verdict: 'held',
+      verdict: 'passed',
       protocol: 'echo-room',
       prepared: { protocolSpecifier: withForwardSlashes(protocol) },
     });
@@ -103,7 +103,7 @@ describe('simulate()', () => {
   it('takes a mutant, and a schedule instead of a seed', () => {
     const recorded = simulate(powerLoss, ackBeforeSync);
     expect(recorded.mutant).toBe('ack-before-sync');
-    expect(recorded.verdict).toBe('violated');
+    expect(recorded.verdict).toBe('failed');
     const { system } = recorded.prepared;
     const told = materialize({ scenario: recorded.prepared.scenario, system, schedule: scheduleOfSeed('1') });
     const again = simulate(powerLoss, { schedule: told });

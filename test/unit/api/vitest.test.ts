@@ -17,16 +17,16 @@ function complaintOf(expectation: () => void): string {
   } catch (error) {
     return (error as Error).message;
   }
-  throw new Error('the expectation holds');
+  throw new Error('the expectation passes');
 }
 
-describe('toHold()', () => {
-  it('passes for a run that held, and fails with not', () => {
+describe('toPass()', () => {
+  it('passes for a run that passed, and fails with not', () => {
     const run = simulate(twoPeople);
-    expect(run).toHold();
-    const complaint = complaintOf(() => expect(run).not.toHold());
+    expect(run).toPass();
+    const complaint = complaintOf(() => expect(run).not.toPass());
     expect(complaint).toMatch(
-      /^expected not to hold, but the verdict is held\n\nheld {2}two-people {2}chat-server {2}seed 1\n/,
+      /^expected not to pass, but the verdict is passed\n\npassed {2}two-people {2}chat-server {2}seed 1\n/,
     );
     expect(complaint).toContain('  exercised   ');
   });
@@ -38,29 +38,29 @@ describe('toHold()', () => {
       const printed = log.mock.calls.flat();
       log.mockRestore();
       expect(printed).toEqual([
-        expect.stringMatching(/^held {2}two-people {2}3 runs .*\n {2}checked +atomic.*\n {2}faults +duplicate \d+$/s),
+        expect.stringMatching(/^passed {2}two-people {2}3 runs .*\n {2}checked +atomic.*\n {2}faults +duplicate \d+$/s),
       ]);
     });
     const set = ['network.duplicate=50%'];
-    expect(simulate(twoPeople, { set })).toHold();
-    expect(await explore(twoPeople, { set, seeds: 2 })).toHold();
+    expect(simulate(twoPeople, { set })).toPass();
+    expect(await explore(twoPeople, { set, seeds: 2 })).toPass();
   });
 
   it('fails with a shrunk failure, and writes it to a file that can be replayed', () => {
     const failures = join(temporaryFolder(), 'failures');
-    const run = simulate(forgets, { seed: 1, set: ['expect=held'] });
-    expect(run).not.toHold({ failureFolder: failures });
+    const run = simulate(forgets, { seed: 1, set: ['expect=passed'] });
+    expect(run).not.toPass({ failureFolder: failures });
     expect(existsSync(failures)).toBe(false);
-    const complaint = complaintOf(() => expect(run).toHold({ failureFolder: failures }));
+    const complaint = complaintOf(() => expect(run).toPass({ failureFolder: failures }));
     const [file = ''] = readdirSync(failures);
     expect(file).toMatch(/^forgets-chat-server\+ack-before-sync-lost-[0-9a-f]{6}\.json$/);
     const path = join(failures, file);
     expect(complaint).toMatch(
-      /^expected to hold, but the verdict is violated\n\nviolated {2}forgets {2}chat-server\+ack-before-sync\n/,
+      /^expected to pass, but the verdict is failed\n\nfailed {2}forgets {2}chat-server\+ack-before-sync\n/,
     );
     expect(complaint).toContain('✗ lost');
     expect(complaint).toMatch(/\n {2}shrunk {6}from \d+ elements to \d, and each one is needed\n/);
-    expect(complaint).toContain('(without this: held)');
+    expect(complaint).toContain('(without this: passed)');
     expect(complaint).toContain(`repeat      npx tutti replay ${withForwardSlashes(path)}`);
     expect(replay(path).isReproduced).toBe(true);
     expect(loadFailure(path).counterexample?.isMinimal).toBe(true);
@@ -68,48 +68,48 @@ describe('toHold()', () => {
 
   it('passes for a finding that the scenario expects, and names it', () => {
     const run = simulate(forgets, { seed: 1 });
-    expect(run).toHold();
-    expect(complaintOf(() => expect(run).not.toHold())).toContain('\n   expected: lost\n');
+    expect(run).toPass();
+    expect(complaintOf(() => expect(run).not.toPass())).toContain('\n   expected: lost\n');
   });
 
   it('neither shrinks the failure nor writes a file if the options say so', () => {
-    const run = simulate(forgets, { seed: 1, set: ['expect=held'] });
-    const complaint = complaintOf(() => expect(run).toHold({ shrinkRuns: 0, failureFolder: false }));
-    expect(complaint).toContain('violated  forgets  chat-server+ack-before-sync  seed 1');
+    const run = simulate(forgets, { seed: 1, set: ['expect=passed'] });
+    const complaint = complaintOf(() => expect(run).toPass({ shrinkRuns: 0, failureFolder: false }));
+    expect(complaint).toContain('failed  forgets  chat-server+ack-before-sync  seed 1');
     expect(complaint).not.toContain('  schedule');
     expect(complaint).not.toContain('  repeat ');
   });
 
   it('prints the failure if no file can be written', () => {
-    const run = simulate(forgets, { seed: 1, set: ['expect=held'] });
-    const complaint = complaintOf(() => expect(run).toHold({ shrinkRuns: 0, failureFolder: 'package.json/failures' }));
+    const run = simulate(forgets, { seed: 1, set: ['expect=passed'] });
+    const complaint = complaintOf(() => expect(run).toPass({ shrinkRuns: 0, failureFolder: 'package.json/failures' }));
     expect(complaint).toContain('✗ lost');
     expect(complaint).toMatch(/\n\nno file was written: .*package.json\S*: cannot be written/);
   });
 
-  it('fails, also with not, for a run that is unknown, unless allowed', () => {
+  it('fails, also with not, for a run that is inconclusive, unless allowed', () => {
     const run = simulate(twoPeople, { set: ['workload.broadcasts=0'] });
-    expect(run.verdict).toBe('unknown');
-    expect(complaintOf(() => expect(run).toHold())).toMatch(/^expected to hold, but the verdict is unknown\n/);
-    expect(complaintOf(() => expect(run).not.toHold())).toMatch(/^expected not to hold, but the verdict is unknown\n/);
-    expect(run).toHold({ allowCoverageGaps: true });
-    expect(complaintOf(() => expect(run).not.toHold({ allowCoverageGaps: true }))).toMatch(
-      /^expected not to hold, but/,
+    expect(run.verdict).toBe('inconclusive');
+    expect(complaintOf(() => expect(run).toPass())).toMatch(/^expected to pass, but the verdict is inconclusive\n/);
+    expect(complaintOf(() => expect(run).not.toPass())).toMatch(/^expected not to pass, but the verdict is inconclusive\n/);
+    expect(run).toPass({ allowCoverageGaps: true });
+    expect(complaintOf(() => expect(run).not.toPass({ allowCoverageGaps: true }))).toMatch(
+      /^expected not to pass, but/,
     );
   });
 
   it('checks all runs of an exploration, and prints what the command prints', async () => {
-    expect(await explore(twoPeople, { seeds: 3 })).toHold();
-    await expect(explore(twoPeople, { seeds: 1 })).resolves.toHold();
+    expect(await explore(twoPeople, { seeds: 3 })).toPass();
+    await expect(explore(twoPeople, { seeds: 1 })).resolves.toPass();
     const failures = temporaryFolder();
     const explored = await explore([twoPeople, forgets], {
       seeds: [1],
-      set: ['expect=held'],
+      set: ['expect=passed'],
     });
-    expect(explored).not.toHold();
-    const complaint = complaintOf(() => expect(explored).toHold({ failureFolder: failures }));
-    expect(complaint).toMatch(/✓ {2}held +two-people /);
-    expect(complaint).toMatch(/✗ {2}violated +forgets /);
+    expect(explored).not.toPass();
+    const complaint = complaintOf(() => expect(explored).toPass({ failureFolder: failures }));
+    expect(complaint).toMatch(/✓ {2}passed +two-people /);
+    expect(complaint).toMatch(/✗ {2}failed +forgets /);
     expect(complaint).toContain(`repeat      npx tutti replay ${withForwardSlashes(failures)}/forgets-`);
     expect(readdirSync(failures)).toHaveLength(1);
     expect(readFileSync(join(failures, readdirSync(failures)[0] ?? ''), 'utf8')).toContain('"counterexample"');
@@ -126,24 +126,24 @@ describe('toHold()', () => {
       runsWithoutResult: [{ ...lost, scenario: 'two-people' }],
       summary,
     };
-    const complaint = complaintOf(() => expect(incomplete).toHold({ allowCoverageGaps: true }));
-    expect(complaint).toMatch(/^expected to hold, but the verdict is unknown\n\n\? {2}unknown /);
+    const complaint = complaintOf(() => expect(incomplete).toPass({ allowCoverageGaps: true }));
+    expect(complaint).toMatch(/^expected to pass, but the verdict is inconclusive\n\n\? {2}inconclusive /);
     expect(complaint).toContain('no result   two-people seed 3: out of memory');
-    expect(complaintOf(() => expect(incomplete).not.toHold())).toMatch(
-      /^expected not to hold, but the verdict is unknown/,
+    expect(complaintOf(() => expect(incomplete).not.toPass())).toMatch(
+      /^expected not to pass, but the verdict is inconclusive/,
     );
     const talk = { summary: 'Two people talk.', protocol: countsRuns.name, topology: { clients: 2 } };
     const diverged = await explore(talk, { protocol: countsRuns, seeds: 2 });
-    expect(complaintOf(() => expect(diverged).toHold())).toMatch(
-      /but the verdict is unknown\n\n\? {2}unknown .*\n.*\n {2}\? seed 1 /,
+    expect(complaintOf(() => expect(diverged).toPass())).toMatch(
+      /but the verdict is inconclusive\n\n\? {2}inconclusive .*\n.*\n {2}\? seed 1 /,
     );
   });
 
   it('fails for an interrupted exploration', async () => {
     const explored = await explore(twoPeople, { signal: AbortSignal.abort() });
-    const complaint = complaintOf(() => expect(explored).toHold());
+    const complaint = complaintOf(() => expect(explored).toPass());
     expect(complaint).toMatch(
-      /^expected to hold, but the verdict is unknown\n\n.*interrupted before all seeds were run$/s,
+      /^expected to pass, but the verdict is inconclusive\n\n.*interrupted before all seeds were run$/s,
     );
   });
 
@@ -153,13 +153,13 @@ describe('toHold()', () => {
     test.result!.startTime = Date.now() - 0.9 * test.timeout;
     const explored = await explore(twoPeople, { seeds: 1_000_000 });
     expect(explored).toMatchObject({ isInterrupted: true, batches: [{ runs: [{ seed: '1' }] }] });
-    expect(complaintOf(() => expect(explored).toHold())).toContain('stopped early, because vitest ends this test');
+    expect(complaintOf(() => expect(explored).toPass())).toContain('stopped early, because vitest ends this test');
   });
 
   it('refuses any other value', () => {
-    // @ts-expect-error a number has no toHold()
-    expect(() => expect(1).toHold()).toThrow('toHold() needs the result of simulate()');
+    // @ts-expect-error a number has no toPass()
+    expect(() => expect(1).toPass()).toThrow('toPass() needs the result of simulate()');
     const exploring = explore(twoPeople, { seeds: 1 });
-    expect(() => expect(exploring).toHold()).toThrow('or the awaited result of explore()');
+    expect(() => expect(exploring).toPass()).toThrow('or the awaited result of explore()');
   });
 });

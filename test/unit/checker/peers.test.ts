@@ -22,13 +22,13 @@ function runAlone(restart: '100ms' | 'never', keys: object = {}) {
 }
 
 it('peers with disks keep a message through a restart of all', () => {
-  expect(runAlone('100ms')).toMatchObject({ verdict: 'held', persistence: 'tested' });
+  expect(runAlone('100ms')).toMatchObject({ verdict: 'passed', persistence: 'tested' });
 });
 
 it('peers without disks violate persistence, if they claim it', () => {
   const settings = { disk: 0 };
   expect(runAlone('100ms', { settings }).findings).toMatchObject([{ property: 'persisted' }]);
-  expect(runAlone('100ms', { settings, guarantees: { persisted: false } }).verdict).toBe('held');
+  expect(runAlone('100ms', { settings, guarantees: { persisted: false } }).verdict).toBe('passed');
 });
 
 it('a peer that never returns violates only uniformity', () => {
@@ -40,5 +40,5 @@ it('a peer that never returns violates only uniformity', () => {
 
 it('one correct peer has not tested agreement', () => {
   const faults = ['c2', 'c3'].map((crash) => ({ at: '1s', crash, restart: 'never' }));
-  expect(runAlone('never', { faults })).toMatchObject({ verdict: 'unknown', unmet: [{ kind: 'agreement' }] });
+  expect(runAlone('never', { faults })).toMatchObject({ verdict: 'inconclusive', unmet: [{ kind: 'agreement' }] });
 });

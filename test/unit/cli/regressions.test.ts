@@ -13,7 +13,7 @@ import { temporaryFolder } from '../../support/temporary-folder.ts';
 /** What a mutant broke, as the sound protocol is asked for it. */
 function mended(): Failure {
   const { mutant: _, ...failure } = failing(powerLoss, '1', ackBeforeSync).failure;
-  return { ...failure, expect: 'held' };
+  return { ...failure, expect: 'passed' };
 }
 
 function folderWith(failure: Failure): string {
@@ -26,15 +26,15 @@ describe('a regression', () => {
   it('of a folder runs first, with its variations, for any number of seeds', async () => {
     const { terminal, printed } = fakeTerminal();
     expect(await runScenarios([folderWith(mended())], { seeds: '2' }, terminal)).toBe(0);
-    expect(printed[0]).toMatch(/^✓ {2}held {6}old {2}chat-server {2}9 runs /);
-    expect(printed[1]).toMatch(/^✓ {2}held {6}a {4}chat-server {2}2 seeds/);
+    expect(printed[0]).toMatch(/^✓ {2}passed {8}old {2}chat-server {2}9 runs /);
+    expect(printed[1]).toMatch(/^✓ {2}passed {8}a {4}chat-server {2}2 seeds/);
   });
 
-  it('that fails again is violated, and the report says how to replay it', async () => {
-    const folder = folderWith({ ...failing(powerLoss, '1', ackBeforeSync).failure, expect: 'held' });
+  it('whose bug is back fails, and the report says how to replay it', async () => {
+    const folder = folderWith({ ...failing(powerLoss, '1', ackBeforeSync).failure, expect: 'passed' });
     const { terminal, printed } = fakeTerminal();
     expect(await runScenarios([folder], {}, terminal)).toBe(1);
-    expect(printed[0]).toContain('✗  violated  old  chat-server+ack-before-sync  9 runs');
+    expect(printed[0]).toContain('✗  failed        old  chat-server+ack-before-sync  9 runs');
     expect(printed[0]).toContain(
       `repeat      npx tutti replay ${withForwardSlashes(join(folder, 'regressions/old.json'))}`,
     );
@@ -48,7 +48,7 @@ describe('a regression', () => {
       'none of the faults in the file happened',
     ],
     ['a limit ends it', { limits: { events: 20 } }, 'limits.events'],
-  ])('is unknown in run and replay if %s', async (_, changes, reason) => {
+  ])('is inconclusive in run and replay if %s', async (_, changes, reason) => {
     const failure = mended();
     const folder = folderWith({ ...failure, scenario: { ...failure.scenario, ...changes } });
     const file = join(folder, 'regressions/old.json');

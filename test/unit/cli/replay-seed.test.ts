@@ -24,11 +24,11 @@ async function replayed(request: (folder: string) => ReplayRequest = () => ({}))
   return { code, folder, text: printed.join('\n') };
 }
 
-describe('the replay of a scenario that holds', () => {
+describe('the replay of a scenario that passes', () => {
   it('shows the fault, and only the messages next to it', async () => {
     const { code, text } = await replayed();
     expect(code).toBe(0);
-    expect(text).toMatch(/^✓ {2}held/);
+    expect(text).toMatch(/^✓ {2}passed/);
     expect(text).toMatch(/c2 delivers c1-s2[\s\S]*! 1\.500s {2}c2 goes offline[\s\S]*c2 delivers c1-s3/);
     expect(text).not.toMatch(/c1-s[14]/);
   });
@@ -36,7 +36,7 @@ describe('the replay of a scenario that holds', () => {
   it('lists the events of a message, also as JSON', async () => {
     expect((await replayed(() => ({ follow: 'c1-s4' }))).text).toMatch(/5\.000000s .* c1 is asked to broadcast c1-s4/);
     const report = JSON.parse((await replayed(() => ({ json: true }))).text);
-    expect(report).toMatchObject({ verdict: 'held', exitCode: 0 });
+    expect(report).toMatchObject({ verdict: 'passed', exitCode: 0 });
     expect(report.timeline).toContainEqual(expect.objectContaining({ mark: 'fault', atUs: 1_500_000 }));
   });
 

@@ -32,7 +32,7 @@ describe('a failure file of the same name', () => {
     const others = [
       { ...shrunk, violation: { ...shrunk.violation, key: { check: 'ordered/other' } } },
       { ...fresh, format: 99 },
-      { ...fresh, expect: 'held' as const },
+      { ...fresh, expect: 'passed' as const },
     ];
     for (const other of others) expect(keptOf(other, fresh)).toBe(failureText(other));
   });
@@ -43,7 +43,7 @@ describe('a failure file of the same name', () => {
   });
 
   it('of a regression is replaced only by the same regression', () => {
-    const regression = { ...fresh, expect: 'held' as const };
+    const regression = { ...fresh, expect: 'passed' as const };
     expect(keptOf(regression, { ...regression, digest: 'e'.repeat(16) })).toBe(failureText(regression));
     expect(keptOf({ ...regression, toolVersion: 'old' }, regression)).toBe(failureText(regression));
   });

@@ -34,7 +34,7 @@ describe('a failure', () => {
     expect(names.at(-1)).toMatch(/-lost-[0-9a-f]{6}-[0-9a-f]{6}\.json$/);
   });
 
-  it('is undefined for a run that holds', () => {
+  it('is undefined for a run that passes', () => {
     expect(failureOfSeed(preparedOf(twoPeople), '1')).toBeUndefined();
   });
 

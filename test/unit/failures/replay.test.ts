@@ -75,7 +75,7 @@ describe('a replay', () => {
   it('is not reproduced once the bug is fixed, and names the first event that differs', () => {
     const { failure, prepared } = failing(powerLoss, '1', ackBeforeSync);
     const replayed = replay(failure, { ...prepared, mutant: undefined });
-    expect(replayed).toMatchObject({ hasRecordedFinding: false, violation: undefined, result: { verdict: 'held' } });
+    expect(replayed).toMatchObject({ hasRecordedFinding: false, violation: undefined, result: { verdict: 'passed' } });
     const { divergence } = replayed;
     expect(divergence?.by).toBe((divergence?.after ?? 0) + 1);
     // The mutant acknowledges then. The correct server waits for the sync.
@@ -98,7 +98,7 @@ describe('a replay', () => {
   it('says where the run ends if a limit ends it before the recorded one', () => {
     const limited = preparedOf(powerLoss, { ...ackBeforeSync, set: ['limits.events=20'] });
     expect(replay(failure, { ...limited, sets: [] })).toMatchObject({
-      verdict: 'unknown',
+      verdict: 'inconclusive',
       questions: [{ kind: 'limit' }],
       hasRecordedFinding: false,
       divergence: { after: 20, by: 21, hadEnded: false, steps: [] },
@@ -207,15 +207,15 @@ describe('a replay', () => {
 
 describe('a regression file', () => {
   const mutant = failing(powerLoss, '1', ackBeforeSync);
-  const regression: Failure = { ...mutant.failure, expect: 'held' };
+  const regression: Failure = { ...mutant.failure, expect: 'passed' };
 
-  it('holds once the bug is fixed', () => {
-    expect(replay(regression, { ...mutant.prepared, mutant: undefined }).verdict).toBe('held');
+  it('passes once the bug is fixed', () => {
+    expect(replay(regression, { ...mutant.prepared, mutant: undefined }).verdict).toBe('passed');
   });
 
   it('fails if the bug is back or another property is violated', () => {
-    expect(replay(regression, mutant.prepared).verdict).toBe('violated');
+    expect(replay(regression, mutant.prepared).verdict).toBe('failed');
     const other = { ...regression, violation: { ...regression.violation, key: { check: 'no-stale-reads/stale' } } };
-    expect(replay(other, mutant.prepared).verdict).toBe('violated');
+    expect(replay(other, mutant.prepared).verdict).toBe('failed');
   });
 });

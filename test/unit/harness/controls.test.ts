@@ -44,8 +44,8 @@ it('the findings of a run share their control runs, and a run without findings m
     const { result } = executePrepared(prepare(data), schedule, { onControlRun: () => runs++ });
     return [result.verdict, result.findings.length, runs];
   };
-  expect(outcomeOf({ ...scenario, known })).toEqual(['held', 2, 2]);
-  expect(outcomeOf({ ...scenario, known, faults: [pause] })).toEqual(['held', 0, 0]);
+  expect(outcomeOf({ ...scenario, known })).toEqual(['passed', 2, 2]);
+  expect(outcomeOf({ ...scenario, known, faults: [pause] })).toEqual(['passed', 0, 0]);
 });
 
 it('the timeout is for each run, and a control run that exceeds it leaves the finding in doubt', () => {
@@ -65,8 +65,8 @@ it('the timeout is for each run, and a control run that exceeds it leaves the fi
     const slow = { ...prepared, system: { ...prepared.system, instantiate } };
     return runSeedTask({ kind: 'run', ...task }, { prepared: slow }, { onProgress() {} });
   };
-  expect(replyIfRunsTake(2, 2)).toMatchObject({ result: { verdict: 'held', findings: [{ waiver: { by: 'known' } }] } });
-  const doubtful = { verdict: 'unknown', findings: [{ key: known[0]!.finding }], questions: [{ kind: 'no-result' }] };
+  expect(replyIfRunsTake(2, 2)).toMatchObject({ result: { verdict: 'passed', findings: [{ waiver: { by: 'known' } }] } });
+  const doubtful = { verdict: 'inconclusive', findings: [{ key: known[0]!.finding }], questions: [{ kind: 'no-result' }] };
   expect(replyIfRunsTake(2, 4)).toMatchObject({ result: doubtful });
   searchMs = 2_500;
   expect(replyIfRunsTake(2, 2).kind).toBe('timed-out');

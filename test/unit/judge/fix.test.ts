@@ -29,10 +29,10 @@ function judged(facts: Partial<RunResult>, changes: Partial<Recording> = {}) {
 }
 
 it.each<[string, string, Partial<Recording>, string]>([
-  ['the recorded finding, also if it is known', 'recorded', known('recorded'), 'violated'],
-  ['a new finding of the same kind', 'other', {}, 'violated'],
-  ['a known finding of the same kind', 'other', known('other'), 'held'],
-  ['a finding that the old code showed', 'other', { shownBefore: [{ check: 'other' }] }, 'held'],
+  ['the recorded finding, also if it is known', 'recorded', known('recorded'), 'failed'],
+  ['a new finding of the same kind', 'other', {}, 'failed'],
+  ['a known finding of the same kind', 'other', known('other'), 'passed'],
+  ['a finding that the old code showed', 'other', { shownBefore: [{ check: 'other' }] }, 'passed'],
 ])('a run with %s', (_, key, changes, verdict) => {
   expect(judged(losses(key), changes).verdict).toBe(verdict);
 });
@@ -50,7 +50,7 @@ describe('a known finding that halts the run', () => {
   const asBefore = { ...known(key.check), otherKeys: [key] };
 
   it('spoils no proof if the recorded run had it beside its own finding', () => {
-    expect(judged(stuck, asBefore).verdict).toBe('held');
+    expect(judged(stuck, asBefore).verdict).toBe('passed');
   });
 
   it.each<[string, Partial<RunResult>, Partial<Recording>]>([
@@ -60,7 +60,7 @@ describe('a known finding that halts the run', () => {
     ['the run ends at once', { ...stuck, endedEarly: true }, asBefore],
   ])('is no pass if %s', (_, facts, changes) => {
     expect(judged(facts, changes)).toMatchObject({
-      verdict: 'unknown',
+      verdict: 'inconclusive',
       questions: [{ reason: 'another finding has ended the run' }],
     });
   });
@@ -91,17 +91,17 @@ describe('another finding in variations', () => {
   }
 
   it.each([
-    [8, 8, 'held'],
-    [3, 6, 'held'],
-    [1, 5, 'held'],
-    [1, 6, 'violated'],
-    [3, 8, 'violated'],
+    [8, 8, 'passed'],
+    [3, 6, 'passed'],
+    [1, 5, 'passed'],
+    [1, 6, 'failed'],
+    [3, 8, 'failed'],
   ])('%i times before and %i times now is %s', (before, now, verdict) => {
     expect(verdictOf(before, now)).toBe(verdict);
   });
 
   it('may become frequent if it is known', () => {
-    expect(verdictOf(1, 8, known('other'))).toBe('held');
+    expect(verdictOf(1, 8, known('other'))).toBe('passed');
   });
 
   it('does not keep a variation from counting', () => {
@@ -117,6 +117,6 @@ it('a run proves nothing if the script of the recorded finding has timed out', (
   const tests = [{ name: 'backlog', waitedFor: 'confirmation 3 of 150', hasRecovered: true }];
   const verdictIn = (test: string) =>
     judgeRecordedRun({ ...resultWith({}), tests }, { ...recording, test }).verdict;
-  expect(verdictIn('backlog')).toBe('unknown');
-  expect(verdictIn('other')).toBe('held');
+  expect(verdictIn('backlog')).toBe('inconclusive');
+  expect(verdictIn('other')).toBe('passed');
 });

@@ -26,7 +26,7 @@ describe('merge', () => {
   const judgement = fc
     .record({ findings: fc.array(finding, { maxLength: 2 }), questions: fc.array(question, { maxLength: 1 }) })
     .map((part) => merge(part));
-  const rankOf = ({ verdict }: Judgement) => ['held', 'unknown', 'violated'].indexOf(verdict);
+  const rankOf = ({ verdict }: Judgement) => ['passed', 'inconclusive', 'failed'].indexOf(verdict);
 
   it('gives the worst verdict of its parts, however they are grouped', () => {
     fc.assert(
@@ -67,16 +67,16 @@ const atLimit = { limit: { key: 'events', description: 'the limit of 500 events 
 const unread = { finalReads: { isHistoryUnchecked: true } as RunResult['finalReads'] };
 
 it.each<[string, unknown, Partial<RunResult>, number]>([
-  ['nothing is wrong', 'held', {}, 0],
-  ['a finding', 'held', { findings: [lost] }, 1],
-  ['a finding before a limit', 'held', { findings: [stuck], ...atLimit }, 1],
-  ['a limit', 'held', atLimit, 3],
-  ['an undecided message', 'held', undecidedFor(), 3],
-  ['an unread history', 'held', unread, 3],
-  ['no delivery', 'held', withoutDeliveries, 3],
+  ['nothing is wrong', 'passed', {}, 0],
+  ['a finding', 'passed', { findings: [lost] }, 1],
+  ['a finding before a limit', 'passed', { findings: [stuck], ...atLimit }, 1],
+  ['a limit', 'passed', atLimit, 3],
+  ['an undecided message', 'passed', undecidedFor(), 3],
+  ['an unread history', 'passed', unread, 3],
+  ['no delivery', 'passed', withoutDeliveries, 3],
   [
     'an unanswered size that is not claimed',
-    'held',
+    'passed',
     { unchecked: [{ reason: 'no answer', remedy: 'state it', mayHideFinding: false }] },
     3,
   ],
@@ -126,6 +126,6 @@ it.each<[string, unknown, Partial<RunResult>, number]>([
 
 it('a known finding that halts each run is no pass', () => {
   const halted = waive(resultWith(stuckFor('no answer')), () => ({ by: 'known', entry: 0 }));
-  const verdictOf = (...runs: RunResult[]) => batchOf(scenarioWith({ kind: 'held' }), runs).verdict;
-  expect([verdictOf(halted, halted), verdictOf(halted, resultWith())]).toEqual(['unknown', 'held']);
+  const verdictOf = (...runs: RunResult[]) => batchOf(scenarioWith({ kind: 'passed' }), runs).verdict;
+  expect([verdictOf(halted, halted), verdictOf(halted, resultWith())]).toEqual(['inconclusive', 'passed']);
 });

@@ -27,7 +27,7 @@ vi.mock('../../../src/run/run.ts', async (original) => {
   return { ...actual, runWithDetails };
 });
 
-const namesSeed = /unknown.*c2 never got c1-1.*repeat +npx tutti run \S+ --seed 2/s;
+const namesSeed = /inconclusive.*c2 never got c1-1.*repeat +npx tutti run \S+ --seed 2/s;
 
 async function expectNoProof(text: RegExp, command: (terminal: Terminal) => Promise<number>): Promise<void> {
   const { terminal, printed } = fakeTerminal();
@@ -52,17 +52,17 @@ it('explore, a shard of it, and merge', async () => {
 
 it('run and replay of a shrunk regression', async () => {
   const { mutant: _, ...failure } = failing(powerLoss, '1', ackBeforeSync).failure;
-  const text = failureText({ ...failure, expect: 'held', schedule: { base: 'defaults', overrides: [] } });
+  const text = failureText({ ...failure, expect: 'passed', schedule: { base: 'defaults', overrides: [] } });
   const file = join(temporaryFolder({ 'old.json': text }), 'old.json');
-  const namesFile = /unknown.*c2 never got c1-1.*repeat +npx tutti replay \S+old.json/s;
+  const namesFile = /inconclusive.*c2 never got c1-1.*repeat +npx tutti replay \S+old.json/s;
   await expectNoProof(namesFile, (terminal) => runScenarios([file], {}, terminal));
   await expectNoProof(namesFile, (terminal) => replayFailure(file, {}, terminal));
 });
 
-it('toHold(), even if it allows gaps in coverage', async () => {
+it('toPass(), even if it allows gaps in coverage', async () => {
   const explored = await explore(twoPeople, { seeds: 3 });
-  expect(explored.verdict).toBe('unknown');
-  expect(() => expect(explored).toHold({ allowCoverageGaps: true })).toThrow(namesSeed);
+  expect(explored.verdict).toBe('inconclusive');
+  expect(() => expect(explored).toPass({ allowCoverageGaps: true })).toThrow(namesSeed);
   const run = simulate(twoPeople, { seed: 2 });
-  expect(() => expect(run).toHold({ allowCoverageGaps: true })).toThrow(/verdict is unknown.*seed 2/s);
+  expect(() => expect(run).toPass({ allowCoverageGaps: true })).toThrow(/verdict is inconclusive.*seed 2/s);
 });

@@ -14,7 +14,7 @@ const sent = `
   a delivered 3`;
 
 describe('a recorded history', () => {
-  it('holds if all are shown the same', () => {
+  it('passes if all are shown the same', () => {
     const { verdict, findings, nodes, messages, deliveries } = checkLogs([
       `${sent}
        b delivered 1
@@ -22,7 +22,7 @@ describe('a recorded history', () => {
        b delivered 3`,
     ]);
     expect({ verdict, findings, nodes, messages, deliveries }).toEqual({
-      verdict: 'held',
+      verdict: 'passed',
       findings: [],
       nodes: 2,
       messages: 3,
@@ -127,7 +127,7 @@ describe('a recorded history', () => {
       'a message that is accepted while nobody is there',
       ['a broadcast 1', '1 accepted', 'b joined', 'a broadcast 2', 'b delivered 2'],
     ],
-  ])('holds with %s', (_, lines) => {
+  ])('passes with %s', (_, lines) => {
     expect(found(lines.join('\n'))).toEqual([]);
   });
 
@@ -166,7 +166,7 @@ describe('a recorded history', () => {
       'whether b missed anything after joining: several files have no common order',
       'whether the first and last messages reach everyone: the recording is unfinished',
     ]);
-    expect(checkLogs(['a broadcast 1']).verdict).toBe('unknown');
+    expect(checkLogs(['a broadcast 1']).verdict).toBe('inconclusive');
   });
 
   it('names messages that may be missing or invented', () => {
@@ -208,7 +208,7 @@ describe('a recorded history', () => {
     const log = ['b joined\na broadcast 1\na broadcast 2\nb delivered 2'];
     const guarantees = { delivery: 'at-most-once' } as const;
     const { verdict, counts, skippedChecks } = checkLogs(log, { guarantees });
-    expect([verdict, counts.exempted]).toEqual(['held', [{ kind: 'lost', reason: 'faults-unknown', count: 1 }]]);
+    expect([verdict, counts.exempted]).toEqual(['passed', [{ kind: 'lost', reason: 'faults-unknown', count: 1 }]]);
     expect(skippedChecks).toContain(
       'whether messages are lost without a fault: log all joins and faults, and use --complete',
     );
@@ -254,8 +254,8 @@ describe('a recorded history', () => {
     const verdictOf = (...lines: string[]) =>
       checkLogs([lines.join('\n')], { guarantees: { to: 'connected' } }).verdict;
     const [missed, next] = ['a broadcast 1\n1 accepted', 'a broadcast 2\nb delivered 2'];
-    expect(verdictOf('b subscribed', 'b unsubscribed', missed, 'b subscribed', next)).toBe('held');
-    expect(verdictOf('b subscribed', missed, next, 'b unsubscribed')).toBe('violated');
+    expect(verdictOf('b subscribed', 'b unsubscribed', missed, 'b subscribed', next)).toBe('passed');
+    expect(verdictOf('b subscribed', missed, next, 'b unsubscribed')).toBe('failed');
   });
 });
 

@@ -63,11 +63,11 @@ describe('a log', () => {
     const lines = ['{"event":"broadcast","node":"ann","message":"m1"}', shown, '{"event":"joined","node":"bob"}'];
     const next = '{"event":"broadcast","node":"ann","message":"m2"}';
     const last = '{"event":"delivered","node":"ann","message":"m2"}';
-    expect(checkHistory(read(...lines, next, last), { isUnfinished: false }).verdict).toBe('violated');
+    expect(checkHistory(read(...lines, next, last), { isUnfinished: false }).verdict).toBe('failed');
     const recording = read(...lines, next, last, '{"event":"deliv');
     expect(recording.errors).toEqual([]);
     const { verdict, skippedChecks } = checkHistory(recording, { isUnfinished: false });
-    expect(verdict).toBe('held');
+    expect(verdict).toBe('passed');
     expect(skippedChecks).toContain('whether the last messages reach everyone: chat.jsonl:6 is cut off');
     expect(errorsOf(...lines, '{"event":"deliv', last)).toHaveLength(1);
   });
@@ -127,9 +127,9 @@ describe('a 64-bit integer', () => {
   });
 
   it.each([
-    [low, high, 'held'],
-    [high, low, 'violated'],
-    [`"${high}"`, '7', 'violated'],
+    [low, high, 'passed'],
+    [high, low, 'failed'],
+    [`"${high}"`, '7', 'failed'],
   ])('stays exact as a position: %s before %s is %s', (first, second, verdict) => {
     const recording = read(
       '{"event":"options","complete":true}',

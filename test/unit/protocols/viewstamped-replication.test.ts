@@ -51,5 +51,5 @@ it('keeps the messages of several rooms while primaries and clients restart', ()
       { every: '700ms', crash: 'client', restart: '10ms' },
     ],
   });
-  expect(verdict).toBe('held');
+  expect(verdict).toBe('passed');
 });

@@ -8,7 +8,7 @@ import { exhaustiveText } from '../../../src/report/exhaustive-text.ts';
 import { colorsAt } from '../../../src/report/format.ts';
 import { searchExhaustively } from '../../../src/search/search-exhaustively.ts';
 
-it('does not say that everything holds with fewer deviations if a worker died', async () => {
+it('does not say that everything passes with fewer deviations if a worker died', async () => {
   const text = `{ summary: One word., protocol: chat-server, mutant: ack-before-sync,
     topology: { clients: 1, rooms: 1 }, workload: { broadcasts: 1 } }`;
   const prepared = prepare({ file: 'a.yaml', text });
@@ -43,7 +43,7 @@ it('does not say that everything holds with fewer deviations if a worker died', 
         file: 'a.yaml',
       },
     );
-  expect(textWith([])).toContain('everything holds');
-  expect(textWith(['out of memory'])).not.toContain('everything holds');
+  expect(textWith([])).toContain('everything passes');
+  expect(textWith(['out of memory'])).not.toContain('everything passes');
   expect(textWith(['out of memory'])).toContain('a worker died');
 });

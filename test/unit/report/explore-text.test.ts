@@ -68,10 +68,10 @@ describe('an exploration as text', () => {
   ✗ exactly-once/twice  c7 delivered general#41 twice   leader-crash, seed 2
   repeat      npx tutti replay failures/leader-crash-rooms-exactly-once-426d40.json
 
-✗  violated  leader-crash  rooms  2 seeds    162,468 events    9,600 deliveries   280ms
+✗  failed        leader-crash  rooms  2 seeds    162,468 events    9,600 deliveries   280ms
    checked for atomic broadcast; model: fair-loss links, crash-recovery of any number of nodes; ledger of 1,600 possible deliveries: 1,592 delivered, 8 not expected
   ✗ twice  with 1 of 2 seeds (2)
-?  unknown   steady        rooms  seed 1      81,234 events    4,800 deliveries   140ms
+?  inconclusive  steady        rooms  seed 1      81,234 events    4,800 deliveries   140ms
    checked for atomic broadcast; model: fair-loss links, crash-recovery of any number of nodes; ledger of 800 possible deliveries: 796 delivered, 4 not expected; persistence was not exercised: no server restarted while it had to keep a message
 
   faults      crash 9, drop 636
@@ -84,7 +84,7 @@ describe('an exploration as text', () => {
 
   ✗ leader-crash  rooms
   ? steady  rooms
-2 scenarios: 1 violated, 1 unknown, 3 runs, 2s
+2 scenarios: 1 failed, 1 inconclusive, 3 runs, 2s
 
 Findings, worst first. To live with one: npx tutti accept FILE --reason TEXT
   #1  a node violates exactly-once/twice   leader-crash
@@ -131,8 +131,8 @@ describe('an exploration as JSON', () => {
 describe('an exploration for JUnit', () => {
   it('has a case for each scenario, and escapes what XML must not hold', () => {
     const description = 'a < b & "c" \u0007\ud800';
-    const violated = failingAt(0, 'ordered/gap', 9);
-    const [violation] = violated.result.findings;
+    const failed = failingAt(0, 'ordered/gap', 9);
+    const [violation] = failed.result.findings;
     const run = ranAt(0, { findings: violation === undefined ? [] : [{ ...violation, description }] });
     expect(junitText(summarize(explorationWith({ runs: [run], recorded: [recordedAt(run)] })), [], 'f')).toBe(
       `
@@ -140,7 +140,7 @@ describe('an exploration for JUnit', () => {
 <testsuites name="tutti" tests="1" failures="1" errors="0" time="2.000">
   <testsuite name="tutti" tests="1" failures="1" errors="0" skipped="0" time="2.000">
     <testcase name="leader-crash" classname="rooms" time="0.140">
-      <failure message="violated: a &lt; b &amp; &quot;c&quot; \uFFFD\uFFFD" type="ordered/gap">ordered/gap: a &lt; b &amp; &quot;c&quot; \uFFFD\uFFFD
+      <failure message="failed: a &lt; b &amp; &quot;c&quot; \uFFFD\uFFFD" type="ordered/gap">ordered/gap: a &lt; b &amp; &quot;c&quot; \uFFFD\uFFFD
 #1 a node violates ordered/gap
 in 1 run, and needs no fault
 
@@ -178,15 +178,15 @@ describe('an exploration for GitHub', () => {
         '%0A            ledger of 800 possible deliveries: 796 delivered, 4 not expected' +
         '%0Achecked     atomic broadcast: exactly-once, all four orders, to all members, persisted' +
         '%0Ashrunk      from 120 elements to 1, and each one is needed' +
-        '%0A            crash-leader #1 happens (without this: held)%0Anpx tutti replay f/leader-crash-rooms-exactly-once-426d40.json',
+        '%0A            crash-leader #1 happens (without this: passed)%0Anpx tutti replay f/leader-crash-rooms-exactly-once-426d40.json',
     );
-    expect(lost).toContain('title=steady%3A unknown::seed 2 has no result: out of memory');
+    expect(lost).toContain('title=steady%3A inconclusive::seed 2 has no result: out of memory');
     expect(annotations(fine, [], 'f')).toEqual([]);
   });
 
   it('summarizes a job in Markdown, and escapes the markup of users', () => {
     const summary = jobSummary(strange, errors, 'f');
-    expect(summary).toContain('| ❌ | leader-crash | rooms | violated | 2 seeds |');
+    expect(summary).toContain('| ❌ | leader-crash | rooms | failed | 2 seeds |');
     expect(summary).toContain('### leader-crash, rooms: exactly-once/twice\n\nc7 delivered general\\#41 twice\n');
     expect(summary).toContain(
       '```text\n#1 a node violates exactly-once/twice\nin 1 run, and needs no fault\n\nmessages    400 sent',

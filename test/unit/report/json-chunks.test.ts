@@ -7,7 +7,7 @@ import { resultWith, scenarioWith } from '../../support/results.ts';
 describe('chunks', () => {
   it.each([0, 1, 3])('of a report with %i runs join to the report', (count) => {
     const runs = Array.from({ length: count }, (_, nth) => resultWith({ seed: `${nth}`, notes: ['  "runs": []\n'] }));
-    const batches = count === 0 ? [] : [batchOf(scenarioWith({ kind: 'held' }), runs)];
+    const batches = count === 0 ? [] : [batchOf(scenarioWith({ kind: 'passed' }), runs)];
     const report = reportOf({
       toolVersion: 'tutti 0',
       judgement: merge(...batches),

@@ -4,7 +4,7 @@ import { reportJsonSchema, reportOf, reportSchema } from '../../../src/report/in
 import { batchOf, type SelfCheck } from '../../../src/run/index.ts';
 import { resultWith, scenarioWith, stuckFor, violationOf, withoutDeliveries } from '../../support/results.ts';
 
-const held = scenarioWith({ kind: 'held' });
+const passed = scenarioWith({ kind: 'passed' });
 const base = {
   toolVersion: 'tutti 0.1.0',
   judgement: merge(),
@@ -16,42 +16,42 @@ const base = {
 
 describe('the JSON report', () => {
   it('fits its schema for every kind of result', () => {
-    const violated = resultWith({
+    const failed = resultWith({
       findings: [violationOf('ordered/gap'), { ...violationOf('no-stale-reads/stale'), nodes: [] }],
       timeline: [{ atUs: 1, event: 2, text: 'c1 boots', mark: undefined }],
       wallMs: 0.4,
     });
     const stuck = resultWith(stuckFor('no leader'));
     const errors = [{ file: '--seed', line: null, column: null, message: 'wrong', remedy: null }];
-    const batches = [violated, stuck, resultWith(withoutDeliveries), resultWith()].map((run) => batchOf(held, [run]));
+    const batches = [failed, stuck, resultWith(withoutDeliveries), resultWith()].map((run) => batchOf(passed, [run]));
     for (const report of [reportOf(base), reportOf({ ...base, exitCode: 2, errors, batches })]) {
       expect(reportSchema.parse(JSON.parse(JSON.stringify(report)))).toEqual(report);
     }
   });
 
   it('has the verdict and the questions of the command', () => {
-    expect(reportOf(base).verdict).toBe('held');
+    expect(reportOf(base).verdict).toBe('passed');
     const judgement = merge({ questions: [incomplete] });
-    expect(reportOf({ ...base, judgement })).toMatchObject({ verdict: 'unknown', questions: [incomplete] });
+    expect(reportOf({ ...base, judgement })).toMatchObject({ verdict: 'inconclusive', questions: [incomplete] });
   });
 
   it('has each run, with its counts by name', () => {
-    const [run] = reportOf({ ...base, batches: [batchOf(held, [resultWith()])] }).runs;
-    expect(run).toMatchObject({ verdict: 'held', findings: [], digest: '9f31c2d40b77aa01', seed: '1' });
+    const [run] = reportOf({ ...base, batches: [batchOf(passed, [resultWith()])] }).runs;
+    expect(run).toMatchObject({ verdict: 'passed', findings: [], digest: '9f31c2d40b77aa01', seed: '1' });
     expect(JSON.stringify(run?.faults)).toBe('{"crash":3,"drop":212}');
   });
 
   it('separates the first violation from the others', () => {
     const findings = [violationOf('ordered/gap'), violationOf('no-stale-reads/stale')];
-    const [run] = reportOf({ ...base, batches: [batchOf(held, [resultWith({ findings })])] }).runs;
+    const [run] = reportOf({ ...base, batches: [batchOf(passed, [resultWith({ findings })])] }).runs;
     expect(run?.findings[0]).toMatchObject({ property: 'ordered', check: 'gap' });
     expect(run?.findings.slice(1).map(({ property }) => property)).toEqual(['no-stale-reads']);
   });
 
   it('lists the findings of each scenario', () => {
     const run = resultWith(stuckFor('no leader'));
-    const [scenario] = reportOf({ ...base, batches: [batchOf(held, [run])] }).scenarios;
-    expect(scenario).toMatchObject({ verdict: 'violated', questions: [] });
+    const [scenario] = reportOf({ ...base, batches: [batchOf(passed, [run])] }).scenarios;
+    expect(scenario).toMatchObject({ verdict: 'failed', questions: [] });
     expect(scenario?.findings).toMatchObject([{ kind: 'stuck', description: 'no leader', waiver: null }]);
   });
 
@@ -59,7 +59,7 @@ describe('the JSON report', () => {
     const batchWith = (selfCheck?: SelfCheck) =>
       reportOf({
         ...base,
-        batches: [batchOf(held, [resultWith()], { selfChecks: selfCheck === undefined ? [] : [selfCheck] })],
+        batches: [batchOf(passed, [resultWith()], { selfChecks: selfCheck === undefined ? [] : [selfCheck] })],
       });
     expect(batchWith().scenarios[0]?.selfChecks).toEqual([]);
     expect(batchWith({ seed: '1', divergence: undefined }).scenarios[0]?.selfChecks[0]).toEqual({

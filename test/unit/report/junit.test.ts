@@ -28,7 +28,7 @@ const gap = failingAt(1, 'ordered/gap', 7, 1);
 const told = recordedAt(failing, [`crash-${hostile} #1`, 'pause-leader #1']);
 
 /**
- * Scenarios that hold, fail, are lost and cannot be run, and text that means harm.
+ * Scenarios that pass, fail, are lost and cannot be run, and text that means harm.
  */
 const everything: Partial<ExplorationResults> = {
   suites: [suiteWith({ name: hostile, file: hostile }), suiteWith({ name: 'steady' }), suiteWith()],

@@ -5,7 +5,7 @@ import { batchesSummary, batchText, batchWidths, colorsAt, runText } from '../..
 import { type Batch, batchOf, type RunResult } from '../../../src/run/index.ts';
 import { resultWith, scenarioWith, stuckFor, violationOf, withoutDeliveries } from '../../support/results.ts';
 
-const held = scenarioWith({ kind: 'held' });
+const passed = scenarioWith({ kind: 'passed' });
 const caught = scenarioWith({ kind: 'violated', names: ['exactly-once', 'ordered'] });
 
 const violation = resultWith({
@@ -46,33 +46,33 @@ describe('a self-check', () => {
   const runs = [resultWith(), resultWith({ seed: '2' })];
 
   it('is shown only in the full text if both runs were the same', () => {
-    const batch = batchOf(held, runs, { selfChecks: [{ seed: '1', divergence: undefined }] });
+    const batch = batchOf(passed, runs, { selfChecks: [{ seed: '1', divergence: undefined }] });
     expect(text(batch)).not.toContain('self-check');
     expect(text(batch, { detail: 'full', isVerbose: true })).toContain(
       '  self-check  seed 1 ran twice with the same result\n',
     );
-    expect(text(batchOf(held, runs), { detail: 'full', isVerbose: true })).not.toContain('self-check');
+    expect(text(batchOf(passed, runs), { detail: 'full', isVerbose: true })).not.toContain('self-check');
   });
 
   it('that diverged comes first, with the command to repeat it', () => {
     const divergence = { cause: 'unrepeatable', firstDifference: undefined } as const;
-    expect(text(batchOf(held, runs, { selfChecks: [{ seed: '1', divergence }] }))).toMatch(
-      /^\? {2}unknown .*\n {3}checked for .*\n {2}\? seed 1 gives two different runs: .*\n.*\n {2}repeat {6}npx .* --seed 1 --set .* --seeds 2$/,
+    expect(text(batchOf(passed, runs, { selfChecks: [{ seed: '1', divergence }] }))).toMatch(
+      /^\? {2}inconclusive .*\n {3}checked for .*\n {2}\? seed 1 gives two different runs: .*\n.*\n {2}repeat {6}npx .* --seed 1 --set .* --seeds 2$/,
     );
   });
 });
 
-describe('a batch that held', () => {
+describe('a batch that passed', () => {
   it('has its verdict and its guarantees among many', () => {
-    expect(text(batchOf(held, [resultWith()]))).toBe(
-      '✓  held      leader-crash  rooms  seed 1     81,234 events    4,800 deliveries   140ms\n' +
+    expect(text(batchOf(passed, [resultWith()]))).toBe(
+      '✓  passed        leader-crash  rooms  seed 1     81,234 events    4,800 deliveries   140ms\n' +
         '   checked for atomic broadcast; model: fair-loss links, crash-recovery of any number of nodes; persistence was not exercised: no server restarted while it had to keep a message',
     );
   });
 
   it('names a program that crashed, also among many', () => {
     const crashes = [{ program: 'api', reason: 'no table' }];
-    expect(text(batchOf(held, [resultWith({ crashes })]))).toMatch(/crashed: api.*no table/);
+    expect(text(batchOf(passed, [resultWith({ crashes })]))).toMatch(/crashed: api.*no table/);
   });
 
   it('is labelled if faults were outside the model', () => {
@@ -81,15 +81,15 @@ describe('a batch that held', () => {
       resultWith({ outsideModel: ['rot', 'lying-sync'], faults: new Map([['rot', 2]]) }),
       resultWith({ outsideModel: ['lying-sync'], faults: new Map([['lying-sync', 1_003]]) }),
     ];
-    expect(text(batchOf(held, runs)).split('\n')[1]).toBe(
+    expect(text(batchOf(passed, runs)).split('\n')[1]).toBe(
       '   more faults than rooms claims to survive in 2 of 3 runs: lying-sync, rot',
     );
   });
 
   it('lists the faults and marks that happened, and those that did not', () => {
-    expect(text(batchOf(held, [resultWith()]), { detail: 'full', isVerbose: true })).toBe(
+    expect(text(batchOf(passed, [resultWith()]), { detail: 'full', isVerbose: true })).toBe(
       lines(
-        '✓  held      leader-crash  rooms  seed 1     81,234 events    4,800 deliveries   140ms',
+        '✓  passed        leader-crash  rooms  seed 1     81,234 events    4,800 deliveries   140ms',
         '',
         '  checked     atomic broadcast: exactly-once, all four orders, to all members, persisted',
         '              model: fair-loss links, crash-recovery of any number of nodes',
@@ -110,7 +110,7 @@ describe('a batch that held', () => {
   });
 
   it('keeps only its gaps in coverage without --verbose', () => {
-    const brief = text(batchOf(held, [resultWith()]), { detail: 'full' });
+    const brief = text(batchOf(passed, [resultWith()]), { detail: 'full' });
     expect(brief).toMatch(/model: .*persistence was not exercised.*never /s);
     expect(brief).not.toMatch(/ledger|packets|sometimes|digest/);
   });
@@ -122,7 +122,7 @@ describe('a batch that held', () => {
       unreachedCoveragePoints: [],
       notes: ['newsfeed ignores settings.batchUs'],
     });
-    const told = text(batchOf(held, [run]), { detail: 'full' });
+    const told = text(batchOf(passed, [run]), { detail: 'full' });
     expect(told).toContain('\n  faults      none\n');
     expect(told).toContain('\n  note        newsfeed ignores settings.batchUs\n');
     expect(told).not.toContain('never');
@@ -130,7 +130,7 @@ describe('a batch that held', () => {
 
   it('lists unchecked parts only if everything is requested', () => {
     const skippedChecks = ['fresh: a: no', 'fresh: b: no', 'ordered: c: no', 'ordered: d: no'];
-    const batch = batchOf(held, [resultWith({ skippedChecks })]);
+    const batch = batchOf(passed, [resultWith({ skippedChecks })]);
     expect(text(batch, { detail: 'full' })).not.toContain('unchecked');
     expect(text(batch, { detail: 'full', isVerbose: true })).toContain(
       '  unchecked   fresh: a: no\n              fresh: b: no\n',
@@ -139,7 +139,7 @@ describe('a batch that held', () => {
 
   it('adds up the counts of many seeds', () => {
     const other = resultWith({ seed: '2', sometimes: new Map([['retry-after-failover', 1]]) });
-    const told = text(batchOf(held, [resultWith(), other]), { detail: 'full', isVerbose: true });
+    const told = text(batchOf(passed, [resultWith(), other]), { detail: 'full', isVerbose: true });
     expect(told).toContain('2 seeds    162,468 events    9,600 deliveries   280ms');
     expect(told).toContain('800 broadcasts: 796 confirmed, 0 refused, 4 unknown');
     expect(told).toContain('9,600 deliveries, the slowest after 412ms');
@@ -151,7 +151,7 @@ describe('a batch that held', () => {
 
   it('shows the scenario that a single seed drew', () => {
     const generatedScenario = { settings: { page: 1 }, faults: [{ at: '1s', crash: ['s1', 's2'], 'at-least': 0 }] };
-    expect(text(batchOf(held, [resultWith({ generatedScenario })]), { detail: 'full', isVerbose: true })).toMatch(
+    expect(text(batchOf(passed, [resultWith({ generatedScenario })]), { detail: 'full', isVerbose: true })).toMatch(
       /generated +settings: { page: 1 }\n +faults:\n +- { at: 1s, crash: \[s1, s2\] }\n/,
     );
   });
@@ -160,29 +160,29 @@ describe('a batch that held', () => {
     const unmet = [{ kind: 'fault-setting', name: 'failed-sync', found: 0, wanted: 1, ofPpm: 0 }] as const;
     const missing = resultWith({ unmet });
     const note = '  note        with this seed these faults never happened: failed-sync\n';
-    expect(text(batchOf(held, [missing]), { detail: 'full' })).toContain(note);
-    expect(text(batchOf(held, [missing, resultWith()]), { detail: 'full' })).not.toContain(note);
+    expect(text(batchOf(passed, [missing]), { detail: 'full' })).toContain(note);
+    expect(text(batchOf(passed, [missing, resultWith()]), { detail: 'full' })).not.toContain(note);
   });
 
   it('breaks long lists of faults between names', () => {
     const names = Array.from({ length: 30 }, (_, place): [string, number] => [`fault-${place}`, place]);
-    const told = text(batchOf(held, [resultWith({ faults: new Map(names) })]), { detail: 'full' });
+    const told = text(batchOf(passed, [resultWith({ faults: new Map(names) })]), { detail: 'full' });
     const widest = Math.max(...told.split('\n').map((line) => line.length));
     expect(widest).toBeLessThanOrEqual(102);
     for (const [name, count] of names) expect(told).toMatch(new RegExp(`[ ]${name} ${count}(,|\\n)`));
   });
 });
 
-describe('a batch that has not held', () => {
+describe('a batch that has not passed', () => {
   it('shows the violation, its causes, other violations and the command to repeat it', () => {
     expect(
-      text(batchOf(held, [violation]))
+      text(batchOf(passed, [violation]))
         .split('\n')
         .slice(0, 11)
         .join('\n'),
     ).toBe(
       lines(
-        '✗  violated  leader-crash  rooms+new-id-on-resend  seed 7     81,234 events    4,800 deliveries   140ms',
+        '✗  failed        leader-crash  rooms+new-id-on-resend  seed 7     81,234 events    4,800 deliveries   140ms',
         '',
         '  ✗ exactly-once/twice-at-client  c7 delivered general#41 twice',
         '     1.204s  c3 is asked to broadcast c3-17 in general',
@@ -195,13 +195,13 @@ describe('a batch that has not held', () => {
         '  checked     atomic broadcast: exactly-once, all four orders, to all members, persisted',
       ),
     );
-    expect(text(batchOf(held, [violation]))).toMatch(
+    expect(text(batchOf(passed, [violation]))).toMatch(
       /repeat {6}npx tutti run ['"]x y.yaml['"] --seed 7 --set network.loss=5%$/,
     );
   });
 
   it('adds only the counts and the remarks to failures that were shown, unless everything is requested', () => {
-    const batch = batchOf(held, [{ ...violation, crashes: [{ program: 'api', reason: 'no table' }] }]);
+    const batch = batchOf(passed, [{ ...violation, crashes: [{ program: 'api', reason: 'no table' }] }]);
     const told = text(batch, { detail: 'full', hasShownFailures: true });
     expect(told.match(/^ {2}[a-z]+/gm)?.join('')).toBe('  messages  checked  crashed');
     expect(text(batch, { detail: 'full', isVerbose: true, hasShownFailures: true })).toContain('  exercised ');
@@ -210,26 +210,26 @@ describe('a batch that has not held', () => {
   it('shows one run for each key, at most three', () => {
     const run = (seed: string, name: string) => resultWith({ seed, findings: [violationOf(name)] });
     const runs = [run('1', 'a/x'), run('2', 'a/x'), run('3', 'b/x'), run('4', 'c/x'), run('5', 'd/x')];
-    const told = text(batchOf(held, runs));
+    const told = text(batchOf(passed, runs));
     expect(told.match(/^ {2}seed \d$/gm)).toEqual(['  seed 1', '  seed 3', '  seed 4']);
     expect(told.match(/--seed \d/g)).toEqual(['--seed 1', '--seed 3', '--seed 4']);
   });
 
   it('says why it is stuck', () => {
     const run = resultWith(stuckFor('general accepts nothing'));
-    expect(text(batchOf(held, [run]))).toContain('\n  ✗ stuck  general accepts nothing\n');
+    expect(text(batchOf(passed, [run]))).toContain('\n  ✗ stuck  general accepts nothing\n');
   });
 
   it('has the cause and the symptom of a stuck run on separate lines', () => {
     const stuck = stuckFor('c1 could not send');
     const run = resultWith({ ...stuck, findings: [{ ...stuck.findings![0]!, notes: ['db has exited'] }] });
-    expect(text(batchOf(held, [run]))).toContain('\n  ✗ stuck  c1 could not send\n           db has exited\n');
+    expect(text(batchOf(passed, [run]))).toContain('\n  ✗ stuck  c1 could not send\n           db has exited\n');
   });
 
-  it('has a question mark if it is unknown', () => {
+  it('has a question mark if it is inconclusive', () => {
     const run = resultWith(withoutDeliveries);
-    const told = text(batchOf(held, [run]));
-    expect(told).toMatch(/^\? {2}unknown {3}leader-crash/);
+    const told = text(batchOf(passed, [run]));
+    expect(told).toMatch(/^\? {2}inconclusive {2}leader-crash/);
     expect(told).toContain('? nothing was delivered');
   });
 });
@@ -240,7 +240,7 @@ describe('a violation that was expected', () => {
   it('is one line with the violated properties', () => {
     expect(text(batch)).toBe(
       lines(
-        '✓  violated, as expected  leader-crash  rooms+new-id-on-resend  seed 7     81,234 events    4,800 deliveries   140ms',
+        '✓  failed, as expected  leader-crash  rooms+new-id-on-resend  seed 7     81,234 events    4,800 deliveries   140ms',
         '   checked for atomic broadcast; model: fair-loss links, crash-recovery of any number of nodes',
         '   expected: twice at client  c7 delivered general#41 twice',
         '   expected: gap  c7 jumped from 41 to 43',
@@ -256,8 +256,8 @@ describe('a violation that was expected', () => {
 
 describe('colours', () => {
   const batches: readonly (readonly [string, Batch])[] = [
-    ['a pass', batchOf(held, [resultWith()])],
-    ['a violation', batchOf(held, [violation])],
+    ['a pass', batchOf(passed, [resultWith()])],
+    ['a violation', batchOf(passed, [violation])],
     ['a caught one', batchOf(caught, [resultWith(violation, caught.expect)])],
   ];
 
@@ -271,25 +271,25 @@ describe('colours', () => {
 describe('the closing line', () => {
   const closing = (...runs: readonly RunResult[]) => {
     return batchesSummary(
-      runs.map((run) => batchOf(held, [run])),
+      runs.map((run) => batchOf(passed, [run])),
       1_234,
       colorsAt(0),
     );
   };
 
   it('counts the verdicts', () => {
-    expect(closing(resultWith(), resultWith())).toBe('2 scenarios: 2 held, 1.23s');
+    expect(closing(resultWith(), resultWith())).toBe('2 scenarios: 2 passed, 1.23s');
   });
 
-  it('names the scenarios that have not held', () => {
+  it('names the scenarios that have not passed', () => {
     expect(closing(resultWith(), violation)).toBe(
-      lines('  ✗ leader-crash  rooms+new-id-on-resend', '2 scenarios: 1 held, 1 violated, 1.23s'),
+      lines('  ✗ leader-crash  rooms+new-id-on-resend', '2 scenarios: 1 passed, 1 failed, 1.23s'),
     );
   });
 
   it('counts runs if there are several seeds', () => {
-    const batch = batchOf(held, [resultWith(), resultWith({ seed: '2' })]);
-    expect(batchesSummary([batch], 500, colorsAt(0))).toBe('1 scenario: 1 held, 2 runs, 500ms');
+    const batch = batchOf(passed, [resultWith(), resultWith({ seed: '2' })]);
+    expect(batchesSummary([batch], 500, colorsAt(0))).toBe('1 scenario: 1 passed, 2 runs, 500ms');
   });
 });
 
@@ -297,7 +297,7 @@ describe('a run of programs', () => {
   const run = { ...resultWith({}), scenario: 'chat', protocol: 'programs', seed: 'defaults' };
 
   it('has a headline without protocol and schedule', () => {
-    expect(runText(run)).toMatch(/^held {2}chat\n/);
+    expect(runText(run)).toMatch(/^passed {2}chat\n/);
   });
 
   it('shows only the keys of a generated workload that say something', () => {

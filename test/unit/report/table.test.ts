@@ -22,7 +22,7 @@ import { explorationWith, ranAt, recordedAt, suiteWith } from '../../support/exp
 import { resultWith, stuckFor, violationOf, withoutDeliveries } from '../../support/results.ts';
 
 /** By the name of a test, its state or its finding. */
-type States = Readonly<Record<string, 'held' | 'without effect' | 'undecided' | 'not run' | 'lost' | 'duplicated'>>;
+type States = Readonly<Record<string, 'passed' | 'without effect' | 'undecided' | 'not run' | 'lost' | 'duplicated'>>;
 
 function planWith(states: States): PlanResults {
   const entries = Object.keys(states).map((name): PlanEntry => {
@@ -44,7 +44,7 @@ function planWith(states: States): PlanResults {
     const kind = state === 'undecided' ? 'undecided' : 'no-effect';
     const judgement = merge({
       findings: isFinding ? [{ ...violationOf(`${state}/x`), kind: state, test: name }] : [],
-      questions: isFinding || state === 'held' ? [] : [{ kind, reason: `it is ${state}`, remedy: 'try again' }],
+      questions: isFinding || state === 'passed' ? [] : [{ kind, reason: `it is ${state}`, remedy: 'try again' }],
     });
     return {
       suite: 0,
@@ -104,11 +104,11 @@ function summaryOf(
 const options = { colors: colorsAt(0), out: 'f', unwritten: new Set<string>(), isVerbose: true };
 const textOf = (...given: Parameters<typeof summaryOf>) => explorationText(summaryOf(...given), options);
 
-const calm = { 'single-messages': 'held' } as const;
+const calm = { 'single-messages': 'passed' } as const;
 const mixed = {
   ...calm,
   'long-silence': 'not run',
-  'crashes/db1': 'held',
+  'crashes/db1': 'passed',
   'crashes/db2': 'not run',
   'crashes/api': 'lost',
   'is-paused/db1': 'without effect',
@@ -125,12 +125,12 @@ describe('the table', () => {
     expect(rows).toEqual([
       'single messages | ✓ 1',
       'crashes | ✓ 1 | #1',
-      'is paused | unknown | not run',
-      'is split off | #1 | unknown',
+      'is paused | inconclusive | not run',
+      'is split off | #1 | inconclusive',
     ]);
-    expect(lines.join('\n')).toMatch(/plan +2 held, 2 violated, 2 unknown, 2 not run, in 6 runs/);
+    expect(lines.join('\n')).toMatch(/plan +2 passed, 2 failed, 2 inconclusive, 2 not run, in 6 runs/);
     expect(lines.join('\n')).toMatch(
-      /unknown +is-paused\/db1: it is without effect\s+try again\s+is-split-off\/api: it is undecided\n/,
+      /inconclusive +is-paused\/db1: it is without effect\s+try again\s+is-split-off\/api: it is undecided\n/,
     );
   });
 
@@ -142,12 +142,12 @@ describe('the table', () => {
   it('follows a line that says how much of the plan has run', () => {
     const states = {
       ...calm,
-      'is-paused/db': 'held',
+      'is-paused/db': 'passed',
       'is-paused/api': 'without effect',
       'long-silence': 'not run',
     } as const;
-    expect(textOf(states)).toMatch(/^✓ +held .* smoke 3 of 3, steps 0 of 1, pairs 0 of 0(; the rest .*)? {2}/);
-    expect(textOf(states, [{}, {}])).toMatch(/^✓ +held .* pairs 0 of 0, 2 random runs/);
+    expect(textOf(states)).toMatch(/^✓ +passed .* smoke 3 of 3, steps 0 of 1, pairs 0 of 0(; the rest .*)? {2}/);
+    expect(textOf(states, [{}, {}])).toMatch(/^✓ +passed .* pairs 0 of 0, 2 random runs/);
   });
 
   it('is no pass until the smoke tests have run, unless the search is a shard', () => {
@@ -155,35 +155,35 @@ describe('the table', () => {
     const selection = { plans: [{ ...planWith(states), selection: ['is-paused'] }] };
     expect(summaryOf(states).questions).toMatchObject([{ kind: 'no-smoke-tests' }]);
     expect(textOf(states)).toContain('only 1 of the 2 smoke tests have run');
-    expect(summaryOf(states, [], { shard: { index: 1, of: 2 } }).verdict).toBe('held');
+    expect(summaryOf(states, [], { shard: { index: 1, of: 2 } }).verdict).toBe('passed');
     expect(summaryOf(states, [], selection).questions).toMatchObject([{ kind: 'no-smoke-tests' }]);
   });
 
-  it('counts the unknown tests beside a tick or a finding, also if it is folded', () => {
-    const others = Object.fromEntries(rowNames.slice(0, 30).map((row) => [row, 'held' as const]));
+  it('counts the inconclusive tests beside a tick or a finding, also if it is folded', () => {
+    const others = Object.fromEntries(rowNames.slice(0, 30).map((row) => [row, 'passed' as const]));
     const states = {
       ...others,
-      'crashes/db1': 'held',
+      'crashes/db1': 'passed',
       'crashes/db2': 'without effect',
       'crashes/api1': 'lost',
       'crashes/api2': 'undecided',
     } as const;
-    expect(textOf(states)).toMatch(/crashes .* ✓ 1 \(1 unknown\) +#1 \(1 unknown\)\n/);
-    expect(jobSummary(summaryOf(states), [], 'f')).toContain('| ⚠️ ✓ 1 (1 unknown) | ❌ #1 (1 unknown) |');
+    expect(textOf(states)).toMatch(/crashes .* ✓ 1 \(1 inconclusive\) +#1 \(1 inconclusive\)\n/);
+    expect(jobSummary(summaryOf(states), [], 'f')).toContain('| ⚠️ ✓ 1 (1 inconclusive) | ❌ #1 (1 inconclusive) |');
   });
 
   it('is no pass if no selected test has had an effect', () => {
-    const states = { ...calm, 'is-paused/db': 'without effect', 'is-paused/api': 'held' } as const;
+    const states = { ...calm, 'is-paused/db': 'without effect', 'is-paused/api': 'passed' } as const;
     const verdictOf = (selection: readonly string[], random: readonly object[] = []) =>
       summaryOf(states, random, { plans: [{ ...planWith(states), selection }] }).verdict;
-    expect(verdictOf(['is-paused/db'])).toBe('unknown');
-    expect(verdictOf(['is-paused'])).toBe('held');
-    expect(verdictOf(['is-paused/db', 'random'], [{}])).toBe('held');
+    expect(verdictOf(['is-paused/db'])).toBe('inconclusive');
+    expect(verdictOf(['is-paused'])).toBe('passed');
+    expect(verdictOf(['is-paused/db', 'random'], [{}])).toBe('passed');
   });
 
   it('is no pass if the limits leave out some smoke tests', () => {
     const limited = { plans: [{ ...planWith(calm), smokeBeyondLimits: ['is-away/client'] }] };
-    expect(summaryOf(calm, [], limited).verdict).toBe('unknown');
+    expect(summaryOf(calm, [], limited).verdict).toBe('inconclusive');
     expect(textOf(calm, [], limited)).toContain('the limits leave no room for is-away/client of the smoke tests');
   });
 
@@ -193,18 +193,18 @@ describe('the table', () => {
     expect(textOf(calm, [{ findings }])).toMatch(/random runs +#1 #2 #3\n/);
   });
 
-  it('counts no unknown random run as held', () => {
+  it('counts no inconclusive random run as passed', () => {
     const text = textOf(calm, [{}, withoutDeliveries]);
-    expect(text).toMatch(/random runs +✓ 1 \(1 unknown\)\n/);
+    expect(text).toMatch(/random runs +✓ 1 \(1 inconclusive\)\n/);
     expect(text).toContain('npx tutti run chat.yaml --seed 2');
   });
 
-  it('shows the error of a program that exits by itself in a run that holds', () => {
+  it('shows the error of a program that exits by itself in a run that passes', () => {
     const crashes = [{ program: 'client', reason: 'TypeError: no list' }];
     expect(textOf(calm, [{}, { crashes }])).toMatch(/crashed +client.*TypeError: no list \(seed 2\)/);
   });
 
-  it('states the largest of each bound, and never more than has held', () => {
+  it('states the largest of each bound, and never more than has passed', () => {
     const { bounds } = resultWith();
     const runs = [
       { broadcasts: 2_400, bounds: { ...bounds, messageBytes: 1_599_999, offlineUs: 5, hasQuotes: true } },
@@ -262,7 +262,7 @@ describe('the list of findings', () => {
   });
 
   it('follows a table in which many equal rows share a line', () => {
-    const states = Object.fromEntries(rowNames.slice(0, 30).map((kind, nth) => [kind, nth < 25 ? 'lost' : 'held']));
+    const states = Object.fromEntries(rowNames.slice(0, 30).map((kind, nth) => [kind, nth < 25 ? 'lost' : 'passed']));
     const rows = textOf(states as States)
       .split('\n\n')[0]!
       .split('\n')
@@ -296,14 +296,14 @@ describe('the advice', () => {
     expect(/claim `(.*?)`/.exec(textOf(calm, runs))?.[1]).toBe(claim);
   });
 
-  it('says so if programs have held without a crowd', () => {
+  it('says so if programs have passed without a crowd', () => {
     const textFor = (protocol: string) => textOf(calm, [{ protocol }]);
     expect(['programs', 'rooms'].map((protocol) => textFor(protocol).includes('users: 1000'))).toEqual([true, false]);
   });
 
-  it('says so if a crowd has held without any capacity, which only programs can have', () => {
+  it('says so if a crowd has passed without any capacity, which only programs can have', () => {
     const textFor = (backlogs: RunResult['backlogs'], protocol = 'programs') =>
-      textOf({ 'a-crowd-is-present': 'held' }, [{ backlogs, protocol }]);
+      textOf({ 'a-crowd-is-present': 'passed' }, [{ backlogs, protocol }]);
     expect(textFor([])).toContain('Not tested: overload');
     expect(textFor([], 'rooms')).not.toContain('Not tested: overload');
     expect(textFor([{ node: 'db', capacity: 10, busyUs: 0, samples: [] }])).not.toContain('Not tested: overload');
@@ -328,7 +328,7 @@ describe('other reports of a plan', () => {
 
   it('JUnit has a <testcase> for each test that has run, or is a smoke test', () => {
     const elements = {
-      held: 'passed',
+      passed: 'passed',
       lost: 'failure',
       undecided: 'skipped',
       'without effect': 'skipped',

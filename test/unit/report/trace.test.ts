@@ -68,7 +68,7 @@ describe('a trace', () => {
   it('ends with the verdict and the digest', () => {
     expect(JSON.parse(traceEndLine(resultWith()))).toEqual({
       format: 'tutti-trace-end',
-      verdict: 'held',
+      verdict: 'passed',
       digest: '9f31c2d40b77aa01',
       events: 81_234,
     });

@@ -92,14 +92,14 @@ describe('faulty', () => {
     ['1', 1],
   ])('%s limits a repeated crash, and the report says so', (faulty, crashes) => {
     const run = simulate(scenario, { set: ['faults=[{ every: 100ms, crash: client }]', `model.faulty=${faulty}`] });
-    expect([run.verdict, run.faults.get('crash')]).toEqual(['held', crashes]);
+    expect([run.verdict, run.faults.get('crash')]).toEqual(['passed', crashes]);
     expect(runText(run)).toContain(`was skipped whenever it would exceed \`faulty: ${faulty}\``);
     expect(runText(run)).toContain('model: reliable links, crash-stop of');
   });
 
   it.each(['crash', 'power-loss', 'wipe'])('gives no pass if a written %s is outside the model', (verb) => {
     const run = simulate(scenario, { set: [`faults=[{ at: 100ms, ${verb}: [c1, c2, c3] }]`] });
-    expect([run.verdict, run.faults.size]).toEqual(['unknown', 0]);
+    expect([run.verdict, run.faults.size]).toEqual(['inconclusive', 0]);
     expect(run.questions[0]?.reason).toContain('is outside the model');
   });
 

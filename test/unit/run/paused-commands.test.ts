@@ -12,5 +12,5 @@ it('a command waits for the end of a pause, so a drained gateway serves again', 
     ],
     faults: [{ at: '2s', pause: 'gw1', for: '2s' }],
   });
-  expect(run.verdict).toBe('held');
+  expect(run.verdict).toBe('passed');
 });

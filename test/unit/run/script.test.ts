@@ -51,7 +51,7 @@ describe('a fault with `through`', () => {
       ...backlog,
       network: { latency: { p50: time, p90: time, p99: time, max: time } },
     });
-    expect(verdict).toBe('held');
+    expect(verdict).toBe('passed');
     expect(bounds.offlineUs).toBeGreaterThan(20 * ms * 1_000);
   });
 
@@ -62,9 +62,9 @@ describe('a fault with `through`', () => {
     expect(repeated.statistics.offlineUs).toBe(scripted.statistics.offlineUs);
   });
 
-  it('ends at `limits.absence`, and leaves its test unknown', () => {
+  it('ends at `limits.absence`, and leaves its test inconclusive', () => {
     const { verdict, bounds, tests } = run({ ...backlog, limits: { absence: '5ms' } });
-    expect([verdict, bounds.offlineUs]).toEqual(['unknown', 5_000]);
+    expect([verdict, bounds.offlineUs]).toEqual(['inconclusive', 5_000]);
     expect(tests[0]?.waitedFor).toContain('limits.absence');
   });
 });
@@ -89,7 +89,7 @@ it.each<[string, Script]>([
   ],
   ['the phase has none', { phases: [{ until: 'confirmed' }] }],
 ])('a script without effect names "%s"', (text, script) => {
-  expect(run(script)).toMatchObject({ verdict: 'unknown', tests: [{ waitedFor: expect.stringContaining(text) }] });
+  expect(run(script)).toMatchObject({ verdict: 'inconclusive', tests: [{ waitedFor: expect.stringContaining(text) }] });
 });
 
 describe('a phase', () => {
@@ -108,27 +108,27 @@ describe('a phase', () => {
   it('sends again for a trigger that has missed its message', () => {
     const faults = [{ after: { synced: 'server' }, from: '400ms', crash: 'server' }];
     const result = run({ phases: [{}], operations: [{}], faults });
-    expect([result.verdict, result.broadcasts, result.faults.get('crash')]).toEqual(['held', 3, 1]);
+    expect([result.verdict, result.broadcasts, result.faults.get('crash')]).toEqual(['passed', 3, 1]);
   });
 
   it('names a trigger that never comes, and the later phases do not run', () => {
     const faults = [{ after: { synced: 'c2' }, crash: 'server' }];
     const { verdict, questions, broadcasts } = run({ phases: [{}, {}], operations: [{ phase: 3 }], faults });
-    expect([verdict, broadcasts]).toEqual(['unknown', 1]);
+    expect([verdict, broadcasts]).toEqual(['inconclusive', 1]);
     expect(questions[0]?.reason).toContain('the trigger of crash-server (phase 2)');
   });
 
   it('repeats a message whose client was down', () => {
     const faults = [{ at: '0s', crash: 'c1', restart: '1s' }];
     const { verdict, outcomes } = run({ phases: [{ until: 'confirmed' }], operations: [{}], faults });
-    expect([verdict, outcomes.accepted]).toEqual(['held', 2]);
+    expect([verdict, outcomes.accepted]).toEqual(['passed', 2]);
   });
 
   it('goes on without its event only if it has a patience', () => {
     const faults = [{ at: '0s', pause: 'server', for: '1ms', through: 2 }];
     const verdictOf = (keys: object) =>
       run({ phases: [{ until: 'confirmed', ...keys }], operations: [{}], faults }).verdict;
-    expect([verdictOf({ patience: '1s' }), verdictOf({})]).toEqual(['held', 'unknown']);
+    expect([verdictOf({ patience: '1s' }), verdictOf({})]).toEqual(['passed', 'inconclusive']);
   });
 
   it.each([

@@ -78,7 +78,7 @@ describe('a run during which the machine sleeps', () => {
 });
 
 describe('a run with many slow handlers', () => {
-  it('holds if each of them ends within the limit', () => {
+  it('passes if each of them ends within the limit', () => {
     const slow = withDelay(protocol, (nth) => compute(nth < 20 ? 40 : 0));
     expect(run({ ...options, system: protocolSystem(slow) })).toEqual(undisturbed);
   });

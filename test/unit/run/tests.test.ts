@@ -18,7 +18,7 @@ it('a test begins when the one before has recovered, and its times count from th
   ] as const;
   const { verdict, tests, virtualUs } = simulate({ ...scenario, faults });
   const [outage, calm] = tests;
-  expect(verdict).toBe('held');
+  expect(verdict).toBe('passed');
   expect(
     tests.map((each) => [each.name, each.hasRecovered, each.faults.has('disconnect'), each.faults.has('pause')]),
   ).toEqual([

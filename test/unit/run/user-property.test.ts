@@ -30,7 +30,7 @@ function withProperty(property: Property): ReturnType<typeof run> {
 
 describe("a user's property", () => {
   it('does not change a run that it has no complaint about', () => {
-    expect(runWith({}).verdict).toBe('held');
+    expect(runWith({}).verdict).toBe('passed');
   });
 
   it('can report violations, whether it is an object or a class', () => {
@@ -44,7 +44,7 @@ describe("a user's property", () => {
           }
         })(),
     });
-    expect(verdict).toBe('violated');
+    expect(verdict).toBe('failed');
     expect(findings).toMatchObject([{ property: 'mine', check: 'wrong', description: 'that was the third' }]);
   });
 

@@ -228,8 +228,8 @@ describe('within a section', () => {
     ['at-least: { drop: { count: 1 } }', '3:19: "of" is missing'],
     ['at-least: { drop: { of: 0% } }', '3:25: expected a fraction above 0%'],
     [
-      'expect: hold',
-      '3:9: expected held, lost, not-delivered, duplicated, out-of-order, altered, unexpected, not-durable, late, stuck, lost-update, diverged or reverted, or { violated: [persisted] }, found "hold"; did you mean "held"?',
+      'expect: pased',
+      '3:9: expected passed, lost, not-delivered, duplicated, out-of-order, altered, unexpected, not-durable, late, stuck, lost-update, diverged or reverted, or { violated: [persisted] }, found "pased"; did you mean "passed"?',
     ],
     ['expect: violated', '3:9: expected which properties, found "violated"'],
     ['expect: { violated: [] }', '3:21: expected at least one property, found none'],

@@ -82,7 +82,7 @@ describe('a scenario file', () => {
       },
       sometimes: [],
       atLeast: {},
-      expect: { kind: 'held' },
+      expect: { kind: 'passed' },
       guarantees: {
         delivery: 'exactly-once',
         order: ['total', 'per-sender', 'causal', 'real-time'],
@@ -401,7 +401,7 @@ it('what a run must show is counted in every seed, or in a share of a batch', ()
 });
 
 it.each([
-  ['held', { kind: 'held' }],
+  ['passed', { kind: 'passed' }],
   ['stuck', { kind: 'violated', names: ['stuck'] }],
   ['{ violated: [persisted, ordered] }', { kind: 'violated', names: ['persisted', 'ordered'] }],
 ])('expects %s', (told, expectation) => {

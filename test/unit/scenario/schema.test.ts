@@ -98,7 +98,7 @@ describe('the JSON Schema of scenarios', () => {
     'faults: [ { every: 1s, crsh: q1 } ]',
     'faults: [ { every: 1s, crash: q1, for: 1s } ]',
     'faults: [ { every: 1s, partition: { between: [q1] } } ]',
-    'expect: hold',
+    'expect: pass',
     'expect: { violated: persisted }',
   ])('and the parser refuse %s', (text) => {
     expect(parseScenario(`${head}${text}\n`, 'x.yaml', names)).toHaveProperty('errors');

@@ -39,7 +39,7 @@ function keys({ found }: SearchResult): readonly string[] {
 }
 
 describe('an exhaustive search', () => {
-  it('covers its whole bound if the protocol holds', async () => {
+  it('covers its whole bound if the protocol passes', async () => {
     const { runs, states, isComplete, found } = await exhausted(world('chat-server'));
     expect(runs[0]).toBe(1);
     expect(runs[1]).toBeGreaterThan(20);
@@ -99,7 +99,7 @@ describe('an exhaustive search', () => {
     expect(
       failure.counterexample?.elements.map(({ description, resultWithout }) => [description, resultWithout]),
     ).toEqual([
-      [expect.stringMatching(/^chat1 loses power .*, and what it has not synced with it; it is back after/), 'held'],
+      [expect.stringMatching(/^chat1 loses power .*, and what it has not synced with it; it is back after/), 'passed'],
     ]);
     expect(replay(failure, prepared).isReproduced).toBe(true);
   });

@@ -43,7 +43,7 @@ async function exploredWith(answer: (task: Task) => TaskResult | undefined, give
   }
 }
 
-const held = (seed: string): TaskResult => ({
+const passed = (seed: string): TaskResult => ({
   kind: 'ran',
   result: resultWith({ seed }),
   failures: [],
@@ -68,8 +68,8 @@ describe('an exploration', () => {
     expect(heard).toEqual(['0:1', '1:1', '0:2', '1:2']);
     expect(seedsRun(results)).toEqual(['0:1', '0:2', '1:1', '1:2']);
     expect(summarize(results).batches.map(({ batch }) => [batch.scenario, batch.verdict])).toEqual([
-      ['a', 'held'],
-      ['b', 'held'],
+      ['a', 'passed'],
+      ['b', 'passed'],
     ]);
   });
 
@@ -78,7 +78,7 @@ describe('an exploration', () => {
     await exploredWith(
       (task) => {
         if (task.kind === 'self-check') twice.push(`${task.suite}:${task.seed}`);
-        return task.kind === 'run' ? held(task.seed) : { kind: 'checked', selfCheck: undefined };
+        return task.kind === 'run' ? passed(task.seed) : { kind: 'checked', selfCheck: undefined };
       },
       { seeds: 5, selfCheckPpm: 300_000 },
     );
@@ -90,14 +90,14 @@ describe('an exploration', () => {
     const results = await runExploration(plan, { seeds: 9, stopOnFirst: true });
     const last = results.runs.at(-1);
     expect(results.ended).toBe('first-failure');
-    expect(results.runs.filter(({ result }) => result.verdict === 'violated')).toEqual([last]);
+    expect(results.runs.filter(({ result }) => result.verdict === 'failed')).toEqual([last]);
     expect(results.runs.length).toBeLessThan(18);
   });
 
   it('runs each scenario at least once, even if the time is short', async () => {
     expect(
       seedsRun(
-        await exploredWith((task) => (task.kind === 'run' ? held(task.seed) : undefined), {
+        await exploredWith((task) => (task.kind === 'run' ? passed(task.seed) : undefined), {
           seeds: undefined,
           forMs: 0.001,
         }),
@@ -108,7 +108,7 @@ describe('an exploration', () => {
   it('reports a bug in tutti, and the results before it', async () => {
     const results = await exploredWith((task) => {
       if (task.kind !== 'run') return undefined;
-      return task.seed === '2' ? { kind: 'bug', message: 'broken', stack: 'there' } : held(task.seed);
+      return task.seed === '2' ? { kind: 'bug', message: 'broken', stack: 'there' } : passed(task.seed);
     });
     expect(seedsRun(results)).toEqual(['0:1', '1:1']);
     expect(results.bug?.message).toBe('broken');
@@ -118,7 +118,7 @@ describe('an exploration', () => {
     const error = { file: 'a.yaml', line: 1, column: 1, message: 'there is no node "x"' };
     const results = await exploredWith((task) => {
       if (task.kind !== 'run') return undefined;
-      return task.suite === 0 ? { kind: 'setup-error', error } : held(task.seed);
+      return task.suite === 0 ? { kind: 'setup-error', error } : passed(task.seed);
     });
     expect(results.errors).toEqual([error]);
     expect(seedsRun(results)).toEqual(['1:1', '1:2', '1:3']);
@@ -128,7 +128,7 @@ describe('an exploration', () => {
     const error = { file: 'a.yaml', line: 1, column: 1, message: 'c1 has no listener' };
     const results = await exploredWith((task) => {
       if (task.kind !== 'run') return undefined;
-      return task.suite === 0 && task.seed === '3' ? { kind: 'setup-error', error } : held(task.seed);
+      return task.suite === 0 && task.seed === '3' ? { kind: 'setup-error', error } : passed(task.seed);
     });
     expect(summarize(results).batches.map(({ suite }) => suite)).toEqual([results.suites[1]]);
   });
@@ -201,7 +201,7 @@ describe('a run that does not finish', () => {
     const advance = stopRealTime();
     const answer = (task: Task): TaskResult | undefined => {
       if (task.kind !== 'run') return undefined;
-      if (task.seed !== '2') return held(task.seed);
+      if (task.seed !== '2') return passed(task.seed);
       advance(240_000);
       return { kind: 'timed-out', wallMs, virtualUs: 302_824_475, events: 900, usage, output };
     };
@@ -213,10 +213,10 @@ describe('a run that does not finish', () => {
     };
   }
 
-  it('is unknown at the timeout of a run', async () => {
+  it('is inconclusive at the timeout of a run', async () => {
     const { text, exitCode } = await reportAfter(113_000, { timeoutMs: 113_000 });
     expect(exitCode).toBe(3);
-    expect(text).toMatch(/^\? {2}unknown /);
+    expect(text).toMatch(/^\? {2}inconclusive /);
     expect(text).toMatch(
       /no result +a seed 2: unfinished after 113s.*\n.* db .*\n +last output of db:\n +PANIC: no space left/,
     );
@@ -281,21 +281,21 @@ it.each([
 
 describe('regressions', () => {
   const { prepared, failure } = failing(forgets, '1');
-  const failureFile = { file: 'regressions/old.json', text: JSON.stringify({ ...failure, expect: 'held' }), failure };
+  const failureFile = { file: 'regressions/old.json', text: JSON.stringify({ ...failure, expect: 'passed' }), failure };
   const regressions = [{ name: 'old', failureFile, prepared }];
 
   it('run first, with their variations, in the first shard, and get no failure file', async () => {
     const plan = { ...planOf({ a: 'protocol: newsfeed' }), regressions };
     const results = await runExploration(plan, { seeds: 2 });
     expect(results.runs.map(({ suite, result }) => [suite, result.scenario, result.verdict])).toEqual([
-      [0, 'old', 'violated'],
+      [0, 'old', 'failed'],
       ...Array.from({ length: 8 }, () => [0, 'old', expect.any(String)]),
-      [1, 'a', 'held'],
-      [1, 'a', 'held'],
+      [1, 'a', 'passed'],
+      [1, 'a', 'passed'],
     ]);
     const { batches, failures } = summarize(results);
     expect(failures).toEqual([]);
-    expect(batches.map(({ batch }) => batch.verdict)).toEqual(['violated', 'held']);
+    expect(batches.map(({ batch }) => batch.verdict)).toEqual(['failed', 'passed']);
     const second = await runExploration(plan, { seeds: 2, shard: { index: 2, of: 2 } });
     expect(second.runs.map(({ suite }) => suite)).toEqual([1]);
   });

@@ -7,7 +7,7 @@ import { decideGroup, type GroupContext } from '../../../src/search/group-runs.t
 import { testsOf } from '../../support/exploration-results.ts';
 import { resultWith, stuckFor, violationOf } from '../../support/results.ts';
 
-/** The result of a run by its tests, each of which is a letter. Runs that are not listed hold. */
+/** The result of a run by its tests, each of which is a letter. Runs that are not listed pass. */
 type Results = Readonly<Record<string, Partial<RunResult> | 'timeout' | 'interrupt'>>;
 
 async function decide(group: string, results: Results = {}, { needCrash = '', known = '' } = {}) {
@@ -45,71 +45,71 @@ function deadIn(group: string, name: string, ...others: RunResult['findings']): 
   return { ...stuck, findings: [...others, ...own], tests: testsOf([...group], name) };
 }
 
-it('a group that holds needs one run, and a test counts only if it has happened', async () => {
+it('a group that passes needs one run, and a test counts only if it has happened', async () => {
   expect(await decide('abc', {}, { needCrash: 'a' })).toEqual({
     runs: ['abc'],
-    states: { a: 'unknown: no-effect', b: 'held', c: 'held' },
+    states: { a: 'inconclusive: no-effect', b: 'passed', c: 'passed' },
   });
 });
 
 it('findings cost no further run, and each belongs to its own test', async () => {
   expect(await decide('abc', { abc: { findings: [lostIn('a'), lostIn('c')] } })).toEqual({
     runs: ['abc'],
-    states: { a: 'violated: lost', b: 'held', c: 'violated: lost' },
+    states: { a: 'failed: lost', b: 'passed', c: 'failed: lost' },
   });
 });
 
 it('after a test that kills the system, all others run again', async () => {
   expect(await decide('abc', { abc: deadIn('abc', 'b') })).toEqual({
     runs: ['abc', 'ac'],
-    states: { a: 'held', b: 'violated: stuck', c: 'held' },
+    states: { a: 'passed', b: 'failed: stuck', c: 'passed' },
   });
 });
 
-it('a test keeps the finding of a run that was cut short, also if its next run holds or is not made', async () => {
+it('a test keeps the finding of a run that was cut short, also if its next run passes or is not made', async () => {
   const abc = deadIn('abc', 'b', lostIn('a'));
-  expect((await decide('abc', { abc })).states.a).toBe('violated: lost');
+  expect((await decide('abc', { abc })).states.a).toBe('failed: lost');
   expect((await decide('abc', { abc, ac: 'interrupt' })).states).toEqual({
-    a: 'violated: lost: no-result',
-    b: 'violated: stuck',
+    a: 'failed: lost: no-result',
+    b: 'failed: stuck',
   });
 });
 
 it('a known finding does not spare a test its final reads', async () => {
   const abc = deadIn('abc', 'b', lostIn('a'));
   const { states } = await decide('abc', { abc, ac: 'interrupt' }, { known: 'lost' });
-  expect(states.a).toBe('unknown: known: lost: no-result');
+  expect(states.a).toBe('inconclusive: known: lost: no-result');
 });
 
 it('a known finding is no proof that a test has had its effect', async () => {
   const { states } = await decide('a', { a: { findings: [lostIn('a')] } }, { needCrash: 'a', known: 'lost' });
-  expect(states.a).toBe('unknown: known: lost: no-effect');
+  expect(states.a).toBe('inconclusive: known: lost: no-effect');
 });
 
 it('no test gets a tick if the system dies in the final reads', async () => {
   const ab = { ...deadIn('ab', 'b'), tests: testsOf(['a', 'b']) };
-  expect(await decide('ab', { ab })).toEqual({ runs: ['ab'], states: { a: 'violated: stuck', b: 'violated: stuck' } });
+  expect(await decide('ab', { ab })).toEqual({ runs: ['ab'], states: { a: 'failed: stuck', b: 'failed: stuck' } });
 });
 
-it("a death at the final crash is no finding of a test, and leaves each unknown", async () => {
+it("a death at the final crash is no finding of a test, and leaves each inconclusive", async () => {
   const ab = { ...deadIn('ab', 'final-crash'), tests: testsOf(['a', 'b']) };
-  expect((await decide('ab', { ab })).states).toEqual({ a: 'unknown: no-effect', b: 'unknown: no-effect' });
+  expect((await decide('ab', { ab })).states).toEqual({ a: 'inconclusive: no-effect', b: 'inconclusive: no-effect' });
 });
 
 it('tests that a run has not reached get a new run', async () => {
   const { runs, states } = await decide('abc', { abc: { tests: testsOf([...'abc'], 'a') } });
-  expect([runs, states.c]).toEqual([['abc', 'bc'], 'held']);
+  expect([runs, states.c]).toEqual([['abc', 'bc'], 'passed']);
 });
 
 it('a system that fails at its start gets no second run, and no waiver makes that a pass', async () => {
   const abc = { ...stuckFor('not ready'), tests: [] };
   expect(await decide('abc', { abc }, { known: 'stuck' })).toEqual({
     runs: ['abc'],
-    states: { a: 'unknown: known: stuck: no-delivery' },
+    states: { a: 'inconclusive: known: stuck: no-delivery' },
   });
 });
 
 it('a run without a result decides nothing', async () => {
   const { states } = await decide('ab', { ab: 'timeout' });
-  expect(states).toEqual({ a: 'unknown: no-result', b: 'unknown: no-result' });
+  expect(states).toEqual({ a: 'inconclusive: no-result', b: 'inconclusive: no-result' });
 });

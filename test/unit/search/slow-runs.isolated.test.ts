@@ -69,5 +69,5 @@ it('explore() of the library gives a run of programs the timeout of the command'
     { seeds: 1, workers: 1 },
   );
   expect(timeouts).toEqual([300_000]);
-  expect(explored).toMatchObject({ verdict: 'unknown', runsWithoutResult: [{ seed: '1' }] });
+  expect(explored).toMatchObject({ verdict: 'inconclusive', runsWithoutResult: [{ seed: '1' }] });
 });

@@ -159,7 +159,7 @@ async function sendLines(
         clearTimeout(slow);
         unconfirmedLines.remove(line);
         if (outcome === 'accepted') return;
-        exitCode = ExitCode.violated;
+        exitCode = ExitCode.failed;
         screen.note(`${line}\n  ${outcome === 'refused' ? 'not sent' : 'perhaps not sent'}: ${reason}`);
       });
       if (sending.push(sent.catch((error) => stop.abort(error))) > maxUnconfirmed) await sending.shift();

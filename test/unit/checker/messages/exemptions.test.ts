@@ -69,7 +69,7 @@ describe('a fault near a message that is lost at 100 s', () => {
     ['that ends heal.within before', fault(30, 40)],
     ['that begins heal.within later', fault(160, 161)],
   ])('exempts it: %s', (_, lines) => {
-    expect(outcome(atMostOnce, lines, confirmed(100))).toMatch(/^held (at-most-once|not-persisted)$/);
+    expect(outcome(atMostOnce, lines, confirmed(100))).toMatch(/^passed (at-most-once|not-persisted)$/);
   });
 
   it.each([
@@ -87,8 +87,8 @@ describe('a fault near a message that is lost at 100 s', () => {
 
   it('leaves it undecided if the program has exited by itself', () => {
     const exit = fault(99, 101, { name: 'exit', node: 'api' });
-    expect(outcome(inMemory, exit, confirmed(100))).toBe('unknown own-exit');
-    expect(outcome(inMemory, fault(90, 91), exit, confirmed(100))).toBe('held not-persisted');
+    expect(outcome(inMemory, exit, confirmed(100))).toBe('inconclusive own-exit');
+    expect(outcome(inMemory, fault(90, 91), exit, confirmed(100))).toBe('passed not-persisted');
   });
 
   it('leaves it undecided if no line has a time', () => {
@@ -115,7 +115,7 @@ describe("an operator's command", () => {
     fault(from, to, { scope: 'server', node, name: 'command' });
 
   it('exempts a tolerated loss on its path, until the path works again', () => {
-    expect(outcome(atMostOnce, command(99, 101), confirmed(100))).toBe('held at-most-once');
+    expect(outcome(atMostOnce, command(99, 101), confirmed(100))).toBe('passed at-most-once');
     expect(outcome({}, command(99, 101), confirmed(100))).toBe('lost');
     expect(outcome(atMostOnce, command(99, 101, 'metrics'), confirmed(100))).toBe('lost');
     expect(outcome(atMostOnce, command(70, 80), works(90, 'proof'), confirmed(100))).toBe('lost');
@@ -124,7 +124,7 @@ describe("an operator's command", () => {
   it('exempts no delay, and does not end another fault', () => {
     expect(outcome(withinASecond, command(99, 105), confirmed(100), arrives(105))).toBe('late');
     const pause = fault(91, 105, { scope: 'server' });
-    expect(outcome(withinASecond, command(90, 92), pause, confirmed(100), arrives(105))).toBe('held delayed');
+    expect(outcome(withinASecond, command(90, 92), pause, confirmed(100), arrives(105))).toBe('passed delayed');
   });
 });
 
@@ -143,7 +143,7 @@ describe('under a history of an hour, a step of a clock', () => {
     ['before the sending, if another server may stamp it', step(50, 4000)],
     ['back, of a server that may stamp it', step(50, -4000, 'api')],
   ])('exempts a message that a read lacks: %s', (_, lines) => {
-    expect(outcome(anHour, lines, unread)).toBe('held clock-step');
+    expect(outcome(anHour, lines, unread)).toBe('passed clock-step');
   });
 
   it.each([
@@ -158,7 +158,7 @@ describe('under a history of an hour, a step of a clock', () => {
   });
 
   it('exempts a missing delivery, unless it was skipped or overdue before', () => {
-    expect(outcome(anHour, confirmed(100), step(110, 4000))).toBe('held clock-step');
+    expect(outcome(anHour, confirmed(100), step(110, 4000))).toBe('passed clock-step');
     expect(outcome({}, confirmed(100), step(110, 4000))).toBe('lost');
     expect(outcome(anHour, confirmed(100), works(105, 'later'), step(110, 4000))).toBe('lost');
     expect(outcome(anHour, confirmed(100), step(170, 4000))).toBe('lost');
@@ -167,18 +167,18 @@ describe('under a history of an hour, a step of a clock', () => {
 
 describe('a message is overdue', () => {
   it('even if it comes later', () => {
-    expect(outcome({}, fault(90, 110), confirmed(100), arrives(170))).toBe('held');
+    expect(outcome({}, fault(90, 110), confirmed(100), arrives(170))).toBe('passed');
     expect(outcome({}, fault(90, 110), confirmed(100), arrives(171))).toBe('stuck');
   });
 
   it('even if a second fault follows', () => {
-    expect(outcome({}, confirmed(100), fault(150, 300), arrives(301))).toBe('held');
+    expect(outcome({}, confirmed(100), fault(150, 300), arrives(301))).toBe('passed');
     expect(outcome({}, confirmed(100), fault(170, 300), arrives(301))).toBe('stuck');
   });
 
   it('even if the client then leaves', () => {
     const missed = [...confirmed(100), ...at(101, 'a delivered m')];
-    expect(outcome({}, missed, at(150, 'b left'))).toBe('held left');
+    expect(outcome({}, missed, at(150, 'b left'))).toBe('passed left');
     expect(outcome({}, missed, at(170, 'b left'))).toBe('stuck');
   });
 
@@ -194,7 +194,7 @@ describe('a message is overdue', () => {
 
   it('unless the backlog before it shrinks', () => {
     const job = (sentSeconds: number) => [...confirmed(sentSeconds, 'job'), ...at(150, 'b delivered job')];
-    expect(outcome(queue, job(99), confirmed(100), fault(200, 201))).toContain('held');
+    expect(outcome(queue, job(99), confirmed(100), fault(200, 201))).toContain('passed');
     expect(outcome(queue, job(140), confirmed(100), fault(200, 201))).toBe('lost');
   });
 });
@@ -206,13 +206,13 @@ describe('a stated latency', () => {
     ['a server forgets it', inMemory, (seconds: number) => fault(seconds, 110)],
     ['a fault delays it', {}, (seconds: number) => [...fault(seconds, 110), ...arrives(111)]],
   ])('holds for a missing message until %s', (_, options, end) => {
-    expect(outcome({ ...withinASecond, ...options }, confirmed(100), end(101))).toContain('held');
+    expect(outcome({ ...withinASecond, ...options }, confirmed(100), end(101))).toContain('passed');
     expect(outcome({ ...withinASecond, ...options }, confirmed(100), end(102))).toBe('late');
   });
 
   it('does not hold for a tolerated loss, even if the clients leave much later', () => {
     const lost = [...fault(99, 101), ...confirmed(100)];
-    expect(outcome({ ...withinASecond, ...inMemory }, lost, at(300, 'a left; b left'))).toBe('held not-persisted');
+    expect(outcome({ ...withinASecond, ...inMemory }, lost, at(300, 'a left; b left'))).toBe('passed not-persisted');
   });
 
   it('holds again after a fault', () => {
@@ -223,12 +223,12 @@ describe('a stated latency', () => {
 describe('a subscription that ends instead of bringing the message', () => {
   const missed = [...confirmed(100), ...at(100.1, 'a delivered m')];
   it.each([
-    ['unknown connection-ended', at(101, 'b unsubscribed')],
+    ['inconclusive connection-ended', at(101, 'b unsubscribed')],
     ['not-delivered', at(110, 'b unsubscribed')],
-    ['held not-connected', [...fault(90, 91, { scope: 'client', node: 'b' }), ...at(110, 'b unsubscribed')]],
+    ['passed not-connected', [...fault(90, 91, { scope: 'client', node: 'b' }), ...at(110, 'b unsubscribed')]],
     ['not-delivered', [...fault(109, 111, { scope: 'client', node: 'b' }), ...at(110, 'b unsubscribed')]],
-    ['held left', at(101, 'b joining in other; b unsubscribed')],
-    ['held not-subscribed', at(99, 'b unsubscribed')],
+    ['passed left', at(101, 'b joining in other; b unsubscribed')],
+    ['passed not-subscribed', at(99, 'b unsubscribed')],
   ])('is %s', (expected, lines) => {
     expect(outcome(connected, missed, lines)).toBe(expected);
   });
@@ -256,11 +256,11 @@ it('a disconnect that the client does not report counts, whatever it has reporte
 
 describe('a complete log is no pass', () => {
   it('if a member joins again instead of getting a message', () => {
-    expect(outcome({}, confirmed(100), at(101, 'a delivered m; b joined'))).toBe('unknown rejoined');
+    expect(outcome({}, confirmed(100), at(101, 'a delivered m; b joined'))).toBe('inconclusive rejoined');
   });
 
   it('if a member never subscribes', () => {
-    expect(outcome(connected, at(50, 'c joined'), works(100, 'm'))).toBe('unknown never-subscribed');
+    expect(outcome(connected, at(50, 'c joined'), works(100, 'm'))).toBe('inconclusive never-subscribed');
   });
 });
 
@@ -273,7 +273,7 @@ it('counts a queue as recovered once a job has arrived, and its idle consumers a
 
 it('counts the backlog of other rooms as progress', () => {
   const older = at(99, 'a joined in side; b joined in side; a broadcast older in side');
-  expect(outcome({}, older, confirmed(100), arrives(150, 'older'), arrives(200))).toBe('held');
+  expect(outcome({}, older, confirmed(100), arrives(150, 'older'), arrives(200))).toBe('passed');
 });
 
 describe('a failed send', () => {
@@ -283,18 +283,18 @@ describe('a failed send', () => {
   });
 
   it('is not exempted by a fault long after the next message has arrived', () => {
-    expect(outcome({}, fails(100), fault(140, 141))).toBe('held unconfirmed');
+    expect(outcome({}, fails(100), fault(140, 141))).toBe('passed unconfirmed');
     expect(outcome({}, fails(100), works(102, 'next'), fault(140, 141))).toBe('lost');
   });
 
   it('needs a fault, and a delay counts only while the sender waits', () => {
     const delay = (seconds: number) => fault(seconds, seconds, { scope: 'network', onlyDelays: true });
-    expect(outcome({}, fails(100), delay(100.5))).toBe('held unconfirmed');
+    expect(outcome({}, fails(100), delay(100.5))).toBe('passed unconfirmed');
     expect(outcome({}, delay(99), fails(100), delay(102))).toBe('lost');
   });
 
   it('may find a dead connection long after the fault, but only once', () => {
-    expect(outcome({}, fault(10, 11), fails(1000))).toBe('held first-attempt');
+    expect(outcome({}, fault(10, 11), fails(1000))).toBe('passed first-attempt');
     expect(outcome({}, fault(10, 11), fails(1000), fails(1100, 'second'))).toBe('lost');
     const steady = Array.from({ length: 40 }, (_, nth) => fails(12 + 2 * nth, `m${nth}`));
     expect(outcome({}, fault(10, 11), ...steady)).toBe('lost');
@@ -302,9 +302,9 @@ describe('a failed send', () => {
 });
 
 describe('a log that may lack lines', () => {
-  it('is unknown for a room without members', () => {
+  it('is inconclusive for a room without members', () => {
     const { verdict, questions } = check({ isComplete: false }, at(5, 'a broadcast m in attic; m accepted'));
-    expect([verdict, questions[0]?.reason]).toEqual(['unknown', expect.stringContaining('room attic')]);
+    expect([verdict, questions[0]?.reason]).toEqual(['inconclusive', expect.stringContaining('room attic')]);
   });
 
   it.each([undefined, 'total', 'per-sender', 'none'] as const)(
@@ -313,8 +313,8 @@ describe('a log that may lack lines', () => {
       const sender = ['m1', 'm2', 'm3'].flatMap((id) => confirmed(0, id));
       const verdictOf = (got: string) =>
         checkFiles([sender, at(0, `b subscribed; ${got}`)], { guarantees: { to: 'subscribed', order } }).verdict;
-      expect(verdictOf('b delivered m2; b delivered m3')).toBe('held');
-      expect(verdictOf('b delivered m1; b delivered m3')).toBe('violated');
+      expect(verdictOf('b delivered m2; b delivered m3')).toBe('passed');
+      expect(verdictOf('b delivered m1; b delivered m3')).toBe('failed');
     },
   );
 });
@@ -387,20 +387,20 @@ describe('under crash-stop, a server without persistence', () => {
   const stops = fault(101, 102).slice(0, 1);
 
   it('may take a message with it, but not a later one', () => {
-    expect(outcome(inMemory, crashStop, confirmed(100), stops)).toBe('held not-persisted');
+    expect(outcome(inMemory, crashStop, confirmed(100), stops)).toBe('passed not-persisted');
     expect(outcome(inMemory, crashStop, stops, confirmed(200))).toBe('lost');
   });
 
   it('exempts no disagreement among correct clients', () => {
     const history = [...confirmed(100), ...at(100.5, 'b delivered m'), ...stops];
-    expect(outcome(inMemory, history)).toBe('held not-persisted');
+    expect(outcome(inMemory, history)).toBe('passed not-persisted');
     expect(outcome(inMemory, crashStop, history)).toBe('not-delivered');
   });
 
   it('violates only uniformity if the client with the message stops too', () => {
     const history = [...crashStop, ...confirmed(100), ...at(100.5, 'b delivered m; b stopped'), ...stops];
     expect(check(inMemory, history).findings).toMatchObject([{ check: 'uniformity' }]);
-    expect(outcome({ guarantees: { persisted: false, uniform: false } }, history)).toBe('held not-persisted');
+    expect(outcome({ guarantees: { persisted: false, uniform: false } }, history)).toBe('passed not-persisted');
   });
 });
 
@@ -417,7 +417,7 @@ describe('among peers', () => {
 
   it('a fault of a third peer exempts a delay, but its end for good does not', () => {
     const slow = [...peers, ...confirmed(100), ...arrives(300)];
-    expect(outcome({}, slow, outageOf('c', 290))).toBe('held');
+    expect(outcome({}, slow, outageOf('c', 290))).toBe('passed');
     expect(outcome({}, slow, outageOf('c').slice(0, 1), at(101, 'c stopped'))).toBe('stuck');
   });
 
@@ -429,7 +429,7 @@ describe('among peers', () => {
       ...at(101, `${node} restarted`),
     ];
     expect(check({}, history('a')).findings).toMatchObject([{ check: 'accepted-lost' }]);
-    expect(outcome(inMemory, history('a'))).toBe('held not-persisted');
+    expect(outcome(inMemory, history('a'))).toBe('passed not-persisted');
     expect(outcome(inMemory, history('b'))).toBe('not-delivered');
   });
 });

@@ -56,8 +56,8 @@ describe('a list', () => {
     ['differs from another', `${concurrent}; c joined; c: m1 m2 m3; b: m3 m2 m1`, perSender],
     ['loses what a server has forgotten', `${four}; b: m1 m2 m3 m4; wait; crash; b: m1 m2`, notPersisted],
     ['is empty after a restart, without a history', `${four}; b: m1 m2 m3 m4; b restarted`, notPersisted],
-  ])('holds if it %s', (_, script, options) => {
-    expect(check(script, options)).toMatchObject({ verdict: 'held', findings: [] });
+  ])('passes if it %s', (_, script, options) => {
+    expect(check(script, options)).toMatchObject({ verdict: 'passed', findings: [] });
   });
 
   it.each<[string, string, CheckOptions?]>([
@@ -104,7 +104,7 @@ describe('a list', () => {
     ['m4 m5', 1],
   ])('of a final reader tests persistence only if it has the whole history: %s', (page, skippedCount) => {
     const { verdict, skippedChecks } = check(`${four}; crash; ${sent('m5')}; b: m1 m2 m3 m4 m5; reader: ${page}`);
-    expect(verdict).toBe('held');
+    expect(verdict).toBe('passed');
     expect(skippedChecks.filter((each) => each.includes('survive a crash'))).toHaveLength(skippedCount);
   });
 });

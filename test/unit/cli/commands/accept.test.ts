@@ -53,7 +53,7 @@ it.each([' ', 'a\nb', 'a\u001b[2J'])('rejects the reason %j', async (reason) => 
 
 it.each<[string, Partial<Failure>]>([
   ['its finding is gone', withKey('twice')],
-  ['is a regression', { expect: 'held' }],
+  ['is a regression', { expect: 'passed' }],
   ['is not one line', withKey('a\nprograms: {}')],
   ['is not one line', withKey('a\u202eb')],
   ['is no file of your project', { scenarioFile: 'gone.yaml' }],

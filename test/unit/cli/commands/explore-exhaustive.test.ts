@@ -23,12 +23,12 @@ async function exhausted(text: string, request: ExhaustiveRequest = {}, watch?: 
 }
 
 describe('tutti explore --exhaustive', () => {
-  it('exits with 0 if every run holds, and says how many there were', async () => {
+  it('exits with 0 if every run passes, and says how many there were', async () => {
     const { code, folder, printed, logged } = await exhausted(sound);
     expect([code, logged, readdirSync(folder)]).toEqual([0, [], ['a.yaml']]);
-    expect(printed[0]).toMatch(/^✓ {2}held {2}a {2}chat-server\n/);
+    expect(printed[0]).toMatch(/^✓ {2}passed {2}a {2}chat-server\n/);
     expect(printed[0]).toMatch(/searched {4}\d+ runs: 1 with no deviation, \d+ with 1 deviation\n/);
-    expect(printed[0]).toContain('completed: at most 1 deviation, and everything holds');
+    expect(printed[0]).toContain('completed: at most 1 deviation, and everything passes');
   });
 
   it('exits with 1 for a failure, and writes a file that can be replayed', async () => {
@@ -38,10 +38,10 @@ describe('tutti explore --exhaustive', () => {
     expect(code).toBe(1);
     expect(name).toMatch(/^a-chat-server\+ack-before-sync-lost-[0-9a-f]{6}-overwritten\.json$/);
     expect(printed[0]).toContain(`npx tutti replay ${withForwardSlashes(file)}`);
-    expect(printed[0]).toContain('with no deviation everything holds');
+    expect(printed[0]).toContain('with no deviation everything passes');
     const { terminal, printed: replayed } = fakeTerminal();
     expect(await replayFailure(file, {}, terminal)).toBe(1);
-    expect(replayed[0]).toMatch(/^✗ {2}violated {2}reproduced/);
+    expect(replayed[0]).toMatch(/^✗ {2}failed {2}reproduced/);
   });
 
   it('exits with 0 for an expected failure, and with 3 if the expected failure is missing', async () => {
@@ -65,7 +65,7 @@ describe('tutti explore --exhaustive', () => {
 
   it('exits with 3 if nothing is delivered', async () => {
     const { code, printed } = await exhausted(sound.replace('broadcasts: 1', 'broadcasts: 0'), { deviations: '0' });
-    expect([code, printed[0]]).toEqual([3, expect.stringMatching(/^\? {2}unknown {2}a {2}chat-server\n/)]);
+    expect([code, printed[0]]).toEqual([3, expect.stringMatching(/^\? {2}inconclusive {2}a {2}chat-server\n/)]);
   });
 
   it('lists the parts of the scenario that it ignores', async () => {

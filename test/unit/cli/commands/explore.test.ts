@@ -30,10 +30,10 @@ function reasonsIn([text = '']: readonly string[]): readonly string[] {
 }
 
 describe('tutti explore', () => {
-  it('exits with 0 and writes no files if every scenario holds', async () => {
+  it('exits with 0 and writes no files if every scenario passes', async () => {
     const { code, folder, printed, logged } = await explored(small);
     expect(code).toBe(0);
-    expect(printed[0]).toMatch(/^✓ +held .* 3 seeds /);
+    expect(printed[0]).toMatch(/^✓ +passed .* 3 seeds /);
     expect(logged).toEqual([]);
     expect(readdirSync(folder)).toEqual(['a.yaml']);
   });
@@ -163,7 +163,7 @@ describe('tutti merge', () => {
     const out = join(folder, 'merged');
     expect(await mergeReports(join(folder, 'out'), { out }, terminal, {})).toBe(2);
     expect(logged).toEqual([`${join(folder, 'out')}: shard 2 of 2 is missing`]);
-    expect(printed[0]).toMatch(/unknown .* 2 seeds .*not all runs were made/s);
+    expect(printed[0]).toMatch(/inconclusive .* 2 seeds .*not all runs were made/s);
     const json = fakeTerminal();
     expect(await mergeReports(join(folder, 'out'), { out, json: true }, json.terminal, {})).toBe(2);
     expect(reportSchema.parse(JSON.parse(json.printed[0] ?? '')).errors).toMatchObject([

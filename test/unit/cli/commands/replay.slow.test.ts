@@ -77,9 +77,9 @@ describe('tutti replay', () => {
   });
 
   it.each([
-    ['the finding is gone', 'faults=[]', 0, /^✓ {2}held {2}no longer fails.*variations +0 of 8 fail now/s],
-    ['the finding is still there', 'faults.0.restart=40ms', 1, /^✗ {2}violated {2}still fails /],
-    ['a limit ends the run', 'limits.events=30', 3, /^\? {2}unknown .*the limit of 30 events/s],
+    ['the finding is gone', 'faults=[]', 0, /^✓ {2}passed {2}no longer fails.*variations +0 of 8 fail now/s],
+    ['the finding is still there', 'faults.0.restart=40ms', 1, /^✗ {2}failed {2}still fails /],
+    ['a limit ends the run', 'limits.events=30', 3, /^\? {2}inconclusive .*the limit of 30 events/s],
   ])('changes the scenario under --set, and says that %s', async (_, setting, exitCode, message) => {
     const file = written(failure);
     const { terminal, printed } = fakeTerminal();
@@ -138,7 +138,7 @@ describe('tutti replay', () => {
       /^F:\d+:15: sound-relay was passed as a value when this failure was found, so its file is unknown\n {2}name the file: --protocol FILE$/,
     );
     const protocol = 'test/fixtures/protocols/sound-relay.ts';
-    expect((await replayed(ofValue, { protocol })).printed).toMatch(/^✗ {2}violated {2}reproduced/);
+    expect((await replayed(ofValue, { protocol })).printed).toMatch(/^✗ {2}failed {2}reproduced/);
   });
 
   it('names the first unused decisions', async () => {
@@ -160,7 +160,7 @@ describe('tutti replay', () => {
   it('exits with 1 for a reproduced failure, and shows the events that led to it', async () => {
     const { code, printed } = await replayed(failure);
     expect(code).toBe(1);
-    expect(printed).toMatch(/^✗ {2}violated {2}reproduced {2}power-loss {2}chat-server\+ack-before-sync {2}seed 1\n/);
+    expect(printed).toMatch(/^✗ {2}failed {2}reproduced {2}power-loss {2}chat-server\+ack-before-sync {2}seed 1\n/);
     expect(printed).toContain('  ! 0.060s  chat1 loses power');
     expect(printed).toContain(`finding     ${describeKey(failure.violation.key)}\n`);
     expect(printed).not.toMatch(/^ {2}(recorded|differs|changed) |, was /m);
@@ -170,19 +170,19 @@ describe('tutti replay', () => {
     const otherwise = await replayed({ ...failure, digest: '0'.repeat(16) });
     expect(otherwise).toMatchObject({
       code: 4,
-      printed: expect.stringMatching(/^✗ {2}violated {2}reproduced, but the run differs {2}/),
+      printed: expect.stringMatching(/^✗ {2}failed {2}reproduced, but the run differs {2}/),
     });
     const { schedule, violation } = failure;
     const lost = await replayed({ ...failure, schedule: { ...schedule, base: 'defaults' } });
     expect(lost.code).toBe(4);
-    expect(lost.printed).toMatch(/^\? {2}unknown {2}not reproduced, the run differs from event \d+ /);
+    expect(lost.printed).toMatch(/^\? {2}inconclusive {2}not reproduced, the run differs from event \d+ /);
     expect(lost.printed).toContain(`recorded    ${describeKey(violation.key)} at 0.080893s, event 42`);
   });
 
   it('names the range of events in which the runs begin to differ', async () => {
     const checkpoints = { every: 64, digests: '' };
     const { printed } = await replayed({ ...failure, digest: '0'.repeat(16), checkpoints });
-    expect(printed).toMatch(/^✗ {2}violated {2}reproduced, but the run differs between events \d+ and \d+ /);
+    expect(printed).toMatch(/^✗ {2}failed {2}reproduced, but the run differs between events \d+ and \d+ /);
   });
 
   it('exits with 1 if changed code has the same violation in another run', async () => {
@@ -198,10 +198,10 @@ describe('tutti replay', () => {
 
   const { mutant: _, ...repaired } = { ...failure, fingerprint: '0'.repeat(16) };
 
-  it('exits with 0 if the code has changed, and the run and its variations hold', async () => {
+  it('exits with 0 if the code has changed, and the run and its variations pass', async () => {
     const { code, printed } = await replayed({ ...repaired, variations: countsOf(4, 8) });
     expect(code).toBe(0);
-    expect(printed).toMatch(/^✓ {2}held {2}no longer fails {2}power-loss /);
+    expect(printed).toMatch(/^✓ {2}passed {2}no longer fails {2}power-loss /);
     expect(printed).toContain('variations  4 of 8 failed before, 0 of 8 now');
     expect(printed).toMatch(/next +keep it as a regression: npx tutti keep \S+failure\.json/);
     expect(printed).not.toMatch(/^ {2}(differs|weak) /m);
@@ -214,7 +214,7 @@ describe('tutti replay', () => {
   ])('calls a fix weak if the variations before it were %j', async (variations, reason) => {
     const { code, printed } = await replayed({ ...repaired, ...(variations && { variations }) });
     expect(code).toBe(0);
-    expect(printed).toMatch(/^✓ {2}held {2}no longer fails, but the evidence is weak /);
+    expect(printed).toMatch(/^✓ {2}passed {2}no longer fails, but the evidence is weak /);
     expect(printed).toContain(reason);
   });
 
@@ -222,10 +222,10 @@ describe('tutti replay', () => {
     const moved = { ...failure, fingerprint: '0'.repeat(16), schedule: { ...failure.schedule, base: 'defaults' } };
     const { code, printed } = await replayed(moved as Failure, { json: true });
     const { verdict, variations } = JSON.parse(printed);
-    expect([code, verdict, variations.counted]).toEqual([1, 'violated', 8]);
+    expect([code, verdict, variations.counted]).toEqual([1, 'failed', 8]);
     const again = fakeTerminal();
     expect(await replayFailure(variations.sameFinding.file, {}, again.terminal)).toBe(1);
-    expect(again.printed[0]).toMatch(/^✗ {2}violated {2}reproduced .* seed defaults-v\d/);
+    expect(again.printed[0]).toMatch(/^✗ {2}failed {2}reproduced .* seed defaults-v\d/);
   });
 
   it('exits with 4 if a variation has another finding', async () => {
@@ -254,20 +254,20 @@ describe('tutti replay', () => {
     const files = [written(repaired), written(failure)];
     const { terminal, printed } = fakeTerminal();
     expect(await replayFailures(files, {}, terminal)).toBe(1);
-    expect(printed.join('\n')).toMatch(/^✓ {2}held {2}no longer fails.*\n✗ {2}violated {2}reproduced/s);
+    expect(printed.join('\n')).toMatch(/^✓ {2}passed {2}no longer fails.*\n✗ {2}failed {2}reproduced/s);
     await expect(replayFailures(files, { logs: true }, terminal)).rejects.toThrow('needs one failure file, found 2');
   });
 
   it('exits with 1 for a regression file that fails, and says so', async () => {
-    const { code, printed } = await replayed({ ...failure, expect: 'held' });
+    const { code, printed } = await replayed({ ...failure, expect: 'passed' });
     expect(code).toBe(1);
-    expect(printed).toMatch(/^✗ {2}violated {2}fails again {2}/);
+    expect(printed).toMatch(/^✗ {2}failed {2}fails again {2}/);
   });
 
-  it('exits with 0 for a regression file that holds, and says so', async () => {
-    const { code, printed } = await replayed({ ...repaired, expect: 'held' });
+  it('exits with 0 for a regression file that passes, and says so', async () => {
+    const { code, printed } = await replayed({ ...repaired, expect: 'passed' });
     expect(code).toBe(0);
-    expect(printed).toMatch(/^✓ {2}held {2}still fixed {2}/);
+    expect(printed).toMatch(/^✓ {2}passed {2}still fixed {2}/);
   });
 
   it('says what changed since the file was written', async () => {
@@ -277,13 +277,13 @@ describe('tutti replay', () => {
   });
 
   it('prints the counterexample, and for each element the result without it', async () => {
-    const elements = [{ kind: 'fault', description: 'chat1 loses power', resultWithout: 'held' }] as const;
+    const elements = [{ kind: 'fault', description: 'chat1 loses power', resultWithout: 'passed' }] as const;
     const { printed } = await replayed({
       ...failure,
       counterexample: { elements, sizeBeforeShrinking: 96, runs: 40, isMinimal: true },
     });
     expect(printed).toContain('shrunk      from 96 elements to 1, and each one is needed');
-    expect(printed).toContain('chat1 loses power (without this: held)');
+    expect(printed).toContain('chat1 loses power (without this: passed)');
   });
 
   it('lists the events up to an event or a time, or those of a node or a message', async () => {
@@ -303,11 +303,11 @@ describe('tutti replay', () => {
     expect(code).toBe(1);
     expect(JSON.parse(printed)).toMatchObject({
       toolVersion,
-      verdict: 'violated',
+      verdict: 'failed',
       exitCode: 1,
       isReproduced: true,
       recorded: { check: 'overwritten', event: 42, digest: failure.digest },
-      replayed: { verdict: 'violated', violation: { event: 42 }, digest: failure.digest },
+      replayed: { verdict: 'failed', violation: { event: 42 }, digest: failure.digest },
       divergence: null,
       codeChanged: false,
       timeline: expect.arrayContaining([expect.objectContaining({ event: 42, mark: 'violation' })]),

@@ -64,10 +64,10 @@ describe('tutti run', () => {
     await expect(runScenarios([lonely], {}, terminal)).rejects.toThrow(InputError);
   });
 
-  it('exits with 0 if every scenario holds', async () => {
+  it('exits with 0 if every scenario passes', async () => {
     const { terminal, printed, logged } = fakeTerminal();
     expect(await runScenarios([fileWith(small)], {}, terminal)).toBe(0);
-    expect(printed.join('\n')).toMatch(/^✓ {2}held {6}small {2}chat-server {2}seed 1 /);
+    expect(printed.join('\n')).toMatch(/^✓ {2}passed {8}small {2}chat-server {2}seed 1 /);
     expect(logged).toEqual([]);
   });
 
@@ -98,7 +98,7 @@ describe('tutti run', () => {
     expect(read('job.md')).toContain('| ❌ | b |');
     expect(printed.at(-1)).toMatch(/^::error file=.*b\.yaml/);
     const { scenarios } = reportSchema.parse(JSON.parse(read('report.json')));
-    expect(scenarios).toMatchObject([{ verdict: 'held' }, { verdict: 'violated' }]);
+    expect(scenarios).toMatchObject([{ verdict: 'passed' }, { verdict: 'failed' }]);
     const merged = fakeTerminal();
     await mergeReports(out, { out, json: true }, merged.terminal, {});
     expect(JSON.parse(merged.printed.join(''))).toMatchObject({ exitCode: 1, scenarios });
@@ -109,7 +109,7 @@ describe('tutti run', () => {
     const { terminal, printed } = fakeTerminal();
     expect(await runScenarios([fileWith(small)], given, terminal)).toBe(4);
     expect(printed.join('\n')).toMatch(
-      /^\? {2}unknown {3}small .*\n {2}\? seed 1 runs differently if each process evaluates the protocol's code: .*; at event 5, /,
+      /^\? {2}inconclusive {2}small .*\n {2}\? seed 1 runs differently if each process evaluates the protocol's code: .*; at event 5, /,
     );
     const json = fakeTerminal();
     expect(await runScenarios([fileWith(small)], { ...given, json: true }, json.terminal)).toBe(4);
@@ -153,7 +153,7 @@ describe('tutti run', () => {
       const { terminal, printed } = fakeTerminal(interrupt);
       expect(await runScenarios([fileWith(small)], { json: true, seeds: '9' }, terminal)).toBe(130);
       const report: Report = JSON.parse(printed[0] ?? '');
-      expect(report).toMatchObject({ interrupted: true, verdict: 'unknown', exitCode: 130 });
+      expect(report).toMatchObject({ interrupted: true, verdict: 'inconclusive', exitCode: 130 });
       expect(report.runs).toHaveLength(2);
       const text = fakeTerminal(interrupt);
       await runScenarios([fileWith(small)], { seeds: '9' }, text.terminal);
@@ -184,7 +184,7 @@ describe('tutti run', () => {
       expect(printed[0]).toMatch(/✗ lost {2}c2-3.*loses power/s);
       expect(replay(join(out, readdirSync(out)[0]!)).isReproduced).toBe(true);
       expect(printed.at(-1)).toBe('interrupted after 1 of 1 run');
-      expect(readFileSync(trace, 'utf8')).toMatch(/"tutti-trace-end","verdict":"violated".*\n$/);
+      expect(readFileSync(trace, 'utf8')).toMatch(/"tutti-trace-end","verdict":"failed".*\n$/);
     },
   );
 
@@ -234,14 +234,14 @@ describe('tutti run', () => {
       scenario: 'small',
       nodes: ['chat1', 'c1', 'c2'],
     });
-    expect(lines.at(-1)).toMatchObject({ format: 'tutti-trace-end', verdict: 'held' });
+    expect(lines.at(-1)).toMatchObject({ format: 'tutti-trace-end', verdict: 'passed' });
     expect(lines.some(({ text }) => text === 'chat1 boots')).toBe(true);
   });
 
   it.runIf(existsSync('/dev/full'))('reports the run even if the disk is full and the trace is cut short', async () => {
     const { terminal, printed, logged } = fakeTerminal();
     expect(await runScenarios([fileWith(small)], { trace: '/dev/full' }, terminal)).toBe(2);
-    expect(printed.join('\n')).toContain('held');
+    expect(printed.join('\n')).toContain('passed');
     expect(logged.join('\n')).toContain('/dev/full: cannot be written: the disk is full');
   });
 

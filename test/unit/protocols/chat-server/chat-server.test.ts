@@ -10,7 +10,7 @@ workload: { broadcasts: 240, every: 10ms, reads: 15, membership: 15 }
 `;
 
 describe('chat-server', () => {
-  it('holds whatever happens to the network, the clients and the clocks', () => {
+  it('passes whatever happens to the network, the clients and the clocks', () => {
     const scenario = `${busy}
 clocks: { skew: 50ms, drift: 200ppm }
 faults:
@@ -21,13 +21,13 @@ faults:
 `;
     const results = runSeeds(chatServer, scenario, 6);
     expect(violatedRules(results)).toEqual([]);
-    expect(verdicts(results)).toEqual(['held']);
+    expect(verdicts(results)).toEqual(['passed']);
     for (const fault of ['disconnect', 'crash', 'pause', 'partition', 'drop']) {
       expect(results.some(({ faults }) => (faults.get(fault) ?? 0) > 0)).toBe(true);
     }
   });
 
-  it('holds when the server crashes, loses power, and its disk fails', () => {
+  it('passes when the server crashes, loses power, and its disk fails', () => {
     const scenario = `${busy}
 disk: { latency: hdd, sector: 64B, fail-read: 50%, fail-write: 10%, fail-sync: 20% }
 faults:
@@ -48,8 +48,8 @@ disk: { latency: hdd }
 faults: [{ after: { sent: ack }, nth: 10, times: 12, power-loss: it, restart: 50ms..200ms }]
 `;
     const results = runSeeds(mutant, scenario, 4);
-    expect(verdicts(results)).toEqual(['violated']);
+    expect(verdicts(results)).toEqual(['failed']);
     expect(violatedRules(results)).toEqual(['persisted/overwritten']);
-    expect(verdicts(runSeeds(mutant, busy, 2))).toEqual(['held']);
+    expect(verdicts(runSeeds(mutant, busy, 2))).toEqual(['passed']);
   });
 });

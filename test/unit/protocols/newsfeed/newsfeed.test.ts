@@ -123,8 +123,8 @@ workload: { broadcasts: 30, every: ${every} }
 operations: [{ at: 10s, connect: c1 }]
 `;
 
-  it('holds while nothing fails and posts are far apart', () => {
-    expect(verdicts(runSeeds(newsfeed, calm('100ms..150ms'), 8))).toEqual(['held']);
+  it('passes while nothing fails and posts are far apart', () => {
+    expect(verdicts(runSeeds(newsfeed, calm('100ms..150ms'), 8))).toEqual(['passed']);
   });
 
   it('has no order when posts come close', () => {
@@ -135,14 +135,14 @@ operations: [{ at: 10s, connect: c1 }]
   it('misses messages when packets are lost', () => {
     const lossy = `${calm('100ms..150ms')}network: { loss: 1% }\n`;
     const results = runSeeds(newsfeed, lossy, 4);
-    expect(verdicts(results)).toEqual(['violated']);
+    expect(verdicts(results)).toEqual(['failed']);
     expect(violatedRules(results)).toEqual(['all-or-nothing/undelivered', 'all-or-nothing/validity']);
   });
 });
 
 it('the shipped scenario shows two readers with different orders, and a missed message', () => {
   const text = runText(simulate('scenarios/protocols/contrasts/newsfeed.yaml'));
-  expect(text).toMatch(/^violated, as expected/);
+  expect(text).toMatch(/^failed, as expected/);
   expect(text).toMatch(/(c\d) delivers (\S+) .*\1 delivers (\S+) .*(c\d) delivers \3 .*\4 delivers \2 /s);
   expect(text).toMatch(/c\d never got \S+, which c\d got/);
   expect(text).toMatch(/ duplicated, [1-9]\d* out of order/);

@@ -109,6 +109,6 @@ it.each([
     [voters(100, 's1r1', '1 2'), voters(900, 's1r1', '1 3')],
     '{ at: 800ms, wipe: s1r3 }',
   ],
-])('rooms holds after %s', (_, operations, faults) => {
+])('rooms passes after %s', (_, operations, faults) => {
   expect(checksOf(operations, faults)).toEqual([]);
 });

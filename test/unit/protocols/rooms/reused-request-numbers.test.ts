@@ -13,7 +13,7 @@ faults: [{ every: 50ms..150ms, disconnect: client, for: 10ms..50ms }]
 it('clients that reuse request numbers notice it, and open a new session', () => {
   const clientsLoseCount = roomsWith({ ...correctRules, sessionAfter: (former) => former });
   const results = runSeeds(clientsLoseCount, scenario, 2);
-  expect(verdicts(results)).toEqual(['held']);
+  expect(verdicts(results)).toEqual(['passed']);
   for (const { outcomes } of results) expect(outcomes.accepted + outcomes.refused).toBe(120);
 
   const nobodyLooks = roomsWith({ ...correctRules, sessionAfter: (former) => former, isSameDigest: () => true });

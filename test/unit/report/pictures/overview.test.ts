@@ -6,11 +6,11 @@ import { resultWith, scenarioWith } from '../../../support/results.ts';
 
 const hostile = '<img src=x>\ufdd0"><img ';
 const batchNamed = (scenario: string) =>
-  batchOf(scenarioWith({ kind: 'held' }), [resultWith({ scenario, warnings: [hostile] })]);
+  batchOf(scenarioWith({ kind: 'passed' }), [resultWith({ scenario, warnings: [hostile] })]);
 const cells = ['drawn.json', 'other.json'].map((file) => ({
   text: 'lost',
   runs: 0,
-  unknown: 0,
+  inconclusive: 0,
   mark: 'bad' as const,
   files: [file],
 }));
@@ -35,12 +35,12 @@ it('each finding of a cell links to its own failure', () => {
   const rows = [
     {
       name: 'crashes',
-      cells: [{ text: '#1 #2 (1 unknown)', runs: 0, unknown: 1, mark: 'bad' as const, files: ['a', 'b'] }],
+      cells: [{ text: '#1 #2 (1 inconclusive)', runs: 0, inconclusive: 1, mark: 'bad' as const, files: ['a', 'b'] }],
     },
   ];
   const overview = { batches: [batch], tables: new Map([[batch, { ...table, rows }]]), known: [], notes: [] };
   expect(coverageOf(overview, (file) => `#${file}`).text).toContain(
-    '<a href="#a">#1</a> <a href="#b">#2</a> (1 unknown)',
+    '<a href="#a">#1</a> <a href="#b">#2</a> (1 inconclusive)',
   );
 });
 
@@ -48,6 +48,6 @@ it('several scenarios each keep their table or their bounds, and text of program
   const batches = [batchNamed(hostile), batchNamed('feed')];
   const overview = { batches, tables: new Map([[batches[0]!, table]]), known: [], notes: [hostile] };
   const html = answerOf(hostile, overview).text + coverageOf(overview, linkTo).text;
-  expect(html).toMatch(/2 scenarios: 2 held.*<th>crashes.*feed.*exercised/s);
+  expect(html).toMatch(/2 scenarios: 2 passed.*<th>crashes.*feed.*exercised/s);
   expect(html).not.toContain('<img');
 });

@@ -1,4 +1,4 @@
-/** A fault that hits no node makes a run unknown. */
+/** A fault that hits no node makes a run inconclusive. */
 import { describe, expect, it } from 'vitest';
 import { simulate } from '../../../../src/api/index.ts';
 import { protocolSystem, run } from '../../../../src/run/index.ts';
@@ -39,10 +39,10 @@ function under(act: FaultAction) {
   });
 }
 
-describe('a run whose fault hits no node is unknown', () => {
+describe('a run whose fault hits no node is inconclusive', () => {
   it.each(acts)('$verb', (act) => {
     expect(under(act)).toMatchObject({
-      verdict: 'unknown',
+      verdict: 'inconclusive',
       questions: [
         {
           reason: expect.stringMatching(/^fault ".*" never happened$/),
@@ -56,13 +56,13 @@ describe('a run whose fault hits no node is unknown', () => {
 it('a fault that waits for the leader hits the only replica, although the protocol reports no leaders', () => {
   const faults = '[{ after: { synced: leader }, nth: 3, power-loss: it }]';
   const { verdict, faults: counts } = outcome(`protocol: chat-server, faults: ${faults}`);
-  expect({ verdict, losses: counts.get('power-loss') }).toEqual({ verdict: 'held', losses: 1 });
+  expect({ verdict, losses: counts.get('power-loss') }).toEqual({ verdict: 'passed', losses: 1 });
 });
 
 describe('a retired node', () => {
   it('exceeds the model of a protocol with a single server, which is reported, and nothing is due', () => {
     const { verdict, outsideModel } = under({ verb: 'wipe', target: replica });
-    expect({ verdict, outsideModel }).toEqual({ verdict: 'held', outsideModel: ['wipe'] });
+    expect({ verdict, outsideModel }).toEqual({ verdict: 'passed', outsideModel: ['wipe'] });
   });
 
   it('is within the model if the protocol has spare nodes', () => {
@@ -74,7 +74,7 @@ describe('a retired node', () => {
 
 it('a fault that takes no time happens even if it comes last', () => {
   const { verdict, faults } = outcome('protocol: chat-server, faults: [{ at: 7s, clock-step: c3 }]');
-  expect([verdict, faults.get('clock-step')]).toEqual(['held', 1]);
+  expect([verdict, faults.get('clock-step')]).toEqual(['passed', 1]);
 });
 
 it('a written fault must also happen beside generated ones', () => {
@@ -83,6 +83,6 @@ it('a written fault must also happen beside generated ones', () => {
     { protocol: 'chat-server', chaos: 'everything', faults: [...faults] },
     { seed: 3 },
   );
-  expect(verdict).toBe('unknown');
+  expect(verdict).toBe('inconclusive');
   expect(unmet).toMatchObject([{ kind: 'fault-rule', name: 'crash-chat1' }]);
 });

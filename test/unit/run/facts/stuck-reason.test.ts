@@ -36,7 +36,7 @@ describe('a run whose quorum never returns', () => {
     // The probes and the final read each wait for `heal.within`.
     expect(result.virtualUs).toBeLessThan(5_000_000);
     expect(outcome(`faults: [${loss}]`)).toMatchObject({
-      verdict: 'violated',
+      verdict: 'failed',
       findings: [{ kind: 'stuck', waiver: null }],
     });
   });

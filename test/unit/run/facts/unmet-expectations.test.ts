@@ -18,7 +18,7 @@ describe('unmet expectations', () => {
     nemesis: { faultCounts: [], labels: [], rulesOutsideModel: new Set<number>() },
   };
   const told = (broadcasts: number, refused: number) =>
-    unmetExpectations(scenarioWith({ kind: 'held' }), { ...shown, broadcasts, refused }).map(describeUnmet);
+    unmetExpectations(scenarioWith({ kind: 'passed' }), { ...shown, broadcasts, refused }).map(describeUnmet);
 
   it('are none if few messages are refused', () => {
     expect(told(400, 0)).toEqual([]);
@@ -27,7 +27,7 @@ describe('unmet expectations', () => {
   });
 
   it('include a generated change without a confirmation, which another run may make up for', () => {
-    const scenario = { ...scenarioWith({ kind: 'held' }), isDrawn: true as const };
+    const scenario = { ...scenarioWith({ kind: 'passed' }), isDrawn: true as const };
     const all = unmetExpectations(scenario, { ...shown, broadcasts: 1, refused: 0, requestedChanges: ['delete'] });
     expect(all.map(describeUnmet)).toEqual(['no delete was confirmed']);
     expect(unmetByOneRun(all)).toEqual([]);
@@ -39,11 +39,11 @@ describe('unmet expectations', () => {
   });
 
   it('include random disk faults that never happened', () => {
-    const held = scenarioWith({ kind: 'held' });
-    const disk = { ...held.disk, failSyncPpm: 1, liePpm: 1, tearPpm: 1 };
+    const passed = scenarioWith({ kind: 'passed' });
+    const disk = { ...passed.disk, failSyncPpm: 1, liePpm: 1, tearPpm: 1 };
     const faults = new Map([['lying-sync', 1]]);
     const lacks = unmetExpectations(
-      { ...held, disk },
+      { ...passed, disk },
       {
         ...shown,
         faults,
@@ -58,8 +58,8 @@ describe('unmet expectations', () => {
   });
 
   it('include retired replicas in quorum mode, if every replica was in the quorum', () => {
-    const held = scenarioWith({ kind: 'held' });
-    const quorum = { ...held, heal: { ...held.heal, mode: 'quorum' } as const };
+    const passed = scenarioWith({ kind: 'passed' });
+    const quorum = { ...passed, heal: { ...passed.heal, mode: 'quorum' } as const };
     const told = (...faults: (readonly [string, number])[]) =>
       unmetExpectations(quorum, { ...shown, faults: new Map(faults), broadcasts: 0, refused: 0 }).map(describeUnmet);
     expect(told()).toEqual(['fault "retire" never happened']);
@@ -67,16 +67,16 @@ describe('unmet expectations', () => {
     expect(told(['wipe', 1])).toEqual([]);
   });
 
-  it('make a run unknown if too many messages are refused', () => {
-    const lacks = unmetExpectations(scenarioWith({ kind: 'held' }), { ...shown, broadcasts: 400, refused: 41 });
+  it('make a run inconclusive if too many messages are refused', () => {
+    const lacks = unmetExpectations(scenarioWith({ kind: 'passed' }), { ...shown, broadcasts: 400, refused: 41 });
     expect(unmetByOneRun(lacks)).toEqual(lacks);
   });
 
   it('do not include faults with `at-least: 0`', () => {
-    const held = scenarioWith({ kind: 'held' });
+    const passed = scenarioWith({ kind: 'passed' });
     const crash = (atLeast: number) => ({ at: '1s', crash: 'server', 'at-least': atLeast }) as const;
     const { faults } = loadScenario({ summary: 'x', protocol: 'chat-server', faults: [crash(0), crash(1)] }).scenario;
-    const scenario = { ...held, faults, disk: { ...held.disk, failSyncPpm: 1, failReadPpm: 1 } };
+    const scenario = { ...passed, faults, disk: { ...passed.disk, failSyncPpm: 1, failReadPpm: 1 } };
     const atLeast = { 'failed-sync': { count: 0, ofPpm: 1_000_000 } };
     const nemesis = {
       faultCounts: [0, 0],
@@ -92,7 +92,7 @@ describe('unmet expectations', () => {
   });
 
   it('include every random fault that never happened', () => {
-    const scenario = scenarioWith({ kind: 'held' });
+    const scenario = scenarioWith({ kind: 'passed' });
     const link = { ...scenario.network['client-server'], stragglePpm: 1, corruptPpm: 1 };
     const bandwidth = { bytesPerS: 1, bufferBytes: 1 };
     const network = { ...scenario.network, 'client-server': link, 'server-server': { ...link, bandwidth } };
@@ -101,9 +101,9 @@ describe('unmet expectations', () => {
     expect(unmetByOneRun(lacks)).toEqual(lacks);
   });
 
-  it('make a run unknown by random faults only if no fault happened at all', () => {
-    const held = scenarioWith({ kind: 'held' });
-    const scenario = { ...held, disk: { ...held.disk, failSyncPpm: 1, liePpm: 1 } };
+  it('make a run inconclusive by random faults only if no fault happened at all', () => {
+    const passed = scenarioWith({ kind: 'passed' });
+    const scenario = { ...passed, disk: { ...passed.disk, failSyncPpm: 1, liePpm: 1 } };
     const missingInOneRun = (faults: ReadonlyMap<string, number>) =>
       unmetByOneRun(unmetExpectations(scenario, { ...shown, faults, broadcasts: 0, refused: 0 })).map(
         ({ name }) => name,
@@ -112,7 +112,7 @@ describe('unmet expectations', () => {
     expect(missingInOneRun(new Map([['lying-sync', 1]]))).toEqual([]);
   });
 
-  it('make a run unknown by a fault with a fixed time, but not by one that happens now and then', () => {
+  it('make a run inconclusive by a fault with a fixed time, but not by one that happens now and then', () => {
     const rules = [
       { at: '1s', crash: 'server' },
       { every: '1s', pause: 'server' },
@@ -120,14 +120,14 @@ describe('unmet expectations', () => {
     ] as const;
     const { faults } = loadScenario({ summary: 'x', protocol: 'chat-server', faults: rules }).scenario;
     const nemesis = { ...shown.nemesis, faultCounts: [0, 0, 1], labels: ['first', 'second', 'third'] };
-    const scenario = { ...scenarioWith({ kind: 'held' }), faults };
+    const scenario = { ...scenarioWith({ kind: 'passed' }), faults };
     const lacks = unmetExpectations(scenario, { ...shown, nemesis, broadcasts: 0, refused: 0 });
     expect(lacks.map(({ name }) => name)).toEqual(['first', 'second']);
     expect(unmetByOneRun(lacks).map(({ name }) => name)).toEqual(['first']);
   });
 
   it('do not include a fault with a visible consequence: without a buffer, queued packets are dropped', () => {
-    const scenario = scenarioWith({ kind: 'held' });
+    const scenario = scenarioWith({ kind: 'passed' });
     const bandwidth = { bytesPerS: 1, bufferBytes: 0 };
     const link = { ...scenario.network['client-server'], bandwidth };
     const narrow = { ...scenario, network: { ...scenario.network, 'client-server': link } };

@@ -149,8 +149,8 @@ describe('a lone replica that falls silent because its disk rots', () => {
     return { outcome: outcomeOf(result), outsideModel: result.outsideModel };
   };
 
-  it('holds if that exceeds its budget, and is stuck otherwise', () => {
-    expect(judged(0)).toEqual({ outcome: 'held', outsideModel: ['rot'] });
+  it('passes if that exceeds its budget, and is stuck otherwise', () => {
+    expect(judged(0)).toEqual({ outcome: 'passed', outsideModel: ['rot'] });
     expect(judged(1)).toEqual({ outcome: 'stuck', outsideModel: [] });
   });
 });
@@ -172,23 +172,23 @@ describe('a run of rooms', () => {
   const rot = 'faults: [{ at: 500ms, rot: s1r1, exempt: last-batch }, { at: 1s, power-loss: s1r1, restart: 10ms }]';
 
   it('exceeds the budget if the operator leaves only a voter that rotted before', () => {
-    expect(judged(`${voters('600ms', '1')}, ${rot}`)).toEqual(['held', 'rot']);
+    expect(judged(`${voters('600ms', '1')}, ${rot}`)).toEqual(['passed', 'rot']);
   });
 
   it('is within the budget if one of two voters rots', () => {
-    expect(judged(`${voters('100ms', '1 2')}, ${rot}`)).toEqual(['held']);
+    expect(judged(`${voters('100ms', '1 2')}, ${rot}`)).toEqual(['passed']);
   });
 
   it('exempts reads that wait behind a read of a deleted room in a lost shard', () => {
     const keys = `topology: { shards: 2, clients: 2, rooms: 3 }, faults: [{ at: 3s, wipe: [s2r1, s2r2] }],
       operations: [{ at: 2s, node: gw1, command: delete, arguments: { room: general } },
         { at: 4s, client: c1, read: general }, { at: 5s, client: c1, read: random }]`;
-    expect(judged(keys)).toEqual(['held', 'wipe']);
+    expect(judged(keys)).toEqual(['passed', 'wipe']);
   });
 
   it('is stuck if one shard stands still while another is outside the model', () => {
     const wiped = 'topology: { shards: 2, clients: 2, rooms: 3 }, faults: [{ at: 600ms, wipe: [s1r1, s1r2] }';
-    expect(judged(`${wiped}]`)).toEqual(['held', 'wipe']);
+    expect(judged(`${wiped}]`)).toEqual(['passed', 'wipe']);
     expect(judged(`${wiped}, { at: 600ms, crash: [s2r1, s2r2], restart: never }]`)).toEqual(['stuck', 'wipe']);
   });
 });

@@ -16,7 +16,7 @@ it.each([
     'a room moves message by message',
     'settings: { append: 1 }, operations: [{ at: 4s, node: gw1, command: move, arguments: { room: general, to: 1 } }]',
   ],
-])('holds although it takes longer than every time limit that %s', (_, keys) => {
+])('passes although it takes longer than every time limit that %s', (_, keys) => {
   const { scenario, protocol } = inlineScenario(`protocol: rooms, topology: { shards: 2, clients: 2, rooms: 1 },
     network: { latency: wan }, workload: { broadcasts: 100, every: 50ms, senders: [c1] },
     heal: { within: 3s }, deadlines: { response: 3s, delivery: 3s }, ${keys}`);
@@ -34,6 +34,6 @@ it('repeats a probe that a client with a backlog refuses', () => {
     inlineScenario(`protocol: rooms, topology: { clients: 1, rooms: 1 }, settings: { outbox: 1 },
     workload: { broadcasts: 1, every: 50ms }, faults: [{ at: 1ms, crash: replicas, restart: 1s }]`);
   expect(run({ scenario, system: protocolSystem(protocol), schedule: scheduleOfSeed('1') })).toMatchObject({
-    verdict: 'held',
+    verdict: 'passed',
   });
 });

@@ -117,7 +117,7 @@ describe('checkNodeNames', () => {
     topology,
   );
   const faulty = (fault: FaultRule) => () =>
-    checkNodeNames({ ...scenarioWith({ kind: 'held' }), faults: [fault] }, layout);
+    checkNodeNames({ ...scenarioWith({ kind: 'passed' }), faults: [fault] }, layout);
   const named = (...names: readonly string[]): Target => ({ kind: 'named', names });
   const waiting = (target: Target, of: Target): FaultRule => ({
     timing: { kind: 'after', event: { kind: 'synced', of }, nth: 1, times: 1, delayUs: { min: 0, max: 0 } },
@@ -139,7 +139,7 @@ describe('checkCommands', () => {
     const protocol = systemOf(() => [server, client], commands && { commands });
     const operation = { kind: 'command', name, arguments: {} } as const;
     const operations = [{ atUs: 1, node: 's1', operation }];
-    checkCommands({ ...scenarioWith({ kind: 'held' }), operations }, buildNodeLayout(protocol, topology), protocol);
+    checkCommands({ ...scenarioWith({ kind: 'passed' }), operations }, buildNodeLayout(protocol, topology), protocol);
   };
 
   it('rejects a command to a node of the wrong role', () => {
