@@ -2,7 +2,7 @@
 // confirms, and consumers acknowledge. SERVER is a URL such as amqp://user:password@rabbitmq:5672.
 //
 // Guarantees: { to: subscribed, delivery: at-least-once, order: none }
-// A quorum queue syncs a message before it confirms, so it survives crashes and power losses. Redeliveries may come
+// A quorum queue syncs a message before it acknowledges, so it survives crashes and power losses. Redeliveries may come
 // after later messages.
 import amqp from 'amqplib';
 import { defineClient } from 'tutti/user';

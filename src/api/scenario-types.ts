@@ -471,8 +471,8 @@ export interface ScenarioKeys {
     readonly alphabet?: 'ascii' | 'unicode' | 'punctuation' | 'multiline';
     /** Number of history reads, spread over the same time. Default: 0. */
     readonly reads?: number;
-    /** Largest fraction of broadcasts that the system may refuse. Beyond it the run is inconclusive. Default: 10%. */
-    readonly refused?: Fraction;
+    /** Largest fraction of broadcasts that the system may reject. Beyond it the run is inconclusive. Default: 10%. */
+    readonly rejected?: Fraction;
     /** Number of joins and leaves, spread over the same time. Default: 0. */
     readonly membership?: number;
   };
@@ -486,10 +486,10 @@ export interface ScenarioKeys {
     readonly lasts?: Duration;
     /** Round trips that add to lasts. */
     readonly trips?: number;
-    /** The event that ends it: first-confirmed, confirmed, delivered, healed, or { reconnected: [NODE] }. */
+    /** The event that ends it: first-acknowledged, acknowledged, delivered, healed, or { reconnected: [NODE] }. */
     readonly until?:
-      | 'first-confirmed'
-      | 'confirmed'
+      | 'first-acknowledged'
+      | 'acknowledged'
       | 'delivered'
       | 'healed'
       | {
@@ -525,8 +525,8 @@ export interface ScenarioKeys {
       readonly check: string;
       /** The client that shows the violation. */
       readonly at?: 'sender' | 'connected-client' | 'reconnected-client' | 'fresh-client' | 'one-copy';
-      /** For a message that no client got: whether it was confirmed. */
-      readonly confirmed?: boolean;
+      /** For a message that no client got: whether it was acknowledged. */
+      readonly acknowledged?: boolean;
       /** The program that fails. */
       readonly program?: string;
       /** The exit code of the program, or the signal that ends it. */
@@ -768,7 +768,7 @@ export type ScenarioFault = {
   readonly in?: string;
   /** One of the test's phases. Times then count from its start. */
   readonly phase?: number;
-  /** With phase: a further delay, in round trips. One is the run's fastest confirmation. */
+  /** With phase: a further delay, in round trips. One is the run's fastest acknowledgement. */
   readonly trips?: number;
   /** With phase: the fault lasts at least until the end of this phase. */
   readonly through?: number;
@@ -980,7 +980,7 @@ export type ScenarioOperation = {
   readonly in?: string;
   /** One of the test's phases. Times then count from its start. */
   readonly phase?: number;
-  /** With phase: a further delay, in round trips. One is the run's fastest confirmation. */
+  /** With phase: a further delay, in round trips. One is the run's fastest acknowledgement. */
   readonly trips?: number;
   /** Virtual time of the operation. */
   readonly at: Duration;

@@ -34,14 +34,14 @@ export interface PageDefinition<Setup = unknown> {
    */
   open?: ((page: Page, visit: Visit<Setup>) => unknown) | undefined;
   /**
-   * Types and submits a message. It is confirmed once this has returned, and the page shows it without `pending`.
-   * Throwing `Refused` of `tutti/user` refuses the message. Any other error leaves its outcome unknown.
+   * Types and submits a message. It is acknowledged once this has returned, and the page shows it without `pending`.
+   * Throwing `Rejected` of `tutti/user` rejects the message. Any other error leaves its outcome unknown.
    */
   send?: ((page: Page, message: TypedMessage) => unknown) | undefined;
-  /** Replaces the text of the user's own message. It is confirmed and refused like a message. */
+  /** Replaces the text of the user's own message. It is acknowledged and rejected like a message. */
   edit?: ((page: Page, edit: TypedMessage & ShownMessage) => unknown) | undefined;
   /**
-   * Deletes the user's own message. That is confirmed once this has returned, and the text is gone. If the page removes
+   * Deletes the user's own message. That is acknowledged once this has returned, and the text is gone. If the page removes
    * the text at once and restores it after a failure, wait here for the server's answer.
    */
   delete?: ((page: Page, deletion: ShownMessage) => unknown) | undefined;

@@ -17,12 +17,12 @@ export async function invalidSelectorIn(definition: PageDefinition, page: Page):
 }
 
 /** The reason why the sender's page does not show a text as sent. */
-export async function whyUnconfirmed(text: string, { messages, pending }: PageDefinition, tabs: Tabs, page: Page) {
+export async function whyUnacknowledged(text: string, { messages, pending }: PageDefinition, tabs: Tabs, page: Page) {
   const id = idOf(text);
   const entry = tabs.entries.find((each) => indexOfId(each.text, id) >= 0);
   if (entry?.pending) {
     const mark = typeof pending === 'string' ? `\`pending\` ("${pending}")` : '`pending`';
-    return `${mark} still marks ${id}; it must match only until the server has confirmed a message`;
+    return `${mark} still marks ${id}; it must match only until the server has acknowledged a message`;
   }
   if (entry !== undefined) return `the page shows ${id} as "${entry.text}", without the word after the id`;
   const matchCount = await tabs.countMatches(page);

@@ -1,30 +1,30 @@
 /**
- * Queues the user's messages, edits and deletions, and types them into the page one by one. Each is confirmed once the
+ * Queues the user's messages, edits and deletions, and types them into the page one by one. Each is acknowledged once the
  * list shows its result.
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Page } from 'playwright-core';
-import { Refused, user } from '../user/index.ts';
+import { Rejected, user } from '../user/index.ts';
 import type { Alarm } from './alarm.ts';
-import { Confirmations, type DeletedMessage, type Expectation, isGone, isSettled } from './confirmations.ts';
+import { Acknowledgements, type DeletedMessage, type Expectation, isGone, isSettled } from './acknowledgements.ts';
 import type { PageDefinition, TypedMessage } from './definition.ts';
-import { whyUnconfirmed } from './selectors.ts';
+import { whyUnacknowledged } from './selectors.ts';
 import type { Entry } from './sightings.ts';
 import { reportFailure } from './simulation.ts';
 import { stepLimitMs, type Tabs } from './tabs.ts';
 import { idOf } from './texts.ts';
 
-/** The user types on once a message is confirmed, or after this time. */
+/** The user types on once a message is acknowledged, or after this time. */
 const patienceMs = 1_000;
 
 export class Typist {
-  readonly #confirmations = new Confirmations();
+  readonly #acknowledgements = new Acknowledgements();
   readonly #steps: ((page: Page) => Promise<void>)[] = [];
   /** Aborts when the document in front is replaced. */
   #document = new AbortController();
   #dueMs = 0;
-  #hasConfirmed = false;
+  #hasAcknowledged = false;
   readonly #definition: PageDefinition;
   readonly #tabs: Tabs;
   readonly #alarm: Alarm;
@@ -70,10 +70,10 @@ export class Typist {
   }
 
   onList(entries: readonly Entry[]): void {
-    this.#confirmations.onList(entries);
+    this.#acknowledgements.onList(entries);
   }
 
-  /** The new list confirms no edit or deletion that began in the old one. */
+  /** The new list acknowledges no edit or deletion that began in the old one. */
   onListRestarted(): void {
     this.#document.abort();
     this.#document = new AbortController();
@@ -84,15 +84,15 @@ export class Typist {
     this.#alarm.wake();
   }
 
-  /** An outbox may deliver a message much later, so even one with an unknown outcome may still be confirmed. */
+  /** An outbox may deliver a message much later, so even one with an unknown outcome may still be acknowledged. */
   async #send(page: Page, text: string): Promise<void> {
     let timer: NodeJS.Timeout | undefined;
     try {
       await this.#definition.send?.(page, { id: idOf(text), text });
       timer = setTimeout(() => this.#giveUp(page, text), stepLimitMs);
     } catch (error) {
-      if (error instanceof Refused) {
-        user.refused(text, error.message);
+      if (error instanceof Rejected) {
+        user.rejected(text, error.message);
         return;
       }
       reportFailure('send', error);
@@ -100,16 +100,16 @@ export class Typist {
     }
     void this.#expect(isSettled(text)).then(() => {
       clearTimeout(timer);
-      this.#hasConfirmed = true;
-      user.accepted(text);
+      this.#hasAcknowledged = true;
+      user.acknowledged(text);
     });
   }
 
-  /** Once a message was confirmed, the selectors are right. */
+  /** Once a message was acknowledged, the selectors are right. */
   async #giveUp(page: Page, text: string): Promise<void> {
     user.unknown(text);
-    if (this.#hasConfirmed) return;
-    const reason = await whyUnconfirmed(text, this.#definition, this.#tabs, page).catch(() => undefined);
+    if (this.#hasAcknowledged) return;
+    const reason = await whyUnacknowledged(text, this.#definition, this.#tabs, page).catch(() => undefined);
     if (reason !== undefined) reportFailure('send', `after ${stepLimitMs} ms, ${reason}`);
   }
 
@@ -123,7 +123,7 @@ export class Typist {
           const expectation: Expectation = (entries) => !signal.aborted && isDone(entries);
           void this.#expect(expectation).then(resolve);
           void sleep(stepLimitMs).then(() => {
-            this.#confirmations.giveUp(expectation);
+            this.#acknowledgements.giveUp(expectation);
             reject(new Error(`the page does not show the change within ${stepLimitMs} ms`));
           });
         } catch (error) {
@@ -138,7 +138,7 @@ export class Typist {
   async #expect(expectation: Expectation): Promise<void> {
     const dueMs = performance.now() + patienceMs;
     this.#dueMs = dueMs;
-    await this.#confirmations.expect(expectation, this.#tabs.entries);
+    await this.#acknowledgements.expect(expectation, this.#tabs.entries);
     if (this.#dueMs === dueMs) this.#dueMs = 0;
     this.#alarm.wake();
   }

@@ -219,10 +219,10 @@ function isProbe({ what, detail }: TraceEntry): boolean {
   return what === 'operation' && detail.kind === 'broadcast' && detail.isProbe === true;
 }
 
-/** The message that is confirmed or delivered. */
+/** The message that is acknowledged or delivered. */
 function answeredIdOf({ what, name, detail }: TraceEntry): MessageId | undefined {
   if (what !== 'observe') return undefined;
-  if (name === 'outcome') return detail[2] === 'accepted' ? detail[1] : undefined;
+  if (name === 'outcome') return detail[2] === 'acknowledged' ? detail[1] : undefined;
   return name === 'delivered' ? detail[2].id : undefined;
 }
 
@@ -235,7 +235,7 @@ function withoutProbes(entries: Trace): Trace {
   return firstProbe < 0 ? entries : entries.slice(0, firstProbe);
 }
 
-/** A server may write a message only after it has confirmed it, so the path goes on for this time. */
+/** A server may write a message only after it has acknowledged it, so the path goes on for this time. */
 const afterAnswerUs = 3_000;
 
 /** All that happens from the sending of a message until it has arrived everywhere. `place` -1 is the last message. */

@@ -266,7 +266,7 @@ function profilingGroupsOf(builder: ScenarioBuilder): readonly Group[] {
     ...testsAt(ofAllServers, whenIdle, system),
   ];
   const rooms = trafficTests(similarRooms, system);
-  // A probe needs no confirmation, so only further messages show that the restarted servers work fully.
+  // A probe needs no acknowledgement, so only further messages show that the restarted servers work fully.
   const again = trafficTests(singleMessages, system).map((each) => ({ ...each, name: `${each.name}#2` }));
   const groups = system.stated.size ? [[...first, ...again, ...sizes], rooms] : [[...first, ...again], sizes, rooms];
   // A crash for good would end the run, and has no restart to measure.

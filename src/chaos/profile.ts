@@ -51,7 +51,7 @@ export interface Profile {
   readonly bootSteps: readonly Step[];
   /** The numbers of steps in the first run. The three lists have a sample of them. */
   readonly stepTotals: { readonly message: number; readonly reconnect: number; readonly boot: number };
-  /** From a restart of all servers to the first new message that is confirmed or delivered. Only deadlines use it. */
+  /** From a restart of all servers to the first new message that is acknowledged or delivered. Only deadlines use it. */
   readonly restartUs: number;
   /** The durations of the system's own timers, the roundest first. Those of pages are unknown. */
   readonly timersUs: readonly number[];

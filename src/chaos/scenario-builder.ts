@@ -281,10 +281,10 @@ export class ScenarioBuilder {
       ...environment,
       'event-order': 'random',
       settings,
-      // A service may refuse messages during any outage.
+      // A service may reject messages during any outage.
       workload: {
         ...(!hasOwnMessages && { broadcasts: 0 }),
-        refused: '100%',
+        rejected: '100%',
         ...(triesSizes && { 'guaranteed-size': `${smallBytes}B` }),
       },
       ...(scenario.programs === undefined && { deadlines: { response: within, delivery: within }, heal: { within } }),

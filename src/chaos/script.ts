@@ -264,7 +264,7 @@ export class Script {
     }
   }
 
-  /** The user of a page waits for each confirmation, so a faster series only gets fewer messages into its time. */
+  /** The user of a page waits for each acknowledgement, so a faster series only gets fewer messages into its time. */
   #maxCountOf(sender: Sender, senders: readonly Sender[], { count = 1, everyTrips = 1, isLoad }: Series): number {
     const isPage = ({ client }: Sender) => this.#options.pages.includes(client);
     if (!isPage(sender)) return Number.POSITIVE_INFINITY;
@@ -305,7 +305,7 @@ export class Script {
     this.send(senders, { count, everyUs: Math.min(spanUs, this.#options.limits.absenceUs) / count });
   }
 
-  /** Sends until each message of the series is confirmed, and waits for their deliveries. */
+  /** Sends until each message of the series is acknowledged, and waits for their deliveries. */
   talk(senders: readonly Sender[], series: Series = {}, patienceUs?: number): void {
     if (this.#hasOpenEntries) this.nextPhase();
     this.send(senders, series);

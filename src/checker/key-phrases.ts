@@ -8,7 +8,7 @@ const phrasesOfMessages: Readonly<Record<string, string>> = {
   'total-order': 'clients get messages in different orders',
   'sender-order': 'a client gets the messages of one sender in the wrong order',
   'causal-order': 'a client gets a message before its cause',
-  'real-time': 'a message overtakes one that was already confirmed or delivered',
+  'real-time': 'a message overtakes one that was already acknowledged or delivered',
   'delivered-twice': 'a client gets a message twice',
   'never-broadcast': 'a client gets a message that nobody sent in its room',
   'bytes-changed': 'a message arrives with an altered text',
@@ -16,8 +16,8 @@ const phrasesOfMessages: Readonly<Record<string, string>> = {
   undelivered: 'a client misses a message',
   uniformity: 'only clients that crash get a message',
   'delivered-to-non-member': 'a client gets a message of a room that it is not in',
-  'refused-yet-delivered': 'a refused message is delivered',
-  'accepted-and-refused': 'a message is both confirmed and refused',
+  'rejected-yet-delivered': 'a rejected message is delivered',
+  'acknowledged-and-rejected': 'a message is both acknowledged and rejected',
   stale: 'a read lacks a message from before its start',
   late: 'a message arrives after its deadline',
   overdue: 'a message waits although no fault is active',
@@ -28,11 +28,11 @@ const phrasesOfMessages: Readonly<Record<string, string>> = {
   'state-differs': 'two devices of a user end with different states',
   'edit-reverted': 'a client goes back to an older text',
   'deletion-reverted': 'a deleted message returns at a client',
-  'edit-lost': 'a fresh client misses a confirmed edit',
+  'edit-lost': 'a fresh client misses an acknowledged edit',
   'deletion-lost': 'a fresh client gets a deleted message',
   excluded: 'a removed member still gets messages',
   stuck: 'a client can no longer send or receive',
-} satisfies Record<Exclude<MessageCheck, 'validity' | 'accepted-lost'> | 'lost' | 'stuck', string>;
+} satisfies Record<Exclude<MessageCheck, 'validity' | 'acknowledged-lost'> | 'lost' | 'stuck', string>;
 
 const verbsOfContract: Readonly<Record<ContractViolation['check'], string>> = {
   threw: 'crashes',
@@ -72,8 +72,8 @@ export function checksOfKeys(properties: readonly PropertyFactory[]): readonly s
 
 /** A key as a phrase for people: `a client that reconnects misses a message`, `api crashes in parse of log.js`. */
 export function describeKey(key: FindingKey): string {
-  const { check, at, confirmed, program = 'a node' } = key;
-  if (confirmed !== undefined) return `no client gets ${confirmed ? 'a confirmed' : 'an unconfirmed'} message`;
+  const { check, at, acknowledged, program = 'a node' } = key;
+  if (acknowledged !== undefined) return `no client gets ${acknowledged ? 'an acknowledged' : 'an unacknowledged'} message`;
   if (check === 'stuck' && at !== undefined) return 'a read of the history does not complete';
   if (Object.hasOwn(verbsOfFailures, check)) return `${program} ${verbsOfFailures[check]}${describeOrigin(key)}`;
   const phrase = Object.hasOwn(phrasesOfMessages, check) ? phrasesOfMessages[check] : undefined;

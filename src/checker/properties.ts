@@ -10,7 +10,7 @@ const summaries = new Map([
   ['ordered', 'everyone applies and delivers the messages in one order'],
   ['exactly-once', 'a message is delivered once and unchanged, and a join or leave takes effect once'],
   ['all-or-nothing', 'a message is applied and delivered everywhere it is expected, or nowhere'],
-  ['persisted', 'confirmed, applied and delivered messages survive every crash'],
+  ['persisted', 'acknowledged, applied and delivered messages survive every crash'],
   ['no-stale-reads', 'a read returns the messages of the room, up to the newest that was known when it began'],
   ['liveness', 'every request is answered in time, and after the heal every room works'],
   ['bounded-latency', 'clients get connected in time, and connected clients get each message in time'],

@@ -21,13 +21,13 @@ export interface FindingKey extends ErrorOrigin {
   readonly check: string;
   /** The client that shows the violation. `one-copy`: a fresh client that reaches only one copy of a server. */
   readonly at?: (typeof viewpoints)[number] | undefined;
-  /** For a message that no client got: whether the system has confirmed it. */
-  readonly confirmed?: boolean | undefined;
+  /** For a message that no client got: whether the system has acknowledged it. */
+  readonly acknowledged?: boolean | undefined;
   /** The program that has failed. The key of a finding about messages names no program. */
   readonly program?: string | undefined;
 }
 
-const fields = ['check', 'at', 'confirmed', 'program', 'status', 'function', 'file'] satisfies (keyof FindingKey)[];
+const fields = ['check', 'at', 'acknowledged', 'program', 'status', 'function', 'file'] satisfies (keyof FindingKey)[];
 
 /** The key as JSON, with its fields in a fixed order: for maps and file names. */
 export function idOfKey(key: FindingKey): string {

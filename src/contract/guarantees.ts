@@ -17,7 +17,7 @@ export const guaranteeValues = {
  * - `total`: all receivers agree on one order, which may be any.
  * - `per-sender`: the messages of a sender keep the order of sending (FIFO), until the sender restarts.
  * - `causal`: a message also follows all that its sender had got, and their causes. It includes `per-sender`.
- * - `real-time`: a message follows all that were confirmed or delivered anywhere before it was sent.
+ * - `real-time`: a message follows all that were acknowledged or delivered anywhere before it was sent.
  */
 export type OrderClaim = (typeof guaranteeValues.order)[number];
 
@@ -128,9 +128,9 @@ export function isAtomicBroadcast({ delivery, order, uniform, to, persisted }: G
 
 /**
  * `lost`: no client got the message, or the system no longer has it. `not-delivered`: the message exists, and a client
- * never got it. `unexpected`: delivered although nobody sent it in this room, it was refused, or the client is not a
- * member. `not-durable`: confirmed, applied or delivered before it was durable. `late`: a deadline was missed. `stuck`:
- * something that was due never happened. Of edits and deletions: `lost-update`: the system no longer has a confirmed
+ * never got it. `unexpected`: delivered although nobody sent it in this room, it was rejected, or the client is not a
+ * member. `not-durable`: acknowledged, applied or delivered before it was durable. `late`: a deadline was missed. `stuck`:
+ * something that was due never happened. Of edits and deletions: `lost-update`: the system no longer has an acknowledged
  * one. `diverged`: two devices end with different versions. `reverted`: a device goes back to an older version.
  */
 export const findingKinds = [

@@ -2,8 +2,8 @@
 
 import type { Message, MessageId, NodeId, Role, RoomId } from './values.ts';
 
-/** `refused`: the message can never be committed. `unknown`: the client cannot know. */
-export type Outcome = 'accepted' | 'refused' | 'unknown';
+/** `rejected`: the message can never be committed. `unknown`: the client cannot know. */
+export type Outcome = 'acknowledged' | 'rejected' | 'unknown';
 
 export interface ListEntry {
   readonly message: Message;
@@ -53,7 +53,7 @@ export interface Observer {
   connected(gateway: NodeId): void;
   /** The session is over. */
   disconnected(): void;
-  /** The server has confirmed that this client gets the room's messages from now on. For `to: subscribed` and `connected`. */
+  /** The server has acknowledged that this client gets the room's messages from now on. For `to: subscribed` and `connected`. */
   subscribed(room: RoomId): void;
   /** The subscription has ended. Under `to: connected` it ends with its connection, under `subscribed` it does not. */
   unsubscribed(room: RoomId): void;

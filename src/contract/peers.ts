@@ -15,7 +15,7 @@ export interface PeerHost<Packet extends AnyPacket> extends Host<Packet> {
   readonly others: readonly NodeId[];
   /** The values of the protocol's `settings`. */
   readonly settings: Topology['settings'];
-  /** Passes a message to the application. A peer's own message counts as confirmed when that peer delivers it. */
+  /** Passes a message to the application. A peer's own message counts as acknowledged when that peer delivers it. */
   deliver(message: Message): void;
 }
 
@@ -102,7 +102,7 @@ function bootNode<Packet extends AnyPacket>(
       const { room, message } = operation;
       host.observe.broadcast(room, message.id);
       const peer = peersByRoom.get(room);
-      if (peer === undefined) return host.observe.outcome(room, message.id, 'refused', 'not a member');
+      if (peer === undefined) return host.observe.outcome(room, message.id, 'rejected', 'not a member');
       return peer.broadcast(message);
     },
   };
@@ -114,7 +114,7 @@ function startPeer<Packet extends AnyPacket>(
   settings: Topology['settings'],
   start: StartPeer<Packet>,
 ): Peer<Packet> {
-  const unconfirmed = new Set<MessageId>();
+  const unacknowledged = new Set<MessageId>();
   const peer = start({
     ...membersOf(host),
     peers: [...members],
@@ -122,14 +122,14 @@ function startPeer<Packet extends AnyPacket>(
     settings,
     deliver(message) {
       host.observe.delivered(room, 0, message);
-      if (unconfirmed.delete(message.id)) host.observe.outcome(room, message.id, 'accepted');
+      if (unacknowledged.delete(message.id)) host.observe.outcome(room, message.id, 'acknowledged');
     },
   });
   return {
     ...(typeof peer.state === 'function' && { state: () => peer.state?.() }),
     receive: (from, packet) => peer.receive(from, packet),
     broadcast(message) {
-      unconfirmed.add(message.id);
+      unacknowledged.add(message.id);
       return peer.broadcast(message);
     },
   };

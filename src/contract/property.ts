@@ -22,7 +22,7 @@ export interface NodeInfo {
 
 /** Time limits in virtual microseconds. */
 export interface Deadlines {
-  /** From the request to send a message (`broadcast`) to its outcome: accepted, refused or unknown. */
+  /** From the request to send a message (`broadcast`) to its outcome: acknowledged, rejected or unknown. */
   readonly responseUs: number;
   /** The limit for delivering a message, and for establishing a requested connection. */
   readonly deliveryUs: number;

@@ -12,7 +12,7 @@ export const findingKeySchema = z
   .strictObject({
     check: z.string(),
     at: z.enum(viewpoints).optional(),
-    confirmed: z.boolean().optional(),
+    acknowledged: z.boolean().optional(),
     program: z.string().optional(),
     status: z.union([z.int(), z.string()]).optional(),
     function: z.string().optional(),

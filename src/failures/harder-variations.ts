@@ -103,7 +103,7 @@ function messageNear(atUs: number, { violation }: Failure, graph: HopGraph): Mes
   return own ?? ordinary.sort((one, other) => distanceOf(one) - distanceOf(other))[0];
 }
 
-/** All events from the sending of the message to its confirmation and its last first delivery. */
+/** All events from the sending of the message to its acknowledgement and its last first delivery. */
 function pathOf({ message, sentIndex, deliveries: reports }: MessagePath, graph: HopGraph): readonly TraceEntry[] {
   const firstReports = new Map(reports.toReversed().map(({ node, index }) => [node, index]));
   const deliveries = [...firstReports].flatMap(([node, index]) => (graph.isFreshClient(node) ? [] : index));

@@ -26,7 +26,7 @@ export type BatchDimension = 'seed' | 'run';
 export interface BatchRun extends Judgement, RunFacts {
   readonly persistence: Persistence;
   /** By the kind of change. */
-  readonly confirmedChanges: Readonly<Record<string, number>>;
+  readonly acknowledgedChanges: Readonly<Record<string, number>>;
   /** Its seed, or its tests. */
   readonly label: string;
 }
@@ -83,7 +83,7 @@ function coverageGapsOf(all: readonly BatchRun[], { unit }: BatchOptions): reado
   const unmet = groupsOf(runs, (run) => run.unmet, keyOf).flatMap(({ first, runs: lacking }) => {
     const metCount = runs.length - lacking.length;
     if (first.kind === 'at-least') return tooFewRuns(first, metCount, runs.length, unit);
-    if (first.kind === 'change') return all.some((run) => confirms(run, first.name)) ? [] : [questionOfUnmet(first)];
+    if (first.kind === 'change') return all.some((run) => acknowledges(run, first.name)) ? [] : [questionOfUnmet(first)];
     // A run without a restart does not lack this test, but has not made it either.
     const isMet = first.kind === 'persistence' ? runs.some((run) => run.persistence === 'tested') : metCount > 0;
     return isMet ? [] : [questionOfUnmet(first)];
@@ -92,8 +92,8 @@ function coverageGapsOf(all: readonly BatchRun[], { unit }: BatchOptions): reado
   return withoutEffect.length === runs.length ? [...withoutEffect.slice(0, 1), ...unmet] : unmet;
 }
 
-function confirms({ confirmedChanges }: BatchRun, kind: string): boolean {
-  return (confirmedChanges[kind] ?? 0) > 0;
+function acknowledges({ acknowledgedChanges }: BatchRun, kind: string): boolean {
+  return (acknowledgedChanges[kind] ?? 0) > 0;
 }
 
 const alwaysHalted: OpenQuestion = {

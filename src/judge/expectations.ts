@@ -16,8 +16,8 @@ export const anyRunPpm = 0;
  * - `outside-model`: such an entry never happened, because it would have exceeded `model.faulty`.
  * - `fault-setting`: a fault of another section never happened, such as `network.loss`.
  * - `sometimes`: a coverage point was never reached.
- * - `refused`: too many messages were refused.
- * - `change`: an edit, deletion or kick was requested, and none of that kind was confirmed.
+ * - `rejected`: too many messages were rejected.
+ * - `change`: an edit, deletion or kick was requested, and none of that kind was acknowledged.
  * - `at-least`: a fault happened fewer than `wanted` times.
  *
  * In a batch, a fraction `ofPpm` of the runs must meet an `at-least`, and one run is enough for any other kind. A run
@@ -29,7 +29,7 @@ export interface UnmetExpectation {
     | 'echoes'
     | 'agreement'
     | 'persistence'
-    | 'refused'
+    | 'rejected'
     | 'change'
     | 'sometimes'
     | 'fault-rule'
@@ -57,10 +57,10 @@ export function questionOfUnmet({ kind, name, found, wanted }: UnmetExpectation)
         reason: 'a server restarted, and nothing shows whether messages survived',
         remedy: 'let clients handle `read`, or claim `history: none` or `persisted: false` in `guarantees`',
       };
-    case 'refused':
-      return unmet(`refused messages: ${found}, at most ${wanted} allowed`, 'to allow more, raise `workload.refused`');
+    case 'rejected':
+      return unmet(`rejected messages: ${found}, at most ${wanted} allowed`, 'to allow more, raise `workload.rejected`');
     case 'change':
-      return unmet(`no ${name} was confirmed`, seeChanges(name));
+      return unmet(`no ${name} was acknowledged`, seeChanges(name));
     case 'sometimes':
       return unmet(`"${name}" never happened`, 'to allow this, remove it from `sometimes`');
     case 'fault-rule':

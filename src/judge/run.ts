@@ -71,7 +71,7 @@ function expectedWaiver(expected: readonly string[], { kind, property }: Finding
 export function doubtsOf(run: RunFacts): readonly OpenQuestion[] {
   // All messages that were under way are undecided, and the limit says why.
   if (run.limit !== null) return [limitQuestion(run.limit)];
-  const undecided = run.counts.ledger.undecidedConfirmed.find((entry) => !isPartOfFinding(entry, run));
+  const undecided = run.counts.ledger.undecidedAcknowledged.find((entry) => !isPartOfFinding(entry, run));
   const ofLedger = undecided === undefined ? [] : [undecidedQuestion(undecided)];
   // A halted system serves no reader and no probe.
   if (isHalted(run)) return ofLedger;
@@ -165,6 +165,6 @@ function questionsOfLog({ deliveries, ledger, isComplete, isFinished }: LogFacts
   if (deliveries === 'echoes') return [onlyEchoes];
   if (!isFinished) return [];
   // A log that may lack lines leaves messages undecided, and its report lists them. But a room needs a member.
-  const undecided = ledger.undecidedConfirmed.find(({ reason }) => isComplete || reason === 'no-receiver');
+  const undecided = ledger.undecidedAcknowledged.find(({ reason }) => isComplete || reason === 'no-receiver');
   return undecided === undefined ? [] : [undecidedQuestion(undecided)];
 }

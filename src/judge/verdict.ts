@@ -58,7 +58,7 @@ export interface PathDifference {
 }
 
 export const questionKinds = [
-  // The ledger cannot decide about a confirmed message.
+  // The ledger cannot decide about an acknowledged message.
   'undecided',
   // No reader has checked the claimed history.
   'history',

@@ -48,7 +48,7 @@ function broadcastsOf(recording: Recording): Map<number, Broadcast> {
   const fileStarts = new Set(recording.files.map(({ start }) => start));
   /** By node and room. */
   const pasts = new Map<number, Map<number, Past>>();
-  /** The messages that were delivered or confirmed in this file. */
+  /** The messages that were delivered or acknowledged in this file. */
   const arrived = new Set<number>();
   for (let seq = 0; seq < recording.length; seq++) {
     const kind = recording.kindOf(seq);
@@ -59,7 +59,7 @@ function broadcastsOf(recording: Recording): Map<number, Broadcast> {
       arrived.clear();
     }
     if (kind === 'restarted') pasts.delete(node);
-    if (kind === 'accepted' || kind === 'delivered') arrived.add(message);
+    if (kind === 'acknowledged' || kind === 'delivered') arrived.add(message);
     if (kind !== 'broadcast' && kind !== 'delivered' && kind !== 'listed') continue;
     const rooms = getOrCreate(pasts, node, () => new Map<number, Past>());
     const past = getOrCreate(rooms, recording.roomOf(seq), (): Past => ({ got: [] }));

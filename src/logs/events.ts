@@ -17,7 +17,7 @@ export interface LogCompleteness {
   readonly coversStart: boolean;
 }
 
-const outcomeKinds: readonly EventKind[] = ['accepted', 'refused', 'unknown'];
+const outcomeKinds: readonly EventKind[] = ['acknowledged', 'rejected', 'unknown'];
 const requestKinds: readonly EventKind[] = ['broadcast', 'edit', 'delete'];
 const senderKinds: readonly EventKind[] = [...requestKinds, ...outcomeKinds];
 const memberKinds: readonly EventKind[] = [
@@ -120,8 +120,8 @@ function eventAt(recording: Recording, seq: number): HistoryEvent {
         seq,
         atUs,
       };
-    case 'accepted':
-    case 'refused':
+    case 'acknowledged':
+    case 'rejected':
     case 'unknown':
       return { type: 'outcome', message: message(), outcome: type, seq, atUs };
     case 'restarted': // `durable`: the client still knows which messages it has delivered.

@@ -71,8 +71,8 @@ function describeEvent(recording: Recording, seq: number): string {
     case 'unsubscribed':
     case 'restarted':
       return `${node} is ${kind}`;
-    case 'accepted':
-      return `${message} is confirmed`;
+    case 'acknowledged':
+      return `${message} is acknowledged`;
     case 'unknown':
       return `the outcome of ${message} is unknown`;
     case 'edit':

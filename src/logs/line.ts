@@ -77,14 +77,14 @@ const lineSchema = z.discriminatedUnion('event', [
     body: z.string().describe('the new text, or a hash of it; it differs from all other versions'),
   }),
   line('delete', 'the sender deletes its message; a list may keep any placeholder', { node, message, change }),
-  line('removing', 'another member asks to remove the node; it gets nothing that is sent after the confirmation', {
+  line('removing', 'another member asks to remove the node; it gets nothing that is sent after the acknowledgement', {
     node,
     room,
     change,
   }),
   line('compared', 'two devices of one user have caught up, and must have equal states', { node, room, peer: node }),
-  line('accepted', 'the sender gets the confirmation', { message: subject }),
-  line('refused', 'the sender learns that nobody will get the message', { message: subject }),
+  line('acknowledged', 'the sender gets the acknowledgement', { message: subject }),
+  line('rejected', 'the sender learns that nobody will get the message', { message: subject }),
   line('unknown', 'the sender gives up; the message may still be delivered', { message: subject }),
   line('joined', 'the node is a member from here on; its earlier deliveries no longer count', { node, room }),
   line('left', 'the node gets nothing more of the room', { node, room }),
@@ -93,7 +93,7 @@ const lineSchema = z.discriminatedUnion('event', [
   line('stuck', 'the node no longer works, so its missing messages are undecided', { node, room }),
   line('resumed', 'the restarted node has loaded its earlier deliveries', { node, room }),
   line('disconnected', 'the connection of the node ends', { node }),
-  line('subscribed', 'the server has confirmed the subscription of the node', { node, room }),
+  line('subscribed', 'the server has acknowledged the subscription of the node', { node, room }),
   line('unsubscribed', 'the subscription has ended; under `to: connected` also if its connection is lost', {
     node,
     room,

@@ -32,7 +32,7 @@ export function findNotChecked(
   const { hasTwoReceivers, idleNodes, withoutPredecessor } = analyzeSessions(recording);
   const gaps: readonly (readonly [isMissing: boolean, what: string, why: string])[] = [
     [unsent.length > 0 && !isComplete, `anyone sent ${unsentNames}`, 'no line has their event `broadcast`'],
-    [recording.countOf('accepted') === 0, 'confirmed messages are kept', 'no line has the event `accepted`'],
+    [recording.countOf('acknowledged') === 0, 'acknowledged messages are kept', 'no line has the event `acknowledged`'],
     [!recording.hasBodies, 'messages are altered', 'no line has a `body`'],
     [order.includes('total') && !hasTwoReceivers, 'all get the same order', 'no room has two nodes with deliveries'],
     [

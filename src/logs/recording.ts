@@ -118,7 +118,7 @@ export class Recording {
   readonly #changes = new Set<number>();
   /** Each message with each body that an edit has given it. */
   readonly #edits = new Set<string>();
-  /** By message, the first event that delivers it, or confirms it to its sender (`accepted`). */
+  /** By message, the first event that delivers it, or acknowledges it to its sender (`acknowledged`). */
   readonly #arrivals = integers();
   /** By message, the room in which it was broadcast, or else first delivered. */
   readonly #messageRooms = integers();
@@ -290,7 +290,7 @@ export class Recording {
     if (parsed.event === 'broadcast' || (parsed.event === 'delivered' && this.#messageRooms.get(message) === none)) {
       this.#messageRooms.set(message, room);
     }
-    const hasArrived = parsed.event === 'delivered' || parsed.event === 'accepted';
+    const hasArrived = parsed.event === 'delivered' || parsed.event === 'acknowledged';
     if (hasArrived && this.#arrivals.get(message) === none) this.#arrivals.set(message, seq);
     this.#kinds.set(seq, eventKinds.indexOf(parsed.event));
     this.#nodes.set(seq, 'node' in parsed && parsed.node !== undefined ? this.nodes.numberOf(parsed.node) : none);

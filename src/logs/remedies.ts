@@ -24,13 +24,13 @@ export function findRemedy(recording: Recording, finding: Violation): string | u
   if (kind === 'duplicated' && hasEarlier('delivered', recording.messages.numberOf(messageId))) {
     return `if ${name} restarted and forgot the messages that it had got, log \`restarted\` there`;
   }
-  // Showing one's own messages before they are confirmed can break only these two orders.
+  // Showing one's own messages before they are acknowledged can break only these two orders.
   if (
     kind === 'out-of-order' &&
     (check === 'total-order' || check === 'real-time') &&
     hasEarlier('broadcast', recording.messages.numberOf(related ?? messageId))
   ) {
-    return `if ${name} shows its own messages at once, log \`delivered\` when the server confirms them`;
+    return `if ${name} shows its own messages at once, log \`delivered\` when the server acknowledges them`;
   }
   if (kind !== 'lost' && kind !== 'not-delivered') return undefined;
   if (related === undefined) return 'if the log ends while messages are under way, use --unfinished';

@@ -74,8 +74,8 @@ function finalReadsLines(runs: readonly RunResult[], isVerbose: boolean): string
 function changeLines(runs: readonly RunResult[], isVerbose: boolean): string[] {
   const allFinalReads = allFinalReadsOf(runs);
   const nouns = { edit: 'edit', delete: 'deletion', kick: 'removal' };
-  const confirmed = changeKinds.flatMap((kind) => {
-    const count = sumOf(runs, ({ confirmedChanges }) => confirmedChanges[kind]);
+  const acknowledged = changeKinds.flatMap((kind) => {
+    const count = sumOf(runs, ({ acknowledgedChanges }) => acknowledgedChanges[kind]);
     return count === 0 ? [] : pluralize(count, nouns[kind]);
   });
   const lacking = undefinedChanges(runs);
@@ -85,7 +85,7 @@ function changeLines(runs: readonly RunResult[], isVerbose: boolean): string[] {
   const state =
     compared.length > 0 ? `state compared between devices${inRuns(compared.length, runs)}` : uncomparedStateText;
   return [
-    isVerbose && confirmed.length > 0 ? `confirmed changes: ${confirmed.join(', ')}` : '',
+    isVerbose && acknowledged.length > 0 ? `acknowledged changes: ${acknowledged.join(', ')}` : '',
     lacking.length > 0 ? `not tested, because no client defines it: ${lacking.join(', ')}` : '',
     stated.length > 0 && (isVerbose || compared.length === 0) ? state : '',
   ];

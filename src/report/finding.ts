@@ -22,7 +22,7 @@ type Counts = RunResult['counts'];
 const titlesOfChecks = new Map([
   ['all-or-nothing/applied-before-durable', 'applied before it was durable'],
   ['all-or-nothing/delivered-before-durable', 'delivered before it was durable'],
-  ['persisted/accepted-before-durable', 'confirmed before it was durable'],
+  ['persisted/acknowledged-before-durable', 'acknowledged before it was durable'],
   ['contract/threw', 'crashed'],
 ]);
 
@@ -65,8 +65,8 @@ export function relationText(relation: Relation, other: string): string {
 
 const alwaysCounted: readonly FindingKind[] = ['lost', 'duplicated', 'out-of-order'];
 
-/** `40 sent, 40 confirmed: 1 lost, 0 duplicated, 0 out of order`, then the ledger, and a line for each exemption. */
-export function countsLines({ sent, confirmed, violated, exempted, ledger, isLowerBound }: Counts): string[] {
+/** `40 sent, 40 acknowledged: 1 lost, 0 duplicated, 0 out of order`, then the ledger, and a line for each exemption. */
+export function countsLines({ sent, acknowledged, violated, exempted, ledger, isLowerBound }: Counts): string[] {
   // "0 duplicated" would contradict the tolerated duplicates.
   const isExempted = (kind: FindingKind) => exempted.some((each) => each.kind === kind);
   // The checker does not count a misrouted message as lost, so it has not established "0 lost".
@@ -76,7 +76,7 @@ export function countsLines({ sent, confirmed, violated, exempted, ledger, isLow
   const limit = isLowerBound ? ['these are lower bounds: counting stopped after a million missing deliveries'] : [];
   const anomalies = kinds.length === 0 ? '' : `: ${listCounts(kinds, violated)}`;
   return [
-    `${formatCount(sent)} sent, ${formatCount(confirmed)} confirmed${anomalies}`,
+    `${formatCount(sent)} sent, ${formatCount(acknowledged)} acknowledged${anomalies}`,
     ledgerText([ledger]),
     ...exemptedLines(exempted),
     ...limit,

@@ -28,12 +28,12 @@ export function generatedLines(scenario: NonNullable<RunResult['generatedScenari
 }
 
 /**
- * Leaves out two keys that only switch a default off: `refused: 100%` (no limit on refused messages) and `broadcasts:
+ * Leaves out two keys that only switch a default off: `rejected: 100%` (no limit on rejected messages) and `broadcasts:
  * 0` (no random messages).
  */
 function generatedWorkload(workload: unknown = {}): object | undefined {
   const isOff = (key: string, value: unknown) =>
-    (key === 'refused' && value === '100%') || (key === 'broadcasts' && value === 0);
+    (key === 'rejected' && value === '100%') || (key === 'broadcasts' && value === 0);
   const entries = Object.entries(workload as object).filter(([key, value]) => !isOff(key, value));
   return entries.length === 0 ? undefined : Object.fromEntries(entries);
 }

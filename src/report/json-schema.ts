@@ -131,7 +131,7 @@ const planSchema = z.strictObject({
         job: countSchema.describe('the tests of one job share a run'),
         hasRun: z.boolean(),
         ...judgementFields,
-        refused: countSchema.describe('how many of its messages were refused'),
+        rejected: countSchema.describe('how many of its messages were rejected'),
         failures: z.array(countSchema).describe('the numbers of its `failures`'),
       }),
     )
@@ -226,7 +226,7 @@ const ledgerSchema = z.strictObject({
   findings: countSchema,
   undecided: countSchema,
   toleratedLosses: ledgerEntriesSchema.describe('the first 100, each with its fault'),
-  undecidedConfirmed: ledgerEntriesSchema.describe('the first 100 undecided entries of confirmed messages'),
+  undecidedAcknowledged: ledgerEntriesSchema.describe('the first 100 undecided entries of acknowledged messages'),
 });
 
 const runSchema = z.strictObject({
@@ -261,7 +261,7 @@ const runSchema = z.strictObject({
   deliveryDeadlineUs: countSchema.nullable().describe('`deadlines.delivery`, if it is stated and was checked'),
   counts: z.strictObject({
     sent: countSchema,
-    confirmed: countSchema,
+    acknowledged: countSchema,
     violated: countsSchema.describe('messages, by kind of finding'),
     exempted: z
       .array(z.strictObject({ kind: z.enum(findingKinds), reason: z.enum(exemptionReasons), count: countSchema }))
@@ -279,7 +279,7 @@ const runSchema = z.strictObject({
       .describe('after a fault had ended, the receiver got none of the messages sent to it; null up to a second'),
     isLowerBound: z.literal(true).optional().describe('counting stopped after a million missing deliveries'),
   }),
-  // `not-exercised`: no server restarted after a confirmation or delivery. `untestable`: one did, but nothing could
+  // `not-exercised`: no server restarted after an acknowledgement or delivery. `untestable`: one did, but nothing could
   // show whether messages survived.
   persistence: z.enum(['not-claimed', 'not-exercised', 'tested', 'untestable']),
   finalReads: z
@@ -329,8 +329,8 @@ const runSchema = z.strictObject({
       broadcasts: countSchema.describe('with the probes; divide `sent` by this number'),
     })
     .describe('the packets that nodes sent to other nodes'),
-  outcomes: z.strictObject({ accepted: countSchema, refused: countSchema, unknown: countSchema }),
-  confirmedChanges: changeCountsSchema,
+  outcomes: z.strictObject({ acknowledged: countSchema, rejected: countSchema, unknown: countSchema }),
+  acknowledgedChanges: changeCountsSchema,
   faults: countsSchema,
   bounds: z
     .strictObject({
@@ -357,7 +357,7 @@ const runSchema = z.strictObject({
         name: z.string(),
         startUs: countSchema,
         faults: countsSchema,
-        refused: countSchema,
+        rejected: countSchema,
         waitedFor: z.string().nullable().describe('what its script has waited for in vain'),
         slowestDeliveryUs: countSchema,
         hasRecovered: z.boolean().describe('whether probes got through after it'),

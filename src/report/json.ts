@@ -145,9 +145,9 @@ export function explorationReport(exploration: ExplorationSummary, context: Repo
     plans: exploration.tables.map((table) => ({
       scenario: table.suite.name,
       tests: table.tests.map((test) => {
-        const { name, row, program, stage, job, hasRun, refused } = test;
+        const { name, row, program, stage, job, hasRun, rejected } = test;
         const failures = [...new Set(entriesOf(table, test).map(({ number }) => number))];
-        return { name, row, program, stage, job, hasRun, ...judgementOf(test), refused, failures };
+        return { name, row, program, stage, job, hasRun, ...judgementOf(test), rejected, failures };
       }),
       sizes: Object.fromEntries(stages.map((stage) => [stage, table.totals?.[stage].count ?? 0])),
       omissions: table.omissions,

@@ -59,7 +59,7 @@ export function briefSections(runs: readonly RunResult[], colors: Colors): strin
 function broadcastsText(runs: readonly RunResult[]): string {
   const count = (outcome: keyof RunResult['outcomes']) => formatCount(sumOf(runs, ({ outcomes }) => outcomes[outcome]));
   const sent = sumOf(runs, ({ broadcasts }) => broadcasts);
-  return `${pluralize(sent, 'broadcast')}: ${count('accepted')} confirmed, ${count('refused')} refused, ${count('unknown')} unknown`;
+  return `${pluralize(sent, 'broadcast')}: ${count('acknowledged')} acknowledged, ${count('rejected')} rejected, ${count('unknown')} unknown`;
 }
 
 /** `420 packets, 4 per broadcast or probe, and 96 heartbeats` */

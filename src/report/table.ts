@@ -95,7 +95,7 @@ export function resultTable(table: PlanTable, out: string, isVerbose = true): Re
     facts: [
       { label: 'plan', lines: planLines(table) },
       { label: 'inconclusive', lines: inconclusiveLines(tests) },
-      { label: 'refused', lines: refusedLines(table) },
+      { label: 'rejected', lines: rejectedLines(table) },
       { label: 'crashed', lines: crashLines(runs) },
       { label: 'checked', lines: checkedLines(runs, isVerbose) },
       { label: 'waits', lines: isVerbose ? [...slowestLines(runs), ...slowestWithoutFaults(tests)] : [] },
@@ -210,13 +210,13 @@ function inconclusiveLines(tests: readonly TriedTest[]): string[] {
   return [...lines.slice(0, maxReasons).flat(), ...rest];
 }
 
-function refusedLines({ tests, runs }: PlanTable): string[] {
-  const refused = runs.reduce((sum, { outcomes }) => sum + outcomes.refused, 0);
-  if (refused === 0) return [];
+function rejectedLines({ tests, runs }: PlanTable): string[] {
+  const rejected = runs.reduce((sum, { outcomes }) => sum + outcomes.rejected, 0);
+  if (rejected === 0) return [];
   const sent = runs.reduce((sum, { broadcasts }) => sum + broadcasts, 0);
-  const own = tests.filter((test) => test.refused > 0).sort((one, other) => other.refused - one.refused);
+  const own = tests.filter((test) => test.rejected > 0).sort((one, other) => other.rejected - one.rejected);
   const where = own.length === 0 ? '' : `, in ${nameTests(own)}`;
-  return [`${formatCount(refused)} of ${pluralize(sent, 'message')}${where}`];
+  return [`${formatCount(rejected)} of ${pluralize(sent, 'message')}${where}`];
 }
 
 function slowestWithoutFaults(tests: readonly TriedTest[]): string[] {

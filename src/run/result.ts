@@ -78,8 +78,8 @@ export type StuckCause =
   | 'not-resubscribed'
   | 'cannot-receive'
   | 'cannot-send'
-  // A client's messages are delivered, but no longer confirmed.
-  | 'not-confirmed'
+  // A client's messages are delivered, but no longer acknowledged.
+  | 'not-acknowledged'
   // A message waits until a later one is sent, as after a lost wake-up.
   | 'stalled'
   // A room accepts no probe.
@@ -135,7 +135,7 @@ export interface FinalReads {
   readonly copiesNotRead: readonly string[];
   /** All servers crashed after these reads, for one more read. */
   readonly hasCrashedServers: boolean;
-  /** The servers that restarted after the first confirmation or delivery. Persistence is tested only for these. */
+  /** The servers that restarted after the first acknowledgement or delivery. Persistence is tested only for these. */
   readonly restarted: readonly string[];
   readonly notRestarted: readonly string[];
   /** Set if there are any. Persistence is not tested for their files. */
@@ -151,8 +151,8 @@ export interface TestResult {
   /** By the name of the fault. */
   readonly faults: ReadonlyMap<string, number>;
   readonly slowestDeliveryUs: number;
-  /** How many of its messages were refused. */
-  readonly refused: number;
+  /** How many of its messages were rejected. */
+  readonly rejected: number;
   /** What its script has waited for in vain. Null if it has had its effect, or the run has ended in it. */
   readonly waitedFor: string | null;
   /** Whether probes got through after it. */
@@ -171,7 +171,7 @@ export interface RunResult extends Judgement {
   readonly model: ModelPlan;
   /** The scenario's `deadlines.delivery`, if it is stated and was checked. */
   readonly deliveryDeadlineUs: number | null;
-  /** How many messages were sent and confirmed, how many showed each anomaly, and the longest outage. */
+  /** How many messages were sent and acknowledged, how many showed each anomaly, and the longest outage. */
   readonly counts: MessageCounts;
   /** Whether the run tested that messages survive a restart, or why not. */
   readonly persistence: Persistence;
@@ -208,9 +208,9 @@ export interface RunResult extends Judgement {
   readonly broadcasts: number;
   readonly deliveries: number;
   readonly packets: PacketCounts;
-  /** How many sends were confirmed, were rejected, or ended without the sender learning which. */
-  readonly outcomes: { readonly accepted: number; readonly refused: number; readonly unknown: number };
-  readonly confirmedChanges: ChangeCounts;
+  /** How many sends were acknowledged, were rejected, or ended without the sender learning which. */
+  readonly outcomes: { readonly acknowledged: number; readonly rejected: number; readonly unknown: number };
+  readonly acknowledgedChanges: ChangeCounts;
   /** How many of an operator's commands failed. */
   readonly failedCommands: number;
   /** By the name of the fault. */
@@ -359,7 +359,7 @@ export function firstKeyOf({ findings: [first] }: Pick<RunResult, 'findings'>): 
   return first?.key;
 }
 
-/** The property and check of the first finding, such as `persisted/accepted-lost`. Undefined without a finding. */
+/** The property and check of the first finding, such as `persisted/acknowledged-lost`. Undefined without a finding. */
 export function ruleOf({ findings: [first] }: { readonly findings: readonly Violation[] }): string | undefined {
   return first && `${first.property}/${first.check}`;
 }

@@ -112,7 +112,7 @@ function askPages(
   }
 }
 
-/** The order in which messages were first delivered or confirmed. It gives the place of a missing one. */
+/** The order in which messages were first delivered or acknowledged. It gives the place of a missing one. */
 class MessageOrder {
   readonly senders = new Map<MessageId, NodeId>();
   readonly #settled = new Set<MessageId>();
@@ -125,8 +125,8 @@ class MessageOrder {
       this.senders.set(sent.message.id, entry.node);
       this.#settledBefore.set(sent.message.id, this.#settled.size);
     }
-    const isConfirmation = isObservation(entry, 'outcome') && entry.detail[2] === 'accepted';
-    const id = isConfirmation ? entry.detail[1] : deliveredId(entry);
+    const isAcknowledgement = isObservation(entry, 'outcome') && entry.detail[2] === 'acknowledged';
+    const id = isAcknowledgement ? entry.detail[1] : deliveredId(entry);
     if (id !== undefined) this.#settled.add(id);
   }
 

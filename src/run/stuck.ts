@@ -68,7 +68,7 @@ function keyOfStall({ cause, nodes, origin }: Symptom, checker: Checker): Findin
 }
 
 /**
- * This message, or its confirmation, has not arrived for `waitedUs`, in which no fault happened and no new message
+ * This message, or its acknowledgement, has not arrived for `waitedUs`, in which no fault happened and no new message
  * was sent. The scenario's `heal.within` sets that time.
  */
 export function explainStalledMessage(
@@ -82,7 +82,7 @@ export function explainStalledMessage(
   const { name } = run.simulator.node(itemAt(nodes, 0));
   const missing =
     check === 'unresolved'
-      ? `${messageId} was not confirmed to ${name}`
+      ? `${messageId} was not acknowledged to ${name}`
       : `${messageId} did not reach ${nameOfReceiver(guarantees, name)}`;
   const reason = `${missing} in ${formatDuration(waitedUs)} without faults or new messages`;
   const note =

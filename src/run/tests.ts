@@ -83,11 +83,11 @@ export class Tests {
         ([fault, count]) => [fault, count - (faultsBefore.get(fault) ?? 0)] as const,
       );
       const faults = new Map(counts.filter(([, count]) => count > 0));
-      const refused = this.#countRefused(startUs, next?.startUs ?? Number.POSITIVE_INFINITY);
+      const rejected = this.#countRejected(startUs, next?.startUs ?? Number.POSITIVE_INFINITY);
       const failedCommands = (next?.failedCommandsBefore ?? diagnosis.failedCommandCount()) - failedCommandsBefore;
       const { slowestDeliveryUs, hasRecovered } = outcome;
       const waitedFor = outcome.script.waitedFor(failedCommands) ?? null;
-      return { name, startUs, faults, refused, waitedFor, slowestDeliveryUs, hasRecovered };
+      return { name, startUs, faults, rejected, waitedFor, slowestDeliveryUs, hasRecovered };
     });
   }
 
@@ -108,11 +108,11 @@ export class Tests {
     if (last !== undefined) last.hasRecovered = true;
   }
 
-  #countRefused(fromUs: number, untilUs: number): number {
+  #countRejected(fromUs: number, untilUs: number): number {
     const { messages } = this.#options.checker.messages;
-    const isRefused = ({ operation }: TimedOperation) =>
-      operation.kind === 'broadcast' && !operation.isProbe && messages.get(operation.message.id)?.outcome === 'refused';
-    return this.#operations.filter(({ atUs }) => fromUs <= atUs && atUs < untilUs).filter(isRefused).length;
+    const isRejected = ({ operation }: TimedOperation) =>
+      operation.kind === 'broadcast' && !operation.isProbe && messages.get(operation.message.id)?.outcome === 'rejected';
+    return this.#operations.filter(({ atUs }) => fromUs <= atUs && atUs < untilUs).filter(isRejected).length;
   }
 
   #beginNext(): void {

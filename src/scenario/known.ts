@@ -21,7 +21,7 @@ const signal: z.ZodType<number | string> = textMatching('an exit code, or a sign
 const keySchema: z.ZodType<FindingKey> = mapping({
   check: text().describe('The check that fails, such as undelivered, lost or threw.'),
   at: keyword(viewpoints).optional().describe('The client that shows the violation.'),
-  confirmed: flag().optional().describe('For a message that no client got: whether it was confirmed.'),
+  acknowledged: flag().optional().describe('For a message that no client got: whether it was acknowledged.'),
   program: text().optional().describe('The program that fails.'),
   status: oneOf([exitCode, signal], (value) => (typeof value === 'number' ? exitCode : signal))
     .optional()

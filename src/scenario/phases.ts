@@ -8,13 +8,13 @@ import { duration } from '../values/units.ts';
 import { errorAt, type ScenarioError } from './errors.ts';
 import type { Path, SourceDocument } from './source.ts';
 
-const endWords = ['first-confirmed', 'confirmed', 'delivered', 'healed'] as const;
+const endWords = ['first-acknowledged', 'acknowledged', 'delivered', 'healed'] as const;
 
 /** The event that ends a phase. `scenarios/manual/phases.md` defines each. */
 export type PhaseEnd = (typeof endWords)[number] | { readonly reconnected: readonly string[] };
 
 export function awaitsOwnMessages(until: PhaseEnd | undefined): boolean {
-  return until === 'first-confirmed' || until === 'confirmed';
+  return until === 'first-acknowledged' || until === 'acknowledged';
 }
 
 const endWord: z.ZodType<PhaseEnd> = keyword(endWords, ', or { reconnected: [NODE] }');
@@ -28,7 +28,7 @@ export const phaseSchema = mapping({
   trips: tripsKey.describe('Round trips that add to lasts.'),
   until: oneOf([endWord, reconnected], (value) => (isMapping(value) ? reconnected : endWord))
     .optional()
-    .describe('The event that ends it: first-confirmed, confirmed, delivered, healed, or { reconnected: [NODE] }.'),
+    .describe('The event that ends it: first-acknowledged, acknowledged, delivered, healed, or { reconnected: [NODE] }.'),
   patience: quantity(duration)
     .optional()
     .describe(

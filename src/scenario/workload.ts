@@ -103,9 +103,9 @@ export const workloadSchema = mapping({
       'Of generated bodies. Each adds to the one before: ascii, unicode (up to four bytes in UTF-8), punctuation (quotes, backslashes, equal bodies), multiline.',
     ),
   reads: count(0, 1_000_000).prefault(0).describe('Number of history reads, spread over the same time.'),
-  refused: quantity(fraction)
+  rejected: quantity(fraction)
     .prefault('10%')
-    .describe('Largest fraction of broadcasts that the system may refuse. Beyond it the run is inconclusive.'),
+    .describe('Largest fraction of broadcasts that the system may reject. Beyond it the run is inconclusive.'),
   membership: count(0, 1_000_000).prefault(0).describe('Number of joins and leaves, spread over the same time.'),
 }).transform((input) => ({
   broadcasts: input.broadcasts,
@@ -116,7 +116,7 @@ export const workloadSchema = mapping({
   alphabet: input.alphabet,
   reads: input.reads,
   membership: input.membership,
-  refusedPpm: input.refused,
+  rejectedPpm: input.rejected,
 }));
 
 /** Among the senders, the name of a program means all its copies that the topology has. */

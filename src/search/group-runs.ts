@@ -115,16 +115,16 @@ function findingsOf(name: string, result: RunResult, ran: readonly string[]): re
 function outcomeOf(name: string, result: RunResult, findings: readonly Finding[]): Outcome {
   const { tests } = result;
   const questions = hasDiedAtFinalCrash(result) ? [...result.questions, unreadAfterFinalCrash] : result.questions;
-  const { refused = 0, slowestDeliveryUs = 0 } = tests.find((each) => each.name === name) ?? {};
+  const { rejected = 0, slowestDeliveryUs = 0 } = tests.find((each) => each.name === name) ?? {};
   return {
     name,
     ...judgeTest({ findings, questions }, name),
-    refused,
+    rejected,
     slowestDeliveryUs,
     wallMs: result.wallMs / Math.max(1, tests.length),
   };
 }
 
 export function withoutFigures(name: string, judgement: Judgement): Outcome {
-  return { name, ...judgement, refused: 0, slowestDeliveryUs: 0, wallMs: 0 };
+  return { name, ...judgement, rejected: 0, slowestDeliveryUs: 0, wallMs: 0 };
 }

@@ -99,8 +99,8 @@ export interface RunWithoutResult extends JobId, RunIdentity {
 
 export interface TestOutcome extends JobId, Judgement {
   readonly name: string;
-  /** How many of its messages were refused. */
-  readonly refused: number;
+  /** How many of its messages were rejected. */
+  readonly rejected: number;
   readonly slowestDeliveryUs: number;
   /** Its share of the real time of the run that decided it. */
   readonly wallMs: number;

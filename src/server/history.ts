@@ -1,5 +1,5 @@
 /**
- * Writes the events that a process reports (sends, confirmations, deliveries) as the JSON lines that `tutti check`
+ * Writes the events that a process reports (sends, acknowledgements, deliveries) as the JSON lines that `tutti check`
  * reads. Each message that a replica applies is recorded as a delivery to that replica. Lines are unbuffered, so a
  * killed process loses at most its last one.
  */

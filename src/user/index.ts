@@ -115,7 +115,7 @@ export const user = {
   },
 
   /**
-   * The application shows a message. Report the user's own messages too. Only `accepted` confirms them.
+   * The application shows a message. Report the user's own messages too. Only `acknowledged` acknowledges them.
    * `position` is the service's id for the message, if ids are ascending integers from 1. Gaps are allowed.
    *
    * @example
@@ -138,23 +138,23 @@ export const user = {
   },
 
   /**
-   * The service has confirmed the message. From now on, it must not lose it.
+   * The service has acknowledged the message. From now on, it must not lose it.
    *
    * @example
-   * if (response.ok) user.accepted(text);
+   * if (response.ok) user.acknowledged(text);
    */
-  accepted(text: string): void {
-    simulation()?.report({ type: 'accepted', text });
+  acknowledged(text: string): void {
+    simulation()?.report({ type: 'acknowledged', text });
   },
 
   /**
-   * The service has refused the message permanently. Nobody may ever see it.
+   * The service has rejected the message permanently. Nobody may ever see it.
    *
    * @example
-   * if (response.status === 429) user.refused(text, 'rate limit');
+   * if (response.status === 429) user.rejected(text, 'rate limit');
    */
-  refused(text: string, reason?: string): void {
-    simulation()?.report({ type: 'refused', text, reason });
+  rejected(text: string, reason?: string): void {
+    simulation()?.report({ type: 'rejected', text, reason });
   },
 
   /**
@@ -168,7 +168,7 @@ export const user = {
   },
 
   /**
-   * The service has confirmed that this client gets the room's messages from now on.
+   * The service has acknowledged that this client gets the room's messages from now on.
    * Needed if the scenario's guarantees say `to: subscribed` or `to: connected`.
    *
    * @example
@@ -236,9 +236,9 @@ export function unreachable(description: string): void {
   simulation()?.assert(false, description);
 }
 
-/** Thrown by a client if the service has refused a message or a change permanently. Nobody may ever see it. */
-export class Refused extends Error {
-  override readonly name = 'Refused';
+/** Thrown by a client if the service has rejected a message or a change permanently. Nobody may ever see it. */
+export class Rejected extends Error {
+  override readonly name = 'Rejected';
 }
 
 export interface Population {
@@ -308,7 +308,7 @@ export interface Subscription<Cursor> {
   readonly signal: AbortSignal;
   /** Resolves when the connection is closed. */
   readonly closed: Promise<void>;
-  /** Reports that the service has confirmed the subscription. */
+  /** Reports that the service has acknowledged the subscription. */
   subscribed(): void;
   /**
    * `yield` for callbacks. Await it before you acknowledge: it waits during the fault `slow-handler`, and never
@@ -322,11 +322,11 @@ export interface ClientDefinition<Connection, Cursor, Setup = unknown> {
   setup?: ((population: Population) => Setup | PromiseLike<Setup>) | undefined;
   /** Logs in, and returns the connection. It is called again after each failure. */
   connect?: ((login: Login<Setup>) => Connection | Promise<Connection>) | undefined;
-  /** Resolving confirms the message, and `Refused` refuses it. Any other error leaves its outcome unknown. */
+  /** Resolving acknowledges the message, and `Rejected` rejects it. Any other error leaves its outcome unknown. */
   send?: ((connection: Connection, message: OutgoingMessage) => PromiseLike<unknown>) | undefined;
   /**
-   * Replaces the text of the user's own message `id`. The new text begins with the same id. A change is confirmed and
-   * refused like a message, but never retried or pipelined. `edit` and `delete` need a `receive` that reports lists.
+   * Replaces the text of the user's own message `id`. The new text begins with the same id. A change is acknowledged and
+   * rejected like a message, but never retried or pipelined. `edit` and `delete` need a `receive` that reports lists.
    */
   edit?: ((connection: Connection, message: OutgoingMessage) => PromiseLike<unknown>) | undefined;
   /** Deletes the user's own message `id`, which an earlier process may have sent. */
@@ -349,9 +349,9 @@ export interface ClientDefinition<Connection, Cursor, Setup = unknown> {
    * only a join or a leave calls it again, and only `close` has a time limit. Default: true.
    */
   reconnect?: boolean | undefined;
-  /** Whether to send a message again until it is confirmed or refused. Default: false. */
+  /** Whether to send a message again until it is acknowledged or rejected. Default: false. */
   retry?: boolean | undefined;
-  /** Whether to call `send` for each message in order, without waiting for earlier confirmations. Default: false. */
+  /** Whether to call `send` for each message in order, without waiting for earlier acknowledgements. Default: false. */
   pipeline?: boolean | undefined;
   /**
    * The time limit of each `connect`, `send`, change, `command` and `close`. Default: 5000. In a pipeline, the time of
@@ -796,7 +796,7 @@ class Client<Connection, Cursor> {
     const answer = this.#ask(session, connection, 'send', { room, id, text });
     // A failure stops a pipeline at once, although earlier answers are outstanding.
     answer.catch((error) => {
-      if (this.#reconnects && !(error instanceof Refused)) this.#fail(session, 'send', error);
+      if (this.#reconnects && !(error instanceof Rejected)) this.#fail(session, 'send', error);
     });
     session.sends.push({ message, answer });
     if (session.sends.length === 1) void this.#awaitAnswers(session);
@@ -807,7 +807,7 @@ class Client<Connection, Cursor> {
     return new Promise((resolve) => {
       const answer = this.#definition[kind]?.(connection, { ...target, signal: session.closing.signal } as never);
       if (!hasMethod(answer, 'then'))
-        misused(`returns no promise from \`${kind}\`; make it async, and await the confirmation`);
+        misused(`returns no promise from \`${kind}\`; make it async, and await the acknowledgement`);
       resolve(answer);
     });
   }
@@ -816,10 +816,10 @@ class Client<Connection, Cursor> {
     try {
       await this.#inTime(this.#ask(session, connection, kind, target), session);
       this.#delayMs = minDelayMs;
-      this.#channel.report({ type: 'changed', change, outcome: 'accepted' });
+      this.#channel.report({ type: 'changed', change, outcome: 'acknowledged' });
     } catch (error) {
-      const outcome = error instanceof Refused ? 'refused' : 'unknown';
-      if (outcome === 'refused') this.#delayMs = minDelayMs;
+      const outcome = error instanceof Rejected ? 'rejected' : 'unknown';
+      if (outcome === 'rejected') this.#delayMs = minDelayMs;
       else this.#fail(session, kind, error);
       this.#channel.report({ type: 'changed', change, outcome, reason: textOf(error) });
     }
@@ -833,10 +833,10 @@ class Client<Connection, Cursor> {
       try {
         await (givenUp === undefined ? this.#inTime(answer, session) : Promise.race([answer, Promise.reject(givenUp)]));
         this.#delayMs = minDelayMs;
-        this.#channel.report({ type: 'accepted', text: message.text });
+        this.#channel.report({ type: 'acknowledged', text: message.text });
       } catch (error) {
         if (error instanceof GivenUp) givenUp = error;
-        this.#unconfirmed(session, message, error);
+        this.#unacknowledged(session, message, error);
       }
       session.sends.shift();
       this.#wake();
@@ -844,17 +844,17 @@ class Client<Connection, Cursor> {
   }
 
   /** `message` is the oldest of the session's sends. */
-  #unconfirmed(session: Session, message: Outgoing, error: unknown): void {
-    if (error instanceof Refused) {
+  #unacknowledged(session: Session, message: Outgoing, error: unknown): void {
+    if (error instanceof Rejected) {
       this.#delayMs = minDelayMs;
       if (message.wasTried) this.#channel.report({ type: 'unknown', text: message.text });
-      else this.#channel.report({ type: 'refused', text: message.text, reason: error.message });
+      else this.#channel.report({ type: 'rejected', text: message.text, reason: error.message });
       return;
     }
     this.#fail(session, 'send', error);
     message.wasTried = true;
     if (this.#definition.retry) session.retries.push(message);
-    // A retry may arrive after a later send. `unknown` exempts it from sender order, and `accepted` may still follow.
+    // A retry may arrive after a later send. `unknown` exempts it from sender order, and `acknowledged` may still follow.
     if (!this.#definition.retry || session.sends.length > 1)
       this.#channel.report({ type: 'unknown', text: message.text });
   }

@@ -25,9 +25,9 @@ const (
 )
 
 var (
-	// ErrRefused is returned, also wrapped, if the service has refused a message or a change permanently. Nobody may
+	// ErrRejected is returned, also wrapped, if the service has rejected a message or a change permanently. Nobody may
 	// ever see it.
-	ErrRefused = errors.New("refused")
+	ErrRejected = errors.New("rejected")
 	// ErrAbandoned is returned by Deliver if the connection is abandoned. The message is not reported, so do not
 	// acknowledge it.
 	ErrAbandoned = errors.New("the connection is abandoned")
@@ -43,12 +43,12 @@ type Client[C any] struct {
 	Setup func(ctx context.Context, population Population) (any, error)
 	// Connect logs in. It is called again after each failure.
 	Connect func(ctx context.Context, login Login) (C, error)
-	// Send confirms the message with nil, and refuses it with ErrRefused. Any other error leaves its outcome unknown.
+	// Send acknowledges the message with nil, and rejects it with ErrRejected. Any other error leaves its outcome unknown.
 	Send func(ctx context.Context, connection C, message Message) error
 	// Pipeline replaces Send. It only writes the message, and returns a function that waits for the outcome. The next
 	// message follows at once. These functions are called in order, one at a time, each with its own Timeout.
 	Pipeline func(ctx context.Context, connection C, message Message) (wait func() error, err error)
-	// Edit replaces the text of one of the user's own messages. A change is confirmed and refused like a message, but
+	// Edit replaces the text of one of the user's own messages. A change is acknowledged and rejected like a message, but
 	// never retried or pipelined. Edit and Delete need a Receive that reports lists.
 	Edit func(ctx context.Context, connection C, message Message) error
 	// Delete deletes one of the user's own messages, which an earlier process may have sent.
@@ -64,7 +64,7 @@ type Client[C any] struct {
 	// NoReconnect is for a connection, such as an SDK, that reconnects, retries and times out by itself. Once Connect has
 	// succeeded, only a join or a leave calls it again, and only Close has a time limit.
 	NoReconnect bool
-	// Retry sends a message again until it is confirmed or refused.
+	// Retry sends a message again until it is acknowledged or rejected.
 	Retry bool
 	// Timeout limits each Connect, Send, change, Command and Close. The default is 5 seconds.
 	Timeout time.Duration
@@ -106,7 +106,7 @@ type Subscription struct {
 	Room string
 	// After is the cursor of the latest delivery. If it is empty, begin with the room's oldest message.
 	After string
-	// Subscribed reports that the service has confirmed the subscription.
+	// Subscribed reports that the service has acknowledged the subscription.
 	Subscribed func()
 	// Deliver reports a message. Call it before you acknowledge. It blocks during the fault slow-handler. The cursor may
 	// be empty.
@@ -591,11 +591,11 @@ func (r *runner[C]) performChange(ctx context.Context, s *session, connection C,
 		}
 		return r.Kick(ctx, connection, Removal{change.Room, change.Name})
 	}, nil)
-	changed := report{"type": "changed", "change": change.Change, "outcome": "accepted"}
+	changed := report{"type": "changed", "change": change.Change, "outcome": "acknowledged"}
 	if err != nil {
-		changed["outcome"], changed["reason"] = "refused", err.Error()
+		changed["outcome"], changed["reason"] = "rejected", err.Error()
 	}
-	if err == nil || errors.Is(err, ErrRefused) {
+	if err == nil || errors.Is(err, ErrRejected) {
 		r.change(func() { r.delay = minDelay })
 	} else {
 		changed["outcome"] = "unknown"
@@ -637,7 +637,7 @@ func (r *runner[C]) awaitAnswers(ctx context.Context, s *session, oldest send) {
 		if !errors.Is(err, errGivenUp) {
 			err = r.inTime(ctx, oldest.wait, nil)
 		}
-		if err != nil && !errors.Is(err, ErrRefused) {
+		if err != nil && !errors.Is(err, ErrRejected) {
 			r.fail(s, "send", err)
 		}
 		r.change(func() {
@@ -652,7 +652,7 @@ func (r *runner[C]) awaitAnswers(ctx context.Context, s *session, oldest send) {
 
 // reportOutcome needs the mutex. The message is the oldest of the session's sends.
 func (r *runner[C]) reportOutcome(s *session, message outgoing, err error) {
-	isAnswered := err == nil || errors.Is(err, ErrRefused)
+	isAnswered := err == nil || errors.Is(err, ErrRejected)
 	if isAnswered {
 		r.delay = minDelay
 	} else if r.Retry {
@@ -660,10 +660,10 @@ func (r *runner[C]) reportOutcome(s *session, message outgoing, err error) {
 	}
 	switch {
 	case err == nil:
-		r.report(report{"type": "accepted", "text": message.Text})
+		r.report(report{"type": "acknowledged", "text": message.Text})
 	case isAnswered && !message.wasTried:
-		r.report(report{"type": "refused", "text": message.Text, "reason": err.Error()})
-	// A retry may arrive after a later send. "unknown" exempts it from sender order, and "accepted" may still follow.
+		r.report(report{"type": "rejected", "text": message.Text, "reason": err.Error()})
+	// A retry may arrive after a later send. "unknown" exempts it from sender order, and "acknowledged" may still follow.
 	case isAnswered || !r.Retry || len(s.sends) > 1:
 		r.report(report{"type": "unknown", "text": message.Text})
 	}

@@ -1,7 +1,7 @@
 """Runs a client under tutti, like `defineClient` of `tutti/user`. A client under `exec:` can import this module.
 
     def connect(login): ...                     # logs in, and returns the connection
-    def send(connection, message): ...          # returning confirms; `Refused` refuses; any other error is unknown
+    def send(connection, message): ...          # returning acknowledges; `Rejected` rejects; any other error is unknown
     def receive(connection, subscription): ...  # yields text, or (text, cursor); a `Shown` may replace the text
 
     tutti.run_client(connect=connect, send=send, receive=receive)
@@ -16,7 +16,7 @@ import socket
 import threading
 import time
 
-__all__ = ["Abandoned", "Pending", "Refused", "Shown", "run_client"]
+__all__ = ["Abandoned", "Pending", "Rejected", "Shown", "run_client"]
 
 _DEVICE = "/dev/tutti"
 # The delay between connections doubles until one works: the service answers, or it lasts for the longest delay. Jitter
@@ -62,7 +62,7 @@ Pending.__doc__ = "An entry of a list that is not settled yet, like a local echo
 Subscription = collections.namedtuple("Subscription", "room after subscribed deliver closed")
 Subscription.__doc__ = """`after` is the cursor of the latest delivery. If it is None, begin with the room's oldest message.
 
-`subscribed()` reports that the service has confirmed the subscription. `deliver(text, cursor=None, position=None)` is
+`subscribed()` reports that the service has acknowledged the subscription. `deliver(text, cursor=None, position=None)` is
 `yield` for callbacks; call it before you acknowledge. It blocks during the fault `slow-handler`. The
 `threading.Event` `closed` asks `receive` to end.
 """
@@ -74,8 +74,8 @@ _Change = collections.namedtuple("_Change", "kind number target")
 _TARGETS = dict(edit=Message, delete=Deletion, kick=Removal)
 
 
-class Refused(Exception):
-    """Raised if the service has refused a message or a change permanently. Nobody may ever see it."""
+class Rejected(Exception):
+    """Raised if the service has rejected a message or a change permanently. Nobody may ever see it."""
 
 
 class Abandoned(Exception):
@@ -102,20 +102,20 @@ def run_client(
 
     `receive` runs once per room and connection. If it ends, or after an error or a timeout, the client closes the
     connection and connects again with a backoff. `close` defaults to `connection.close()`. With `retry`, a message is
-    sent again until it is confirmed or refused. `command(connection, command)` performs an operator's command, between
+    sent again until it is acknowledged or rejected. `command(connection, command)` performs an operator's command, between
     two sends. `timeout` limits each `connect`, `send`, change, `command` and `close`, by default to 5 seconds.
 
     `setup(population)` creates accounts and rooms, and returns JSON. It runs once per run, before any login.
 
     `edit(connection, message)` and `delete(connection, deletion)` change one of the user's own messages, and need a
-    `receive` that reports lists. `kick(connection, removal)` removes another member. A change is confirmed and refused
+    `receive` that reports lists. `kick(connection, removal)` removes another member. A change is acknowledged and rejected
     like a message, but never retried or pipelined.
 
     Pass `reconnect=False` if the connection, such as an SDK, reconnects, retries and times out by itself. Once
     `connect` has succeeded, only a join or a leave calls it again, and only `close` has a time limit. `lost` then only
     ends the subscriptions, until the next `subscribed`.
 
-    With `pipeline`, `send` only writes the message, and returns a function that waits for the confirmation. The next
+    With `pipeline`, `send` only writes the message, and returns a function that waits for the acknowledgement. The next
     `send` begins at once. These functions are called in order, one at a time, each with its own `timeout`.
 
     With `users` in the scenario, one process runs many such clients, so keep the state of each in its connection.
@@ -455,11 +455,11 @@ class _Client:
         return True
 
     def _change(self, session, connection, change):
-        outcome, reason = "accepted", None
+        outcome, reason = "acknowledged", None
         try:
             _Call(session, getattr(self._definition, change.kind), connection, change.target).result(self._timeout)
-        except Refused as error:
-            outcome, reason = "refused", str(error)
+        except Rejected as error:
+            outcome, reason = "rejected", str(error)
         except Exception as error:
             outcome, reason = "unknown", _describe(error)
             self._fail(session, change.kind, error)
@@ -495,7 +495,7 @@ class _Client:
                 self._changed.notify_all()
 
     def _error_of(self, session, call):
-        """None if the send is confirmed."""
+        """None if the send is acknowledged."""
         try:
             wait = call.result(self._timeout)
             if self._definition.pipeline:
@@ -507,17 +507,17 @@ class _Client:
         """`message` is the oldest of the session's sends."""
         if error is None:
             self._delay = _MIN_DELAY
-            self._report(type="accepted", text=message.text)
-        elif isinstance(error, Refused):
+            self._report(type="acknowledged", text=message.text)
+        elif isinstance(error, Rejected):
             self._delay = _MIN_DELAY
-            outcome = "unknown" if message.id in self._tried else "refused"
+            outcome = "unknown" if message.id in self._tried else "rejected"
             self._report(type=outcome, text=message.text, reason=str(error))
         else:
             self._fail(session, "send", error)
             self._tried.add(message.id)
             if self._definition.retry:
                 session.retries.append(message)
-            # A retry may arrive after a later send. `unknown` exempts it from sender order, and `accepted` may follow.
+            # A retry may arrive after a later send. `unknown` exempts it from sender order, and `acknowledged` may follow.
             if not self._definition.retry or len(session.sends) > 1:
                 self._report(type="unknown", text=message.text)
 

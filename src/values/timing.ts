@@ -75,7 +75,7 @@ const phaseKey = count(1, 10_000).optional();
 export const placeKeys = {
   in: testKey,
   phase: phaseKey.describe("One of the test's phases. Times then count from its start."),
-  trips: tripsKey.describe("With phase: a further delay, in round trips. One is the run's fastest confirmation."),
+  trips: tripsKey.describe("With phase: a further delay, in round trips. One is the run's fastest acknowledgement."),
 };
 
 export interface ScriptPlace {

@@ -12,7 +12,7 @@ import { ensureLocalCluster, localPortCount, spawnServer } from '../../src/serve
 import { freePorts } from '../support/free-ports.ts';
 
 export interface RealCluster {
-  /** Returns a function that sends a text, and resolves when it is accepted. */
+  /** Returns a function that sends a text, and resolves when it is acknowledged. */
   connect(nth: number, onText: (text: string) => void): Promise<(text: string) => Promise<unknown>>;
   /** Of files and folders, for each server. Empty if the system does not count them. */
   syncs(): Promise<readonly number[]>;
@@ -45,7 +45,7 @@ export async function startTutti(folder: string, senders: number, defer: Defer):
       defer(() => client.close());
       return async (text) => {
         const { outcome, reason } = await client.send(room, text, { timeoutMs });
-        if (outcome !== 'accepted') throw new Error(`a broadcast is ${outcome}: ${reason}`);
+        if (outcome !== 'acknowledged') throw new Error(`a broadcast is ${outcome}: ${reason}`);
       };
     },
     syncs: () => Promise.all(nodes.map(({ admin }) => syncsOf(`http://${admin?.text}/metrics`))),
@@ -62,7 +62,7 @@ export function natsVersion(): string | undefined {
   return spawnSync('nats-server', ['--version'], { encoding: 'utf8' }).stdout?.trim();
 }
 
-/** Older servers reject `sync_interval`. Without that option they confirm unsynced messages, which is less work. */
+/** Older servers reject `sync_interval`. Without that option they acknowledge unsynced messages, which is less work. */
 export function canSyncAlways(version: string): boolean {
   const [, major = '0', minor = '0'] = /v(\d+)\.(\d+)/.exec(version) ?? [];
   return Number(major) > 2 || (major === '2' && Number(minor) >= 10);

@@ -1,6 +1,6 @@
 /**
  * Real processes, sockets and syncs on this machine. Each sender has a connection of its own, sends its next message when
- * the last one is accepted, and receives the messages of all. Data goes to `.bench`, because /tmp is often in memory.
+ * the last one is acknowledged, and receives the messages of all. Data goes to `.bench`, because /tmp is often in memory.
  */
 import { closeSync, fsyncSync, mkdtempSync, openSync, rmSync, writeSync } from 'node:fs';
 import { availableParallelism, loadavg } from 'node:os';

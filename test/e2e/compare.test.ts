@@ -37,7 +37,7 @@ const appliesTwice = `
     perform({ room, message }) {
       host.observe.broadcast(room, message.id);
       host.send(1, { kind: 'data', message });
-      host.observe.outcome(room, message.id, 'accepted');
+      host.observe.outcome(room, message.id, 'acknowledged');
     },
   });
   export default { name: 'twice', observes: ['applied'], layout: ({ clients }) => [

@@ -10,13 +10,13 @@ import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import { chat, type Laziness } from '../fixtures/lazy/chat.ts';
 import { reasonOf } from '../support/results.ts';
 
-/** What is broadcast in `general` behind its end is refused, rightly. */
+/** What is broadcast in `general` behind its end is rejected, rightly. */
 const scenario = `
 summary: A room is deleted, and created again.
 protocol: chat
 topology: { clients: 4, rooms: [general, side] }
 network: { latency: lan }
-workload: { broadcasts: 80, every: 10ms, reads: 10, membership: 6, refused: 60% }
+workload: { broadcasts: 80, every: 10ms, reads: 10, membership: 6, rejected: 60% }
 operations:
   - { at: 400ms, node: s1, command: delete, arguments: { room: general } }
   - { at: 400ms, client: c2, broadcast: general }
@@ -56,7 +56,7 @@ describe('a room that is deleted and created again', () => {
   it('passes, and only the new room is probed and read back', () => {
     const { verdict, questions, findings, reports } = outcomeOf();
     expect({ verdict, questions, findings }).toEqual({ verdict: 'passed', questions: [], findings: [] });
-    expect(reports).toContain('outcome general c2-s1 refused');
+    expect(reports).toContain('outcome general c2-s1 rejected');
     expect(reports).toContain('delivered general~2 1');
     const probed = reports.filter((report) => report.startsWith('broadcast') && report.includes('probe-'));
     expect(new Set(probed.map((report) => report.split(' ')[1]))).toEqual(new Set(['side', 'general~2']));
@@ -73,8 +73,8 @@ describe('a room that is deleted and created again', () => {
   });
 
   it('is named by a stuck run if the new room accepts nothing', () => {
-    const result = outcomeOf({ refuses: true }, scenario.replace('[general, side]', '[general]'));
+    const result = outcomeOf({ rejects: true }, scenario.replace('[general, side]', '[general]'));
     expect(result).toMatchObject({ verdict: 'failed', findings: [{ kind: 'stuck' }] });
-    expect(reasonOf(result)).toBe('c1 got only refusals in general~2 within 10s after heal; s1 runs');
+    expect(reasonOf(result)).toBe('c1 got only rejections in general~2 within 10s after heal; s1 runs');
   });
 });

@@ -48,7 +48,7 @@ it.each([
   expect(out.match(/^✗ \S.*$/gm)).toEqual([
     `✗ not delivered to ${last}  ${last} never got m5000, which n1 got   (all-or-nothing)`,
     `✗ out of order  ${last} got m6000 after m6001, but n1 sent m6000 first   (ordered)`,
-    `✗ out of order  ${last} got m6000 after m6001, but m6000 was confirmed or delivered before m6001 was sent   (ordered)`,
+    `✗ out of order  ${last} got m6000 after m6001, but m6000 was acknowledged or delivered before m6001 was sent   (ordered)`,
     `✗ out of order  ${last} got m6000 after m6001, but n1 got m6000 first   (ordered)`,
     `✗ duplicated  ${last} got m7000 twice   (exactly-once)`,
     `✗ altered  ${last} got m8000 as "no text" instead of "text 8000" (7 characters instead of 9; the first difference is at 1)   (exactly-once)`,

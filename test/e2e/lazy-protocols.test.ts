@@ -46,13 +46,13 @@ describe('a chat that', () => {
     expect(outcomeOf({})).toMatchObject({ verdict: 'passed', questions: [], skippedChecks: expect.any(Array) });
   });
 
-  it('refuses everything is stuck by liveness', () => {
-    const result = outcomeOf({ refuses: true });
+  it('rejects everything is stuck by liveness', () => {
+    const result = outcomeOf({ rejects: true });
     expect(result).toMatchObject({
       verdict: 'failed',
       findings: [{ kind: 'stuck', property: 'liveness', check: 'probe-unaccepted' }],
     });
-    expect(reasonOf(result)).toBe('c1, c2 got only refusals in general within 10s after heal; s1 runs');
+    expect(reasonOf(result)).toBe('c1, c2 got only rejections in general within 10s after heal; s1 runs');
   });
 
   it('answers nothing is caught by liveness', () => {

@@ -79,7 +79,7 @@ describe('a durable subscription', () => {
   });
 });
 
-describe('a subscriber that misses a message without a confirmation', () => {
+describe('a subscriber that misses a message without an acknowledgement', () => {
   const keys = {
     workload: { broadcasts: 12, every: '100ms', senders: ['c2'] },
     guarantees: { to: 'connected', order: 'per-sender' },

@@ -177,7 +177,7 @@ describe.skipIf(chromiumPath === undefined)('in a browser (skipped if Chromium i
     const literal = JSON.stringify(`${hostile}\u0001`);
     const protocol = protocolTemplate
       .replace("kind: 'say', position", `kind: ${literal}, position`)
-      .replace('unconfirmed: mine', `[${literal}]: ${literal}`)
+      .replace('unacknowledged: mine', `[${literal}]: ${literal}`)
       .replace('heads.set(room, position);', `throw new Error(${literal});`);
     writeFileSync(join(folder, 'hostile.ts'), protocol);
     await tutti(folder, ['run', './hostile.ts', '--seed', hostile, '--html', 'hostile.html', '--svg', 'hostile.svg']);

@@ -54,7 +54,7 @@ const lateCrash = { at: '2s', crash: 'server', restart: '100ms' };
 
 const burst = (broadcasts: number) => ({ workload: { broadcasts, every: '1us', senders: ['c1'] } });
 
-/** All are requested at once, between messages. The server refuses the second edit. */
+/** All are requested at once, between messages. The server rejects the second edit. */
 const changes = {
   workload: { broadcasts: 0 },
   operations: [
@@ -82,7 +82,7 @@ function suite(command: object): void {
   });
 
   it('resumes after crashes and disconnects, follows joins and leaves, and serves the final read', () => {
-    const result = run(command, 'retry refuses', {
+    const result = run(command, 'retry rejects', {
       topology: { rooms: { general: {}, random: { members: ['c1'] }, third: { members: ['c1'] } } },
       workload: { broadcasts: 30, every: '100ms' },
       operations: [
@@ -92,7 +92,7 @@ function suite(command: object): void {
       faults: [offline, { at: '1600ms', crash: 'c2', restart: '100ms' }, lateCrash],
     });
     expect(outcomeOf(result)).toBe('passed');
-    expect(result).toMatchObject({ persistence: 'tested', outcomes: { refused: 1, unknown: 0 } });
+    expect(result).toMatchObject({ persistence: 'tested', outcomes: { rejected: 1, unknown: 0 } });
   });
 
   it('runs many users in one process, through a disconnect of one, a storm, a hold and a crash of the process', () => {
@@ -120,7 +120,7 @@ function suite(command: object): void {
     ['as a copy, whose further users get another machine', 'c1', { count: 1, users: 3 }],
     ['as a further user, who gets a machine', 'c3', { count: 1, users: 3 }],
   ])('a client that disconnects %s', (_, name, size) => {
-    /** The server confirms 60 ms after it has stored the message. */
+    /** The server acknowledges 60 ms after it has stored the message. */
     const runWith = (traits: string) => {
       const keys = {
         workload: { broadcasts: 2, every: '1s', senders: [name] },
@@ -129,7 +129,7 @@ function suite(command: object): void {
       return run(command, traits, keys, { client: { ...clientOf(command, traits), ...size } });
     };
 
-    it('loses the confirmation that is under way', () => {
+    it('loses the acknowledgement that is under way', () => {
       expect(outcomeOf(runWith('retry no-dedupe'))).toBe('duplicated');
     });
 
@@ -141,10 +141,10 @@ function suite(command: object): void {
     });
   });
 
-  it('leaves the outcome unknown if only a retry is refused', () => {
-    const result = run(command, 'retry refuses-retry callback');
+  it('leaves the outcome unknown if only a retry is rejected', () => {
+    const result = run(command, 'retry rejects-retry callback');
     expect(outcomeOf(result)).toBe('passed');
-    expect(result.outcomes).toMatchObject({ refused: 0, unknown: 1 });
+    expect(result.outcomes).toMatchObject({ rejected: 0, unknown: 1 });
   });
 
   it.each([
@@ -212,22 +212,22 @@ function suite(command: object): void {
   });
 
   it('pipelines for longer than the time limit, and keeps the order', () => {
-    const result = run(command, 'pipeline refuses', burst(30));
+    const result = run(command, 'pipeline rejects', burst(30));
     expect(outcomeOf(result)).toBe('passed');
-    expect(result.outcomes).toEqual({ accepted: 29, refused: 1, unknown: 0 });
+    expect(result.outcomes).toEqual({ acknowledged: 29, rejected: 1, unknown: 0 });
     expect(result.sometimes.has('ten-unanswered')).toBe(true);
   });
 
   it.each([
     ['retry late-answer', 'passed', 0],
     ['retry fails-once', 'passed', 0],
-    ['retry refuses-retry', 'passed', 1],
+    ['retry rejects-retry', 'passed', 1],
     ['late-answer', 'passed', 8],
     ['retry parallel', 'out-of-order', 0],
   ])('reports the outcomes of a pipeline: %s gives %s with %i unknown', (traits, outcome, unknown) => {
     const result = run(command, `pipeline ${traits}`, burst(10));
     expect(outcomeOf(result)).toBe(outcome);
-    expect(result.outcomes).toMatchObject({ refused: 0, unknown });
+    expect(result.outcomes).toMatchObject({ rejected: 0, unknown });
   });
 
   it('doubles the delay between failed logins, with jitter, and resets it at a request of the user', () => {
@@ -267,13 +267,13 @@ function suite(command: object): void {
 
   it.each([
     ['late-login very-late', 0],
-    ['refuses-retry', 1],
+    ['rejects-retry', 1],
   ])('neither times out nor logs in again for a client that reconnects by itself: %s', (traits, unknown) => {
     const result = run(command, `sdk counts-logins late-answer ${traits}`, {
       workload: { broadcasts: 5, every: '50ms', senders: ['c1'] },
     });
     expect(outcomeOf(result)).toBe('passed');
-    expect(result.outcomes).toMatchObject({ accepted: 5 - unknown, unknown });
+    expect(result.outcomes).toMatchObject({ acknowledged: 5 - unknown, unknown });
     expect(result.sometimes.get('login-c1')).toBe(1);
   });
 
@@ -306,13 +306,13 @@ function suite(command: object): void {
   it('makes changes in order, outside the pipeline, and reports their outcomes', () => {
     const result = run(command, 'changes pipeline', changes);
     expect(outcomeOf(result)).toBe('passed');
-    expect(result.confirmedChanges).toEqual({ edit: 1, delete: 1, kick: 0 });
+    expect(result.acknowledgedChanges).toEqual({ edit: 1, delete: 1, kick: 0 });
   });
 
   it('never retries a change', () => {
     const result = run(command, 'changes retry fails-delete', changes);
     expect(result.sometimes.get('change')).toBe(3);
-    expect(result.confirmedChanges.delete).toBe(0);
+    expect(result.acknowledgedChanges.delete).toBe(0);
   });
 
   it('reports the state', () => {
@@ -335,7 +335,7 @@ function suite(command: object): void {
       command: name,
       arguments: { room: 'admin' },
     }));
-    const result = run(command, 'refuses', { operations });
+    const result = run(command, 'rejects', { operations });
     expect(outcomeOf(result)).toBe('passed');
     expect(Object.fromEntries(result.sometimes)).toMatchObject({ ban: 1, kick: 1 });
     expect(result.warnings).toEqual([expect.stringContaining('command ban'), expect.stringContaining('command kick')]);

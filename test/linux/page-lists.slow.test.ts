@@ -42,10 +42,10 @@ describeLinux('a page that only one tab may use', ['chromium'], () => {
 });
 
 describeLinux('a page that rejects a message', ['chromium'], () => {
-  it('passes with a refusal, and its notice counts as not checked', () => {
-    expect(simulate('test/fixtures/screens/refusal.yaml')).toMatchObject({
+  it('passes with a rejection, and its notice counts as not checked', () => {
+    expect(simulate('test/fixtures/screens/rejection.yaml')).toMatchObject({
       verdict: 'passed',
-      outcomes: { accepted: 2, refused: 1, unknown: 0 },
+      outcomes: { acknowledged: 2, rejected: 1, unknown: 0 },
       uncheckedEntries: { count: 1, example: 'Slow down' },
     });
   });

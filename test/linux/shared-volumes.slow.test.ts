@@ -240,7 +240,7 @@ describeLinux('nginx with php-fpm', [...imageTools, 'nginx', fpm, ...(hasPlugin 
     const finalReads = { restarted: ['php', 'proxy'] };
     expect(first).toMatchObject({ verdict: 'passed', persistence: 'tested', finalReads });
     expect(first.finalReads).not.toHaveProperty('sparedVolumes');
-    expect(first.counts.confirmed).toBeGreaterThan(10);
+    expect(first.counts.acknowledged).toBeGreaterThan(10);
     expect((await run()).digest).toBe(first.digest);
   });
 });

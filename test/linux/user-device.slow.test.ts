@@ -26,7 +26,7 @@ describeLinux('/dev/tutti', ['node'], () => {
       let id = 0n;
       user.on('broadcast', ({ room, text }) => {
         sometimes('asked');
-        user.accepted(text);
+        user.acknowledged(text);
         user.delivered(room, text, ++id);
         user.delivered(room, text, id);
       });`;

@@ -104,7 +104,7 @@ describe('any packets in any order', () => {
     fc.assert(
       fc.property(packets, (heard) => {
         const host = new FakeHost<ChatServerPacket>(1, new Map([[logFile, new Uint8Array(0)]]));
-        const server = new Server(host, { rooms: new Map([['general', [2, 3]]]), confirmAfter: 'sync' });
+        const server = new Server(host, { rooms: new Map([['general', [2, 3]]]), acknowledgeAfter: 'sync' });
         host.runDisk();
         for (const [from, packet] of heard) {
           server.receive(from, packet);

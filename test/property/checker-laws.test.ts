@@ -87,7 +87,7 @@ interface Weakening {
 }
 
 const missing: readonly FindingKind[] = ['lost', 'not-delivered'];
-const durability = ['applied-before-durable', 'delivered-before-durable', 'accepted-before-durable'];
+const durability = ['applied-before-durable', 'delivered-before-durable', 'acknowledged-before-durable'];
 /** After a crash, replicas without persistence may have forgotten a part of the log. */
 const ofLog = ['overwritten', 'restored-unapplied', 'membership-twice', 'membership-out-of-place'];
 

@@ -14,7 +14,7 @@ const source = (name: string) => resolve(`test/fixtures/programs/encoded-chat/${
 
 const bugs: Readonly<Record<string, FindingKey>> = {
   'skips-in-catch-up': { check: 'undelivered', at: 'reconnected-client' },
-  'only-logs': { check: 'lost', confirmed: true },
+  'only-logs': { check: 'lost', acknowledged: true },
   'skips-c1': { check: 'undelivered', at: 'sender' },
   'skips-c2': { check: 'undelivered', at: 'connected-client' },
   repeats: { check: 'delivered-twice', at: 'connected-client' },

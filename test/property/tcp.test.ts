@@ -89,7 +89,7 @@ const echoChat = {
     user.on('broadcast', ({ text }) => socket.write(text + '\\n'));
     require('node:readline').createInterface(socket).on('line', (text) => {
       user.delivered('general', text);
-      user.accepted(text);
+      user.acknowledged(text);
     });`,
 };
 

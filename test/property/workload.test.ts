@@ -19,7 +19,7 @@ const plans: fc.Arbitrary<WorkloadPlan> = fc.record({
   ),
   sizeBytes: ranges(0, 50),
   reads: fc.integer({ min: 0, max: 8 }),
-  refusedPpm: fc.constant(100_000),
+  rejectedPpm: fc.constant(100_000),
   alphabet: fc.constantFrom('ascii' as const, 'unicode' as const),
   membership: fc.integer({ min: 0, max: 12 }),
 });

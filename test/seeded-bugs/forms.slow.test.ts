@@ -1,4 +1,4 @@
-/** Scripts wait for events. So they keep their effect in a chat that is slow, throttles, refuses, or logs in late. */
+/** Scripts wait for events. So they keep their effect in a chat that is slow, throttles, rejects, or logs in late. */
 import { describe, expect, it } from 'vitest';
 import { type Form, forms, ReferenceSystem } from './systems.ts';
 

@@ -67,14 +67,14 @@ class Server implements Process<Packet> {
 
   /** The client repeats a request that gets no answer. */
   #accept(from: NodeId, request: Changes): void {
-    const confirm = () => this.#host.send(from, { kind: 'ack', id: request.id });
+    const acknowledge = () => this.#host.send(from, { kind: 'ack', id: request.id });
     const isFull = this.#window.length >= this.#topology.settings.window!;
     if (this.#window.some((each) => each.request.id === request.id)) return;
-    if (this.#saved.some(({ id }) => id === request.id)) confirm();
+    if (this.#saved.some(({ id }) => id === request.id)) acknowledge();
     else if (!isFull) {
       this.#window.push({ from, request });
       if (this.#window.length === 1) this.#saveNext();
-    } else if (this.#mistake === 'has-small-settings') confirm();
+    } else if (this.#mistake === 'has-small-settings') acknowledge();
   }
 
   #saveNext(): void {

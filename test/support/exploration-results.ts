@@ -46,7 +46,7 @@ export function testsOf(planned: readonly string[], failing?: string): RunResult
       name,
       startUs: place * 1e6,
       faults: new Map(),
-      refused: 0,
+      rejected: 0,
       waitedFor: null,
       slowestDeliveryUs: 0,
       hasRecovered: name !== failing,

@@ -3,7 +3,7 @@
  *
  * ```
  * c1 broadcasts a b                 asked for, and begun; `asks a`, `begins a` are the halves
- * c1 learns a accepted
+ * c1 learns a acknowledged
  * s1 s2 apply a b at 1              at positions 1 and 2; `restores 5`
  * c2 c3 deliver a b! at 1           `!`: the message id of b, with other bytes
  * c2 resumes 5 · truncates 1..4     · crashes · boots · wants join j · wants leave l
@@ -23,7 +23,7 @@
  * s3 wipes · retires                its disk is gone, and it with it · it is given up as it is
  * severs c1+c2 from s1 · mends      cut one way; the cut that was made last, or `mends all`
  * waits 6000                        milliseconds; else each line takes one
- * answered                          each open broadcast is accepted if it was applied or delivered, else refused
+ * answered                          each open broadcast is acknowledged if it was applied or delivered, else rejected
  * healed · settled · overdue · ended
  * spoils a                          somebody writes into the bytes of a that were reported last
  * ```
@@ -305,7 +305,7 @@ class ScriptRunner {
 
   #answerAll(): void {
     for (const { id, room, sender, outcome, orderIndex } of this.checker.messages.messages.values()) {
-      if (outcome === undefined) this.checker.outcome(sender!, room.name, id, orderIndex < 0 ? 'refused' : 'accepted');
+      if (outcome === undefined) this.checker.outcome(sender!, room.name, id, orderIndex < 0 ? 'rejected' : 'acknowledged');
     }
   }
 

@@ -1,4 +1,4 @@
-/** Recorded histories in short: `a broadcast m1`, `b delivered m1`, `m1 accepted`, `b joined`; `m1=text` has a body. */
+/** Recorded histories in short: `a broadcast m1`, `b delivered m1`, `m1 acknowledged`, `b joined`; `m1=text` has a body. */
 import { type CheckOptions, type CheckResult, checkHistory } from '../../src/logs/check.ts';
 import { Recording } from '../../src/logs/recording.ts';
 
@@ -6,7 +6,7 @@ import { Recording } from '../../src/logs/recording.ts';
 export function logLine(event: string): string {
   const [short = '', room] = event.trim().split(' in ');
   const words = short.split(' ');
-  const isOutcome = /^(accepted|refused|unknown)$/.test(words[1] ?? '');
+  const isOutcome = /^(acknowledged|rejected|unknown)$/.test(words[1] ?? '');
   const [node, kind, id] = isOutcome ? [undefined, words[1], words[0]] : words;
   const [message, body] = id?.split('=') ?? [];
   return JSON.stringify({ event: kind, node, message, room, body });

@@ -23,7 +23,7 @@ class Log {
   readonly events: readonly Event[];
   readonly isOneFile: boolean;
   readonly sessions: readonly Session[];
-  /** Messages that were delivered or confirmed. Each needs a position in the order. */
+  /** Messages that were delivered or acknowledged. Each needs a position in the order. */
   readonly expected: readonly string[];
   readonly #broadcasts: ReadonlyMap<string, Event>;
 
@@ -36,7 +36,7 @@ class Log {
     );
     this.sessions = this.#findSessions();
     this.expected = [
-      ...new Set(this.events.filter(({ kind }) => /delivered|accepted/.test(kind)).map(({ message }) => message)),
+      ...new Set(this.events.filter(({ kind }) => /delivered|acknowledged/.test(kind)).map(({ message }) => message)),
     ];
   }
 
@@ -84,14 +84,14 @@ class Log {
       .filter(({ file, kind, node, message: earlier }) => {
         if (kind === 'broadcast')
           return node === sent.node && file === sent.file && this.#sentAt(earlier) !== undefined;
-        return this.isOneFile && (kind === 'accepted' || kind === 'delivered');
+        return this.isOneFile && (kind === 'acknowledged' || kind === 'delivered');
       })
       .map((event) => event.message);
   }
 
   /** Undefined if the broadcast is not in the log, or comes late. */
   #sentAt(message: string): Event | undefined {
-    const first = this.events.find((event) => event.message === message && event.kind !== 'refused');
+    const first = this.events.find((event) => event.message === message && event.kind !== 'rejected');
     return this.isOneFile && first?.kind !== 'broadcast' ? undefined : this.#broadcasts.get(message);
   }
 
@@ -120,7 +120,7 @@ class Log {
 
 function parse(line: string, file: number): Event {
   const [first = '', second = '', third = ''] = line.replace(/ in \w+$/, '').split(' ');
-  const isOutcome = second === 'accepted' || second === 'refused';
+  const isOutcome = second === 'acknowledged' || second === 'rejected';
   const [message = '', body] = (isOutcome ? first : third).split('=');
   return { file, kind: second, node: isOutcome ? '' : first, message, body };
 }

@@ -36,7 +36,7 @@ class Room {
     const client = this.#clients[step % this.#clients.length]!;
     const action = Math.floor(step / this.#clients.length) % 12;
     if (action < 3) this.#send(client.name);
-    else if (action < 6) this.#accept(step);
+    else if (action < 6) this.#acknowledge(step);
     else if (action < 10) this.#show(client);
     else if (this.#hasPermanentMember && client === this.#clients[0]) return;
     else if (client.cursor === undefined || action === 10) this.#join(client, step);
@@ -45,7 +45,7 @@ class Room {
 
   /** Everybody who is there is shown the rest. */
   finish(): void {
-    while (this.#sent.length > 0) this.#accept(0);
+    while (this.#sent.length > 0) this.#acknowledge(0);
     for (const client of this.#clients)
       while ((client.cursor ?? this.#order.length) < this.#order.length) this.#show(client);
   }
@@ -61,13 +61,13 @@ class Room {
   }
 
   /** Messages of one sender keep their order. */
-  #accept(step: number): void {
+  #acknowledge(step: number): void {
     const { sender } = this.#sent[step % Math.max(1, this.#sent.length)] ?? {};
     const index = this.#sent.findIndex((each) => each.sender === sender);
     const [message] = index < 0 ? [] : this.#sent.splice(index, 1);
     if (message === undefined) return;
     this.#order.push(message.id);
-    if (step % 2 === 0) this.#lines.push({ node: message.sender, text: `${message.id} accepted` });
+    if (step % 2 === 0) this.#lines.push({ node: message.sender, text: `${message.id} acknowledged` });
   }
 
   #show(client: Client): void {

@@ -9,9 +9,9 @@ const userCalls = [
   ["`user.on('broadcast', ({ room, text }) => …)`", 'at the start. Send the text in the listener'],
   ['`user.delivered(room, text)`', 'the application shows a message'],
   ['`user.shows(room, list, { fromStart, state })`', 'it shows [a list](client.md#report-the-list-that-a-user-sees)'],
-  ['`user.accepted(text)`', 'the service has confirmed a message'],
-  ['`user.refused(text)`, `user.unknown(text)`', 'the service has refused it permanently; the client gives up'],
-  ['`user.subscribed(room)`, `user.unsubscribed(room)`', 'the service has confirmed a subscription; it ends'],
+  ['`user.acknowledged(text)`', 'the service has acknowledged a message'],
+  ['`user.rejected(text)`, `user.unknown(text)`', 'the service has rejected it permanently; the client gives up'],
+  ['`user.subscribed(room)`, `user.unsubscribed(room)`', 'the service has acknowledged a subscription; it ends'],
 ];
 
 const userListeners = [
@@ -33,7 +33,7 @@ const userSection = [
   '## The calls of `user`',
   '`user` of `tutti/user` is the layer below [`defineClient`](client.md). A client that reports through it has no `setup`, makes no changes, and cannot have `users`. Only the listeners `read` and `command` also work beside `defineClient`.',
   table(['Call', 'When'], userCalls),
-  'Parallel requests can overtake each other, so send one at a time, or claim `order: none`. A client that shows its own message has not confirmed it. The other listeners are optional:',
+  'Parallel requests can overtake each other, so send one at a time, or claim `order: none`. A client that shows its own message has not acknowledged it. The other listeners are optional:',
   table(['`user.on(…)`', 'Comes with', 'Do this'], userListeners),
 ];
 

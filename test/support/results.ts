@@ -8,8 +8,8 @@ import type { Scenario } from '../../src/scenario/types.ts';
 /** The counts of a run that passed, with these changes. */
 export function countsWith(given: Partial<RunResult['counts']> = {}): RunResult['counts'] {
   const states = { delivered: 796, notExpected: 4, tolerated: 0, findings: 0, undecided: 0 };
-  const ledger = { total: 800, ...states, toleratedLosses: [], undecidedConfirmed: [] };
-  return { sent: 400, confirmed: 398, violated: {}, exempted: [], ledger, longestOutage: null, ...given };
+  const ledger = { total: 800, ...states, toleratedLosses: [], undecidedAcknowledged: [] };
+  return { sent: 400, acknowledged: 398, violated: {}, exempted: [], ledger, longestOutage: null, ...given };
 }
 
 /** The result of a run that passed, with these changes of its facts, and judged by them. */
@@ -49,14 +49,14 @@ export function resultWith(given: Partial<RunResult> = {}, expect: Scenario['exp
     broadcasts: 400,
     deliveries: 4_800,
     packets: { sent: 6_000, heartbeats: 900, broadcasts: 412 },
-    outcomes: { accepted: 398, refused: 0, unknown: 2 },
+    outcomes: { acknowledged: 398, rejected: 0, unknown: 2 },
     faults: new Map([
       ['drop', 212],
       ['crash', 3],
     ]),
     sometimes: new Map([['leader-changed', 3]]),
     failedCommands: 0,
-    confirmedChanges: { edit: 0, delete: 0, kick: 0 },
+    acknowledgedChanges: { edit: 0, delete: 0, kick: 0 },
     unreachedCoveragePoints: ['retry-after-failover'],
     unmet: [],
     endedEarly: false,
@@ -89,10 +89,10 @@ export const withoutDeliveries: Partial<RunResult> = {
   unmet: [{ kind: 'deliveries', name: 'deliveries', found: 0, wanted: 1, ofPpm: 1_000_000 }],
 };
 
-/** The facts of a run whose ledger cannot decide about a confirmed message. */
+/** The facts of a run whose ledger cannot decide about an acknowledged message. */
 export function undecidedFor(reason: LedgerEntry['reason'] = 'own-exit'): Partial<RunResult> {
   const entry = { message: 'c1-1', room: 'general', receiver: 'c2', reason, fault: null };
-  return { counts: countsWith({ ledger: { ...countsWith().ledger, undecidedConfirmed: [entry] } }) };
+  return { counts: countsWith({ ledger: { ...countsWith().ledger, undecidedAcknowledged: [entry] } }) };
 }
 
 /** Why a run is stuck, or else why it is inconclusive. */
@@ -167,7 +167,7 @@ export function scenarioWith(expect: Scenario['expect'], seed = '1'): Scenario {
       sizeBytes: { min: 16, max: 16 },
       reads: 0,
       membership: 0,
-      refusedPpm: 100_000,
+      rejectedPpm: 100_000,
       alphabet: 'ascii',
     },
     tests: [],

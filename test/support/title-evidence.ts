@@ -52,7 +52,7 @@ const statements: readonly Statement[] = [
   { words: /gave it to its user twice/, lines: [`({node} delivers ${id}[^]*){2}`] },
   { words: /did not send it to (?<to>\w+) until \S+/, lines: [sends, comparison] },
   { words: /did not send it to (?<to>\w+)/, lines: [`sends${comparison}`], absent: `{node} writes to {to} [^]*${id}` },
-  { words: /sent (?<to>\w+) only its confirmation/, lines: [`${sends}[^]*{to} reports ${id}`, comparison] },
+  { words: /sent (?<to>\w+) only its acknowledgement/, lines: [`${sends}[^]*{to} reports ${id}`, comparison] },
   { words: /did not write it to its disk/, lines: [`{node} writes${comparison}`], absent: `{node} stores [^]*${id}` },
   { words: /restarted/, lines: ['{node} .*, and restarts at'] },
   { words: /did not deliver it/, absent: `{node} delivers ${id}` },

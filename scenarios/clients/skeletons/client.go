@@ -15,7 +15,7 @@ import (
 
 var web = http.Client{Timeout: 5 * time.Second}
 
-// send confirms the message by returning nil. Send its text unchanged.
+// send acknowledges the message by returning nil. Send its text unchanged.
 func send(_ context.Context, _ any, message tutti.Message) error {
 	body, _ := json.Marshal(map[string]string{"text": message.Text})
 	return call("POST", "/rooms/"+message.Room+"/messages", body, nil)

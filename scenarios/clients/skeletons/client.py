@@ -16,7 +16,7 @@ def call(path, body=None):
 
 
 def send(_connection, message):
-    """Returning confirms the message. Send its text unchanged."""
+    """Returning acknowledges the message. Send its text unchanged."""
     call(f"/rooms/{message.room}/messages", {"text": message.text})
 
 

@@ -23,7 +23,7 @@ definePage({
   },
   // One match for each message.
   messages: '.message',
-  // The mark of a message that the server has not confirmed, or false if the page has none.
+  // The mark of a message that the server has not acknowledged, or false if the page has none.
   pending: '.sending',
   // Leads an address to a program, as in 'MAP localhost:8080 web:80, MAP api.example.com api'.
   launch: { args: [`--host-resolver-rules=${HOST_RULES}`] },

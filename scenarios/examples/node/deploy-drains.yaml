@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-summary: Two gateways forward their confirmed messages at SIGTERM, so a rolling deploy loses nothing.
+summary: Two gateways forward their acknowledged messages at SIGTERM, so a rolling deploy loses nothing.
 programs:
   store: { run: ./http-chat/server-with-history.mjs }
   server: { run: ./http-chat/batching-gateway.mjs, count: 2, after: [store], env: { DRAIN: 'yes' } }

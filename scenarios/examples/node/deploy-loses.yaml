@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-summary: Two gateways do not handle SIGTERM, so a rolling deploy loses the messages that they have confirmed.
+summary: Two gateways do not handle SIGTERM, so a rolling deploy loses the messages that they have acknowledged.
 programs:
   store: { run: ./http-chat/server-with-history.mjs }
   server: { run: ./http-chat/batching-gateway.mjs, count: 2, after: [store] }

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 name: single-replica
 seed: 3
-summary: A shard has one replica, which crashes and loses power again and again; all that it accepted must be on its disk.
+summary: A shard has one replica, which crashes and loses power again and again; all that it acknowledged must be on its disk.
 protocol: rooms
 topology: { shards: 1, replicas: 1, gateways: 1, clients: 8, rooms: 2 }
 network: { latency: zone, loss: 1% }

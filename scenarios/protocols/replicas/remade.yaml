@@ -4,7 +4,7 @@ summary: A room is deleted and created again while a replica is down; the new ro
 protocol: rooms
 topology: { shards: 1, replicas: 3, gateways: 2, clients: 6, rooms: 2 }
 network: { latency: zone, loss: 1%, duplicate: 1%, reorder: 1% }
-workload: { broadcasts: 300, every: 5ms..15ms, reads: 20, refused: 60% }
+workload: { broadcasts: 300, every: 5ms..15ms, reads: 20, rejected: 60% }
 
 operations:
   - { at: 1200ms, node: gw1, command: delete, arguments: { room: general } }

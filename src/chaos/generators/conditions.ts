@@ -100,7 +100,7 @@ export const conditions = [
 
   defineCondition({
     name: 'is-split-off',
-    seededBug: 'a server that cannot reach the others still confirms messages',
+    seededBug: 'a server that cannot reach the others still acknowledges messages',
     classes: ['network'],
     subjects: (system) => servers(system, (node) => canBeSplitOff(node, system)),
     lengthUs: long,
@@ -119,7 +119,7 @@ export const conditions = [
 
   defineCondition({
     name: 'link-stalls',
-    seededBug: 'a request that has timed out counts as refused, and arrives after all',
+    seededBug: 'a request that has timed out counts as rejected, and arrives after all',
     classes: ['network'],
     onlyDelays: true,
     subjects: undirectedLinks,
@@ -208,7 +208,7 @@ export const conditions = [
 
   defineCondition({
     name: 'disk-is-full',
-    seededBug: 'the server confirms a message that it had no space for',
+    seededBug: 'the server acknowledges a message that it had no space for',
     classes: ['disk-errors'],
     subjects: disks,
     lengthUs: ({ outageUs }) => outageUs,
@@ -217,7 +217,7 @@ export const conditions = [
 
   defineCondition({
     name: 'has-small-settings',
-    seededBug: 'a protocol confirms and drops a message when its window is full',
+    seededBug: 'a protocol acknowledges and drops a message when its window is full',
     classes: [],
     subjects({ declared }) {
       const all = { label: '', program: undefined, nodes: [], target: [], hasClient: false, isRepeat: false };

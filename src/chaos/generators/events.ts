@@ -227,7 +227,7 @@ export const events = [
 
   defineEvent({
     name: 'loses-power',
-    seededBug: 'the server confirms a message before its sync',
+    seededBug: 'the server acknowledges a message before its sync',
     classes: ['power-loss'],
     cutsFanOuts: true,
     stopsNodes: true,
@@ -278,7 +278,7 @@ export const events = [
 
   defineEvent({
     name: 'is-deployed',
-    seededBug: 'a graceful stop confirms the messages in its queue, and drops them',
+    seededBug: 'a graceful stop acknowledges the messages in its queue, and drops them',
     classes: ['deploys'],
     stopsNodes: true,
     subjects: (system) => [...eachAndAll(system), ...workers(system)],
@@ -299,7 +299,7 @@ export const events = [
 
   defineEvent({
     name: 'sync-fails',
-    seededBug: 'the server confirms a message whose sync has failed',
+    seededBug: 'the server acknowledges a message whose sync has failed',
     classes: ['disk-errors'],
     subjects: (system) => servers(system, ({ syncs }) => syncs),
     lengthUs: outage,
@@ -307,7 +307,7 @@ export const events = [
     // The page cache hides the loss. A restart of a replica would cure a hang, and its peers have the messages anyway.
     expose({ script, system, parameters }, { nodes, program = '' }) {
       if (!system.allows('power-loss') || system.isReplicated(program)) return;
-      // The error may end the server, which then starts again. It may also refuse all writes until its restart.
+      // The error may end the server, which then starts again. It may also reject all writes until its restart.
       script.wait(2 * parameters.outageUs);
       script.until('healed');
       script.talk(system.oneSender, {}, parameters.shortUs);
@@ -351,7 +351,7 @@ export const events = [
 
   defineEvent({
     name: 'write-fails',
-    seededBug: 'the server confirms a message whose write has failed',
+    seededBug: 'the server acknowledges a message whose write has failed',
     classes: ['disk-errors'],
     subjects: disks,
     lengthUs: outage,

@@ -42,13 +42,13 @@ function writeInTraffic(context: Context, injection: Injection, lengthUs = injec
   };
   if (atWork !== undefined)
     script.after(atWork.trigger, () => begin(context, { ...injection, subject: atWork.subject }, lengthUs));
-  // Each sender is at another point of the path, also if it waits for each confirmation.
+  // Each sender is at another point of the path, also if it waits for each acknowledgement.
   for (const [place, talker] of system.talkers.entries()) {
     if (place > 0) script.waitTrips(1 / system.talkers.length);
     script.send([talker], { count: count + 2, everyTrips: 0.4 });
   }
   if (atWork === undefined) {
-    script.until('first-confirmed');
+    script.until('first-acknowledged');
     script.waitTrips(0.3);
     beginInTraffic(context, injection, lengthUs, sendDuring);
   } else {
@@ -61,7 +61,7 @@ function writeInTraffic(context: Context, injection: Injection, lengthUs = injec
 
 export const inTraffic = defineInjectionPoint({
   name: 'in-traffic',
-  seededBug: 'a server confirms the messages that come while its back end restarts',
+  seededBug: 'a server acknowledges the messages that come while its back end restarts',
   classes: [],
   variants: once,
   write: (context, injection) => writeInTraffic(context, injection),
@@ -78,12 +78,12 @@ function beginWithMessages(context: Context, injection: Injection, senders: read
 
 export const whenIdle = defineInjectionPoint({
   name: 'when-idle',
-  seededBug: 'the server writes a confirmed message only with the next one',
+  seededBug: 'the server writes an acknowledged message only with the next one',
   classes: [],
   // Other faults need traffic to have an effect.
   variants: ({ cause, subject }) =>
     onceIf(cause.stopsNodes === true || (cause.role === 'event' && subject.peer !== undefined)),
-  // The injection comes after the last confirmation, so that no later sync or retry can hide a loss.
+  // The injection comes after the last acknowledgement, so that no later sync or retry can hide a loss.
   write(context, injection) {
     const { script, parameters, system } = context;
     script.talk(system.senders, { count: parameters.count });
@@ -135,7 +135,7 @@ function beginAtStep(
   script.keep(beginInjection, () => {
     script.waitTrips(1);
     script.send(system.senders);
-    script.until('first-confirmed', overtakingPatienceUs);
+    script.until('first-acknowledged', overtakingPatienceUs);
     script.until('delivered', overtakingPatienceUs);
   });
 }
@@ -147,7 +147,7 @@ function writeAtStep(context: Context, injection: Injection, step: Step): void {
 }
 
 /**
- * A flapping connection. The first injection leaves messages unconfirmed. Each later one comes a round trip further into the
+ * A flapping connection. The first injection leaves messages unacknowledged. Each later one comes a round trip further into the
  * login and the retransmissions, while the users go on sending.
  */
 function interruptRecoveries(context: Context, injection: Injection): void {

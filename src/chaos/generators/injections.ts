@@ -65,6 +65,6 @@ export function beginInTraffic(context: Context, injection: Injection, lengthUs:
   }
   script.keep(beginInjection, () => {
     send();
-    script.until('first-confirmed', blockedPatienceUs);
+    script.until('first-acknowledged', blockedPatienceUs);
   });
 }

@@ -18,7 +18,7 @@ interface Load {
   /** The messages from each program of clients. */
   readonly count: number;
   readonly sizeBytes?: number;
-  /** The shortest length of a condition, which also lasts until the load is confirmed. Default: an ordinary outage. */
+  /** The shortest length of a condition, which also lasts until the load is acknowledged. Default: an ordinary outage. */
   readonly lengthUs?: number;
   readonly endsRun: boolean;
 }
@@ -57,9 +57,9 @@ function defineLoad<Name extends string>(
         // The other servers must first take over.
         script.wait(system.isReplicated(injection.subject.program ?? '') ? failoverUs : outageUs / 10);
         script.send(peers, series);
-        // A fault of a server may rightly block or refuse the load. An absent client may not.
-        if (!isSpared) script.until('confirmed', shortUs);
-        else script.until('confirmed', injection.cause.classes.includes('disconnects') ? undefined : blockedPatienceUs);
+        // A fault of a server may rightly block or reject the load. An absent client may not.
+        if (!isSpared) script.until('acknowledged', shortUs);
+        else script.until('acknowledged', injection.cause.classes.includes('disconnects') ? undefined : blockedPatienceUs);
         script.wait(outageUs);
         script.nextPhase();
       };
@@ -134,7 +134,7 @@ export const withManyWriters = defineInjectionPoint({
     // An event meets their requests, and their retries meet new ones. A condition lets them queue up.
     if (!isCondition) {
       script.send(writers, series);
-      script.until('first-confirmed');
+      script.until('first-acknowledged');
       script.waitTrips(0.7);
     }
     begin(context, injection, isCondition ? 2 * shortUs : 10_000);

@@ -134,9 +134,9 @@ export const traffic = [
   }),
 
   defineTraffic({
-    // A client that waits for each confirmation sends them back to back.
+    // A client that waits for each acknowledgement sends them back to back.
     name: 'pipelined-sends',
-    seededBug: 'a client takes the answer of a rate limit for a confirmation',
+    seededBug: 'a client takes the answer of a rate limit for an acknowledgement',
     variants: once,
     write: ({ script, parameters, system }) =>
       script.talk(system.oneSender, { count: 20 * parameters.count, everyUs: 0 }),

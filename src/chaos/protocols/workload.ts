@@ -50,8 +50,8 @@ export function drawWorkload(
     broadcasts,
     every: `0s..${duration(2 * gapUs)}`,
     size: `16B..${random.logUniform(20, 500)}B`,
-    // The fraction of messages that the protocol may refuse. It may do so under any overload.
-    refused: '100%',
+    // The fraction of messages that the protocol may reject. It may do so under any overload.
+    rejected: '100%',
     ...(scenario.topology.clients > 0 && others),
   };
   return { workload, durationUs: Math.floor(broadcasts * gapUs) };

@@ -119,7 +119,7 @@ class Available implements Property {
 
   *#obligations(): Iterable<readonly [keyof typeof checks, ViolationDetails]> {
     const { cluster, nameOf } = this.#context;
-    // No invariant requires that an operator's command creates a room. A closed room must still refuse messages.
+    // No invariant requires that an operator's command creates a room. A closed room must still reject messages.
     const isOpen = (room: RoomId) => cluster.log(room).exists && !cluster.log(room).isClosed;
     const isServed = (room: RoomId) => isOpen(room) && !cluster.mayHaveForgotten;
     for (const [messageId, { kind, client, room }] of this.#open) {

@@ -14,10 +14,10 @@ const checks = {
     kind: 'not-durable',
     rule: 'a message is delivered only after a majority of disks has it',
   },
-  'accepted-before-durable': {
+  'acknowledged-before-durable': {
     property: 'persisted',
     kind: 'not-durable',
-    rule: 'a message is confirmed only after a majority of disks has it',
+    rule: 'a message is acknowledged only after a majority of disks has it',
   },
   'stored-differs': {
     property: 'persisted',
@@ -30,7 +30,7 @@ type Context = InvariantContext<keyof typeof checks>;
 
 export const durable: Invariant<keyof typeof checks> = {
   checks,
-  needs: [['accepted-before-durable', 'whether messages are durable before anyone learns of them', 'disk reader']],
+  needs: [['acknowledged-before-durable', 'whether messages are durable before anyone learns of them', 'disk reader']],
   create(context) {
     if (!context.cluster.durability.hasReadableDisks) return {};
     return { ...(context.guarantees.persisted && durableFirst(context)), ended: () => checkStored(context) };
@@ -50,9 +50,9 @@ function durableFirst({ cluster, observes, nameOf, report }: Context): Property 
     // A delivery of a message that no replica has applied is `misplaced`.
     ...(!observes.has('applied') && { delivered: check('delivered-before-durable', 'got') }),
     outcome(node: NodeId, room: RoomId, messageId: MessageId, outcome) {
-      if (outcome !== 'accepted' || cluster.durability.isDurable(messageId)) return;
-      const description = `${messageId} was confirmed to ${nameOf(node)} before a majority of disks had it`;
-      report('accepted-before-durable', { description, nodes: [node], room, messageId });
+      if (outcome !== 'acknowledged' || cluster.durability.isDurable(messageId)) return;
+      const description = `${messageId} was acknowledged to ${nameOf(node)} before a majority of disks had it`;
+      report('acknowledged-before-durable', { description, nodes: [node], room, messageId });
     },
   };
 }

@@ -34,7 +34,7 @@ const checks = {
   unapplied: {
     property: 'all-or-nothing',
     kind: 'stuck',
-    rule: 'a confirmed message is applied, and every voter applies or restores the messages that clients have got',
+    rule: 'an acknowledged message is applied, and every voter applies or restores the messages that clients have got',
   },
 } as const;
 
@@ -148,9 +148,9 @@ class OneLog implements Property {
     for (const log of cluster.logs) {
       // The message checker misses the loss of a message that is expected at no member.
       for (const { id, outcome, sender } of messages.rooms.get(log.name)?.messages ?? []) {
-        if (outcome !== 'accepted' || log.positionOf(id) !== undefined) continue;
-        const node = defined(sender, 'the sender of a confirmed message');
-        const description = `${id} was confirmed to ${nameOf(node)}, but no replica has applied it`;
+        if (outcome !== 'acknowledged' || log.positionOf(id) !== undefined) continue;
+        const node = defined(sender, 'the sender of an acknowledged message');
+        const description = `${id} was acknowledged to ${nameOf(node)}, but no replica has applied it`;
         yield { description, nodes: [node], room: log.name, messageId: id };
       }
       const newest = messages.rooms.get(log.name)?.applied.findLast(({ firstReceiver }) => firstReceiver !== undefined);

@@ -64,9 +64,9 @@ export class AnomalyReporter {
     this.#anomalies.add({ check: 'bytes-changed', message, room, seq, describe });
   }
 
-  reportRefused(message: MessageRecord, receipt: Pick<Receipt, 'type' | 'node' | 'room' | 'seq'>): void {
-    const text = (name: string, who: string) => `${who} ${verbOf(receipt)} ${name}, which was refused`;
-    this.report('refused-yet-delivered', message, receipt, text);
+  reportRejected(message: MessageRecord, receipt: Pick<Receipt, 'type' | 'node' | 'room' | 'seq'>): void {
+    const text = (name: string, who: string) => `${who} ${verbOf(receipt)} ${name}, which was rejected`;
+    this.report('rejected-yet-delivered', message, receipt, text);
   }
 
   report(

@@ -1,6 +1,6 @@
 /**
  * The changes of messages, and the versions that they make. A version is a message or one of its changes. Only the
- * sender changes a message, one change at a time, so its confirmed versions have one order. Nothing is checked here.
+ * sender changes a message, one change at a time, so its acknowledged versions have one order. Nothing is checked here.
  */
 import type { NodeId } from '../../contract/index.ts';
 import { type Facts, mayBeRetried } from './exemptions.ts';
@@ -23,7 +23,7 @@ export function placeOf(version: Version): number {
 
 /** The deletion that may have taken effect. */
 export function deletionOf({ changes }: MessageRecord): Change | undefined {
-  return changes.find(({ kind, outcome }) => kind === 'delete' && outcome !== 'refused');
+  return changes.find(({ kind, outcome }) => kind === 'delete' && outcome !== 'rejected');
 }
 
 /** The version with this text. An entry without a text shows which one it is only if the message has no edit. */
@@ -36,20 +36,20 @@ export function versionWith(content: string | undefined, message: MessageRecord)
 
 /** Whether the system must keep the change, from the event `seq` on. */
 export function isSettled(change: Change, { guarantees, faults }: Facts, seq = never): boolean {
-  const { target, sentSeq, confirmedSeq } = change;
+  const { target, sentSeq, acknowledgedSeq } = change;
   // A message with an unknown outcome may be stored after its change has found nothing to do.
-  const followsConfirmation = target.confirmedSeq < confirmedSeq && !target.wasUnknown;
-  const hasMetTarget = !target.hasCopies && (followsConfirmation || target.committedSeq < sentSeq);
+  const followsAcknowledgement = target.acknowledgedSeq < acknowledgedSeq && !target.wasUnknown;
+  const hasMetTarget = !target.hasCopies && (followsAcknowledgement || target.committedSeq < sentSeq);
   const mayBeForgotten = !guarantees.persisted && faults.mayHaveCrashed(target.sentSeq);
-  return confirmedSeq < seq && hasMetTarget && !mayBeForgotten;
+  return acknowledgedSeq < seq && hasMetTarget && !mayBeForgotten;
 }
 
 /**
  * Whether the version may take effect after later ones. So may a change with an unknown outcome, and under
- * at-least-once also a confirmed one:
+ * at-least-once also an acknowledged one:
  *
- * 1. The first attempt of an edit is held up. Its retry is confirmed.
- * 2. A second edit is confirmed.
+ * 1. The first attempt of an edit is held up. Its retry is acknowledged.
+ * 2. A second edit is acknowledged.
  * 3. The first attempt arrives.
  */
 export function hasNoPlace(version: Version, facts: Facts, seq = never): boolean {
@@ -67,15 +67,15 @@ export function lastSettledOf(message: MessageRecord, facts: Facts, seq = never)
 export function mayBeLast(version: Version, facts: Facts, seq = never): boolean {
   const last = lastSettledOf(isChange(version) ? version.target : version, facts, seq);
   if (version === last) return true;
-  if (version.outcome === 'refused') return false;
+  if (version.outcome === 'rejected') return false;
   // A second copy of the message has the original text, and no change has met it.
   if (!isChange(version)) return hasNoPlace(version, facts, seq);
   return !isDeletion(last) && hasNoPlace(version, facts, seq);
 }
 
-/** A sender may mark its message as pending until each change is confirmed, and so for ever after one that has failed. */
+/** A sender may mark its message as pending until each change is acknowledged, and so for ever after one that has failed. */
 export function mayStayPending({ sender, changes }: MessageRecord, node: NodeId): boolean {
-  return node === sender && changes.some(({ outcome }) => outcome !== 'accepted');
+  return node === sender && changes.some(({ outcome }) => outcome !== 'acknowledged');
 }
 
 /** `the original`, `the edit c1-edit-s2`, or `the deletion c1-delete-s1`. */

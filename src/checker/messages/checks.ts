@@ -27,7 +27,7 @@ export const messageChecks = {
   'real-time': {
     property: 'ordered',
     kind: 'out-of-order',
-    rule: 'a message follows all that were confirmed or delivered before it was sent',
+    rule: 'a message follows all that were acknowledged or delivered before it was sent',
   },
   'delivered-twice': {
     property: 'exactly-once',
@@ -47,7 +47,7 @@ export const messageChecks = {
   validity: {
     property: 'all-or-nothing',
     kind: 'lost',
-    rule: 'a message that is confirmed, or that no fault can have hit, is delivered',
+    rule: 'a message that is acknowledged, or that no fault can have hit, is delivered',
   },
   undelivered: {
     property: 'all-or-nothing',
@@ -60,25 +60,25 @@ export const messageChecks = {
     rule: 'a message that a client got before it crashed for good reaches all other members',
   },
   'delivered-to-non-member': { property: 'all-or-nothing', kind: 'unexpected', rule: 'only members get a message' },
-  'refused-yet-delivered': {
+  'rejected-yet-delivered': {
     property: 'all-or-nothing',
     kind: 'unexpected',
-    rule: 'a refused message is never applied or delivered',
+    rule: 'a rejected message is never applied or delivered',
   },
-  'accepted-and-refused': {
+  'acknowledged-and-rejected': {
     property: 'all-or-nothing',
     kind: 'unexpected',
-    rule: 'confirmed stays confirmed, and refused stays refused',
+    rule: 'acknowledged stays acknowledged, and rejected stays rejected',
   },
-  'accepted-lost': {
+  'acknowledged-lost': {
     property: 'persisted',
     kind: 'lost',
-    rule: 'a message that was confirmed or delivered survives every crash, and the final read returns it',
+    rule: 'a message that was acknowledged or delivered survives every crash, and the final read returns it',
   },
   stale: {
     property: 'no-stale-reads',
     kind: 'not-delivered',
-    rule: 'a read lacks no message that was confirmed or delivered before it began',
+    rule: 'a read lacks no message that was acknowledged or delivered before it began',
   },
   late: { property: 'bounded-latency', kind: 'late', rule: 'a message arrives in time, unless a fault delays it' },
   overdue: { property: 'liveness', kind: 'stuck', rule: 'after each fault, messages flow again within heal.within' },
@@ -96,7 +96,7 @@ export const messageChecks = {
   'change-not-made': {
     property: 'all-or-nothing',
     kind: 'diverged',
-    rule: 'converges: after recovery, no device shows a change that was refused, or has not taken effect',
+    rule: 'converges: after recovery, no device shows a change that was rejected, or has not taken effect',
   },
   'state-differs': {
     property: 'all-or-nothing',
@@ -106,27 +106,27 @@ export const messageChecks = {
   'edit-reverted': {
     property: 'ordered',
     kind: 'reverted',
-    rule: 'never back: a device that has shown a confirmed edit shows no older version, until it restarts',
+    rule: 'never back: a device that has shown an acknowledged edit shows no older version, until it restarts',
   },
   'deletion-reverted': {
     property: 'ordered',
     kind: 'reverted',
-    rule: 'never back: a device that has shown a confirmed deletion never shows the message again, until it restarts',
+    rule: 'never back: a device that has shown an acknowledged deletion never shows the message again, until it restarts',
   },
   'edit-lost': {
     property: 'persisted',
     kind: 'lost-update',
-    rule: 'last write: the final read has the last confirmed edit, or a change with an unknown outcome',
+    rule: 'last write: the final read has the last acknowledged edit, or a change with an unknown outcome',
   },
   'deletion-lost': {
     property: 'persisted',
     kind: 'lost-update',
-    rule: 'last write: the final read has no message whose deletion was confirmed',
+    rule: 'last write: the final read has no message whose deletion was acknowledged',
   },
   excluded: {
     property: 'all-or-nothing',
     kind: 'unexpected',
-    rule: 'excluded: a removed member gets nothing that is sent after its removal was confirmed',
+    rule: 'excluded: a removed member gets nothing that is sent after its removal was acknowledged',
   },
 } as const satisfies Record<string, Check>;
 

@@ -52,7 +52,7 @@ export class Clients {
       const latestSeq = incarnation?.deliveries.get(message) ?? deliveries.get(message) ?? never;
       return this.isPeer(node) && this.hasCrashedSince(node, latestSeq);
     };
-    const isConfirmedToCorrectPeer = message.confirmedSeq !== never && !this.isStopped(message.sender);
-    return receivers.length > 0 ? receivers.every(hasRestarted) : isConfirmedToCorrectPeer;
+    const isAcknowledgedToCorrectPeer = message.acknowledgedSeq !== never && !this.isStopped(message.sender);
+    return receivers.length > 0 ? receivers.every(hasRestarted) : isAcknowledgedToCorrectPeer;
   }
 }

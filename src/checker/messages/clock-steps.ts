@@ -1,10 +1,10 @@
 /**
  * How much older a message may look to servers whose wall clocks were stepped. A history that is kept by age may then
- * drop it early. One server stamps the message before it is confirmed, and the same or another one reads the stamp:
+ * drop it early. One server stamps the message before it is acknowledged, and the same or another one reads the stamp:
  *
- * 1. m1 is confirmed, under `history: 1d`.
+ * 1. m1 is acknowledged, under `history: 1d`.
  * 2. The clock of the only server steps forward by two days.
- * 3. m2 is confirmed. m1 looks two days old, and m2 is new.
+ * 3. m2 is acknowledged. m1 looks two days old, and m2 is new.
  * 4. If an unstepped server on the path has stamped m2, m2 looks two days old too.
  */
 import { getOrCreate } from '../../base/maps.ts';

@@ -36,11 +36,11 @@ export class DeclaredLosses {
     message.room.hasDeclaredLosses = true;
     const wasSkipped = anomaly.seq !== undefined;
     const isCommitted = message.committedSeq !== never;
-    // The system may still refuse such a message, or take it late.
+    // The system may still reject such a message, or take it late.
     if (wasSkipped && !isCommitted) return;
     const evidence = anomaly.describe();
     const describe = () => ({ ...evidence, description: `${evidence.description}, as of the end of its test` });
-    // A confirmed message that arrives later has existed all the time.
+    // An acknowledged message that arrives later has existed all the time.
     const check = isCommitted && messageChecks[anomaly.check].kind === 'lost' ? 'undelivered' : anomaly.check;
     const standing = { ...anomaly, check, seq: anomaly.seq ?? seq, describe };
     this.#standing.set(message, { anomaly: standing, wasSkipped, faultCount: this.#faults.count });

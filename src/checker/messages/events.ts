@@ -30,7 +30,7 @@ export type HistoryFact =
    * whole new text, and differs from all other versions. The `outcome` of a change names `change` as its message.
    */
   | ({ readonly type: 'edit' | 'delete'; readonly node: NodeId; readonly change: MessageId } & MessageCopy)
-  /** Another member asks to remove the client. The `outcome` of `change` confirms that. */
+  /** Another member asks to remove the client. The `outcome` of `change` acknowledges that. */
   | { readonly type: 'removing'; readonly node: NodeId; readonly room: RoomId; readonly change: MessageId }
   /** `peer` is another device of the client's user. Both have had time to catch up, so their states must be equal now. */
   | { readonly type: 'compared'; readonly node: NodeId; readonly room: RoomId; readonly peer: NodeId }
@@ -90,7 +90,7 @@ export type HistoryFact =
   /** A server's disk has the message at the end. */
   | { readonly type: 'stored'; readonly node: NodeId; readonly message: MessageId }
   /**
-   * A read of a room's history, oldest first. It must return messages that were confirmed or delivered before
+   * A read of a room's history, oldest first. It must return messages that were acknowledged or delivered before
    * `startedSeq`. `page`: those between its first and last item. `newest`: also all later ones. `final`: all
    * that `guarantees.history` covers.
    */

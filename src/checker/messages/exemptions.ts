@@ -66,7 +66,7 @@ const rows = {
   // 1. A log says that c2 joins. 2. c1 sends m1. 3. c2 never subscribes, sends or gets anything. In a run, it is stuck.
   'never-subscribed': {
     state: 'undecided',
-    text: 'the client has joined, but its subscription was never confirmed',
+    text: 'the client has joined, but its subscription was never acknowledged',
     remedy: 'log `subscribed` or `left`',
     applies: (miss, facts) => !facts.clientsResubscribe && hasNeverSubscribed(miss, facts),
   },
@@ -76,7 +76,7 @@ const rows = {
     text: 'the client was not subscribed',
     applies: isUnsubscribed,
   },
-  // 1. c2 joins. 2. m1 is confirmed to c1. 3. c2 joins again, and never gets m1.
+  // 1. c2 joins. 2. m1 is acknowledged to c1. 3. c2 joins again, and never gets m1.
   rejoined: {
     state: 'undecided',
     text: 'the client has joined again without a leave',
@@ -94,7 +94,7 @@ const rows = {
   'sender-crashed': {
     state: 'not expected',
     text: 'its sender crashed, and no correct client got it',
-    applies: (miss, { clients }) => isUnconfirmed(miss) && clients.isOfCrashedPeer(miss.message),
+    applies: (miss, { clients }) => isUnacknowledged(miss) && clients.isOfCrashedPeer(miss.message),
   },
   // 1. c2 subscribes. 2. c1 sends m1. 3. Within the latency limit a server crashes, or a fault ends c2's subscription.
   'not-connected': {
@@ -102,14 +102,14 @@ const rows = {
     text: 'to connected clients, and a fault hit the path',
     applies: (miss, facts) => facts.guarantees.to === 'connected' && findBrokenConnection(miss, facts),
   },
-  // 1. m1 is confirmed to c1. 2. A server on the path restarts. 3. c2 gets m2, and never m1.
+  // 1. m1 is acknowledged to c1. 2. A server on the path restarts. 3. c2 gets m2, and never m1.
   'not-persisted': {
     state: 'tolerated',
     text: 'not persisted, and a server restarted',
     applies: (miss, facts) =>
       !facts.guarantees.persisted && facts.guarantees.to !== 'connected' && findLostMemory(miss, facts),
   },
-  // 1. c2 is cut off. 2. m1 is confirmed to c1. 3. The cut ends. 4. c2 gets m2, and never m1.
+  // 1. c2 is cut off. 2. m1 is acknowledged to c1. 3. The cut ends. 4. c2 gets m2, and never m1.
   'at-most-once': {
     state: 'tolerated',
     text: 'at-most-once, during a fault',
@@ -117,7 +117,7 @@ const rows = {
       facts.guarantees.delivery === 'at-most-once' &&
       (findLoss(miss, facts, ({ startSeq }) => startSeq < miss.skippedSeq) ?? findSubscriptionFault(miss, facts)),
   },
-  // 1. c2 is offline. 2. m1 is confirmed to c1, under `history: 1d`. 3. A server's clock steps forward by two days.
+  // 1. c2 is offline. 2. m1 is acknowledged to c1, under `history: 1d`. 3. A server's clock steps forward by two days.
   'clock-step': {
     state: 'tolerated',
     text: "a step of a server's clock made it look older than the claimed history",
@@ -127,27 +127,27 @@ const rows = {
   echo: {
     state: 'undecided',
     text: 'only its sender got it, which may be a local echo',
-    remedy: 'add a third client, or report `accepted`',
+    remedy: 'add a third client, or report `acknowledged`',
     applies: (miss, facts) =>
       miss.message.hasLateEcho &&
-      isUnconfirmed(miss) &&
+      isUnacknowledged(miss) &&
       (!facts.listsAllFaults || findFailedSend(miss, facts) !== undefined),
   },
   // 1. c1 sends m1. 2. A server crashes. 3. c1 reports the outcome as unknown. 4. Nobody gets m1.
-  unconfirmed: {
+  unacknowledged: {
     state: 'tolerated',
-    text: 'never confirmed, and a fault hit its path',
+    text: 'never acknowledged, and a fault hit its path',
     applies: (miss, facts) =>
-      isUnconfirmed(miss) && !isExpectedByValidity(miss.message, facts) && findFailedSend(miss, facts),
+      isUnacknowledged(miss) && !isExpectedByValidity(miss.message, facts) && findFailedSend(miss, facts),
   },
   // 1. A server loses power, and boots. 2. An idle hour passes. 3. c1's first send fails on the dead connection.
   'first-attempt': {
     state: 'undecided',
-    text: 'never confirmed, and the first attempt since a fault long ago',
+    text: 'never acknowledged, and the first attempt since a fault long ago',
     remedy: 'let the client retry',
     applies: (miss, facts) => isGivenUp(miss) && isFirstAttempt(miss, facts),
   },
-  // 1. A log has no line for faults. 2. m1 is confirmed to c1, under at-most-once. 3. c2 never gets m1.
+  // 1. A log has no line for faults. 2. m1 is acknowledged to c1, under at-most-once. 3. c2 never gets m1.
   'faults-unknown': {
     state: 'undecided',
     text: 'a fault may explain it',
@@ -155,14 +155,14 @@ const rows = {
     applies: (miss, facts) => !facts.listsAllFaults && couldFaultExempt(miss, facts),
   },
   // 1. c1 sends m1, above the guaranteed size. 2. c1 gets no answer, and retries for ever. 3. m2 of c1 waits behind m1.
-  // Or: 2. m1 is confirmed. 3. The server closes the connection of c2 instead of sending m1.
+  // Or: 2. m1 is acknowledged. 3. The server closes the connection of c2 instead of sending m1.
   oversized: {
     state: 'undecided',
     text: 'the service has turned down a large message',
     remedy: 'state `workload.size`',
     applies: followsFromSize,
   },
-  // 1. c2 subscribes. 2. m1 is confirmed to c1. 3. No fault happens, but c2's connection ends instead of bringing m1.
+  // 1. c2 subscribes. 2. m1 is acknowledged to c1. 3. No fault happens, but c2's connection ends instead of bringing m1.
   'connection-ended': {
     state: 'undecided',
     text: 'the subscription ended without a fault while it was under way',
@@ -170,7 +170,7 @@ const rows = {
     applies: (miss, facts) =>
       brokenSubscriptions(miss, facts).some(({ endUs = 0 }) => endUs <= deadlineOf(miss, facts)),
   },
-  // 1. m1 is confirmed to c1. 2. c2 gets no probe, so the run is stuck. 3. m1 may come once c2 works again.
+  // 1. m1 is acknowledged to c1. 2. c2 gets no probe, so the run is stuck. 3. m1 may come once c2 works again.
   stuck: {
     state: 'undecided',
     text: 'the client is stuck',
@@ -178,13 +178,13 @@ const rows = {
     applies: ({ receivers, skippedSeq }, { clients }) =>
       skippedSeq === never && receivers.some(({ state, node }) => state === 'stuck' && !clients.isPeer(node)),
   },
-  // 1. c1 sends m1. 2. The history ends before m1 is late. If m1 was skipped, it may still be refused.
+  // 1. c1 sends m1. 2. The history ends before m1 is late. If m1 was skipped, it may still be rejected.
   unfinished: {
     state: 'undecided',
     text: 'still in flight when the history ended',
     applies: (miss) => miss.stage === 'unfinished' && mayBeInFlight(miss),
   },
-  // 1. m1 is confirmed to c1. 2. Two of three replicas lose their disks, and the protocol claims to survive one.
+  // 1. m1 is acknowledged to c1. 2. Two of three replicas lose their disks, and the protocol claims to survive one.
   'outside-model': {
     state: 'tolerated',
     text: 'damage outside the model',
@@ -197,7 +197,7 @@ const rows = {
 
   // The next two replace a row above if its fault is in doubt.
 
-  // 1. m1 is confirmed to c1, and not persisted. 2. No fault happens, but a server exits. 3. c2 never gets m1.
+  // 1. m1 is acknowledged to c1, and not persisted. 2. No fault happens, but a server exits. 3. c2 never gets m1.
   'own-exit': { state: 'undecided', text: 'a program exited without a fault', remedy: 'keep it running' },
   // 1. A fault ends. 2. c1 sends m1, and no line has a time. 3. Nobody gets m1.
   'no-times': {
@@ -208,17 +208,17 @@ const rows = {
 
   // The others are for anomalies that are no miss of a known receiver.
 
-  // 1. c1 sends a probe, and gets no confirmation. 2. No later probe of c1 gets one either.
+  // 1. c1 sends a probe, and gets no acknowledgement. 2. No later probe of c1 gets one either.
   'failed-probe': { state: 'undecided', text: 'a probe that has not got through' },
-  // 1. m1 is confirmed to c1. 2. The log names no member of m1's room.
+  // 1. m1 is acknowledged to c1. 2. The log names no member of m1's room.
   'no-receiver': { state: 'undecided', text: 'the log shows no member of its room', remedy: 'log `joined`' },
-  // 1. c2 logs in. 2. Its removal is confirmed. 3. Its login joins the room again. 4. c2 gets m1.
+  // 1. c2 logs in. 2. Its removal is acknowledged. 3. Its login joins the room again. 4. c2 gets m1.
   'logging-in': {
     state: 'undecided',
     text: 'the member was removed before its first message, and its login may have joined again',
     remedy: 'send a message before the removal',
   },
-  // 1. The system claims `history: 2`. 2. m1, m2 and m3 are confirmed. 3. The final read returns m2 and m3.
+  // 1. The system claims `history: 2`. 2. m1, m2 and m3 are acknowledged. 3. The final read returns m2 and m3.
   retention: { state: 'not expected', text: 'older than the claimed history' },
   // 1. c2 gets m1. 2. c2 gets m1 again.
   'at-least-once': { state: 'tolerated', text: 'at-least-once allows it' },
@@ -261,7 +261,7 @@ export function exemptionByFault(reason: ExemptionReason, fault: Fault, { sentSe
 }
 
 /** Nothing shows that the system ever had the message. */
-export function isUnconfirmed({ message }: Pick<Path, 'message'>): boolean {
+export function isUnacknowledged({ message }: Pick<Path, 'message'>): boolean {
   const isStored = message.appliedSeq !== never || message.wasRead;
   return message.committedSeq === never && !isStored;
 }
@@ -289,23 +289,23 @@ function findLostMemory(miss: Miss, facts: Facts): Fault | undefined {
 /** Whether the system may have got the message twice. */
 export function mayBeRetried(message: MessageRecord, { faults, listsAllFaults }: Facts): boolean {
   if (message.wasUnknown || !listsAllFaults) return true;
-  const precedesConfirmation = ({ startSeq }: Fault) => startSeq < message.confirmedSeq;
-  return faults.find({ message, receivers: [] }, precedesConfirmation) !== undefined;
+  const precedesAcknowledgement = ({ startSeq }: Fault) => startSeq < message.acknowledgedSeq;
+  return faults.find({ message, receivers: [] }, precedesAcknowledgement) !== undefined;
 }
 
-/** The sender has reported the outcome as unknown, and nothing has confirmed the message since. */
+/** The sender has reported the outcome as unknown, and nothing has acknowledged the message since. */
 function isGivenUp(miss: Miss): boolean {
-  return isUnconfirmed(miss) && miss.message.wasUnknown;
+  return isUnacknowledged(miss) && miss.message.wasUnknown;
 }
 
 function mayBeInFlight(miss: Miss): boolean {
-  const mayBeRefused = isUnconfirmed(miss) && miss.message.outcome === undefined;
-  return miss.skippedSeq === never || mayBeRefused;
+  const mayBeRejected = isUnacknowledged(miss) && miss.message.outcome === undefined;
+  return miss.skippedSeq === never || mayBeRejected;
 }
 
-/** The system has neither taken nor refused the message. */
+/** The system has neither taken nor rejected the message. */
 export function isUnanswered(message: MessageRecord): boolean {
-  return message.outcome !== 'refused' && isUnconfirmed({ message });
+  return message.outcome !== 'rejected' && isUnacknowledged({ message });
 }
 
 /** The client's first oversized message without an answer. The client may retry it for ever, and do nothing else. */
@@ -318,7 +318,7 @@ export function blockerOf(node: NodeId | undefined, { oversized }: Facts): Messa
 export function isStuckInOutbox(message: MessageRecord, facts: Facts): boolean {
   const blocker = blockerOf(message.sender, facts);
   if (blocker === undefined) return false;
-  return blocker.sentSeq <= message.sentSeq && isUnconfirmed({ message });
+  return blocker.sentSeq <= message.sentSeq && isUnacknowledged({ message });
 }
 
 function followsFromSize(miss: Miss, facts: Facts): boolean {
@@ -446,7 +446,7 @@ function findBrokenConnection(miss: Miss, facts: Facts): Fault | undefined {
 }
 
 /**
- * The fault behind a message without a confirmation. Even a delay explains a timeout, if the sender was waiting then.
+ * The fault behind a message without an acknowledgement. Even a delay explains a timeout, if the sender was waiting then.
  * A fault after the timeout can count too:
  *
  * 1. c1 sends m1, and gives up. A server still holds m1 in memory.
@@ -485,7 +485,7 @@ function isFirstAttempt(miss: Miss, { faults, latencyLimitUs }: Facts): boolean 
 
 function couldFaultExempt(miss: Miss, facts: Facts): boolean {
   const { to, delivery, persisted } = facts.guarantees;
-  if (isUnconfirmed(miss) || delivery === 'at-most-once') return true;
+  if (isUnacknowledged(miss) || delivery === 'at-most-once') return true;
   const mayBeForgotten = !facts.isCrashStop || miss.message.firstReceiver === undefined;
   if (to !== 'connected') return !persisted && mayBeForgotten;
   return (

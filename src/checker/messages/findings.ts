@@ -34,7 +34,7 @@ export interface ExemptedCount {
 /** Probes count like other messages. */
 export interface MessageCounts {
   readonly sent: number;
-  readonly confirmed: number;
+  readonly acknowledged: number;
   readonly violated: AnomalyCounts;
   readonly exempted: readonly ExemptedCount[];
   readonly ledger: Ledger;

@@ -39,12 +39,12 @@ export class GapFinder {
 
   /** With `candidates`, all other messages are ignored. */
   of(receiver: Receiver, candidates?: ReadonlySet<MessageRecord>): Missing {
-    const { deliveries, joinedSeq, state, unconfirmedJoinUs } = receiver;
+    const { deliveries, joinedSeq, state, unacknowledgedJoinUs } = receiver;
     const { messages } = this.#room;
     if (deliveries.size === messages.length || joinedSeq === never)
       return { gaps: [], outsideCount: messages.length - deliveries.size };
-    const isConfirmedMember = state === 'member' && unconfirmedJoinUs === undefined;
-    const expectsAll = isConfirmedMember && joinedSeq < itemAt(messages, 0).sentSeq;
+    const isAcknowledgedMember = state === 'member' && unacknowledgedJoinUs === undefined;
+    const expectsAll = isAcknowledgedMember && joinedSeq < itemAt(messages, 0).sentSeq;
     const dependsOnlyOnRange = candidates === undefined && this.#options.happensBefore === undefined;
     const canShareGaps = expectsAll && dependsOnlyOnRange;
     const range = canShareGaps ? deliveries.range : undefined;
@@ -134,11 +134,11 @@ function skippedMessages(
 /** A member must get all that follows its first delivery in the total order, even messages sent before it joined. */
 function followingMessages(
   room: Room,
-  { deliveries, state, unconfirmedJoinUs }: Receiver,
+  { deliveries, state, unacknowledgedJoinUs }: Receiver,
   delivered: readonly MessageRecord[],
 ): ReadonlySet<MessageRecord> {
-  // After an unconfirmed join, messages of an earlier membership may still arrive.
-  if (unconfirmedJoinUs !== undefined || room.isOrderViolated) return new Set();
+  // After an unacknowledged join, messages of an earlier membership may still arrive.
+  if (unacknowledgedJoinUs !== undefined || room.isOrderViolated) return new Set();
   let maxRank = state === 'member' ? never : unranked;
   const roots: MessageRecord[] = [];
   for (const message of delivered) {
@@ -151,7 +151,7 @@ function followingMessages(
 /**
  * Real-time order proves skips too. With `committedSeq` as `earlier`, and `sentSeq` as `later`:
  *
- * 1. m1 is confirmed to c1.
+ * 1. m1 is acknowledged to c1.
  * 2. c2 sends m2, so m2 follows m1 in the order.
  * 3. c3 gets m2 without m1. It has skipped m1.
  */

@@ -2,9 +2,9 @@
  * Finds the restart that has taken a message from the history. A long run has many restarts, and the read comes last.
  * A restart takes the newest messages, so it lies between the lost message and the next one that has survived:
  *
- * 1. m1 is confirmed. A gateway restarts.
- * 2. m2 is confirmed. The store restarts, and forgets both.
- * 3. m3 is confirmed. The gateway restarts again.
+ * 1. m1 is acknowledged. A gateway restarts.
+ * 2. m2 is acknowledged. The store restarts, and forgets both.
+ * 3. m3 is acknowledged. The gateway restarts again.
  * 4. The final read returns only m3. The store has restarted last before m3, so it has taken m1 and m2.
  *
  * Without a restart in that time, the history has never had the message.

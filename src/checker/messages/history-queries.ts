@@ -61,7 +61,7 @@ export class HistoryQueries {
     return [...this.#store.rooms.values()].some((room) => room.messages.length > 0 && countIn(room) > 1);
   }
 
-  /** The servers that restarted after a message was confirmed or delivered. */
+  /** The servers that restarted after a message was acknowledged or delivered. */
   get restartedServers(): ReadonlySet<NodeId> {
     const firstSeq = [...this.#store.messages.values()].reduce(
       (seq, { committedSeq }) => Math.min(seq, committedSeq),
@@ -86,7 +86,7 @@ export class HistoryQueries {
     return this.#losses.isAwaited(message, receiver);
   }
 
-  /** Whether the client's list shows a version that a confirmed change has replaced. */
+  /** Whether the client's list shows a version that an acknowledged change has replaced. */
   isOutdated(node: NodeId, room: RoomId): boolean {
     return this.#versions.isOutdated(this.#store.room(room), node);
   }
@@ -112,7 +112,7 @@ export class HistoryQueries {
   }
 
   /**
-   * Whether the join is unconfirmed, and a fault was near the client while its request was under way. A fault no longer
+   * Whether the join is unacknowledged, and a fault was near the client while its request was under way. A fault no longer
    * counts once the client has got a message that another client sent after the fault.
    */
   mayHaveLostJoin({ node, joinedSeq, requestedUs, previous }: Receiver): boolean {
@@ -125,7 +125,7 @@ export class HistoryQueries {
     return timesUs.some((atUs) => this.#facts.faults.near(node, atUs, recoveredSeq) !== undefined);
   }
 
-  /** The messages of a room that were confirmed or delivered before an event, unless they may be deleted. */
+  /** The messages of a room that were acknowledged or delivered before an event, unless they may be deleted. */
   committed(room: RoomId, beforeSeq = never): readonly MessageId[] {
     const { messages } = this.#store.room(room);
     return messages.filter((each) => each.committedSeq < beforeSeq && !deletionOf(each)).map(({ id }) => id);

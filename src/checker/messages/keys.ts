@@ -55,8 +55,8 @@ export class MessageKeys {
   }
 }
 
-/** `validity` and `accepted-lost` share a key. They differ only by a crash, and faults are no part of a key. */
-function keyOfLoss({ read }: Sighting, { firstReceiver, confirmedSeq }: MessageRecord): FindingKey {
-  if (firstReceiver === undefined && read !== 'one-copy') return { check: 'lost', confirmed: confirmedSeq !== never };
+/** `validity` and `acknowledged-lost` share a key. They differ only by a crash, and faults are no part of a key. */
+function keyOfLoss({ read }: Sighting, { firstReceiver, acknowledgedSeq }: MessageRecord): FindingKey {
+  if (firstReceiver === undefined && read !== 'one-copy') return { check: 'lost', acknowledged: acknowledgedSeq !== never };
   return { check: 'lost', at: read ?? 'fresh-client' };
 }

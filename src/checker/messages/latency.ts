@@ -106,8 +106,8 @@ export class LatencyCheck {
   /** A message that the system may lose has no deadline. One that its sender gave up is due only once it is committed. */
   #excessSinceRecovery(wait: Wait): Excess | undefined {
     const { message, receiver, atUs } = wait;
-    const isConfirmedAtOnce = message.outcome === 'accepted' && !message.wasUnknown;
-    const dueUs = isConfirmedAtOnce ? message.sentUs : message.committedUs;
+    const isAcknowledgedAtOnce = message.outcome === 'acknowledged' && !message.wasUnknown;
+    const dueUs = isAcknowledgedAtOnce ? message.sentUs : message.committedUs;
     if (!this.#facts.listsAllFaults || dueUs === undefined) return undefined;
     if (!this.#isOverdue(wait, dueUs, atUs)) return undefined;
     const miss = { message, receivers: [receiver], laterMessage: undefined, skippedSeq: wait.seq ?? never };
@@ -128,7 +128,7 @@ export class LatencyCheck {
   }
 
   /**
-   * A message is due once it is applied or confirmed. The time starts again with each delivery in its room, so a client
+   * A message is due once it is applied or acknowledged. The time starts again with each delivery in its room, so a client
    * that catches up over a slow link is not late.
    */
   #excessSinceDue({ message, receiver: { node, state }, atUs }: Wait): Excess | ExemptionReason | undefined {

@@ -20,8 +20,8 @@ export interface Ledger {
   readonly undecided: number;
   /** The first 100 tolerated losses. */
   readonly toleratedLosses: readonly LedgerEntry[];
-  /** The first 100 undecided entries of messages that were confirmed, or delivered elsewhere. Without `oversized`. */
-  readonly undecidedConfirmed: readonly LedgerEntry[];
+  /** The first 100 undecided entries of messages that were acknowledged, or delivered elsewhere. Without `oversized`. */
+  readonly undecidedAcknowledged: readonly LedgerEntry[];
 }
 
 export interface LedgerEntry {
@@ -49,7 +49,7 @@ export class LedgerBuilder {
   readonly #options: Pick<MessageCheckerOptions, 'nameOfNode'>;
   readonly #counts: Record<LedgerState, number>;
   readonly #toleratedLosses: LedgerEntry[];
-  readonly #undecidedConfirmed: LedgerEntry[];
+  readonly #undecidedAcknowledged: LedgerEntry[];
 
   /** Starts as a copy of `earlier`. */
   constructor(options: Pick<MessageCheckerOptions, 'nameOfNode'>, earlier?: LedgerBuilder) {
@@ -58,12 +58,12 @@ export class LedgerBuilder {
       ? { ...earlier.#counts }
       : { delivered: 0, notExpected: 0, tolerated: 0, findings: 0, undecided: 0 };
     this.#toleratedLosses = earlier ? [...earlier.#toleratedLosses] : [];
-    this.#undecidedConfirmed = earlier ? [...earlier.#undecidedConfirmed] : [];
+    this.#undecidedAcknowledged = earlier ? [...earlier.#undecidedAcknowledged] : [];
   }
 
-  /** Whether `undecidedConfirmed` takes more entries. */
+  /** Whether `undecidedAcknowledged` takes more entries. */
   get listsUndecided(): boolean {
-    return this.#undecidedConfirmed.length < maxEntries;
+    return this.#undecidedAcknowledged.length < maxEntries;
   }
 
   add(state: LedgerState, count = 1): void {
@@ -82,7 +82,7 @@ export class LedgerBuilder {
   /** Does not count the pair. The scenario waives the sizes that it does not state, so `oversized` is not listed. */
   listUndecided(message: MessageRecord, receiver: NodeId | undefined, exemption: Exemption): void {
     const isOpenQuestion = message.committedSeq !== never && exemption.reason !== 'oversized';
-    if (isOpenQuestion && this.listsUndecided) this.#undecidedConfirmed.push(this.#entryOf(message, receiver, exemption));
+    if (isOpenQuestion && this.listsUndecided) this.#undecidedAcknowledged.push(this.#entryOf(message, receiver, exemption));
   }
 
   /** `total` must come from a count that no rule takes part in. */
@@ -94,7 +94,7 @@ export class LedgerBuilder {
       total,
       ...this.#counts,
       toleratedLosses: this.#toleratedLosses,
-      undecidedConfirmed: this.#undecidedConfirmed,
+      undecidedAcknowledged: this.#undecidedAcknowledged,
     };
   }
 

@@ -10,7 +10,7 @@ import type { Anomalies, Anomaly } from './anomalies.ts';
 import { findEffect, mayHaveEffectBy } from './causality.ts';
 import { deletionOf, mayStayPending } from './changes.ts';
 import type { EventOf, HistoryPosition } from './events.ts';
-import { type Facts, isUnconfirmed } from './exemptions.ts';
+import { type Facts, isUnacknowledged } from './exemptions.ts';
 import type { OrderCheck } from './order.ts';
 import { descendantsOf } from './order-graph.ts';
 import { type MessageRecord, nameOfMessage, never, type Receiver, type Room } from './records.ts';
@@ -153,21 +153,21 @@ export class ListCheck {
 
   /**
    * A message that is sent after this event is newer than the entry. Without a total order in real time, a message may get
-   * its place only when it reaches a client. Under at-least-once the entry may be a retry, until it is confirmed.
+   * its place only when it reaches a client. Under at-least-once the entry may be a retry, until it is acknowledged.
    */
   #placedSeq(entry: MessageRecord): number {
-    const { room, firstReceiver, committedSeq, confirmedSeq } = entry;
+    const { room, firstReceiver, committedSeq, acknowledgedSeq } = entry;
     if (this.#facts.happensBefore !== undefined) return never;
     if (this.#hasFixedPlaces && this.#facts.guarantees.order.includes('real-time')) return committedSeq;
     const arrivedSeq = firstReceiver === undefined ? never : room.receiverOf(firstReceiver)?.deliveries.get(entry);
     if (arrivedSeq === undefined) return never;
-    return confirmedSeq === never ? arrivedSeq : Math.max(arrivedSeq, confirmedSeq);
+    return acknowledgedSeq === never ? arrivedSeq : Math.max(arrivedSeq, acknowledgedSeq);
   }
 
   /** A local echo may vanish, and so may a message that is deleted, or that a server was allexpected at forget. */
   #mustStay(message: MessageRecord, list: VisibleList, node: NodeId): boolean {
     const { guarantees, faults } = this.#facts;
-    if (message.outcome === 'refused' || isUnconfirmed({ message }) || deletionOf(message) !== undefined) return false;
+    if (message.outcome === 'rejected' || isUnacknowledged({ message }) || deletionOf(message) !== undefined) return false;
     if (list.hasPending(message) && mayStayPending(message, node)) return false;
     return guarantees.persisted || !faults.mayHaveCrashed(message.sentSeq);
   }

@@ -17,7 +17,7 @@ import {
   type Facts,
   isStuckInOutbox,
   isUnanswered,
-  isUnconfirmed,
+  isUnacknowledged,
   leaveOf,
   type Miss,
   type Stage,
@@ -174,7 +174,7 @@ export class LossCheck {
     // Only a common clock shows that a message lies outside a membership or a subscription.
     if (this.#facts.happensBefore !== undefined) return 'no-common-clock';
     if (isFiltered && subscriptions.length === 0) return 'faults-unknown';
-    // The probes of a stuck receiver lie outside if nothing has confirmed its join, or if they are no candidates.
+    // The probes of a stuck receiver lie outside if nothing has acknowledged its join, or if they are no candidates.
     const hasProbesOutside = isFiltered || joinedSeq === never;
     if (state === 'stuck' && hasProbesOutside) return 'stuck';
     return undefined;
@@ -314,7 +314,7 @@ export class LossCheck {
   /**
    * An exemption that begins after a long wait gives way to an earlier one:
    *
-   * 1. m1 is confirmed to c1, under at-most-once.
+   * 1. m1 is acknowledged to c1, under at-most-once.
    * 2. A server crashes, and loses m1.
    * 3. An hour later, c2 leaves. It has not waited for m1.
    */
@@ -322,7 +322,7 @@ export class LossCheck {
     const exemption = exemptionOf(miss, this.#facts);
     const seq = exemption && this.#startOf(exemption, miss);
     const beginsBeforeSkip = seq !== undefined && seq < miss.skippedSeq;
-    if (!beginsBeforeSkip || isUnconfirmed(miss)) return exemption;
+    if (!beginsBeforeSkip || isUnacknowledged(miss)) return exemption;
     const { sentUs = never } = miss.message;
     const waitUs = (this.#facts.timeOf(seq) ?? 0) - sentUs;
     if (waitUs <= this.#latency.shortestLimitUs) return exemption;
@@ -337,14 +337,14 @@ export class LossCheck {
   /**
    * An exemption does not cover the time before it:
    *
-   * 1. m1 is confirmed to c1.
+   * 1. m1 is acknowledged to c1.
    * 2. c2 waits for an hour.
    * 3. c2 leaves, a server crashes, or the log ends. m1 is no longer expected, but it was late.
    */
   #reportLongWait(miss: Miss, exemption: Exemption, { nowUs, anomalies }: Accounts): boolean {
     const { reachableSinceUs, checksLatency, timeOf } = this.#facts;
     // Clients that report their connections have a deadline of their own, which is checked as the run goes.
-    if (reachableSinceUs !== undefined || isUnconfirmed(miss)) return false;
+    if (reachableSinceUs !== undefined || isUnacknowledged(miss)) return false;
     const { message } = miss;
     const { reason } = exemption;
     const receiver = itemAt(likelyReceivers(miss), 0);
@@ -368,10 +368,10 @@ export class LossCheck {
   #violatedCheckOf({ message, skippedSeq }: Miss): MessageCheck {
     const { listsAllFaults, guarantees, faults, clients } = this.#facts;
     if (isExpectedOnlyIfUniform(message, this.#facts)) return 'uniformity';
-    if (guarantees.persisted && clients.dependsOnDisks(message)) return 'accepted-lost';
+    if (guarantees.persisted && clients.dependsOnDisks(message)) return 'acknowledged-lost';
     if (!this.#isLost(message)) return 'undelivered';
     const hasCrashed = listsAllFaults && faults.mayHaveCrashed(message.sentSeq, skippedSeq);
-    return hasCrashed && guarantees.persisted ? 'accepted-lost' : 'validity';
+    return hasCrashed && guarantees.persisted ? 'acknowledged-lost' : 'validity';
   }
 
   #report(miss: Miss, anomalies: Anomalies): void {
@@ -404,7 +404,7 @@ export class LossCheck {
       if (room.receiverOf(sender)?.state !== 'member') continue;
       const sent = [last];
       for (const { previousOfSender } of sent) if (previousOfSender !== undefined) sent.push(previousOfSender);
-      const getsOutcomes = sent.some(({ outcome }) => outcome === 'accepted');
+      const getsOutcomes = sent.some(({ outcome }) => outcome === 'acknowledged');
       for (const message of sent.reverse()) {
         const { outcome, isProbe, committedSeq, declaredLostSeq } = message;
         if (outcome !== undefined || isProbe || !isAccounted(message, stage)) continue;
@@ -416,8 +416,8 @@ export class LossCheck {
           const name = nameOfMessage(message.id);
           const description =
             committedSeq === never
-              ? `${name} reached no client, and ${nameOfNode(sender)} still waits for its confirmation: it must retry, or report the outcome as unknown`
-              : `${name} was delivered, but never confirmed to ${nameOfNode(sender)}, although nothing on its way failed`;
+              ? `${name} reached no client, and ${nameOfNode(sender)} still waits for its acknowledgement: it must retry, or report the outcome as unknown`
+              : `${name} was delivered, but never acknowledged to ${nameOfNode(sender)}, although nothing on its way failed`;
           return { description, nodes: [sender] };
         };
         const seq = declaredLostSeq === never ? undefined : declaredLostSeq;
@@ -470,10 +470,10 @@ function likelyReceivers({ message, receivers }: Miss): readonly Receiver[] {
   return (consumers.length > 0 ? consumers : receivers).slice(0, maxNamedReceivers);
 }
 
-/** Nobody needs to get a message that is refused, or may be deleted. A probe that the system never took is replaced by the next one. */
+/** Nobody needs to get a message that is rejected, or may be deleted. A probe that the system never took is replaced by the next one. */
 function isVoid(message: MessageRecord): boolean {
-  if (message.outcome === 'refused' || deletionOf(message) !== undefined) return true;
-  return message.isProbe && isUnconfirmed({ message });
+  if (message.outcome === 'rejected' || deletionOf(message) !== undefined) return true;
+  return message.isProbe && isUnacknowledged({ message });
 }
 
 /** Whether this void message is a probe, and no later probe of its sender has replaced it. */
@@ -492,13 +492,13 @@ function isProbeOfStuckReceiver({ message, receivers }: Miss): boolean {
   return message.isProbe && receivers.some(({ state }) => state === 'stuck');
 }
 
-/** The reason why a message is expected: "was confirmed to c2". */
+/** The reason why a message is expected: "was acknowledged to c2". */
 export function describeCommit(
   { outcome, sender, firstReceiver, firstReplica }: MessageRecord,
   { nameOfNode, clients }: Facts,
 ): string {
   const name = sender === undefined ? 'its sender' : nameOfNode(sender);
-  if (outcome === 'accepted') return `was confirmed to ${name}`;
+  if (outcome === 'acknowledged') return `was acknowledged to ${name}`;
   if (firstReceiver !== undefined) return `was delivered to ${nameOfNode(firstReceiver)}`;
   if (firstReplica !== undefined) return `was applied by ${nameOfNode(firstReplica)}`;
   if (clients.isPeer(sender)) return `was sent by ${name}, which has not crashed since`;

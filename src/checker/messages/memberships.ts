@@ -32,9 +32,9 @@ export function changeMembership(
     const receiver = room.addReceiver(node);
     receiver.requestedUs = atUs ?? 0;
     if (type === 'joined') receiver.joinedSeq = seq;
-    else if (current === undefined) receiver.unconfirmedJoinUs = 0;
+    else if (current === undefined) receiver.unacknowledgedJoinUs = 0;
     // An earlier leave may still be on its way.
-    else receiver.unconfirmedJoinUs = (atUs ?? never) + options.latencyLimitUs;
+    else receiver.unacknowledgedJoinUs = (atUs ?? never) + options.latencyLimitUs;
     if (current === undefined) return;
     current.isReplaced = type === 'joined' && current.state === 'member';
     leave(current, 'left', event);

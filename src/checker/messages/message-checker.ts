@@ -209,11 +209,11 @@ export class MessageChecker {
     changeMembership(room, event, this.#options, this.#membershipChangesUs.get(node));
   }
 
-  get hasConfirmedRemoval(): boolean {
-    return this.#removals.hasConfirmed;
+  get hasAcknowledgedRemoval(): boolean {
+    return this.#removals.hasAcknowledged;
   }
 
-  /** The deliveries that are still expected, and the confirmations for which senders still wait. */
+  /** The deliveries that are still expected, and the acknowledgements for which senders still wait. */
   pending(): Pending {
     const pending = new Anomalies();
     this.#account('pending', pending);
@@ -257,7 +257,7 @@ export class MessageChecker {
       failedChecks: [...anomalies.failedChecks].sort(),
       counts: {
         sent: messages.length,
-        confirmed: messages.filter(({ outcome }) => outcome === 'accepted').length,
+        acknowledged: messages.filter(({ outcome }) => outcome === 'acknowledged').length,
         violated: anomalies.counts,
         exempted: anomalies.exempted,
         ledger,
@@ -355,9 +355,9 @@ export class MessageChecker {
     const room = message.room.name;
     if (before !== 'unknown') {
       if (outcome === 'unknown' || outcome === before) return;
-      const change = outcome === 'refused' ? 'confirmed, and then refused' : 'refused, and then confirmed';
+      const change = outcome === 'rejected' ? 'acknowledged, and then rejected' : 'rejected, and then acknowledged';
       this.#reporter.report(
-        'accepted-and-refused',
+        'acknowledged-and-rejected',
         message,
         { node: sender, room, seq },
         (name) => `${name} was first ${change}`,
@@ -367,20 +367,20 @@ export class MessageChecker {
     message.outcome = outcome;
     message.outcomeUs = atUs;
     message.wasUnknown ||= outcome === 'unknown';
-    if (outcome === 'accepted') {
-      message.confirmedSeq = seq;
-      this.#persistence.hasConfirmations = true;
+    if (outcome === 'acknowledged') {
+      message.acknowledgedSeq = seq;
+      this.#persistence.hasAcknowledgements = true;
       commit(message, { seq, atUs });
     }
     const node = firstReceiver ?? firstReplica;
-    if (outcome !== 'refused' || node === undefined) return;
-    this.#reporter.reportRefused(message, { type: node === firstReceiver ? 'delivered' : 'applied', node, room, seq });
+    if (outcome !== 'rejected' || node === undefined) return;
+    this.#reporter.reportRejected(message, { type: node === firstReceiver ? 'delivered' : 'applied', node, room, seq });
   }
 
   #applied(event: EventOf<'applied'>): void {
     const message = this.#integrity.check(event, event);
     if (message === undefined) return;
-    if (message.outcome === 'refused') this.#reporter.reportRefused(message, event);
+    if (message.outcome === 'rejected') this.#reporter.reportRejected(message, event);
     message.lastAppliedSeq = event.seq;
     if (message.appliedSeq !== never) return;
     message.appliedSeq = event.seq;
@@ -522,15 +522,15 @@ export class MessageChecker {
   /** The message came through the system. */
   #arrived(message: MessageRecord, receiver: Receiver, event: Receipt, isFirst: boolean): void {
     const { node, seq } = event;
-    if (message.outcome === 'refused') this.#reporter.reportRefused(message, event);
+    if (message.outcome === 'rejected') this.#reporter.reportRejected(message, event);
     this.#persistence.delivered(message, receiver, seq);
     commit(message, event);
     message.firstReceiver ??= node;
     message.arrivedUs ??= event.atUs;
-    // A message proves an unconfirmed join if it was sent once any earlier leave had taken effect.
+    // A message proves an unacknowledged join if it was sent once any earlier leave had taken effect.
     const { sentUs = never } = message;
-    const { joinedSeq, unconfirmedJoinUs = 0 } = receiver;
-    if (joinedSeq === never && sentUs >= unconfirmedJoinUs) receiver.joinedSeq = seq;
+    const { joinedSeq, unacknowledgedJoinUs = 0 } = receiver;
+    if (joinedSeq === never && sentUs >= unacknowledgedJoinUs) receiver.joinedSeq = seq;
     if (!isFirst) return;
     if (receiver.firstArrivalSeq === never) receiver.firstArrivalSeq = seq;
     if (!this.#lists.mayBeScrolledPast(message, receiver)) this.#outages.arrived(message, receiver, event.atUs ?? 0);

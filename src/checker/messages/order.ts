@@ -250,7 +250,7 @@ export class OrderCheck {
     const { receivers } = message.room;
     const late = nameOfMessage(message.id);
     const early = nameOfMessage(earlier.id);
-    if (claim === 'real-time') return { conflict: `${late} was confirmed or delivered before ${early} was sent` };
+    if (claim === 'real-time') return { conflict: `${late} was acknowledged or delivered before ${early} was sent` };
     if (claim !== 'total') {
       const sender = defined(earlier.sender, 'the sender');
       if (claim === 'per-sender') return { conflict: `${nameOfNode(sender)} sent ${late} first` };

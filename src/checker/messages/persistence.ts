@@ -7,7 +7,7 @@ import type { Persistence } from './findings.ts';
 import { type MessageRecord, never, type Receiver } from './records.ts';
 
 export class PersistenceEvidence {
-  hasConfirmations = false;
+  hasAcknowledgements = false;
   /** The list of a final reader has ended before the start of the claimed history. */
   hasShortList = false;
   /** The rooms that have had a final read. */
@@ -40,8 +40,8 @@ export class PersistenceEvidence {
   /** Call this before the delivery is recorded. */
   delivered(message: MessageRecord, receiver: Receiver, seq: number): void {
     if (this.#clients.peers.size > 0) this.#isTestedAtPeers ||= this.#hasOutlivedAllPeers(message);
-    // The sender may have retried an unconfirmed message.
-    const storedSeq = this.hasConfirmations ? message.confirmedSeq : message.committedSeq;
+    // The sender may have retried an unacknowledged message.
+    const storedSeq = this.hasAcknowledgements ? message.acknowledgedSeq : message.committedSeq;
     if (this.#isTested || storedSeq > this.#lastCrashSeq) return;
     for (const crash of this.#faults.crashes) {
       if (storedSeq < crash.startSeq && crash.endSeq < seq)

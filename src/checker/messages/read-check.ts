@@ -80,7 +80,7 @@ export class ReadCheck {
       items.push(message);
       if (message.changes.length > 0 && !versions.has(message))
         versions.set(message, versionWith(item.content, message));
-      if (message.outcome === 'refused') this.#reporter.reportRefused(message, read);
+      if (message.outcome === 'rejected') this.#reporter.reportRejected(message, read);
       if (isFinal) this.#losses.stored.set(message, undefined);
       // Members get nothing after the final crash, so a message that appears only then is not expected at them.
       if (read.seq < this.#facts.faults.finalCrashSeq) message.wasRead = !message.isProbe;
@@ -145,7 +145,7 @@ export class ReadCheck {
     if (newest === undefined || gaps.expected.size === 0) return undefined;
     if (!gaps.looksLikeRetention || !gaps.lacksOlderMessage) return undefined;
     const beginsAtCrash = this.#facts.faults.crashes.some(
-      ({ startSeq, endSeq }) => newest.sentSeq < endSeq && items.every(({ confirmedSeq }) => confirmedSeq > startSeq),
+      ({ startSeq, endSeq }) => newest.sentSeq < endSeq && items.every(({ acknowledgedSeq }) => acknowledgedSeq > startSeq),
     );
     if (beginsAtCrash) return undefined;
     return `if only the newest messages are kept, claim \`guarantees: { history: ${new Set(items).size} }\`, or their age`;
@@ -197,7 +197,7 @@ export class ReadCheck {
       const differs = gaps.skips(message);
       const state = `${nameOfNode(read.source.copy)} ${differs ? 'differs' : 'lags'}`;
       const text = (name: string) => `${state}: it lacks ${name}, which ${commit}, and which ${nameOfNode(holder)} has`;
-      this.#reporter.report(differs ? 'accepted-lost' : 'stale', message, { ...read, copy: read.source.copy }, text);
+      this.#reporter.report(differs ? 'acknowledged-lost' : 'stale', message, { ...read, copy: read.source.copy }, text);
       return;
     }
     const isAfterFinalCrash = read.seq > this.#facts.faults.finalCrashSeq;
@@ -206,7 +206,7 @@ export class ReadCheck {
     const remedy = isAfterFinalCrash ? undefined : advice;
     const takenSeq = this.#historyLosses.takenSeqOf(message);
     this.#reporter.report(
-      'accepted-lost',
+      'acknowledged-lost',
       message,
       { ...read, takenSeq },
       (name) => `${name} ${commit}, but ${lack}`,

@@ -14,7 +14,7 @@ export function mayHaveRetries({ extent }: Read, { delivery, history }: Guarante
 }
 
 export class ReadGaps {
-  /** Confirmed or delivered before the read began, and not returned. Without those that may be deleted. */
+  /** Acknowledged or delivered before the read began, and not returned. Without those that may be deleted. */
   readonly missing: readonly MessageRecord[];
   /** The deletions that the read shows: it had to return their messages otherwise. */
   readonly deletions: readonly Change[];
@@ -89,7 +89,7 @@ export class ReadGaps {
   /**
    * A message is expected unless `count` others may be newer. With a count of 3:
    *
-   * 1. The messages a, b, c, d and e are confirmed, one after the other.
+   * 1. The messages a, b, c, d and e are acknowledged, one after the other.
    * 2. The read returns c and e.
    * 3. Only e is newer than d, so d is expected.
    * 4. With c, d and e, the history is full. So a and b are not expected.
@@ -109,14 +109,14 @@ export class ReadGaps {
 
   #countPossiblyNewer(message: MessageRecord): number {
     const items = this.#items;
-    if (this.#mayHaveRetries) return items.filter(({ confirmedSeq }) => confirmedSeq > message.sentSeq).length;
+    if (this.#mayHaveRetries) return items.filter(({ acknowledgedSeq }) => acknowledgedSeq > message.sentSeq).length;
     if (!this.#isOrdered || !this.#keepsRealTime) return items.filter((item) => !precedes(item, message)).length;
     return items.length - 1 - items.findLastIndex((item) => precedes(item, message));
   }
 
   /**
    * The range starts at the first item, and only a page ends at its last. Without a total order there is no range.
-   * If the first item may be a retry, the range starts at the first confirmation of any item, which ends its retries.
+   * If the first item may be a retry, the range starts at the first acknowledgement of any item, which ends its retries.
    */
   #missingInRange(): readonly MessageRecord[] {
     const items = [...new Set(this.#items)];
@@ -126,9 +126,9 @@ export class ReadGaps {
     if (first === undefined || last === undefined) return [];
     if (this.#mayHaveRetries && !this.#keepsRealTime) return [];
     const isBefore = this.#keepsRealTime ? precedes : precedesInGraph;
-    const confirmedSeq = items.reduce((earliest, item) => Math.min(earliest, item.confirmedSeq), never);
+    const acknowledgedSeq = items.reduce((earliest, item) => Math.min(earliest, item.acknowledgedSeq), never);
     return this.#absent.filter((message) => {
-      const isAfterStart = this.#mayHaveRetries ? confirmedSeq < message.sentSeq : isBefore(first, message);
+      const isAfterStart = this.#mayHaveRetries ? acknowledgedSeq < message.sentSeq : isBefore(first, message);
       const isBeforeEnd = this.#read.extent !== 'page' || isBefore(message, last);
       return isAfterStart && isBeforeEnd;
     });

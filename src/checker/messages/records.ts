@@ -80,11 +80,11 @@ export class MessageRecord {
   outcomeUs: number | undefined;
   /** A request that its sender gave up may take effect at any later time, like an `info` operation in Jepsen. */
   wasUnknown = false;
-  /** When it was first confirmed or delivered. */
+  /** When it was first acknowledged or delivered. */
   committedSeq: number;
   committedUs: number | undefined;
-  /** When it was confirmed. Until then its sender may retry it. */
-  confirmedSeq: number;
+  /** When it was acknowledged. Until then its sender may retry it. */
+  acknowledgedSeq: number;
   /** When replicas put it into the room's log. They may do so again if duplicates or losses are allowed. */
   appliedSeq: number;
   lastAppliedSeq: number;
@@ -122,7 +122,7 @@ export class MessageRecord {
     this.room = room;
     this.index = room.messages.length;
     this.committedSeq = never;
-    this.confirmedSeq = never;
+    this.acknowledgedSeq = never;
     this.appliedSeq = never;
     this.lastAppliedSeq = never;
     this.declaredLostSeq = never;
@@ -204,10 +204,10 @@ export class Receiver extends Sequence {
   /** Messages that are applied, or else sent, after this event are expected. */
   joinedSeq: number;
   /**
-   * For an unconfirmed join: the time by which any earlier leave has taken effect. The delivery of a message that is
+   * For an unacknowledged join: the time by which any earlier leave has taken effect. The delivery of a message that is
    * sent from then on proves the membership.
    */
-  unconfirmedJoinUs: number | undefined;
+  unacknowledgedJoinUs: number | undefined;
   /** When the client asked to join, or joined. */
   requestedUs = 0;
   state: 'member' | 'stuck' | 'leaving' | 'left' = 'member';
@@ -252,7 +252,7 @@ export class Receiver extends Sequence {
 
   /** Whether the log shows on which side of the join the message lies. */
   isPlacedByLog({ appliedSeq }: MessageRecord): boolean {
-    return appliedSeq !== never && this.unconfirmedJoinUs === undefined;
+    return appliedSeq !== never && this.unacknowledgedJoinUs === undefined;
   }
 }
 

@@ -1,5 +1,5 @@
 /**
- * The rule for a member that another one removes: it gets nothing that is sent after the confirmation. It can expect
+ * The rule for a member that another one removes: it gets nothing that is sent after the acknowledgement. It can expect
  * nothing from the request on. Source: Complement's tests of a left room.
  */
 import { getOrCreate } from '../../base/maps.ts';
@@ -13,7 +13,7 @@ import { nameOfMessage, never, type Receiver } from './records.ts';
 interface Removal {
   readonly id: MessageId;
   readonly requestedSeq: number;
-  confirmedSeq: number;
+  acknowledgedSeq: number;
 }
 
 export class RemovalCheck {
@@ -30,13 +30,13 @@ export class RemovalCheck {
     this.#anomalies = anomalies;
   }
 
-  get hasConfirmed(): boolean {
-    return [...this.#byReceiver.values()].some(({ confirmedSeq }) => confirmedSeq !== never);
+  get hasAcknowledged(): boolean {
+    return [...this.#byReceiver.values()].some(({ acknowledgedSeq }) => acknowledgedSeq !== never);
   }
 
   /** Only a common clock shows what is sent later. */
   request(receiver: Receiver | undefined, { change: id, seq }: EventOf<'removing'>): void {
-    const removal = getOrCreate(this.#byId, id, () => ({ id, requestedSeq: seq, confirmedSeq: never }));
+    const removal = getOrCreate(this.#byId, id, () => ({ id, requestedSeq: seq, acknowledgedSeq: never }));
     if (receiver?.state !== 'member' || this.#facts.happensBefore !== undefined) return;
     this.#byReceiver.set(receiver, removal);
     const isSubscribed = receiver.subscriptions.at(-1)?.endSeq === never;
@@ -45,7 +45,7 @@ export class RemovalCheck {
 
   outcome({ message: id, outcome, seq }: EventOf<'outcome'>): void {
     const removal = this.#byId.get(id);
-    if (removal !== undefined && outcome === 'accepted') removal.confirmedSeq = Math.min(removal.confirmedSeq, seq);
+    if (removal !== undefined && outcome === 'acknowledged') removal.acknowledgedSeq = Math.min(removal.acknowledgedSeq, seq);
   }
 
   /** The receiver gets a message, or shows one of its changes. Its own may be a local echo. */
@@ -53,7 +53,7 @@ export class RemovalCheck {
     const { guarantees, faults, nameOfNode } = this.#facts;
     const { node } = receiver;
     const removal = this.#byReceiver.get(receiver);
-    if (removal === undefined || version.sentSeq < removal.confirmedSeq || version.sender === node) return;
+    if (removal === undefined || version.sentSeq < removal.acknowledgedSeq || version.sender === node) return;
     const message = isChange(version) ? version.target : version;
     // A removed member's application may drop any message.
     if (isChange(version) && version.kind === 'delete') return;
@@ -67,7 +67,7 @@ export class RemovalCheck {
     }
     const room = message.room.name;
     const name = `${isChange(version) ? `${nameOfVersion(version)} of ` : ''}${nameOfMessage(message.id)}`;
-    const description = `${nameOfNode(node)} got ${name}, which was sent after its removal from ${room} was confirmed`;
+    const description = `${nameOfNode(node)} got ${name}, which was sent after its removal from ${room} was acknowledged`;
     const related = { id: removal.id, isProbe: false };
     this.#anomalies.add({
       check: 'excluded',

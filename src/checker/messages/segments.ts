@@ -45,10 +45,10 @@ interface Member {
 
 const isCommitted = ({ committedSeq }: MessageRecord) => committedSeq !== never;
 
-/** A list, a restart or an unconfirmed join can put two messages side by side that are no neighbors in the order. */
-function hasUnbrokenSequence({ showsList, incarnation, unconfirmedJoinUs }: Receiver): boolean {
+/** A list, a restart or an unacknowledged join can put two messages side by side that are no neighbors in the order. */
+function hasUnbrokenSequence({ showsList, incarnation, unacknowledgedJoinUs }: Receiver): boolean {
   if (showsList) return false;
-  return incarnation === undefined && unconfirmedJoinUs === undefined;
+  return incarnation === undefined && unacknowledgedJoinUs === undefined;
 }
 
 /** Call this only if no two members got messages in different orders. */

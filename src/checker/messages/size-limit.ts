@@ -27,7 +27,7 @@ export function uncheckedSizes(
 ): readonly Unchecked[] {
   const [, sizeBytes] = [...oversized].find(([message]) => isTurnedDown(message)) ?? [];
   if (sizeBytes === undefined) return [];
-  const reason = `a message of ${sizeBytes} bytes was neither confirmed nor refused, or ended a reader's connection`;
+  const reason = `a message of ${sizeBytes} bytes was neither acknowledged nor rejected, or ended a reader's connection`;
   const untestedSize = { reason, remedy: stateSizes, mayHideFinding: false };
   const isAlive = [...oversized.keys()].filter(isUnanswered).every(hasLaterProbe);
   return isAlive ? [untestedSize] : [untestedSize, unprobedRoom];

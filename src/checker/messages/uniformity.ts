@@ -12,7 +12,7 @@ import { type MessageRecord, never, type Room } from './records.ts';
 
 /** Whether the message is expected only because of clients that have stopped. */
 export function isExpectedOnlyIfUniform(message: MessageRecord, { clients, guarantees, faults }: Facts): boolean {
-  const { sender, firstReceiver, confirmedSeq, appliedSeq, wasRead, sentSeq } = message;
+  const { sender, firstReceiver, acknowledgedSeq, appliedSeq, wasRead, sentSeq } = message;
   const isOfPeer = clients.isPeer(sender);
   const observer = firstReceiver ?? (isOfPeer ? sender : undefined);
   if (!guarantees.uniform || guarantees.to === 'one' || !clients.isStopped(observer)) return false;
@@ -21,15 +21,15 @@ export function isExpectedOnlyIfUniform(message: MessageRecord, { clients, guara
   if (!guarantees.persisted && faults.mayHaveCrashed(sentSeq) && !isOfPeer) return true;
   if (appliedSeq !== never || wasRead) return false;
   if (isOfPeer) return clients.isOfCrashedPeer(message) && !clients.dependsOnDisks(message);
-  return confirmedSeq === never && clients.isStopped(sender);
+  return acknowledgedSeq === never && clients.isStopped(sender);
 }
 
-/** Under `uniform: false`, the deliveries of a stopped client commit no message. Nor do the confirmations of a peer. */
+/** Under `uniform: false`, the deliveries of a stopped client commit no message. Nor do the acknowledgements of a peer. */
 export function withdrawCommits(room: Room, stopped: NodeId, { clients, timeOf }: Facts): void {
   for (const message of room.messages) {
     const isOwn = message.sender === stopped && clients.isPeer(stopped);
     if (!isOwn && message.firstReceiver !== stopped) continue;
-    if (isOwn) message.confirmedSeq = never;
+    if (isOwn) message.acknowledgedSeq = never;
     const arrivals = Array.from(clients.correctReceiversOf(message), ({ node, deliveries }) => ({
       node,
       seq: defined(deliveries.get(message), 'a delivery'),
@@ -37,7 +37,7 @@ export function withdrawCommits(room: Room, stopped: NodeId, { clients, timeOf }
     const [first] = arrivals.sort((a, b) => a.seq - b.seq);
     message.firstReceiver = first?.node;
     message.arrivedUs = first && timeOf(first.seq);
-    message.committedSeq = Math.min(message.confirmedSeq, first?.seq ?? never);
+    message.committedSeq = Math.min(message.acknowledgedSeq, first?.seq ?? never);
     message.committedUs = message.committedSeq === never ? undefined : timeOf(message.committedSeq);
   }
 }

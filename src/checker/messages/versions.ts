@@ -2,7 +2,7 @@
  * The rules for edits and deletions. A device is a client that reports lists.
  *
  * - Never back: no device returns to an older settled version (monotonic reads: Terry et al. 1994).
- * - Last write: a final read shows the last confirmed change, or one with an unknown outcome (Jepsen's `set-full`).
+ * - Last write: a final read shows the last acknowledged change, or one with an unknown outcome (Jepsen's `set-full`).
  * - Converges: after recovery, each device shows the version of the first final read. Without such a read, devices are
  *   compared with each other.
  *
@@ -25,7 +25,7 @@ import {
   type Version,
 } from './changes.ts';
 import type { EventOf, HistoryPosition } from './events.ts';
-import { type Exemption, exemptionByFault, exemptionOf, type Facts, isUnconfirmed, type Stage } from './exemptions.ts';
+import { type Exemption, exemptionByFault, exemptionOf, type Facts, isUnacknowledged, type Stage } from './exemptions.ts';
 import type { ListCheck } from './lists.ts';
 import type { Accounts } from './losses.ts';
 import { commit, type MessageRecord, nameOfMessage, never, type Receiver, type Room } from './records.ts';
@@ -106,11 +106,11 @@ export class VersionCheck {
     const followsFinalCrash = seq > this.#facts.faults.finalCrashSeq;
     if (!mayBeLast(version, this.#facts, startedSeq)) {
       const last = lastSettledOf(message, this.#facts, startedSeq);
-      if (version.outcome === 'refused') this.#anomalies.add(this.#divergence({ node, version }, last, undefined, seq));
+      if (version.outcome === 'rejected') this.#anomalies.add(this.#divergence({ node, version }, last, undefined, seq));
       else this.#anomalies.add(this.#lostUpdate(version, last, read, followsFinalCrash));
       return true;
     }
-    // The crash may undo a change that nobody has confirmed, and members get nothing after it.
+    // The crash may undo a change that nobody has acknowledged, and members get nothing after it.
     if (followsFinalCrash) return false;
     if (isChange(version)) commit(version, read);
     const reference = getOrCreate(this.#references, message, () => ({ node, version }));
@@ -120,7 +120,7 @@ export class VersionCheck {
     return true;
   }
 
-  /** Whether the list shows a version that a confirmed change has replaced. */
+  /** Whether the list shows a version that an acknowledged change has replaced. */
   isOutdated(room: Room, node: NodeId): boolean {
     const list = this.#lists.find(room, node);
     return room.changed.some((message) => {
@@ -140,7 +140,7 @@ export class VersionCheck {
     for (const message of room.changed) {
       if (stage === 'pending' && message.declaredLostSeq !== never) continue;
       const sightings = devices.flatMap(({ receiver, sightingOf }) => {
-        const version = isUnconfirmed({ message }) ? undefined : sightingOf(message);
+        const version = isUnacknowledged({ message }) ? undefined : sightingOf(message);
         return version === undefined ? [] : { receiver, node: receiver.node, version };
       });
       ledger.add('notExpected', room.receivers.length - sightings.length);
@@ -161,7 +161,7 @@ export class VersionCheck {
       return;
     }
     // Under weak guarantees, the system may also have lost a newer version that the device has.
-    const mayBeLost = placeOf(version) > placeOf(expected) && !isUnconfirmed({ message: version });
+    const mayBeLost = placeOf(version) > placeOf(expected) && !isUnacknowledged({ message: version });
     const exemption =
       this.#exemptionOf(expected, receiver, stage) ??
       (mayBeLost ? this.#exemptionOf(version, receiver, stage) : undefined) ??
@@ -180,16 +180,16 @@ export class VersionCheck {
    *
    * 1. c1 sends m1, and c2 gets it.
    * 2. The server crashes, and forgets m1.
-   * 3. c1 deletes m1. The server confirms that, and has nothing to tell c2.
+   * 3. c1 deletes m1. The server acknowledges that, and has nothing to tell c2.
    */
   #exemptionOfSystem(shown: Version, expected: Version): Exemption | undefined {
     const { guarantees, faults } = this.#facts;
     const message = messageOf(shown);
-    if (shown.outcome === 'refused') return undefined;
+    if (shown.outcome === 'rejected') return undefined;
     if (message.hasCopies) return { reason: 'at-least-once' };
     const isAhead = placeOf(shown) > placeOf(expected);
     if (guarantees.persisted || !(isAhead || isDeletion(expected))) return undefined;
-    const untilSeq = isAhead ? never : expected.confirmedSeq;
+    const untilSeq = isAhead ? never : expected.acknowledgedSeq;
     const crash = faults
       .on({ message, receivers: [] })
       .find(({ scope, startSeq, endSeq }) => scope === 'crash' && endSeq > message.sentSeq && startSeq < untilSeq);
@@ -300,11 +300,11 @@ export class VersionCheck {
     const message = messageOf(version);
     const isAhead = placeOf(version) > placeOf(expected);
     const isUnmade =
-      isChange(version) && (version.outcome === 'refused' || (isAhead && version.outcome !== 'accepted'));
+      isChange(version) && (version.outcome === 'rejected' || (isAhead && version.outcome !== 'acknowledged'));
     const missed = isDeletion(expected) ? 'deletion-missed' : 'edit-missed';
     const related = isUnmade || !isChange(expected) ? version : expected;
     const name = nameOfMessage(message.id);
-    const refusal = version.outcome === 'refused' ? ', which was refused' : '';
+    const rejection = version.outcome === 'rejected' ? ', which was rejected' : '';
     // A list cannot show why it lacks a message.
     const shown = isDeletion(version)
       ? `${nameOfNode(node)} lacks ${name} after the request for ${nameOfVersion(version)}`
@@ -313,7 +313,7 @@ export class VersionCheck {
       observer === undefined
         ? this.#describeSettled(expected)
         : `${nameOfNode(observer)} shows ${nameOfVersion(expected)}`;
-    const describe = () => ({ description: `${shown}${refusal}, but ${other}`, nodes: [node, observer] });
+    const describe = () => ({ description: `${shown}${rejection}, but ${other}`, nodes: [node, observer] });
     return { check: isUnmade ? 'change-not-made' : missed, message, related, room: message.room.name, seq, describe };
   }
 
@@ -339,7 +339,7 @@ export class VersionCheck {
   #describeSettled(version: Version): string {
     const { sender } = version;
     const name = sender === undefined ? 'its sender' : this.#facts.nameOfNode(sender);
-    return `${nameOfVersion(version)} was ${isChange(version) ? '' : 'the last that was '}confirmed to ${name}`;
+    return `${nameOfVersion(version)} was ${isChange(version) ? '' : 'the last that was '}acknowledged to ${name}`;
   }
 
   #viewOf(list: VisibleList, message: MessageRecord): View {

@@ -33,7 +33,7 @@ export const checkCommand = defineCommand({
   0   passed
   1   failed
   2   wrong options, or a file that cannot be read
-  3   inconclusive: nothing was delivered, or a confirmed message is undecided
+  3   inconclusive: nothing was delivered, or an acknowledged message is undecided
   70  a bug in tutti`,
   action: checkAndPrint,
 });

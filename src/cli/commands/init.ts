@@ -55,9 +55,9 @@ function client(host: Host<Packet>): Process<Packet> {
     },
     receive(_server, { room, message, position }) {
       host.observe.delivered(room, position, message);
-      if (mine.delete(message.id)) host.observe.outcome(room, message.id, 'accepted');
+      if (mine.delete(message.id)) host.observe.outcome(room, message.id, 'acknowledged');
     },
-    state: () => ({ unconfirmed: mine }), // only reports see this
+    state: () => ({ unacknowledged: mine }), // only reports see this
   };
 }
 const server = (clients: number) => (host: Host<Packet>): Process<Packet> => {

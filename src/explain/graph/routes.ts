@@ -20,7 +20,7 @@ export function inputsOf(graph: HopGraph, { hops }: MessagePath, node: NodeId, i
 }
 
 /** The answer after which the sender has reported the outcome. It may have the id without the message. */
-export function confirmationOf(graph: HopGraph, path: MessagePath): ReadHop | undefined {
+export function acknowledgementOf(graph: HopGraph, path: MessagePath): ReadHop | undefined {
   return inputsOf(graph, path, path.sender, graph.outcomes.get(path.id) ?? 0).at(-1);
 }
 
@@ -70,8 +70,8 @@ export function healthyRoute(graph: HopGraph, path: MessagePath, target: NodeId,
   arrivals.sort((one, other) => compareLists(one.dissimilarities, other.dissimilarities));
   for (const { other, delivery } of arrivals) {
     const inputs = inputsOf(graph, other, delivery.node, delivery.index);
-    const confirmation = confirmationOf(graph, other);
-    const last = inputs.findLast((hop) => hop !== confirmation) ?? inputs[0];
+    const acknowledgement = acknowledgementOf(graph, other);
+    const last = inputs.findLast((hop) => hop !== acknowledgement) ?? inputs[0];
     if (last === undefined || (delivery.node !== target && !peers.has(last.from))) continue;
     return { path: other, hops: chainTo(graph, other, last) };
   }

@@ -101,9 +101,9 @@ function describeDiskCall(graph: HopGraph, entry: EntryOf<'disk'>, followed: rea
 }
 
 const outcomeWords: Readonly<Record<Outcome, string>> = {
-  accepted: 'confirmed',
-  refused: 'refused',
-  unknown: 'neither confirmed nor refused',
+  acknowledged: 'acknowledged',
+  rejected: 'rejected',
+  unknown: 'neither acknowledged nor rejected',
 };
 
 function describeReport(

@@ -45,7 +45,7 @@ function titleOfKind(subject: MessageSubject): Title | undefined {
  * A duplicate or a wrong order may be a loss that a retry has covered up:
  *
  * 1. The server writes m1 without a sync, and sends it to c2.
- * 2. A power loss takes m1, before c1 has a confirmation.
+ * 2. A power loss takes m1, before c1 has an acknowledgement.
  * 3. c1 retries. c2 gets m1 again, and the history has it in a later place.
  */
 function coveredLoss(subject: MessageSubject): Title | undefined {

@@ -8,7 +8,7 @@ import { eventKinds, isObservation, type TraceEntry } from '../../simulator/inde
 import { type Act, actsIn, outputOf, reactionTo } from '../graph/acts.ts';
 import { copiesOf, proofOfNoWrite } from '../graph/copies.ts';
 import { isRead, type ReadHop } from '../graph/hop-graph.ts';
-import { confirmationOf, healthyRoute, inputsOf, isObservable, type Route } from '../graph/routes.ts';
+import { acknowledgementOf, healthyRoute, inputsOf, isObservable, type Route } from '../graph/routes.ts';
 import { promptUs, shorten } from '../trace/transfer-text.ts';
 import type { Transfer } from '../trace/transfers.ts';
 import { erasureAt, holdersOf } from './storage.ts';
@@ -52,10 +52,10 @@ function titleAtTarget(subject: MessageSubject): Title | undefined {
   // A member that finds the message in the history has still missed it.
   const counts = (index: number) => graph.isFreshClient(target) || graph.at(index).name !== 'readReturned';
   const deliveries = path.deliveries.filter(({ node, index }) => node === target && counts(index));
-  const confirmation = confirmationOf(graph, path);
+  const acknowledgement = acknowledgementOf(graph, path);
   // A client may read a message only after it has skipped it.
   const horizon = path.deliveries.some(({ node }) => node === target) ? endIndex : Math.max(endIndex, graph.finalReadsIndex);
-  const hops = path.hops.filter((hop) => graph.isAt(hop.to, target) && hop !== confirmation && hop.index < horizon);
+  const hops = path.hops.filter((hop) => graph.isAt(hop.to, target) && hop !== acknowledgement && hop.index < horizon);
   const read = hops.find(({ readIndex = horizon }) => readIndex < horizon);
   if (read === undefined) return hops.length === 0 ? undefined : unreadTitle(subject, lastOf(hops));
   // An edit names its message too, and may be of no use alone.
@@ -112,9 +112,9 @@ function titleOnRoute(subject: MessageSubject, { hops: healthy }: Route): Title 
 function gapTitle(subject: MessageSubject, gap: Gap): Title | undefined {
   const { graph, path, endIndex } = subject;
   const { node, input, next, healthyOutput } = gap;
-  const confirmation = confirmationOf(graph, path);
+  const acknowledgement = acknowledgementOf(graph, path);
   const onward = path.hops.filter(({ from, to }) => graph.isAt(from, node) && graph.isAt(to, next));
-  const late = onward.find((hop) => hop !== confirmation);
+  const late = onward.find((hop) => hop !== acknowledgement);
   if (node === next || (late && late.index < endIndex) || !isObservable(graph, path, node, next)) return undefined;
   const first = input
     ? readClause(graph, path.id, input)
@@ -127,7 +127,7 @@ function gapTitle(subject: MessageSubject, gap: Gap): Title | undefined {
     return { ...place, step: 'not-stored', clauses: [first, { ...unstored, healthyIndex: writeIndex }] };
   }
   const name = graph.nameOf(next);
-  const never = onward.length === 0 ? `did not send it to ${name}` : `sent ${name} only its confirmation`;
+  const never = onward.length === 0 ? `did not send it to ${name}` : `sent ${name} only its acknowledgement`;
   const text = late === undefined ? never : `did not send it to ${name} until ${formatTime(graph.timeOf(late.index))}`;
   const absence = { ...clause(text, (late ?? onward[0])?.index), healthyIndex: healthyOutput.index };
   const { clauses: reaction, output } = unusualReaction(subject, gap);

@@ -43,7 +43,7 @@ export function subjectOf(graph: HopGraph, finding: Violation): Subject {
  * 1. c1 delivers m2. The finding has this event.
  * 2. c2 delivers m1, and then m2. Only now is m1 expected at c1.
  *
- * The same holds for a late confirmation.
+ * The same holds for a late acknowledgement.
  */
 function expectedIndexOf(graph: HopGraph, { kind, nodes }: Violation, { id, sentIndex, deliveries }: MessagePath): number {
   const ofObserver = kind === 'not-delivered' ? deliveries.find(({ node }) => node === nodes[1])?.index : undefined;
@@ -81,8 +81,8 @@ function stalledMessage({ graph, target, endIndex }: Subject): MessagePath | und
     ),
   );
   const isOut = ({ sender, deliveries }: MessagePath) => deliveries.some(({ node }) => node !== sender);
-  const isAccepted = (path: MessagePath) => isOut(path) || isConfirmed(graph, path);
-  const unsent = after(own, (path) => isConfirmed(graph, path) && path.deliveries.length > 0);
+  const isAccepted = (path: MessagePath) => isOut(path) || isAcknowledged(graph, path);
+  const unsent = after(own, (path) => isAcknowledged(graph, path) && path.deliveries.length > 0);
   const stalled =
     [unreceived.filter(isAccepted), unsent, unreceived, after(own, hasArrived)].find(({ length }) => length > 0) ?? [];
   const hasNeverWorked = sent.every(({ deliveries }) => deliveries.length === 0);
@@ -93,9 +93,9 @@ function stalledMessage({ graph, target, endIndex }: Subject): MessagePath | und
   return stalled.find(({ sentIndex }) => sentIndex > calmIndex) ?? stalled.at(-1);
 }
 
-function isConfirmed(graph: HopGraph, { id }: MessagePath): boolean {
+function isAcknowledged(graph: HopGraph, { id }: MessagePath): boolean {
   const entry = graph.entries[graph.outcomes.get(id) ?? -1];
-  return entry?.what === 'observe' && entry.name === 'outcome' && entry.detail[2] === 'accepted';
+  return entry?.what === 'observe' && entry.name === 'outcome' && entry.detail[2] === 'acknowledged';
 }
 
 function beginsOrEndsFault(entry: TraceEntry): boolean {
@@ -109,5 +109,5 @@ function headOfLine(graph: HopGraph, path: MessagePath | undefined): MessagePath
   const previous = [...graph.paths.values()].findLast(
     ({ sender, sentIndex, hops }) => sender === path.sender && sentIndex < path.sentIndex && hops.length > 0,
   );
-  return previous === undefined || isConfirmed(graph, previous) ? path : previous;
+  return previous === undefined || isAcknowledged(graph, previous) ? path : previous;
 }

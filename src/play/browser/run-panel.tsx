@@ -73,8 +73,8 @@ type PartProps = Pick<PanelProps, 'onSeek'> & { readonly frame: Frame };
 const meanings: Readonly<Record<string, string>> = {
   ordered: 'Members get the messages in the claimed order.',
   'exactly-once': 'No member gets a message twice, altered or invented.',
-  'all-or-nothing': 'A message that is confirmed or delivered reaches all members.',
-  persisted: 'A confirmed message survives crashes.',
+  'all-or-nothing': 'A message that is acknowledged or delivered reaches all members.',
+  persisted: 'An acknowledged message survives crashes.',
 };
 
 function Guarantee({ guarantee, frame, onSeek }: PartProps & { readonly guarantee: GuaranteeStatus }) {

@@ -66,10 +66,10 @@ const reportSchema = z.discriminatedUnion('type', [
   z.strictObject({
     type: z.literal('changed'),
     change: z.int(),
-    outcome: z.enum(['accepted', 'refused', 'unknown']),
+    outcome: z.enum(['acknowledged', 'rejected', 'unknown']),
     reason: optional(text),
   }),
-  z.strictObject({ type: z.enum(['accepted', 'refused', 'unknown']), text, reason: optional(text) }),
+  z.strictObject({ type: z.enum(['acknowledged', 'rejected', 'unknown']), text, reason: optional(text) }),
   z.strictObject({ type: z.enum(['subscribed', 'unsubscribed', 'reloaded']), room: text }),
   z.strictObject({
     type: z.literal('returned'),

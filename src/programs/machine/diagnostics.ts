@@ -87,7 +87,7 @@ export class Diagnostics implements ProgramStatus {
   uncheckedEntries: readonly string[] = [];
   /** Of a page that has never worked: a PNG as base64. */
   screenshot: string | undefined;
-  /** Of `send`, `edit`, `delete` and `kick`, the steps that the service has confirmed. A refused change counts too. */
+  /** Of `send`, `edit`, `delete` and `kick`, the steps that the service has acknowledged. A rejected change counts too. */
   readonly answeredSteps = new Set<string>();
   /** By step of a client library: how often it has failed, and the latest reason. */
   readonly stepFailures = new Map<string, { readonly count: number; readonly reason: string }>();

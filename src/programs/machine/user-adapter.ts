@@ -121,7 +121,7 @@ export class UserAdapter {
     }
     if (report.type === 'subscribed') this.#diagnostics.subscribedRooms.add(report.room);
     if (report.type === 'unsubscribed') this.#diagnostics.subscribedRooms.delete(report.room);
-    if (report.type === 'accepted') this.#diagnostics.answeredSteps.add('send');
+    if (report.type === 'acknowledged') this.#diagnostics.answeredSteps.add('send');
     switch (report.type) {
       case 'listens':
         this.#diagnostics.handledRequests.add(report.kind);
@@ -138,8 +138,8 @@ export class UserAdapter {
       case 'reloaded':
         this.#reloaded(report.room, observe);
         break;
-      case 'accepted':
-      case 'refused':
+      case 'acknowledged':
+      case 'rejected':
       case 'unknown': {
         const messageId = messageIdOf(encoder.encode(report.text));
         const room = this.#roomOf.get(messageId);

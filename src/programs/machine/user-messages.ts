@@ -93,14 +93,14 @@ type Report =
   | { readonly type: 'reloaded'; readonly room: string }
   | ({ readonly type: 'shows'; readonly room: string } & ReportedList)
   | {
-      readonly type: 'accepted' | 'refused' | 'unknown';
+      readonly type: 'acknowledged' | 'rejected' | 'unknown';
       readonly text: string;
       readonly reason?: string | undefined;
     }
   | {
       readonly type: 'changed';
       readonly change: number;
-      readonly outcome: 'accepted' | 'refused' | 'unknown';
+      readonly outcome: 'acknowledged' | 'rejected' | 'unknown';
       readonly reason?: string | undefined;
     }
   | { readonly type: 'subscribed' | 'unsubscribed'; readonly room: string }

@@ -44,7 +44,7 @@ export class Client implements Process<Packet> {
   state() {
     return {
       connected: this.#serverBootId !== undefined,
-      unconfirmed: this.#changes.map(idOfChange),
+      unacknowledged: this.#changes.map(idOfChange),
       cursors: new Map(Array.from(this.#cursors, ([room, { cursor }]) => [room, cursor])),
     };
   }
@@ -165,7 +165,7 @@ export class Client implements Process<Packet> {
     const { observe } = this.#host;
     if (request.kind === 'changes') {
       for (const change of this.#changes.splice(0, request.changes.length)) {
-        if (change.kind === 'message') observe.outcome(change.room, messageIdOf(change.bytes), 'accepted');
+        if (change.kind === 'message') observe.outcome(change.room, messageIdOf(change.bytes), 'acknowledged');
       }
     } else if (answer.kind === 'page') {
       const readId = this.#reads.shift()?.read ?? 0;

@@ -14,7 +14,7 @@ const server = 1;
 /** The server is node 1, the clients follow. */
 function layout(
   { clients, rooms }: Topology,
-  confirmAfter: ServerOptions['confirmAfter'],
+  acknowledgeAfter: ServerOptions['acknowledgeAfter'],
 ): readonly NodeSpec<Packet>[] {
   const members = new Map(rooms.map((room) => [room.name, room.members.map((number) => server + number)]));
   return [
@@ -22,7 +22,7 @@ function layout(
       name: 'chat1',
       role: 'replica',
       shard: 1,
-      boot: (host) => new Server(host, { rooms: members, confirmAfter }),
+      boot: (host) => new Server(host, { rooms: members, acknowledgeAfter }),
       initialFiles: () => new Map([[logFile, new Uint8Array(0)]]),
     },
     ...Array.from({ length: clients }, (_, index): NodeSpec<Packet> => {

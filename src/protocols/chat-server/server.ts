@@ -29,27 +29,27 @@ export interface ServerOptions {
   /** Every room, with its first members. */
   readonly rooms: ReadonlyMap<RoomId, readonly NodeId[]>;
   /** The step after which a change is acknowledged. Only `sync` is safe: a power loss drops unsynced writes. */
-  readonly confirmAfter: 'write' | 'sync';
+  readonly acknowledgeAfter: 'write' | 'sync';
 }
 
 export class Server implements Process<Packet> {
   readonly #host: Host<Packet>;
-  readonly #confirmAfter: ServerOptions['confirmAfter'];
+  readonly #acknowledgeAfter: ServerOptions['acknowledgeAfter'];
   readonly #rooms: Map<RoomId, Room>;
   /** A random id of this process, so that clients notice a restart. */
   readonly #bootId: number;
   /** Clients that have sent a heartbeat since the server started. */
   readonly #online = new Set<NodeId>();
   /** Ids of all requests that changed something. A client repeats a request until it is acknowledged. */
-  readonly #requests = new Map<string, 'waiting' | 'confirmed'>();
+  readonly #requests = new Map<string, 'waiting' | 'acknowledged'>();
   #waiting: LogEntry[] = [];
   #isRecovered = false;
   #isSaving = false;
   #fileBytes = 0;
 
-  constructor(host: Host<Packet>, { rooms, confirmAfter }: ServerOptions) {
+  constructor(host: Host<Packet>, { rooms, acknowledgeAfter }: ServerOptions) {
     this.#host = host;
-    this.#confirmAfter = confirmAfter;
+    this.#acknowledgeAfter = acknowledgeAfter;
     this.#bootId = Math.floor(host.random('boot') * 2 ** 32);
     this.#rooms = new Map(
       [...rooms].map(([room, members]) => [
@@ -66,7 +66,7 @@ export class Server implements Process<Packet> {
     switch (packet.kind) {
       case 'changes': {
         const state = this.#requests.get(packet.id);
-        if (state === 'confirmed') this.#host.send(from, { kind: 'ack', id: packet.id });
+        if (state === 'acknowledged') this.#host.send(from, { kind: 'ack', id: packet.id });
         if (state !== undefined) break;
         this.#requests.set(packet.id, 'waiting');
         this.#waiting.push({ client: from, request: packet });
@@ -103,7 +103,7 @@ export class Server implements Process<Packet> {
     const entries = this.#waiting;
     this.#waiting = [];
     this.#save(encodeBatch(entries), (step) => {
-      if (step === this.#confirmAfter) this.#acknowledge(entries.splice(0));
+      if (step === this.#acknowledgeAfter) this.#acknowledge(entries.splice(0));
       if (step === 'write') return;
       this.#isSaving = false;
       this.#saveNext();
@@ -127,14 +127,14 @@ export class Server implements Process<Packet> {
 
   #acknowledge(entries: readonly LogEntry[]): void {
     for (const entry of entries) {
-      this.#confirm(entry);
+      this.#applyRequest(entry);
       this.#host.send(entry.client, { kind: 'ack', id: entry.request.id });
     }
   }
 
   /** Applies the changes of a saved request. */
-  #confirm({ client, request }: LogEntry): void {
-    this.#requests.set(request.id, 'confirmed');
+  #applyRequest({ client, request }: LogEntry): void {
+    this.#requests.set(request.id, 'acknowledged');
     for (const change of request.changes) this.#apply(client, change);
   }
 
@@ -193,7 +193,7 @@ export class Server implements Process<Packet> {
           this.#fileBytes = begin;
           this.#save(bytes.subarray(begin, end), (step) => {
             if (step === 'write') return;
-            for (const entry of batches.flatMap(({ entries }) => entries)) this.#confirm(entry);
+            for (const entry of batches.flatMap(({ entries }) => entries)) this.#applyRequest(entry);
             this.#isRecovered = true;
           });
         });

@@ -27,11 +27,11 @@ export function client(gateway: NodeId, initialRooms: readonly RoomId[]): Boot<P
             const { room, message } = operation;
             host.observe.broadcast(room, message.id);
             if (!online) {
-              host.observe.outcome(room, message.id, 'refused', 'offline');
+              host.observe.outcome(room, message.id, 'rejected', 'offline');
               break;
             }
             host.send(gateway, { kind: 'post', room, bytes: message.bytes });
-            host.observe.outcome(room, message.id, 'accepted');
+            host.observe.outcome(room, message.id, 'acknowledged');
             break;
           }
           case 'join':

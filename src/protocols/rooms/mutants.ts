@@ -256,7 +256,7 @@ const table: Readonly<Record<string, MutantEntry>> = {
     rules: { isSameDigest: () => true },
   },
   'expires-by-wall-clock': {
-    summary: 'A client reports a message as refused after 30 s by its wall clock, but the message is committed.',
+    summary: 'A client reports a message as rejected after 30 s by its wall clock, but the message is committed.',
     breaks: ['all-or-nothing'],
     wrap: ['client', expiresByWallClock],
   },
@@ -393,7 +393,7 @@ function withComputedRandom(name: string, compute: (host: Host<Packet>) => numbe
     boot(hostWith(host, { random: (drawn) => (drawn === name ? compute(host) : host.random(drawn)) }));
 }
 
-/** A client that reports a message as refused once it has waited for 30 s by the wall clock. */
+/** A client that reports a message as rejected once it has waited for 30 s by the wall clock. */
 function expiresByWallClock(boot: Boot): Boot {
   return (host) => {
     const waiting = new Map<MessageId, { readonly room: RoomId; readonly fromUs: number }>();
@@ -407,7 +407,7 @@ function expiresByWallClock(boot: Boot): Boot {
     const inner = boot(hostWith(host, { observe: { ...observerCopy(host.observe), broadcast, outcome } }));
     return withReceive(inner, (from, packet) => {
       for (const [messageId, { room, fromUs }] of waiting) {
-        if (host.wallClockUs() - fromUs > 30_000_000) outcome(room, messageId, 'refused', 'it waited for too long');
+        if (host.wallClockUs() - fromUs > 30_000_000) outcome(room, messageId, 'rejected', 'it waited for too long');
       }
       inner.receive(from, packet);
     });

@@ -480,7 +480,7 @@ class Client implements Process<Packet> {
 
   state() {
     const posts = [...(this.#outstanding?.posts ?? []), ...this.#waiting];
-    return { view: this.#view, unconfirmed: posts.map(({ message }) => message), cursors: this.#cursors };
+    return { view: this.#view, unacknowledged: posts.map(({ message }) => message), cursors: this.#cursors };
   }
 
   perform(operation: Operation): void {
@@ -488,7 +488,7 @@ class Client implements Process<Packet> {
     const { room, message } = operation;
     this.#host.observe.broadcast(room, message.id);
     if (this.#cursors.has(room)) this.#waiting.push({ room, message });
-    else this.#host.observe.outcome(room, message.id, 'refused', 'not a member');
+    else this.#host.observe.outcome(room, message.id, 'rejected', 'not a member');
     this.#sendNextRequest();
   }
 
@@ -514,7 +514,7 @@ class Client implements Process<Packet> {
 
   #onReply({ view, session, number }: PacketOf<'Reply'>): void {
     if (session !== this.#session || number !== this.#outstanding?.number) return;
-    for (const { room, message } of this.#outstanding.posts) this.#host.observe.outcome(room, message.id, 'accepted');
+    for (const { room, message } of this.#outstanding.posts) this.#host.observe.outcome(room, message.id, 'acknowledged');
     this.#view = view;
     this.#outstanding = undefined;
     this.#host.clearTimer('retransmit');

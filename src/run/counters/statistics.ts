@@ -12,23 +12,23 @@ import {
 } from '../../contract/index.ts';
 import { type ChangeCounts, Histogram } from '../result.ts';
 
-/** Counts the confirmed edits, deletions and kicks. */
+/** Counts the acknowledged edits, deletions and kicks. */
 export class ChangeLog implements Property {
-  readonly #changes = new Map<MessageId, { readonly kind: ChangeKind; isConfirmed: boolean }>();
+  readonly #changes = new Map<MessageId, { readonly kind: ChangeKind; isAcknowledged: boolean }>();
 
   requested(_node: NodeId, operation: Operation): void {
     if (isChangeOperation(operation))
-      this.#changes.set(operation.request, { kind: operation.kind, isConfirmed: false });
+      this.#changes.set(operation.request, { kind: operation.kind, isAcknowledged: false });
   }
 
   outcome(_node: NodeId, _room: RoomId, request: MessageId, outcome: Outcome): void {
     const change = this.#changes.get(request);
-    if (change !== undefined && outcome === 'accepted') change.isConfirmed = true;
+    if (change !== undefined && outcome === 'acknowledged') change.isAcknowledged = true;
   }
 
-  get confirmed(): ChangeCounts {
+  get acknowledged(): ChangeCounts {
     const counts = { edit: 0, delete: 0, kick: 0 };
-    for (const { kind, isConfirmed } of this.#changes.values()) if (isConfirmed) counts[kind]++;
+    for (const { kind, isAcknowledged } of this.#changes.values()) if (isAcknowledged) counts[kind]++;
     return counts;
   }
 }
@@ -37,7 +37,7 @@ export class ChangeLog implements Property {
 export class Statistics implements Property {
   broadcasts = 0;
   probes = 0;
-  readonly outcomes = { accepted: 0, refused: 0, unknown: 0 };
+  readonly outcomes = { acknowledged: 0, rejected: 0, unknown: 0 };
   /** Only of first deliveries: a client that restarts may get the whole history again. */
   readonly latenciesUs = new Histogram();
   /** How often the protocol reached each coverage point. */

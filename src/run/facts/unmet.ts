@@ -15,11 +15,11 @@ export interface RunCounts {
   readonly deliveries: number;
   /** Whether no delivery was more than a local echo, and no finding explains that. */
   readonly isSilent: boolean;
-  /** The messages that clients were asked to send, and how many of them the system refused. */
+  /** The messages that clients were asked to send, and how many of them the system rejected. */
   readonly broadcasts: number;
-  readonly refused: number;
+  readonly rejected: number;
   readonly requestedChanges: readonly ChangeKind[];
-  readonly confirmedChanges: ChangeCounts;
+  readonly acknowledgedChanges: ChangeCounts;
   readonly isAgreementUntested?: boolean;
   readonly isPersistenceUntestable?: boolean;
   readonly faults: ReadonlyMap<string, number>;
@@ -45,15 +45,15 @@ export function unmetExpectations(scenario: Scenario, runCounts: RunCounts): rea
   };
   if (runCounts.isSilent) require(runCounts.deliveries > 0 ? 'echoes' : 'deliveries', 'deliveries', 0);
   if (runCounts.isPersistenceUntestable) require('persistence', 'history', 0);
-  const refusedAtMost = Math.floor((runCounts.broadcasts * scenario.workload.refusedPpm) / 1_000_000);
-  if (runCounts.refused > refusedAtMost) {
-    const counts = { found: runCounts.refused, wanted: refusedAtMost };
-    unmet.push({ kind: 'refused', name: 'refused', ...counts, ofPpm: allRunsPpm });
+  const rejectedAtMost = Math.floor((runCounts.broadcasts * scenario.workload.rejectedPpm) / 1_000_000);
+  if (runCounts.rejected > rejectedAtMost) {
+    const counts = { found: runCounts.rejected, wanted: rejectedAtMost };
+    unmet.push({ kind: 'rejected', name: 'rejected', ...counts, ofPpm: allRunsPpm });
   }
   // Each drawn run has only some faults and features.
   const sometimesPpm = scenario.isDrawn ? anyRunPpm : allRunsPpm;
   for (const kind of runCounts.requestedChanges)
-    require('change', kind, runCounts.confirmedChanges[kind], 1, sometimesPpm);
+    require('change', kind, runCounts.acknowledgedChanges[kind], 1, sometimesPpm);
   if (runCounts.isAgreementUntested && !runCounts.isSilent) require('agreement', 'receivers', 0, 1, sometimesPpm);
   for (const name of scenario.sometimes)
     require('sometimes', name, runCounts.sometimes.get(name) ?? 0, 1, sometimesPpm);

@@ -107,7 +107,7 @@ export class Triggers {
 }
 
 /**
- * Names each event of a run by its kind, its node and a count: `c1 observes accepted #3`,
+ * Names each event of a run by its kind, its node and a count: `c1 observes outcome #3`,
  * `r2 receives append from r1 #7`. Each kind has its own count, so a name survives code changes that do not concern it.
  */
 export class EventNames {

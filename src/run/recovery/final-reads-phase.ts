@@ -3,7 +3,7 @@
  *
  * 1. A fresh client for each copy of the servers that clients use.
  * 2. An unrestricted fresh client, for the rooms that no copy has given.
- * 3. With `final-reads.crash` and a confirmed removal, all servers crash. The removed member must get no later probe.
+ * 3. With `final-reads.crash` and an acknowledged removal, all servers crash. The removed member must get no later probe.
  * 4. With `final-reads.crash`, all servers crash, and a further fresh client reads before any new message.
  *
  * Before these, `states.ts` compares the `state` of devices. A room that no fresh client can read is left to a member
@@ -76,7 +76,7 @@ export class FinalReadsPhase {
     this.states = yield* compareStates(this.#context);
     const canReadAgain = yield* this.#readHistory();
     if (!hasFinalCrash || this.#crashableServers.length === 0) return undefined;
-    const checksRemovals = awaitsMessages && checker.messages.hasConfirmedRemoval;
+    const checksRemovals = awaitsMessages && checker.messages.hasAcknowledgedRemoval;
     const notReady = checksRemovals ? yield* this.#crashAndProbe(recover) : undefined;
     return notReady ?? (canReadAgain ? yield* this.#crashAndRead() : undefined);
   }
@@ -150,7 +150,7 @@ export class FinalReadsPhase {
 
   *#crashAndRead(): Steps<Symptom | undefined> {
     const { simulator, checker, heal } = this.#context;
-    // A probe may have been confirmed during the reads, and members get nothing after the crash.
+    // A probe may have been acknowledged during the reads, and members get nothing after the crash.
     const deadlineUs = simulator.nowUs + (this.#awaitsMessages ? heal.withinUs : 0);
     while (simulator.nowUs < deadlineUs && checker.pending() !== undefined) yield pollIntervalUs;
     this.crash = 'unread';

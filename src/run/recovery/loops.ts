@@ -44,7 +44,7 @@ interface Timestamp {
 }
 
 export interface LoopHooks {
-  /** Whether the run waits for a message, a confirmation or a probe. */
+  /** Whether the run waits for a message, an acknowledgement or a probe. */
   isExpected(): boolean;
   onLoop(symptom: Symptom): void;
 }

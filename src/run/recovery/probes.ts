@@ -1,5 +1,5 @@
 /**
- * Sends the probes. A system may lose or never confirm a message, so they repeat in numbered rounds, with a backoff,
+ * Sends the probes. A system may lose or never acknowledge a message, so they repeat in numbered rounds, with a backoff,
  * until each sender has got one through, and each receiver has got one from another client.
  */
 import { defined } from '../../base/assert.ts';
@@ -41,8 +41,8 @@ interface Waiting {
   readonly probers: readonly Receiver[];
   readonly cannotSend: readonly Receiver[];
   readonly cannotReceive: readonly Receiver[];
-  /** Their probes get through, but they also need a confirmation. */
-  readonly unconfirmed: readonly Receiver[];
+  /** Their probes get through, but they also need an acknowledgement. */
+  readonly unacknowledged: readonly Receiver[];
 }
 
 /** The probes of programs have the usual size. A service that takes only shorter messages has not recovered. */
@@ -50,16 +50,16 @@ export function probeTextOf({ programs, workload }: Scenario): string {
   return programs === undefined ? 'still there?' : messageBody(0, Math.min(usualBodyBytes, workload.sizeBytes.max));
 }
 
-/** The latest probes that were delivered and have no outcome, of senders that have had a confirmation before. */
+/** The latest probes that were delivered and have no outcome, of senders that have had an acknowledgement before. */
 export function unansweredProbes({ checker, guarantees }: ProbeContext): readonly MessageRecord[] {
   // Such guarantees promise no outcome for any message.
   if (allowsMissedMessages(guarantees)) return [];
-  const hadConfirmation = ({ room, sender }: MessageRecord) =>
-    room.messages.some((message) => message.sender === sender && message.outcome === 'accepted');
+  const hadAcknowledgement = ({ room, sender }: MessageRecord) =>
+    room.messages.some((message) => message.sender === sender && message.outcome === 'acknowledged');
   return [...checker.messages.rooms.values()]
     .flatMap((room) => [...room.lastSent.values()].filter(({ isProbe }) => isProbe))
     .filter(({ committedSeq, outcome }) => committedSeq !== never && outcome === undefined)
-    .filter(hadConfirmation);
+    .filter(hadAcknowledgement);
 }
 
 export class Probes {
@@ -99,8 +99,8 @@ export class Probes {
     const round = ++this.#round;
     this.#nextRoundUs = simulator.nowUs + Math.min(firstBackoffUs * 2 ** (round - 1), Math.floor(limitUs / 8));
     if (round === 1) for (const probed of this.#rooms) this.#tryBlockedSenders(probed);
-    for (const { probed, probers, cannotSend, cannotReceive, unconfirmed } of this.#waiting()) {
-      const senders = cannotReceive.length > 0 ? probers : [...cannotSend, ...unconfirmed];
+    for (const { probed, probers, cannotSend, cannotReceive, unacknowledged } of this.#waiting()) {
+      const senders = cannotReceive.length > 0 ? probers : [...cannotSend, ...unacknowledged];
       for (const [index, { node }] of senders.entries()) {
         simulator.schedule(simulator.nowUs + (index + 1) * probeGapUs, () => this.#sendIfDue(probed, node, round));
       }
@@ -199,15 +199,15 @@ export class Probes {
     );
     const working = probers.filter((prober) => !cannotSend.includes(prober));
     const cannotReceive = probers.length === 0 ? [] : this.#findCannotReceive(probed, working).filter(mustWork);
-    const unconfirmed = working.filter((prober) => this.#awaitsConfirmation(probed, prober));
-    const waiting = { probed, probers, cannotSend, cannotReceive, unconfirmed };
+    const unacknowledged = working.filter((prober) => this.#awaitsAcknowledgement(probed, prober));
+    const waiting = { probed, probers, cannotSend, cannotReceive, unacknowledged };
     return countOf(waiting) === 0 ? undefined : waiting;
   }
 
-  #awaitsConfirmation({ room, probes }: ProbedRoom, { node }: Receiver): boolean {
+  #awaitsAcknowledgement({ room, probes }: ProbedRoom, { node }: Receiver): boolean {
     const earlier = this.#unanswered.find((probe) => probe.room === room && probe.sender === node);
     if (earlier === undefined) return false;
-    return ![earlier, ...probes].some(({ sender, outcome }) => sender === node && outcome === 'accepted');
+    return ![earlier, ...probes].some(({ sender, outcome }) => sender === node && outcome === 'acknowledged');
   }
 
   /** `working` are the probers that have got a probe through. */
@@ -247,7 +247,7 @@ export class Probes {
   }
 
   #symptomOf(waiting: Waiting): Symptom {
-    const { probed, cannotSend, cannotReceive, unconfirmed } = waiting;
+    const { probed, cannotSend, cannotReceive, unacknowledged } = waiting;
     const room = probed.room.name;
     const symptom = (cause: StuckCause, members: readonly Receiver[], text: string): Symptom => {
       const nodes = members.map(({ node }) => node);
@@ -256,8 +256,8 @@ export class Probes {
       return { cause, nodes, ...describeStall(this.#context, room, `${names.join(', ')}${others} ${text}`) };
     };
     if (acceptsNothing(waiting)) {
-      const isRefused = probed.probes.at(-1)?.outcome === 'refused';
-      const result = isRefused ? 'only refusals' : 'no message confirmed or delivered';
+      const isRejected = probed.probes.at(-1)?.outcome === 'rejected';
+      const result = isRejected ? 'only rejections' : 'no message acknowledged or delivered';
       return symptom('probe-unaccepted', cannotSend, `got ${result} in ${room}`);
     }
     const unsubscribed = cannotReceive.filter(isUnsubscribed);
@@ -268,12 +268,12 @@ export class Probes {
     const silent = consumers.length > 0 ? consumers : cannotReceive;
     if (silent.length > 0) return symptom('cannot-receive', silent, `received no new message of ${room}`);
     if (cannotSend.length > 0) return symptom('cannot-send', cannotSend, `could not send to ${room}`);
-    return symptom('not-confirmed', unconfirmed, `got no confirmation for a delivered message of ${room}`);
+    return symptom('not-acknowledged', unacknowledged, `got no acknowledgement for a delivered message of ${room}`);
   }
 }
 
-function countOf({ cannotSend, cannotReceive, unconfirmed }: Waiting): number {
-  return cannotSend.length + cannotReceive.length + unconfirmed.length;
+function countOf({ cannotSend, cannotReceive, unacknowledged }: Waiting): number {
+  return cannotSend.length + cannotReceive.length + unacknowledged.length;
 }
 
 function acceptsNothing({ probers, cannotSend }: Waiting): boolean {

@@ -100,7 +100,7 @@ export class StalledMessageWatch {
       if (this.isControlling) simulator.stop();
       return true;
     }
-    // Without an order, or before its confirmation, a message may be overtaken.
+    // Without an order, or before its acknowledgement, a message may be overtaken.
     const canProveLoss = guarantees.order.length > 0 && itemAt(awaited, 0).check !== 'unresolved';
     // After a stalled message, early probes would probably need a control run, which costs more than the wait.
     const waitsInFull = this.isControlling || this.#earlier.length > 0;

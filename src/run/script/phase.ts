@@ -79,7 +79,7 @@ export class Phase {
     // The last third of the run's time is kept for its end.
     const isLate = nowUs * 3 > scenario.limits.virtualUs * 2;
     if (isLate) return timedOut(`${awaited}, within \`limits.virtual\``);
-    if (isHopeless || stalledUs >= scenario.heal.withinUs) return timedOut(`${awaited}${this.#refusals}`);
+    if (isHopeless || stalledUs >= scenario.heal.withinUs) return timedOut(`${awaited}${this.#rejections}`);
     return ofFault === undefined || this.#helpFaults() ? this.#waiting() : timedOut(ofFault);
   }
 
@@ -123,8 +123,8 @@ export class Phase {
   get #awaitedEvent(): string | undefined {
     const { simulator, nemesis, watch } = this.#context;
     const { until } = this.#plan;
-    const { confirmedCount, messageCount, unconfirmedChange } = this.traffic;
-    if (unconfirmedChange !== undefined) return `a confirmed ${unconfirmedChange}`;
+    const { acknowledgedCount, messageCount, unacknowledgedChange } = this.traffic;
+    if (unacknowledgedChange !== undefined) return `an acknowledged ${unacknowledgedChange}`;
     if (awaitsOwnMessages(until) && this.#plan.operations.length === 0) return 'a message, but the phase has none';
     switch (until) {
       case undefined:
@@ -132,11 +132,11 @@ export class Phase {
       case 'healed':
         if (nemesis.hasActiveFaults) return 'the end of its faults';
         return isStarting(simulator) ? 'the start of all programs' : undefined;
-      case 'first-confirmed':
-        return this.traffic.hasConfirmation || this.traffic.isIdle ? undefined : 'a confirmed message';
-      case 'confirmed':
+      case 'first-acknowledged':
+        return this.traffic.hasAcknowledgement || this.traffic.isIdle ? undefined : 'an acknowledged message';
+      case 'acknowledged':
       case 'delivered':
-        return confirmedCount < messageCount ? `confirmation ${confirmedCount + 1} of ${messageCount}` : undefined;
+        return acknowledgedCount < messageCount ? `acknowledgement ${acknowledgedCount + 1} of ${messageCount}` : undefined;
       default: {
         const faultUs = Math.max(0, ...this.#faults.map(({ injectedUs }) => injectedUs));
         const [node] = [...watch.connectedUs].find(([, atUs]) => atUs < faultUs) ?? [];
@@ -145,9 +145,9 @@ export class Phase {
     }
   }
 
-  get #refusals(): string {
-    const { refusedCount } = this.traffic;
-    return refusedCount === 0 ? '' : `, and the system refused ${refusedCount} of its requests`;
+  get #rejections(): string {
+    const { rejectedCount } = this.traffic;
+    return rejectedCount === 0 ? '' : `, and the system rejected ${rejectedCount} of its requests`;
   }
 
   get #awaitsDeliveries(): boolean {
@@ -167,7 +167,7 @@ export class Phase {
   #lacksOnlyStoppedNodes(id: MessageId): boolean {
     const { simulator, checker } = this.#context;
     const message = checker.messages.messages.get(id);
-    if (message?.outcome !== 'accepted') return false;
+    if (message?.outcome !== 'acknowledged') return false;
     const lacking = message.room.receivers.filter((receiver) => checker.messages.queries.isAwaited(message, receiver));
     return lacking.length > 0 && lacking.every(({ node }) => simulator.node(node).runsOn.state !== 'up');
   }

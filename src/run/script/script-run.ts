@@ -20,7 +20,7 @@ export class ScriptRun {
   #timeout: string | undefined;
   readonly #context: ScriptContext;
   readonly #planned: PlannedTest;
-  readonly #record: TrafficRecord = { latestIds: new Set(), confirmedChanges: new Set() };
+  readonly #record: TrafficRecord = { latestIds: new Set(), acknowledgedChanges: new Set() };
   readonly #phases: Phase[] = [];
   /** Those whose last phase has not ended. */
   #faults: readonly ScriptFault[] = [];
@@ -108,8 +108,8 @@ export class ScriptRun {
     const isOver = ({ lastPhase }: ScriptFault) => lastPhase === this.#phases.length;
     for (const fault of this.#faults.filter(isOver)) fault.finish();
     this.#faults = this.#faults.filter((fault) => !isOver(fault));
-    // After a backoff, the rate limit would refuse the next message too.
-    const gapUs = traffic.isIdle && traffic.confirmedCount >= traffic.messageCount ? traffic.gapUs : 0;
+    // After a backoff, the rate limit would reject the next message too.
+    const gapUs = traffic.isIdle && traffic.acknowledgedCount >= traffic.messageCount ? traffic.gapUs : 0;
     simulator.schedule(simulator.nowUs + Math.max(1, gapUs), () => this.#beginNext());
   }
 

@@ -32,7 +32,7 @@ export interface TrafficOptions {
   /** Times count from now. */
   readonly timetable: readonly PlannedOperation[];
   readonly retriesMessages: boolean;
-  /** A change is retried only until the script has one of its kind confirmed. */
+  /** A change is retried only until the script has one of its kind acknowledged. */
   readonly retriesChanges: boolean;
   readonly maxGapUs: number;
   readonly record: TrafficRecord;
@@ -42,15 +42,15 @@ export interface TrafficOptions {
 export interface TrafficRecord {
   /** The requests of the latest phase that has any. */
   latestIds: ReadonlySet<MessageId>;
-  readonly confirmedChanges: Set<ChangeKind>;
+  readonly acknowledgedChanges: Set<ChangeKind>;
 }
 
 export class Traffic {
   readonly messageCount: number;
   /** Of a message or a change. */
-  hasConfirmation = false;
-  refusedCount = 0;
-  /** The time of the latest request or confirmation. */
+  hasAcknowledgement = false;
+  rejectedCount = 0;
+  /** The time of the latest request or acknowledgement. */
   progressUs: number;
   /** 0 until a needed request fails. */
   gapUs = 0;
@@ -59,7 +59,7 @@ export class Traffic {
   readonly #startUs: number;
   readonly #timetable: readonly PlannedOperation[];
   readonly #ids = new Set<MessageId>();
-  readonly #confirmed = new Set<PlannedOperation>();
+  readonly #acknowledged = new Set<PlannedOperation>();
   #dueCount = 0;
   #open: Request[] = [];
   /** The requests that wait for their turn. Failed ones come first. */
@@ -82,8 +82,8 @@ export class Traffic {
     this.#scheduleNext();
   }
 
-  get confirmedCount(): number {
-    return this.#confirmed.size;
+  get acknowledgedCount(): number {
+    return this.#acknowledged.size;
   }
 
   /** The time of the last entry of the timetable. */
@@ -109,8 +109,8 @@ export class Traffic {
     return this.gapUs > this.#options.maxGapUs;
   }
 
-  /** A kind of change that this phase has, and of which the script has none confirmed. */
-  get unconfirmedChange(): ChangeKind | undefined {
+  /** A kind of change that this phase has, and of which the script has none acknowledged. */
+  get unacknowledgedChange(): ChangeKind | undefined {
     const isUsed = (kind: ChangeKind) => this.#timetable.some(({ operation }) => operation.kind === kind);
     return changeKinds.find((kind) => this.#needsChange(kind) && isUsed(kind));
   }
@@ -171,8 +171,8 @@ export class Traffic {
     const failed: PlannedOperation[] = [];
     for (const request of this.#open) {
       const answer = this.#context.watch.answerTo(request.id);
-      if (answer === 'refused') this.refusedCount++;
-      if (answer === 'accepted') this.#onConfirmed(request.planned);
+      if (answer === 'rejected') this.rejectedCount++;
+      if (answer === 'acknowledged') this.#onAcknowledged(request.planned);
       else if (answer !== undefined || this.#isLost(request)) failed.push(request.planned);
       else open.push(request);
     }
@@ -197,11 +197,11 @@ export class Traffic {
     return [...this.#timetable.filter(isTarget), planned];
   }
 
-  #onConfirmed(planned: PlannedOperation): void {
+  #onAcknowledged(planned: PlannedOperation): void {
     const change = changeKinds.find((kind) => kind === planned.operation.kind);
-    if (change === undefined) this.#confirmed.add(planned);
-    else this.#options.record.confirmedChanges.add(change);
-    this.hasConfirmation = true;
+    if (change === undefined) this.#acknowledged.add(planned);
+    else this.#options.record.acknowledgedChanges.add(change);
+    this.hasAcknowledgement = true;
     if (++this.#successStreak % 2 === 0 && this.gapUs > backoff.firstUs) this.gapUs /= backoff.factor;
     this.progressUs = this.#context.simulator.nowUs;
     this.#nextTurnUs = this.progressUs + this.gapUs;
@@ -213,7 +213,7 @@ export class Traffic {
   }
 
   #needsChange(kind: ChangeKind): boolean {
-    return this.#options.retriesChanges && !this.#options.record.confirmedChanges.has(kind);
+    return this.#options.retriesChanges && !this.#options.record.acknowledgedChanges.has(kind);
   }
 
   #isLost({ id, sentUs, isPerformed }: Request): boolean {

@@ -3,7 +3,7 @@ import type { Checker } from '../../checker/index.ts';
 import type { MessageId, NodeId, Outcome } from '../../contract/index.ts';
 import type { Simulator } from '../../simulator/index.ts';
 
-/** Before the first confirmation, a round trip counts as the default. */
+/** Before the first acknowledgement, a round trip counts as the default. */
 const tripsUs = { default: 10_000, max: 1_000_000 };
 
 /** A kernel sends its other packets also for old connections, and without a process. */
@@ -30,7 +30,7 @@ export class ScriptWatch {
       outcome: (_node, _room, id, outcome) => this.#onAnswer(id, outcome),
       delivered: (_node, _room, _position, { id }) => {
         const isFirst = this.#openUs.has(id) && checker.messages.messages.get(id)?.firstReceiver !== undefined;
-        if (isFirst) this.#onAnswer(id, 'accepted');
+        if (isFirst) this.#onAnswer(id, 'acknowledged');
       },
     });
     this.#simulator.watchPackets((from, _to, { kind }) => {
@@ -41,7 +41,7 @@ export class ScriptWatch {
     });
   }
 
-  /** The shortest time from a request to its confirmation so far. A minimum leaves out logins, queues and faults. */
+  /** The shortest time from a request to its acknowledgement so far. A minimum leaves out logins, queues and faults. */
   get tripUs(): number {
     return Math.min(this.#shortestUs ?? tripsUs.default, tripsUs.max);
   }
@@ -50,7 +50,7 @@ export class ScriptWatch {
     this.#openUs.set(id, this.#simulator.nowUs);
   }
 
-  /** A delivery counts as `accepted`, unless it is a local echo. Undefined while the request is open. */
+  /** A delivery counts as `acknowledged`, unless it is a local echo. Undefined while the request is open. */
   answerTo(id: MessageId): Outcome | undefined {
     return this.#answers.get(id);
   }
@@ -59,9 +59,9 @@ export class ScriptWatch {
     const sentUs = this.#openUs.get(id);
     if (sentUs === undefined) return;
     const elapsedUs = this.#simulator.nowUs - sentUs;
-    // A client that confirms at once has not asked anyone. The first delivery then shows the round trip.
-    const isLocal = outcome === 'accepted' && elapsedUs === 0;
-    if (outcome === 'accepted' && !isLocal) this.#shortestUs = Math.min(elapsedUs, this.#shortestUs ?? elapsedUs);
+    // A client that acknowledges at once has not asked anyone. The first delivery then shows the round trip.
+    const isLocal = outcome === 'acknowledged' && elapsedUs === 0;
+    if (outcome === 'acknowledged' && !isLocal) this.#shortestUs = Math.min(elapsedUs, this.#shortestUs ?? elapsedUs);
     if (outcome !== 'unknown' && !isLocal) this.#openUs.delete(id);
     this.#answers.set(id, outcome);
     this.onEvent();

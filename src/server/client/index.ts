@@ -32,7 +32,7 @@ export interface ChatMessage {
   readonly text: string;
 }
 
-/** `accepted`: a majority of disks has it. `refused`: nobody will get it. `unknown`: it may still appear, once. */
+/** `acknowledged`: a majority of disks has it. `rejected`: nobody will get it. `unknown`: it may still appear, once. */
 export interface SendResult {
   readonly id: string;
   readonly outcome: Outcome;
@@ -168,8 +168,8 @@ class Session implements ChatClient {
     const reason =
       typeof text !== 'string'
         ? 'the text is no string'
-        : this.#refusalReason(room, message.bytes.length - id.length - 1);
-    if (reason !== undefined) return { id, outcome: 'refused', reason };
+        : this.#rejectionReason(room, message.bytes.length - id.length - 1);
+    if (reason !== undefined) return { id, outcome: 'rejected', reason };
     return new Promise((resolve) => {
       const settle = (outcome: Outcome, why?: string) => {
         this.#host.clearTimer(id);
@@ -198,7 +198,7 @@ class Session implements ChatClient {
     this.#onStatus?.('closed', reason);
   }
 
-  #refusalReason(room: string, sizeBytes: number): string | undefined {
+  #rejectionReason(room: string, sizeBytes: number): string | undefined {
     if (this.#isClosed) return this.#closeReason;
     if (!this.rooms.includes(room)) return `there is no room ${JSON.stringify(room)}`;
     return sizeBytes > this.#maxTextBytes

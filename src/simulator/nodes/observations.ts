@@ -37,7 +37,7 @@ interface ArgumentCheck {
   isValid(value: unknown, validator: ObservationValidator, node: NodeId): boolean;
 }
 
-const outcomes: ReadonlySet<unknown> = new Set<Outcome>(['accepted', 'refused', 'unknown']);
+const outcomes: ReadonlySet<unknown> = new Set<Outcome>(['acknowledged', 'rejected', 'unknown']);
 
 const checks: Readonly<Record<ArgumentKind, ArgumentCheck>> = {
   text: { description: 'a string', isValid: isText },
@@ -57,7 +57,7 @@ const checks: Readonly<Record<ArgumentKind, ArgumentCheck>> = {
     isValid: (value) => Array.isArray(value) && value.every(isMessage),
   },
   'list change': { description: '{ keptAbove, entries, keptBelow, isFromStart }', isValid: isListChange },
-  outcome: { description: 'accepted, refused or unknown', isValid: (value) => outcomes.has(value) },
+  outcome: { description: 'acknowledged, rejected or unknown', isValid: (value) => outcomes.has(value) },
   client: { description: 'the id of a client', isValid: (value, validator) => validator.roleOf(value) === 'client' },
   server: {
     description: 'the id of a node that is not a client',

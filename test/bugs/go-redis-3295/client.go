@@ -1,4 +1,4 @@
-// A chat in a Redis stream. A send is tried once: an error reply refuses it, and a network error leaves it unknown.
+// A chat in a Redis stream. A send is tried once: an error reply rejects it, and a network error leaves it unknown.
 // The bug needs Redis 7.0, which answers CLIENT SETINFO with an error.
 package main
 
@@ -16,7 +16,7 @@ var pool = redis.NewClient(&redis.Options{Addr: "redis:6379", MaxRetries: -1})
 func send(ctx context.Context, _ any, message tutti.Message) error {
 	err := pool.XAdd(ctx, &redis.XAddArgs{Stream: message.Room, Values: []string{"text", message.Text}}).Err()
 	if reply := redis.Error(nil); errors.As(err, &reply) {
-		return errors.Join(tutti.ErrRefused, err)
+		return errors.Join(tutti.ErrRejected, err)
 	}
 	return err
 }

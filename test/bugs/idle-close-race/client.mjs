@@ -3,22 +3,22 @@ import { connect } from 'node:net';
 import { user } from 'tutti/user';
 import { receive, send } from '../shared/lines.mjs';
 
-const unconfirmed = new Set();
+const unacknowledged = new Set();
 let socket;
 
 function open() {
   socket = connect(3000, 'server');
   socket.on('close', () => {
-    for (const text of unconfirmed) user.unknown(text);
-    unconfirmed.clear();
+    for (const text of unacknowledged) user.unknown(text);
+    unacknowledged.clear();
   });
-  receive(socket, (text) => unconfirmed.delete(text) && user.accepted(text));
+  receive(socket, (text) => unacknowledged.delete(text) && user.acknowledged(text));
 }
 
 receive(connect(3001, 'server'), (text) => user.delivered('general', text));
 
 user.on('broadcast', ({ text }) => {
   if (!socket?.writable) open();
-  unconfirmed.add(text);
+  unacknowledged.add(text);
   send(socket, text);
 });

@@ -8,7 +8,7 @@ const connect = () => new Cluster(nodes).on('error', ({ message }) => console.lo
 const publisher = connect();
 user.on('broadcast', ({ room, text }) => {
   publisher.publish(room, text).then(
-    () => user.accepted(text),
+    () => user.acknowledged(text),
     () => user.unknown(text),
   );
 });

@@ -35,7 +35,7 @@ let turn = Promise.resolve();
 user.on('broadcast', ({ room, text }) => {
   turn = turn.then(async () => {
     await retry(() => writer.eval(appendOnce, 0, room, text));
-    user.accepted(text);
+    user.acknowledged(text);
   });
 });
 

@@ -1,4 +1,4 @@
-// Resumes from its cursors, retransmits unconfirmed messages in order, and gives up a silent connection.
+// Resumes from its cursors, retransmits unacknowledged messages in order, and gives up a silent connection.
 import { randomUUID } from 'node:crypto';
 import { connect } from 'node:net';
 import { user } from 'tutti/user';
@@ -8,7 +8,7 @@ const name = randomUUID();
 const rooms = new Set(JSON.parse(process.env.TUTTI_CLIENT).rooms);
 const cursors = new Map();
 /** By key. */
-const unconfirmed = new Map();
+const unacknowledged = new Map();
 let socket;
 
 const cursorOf = (room) => cursors.get(room) ?? 0;
@@ -30,12 +30,12 @@ function open() {
   });
   receive(socket, handle);
   send(socket, { hello: name, cursors: [...rooms].map((room) => [room, cursorOf(room)]) });
-  for (const message of unconfirmed.values()) send(socket, message);
+  for (const message of unacknowledged.values()) send(socket, message);
 }
 
 function handle({ confirmed, room, text, position }) {
-  if (unconfirmed.has(confirmed)) user.accepted(unconfirmed.get(confirmed).text);
-  unconfirmed.delete(confirmed);
+  if (unacknowledged.has(confirmed)) user.acknowledged(unacknowledged.get(confirmed).text);
+  unacknowledged.delete(confirmed);
   if (!rooms.has(room) || position <= cursorOf(room)) return;
   cursors.set(room, position);
   user.delivered(room, text);
@@ -45,7 +45,7 @@ open();
 
 user.on('broadcast', ({ room, text }) => {
   const message = { key: randomUUID(), room, text };
-  unconfirmed.set(message.key, message);
+  unacknowledged.set(message.key, message);
   send(socket, message);
 });
 user.on('leave', ({ room }) => {

@@ -39,6 +39,6 @@ user.on('broadcast', ({ room, text }) => {
     const jetstream = await started;
     const msgID = createHash('sha1').update(text).digest('hex');
     await retry(() => jetstream.publish(`rooms.${room}`, Buffer.from(text), { msgID }));
-    user.accepted(text);
+    user.acknowledged(text);
   });
 });

@@ -20,14 +20,14 @@ def report(**fields):
 
 def on_message(_client, _data, message):
     text = message.payload.decode()
-    # The broker's echo confirms a message.
-    if text in unconfirmed:
-        unconfirmed.remove(text)
-        report(type="accepted", text=text)
+    # The broker's echo acknowledges a message.
+    if text in unacknowledged:
+        unacknowledged.remove(text)
+        report(type="acknowledged", text=text)
     report(type="delivered", room="general", text=text)
 
 
-unconfirmed = set()
+unacknowledged = set()
 client = mqtt.Client(socket.gethostname(), clean_session=False, protocol=mqtt.MQTTv311)
 client.on_connect = lambda *_: client.subscribe("general", 1)
 client.on_subscribe = lambda *_: report(type="subscribed", room="general")
@@ -38,5 +38,5 @@ client.loop_start()
 report(type="listens", kind="broadcast")
 for line in open("/dev/tutti"):
     text = json.loads(line)["text"]
-    unconfirmed.add(text)
+    unacknowledged.add(text)
     client.publish("general", bytearray(text.encode()), 1)

@@ -1,4 +1,4 @@
-// On each connection, the client says how many messages it has seen, and retransmits its unconfirmed ones.
+// On each connection, the client says how many messages it has seen, and retransmits its unacknowledged ones.
 import { connect } from 'node:net';
 import { user } from 'tutti/user';
 import { receive, send } from './lines.mjs';
@@ -6,7 +6,7 @@ import { receive, send } from './lines.mjs';
 const variant = process.env.VARIANT;
 
 /** By text. */
-const unconfirmed = new Map();
+const unacknowledged = new Map();
 let socket;
 let seen = 0;
 let silentSeconds = 0;
@@ -19,7 +19,7 @@ function open() {
   if (variant === 'ok-keepalive') socket.setKeepAlive(true, 1000);
   receive(socket, handle);
   send(socket, { seen });
-  for (const message of unconfirmed.values()) send(socket, { say: message });
+  for (const message of unacknowledged.values()) send(socket, { say: message });
 }
 
 function handle({ said, confirmed }) {
@@ -28,7 +28,7 @@ function handle({ said, confirmed }) {
     seen++;
     user.delivered(said.room, said.text);
   }
-  if (unconfirmed.delete(confirmed)) user.accepted(confirmed);
+  if (unacknowledged.delete(confirmed)) user.acknowledged(confirmed);
 }
 
 function heartbeat() {
@@ -40,6 +40,6 @@ open();
 if (variant !== 'no-heartbeat' && variant !== 'ok-keepalive') setInterval(heartbeat, 1000);
 
 user.on('broadcast', ({ room, text }) => {
-  unconfirmed.set(text, { room, text });
+  unacknowledged.set(text, { room, text });
   send(socket, { say: { room, text } });
 });

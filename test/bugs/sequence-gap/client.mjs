@@ -4,5 +4,5 @@ import { receive, send } from '../shared/lines.mjs';
 
 const socket = connect(3000, 'server');
 
-receive(socket, ({ confirmed, said }) => (confirmed ? user.accepted(confirmed) : user.delivered('general', said)));
+receive(socket, ({ confirmed, said }) => (confirmed ? user.acknowledged(confirmed) : user.delivered('general', said)));
 user.on('broadcast', ({ text }) => send(socket, text));

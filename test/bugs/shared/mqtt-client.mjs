@@ -1,4 +1,4 @@
-// A user with a persistent MQTT session. MQTT.js stores each message, and retransmits it until the broker confirms it.
+// A user with a persistent MQTT session. MQTT.js stores each message, and retransmits it until the broker acknowledges it.
 import { hostname } from 'node:os';
 import { user } from 'tutti/user';
 
@@ -10,7 +10,7 @@ export function chat(mqtt, { qos, keepalive = 10 }) {
   user.on('broadcast', ({ room, text }) => {
     client.publish(`rooms/${room}`, text, { qos }, (error) => {
       if (error) console.error(`publish failed: ${error.message}`);
-      else user.accepted(text);
+      else user.acknowledged(text);
     });
   });
   return client;

@@ -1,4 +1,4 @@
-// Posts the user's messages in order. Each one is retried until the server confirms it.
+// Posts the user's messages in order. Each one is retried until the server acknowledges it.
 import { request } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { user } from 'tutti/user';
@@ -8,7 +8,7 @@ let turn = Promise.resolve();
 user.on('broadcast', ({ room, text }) => {
   turn = turn.then(async () => {
     while (!(await post({ room, text }))) await sleep(500);
-    user.accepted(text);
+    user.acknowledged(text);
   });
 });
 

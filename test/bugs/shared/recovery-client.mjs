@@ -31,5 +31,5 @@ export function chat(io) {
   // A recovery that breaks off leaves its packets in this buffer, and the next recovery repeats them.
   socket.io.on('close', () => socket.receiveBuffer.splice(0));
   socket.on('said', (message) => (held ? held.push(message) : show(message)));
-  user.on('broadcast', ({ room, text }) => socket.emit('say', { room, text }, () => user.accepted(text)));
+  user.on('broadcast', ({ room, text }) => socket.emit('say', { room, text }, () => user.acknowledged(text)));
 }

@@ -22,7 +22,7 @@ room.on('op', (insertions, isOwn) => {
 user.on('broadcast', ({ text }) => {
   room.submitOp({ p: [room.data.length], li: text }, (error) => {
     if (error) throw error;
-    user.accepted(text);
+    user.acknowledged(text);
     user.delivered('general', text);
   });
 });

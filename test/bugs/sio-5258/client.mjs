@@ -17,4 +17,4 @@ socket.on('said', ({ room, text }) => {
   seen++;
   user.delivered(room, text);
 });
-user.on('broadcast', ({ room, text }) => socket.emit('say', { room, text }, () => user.accepted(text)));
+user.on('broadcast', ({ room, text }) => socket.emit('say', { room, text }, () => user.acknowledged(text)));

@@ -22,4 +22,4 @@ socket.on('said', ({ room, text }, position) => {
   seen = position;
   user.delivered(room, text);
 });
-user.on('broadcast', ({ room, text }) => socket.emit('say', { room, text }, () => user.accepted(text)));
+user.on('broadcast', ({ room, text }) => socket.emit('say', { room, text }, () => user.acknowledged(text)));

@@ -20,22 +20,22 @@ function explore(tests: readonly string[], env: string, ...options: string[]) {
 }
 
 it.each([
-  ['an optimistic change that is refused', 'refuses-some', []],
+  ['an optimistic change that is rejected', 'rejects-some', []],
   ['placeholders for deleted messages', 'placeholders', []],
   ['edits that are merged into one', 'merges-edits', []],
   ['a bounded list', 'bounded-list', ['--set', 'guarantees.history=8']],
 ])('a chat with %s passes', async (_, style, options) => {
   const { code, out } = await explore(['crashes+changes', 'all-send-at-once+changes'], `STYLE: ${style}`, ...options);
-  expect(out).toMatch(/confirmed changes: \d+ edits, \d+ deletions/);
+  expect(out).toMatch(/acknowledged changes: \d+ edits, \d+ deletions/);
   expect(code, out).toBe(0);
 });
 
 it.each([
-  ['MISTAKE: forgets-edit', 'a fresh client misses a confirmed edit'],
+  ['MISTAKE: forgets-edit', 'a fresh client misses an acknowledged edit'],
   ['MISTAKE: forgets-delete', 'a fresh client gets a deleted message'],
   ['MISTAKE: undoes-edit', 'a client goes back to an older text'],
   ['MISTAKE: counts-edits', 'two devices of a user end with different states'],
-  ['MISTAKE: keeps-optimistic, STYLE: refuses-some', 'a client shows a change that has not taken effect'],
+  ['MISTAKE: keeps-optimistic, STYLE: rejects-some', 'a client shows a change that has not taken effect'],
 ])('%s is reported as "%s"', async (env, key) => {
   const { out } = await explore(['all-send-at-once+changes'], env, '--json');
   expect(reportSchema.parse(JSON.parse(out)).scenarios.flatMap(unwaivedKeys).map(describeKey)).toContain(key);
@@ -65,13 +65,13 @@ function run(clients: object, operations: readonly object[], files: Record<strin
   return tutti(temporaryFolder({ ...files, 'tutti.yaml': written }), ['run', 'tutti.yaml', '--verbose']);
 }
 
-it('does not pass a written change that the service has never confirmed', async () => {
+it('does not pass a written change that the service has never acknowledged', async () => {
   const { code, out } = await run({ client }, [
     { at: '0s', client: 'c1', broadcast: 'general', name: 'hello' },
     { at: '1s', client: 'c3', kick: 'c1', room: 'general' },
     { at: '2s', client: 'c1', edit: 'hello' },
   ]);
-  expect(out).toContain('no edit was confirmed');
+  expect(out).toContain('no edit was acknowledged');
   expect(code).toBe(3);
 });
 

@@ -44,7 +44,7 @@ const sources = {
   'echo.cjs': `setTimeout(() => require('net').createServer((socket) => socket.on('error', () => {}).pipe(socket)).listen(80), 1000);`,
   'never-reconnects.cjs': `const { user } = require('tutti/user');
     const socket = require('net').connect(80, 'a', () => user.on('broadcast', ({ text }) => socket.write(text)));
-    socket.setEncoding('utf8').on('data', (text) => (user.accepted(text), user.delivered('general', text))).on('error', () => {});`,
+    socket.setEncoding('utf8').on('data', (text) => (user.acknowledged(text), user.delivered('general', text))).on('error', () => {});`,
   'api/package.json': '{}',
   'api/name.txt': 'package',
   'api/src/name.txt': 'source',

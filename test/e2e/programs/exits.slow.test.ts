@@ -59,7 +59,7 @@ function runChain(fragile: string, fault: object) {
       if (NEXT) watch(net.connect(3000, NEXT));
       if (name === 'c1') {
         const { user } = require('tutti/user');
-        user.on('broadcast', ({ room, text }) => [user.accepted(text), user.delivered(room, text)]);
+        user.on('broadcast', ({ room, text }) => [user.acknowledged(text), user.delivered(room, text)]);
       }`,
   });
   const program = (next: string) => ({

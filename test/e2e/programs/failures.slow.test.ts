@@ -15,7 +15,7 @@ const sources = {
   'client.cjs': `const { user } = require('tutti/user');
     const socket = require('net').connect(80, 'server').on('error', () => {}).resume();
     setInterval(() => socket.write('ping'), 1000);
-    user.on('broadcast', ({ room, text }) => (user.accepted(text), user.delivered(room, text)));`,
+    user.on('broadcast', ({ room, text }) => (user.acknowledged(text), user.delivered(room, text)));`,
 };
 
 function simulateWith(keys: object, files = {}) {
@@ -80,7 +80,7 @@ it('a narrow race between two send queues shrinks to a few messages in a few run
   const client = `const { user } = require('tutti/user');
     const queue = [];
     const socket = require('net').connect(80, 'server').on('error', () => {}).on('data', () => {
-      user.accepted(queue.shift());
+      user.acknowledged(queue.shift());
       if (queue.length > 0) socket.write(queue[0]);
     });
     user.on('broadcast', ({ text }) => queue.push(text) === 1 && socket.write(text));`;
@@ -108,19 +108,19 @@ it('a fault that must hit a message in flight follows that message when it leave
     }))).listen(80);`;
   // Each message that a client has got delays its own by 100 ms.
   const client = `const { user } = require('tutti/user');
-    let socket, unconfirmed, delayMs = 0;
+    let socket, unacknowledged, delayMs = 0;
     const onLine = (line) => {
       const text = line.replace(/^ok /, '');
-      if (text !== line) (unconfirmed = undefined), user.accepted(text);
+      if (text !== line) (unacknowledged = undefined), user.acknowledged(text);
       user.delivered('general', text), (delayMs += 100);
     };
     const connect = () => {
-      socket = require('net').connect(80, 'server', () => unconfirmed && socket.write(unconfirmed));
+      socket = require('net').connect(80, 'server', () => unacknowledged && socket.write(unacknowledged));
       socket.on('error', () => {}).on('close', () => setTimeout(connect, 100));
       socket.on('data', (lines) => String(lines).split('\\n').slice(0, -1).forEach(onLine));
     };
     connect();
-    user.on('broadcast', ({ text }) => setTimeout(() => socket.write((unconfirmed = text)), delayMs));`;
+    user.on('broadcast', ({ text }) => setTimeout(() => socket.write((unacknowledged = text)), delayMs));`;
   const keys = {
     programs: { server: { run: 'server.cjs' }, client: { run: 'client.cjs', role: 'client', count: 2 } },
     topology: { rooms: 1 },
@@ -163,7 +163,7 @@ it('shrinking ends although each new seed fails too, with as many faults as befo
         const hasJitter = Math.abs(roundTripsMs[1] - roundTripsMs[2]) > 0.1;
         always(!hasJitter || Math.abs(serverMs - Date.now()) < 1000, 'skew and jitter');
       });
-      user.on('broadcast', ({ room, text }) => setTimeout(() => (user.accepted(text), user.delivered(room, text)), 2000));`,
+      user.on('broadcast', ({ room, text }) => setTimeout(() => (user.acknowledged(text), user.delivered(room, text)), 2000));`,
   };
   const keys = { workload: { broadcasts: 1 }, clocks: { skew: '1h' }, network: { latency: 'wan' } };
   const small = shrink(simulateWith(keys, files), { runs: 80 });

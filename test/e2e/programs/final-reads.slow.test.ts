@@ -97,13 +97,13 @@ it('gives a slow worker the time for its probe', () => {
   expect(outcomeOf(runPollers(1, 'if (seen > 1) yield await sleep(12000, { text });', keys))).toBe('lost');
 });
 
-it('is stuck if the subscription of a sender is never confirmed', () => {
+it('is stuck if the subscription of a sender is never acknowledged', () => {
   const operations = ['c1', 'c3'].map((client) => ({ at: '1s', client, broadcast: 'general' }));
   const { stuck } = runPollers(3, 'yield { text };', { guarantees: { to: 'subscribed' }, operations });
   expect(stuck).toMatchObject({ cause: 'cannot-receive', nodes: ['c3'] });
 });
 
-it('is stuck if a join is never confirmed, although another client had a fault', () => {
+it('is stuck if a join is never acknowledged, although another client had a fault', () => {
   const { stuck } = runChat('', {
     topology: { rooms: { general: { members: ['c2'] } } },
     programs: {

@@ -58,7 +58,7 @@ it('a fault moves into the phase of the message, and the later phases still end'
   const script = `tests: [late]
 phases:
   - { in: late, lasts: 1s }
-  - { in: late, until: confirmed }
+  - { in: late, until: acknowledged }
   - { in: late, lasts: 2s }
   - { in: late, until: { reconnected: [c2] } }
 operations: [{ in: late, phase: 2, at: 0s, trips: 2, client: c1, broadcast: general, text: hi }]

@@ -87,7 +87,7 @@ it('the newest page checks only a history that fits into it', () => {
 
 it('a wiped history is lost if the list says that it is whole, and else no pass', () => {
   const numbersByTime: Edit = ['messages.length + 1', 'Date.now()'];
-  expect(runWith([forgets], '2s').findings).toContainEqual(expect.objectContaining({ check: 'accepted-lost' }));
+  expect(runWith([forgets], '2s').findings).toContainEqual(expect.objectContaining({ check: 'acknowledged-lost' }));
   const pagesByTime: Edit = [
     "slice(0, searchParams.get('before') - 1)",
     "filter((each) => each.position < searchParams.get('before'))",

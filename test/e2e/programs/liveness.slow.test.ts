@@ -73,7 +73,7 @@ it('the ledger has the probes that an unsubscribed client misses', () => {
   const server = { run: feed('server'), env: { MISTAKE: 'rejects-listeners', OUTAGE_S: '999' } };
   const { stuck, ledger } = factsOf(server, { faults: [{ at: '5s', crash: 'server', restart: '100ms' }] });
   expect(stuck).toBe('not-resubscribed');
-  expect(ledger.undecidedConfirmed).toContainEqual(expect.objectContaining({ message: 'probe-general-c1' }));
+  expect(ledger.undecidedAcknowledged).toContainEqual(expect.objectContaining({ message: 'probe-general-c1' }));
 });
 
 describe('a message above the guaranteed size', () => {
@@ -88,7 +88,7 @@ describe('a message above the guaranteed size', () => {
 
   it.each(['ignores', 'kicks'])('is no finding if the server %s', (mistake) => {
     const facts = meeting(mistake);
-    expect(facts).toMatchObject({ kinds: [], stuck: undefined, ledger: { undecidedConfirmed: [] } });
+    expect(facts).toMatchObject({ kinds: [], stuck: undefined, ledger: { undecidedAcknowledged: [] } });
     expect(facts.oversized).toMatch(/^a message of 30\d\d bytes/);
   });
 
@@ -100,7 +100,7 @@ describe('a message above the guaranteed size', () => {
     expect(meeting('ignores', { '^probe-general-c2 ': 'drops' }).kinds).toEqual(['lost']);
   });
 
-  it('must arrive once it is confirmed', () => {
+  it('must arrive once it is acknowledged', () => {
     expect(meeting('drops')).toMatchObject({ kinds: ['lost'], oversized: undefined });
   });
 });

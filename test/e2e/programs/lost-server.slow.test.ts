@@ -22,7 +22,7 @@ const sources = {
   'client.cjs': `const { user } = require('tutti/user');
     const ask = (host, body) =>
       fetch('http://' + host, { method: 'POST', body, signal: AbortSignal.timeout(300) }).then((answer) => answer.json());
-    user.on('broadcast', ({ text }) => ask('a', text).catch(() => ask('b', text)).then(() => user.accepted(text)));
+    user.on('broadcast', ({ text }) => ask('a', text).catch(() => ask('b', text)).then(() => user.acknowledged(text)));
     const seen = new Set();
     const deliver = (text) => seen.has(text) || (seen.add(text), user.delivered('general', text));
     setInterval(() => ['a', 'b'].map((host) => ask(host).then((texts) => texts.forEach(deliver), () => {})), 500);`,

@@ -20,7 +20,7 @@ const chat = {
     const { user } = require('tutti/user');
     const [incoming, outgoing] = [1, 2].map(() => require('node:http2').connect('http://server'));
     require('node:readline').createInterface(incoming.request()).on('line', (text) => user.delivered('general', text));
-    user.on('broadcast', ({ text }) => outgoing.request({ ':method': 'POST' }).end(text).on('response', () => user.accepted(text)));`,
+    user.on('broadcast', ({ text }) => outgoing.request({ ':method': 'POST' }).end(text).on('response', () => user.acknowledged(text)));`,
 };
 
 function runChat({ server = '', clients = 2, fault = '' }) {

@@ -4,13 +4,13 @@ import { exploreSabotaged, sabotages, testControls, testSabotages } from '../../
 testControls();
 testSabotages(sabotages.filter(({ isInSample }) => isInSample));
 
-it('a test whose special messages are all refused gets no tick, and alone it is no pass', async () => {
-  const { code, report } = await exploreSabotaged(['refuses-special-texts'], { needs: ['line-breaks', 'crashes'] });
+it('a test whose special messages are all rejected gets no tick, and alone it is no pass', async () => {
+  const { code, report } = await exploreSabotaged(['rejects-special-texts'], { needs: ['line-breaks', 'crashes'] });
   const inconclusive = report.plans?.[0]?.tests.filter(({ verdict }) => verdict === 'inconclusive');
-  const refusedAll = { refused: expect.toSatisfy((count) => count > 0), questions: [{ kind: 'no-effect' }] };
+  const rejectedAll = { rejected: expect.toSatisfy((count) => count > 0), questions: [{ kind: 'no-effect' }] };
   expect(inconclusive).toMatchObject([
-    { name: 'large-messages', ...refusedAll },
-    { name: 'line-breaks', ...refusedAll },
+    { name: 'large-messages', ...rejectedAll },
+    { name: 'line-breaks', ...rejectedAll },
   ]);
   expect(report.runs.filter(({ bounds }) => bounds.hasLineBreaks || bounds.messageBytes > 200)).toEqual([]);
   expect(code).toBe(3);

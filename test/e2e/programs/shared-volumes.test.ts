@@ -18,7 +18,7 @@ it('Node programs see and watch a shared volume, which begins with the files of 
   expect(runAlone(folder, '', { within: '5s', scenario: { programs } }).lines).toEqual(['old', 'old older']);
 });
 
-/** It confirms a message without a sync. */
+/** It acknowledges a message without a sync. */
 const server = `import fs from 'node:fs';
   import { createServer } from 'node:http';
   import { text } from 'node:stream/consumers';

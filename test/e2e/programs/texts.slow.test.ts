@@ -58,7 +58,7 @@ it.each([
   expect(await outcomeOf('large-messages', chat(onLarge, chaos))).toMatchObject(outcome);
 });
 
-it('a stated size that is neither confirmed nor refused is a finding', async () => {
+it('a stated size that is neither acknowledged nor rejected is a finding', async () => {
   const file = chat('undefined', { ...chaos, workload: { size: '0B..15000B' } });
   expect(await outcomeOf('large-messages', file)).toMatchObject(failure);
 });

@@ -33,7 +33,7 @@ describe('a client that writes its messages in the wrong order', () => {
         if (outbox.unshift(text + '\\n') === 1) setTimeout(() => outbox.splice(0).forEach((line) => socket.write(line)), 100);
       });
       require('readline').createInterface({ input: socket }).on('line', (text) => {
-        if (mine.has(text)) user.accepted(text);
+        if (mine.has(text)) user.acknowledged(text);
         user.delivered('general', text);
       });`,
     'server.cjs': `const sockets = new Set();
@@ -91,7 +91,7 @@ describe('a message that leaves the disk', () => {
   /** The server stores the first message, runs `code`, and never delivers anything. */
   const filesWith = (code: string) => ({
     'client.cjs': `const { user } = require('tutti/user');
-      user.on('broadcast', ({ text }) => fetch('http://server:3000', { method: 'POST', body: text }).then(() => user.accepted(text), () => {}));`,
+      user.on('broadcast', ({ text }) => fetch('http://server:3000', { method: 'POST', body: text }).then(() => user.acknowledged(text), () => {}));`,
     'server.cjs': `const fs = require('fs');
       const sync = (path) => fs.fsyncSync(fs.openSync(path, 'r'));
       fs.mkdirSync('data', { recursive: true });

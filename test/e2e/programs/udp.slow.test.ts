@@ -21,7 +21,7 @@ const chat = {
     socket.send('', 4001, 'server');
     socket.send('', 4000, 'server');
     socket.on('message', (text) => user.delivered('general', String(text)));
-    user.on('broadcast', ({ text }) => socket.send(text, 4000, 'server', () => user.accepted(text)));`,
+    user.on('broadcast', ({ text }) => socket.send(text, 4000, 'server', () => user.acknowledged(text)));`,
 };
 
 async function runChat(keys: string, ...words: string[]) {

@@ -14,15 +14,15 @@ describe('reports of clients', () => {
     expect(outcomeOf(runChat('give-up', offline))).toBe('passed');
   });
 
-  it('do not confirm a message by a local echo', () => {
+  it('do not acknowledge a message by a local echo', () => {
     expect(runChat('echo typo', { guarantees: { order: 'none' } })).toMatchObject({
       findings: [{ kind: 'stuck' }],
-      counts: { confirmed: 0 },
+      counts: { acknowledged: 0 },
     });
   });
 
   it('are checked after the first outcome', () => {
-    expect(causesOf(runChat('second-outcome').findings)).toMatchObject([{ check: 'accepted-and-refused' }]);
+    expect(causesOf(runChat('second-outcome').findings)).toMatchObject([{ check: 'acknowledged-and-rejected' }]);
   });
 
   it('give one finding for one duplicate', () => {
@@ -97,11 +97,11 @@ describe('persistence', () => {
     ['memory no-dedupe', 'inconclusive'],
   ])('with stored retries in the chat "%s" is %s', (traits, outcome) => {
     const keys = { ...settledCrash, ...oneSender, guarantees: { delivery: 'at-least-once', history: 6 } };
-    expect(outcomeOf(runChat(`live store-retries late-confirm ${traits}`, keys))).toBe(outcome);
+    expect(outcomeOf(runChat(`live store-retries late-ack ${traits}`, keys))).toBe(outcome);
   });
 
   it('says that the final read returns a stored retry twice', () => {
-    const { findings } = runChat('live read store-retries late-confirm', { ...settledCrash, ...oneSender });
+    const { findings } = runChat('live read store-retries late-ack', { ...settledCrash, ...oneSender });
     expect(findings[0]?.description).toMatch(/^the final read of c\d returns c1-\d+ twice$/);
     expect(findings[0]?.explanation?.difference?.step).toBe('retried');
   });
@@ -175,7 +175,7 @@ describe('a work queue', () => {
       {
         description: expect.stringMatching(/^c1-3 .* no client ever got it/),
         notes: [expect.stringContaining('10s (heal.within)')],
-        key: { check: 'lost', confirmed: true },
+        key: { check: 'lost', acknowledged: true },
       },
     ]);
     expect(run.timeline.at(-1)?.text).toBe('no client has got c1-3');

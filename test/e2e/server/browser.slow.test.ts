@@ -36,7 +36,7 @@ it.skipIf(chromiumPath === undefined)('a page chats across a restart of its gate
   page.on('console', (line) => line.type() === 'log' && lines.push(line.text()));
   page.on('pageerror', ({ message }) => lines.push(message));
   await page.goto(`http://127.0.0.1:${(site.address() as AddressInfo).port}/`);
-  await until(async () => expect(await page.title(), lines.join()).toBe('accepted'));
+  await until(async () => expect(await page.title(), lines.join()).toBe('acknowledged'));
   await gateway.kill();
   await cluster.start('gw1');
   const ann = await cluster.join('ann');

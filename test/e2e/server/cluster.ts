@@ -112,7 +112,7 @@ async function joinAs(options: ConnectOptions) {
     messages,
     async say(...texts: string[]) {
       const results = await Promise.all(texts.map((text) => client.send('general', text, { timeoutMs: patienceMs })));
-      expect(results.filter(({ outcome }) => outcome !== 'accepted')).toEqual([]);
+      expect(results.filter(({ outcome }) => outcome !== 'acknowledged')).toEqual([]);
     },
     /** Exactly these, in this order. */
     async hears(...texts: string[]) {

@@ -19,7 +19,7 @@ const shownTo = (node: string, history: string) =>
 const forMs = 1_000 * Number(process.env.TUTTI_SOAK_SECONDS ?? 3);
 
 describe('a real cluster under kills, pauses and partitions', { timeout: forMs + 400_000 }, () => {
-  it('passes, and a new client reads every accepted message', async () => {
+  it('passes, and a new client reads every acknowledged message', async () => {
     const folder = temporaryFolder();
     const result = await soak({ folder, forMs });
     expect(result, read(folder, 'soak.log')).toMatchObject({ problems: [], isFinished: true });
@@ -27,9 +27,9 @@ describe('a real cluster under kills, pauses and partitions', { timeout: forMs +
     const { code, out, err } = await tutti(folder, ['check', result.history]);
     expect(code, out + err).toBe(0);
     const history = read(folder, 'history.jsonl');
-    const accepted = matches(history, /"accepted","message":"(.+?)"/g);
-    expect(accepted).not.toEqual([]);
-    for (const node of ['newcomer', 's1r.']) expect(shownTo(node, history)).toEqual(expect.arrayContaining(accepted));
+    const acknowledged = matches(history, /"acknowledged","message":"(.+?)"/g);
+    expect(acknowledged).not.toEqual([]);
+    for (const node of ['newcomer', 's1r.']) expect(shownTo(node, history)).toEqual(expect.arrayContaining(acknowledged));
   });
 
   it('fails with a mutant, and leaves no process', async () => {

@@ -16,7 +16,7 @@ async function call(options) {
 
 let sending = Promise.resolve();
 user.on('broadcast', ({ text }) => {
-  sending = sending.then(() => call({ method: 'POST', body: text })).then(() => user.accepted(text));
+  sending = sending.then(() => call({ method: 'POST', body: text })).then(() => user.acknowledged(text));
 });
 
 for (let seen = 0; ; await sleep(200)) {

@@ -15,7 +15,7 @@ async function call(request) {
 
 let sending = Promise.resolve();
 user.on('broadcast', ({ text }) => {
-  sending = sending.then(() => call(`say ${text}`)).then(() => user.accepted(text));
+  sending = sending.then(() => call(`say ${text}`)).then(() => user.acknowledged(text));
 });
 
 for (const seen = new Set(); ; await sleep(500)) {

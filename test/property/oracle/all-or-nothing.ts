@@ -13,7 +13,7 @@ export function* allOrNothingBreaches(view: HistoryView): Generator<string> {
 }
 
 /**
- * "nothing is applied, accepted or delivered that is not *durable*"; "not durable but accepted is
+ * "nothing is applied, acknowledged or delivered that is not *durable*"; "not durable but acknowledged is
  * persisted's check; not durable but applied or delivered is all-or-nothing's"
  */
 function* beforeDurable(view: HistoryView): Generator<string> {

@@ -33,7 +33,7 @@ export class Cluster {
   readonly replicas: readonly Replica[];
   /** How many entries someone has applied; they are there to stay. */
   applied = 0;
-  /** How many entries someone has applied or accepted. */
+  /** How many entries someone has applied or acknowledged. */
   binding = 0;
   #epoch = 1;
   readonly #first: Voters;

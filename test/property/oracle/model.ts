@@ -86,7 +86,7 @@ export class HistoryModel {
     const broadcast = this.choices.pick(pending);
     if (broadcast === undefined) return;
     const { room, message, sender } = broadcast;
-    const outcome = (word: 'accepted' | 'refused' | 'unknown') => {
+    const outcome = (word: 'acknowledged' | 'rejected' | 'unknown') => {
       broadcast.hasOutcome = true;
       this.facts.push({ kind: 'outcome', node: sender.id, room, messageId: message.id, outcome: word });
     };
@@ -95,15 +95,15 @@ export class HistoryModel {
     // While nothing fails, nothing stays unknown.
     const hasFailed = broadcast.sender.failures > broadcast.failures;
     if (isIn(applied)) {
-      outcome(hasFailed && this.choices.once(8) ? 'unknown' : 'accepted');
+      outcome(hasFailed && this.choices.once(8) ? 'unknown' : 'acknowledged');
     } else if (isIn(committed) && this.choices.once(2)) {
       // The word of a quorum is enough, before any replica applies.
       const place = entries.findIndex((entry) => entry.kind === 'message' && entry.message === message);
       this.cluster.binding = Math.max(this.cluster.binding, place + 1);
-      outcome('accepted');
+      outcome('acknowledged');
     } else if (!this.clients.isAppended(broadcast) && this.choices.once(3)) {
       broadcast.isGivenUp = true;
-      outcome('refused');
+      outcome('rejected');
     } else if (hasFailed && this.choices.once(2)) {
       outcome('unknown');
     }

@@ -17,7 +17,7 @@ export const answerMutations: readonly Mutation[] = [
     name: 'an outcome is unknown',
     breaks: 'liveness',
     apply(history, choices) {
-      const outcome = pick(history, choices, 'outcome', (fact) => fact.outcome === 'accepted');
+      const outcome = pick(history, choices, 'outcome', (fact) => fact.outcome === 'acknowledged');
       return outcome && replace(history, outcome.at, { ...outcome.fact, outcome: 'unknown' });
     },
   },

@@ -147,10 +147,10 @@ export const logMutations: readonly Mutation[] = [
     },
   },
   {
-    name: 'a client accepts too early',
+    name: 'a client acknowledges too early',
     breaks: 'persisted',
     apply(history, choices) {
-      const outcome = pick(history, choices, 'outcome', (fact) => fact.outcome === 'accepted');
+      const outcome = pick(history, choices, 'outcome', (fact) => fact.outcome === 'acknowledged');
       const begun = outcome && find(history, 'broadcast', ({ messageId }) => messageId === outcome.fact.messageId)[0];
       if (begun === undefined) return undefined;
       // Passing another request could break the real-time order, which this oracle does not check.
@@ -159,11 +159,11 @@ export const logMutations: readonly Mutation[] = [
     },
   },
   {
-    name: 'a client accepts what is never applied',
+    name: 'a client acknowledges what is never applied',
     breaks: 'persisted',
     apply(history, choices) {
-      const outcome = pick(history, choices, 'outcome', (fact) => fact.outcome !== 'accepted');
-      return outcome && replace(history, outcome.at, { ...outcome.fact, outcome: 'accepted' });
+      const outcome = pick(history, choices, 'outcome', (fact) => fact.outcome !== 'acknowledged');
+      return outcome && replace(history, outcome.at, { ...outcome.fact, outcome: 'acknowledged' });
     },
   },
   {

@@ -16,7 +16,7 @@ export function* noStaleReadsBreaches(view: HistoryView): Generator<string> {
     const { room } = asked.operation;
     const start = view.of('readStarted').find((each) => each.node === node && each.read === read && each.at < at);
     const begun = start?.at ?? asked.at;
-    // "a read's head is at least the highest position accepted, delivered or read anywhere before it began"
+    // "a read's head is at least the highest position acknowledged, delivered or read anywhere before it began"
     const seen = Math.max(0, ...seenBefore(view, room, begun, at));
     if (head < seen) yield `read ${read} says that ${room} ends at ${head}; ${seen} was seen before it began`;
     // "its items equal `L(r)`"
@@ -31,16 +31,16 @@ export function* noStaleReadsBreaches(view: HistoryView): Generator<string> {
 
 function seenBefore(view: HistoryView, room: string, by: number, returned: number): readonly number[] {
   const delivered = view.deliveredInPlace(room).filter((each) => each.at < by);
-  const accepted = view
+  const acknowledged = view
     .of('outcome')
-    .filter((each) => each.room === room && each.at < by && each.outcome === 'accepted');
+    .filter((each) => each.room === room && each.at < by && each.outcome === 'acknowledged');
   const earlier = view
     .of('readReturned')
     .filter(({ node, read, at }) => at < by && view.askedRead(node, read, at)?.operation.room === room);
   return [
     ...delivered.map(({ position }) => position),
     // Of a message that is not applied yet, it is only known that it follows the applied ones.
-    ...accepted.map(({ messageId }) =>
+    ...acknowledged.map(({ messageId }) =>
       Math.min(view.positionOf(room, messageId) ?? 0, view.length(room, returned) + 1),
     ),
     ...earlier.map(({ from, items, head }) => Math.max(head, items.length > 0 ? from + items.length - 1 : 0)),

@@ -4,10 +4,10 @@ import { type HistoryView, same } from './history-view.ts';
 
 /** Every violation, in a sentence. */
 export function* persistedBreaches(view: HistoryView): Generator<string> {
-  // "what was applied, accepted or delivered was durable by then"; "not durable but accepted is persisted's check"
+  // "what was applied, acknowledged or delivered was durable by then"; "not durable but acknowledged is persisted's check"
   for (const { messageId, outcome, at } of view.of('outcome')) {
-    if (outcome !== 'accepted' || !view.hasDisks || view.wasDurable(messageId, at)) continue;
-    yield `${messageId} was accepted before it was durable`;
+    if (outcome !== 'acknowledged' || !view.hasDisks || view.wasDurable(messageId, at)) continue;
+    yield `${messageId} was acknowledged before it was durable`;
   }
   yield* gone(view);
   for (const room of view.rooms) yield* readBack(view, room);
@@ -36,15 +36,15 @@ function* stored(view: HistoryView): Generator<string> {
 }
 
 /**
- * "what was applied, accepted or delivered … stays in `L(r)`"
+ * "what was applied, acknowledged or delivered … stays in `L(r)`"
  *
  * What was delivered and never stood there is a matter of all-or-nothing, as is what was delivered
  * and not durable.
  */
 function* gone(view: HistoryView): Generator<string> {
   for (const { room, messageId, outcome } of view.of('outcome')) {
-    if (outcome !== 'accepted' || view.positionOf(room, messageId) !== undefined) continue;
-    yield `${messageId} was accepted and stands nowhere`;
+    if (outcome !== 'acknowledged' || view.positionOf(room, messageId) !== undefined) continue;
+    yield `${messageId} was acknowledged and stands nowhere`;
   }
 }
 

@@ -40,7 +40,7 @@ export class PostHeal {
       else this.#model.read();
     }
     this.#spread(Number.POSITIVE_INFINITY);
-    this.#acceptAll();
+    this.#acknowledgeAll();
     while (this.#model.reads.pending.length > 0) this.#model.finishRead(0);
     this.#model.facts.push({ kind: 'overdue' });
     this.#model.facts.push({ kind: 'settled' });
@@ -100,12 +100,12 @@ export class PostHeal {
     }
   }
 
-  #acceptAll(): void {
+  #acknowledgeAll(): void {
     for (const broadcast of this.#model.clients.broadcasts) {
       if (!this.#model.isPending(broadcast)) continue;
       const { room, message, sender } = broadcast;
       const hasFailed = broadcast.sender.failures > broadcast.failures;
-      const outcome = this.#model.clients.isAppended(broadcast) ? 'accepted' : hasFailed ? 'unknown' : 'refused';
+      const outcome = this.#model.clients.isAppended(broadcast) ? 'acknowledged' : hasFailed ? 'unknown' : 'rejected';
       broadcast.hasOutcome = true;
       this.#model.facts.push({ kind: 'outcome', node: sender.id, room, messageId: message.id, outcome });
     }

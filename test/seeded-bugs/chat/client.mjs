@@ -1,7 +1,7 @@
-// One user's app. It sends each message until it is confirmed, and resumes each room after its last message.
+// One user's app. It sends each message until it is acknowledged, and resumes each room after its last message.
 import { EventEmitter, on } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { defineClient, Refused } from 'tutti/user';
+import { defineClient, Rejected } from 'tutti/user';
 import { connect } from './link.mjs';
 import { has, hasForm } from './mistake.mjs';
 
@@ -61,7 +61,7 @@ async function send({ device, link }, { room, id, text }) {
   const repeat = has('has-slow-links') && setTimeout(() => say(`${id}/2`).catch(() => {}), 150);
   try {
     const { status } = await say(keyOf(device, id));
-    if (status === 'refused') throw new Refused(status);
+    if (status === 'refused') throw new Rejected(status);
     if (status === 'busy' && !has('pipelined-sends')) throw new Error(status);
   } finally {
     clearTimeout(repeat);

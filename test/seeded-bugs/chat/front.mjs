@@ -84,7 +84,7 @@ function serve(link) {
     },
     subscribe: (subscription) => subscribe(session, subscription),
     async say(message) {
-      // An earlier attempt may be stored, so a retry must not be refused.
+      // An earlier attempt may be stored, so a retry must not be rejected.
       if (hasForm('rate-limited') && !message.isRetry && !admits()) return { status: 'refused' };
       if (openRequests >= maxOpenRequests) return { status: 'busy' };
       openRequests++;

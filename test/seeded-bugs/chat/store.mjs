@@ -1,4 +1,4 @@
-// The store orders the messages of all rooms, and confirms each once it is durable. Messages that wait share one sync.
+// The store orders the messages of all rooms, and acknowledges each once it is durable. Messages that wait share one sync.
 // After a disk error the process exits, and its supervisor starts it again.
 import { user } from 'tutti/user';
 import { listen } from './link.mjs';
@@ -21,9 +21,9 @@ function enqueue(task) {
 }
 
 function append({ key, room, text }) {
-  return new Promise((confirm) => {
+  return new Promise((acknowledge) => {
     const message = { key, room, text, time: Date.now() };
-    waiting.push({ message, confirm, wasNew: !keys.has(key), sinceMs: performance.now() });
+    waiting.push({ message, acknowledge, wasNew: !keys.has(key), sinceMs: performance.now() });
     if (waiting.length === 1) enqueue(commit);
   });
 }
@@ -51,7 +51,7 @@ async function commit() {
     keys.add(message.key);
     for (const link of followers) feed(link, messages.length);
   }
-  for (const { confirm } of batch) confirm();
+  for (const { acknowledge } of batch) acknowledge();
 }
 
 function feed(link, position) {
@@ -68,7 +68,7 @@ function follow(link, after = messages.length) {
 }
 
 process.on('SIGTERM', () => {
-  if (has('is-deployed')) for (const { confirm } of waiting.splice(0)) confirm();
+  if (has('is-deployed')) for (const { acknowledge } of waiting.splice(0)) acknowledge();
   enqueue(() => setImmediate(() => process.exit(0)));
 });
 

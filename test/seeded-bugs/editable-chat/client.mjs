@@ -1,7 +1,7 @@
 // Builds its list from the server's events, and shows its own edits and deletions at once.
 import { request } from 'node:http';
 import { createInterface } from 'node:readline';
-import { defineClient, Refused } from 'tutti/user';
+import { defineClient, Rejected } from 'tutti/user';
 
 const { MISTAKE, STYLE } = process.env;
 
@@ -13,7 +13,7 @@ async function post({ user }, body, signal) {
     const outgoing = request('http://server:3000', { method: 'POST', agent: false, signal }, resolve);
     outgoing.on('error', reject).end(JSON.stringify({ ...body, user }));
   });
-  if (response.statusCode === 403) throw new Refused('forbidden');
+  if (response.statusCode === 403) throw new Rejected('forbidden');
   return response;
 }
 
@@ -23,7 +23,7 @@ async function write(store, { signal, ...event }) {
 
 /** The optimistic version stays until the server's event replaces it, or the change fails. */
 async function change(store, event) {
-  const optimistic = STYLE === 'refuses-some' || MISTAKE === 'keeps-optimistic' ? store.optimistic : new Map();
+  const optimistic = STYLE === 'rejects-some' || MISTAKE === 'keeps-optimistic' ? store.optimistic : new Map();
   const earlier = optimistic.get(event.id);
   optimistic.set(event.id, event);
   store.report();

@@ -1,6 +1,6 @@
 name: block-rot
 seed: 24
-summary: A byte rots on one follower. The follower restarts, becomes the leader, and lacks confirmed messages.
+summary: A byte rots on one follower. The follower restarts, becomes the leader, and lacks acknowledged messages.
 programs:
   nats:
     exec: |

@@ -35,7 +35,7 @@ async function moveLeader(preferred) {
 async function send(text) {
   // The id makes JetStream drop retries.
   const { seq } = await retry(() => manager.jetstream().publish('general', text, { msgID: text.split(' ')[0] }));
-  user.accepted(text);
+  user.acknowledged(text);
   const stored = await retry(() => manager.streams.getMessage('general', { seq }));
   if (stored) user.delivered('general', stored.string());
 }

@@ -1,5 +1,5 @@
 name: deferred-sync
-summary: All servers lose power before their next sync, and confirmed messages are gone.
+summary: All servers lose power before their next sync, and acknowledged messages are gone.
 programs:
   nats:
     exec: |

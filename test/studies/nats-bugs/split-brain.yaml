@@ -1,5 +1,5 @@
 name: split-brain
-summary: One follower loses power, forgets a confirmed message, and forms a majority with a follower that never had it.
+summary: One follower loses power, forgets an acknowledged message, and forms a majority with a follower that never had it.
 programs:
   nats:
     exec: |

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { isGone, isSettled } from '../../../src/browser/confirmations.ts';
+import { isGone, isSettled } from '../../../src/browser/acknowledgements.ts';
 import { mistakeIn } from '../../../src/browser/definition.ts';
 import { joinWindow } from '../../../src/browser/scrollback.ts';
 import { SentTexts } from '../../../src/programs/machine/sent-texts.ts';
@@ -52,7 +52,7 @@ describe('a rendered text', () => {
   });
 });
 
-describe('a confirmation', () => {
+describe('an acknowledgement', () => {
   it('needs the version without the mark', () => {
     const isEdited = isSettled('c1-1 c1-edit-s1');
     expect(isEdited([{ text: 'c1-1 dolce', pending: false }])).toBe(false);
@@ -81,8 +81,8 @@ describe('a confirmation', () => {
     ['1234', '', false],
     ['1234', '456', false],
     ['345', '56', false],
-  ])('of the deletion of 3 from %s is the list "%s": %s', (before, after, isConfirmed) => {
-    expect(isGone({ id: 'c1-3', versions: ['c1-3'] }, rows(before))(rows(after))).toBe(isConfirmed);
+  ])('of the deletion of 3 from %s is the list "%s": %s', (before, after, isAcknowledged) => {
+    expect(isGone({ id: 'c1-3', versions: ['c1-3'] }, rows(before))(rows(after))).toBe(isAcknowledged);
   });
 });
 

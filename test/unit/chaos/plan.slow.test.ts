@@ -299,7 +299,7 @@ describe('the plan and the random runs', () => {
     expect([leftOutBy({}), leftOutBy({ virtual: '5m', absence: '2s' })]).toEqual([[], []]);
   });
 
-  it('try a small stated size, of which no message may be refused', () => {
+  it('try a small stated size, of which no message may be rejected', () => {
     const { plan, scenarioOf } = chaosWith({ workload: { size: '16B..200B' } });
     expect(plan.profilingGroups.flat()).toContain('large-messages');
     const mayGoOn = ({ phases }: Scenario) => phases.some(({ patienceUs }) => patienceUs !== undefined);

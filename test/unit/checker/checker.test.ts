@@ -59,7 +59,7 @@ describe('Checker', () => {
   });
 
   it('returns what is still due', () => {
-    const due = 'c1 broadcasts a; s1 applies a at 1; c1 learns a accepted; c1 c2 deliver a at 1';
+    const due = 'c1 broadcasts a; s1 applies a at 1; c1 learns a acknowledged; c1 c2 deliver a at 1';
     expect(checkScript(due).pending()).toBe('c3 never got a, which c1 got');
     expect(checkScript(`${due}; c3 delivers a at 1`).pending()).toBeUndefined();
     expect(checkScript(`${due}; c3 delivers a at 1; s2 restores 0`).pending()).toBe(
@@ -165,7 +165,7 @@ describe('Checker', () => {
        c4 wants join j
        s1 applies a at 1
        s1 adds c4 by j behind 1
-       c1 learns a accepted
+       c1 learns a acknowledged
        c2 crashes
        c2 boots
        c3 crashes`,

@@ -3,7 +3,7 @@ import type { PropertyFactory } from '../../../src/contract/index.ts';
 import { checkScript } from '../../support/history-script.ts';
 import { findingsOf } from '../../support/history-suite.ts';
 
-const applied = 'c1 broadcasts a b; s1 applies a b at 1; c1 learns a accepted; c1 learns b accepted';
+const applied = 'c1 broadcasts a b; s1 applies a b at 1; c1 learns a acknowledged; c1 learns b acknowledged';
 const shared = `${applied}; c1 c3 deliver a b at 1`;
 const skipped = `${shared}; c2 delivers b at 2`;
 const overwrite = 'c1 broadcasts c; s2 applies c at 1';
@@ -14,7 +14,7 @@ it('dates a message that never comes at the delivery that skipped it', () => {
   ]);
 });
 
-it('does not call a skipped message lost while it may still be refused', () => {
+it('does not call a skipped message lost while it may still be rejected', () => {
   const history = 'c1 broadcasts a b; s1 applies b at 1; c1 c2 c3 deliver b at 1';
   expect(findingsOf(history)).toEqual([]);
   expect(findingsOf(`${history}; healed; overdue`)).toContainEqual(expect.objectContaining({ check: 'validity' }));
@@ -56,7 +56,7 @@ it('counts all affected messages, although it keeps few violations', () => {
 });
 
 it('does not call a message lost while disks have it', () => {
-  const stored = 'c1 broadcasts a; s1 s2 write a epoch 1; s1 applies a at 1; c1 learns a accepted';
+  const stored = 'c1 broadcasts a; s1 s2 write a epoch 1; s1 applies a at 1; c1 learns a acknowledged';
   expect(findingsOf(`${stored}; healed; overdue`)).toMatchObject([{ kind: 'not-delivered', messageId: 'a' }]);
 });
 

@@ -34,7 +34,7 @@ const spooler = defineProtocol<{ kind: 'data'; bytes: Uint8Array }>({
 it('gives each room its own peers, packets, timers and files', () => {
   const topology = { clients: 3, rooms: { all: {}, pair: { members: ['c2', 'c3'] } } };
   const run = simulate({ protocol: 'spooler', topology, workload: { every: '1ms' } }, { protocol: spooler });
-  expect([run.verdict, run.outcomes.accepted]).toEqual(['passed', 100]);
+  expect([run.verdict, run.outcomes.acknowledged]).toEqual(['passed', 100]);
 });
 
 it('types the packets', () => {

@@ -498,9 +498,9 @@ it('ends at the step back of a message, although its edits have more hops than a
 });
 
 it('rule 5: shows a message that overlaps the missing one', () => {
-  const confirmed = report(c1, 'outcome', 'general', 'c1-2', 'accepted');
+  const acknowledged = report(c1, 'outcome', 'general', 'c1-2', 'acknowledged');
   const lines = timeline(
-    [start, passed('c1-1'), uploaded('c1-2'), uploaded('c1-4'), confirmed, passed('c1-3')],
+    [start, passed('c1-1'), uploaded('c1-2'), uploaded('c1-4'), acknowledged, passed('c1-3')],
     skipped,
   );
   expect(lines.filter((line) => line.includes('overlaps'))).toEqual(['c1 sends c1-4 to server  (overlaps c1-2)']);

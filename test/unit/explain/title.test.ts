@@ -84,10 +84,10 @@ describe('a message that a client misses', () => {
     expect(explain([asked('c1-2'), sender.asks('3f9a1c')], skipped)).toMatch(/^tutti cannot follow c1-2/);
   });
 
-  it('does not blame a sender that has read only its confirmation', () => {
-    const confirmed = [sender.answers('ok c1-2'), report(c1, 'outcome', 'general', 'c1-2', 'accepted')];
-    expect(explain([passed('c1-2'), ...confirmed], { ...skipped, nodes: [c1] })).toBe(
-      'server read c1-2 from c1, and sent c1 only its confirmation',
+  it('does not blame a sender that has read only its acknowledgement', () => {
+    const acknowledged = [sender.answers('ok c1-2'), report(c1, 'outcome', 'general', 'c1-2', 'acknowledged')];
+    expect(explain([passed('c1-2'), ...acknowledged], { ...skipped, nodes: [c1] })).toBe(
+      'server read c1-2 from c1, and sent c1 only its acknowledgement',
     );
   });
 

@@ -47,11 +47,11 @@ describe('a batch', () => {
     expect(judge(passed, [{}, {}], { selfChecks: [{ seed: '1', divergence: undefined }] })).toEqual(['passed']);
   });
 
-  it('needs a confirmation for each kind of change that any run has tried', () => {
+  it('needs an acknowledgement for each kind of change that any run has tried', () => {
     const tried = unmet('change', 'delete', 1, 1);
-    const confirmed = (edit: number, deletions: number) => ({ confirmedChanges: { edit, delete: deletions, kick: 0 } });
-    expect(judge(passed, [{}, tried, confirmed(1, 0)])).toEqual(['inconclusive', 'no delete was confirmed']);
-    expect(judge(passed, [{}, tried, confirmed(0, 1)])).toEqual(['passed']);
+    const acknowledged = (edit: number, deletions: number) => ({ acknowledgedChanges: { edit, delete: deletions, kick: 0 } });
+    expect(judge(passed, [{}, tried, acknowledged(1, 0)])).toEqual(['inconclusive', 'no delete was acknowledged']);
+    expect(judge(passed, [{}, tried, acknowledged(0, 1)])).toEqual(['passed']);
   });
 
   it('lists each kind of finding with its runs', () => {
@@ -84,10 +84,10 @@ describe('a gap in coverage', () => {
     expect(judge(passed, [noNewLeader, noNewLeader])).toEqual(['inconclusive', '"leader-changed" never happened']);
   });
 
-  it('stays open if each run refuses too many messages', () => {
-    const refusing = (allowed: number) => unmet('refused', 'refused', allowed, 1_000_000, 30);
-    expect(judge(passed, [refusing(20), refusing(19)])).toEqual(['inconclusive', 'refused messages: 30, at most 20 allowed']);
-    expect(judge(passed, [refusing(20), {}])).toEqual(['passed']);
+  it('stays open if each run rejects too many messages', () => {
+    const rejecting = (allowed: number) => unmet('rejected', 'rejected', allowed, 1_000_000, 30);
+    expect(judge(passed, [rejecting(20), rejecting(19)])).toEqual(['inconclusive', 'rejected messages: 30, at most 20 allowed']);
+    expect(judge(passed, [rejecting(20), {}])).toEqual(['passed']);
   });
 
   it('stays open if each run misses a random fault, whether or not other faults happened', () => {

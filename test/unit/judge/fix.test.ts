@@ -20,7 +20,7 @@ const known = (check: string) => ({ known: [{ finding: { check }, faults: 'any',
 
 /** A run with a loss of each key. */
 function losses(...keys: readonly string[]): Partial<RunResult> {
-  const loss = { ...violationOf('persisted/accepted-lost'), kind: 'lost' } as const;
+  const loss = { ...violationOf('persisted/acknowledged-lost'), kind: 'lost' } as const;
   return { findings: keys.map((check) => ({ ...loss, key: { check } })) };
 }
 
@@ -114,7 +114,7 @@ describe('another finding in variations', () => {
 });
 
 it('a run proves nothing if the script of the recorded finding has timed out', () => {
-  const tests = [{ name: 'backlog', waitedFor: 'confirmation 3 of 150', hasRecovered: true }];
+  const tests = [{ name: 'backlog', waitedFor: 'acknowledgement 3 of 150', hasRecovered: true }];
   const verdictIn = (test: string) =>
     judgeRecordedRun({ ...resultWith({}), tests }, { ...recording, test }).verdict;
   expect(verdictIn('backlog')).toBe('inconclusive');

@@ -1,4 +1,4 @@
-/** One run with an undecided confirmed message is no pass, through every entry point. */
+/** One run with an undecided acknowledged message is no pass, through every entry point. */
 import { join } from 'node:path';
 import { expect, it, vi } from 'vitest';
 import { explore, simulate } from '../../../src/api/index.ts';

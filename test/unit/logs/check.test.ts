@@ -62,19 +62,19 @@ describe('a recorded history', () => {
       ['out-of-order: a got 1 after 2, but a sent 1 first'],
     ],
     [
-      'a message before one that was accepted when it was sent',
-      ['a broadcast 1', '1 accepted', 'b broadcast 2', 'a delivered 2', 'a delivered 1'],
-      ['out-of-order: a got 1 after 2, but 1 was confirmed or delivered before 2 was sent'],
+      'a message before one that was acknowledged when it was sent',
+      ['a broadcast 1', '1 acknowledged', 'b broadcast 2', 'a delivered 2', 'a delivered 1'],
+      ['out-of-order: a got 1 after 2, but 1 was acknowledged or delivered before 2 was sent'],
     ],
     [
-      'an accepted message that nobody is shown',
-      ['a broadcast 1', '1 accepted', 'a broadcast 2', 'a delivered 2'],
-      ['lost: 1 was confirmed to a, and no client ever got it'],
+      'an acknowledged message that nobody is shown',
+      ['a broadcast 1', '1 acknowledged', 'a broadcast 2', 'a delivered 2'],
+      ['lost: 1 was acknowledged to a, and no client ever got it'],
     ],
     [
-      'an accepted message that the only member skips before it leaves',
-      ['a broadcast 1', 'a broadcast 2', '2 accepted', 'a broadcast 3', 'b delivered 1', 'b delivered 3', 'b left'],
-      ['lost: 2 was confirmed to a, and no client ever got it'],
+      'an acknowledged message that the only member skips before it leaves',
+      ['a broadcast 1', 'a broadcast 2', '2 acknowledged', 'a broadcast 3', 'b delivered 1', 'b delivered 3', 'b left'],
+      ['lost: 2 was acknowledged to a, and no client ever got it'],
     ],
     [
       'two members that get different messages next, and leave',
@@ -84,9 +84,9 @@ describe('a recorded history', () => {
       ],
     ],
     [
-      'a refused message that somebody is shown',
-      ['a broadcast 1', '1 refused', 'a delivered 1'],
-      ['unexpected: a got 1, which was refused'],
+      'a rejected message that somebody is shown',
+      ['a broadcast 1', '1 rejected', 'a delivered 1'],
+      ['unexpected: a got 1, which was rejected'],
     ],
     [
       'a message of another room',
@@ -119,13 +119,13 @@ describe('a recorded history', () => {
     ],
     [
       'a message that takes effect after its sender gave up',
-      ['a broadcast 1', '1 unknown', 'a broadcast 2', '1 accepted', 'b delivered 2', 'b delivered 1'],
+      ['a broadcast 1', '1 unknown', 'a broadcast 2', '1 acknowledged', 'b delivered 2', 'b delivered 1'],
     ],
     ['a log without broadcasts', ['a delivered 1', 'b delivered 1']],
     ['a broadcast that is logged late', ['a delivered 1', 'a broadcast 1', 'b delivered 1']],
     [
-      'a message that is accepted while nobody is there',
-      ['a broadcast 1', '1 accepted', 'b joined', 'a broadcast 2', 'b delivered 2'],
+      'a message that is acknowledged while nobody is there',
+      ['a broadcast 1', '1 acknowledged', 'b joined', 'a broadcast 2', 'b delivered 2'],
     ],
   ])('passes with %s', (_, lines) => {
     expect(found(lines.join('\n'))).toEqual([]);
@@ -159,7 +159,7 @@ describe('a recorded history', () => {
   it('says what it could not check', () => {
     expect(checkLogs(['a delivered 1', 'a delivered 2\nb joined'], { isUnfinished: true }).skippedChecks).toEqual([
       'whether anyone sent delivered messages: no line has their event `broadcast`',
-      'whether confirmed messages are kept: no line has the event `accepted`',
+      'whether acknowledged messages are kept: no line has the event `acknowledged`',
       'whether messages are altered: no line has a `body`',
       'whether all get the same order: no room has two nodes with deliveries',
       'whether messages keep real-time order: several files have no common order',
@@ -170,7 +170,7 @@ describe('a recorded history', () => {
   });
 
   it('names messages that may be missing or invented', () => {
-    const lines = ['a broadcast 1=one', 'a delivered 1', 'a left', '1 accepted', 'b joined', 'b delivered 2'];
+    const lines = ['a broadcast 1=one', 'a delivered 1', 'a left', '1 acknowledged', 'b joined', 'b delivered 2'];
     const { findings, skippedChecks } = checkLogs([lines.join('\n')]);
     expect(findings).toEqual([]);
     expect(skippedChecks).toEqual([
@@ -190,7 +190,7 @@ describe('a recorded history', () => {
     [
       'shows its own messages at once',
       `${sent}\nb broadcast 4\nb delivered 1\nb delivered 4\nb delivered 2\nb delivered 3\na delivered 4`,
-      'if b shows its own messages at once, log `delivered` when the server confirms them',
+      'if b shows its own messages at once, log `delivered` when the server acknowledges them',
     ],
     ['has an own message altered', `${sent}\na broadcast 4=four\na delivered 4=for\nb joined`, null],
     ['misses a message', `${sent}\nb delivered 1\nb delivered 3`, null],
@@ -224,7 +224,7 @@ describe('a recorded history', () => {
 
   describe('under to: subscribed', () => {
     const check = (...lines: string[]) => checkLogs([lines.join('\n')], { guarantees: { to: 'subscribed' } }).counts;
-    const send = (message: number) => `a broadcast ${message}\n${message} accepted`;
+    const send = (message: number) => `a broadcast ${message}\n${message} acknowledged`;
     const get = (...messages: number[]) => messages.map((message) => `b delivered ${message}`).join('\n');
 
     it('lets a restarted client replay what was sent between its subscriptions', () => {
@@ -253,13 +253,13 @@ describe('a recorded history', () => {
   it('expects at a subscriber only the messages of its subscriptions', () => {
     const verdictOf = (...lines: string[]) =>
       checkLogs([lines.join('\n')], { guarantees: { to: 'connected' } }).verdict;
-    const [missed, next] = ['a broadcast 1\n1 accepted', 'a broadcast 2\nb delivered 2'];
+    const [missed, next] = ['a broadcast 1\n1 acknowledged', 'a broadcast 2\nb delivered 2'];
     expect(verdictOf('b subscribed', 'b unsubscribed', missed, 'b subscribed', next)).toBe('passed');
     expect(verdictOf('b subscribed', missed, next, 'b unsubscribed')).toBe('failed');
   });
 });
 
-it('finds a loss whose confirmation is in an earlier file than its broadcast', () => {
-  const { findings } = checkLogs(['2 accepted', 'a broadcast 1\na broadcast 2\nb delivered 1']);
+it('finds a loss whose acknowledgement is in an earlier file than its broadcast', () => {
+  const { findings } = checkLogs(['2 acknowledged', 'a broadcast 1\na broadcast 2\nb delivered 1']);
   expect(findings).toMatchObject([{ kind: 'lost', messageId: '2' }]);
 });

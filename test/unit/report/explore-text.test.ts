@@ -144,7 +144,7 @@ describe('an exploration for JUnit', () => {
 #1 a node violates ordered/gap
 in 1 run, and needs no fault
 
-messages    400 sent, 398 confirmed: 0 lost, 0 duplicated, 0 out of order
+messages    400 sent, 398 acknowledged: 0 lost, 0 duplicated, 0 out of order
             ledger of 800 possible deliveries: 796 delivered, 4 not expected
 checked     atomic broadcast: exactly-once, all four orders, to all members, persisted
 npx tutti replay f/leader-crash-rooms-ordered-a3da5b.json</failure>
@@ -174,7 +174,7 @@ describe('an exploration for GitHub', () => {
     expect(wrong).toBe('::error file=a%2Cb%3Ac.yaml,line=3,col=7,title=tutti::100%25%0Awrong');
     expect(failure).toBe(
       '::error file=scenarios/leader-crash.yaml,title=leader-crash%3A exactly-once/twice::c7 delivered general#41 twice' +
-        '%0A#1 a node violates exactly-once/twice%0Ain 1 run, and needs no fault%0A%0Amessages    400 sent, 398 confirmed: 0 lost, 0 duplicated, 0 out of order' +
+        '%0A#1 a node violates exactly-once/twice%0Ain 1 run, and needs no fault%0A%0Amessages    400 sent, 398 acknowledged: 0 lost, 0 duplicated, 0 out of order' +
         '%0A            ledger of 800 possible deliveries: 796 delivered, 4 not expected' +
         '%0Achecked     atomic broadcast: exactly-once, all four orders, to all members, persisted' +
         '%0Ashrunk      from 120 elements to 1, and each one is needed' +

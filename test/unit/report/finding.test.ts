@@ -12,15 +12,15 @@ it('names the client that lacks a message in the headline', () => {
 
 it('counts exempted anomalies apart from violations, with their reason', () => {
   const exempted = [{ kind: 'duplicated', reason: 'at-least-once', count: 3 }] as const;
-  expect(countsLines(countsWith({ sent: 40, confirmed: 39, violated: { altered: 1 }, exempted }))).toEqual([
-    '40 sent, 39 confirmed: 0 lost, 0 out of order, 1 altered',
+  expect(countsLines(countsWith({ sent: 40, acknowledged: 39, violated: { altered: 1 }, exempted }))).toEqual([
+    '40 sent, 39 acknowledged: 0 lost, 0 out of order, 1 altered',
     'ledger of 800 possible deliveries: 796 delivered, 4 not expected',
     'tolerated: 3 duplicated (at-least-once allows it)',
   ]);
 });
 
 it('prints no zero for a loss that a misrouted message may hide', () => {
-  const [line] = countsLines(countsWith({ sent: 3, confirmed: 3, violated: { unexpected: 1 } }));
+  const [line] = countsLines(countsWith({ sent: 3, acknowledged: 3, violated: { unexpected: 1 } }));
   expect(line).not.toContain('lost');
 });
 

@@ -95,7 +95,7 @@ describe('a batch that passed', () => {
         '              model: fair-loss links, crash-recovery of any number of nodes',
         '              ledger of 800 possible deliveries: 796 delivered, 4 not expected',
         '              persistence was not exercised: no server restarted while it had to keep a message',
-        '  exercised   400 broadcasts: 398 confirmed, 0 refused, 2 unknown',
+        '  exercised   400 broadcasts: 398 acknowledged, 0 rejected, 2 unknown',
         '              4,800 deliveries, half within 2.1ms, 99% within 19ms, all within 412ms',
         '              6,000 packets, 14.6 per broadcast or probe, and 900 heartbeats',
         '              after a fault, no receiver waited more than 1s',
@@ -141,7 +141,7 @@ describe('a batch that passed', () => {
     const other = resultWith({ seed: '2', sometimes: new Map([['retry-after-failover', 1]]) });
     const told = text(batchOf(passed, [resultWith(), other]), { detail: 'full', isVerbose: true });
     expect(told).toContain('2 seeds    162,468 events    9,600 deliveries   280ms');
-    expect(told).toContain('800 broadcasts: 796 confirmed, 0 refused, 4 unknown');
+    expect(told).toContain('800 broadcasts: 796 acknowledged, 0 rejected, 4 unknown');
     expect(told).toContain('9,600 deliveries, the slowest after 412ms');
     expect(told).toContain('crash 6, drop 424');
     expect(told).toContain('leader-changed 3, retry-after-failover 1');
@@ -190,7 +190,7 @@ describe('a batch that has not passed', () => {
         '  ✗ 11.207s  c7 receives page from g1',
         '',
         '  also        ordered/gap: c7 jumped from 41 to 43 (and in 1 more test)',
-        '  messages    400 sent, 398 confirmed: 0 lost, 0 duplicated, 0 out of order',
+        '  messages    400 sent, 398 acknowledged: 0 lost, 0 duplicated, 0 out of order',
         '              ledger of 800 possible deliveries: 796 delivered, 4 not expected',
         '  checked     atomic broadcast: exactly-once, all four orders, to all members, persisted',
       ),
@@ -301,7 +301,7 @@ describe('a run of programs', () => {
   });
 
   it('shows only the keys of a generated workload that say something', () => {
-    const workload = { broadcasts: 0, refused: '100%' };
+    const workload = { broadcasts: 0, rejected: '100%' };
     expect(runText({ ...run, generatedScenario: { workload } })).not.toContain('workload');
     expect(runText({ ...run, generatedScenario: { workload: { ...workload, reads: 2 } } })).toContain(
       'workload: { reads: 2 }',

@@ -51,9 +51,9 @@ function planWith(states: States): PlanResults {
       jobIndex,
       name,
       ...judgement,
-      refused: 0,
+      rejected: 0,
       failedCommands: 0,
-      confirmedChanges: { edit: 0, delete: 0, kick: 0 },
+      acknowledgedChanges: { edit: 0, delete: 0, kick: 0 },
       slowestDeliveryUs: 0,
       wallMs: 0,
     };
@@ -289,7 +289,7 @@ describe('the advice', () => {
     ['a hidden check', [withChecks('out-of-order', 'real-time', 'sender-order')], 'order: total'],
     ['only crashed clients', [withChecks('not-delivered', 'uniformity')], 'uniform: false'],
     ['duplicates', [duplicated], 'delivery: at-least-once'],
-    ['a loss in another run', [duplicated, withChecks('lost', 'accepted-lost')], undefined],
+    ['a loss in another run', [duplicated, withChecks('lost', 'acknowledged-lost')], undefined],
     ['an undecided loss', [{ ...duplicated, counts: unfinished }], undefined],
     ['a stuck run', [duplicated, stuckFor('no leader')], undefined],
   ])('names only a guarantee that no run breaks: %s', (_, runs, claim) => {
@@ -313,7 +313,7 @@ describe('the advice', () => {
     const faults = new Map([['power-loss', 1]]);
     expect(textOf(calm, [{ faults }])).toContain('unsynced');
     expect(textOf(calm, [{ faults: new Map([...faults, ['lost-sector', 2]]) }])).not.toContain('unsynced');
-    expect(textOf(calm, [{ faults }, { faults, ...withChecks('lost', 'accepted-lost') }])).not.toContain('unsynced');
+    expect(textOf(calm, [{ faults }, { faults, ...withChecks('lost', 'acknowledged-lost') }])).not.toContain('unsynced');
   });
 });
 

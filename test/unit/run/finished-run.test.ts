@@ -35,7 +35,7 @@ describe('a finished run of programs', () => {
       const socket = require('net').connect(3000, 'server');
       user.on('broadcast', ({ text }) => {
         socket.write(text + '\\n');
-        user.accepted(text);
+        user.acknowledged(text);
       });
       require('readline').createInterface({ input: socket }).on('line', (text) => user.delivered('general', text));`,
     'server.cjs': `require('net').createServer((socket) => {

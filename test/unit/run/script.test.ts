@@ -39,13 +39,13 @@ function run(script: Script) {
 }
 
 const backlog = {
-  phases: [{ until: 'confirmed' }],
+  phases: [{ until: 'acknowledged' }],
   operations: [{ count: 20, 'every-trips': 1 }],
   faults: [{ at: '0s', disconnect: 'c2', for: '1ms', through: 2 }],
 };
 
 describe('a fault with `through`', () => {
-  it.each([1, 100])('lasts until the last confirmation, with a latency of %i ms', (ms) => {
+  it.each([1, 100])('lasts until the last acknowledgement, with a latency of %i ms', (ms) => {
     const time = `${ms}ms`;
     const { verdict, bounds } = run({
       ...backlog,
@@ -87,7 +87,7 @@ it.each<[string, Script]>([
       faults: [{ at: '1s', crash: 'c2', restart: 'never' }],
     },
   ],
-  ['the phase has none', { phases: [{ until: 'confirmed' }] }],
+  ['the phase has none', { phases: [{ until: 'acknowledged' }] }],
 ])('a script without effect names "%s"', (text, script) => {
   expect(run(script)).toMatchObject({ verdict: 'inconclusive', tests: [{ waitedFor: expect.stringContaining(text) }] });
 });
@@ -96,7 +96,7 @@ describe('a phase', () => {
   it('repeats a fault until its event has come', () => {
     const faults = [{ every: '1s', disconnect: 'c2', for: '10ms' }];
     const operations = [{ count: 2, every: '3500ms' }];
-    const result = run({ phases: [{ until: 'confirmed' }, { lasts: '5s' }], operations, faults });
+    const result = run({ phases: [{ until: 'acknowledged' }, { lasts: '5s' }], operations, faults });
     expect(result.faults.get('disconnect')).toBe(3);
   });
 
@@ -120,14 +120,14 @@ describe('a phase', () => {
 
   it('repeats a message whose client was down', () => {
     const faults = [{ at: '0s', crash: 'c1', restart: '1s' }];
-    const { verdict, outcomes } = run({ phases: [{ until: 'confirmed' }], operations: [{}], faults });
-    expect([verdict, outcomes.accepted]).toEqual(['passed', 2]);
+    const { verdict, outcomes } = run({ phases: [{ until: 'acknowledged' }], operations: [{}], faults });
+    expect([verdict, outcomes.acknowledged]).toEqual(['passed', 2]);
   });
 
   it('goes on without its event only if it has a patience', () => {
     const faults = [{ at: '0s', pause: 'server', for: '1ms', through: 2 }];
     const verdictOf = (keys: object) =>
-      run({ phases: [{ until: 'confirmed', ...keys }], operations: [{}], faults }).verdict;
+      run({ phases: [{ until: 'acknowledged', ...keys }], operations: [{}], faults }).verdict;
     expect([verdictOf({ patience: '1s' }), verdictOf({})]).toEqual(['passed', 'inconclusive']);
   });
 
@@ -137,7 +137,7 @@ describe('a phase', () => {
     { paused: 'c2', isGenerated: false, notes: [] },
   ])('gets a note if it is written and runs out of patience: %j', ({ paused, isGenerated, notes }) => {
     const faults = [{ at: '0s', pause: paused, for: '1ms', through: 2 }];
-    const prepared = prepare({ phases: [{ until: 'confirmed', patience: '1s' }], operations: [{}], faults });
+    const prepared = prepare({ phases: [{ until: 'acknowledged', patience: '1s' }], operations: [{}], faults });
     const { result } = executePrepared(isGenerated ? { ...prepared, isGenerated } : prepared, scheduleOfSeed('1'));
     expect(result.notes).toEqual(notes);
   });
@@ -160,7 +160,7 @@ it.each([
   [{ operations: [{ in: undefined, phase: undefined, trips: 1 }] }, '`trips` needs a phase'],
   [{ faults: [{ at: '0s', pause: 'c1', through: 1 }] }, 'this fault begins only in phase 2'],
   [{ faults: [{ at: '0s', storm: 'clients', through: 2 }] }, 'a phase cannot prolong a storm'],
-  [{ phases: [{ until: 'confirmd' }] }, 'did you mean "confirmed"?'],
+  [{ phases: [{ until: 'acknowledgd' }] }, 'did you mean "acknowledged"?'],
   [{ phases: [{ until: { reconnected: ['nobody'] } }] }, 'nobody'],
 ])('%j is an error', (keys, message) => {
   expect(() => run({ phases: [{}], ...keys })).toThrow(message);

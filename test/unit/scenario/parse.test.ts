@@ -63,7 +63,7 @@ describe('a scenario file', () => {
         sizeBytes: { min: 16, max: 200 },
         reads: 0,
         membership: 0,
-        refusedPpm: 100_000,
+        rejectedPpm: 100_000,
         alphabet: 'ascii',
       },
       operations: [],
@@ -241,7 +241,7 @@ it('disks, clocks, limits and heal are read in their units', () => {
 
 it('a workload is read in its units', () => {
   const told =
-    'workload: { broadcasts: 4, every: 2ms..9ms, senders: [c2, c1], size: 1B..1KiB, reads: 5, membership: 6, refused: 0.5% }';
+    'workload: { broadcasts: 4, every: 2ms..9ms, senders: [c2, c1], size: 1B..1KiB, reads: 5, membership: 6, rejected: 0.5% }';
   expect(scenario(told).workload).toEqual({
     broadcasts: 4,
     everyUs: { min: 2_000, max: 9_000 },
@@ -249,7 +249,7 @@ it('a workload is read in its units', () => {
     sizeBytes: { min: 1, max: 1_024 },
     reads: 5,
     membership: 6,
-    refusedPpm: 5_000,
+    rejectedPpm: 5_000,
     alphabet: 'ascii',
   });
 });

@@ -6,7 +6,7 @@ import { failingAt, recordedAt } from '../../support/exploration-results.ts';
 import { resultWith, violationOf } from '../../support/results.ts';
 
 const lostAs = (check: string) => ({
-  ...violationOf('persisted/accepted-lost'),
+  ...violationOf('persisted/acknowledged-lost'),
   kind: 'lost' as const,
   key: { check },
 });

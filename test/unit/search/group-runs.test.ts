@@ -36,7 +36,7 @@ async function decide(group: string, results: Results = {}, { needCrash = '', kn
   return { runs, states };
 }
 
-const lostIn = (test: string) => ({ ...violationOf('persisted/accepted-lost'), kind: 'lost' as const, test });
+const lostIn = (test: string) => ({ ...violationOf('persisted/acknowledged-lost'), kind: 'lost' as const, test });
 
 /** `group` has begun up to `name`. */
 function deadIn(group: string, name: string, ...others: RunResult['findings']): Partial<RunResult> {

@@ -27,7 +27,7 @@ async function finishedRuns(workers: number, durationMsOf: (jobIndex: number) =>
     await new Promise((resolve) => setTimeout(resolve, durationMsOf(jobIndex)));
     finished.push(`${jobIndex}: ${seed} ${planned}`);
     const failing = planned.find((name) => name.startsWith('loses-power'));
-    const findings = failing === undefined ? [] : [violationOf('persisted/accepted-lost')];
+    const findings = failing === undefined ? [] : [violationOf('persisted/acknowledged-lost')];
     const result = resultWith({ seed, planned, findings, tests: testsOf(planned, failing) });
     return {
       kind: 'ran',

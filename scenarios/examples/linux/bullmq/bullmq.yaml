@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../../scenario.schema.json
 name: bullmq
-summary: A BullMQ queue completes every confirmed job at least once, while a worker and Redis crash.
+summary: A BullMQ queue completes every acknowledged job at least once, while a worker and Redis crash.
 programs:
   redis: { exec: redis-server --protected-mode no --appendonly yes --appendfsync always }
   client: { run: ./client.mjs, role: client, count: 2, after: [redis], addons: [msgpackr-extract] }

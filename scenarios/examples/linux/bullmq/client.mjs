@@ -8,7 +8,7 @@ const log = ({ message }) => console.log(message);
 const queue = new Queue('general', { connection }).on('error', log);
 
 user.on('broadcast', ({ text }) => {
-  queue.add('say', text).then(() => user.accepted(text), () => user.unknown(text));
+  queue.add('say', text).then(() => user.acknowledged(text), () => user.unknown(text));
 });
 
 async function work(job) {

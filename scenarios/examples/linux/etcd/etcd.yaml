@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../../scenario.schema.json
 name: etcd
-summary: Three etcd servers keep every confirmed message through a crash of one and a power loss of all.
+summary: Three etcd servers keep every acknowledged message through a crash of one and a power loss of all.
 programs:
   etcd:
     count: 3

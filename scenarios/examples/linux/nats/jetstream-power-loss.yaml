@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../../scenario.schema.json
 name: jetstream-power-loss
-summary: JetStream confirms messages before it syncs them. Three replicas lose power together, and the messages are gone.
+summary: JetStream acknowledges messages before it syncs them. Three replicas lose power together, and the messages are gone.
 programs:
   nats: { exec: nats-server -c nats.conf --name $HOSTNAME, count: 3, restart: 1s }
   client:

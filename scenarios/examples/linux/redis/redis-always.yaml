@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../../scenario.schema.json
 name: redis-always
-summary: Redis syncs its log before each reply, and keeps every confirmed message through a power loss.
+summary: Redis syncs its log before each reply, and keeps every acknowledged message through a power loss.
 programs:
   redis: { exec: redis-server --protected-mode no --appendonly yes --appendfsync always }
   client:

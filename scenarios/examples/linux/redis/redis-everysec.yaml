@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../../scenario.schema.json
 name: redis-everysec
-summary: Redis syncs its log once a second, so a power loss takes confirmed messages.
+summary: Redis syncs its log once a second, so a power loss takes acknowledged messages.
 programs:
   # With `--appendfsync always`, nothing is lost.
   redis:

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../../scenario.schema.json
 name: redis-sentinel
-summary: A primary that is cut off still confirms writes. Sentinel promotes the replica, and these writes are lost.
+summary: A primary that is cut off still acknowledges writes. Sentinel promotes the replica, and these writes are lost.
 programs:
   primary: { exec: redis-server --protected-mode no --repl-diskless-sync-delay 0 }
   standby: { exec: redis-server --protected-mode no --repl-diskless-sync-delay 0 --replicaof primary 6379, after: [primary] }

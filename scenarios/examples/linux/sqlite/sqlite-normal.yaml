@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../../scenario.schema.json
 name: sqlite-normal
-summary: A Python server commits to SQLite with synchronous=normal, so a power loss takes confirmed messages.
+summary: A Python server commits to SQLite with synchronous=normal, so a power loss takes acknowledged messages.
 programs:
   # With `full`, nothing is lost.
   server: { exec: python3 server.py, env: { SYNCHRONOUS: normal } }

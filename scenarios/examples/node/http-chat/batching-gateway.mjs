@@ -1,4 +1,4 @@
-// A gateway in front of the chat server. It confirms each message at once, and forwards the messages once a second.
+// A gateway in front of the chat server. It acknowledges each message at once, and forwards the messages once a second.
 import { createServer, get } from 'node:http';
 import { text } from 'node:stream/consumers';
 

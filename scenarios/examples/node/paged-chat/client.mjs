@@ -1,4 +1,4 @@
-// A client that reports its whole list. It shows a message before it is confirmed, and loads the newest page first.
+// A client that reports its whole list. It shows a message before it is acknowledged, and loads the newest page first.
 import { request } from 'node:http';
 import { createInterface } from 'node:readline';
 import { json } from 'node:stream/consumers';

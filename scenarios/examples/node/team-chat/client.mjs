@@ -1,11 +1,11 @@
 // Connects the chat's SDK to tutti. No other file of the chat knows tutti.
-import { defineClient, Refused } from 'tutti/user';
+import { defineClient, Rejected } from 'tutti/user';
 import { Chat, Forbidden } from './sdk.mjs';
 
 const url = 'http://server:3000';
 
-function refuse(error) {
-  throw error instanceof Forbidden ? new Refused(error.message) : error;
+function reject(error) {
+  throw error instanceof Forbidden ? new Rejected(error.message) : error;
 }
 
 defineClient({
@@ -19,10 +19,10 @@ defineClient({
   },
   connect: ({ name, device, setup }) => new Chat({ url, name, device, token: setup.tokens[name] }),
   reconnect: false,
-  send: (chat, { room, id, text }) => chat.send(room, id, text).catch(refuse),
-  edit: (chat, { room, id, text }) => chat.edit(room, id, text).catch(refuse),
-  delete: (chat, { room, id }) => chat.delete(room, id).catch(refuse),
-  kick: (chat, { room, name }) => chat.removeMember(room, name).catch(refuse),
+  send: (chat, { room, id, text }) => chat.send(room, id, text).catch(reject),
+  edit: (chat, { room, id, text }) => chat.edit(room, id, text).catch(reject),
+  delete: (chat, { room, id }) => chat.delete(room, id).catch(reject),
+  kick: (chat, { room, name }) => chat.removeMember(room, name).catch(reject),
   async receive(chat, { room, deliver, closed }) {
     const store = chat.open(room);
     const report = () => {

@@ -1,4 +1,4 @@
-// The SDK's store of one room: versions from the server, the user's unconfirmed writes, and a cache on the disk.
+// The SDK's store of one room: versions from the server, the user's unacknowledged writes, and a cache on the disk.
 import { EventEmitter } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 

@@ -12,7 +12,7 @@ const chat = connect({
 
 user.on('broadcast', async ({ room, text }) => {
   const { outcome, reason } = await (await chat).send(room, text);
-  if (outcome === 'accepted') user.accepted(text);
-  if (outcome === 'refused') user.refused(text, reason);
+  if (outcome === 'acknowledged') user.acknowledged(text);
+  if (outcome === 'rejected') user.rejected(text, reason);
   if (outcome === 'unknown') user.unknown(text);
 });

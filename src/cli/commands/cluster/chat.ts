@@ -36,8 +36,8 @@ export const chatCommand = defineCommand({
   details: `Each line is a message. "/room NAME" changes the room. Ctrl-D ends the chat once all lines are sent, Ctrl-C at once.
 
 Exit codes:
-  0  every line was accepted
-  1  a line was refused, or its outcome is unknown
+  0  every line was acknowledged
+  1  a line was rejected, or its outcome is unknown
   2  wrong options, or no connection`,
   action: chat,
 });
@@ -83,10 +83,10 @@ async function chat(request: ChatRequest, terminal: Terminal): Promise<ExitCode>
     const room = pickOne('--room', request.room ?? client.rooms[0] ?? '', client.rooms);
     if (process.stdout.isTTY && recent.length > 0) screen.note(['Earlier:', ...recent.map(lineOf)].join('\n  '));
     screen.note(`You are ${client.user}${request.url ? '' : ` (--user ${client.user})`}. ${helpOf(client)}`);
-    const unconfirmedLines = new UnconfirmedLines(`${file}.unsent`);
-    for (const line of unconfirmedLines.takeEarlier())
+    const unacknowledgedLines = new UnacknowledgedLines(`${file}.unsent`);
+    for (const line of unacknowledgedLines.takeEarlier())
       screen.note(`${line}\n  perhaps not sent before the chat ended; type it again unless it appears`);
-    const exitCode = await sendLines(client, room, { screen, stop, unconfirmedLines });
+    const exitCode = await sendLines(client, room, { screen, stop, unacknowledgedLines });
     if (stop.signal.reason instanceof Error) throw stop.signal.reason;
     return exitCode;
   } finally {
@@ -96,15 +96,15 @@ async function chat(request: ChatRequest, terminal: Terminal): Promise<ExitCode>
   }
 }
 
-/** Backpressure: piped input pauses at this many unconfirmed lines, so that the client's send queue never overflows. */
-const maxUnconfirmed = 64;
+/** Backpressure: piped input pauses at this many unacknowledged lines, so that the client's send queue never overflows. */
+const maxUnacknowledged = 64;
 
 function helpOf({ rooms }: ChatClient): string {
   return `"/room NAME" changes the room (${rooms.join(', ')}). Ctrl-D ends the chat.`;
 }
 
-/** The unconfirmed lines, in a file. A new process cannot retransmit them without risking a duplicate. */
-class UnconfirmedLines {
+/** The unacknowledged lines, in a file. A new process cannot retransmit them without risking a duplicate. */
+class UnacknowledgedLines {
   readonly #file: string;
   readonly #lines: string[] = [];
 
@@ -140,8 +140,8 @@ async function sendLines(
   {
     screen,
     stop,
-    unconfirmedLines,
-  }: { readonly screen: Screen; readonly stop: AbortController; readonly unconfirmedLines: UnconfirmedLines },
+    unacknowledgedLines,
+  }: { readonly screen: Screen; readonly stop: AbortController; readonly unacknowledgedLines: UnacknowledgedLines },
 ): Promise<ExitCode> {
   let room = firstRoom;
   let exitCode: ExitCode = ExitCode.ok;
@@ -154,15 +154,15 @@ async function sendLines(
     else if (/^\/[a-z]+( |$)/.test(line)) screen.note(`${line}: no such command or room. ${helpOf(client)}`);
     else if (line.trim() !== '') {
       const slow = setTimeout(() => screen.note(`still trying to send (Ctrl-C gives up): ${line}`), 3_000);
-      unconfirmedLines.add(line);
+      unacknowledgedLines.add(line);
       const sent = client.send(room, line).then(({ outcome, reason = outcome }) => {
         clearTimeout(slow);
-        unconfirmedLines.remove(line);
-        if (outcome === 'accepted') return;
+        unacknowledgedLines.remove(line);
+        if (outcome === 'acknowledged') return;
         exitCode = ExitCode.failed;
-        screen.note(`${line}\n  ${outcome === 'refused' ? 'not sent' : 'perhaps not sent'}: ${reason}`);
+        screen.note(`${line}\n  ${outcome === 'rejected' ? 'not sent' : 'perhaps not sent'}: ${reason}`);
       });
-      if (sending.push(sent.catch((error) => stop.abort(error))) > maxUnconfirmed) await sending.shift();
+      if (sending.push(sent.catch((error) => stop.abort(error))) > maxUnacknowledged) await sending.shift();
     }
     screen.prompt(`${client.user} in ${room}> `);
   }

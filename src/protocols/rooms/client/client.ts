@@ -89,7 +89,7 @@ export class Client implements Process<Packet>, ConnectionOwner {
   state() {
     return {
       connected: this.#connection.isUp,
-      unconfirmed: [...(this.#outboxes?.values() ?? [])].flatMap((outbox) => outbox.pendingIds),
+      unacknowledged: [...(this.#outboxes?.values() ?? [])].flatMap((outbox) => outbox.pendingIds),
       cursors: this.#rooms.deliveredPositions(),
     };
   }
@@ -124,16 +124,16 @@ export class Client implements Process<Packet>, ConnectionOwner {
         const { outbox: outboxLimit } = this.#options.settings;
         observe.broadcast(room, message.id);
         if (outbox === undefined || outbox.isRoomDeleted)
-          observe.outcome(room, message.id, 'refused', 'there is no such room');
+          observe.outcome(room, message.id, 'rejected', 'there is no such room');
         else if (outbox.length >= (outbox.isBusy ? outboxLimit / busyDivisor : outboxLimit)) {
           // The message was never sent, so it cannot be committed.
-          observe.outcome(room, message.id, 'refused', `${outbox.length} others wait`);
+          observe.outcome(room, message.id, 'rejected', `${outbox.length} others wait`);
         } else this.#addRequest({ kind: 'message', room, bytes: message.bytes });
         break;
       }
       case 'join':
       case 'leave':
-        // Ignores the outbox limit, because there is no way to refuse a join or leave.
+        // Ignores the outbox limit, because there is no way to reject a join or leave.
         this.#addRequest(operation);
         break;
       case 'read':
@@ -237,7 +237,7 @@ export class Client implements Process<Packet>, ConnectionOwner {
   #reportOutcome(request: Request, outcome: Outcome, reason?: string): void {
     this.#retries = 0;
     if (request.kind === 'leave') this.#rooms.markLeft(request.room);
-    if (request.kind === 'join' && outcome === 'accepted') this.#rooms.markJoined(request.room);
+    if (request.kind === 'join' && outcome === 'acknowledged') this.#rooms.markJoined(request.room);
     if (request.kind !== 'message') return;
     this.#host.observe.outcome(request.room, messageOf(request.bytes).id, outcome, reason);
   }

@@ -2,7 +2,7 @@
  * A client's unanswered requests to one room. They are numbered within a session of the room, and repeated, through any
  * gateway, until they are known to be committed. If the session has expired, the client asks which of its requests were
  * applied, and sends the others in a new session. An outcome stays unknown only if the room no longer keeps the
- * messages of that time. Confirmations carry a digest of the requests, because another process may have used the same
+ * messages of that time. Acknowledgements carry a digest of the requests, because another process may have used the same
  * numbers.
  */
 import { messageIdOf } from '../../../contract/bytes/index.ts';
@@ -123,7 +123,7 @@ export class Outbox {
       this.checkSession(this.#session);
       return;
     } else if (through < this.#first) return;
-    if (!this.#acceptThrough(progress)) this.#endSession();
+    if (!this.#acknowledgeThrough(progress)) this.#endSession();
     if (this.#canSendMore) this.send();
   }
 
@@ -131,14 +131,14 @@ export class Outbox {
    * Settles the requests up to `through`. Returns false if the digest shows that other requests were applied
    * under these numbers: then none of the client's own were, and none will be.
    */
-  #acceptThrough({ through, digest }: Pick<SessionProgress, 'through' | 'digest'>): boolean {
+  #acknowledgeThrough({ through, digest }: Pick<SessionProgress, 'through' | 'digest'>): boolean {
     const count = through + 1 - this.#first;
     if (count <= 0) return true;
     const requests = this.#pending.slice(0, count).map(({ request }) => request);
     const own = requests.reduce(nextDigest, this.#digest);
     const isOwn = this.#options.rules.isSameDigest(digest, own);
-    if (isOwn) this.#settle(count, 'accepted');
-    else this.#settle(this.#messagesInFlight, 'refused', 'another request has its number');
+    if (isOwn) this.#settle(count, 'acknowledged');
+    else this.#settle(this.#messagesInFlight, 'rejected', 'another request has its number');
     this.#digest = own;
     return isOwn;
   }
@@ -149,7 +149,7 @@ export class Outbox {
     for (const pending of this.#pending.splice(0)) {
       if (pending.request.kind !== 'message') this.#pending.push(pending);
       // The message was never sent, so it cannot be committed later.
-      else this.#options.onOutcome(pending.request, 'refused', 'there is no such room');
+      else this.#options.onOutcome(pending.request, 'rejected', 'there is no such room');
     }
   }
 
@@ -173,7 +173,7 @@ export class Outbox {
       observe.sometimes('session-expired');
       if (through >= this.#first) observe.sometimes('found-applied');
       else if (this.#inFlight > 0) observe.sometimes('found-not-applied');
-      this.#acceptThrough(packet);
+      this.#acknowledgeThrough(packet);
       // The room no longer keeps the messages that would show what was applied. If it keeps one of the session
       // (`through > 0`), it also keeps all later ones.
       if (!isComplete && through === 0) this.#settle(this.#messagesInFlight, 'unknown');
@@ -186,9 +186,9 @@ export class Outbox {
   /** The room is deleted. Requests that were not applied by then never will be. */
   onRoomDeleted({ session, through, digest }: Pick<PacketOf<'roomDeleted'>, 'session' | 'through' | 'digest'>): void {
     if (session !== this.#session) return;
-    if (through !== undefined) this.#acceptThrough({ through, digest });
+    if (through !== undefined) this.#acknowledgeThrough({ through, digest });
     else if (session > 0) this.#settle(this.#inFlight, 'unknown');
-    this.#settle(this.#pending.length, 'refused');
+    this.#settle(this.#pending.length, 'rejected');
     this.isRoomDeleted = true;
   }
 
@@ -236,7 +236,7 @@ export class Outbox {
     const [next] = this.#pending;
     if (this.#inFlight !== 1 || next === undefined || next.request.kind === 'message') return;
     const isApplied = next.request.kind === 'join' ? joinId === next.request.request : joinId === undefined;
-    if (isApplied) this.#settle(1, 'accepted');
+    if (isApplied) this.#settle(1, 'acknowledged');
   }
 
   #settle(count: number, outcome: Outcome, reason?: string): void {

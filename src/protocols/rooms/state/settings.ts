@@ -63,7 +63,7 @@ export const settingDefinitions = {
     max: 10_000,
   },
   outbox: {
-    summary: 'Most unanswered broadcasts of a client to one room; more are refused.',
+    summary: 'Most unanswered broadcasts of a client to one room; more are rejected.',
     default: 1_024,
     min: 1,
     max: 1 << 20,

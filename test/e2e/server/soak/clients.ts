@@ -8,15 +8,15 @@ import type { HistoryFile } from '../../../../src/server/history.ts';
 const textOf = (user: string) => `Hello from ${user}`;
 
 export class SoakClients {
-  /** How many sends were confirmed, were rejected, or ended without the client learning which. */
-  readonly outcomes = { accepted: 0, refused: 0, unknown: 0 };
+  /** How many sends were acknowledged, were rejected, or ended without the client learning which. */
+  readonly outcomes = { acknowledged: 0, rejected: 0, unknown: 0 };
   /** Messages are numbered from 1. */
   sent = 0;
-  /** The highest number of an accepted message. */
-  highestAcceptedNumber = 0;
+  /** The highest number of an acknowledged message. */
+  highestAcknowledgedNumber = 0;
   /** For each user, the ids of the delivered messages. */
   readonly #delivered = new Map<string, Set<string>>();
-  /** The ids of all messages that were accepted or delivered. Every user must get them. */
+  /** The ids of all messages that were acknowledged or delivered. Every user must get them. */
   readonly #expected = new Set<string>();
   readonly #clients: ChatClient[] = [];
   readonly #config: Config;
@@ -76,8 +76,8 @@ export class SoakClients {
     const number = ++this.sent;
     const { id, outcome } = await client.send(room, textOf(client.user));
     this.outcomes[outcome]++;
-    if (outcome !== 'accepted') return;
+    if (outcome !== 'acknowledged') return;
     this.#expected.add(id);
-    this.highestAcceptedNumber = Math.max(this.highestAcceptedNumber, number);
+    this.highestAcknowledgedNumber = Math.max(this.highestAcknowledgedNumber, number);
   }
 }

@@ -29,7 +29,7 @@ export interface SoakOptions {
 }
 
 export interface SoakResult {
-  /** A fault counts once a message that was sent after its end is accepted. */
+  /** A fault counts once a message that was sent after its end is acknowledged. */
   readonly faults: Readonly<Record<FaultKind, number>>;
   readonly history: string;
   /** Whether the clients had time to read everything after the restart. */
@@ -139,7 +139,7 @@ class Soak {
     await Promise.all((Object.keys(faults) as FaultKind[]).map(repeat)).finally(() => clearInterval(sendTimer));
   }
 
-  /** Whether the fault happened, and the cluster accepted a message after it. */
+  /** Whether the fault happened, and the cluster acknowledged a message after it. */
   async #inject(kind: FaultKind): Promise<boolean> {
     const cluster = this.#cluster;
     const fault = cluster.running.size > 0 ? faults[kind](cluster, pickVictim(cluster)) : undefined;
@@ -150,8 +150,8 @@ class Soak {
     await sleep(fault.durationMs);
     await fault.end();
     const { sent } = this.#clients;
-    const missing = () => Math.max(0, sent + 1 - this.#clients.highestAcceptedNumber);
-    return this.#waitFor('a new message to be accepted', missing);
+    const missing = () => Math.max(0, sent + 1 - this.#clients.highestAcknowledgedNumber);
+    return this.#waitFor('a new message to be acknowledged', missing);
   }
 
   async #restartAndRead(): Promise<boolean> {

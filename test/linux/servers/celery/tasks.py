@@ -28,6 +28,6 @@ if __name__ == "__main__":
         text = json.loads(line)["text"]
         try:
             say.delay(text)
-            report(type="accepted", text=text)
+            report(type="acknowledged", text=text)
         except say.OperationalError:
             report(type="unknown", text=text)

@@ -3,14 +3,14 @@ import { user } from 'tutti/user';
 
 const room = 'general@conference.xmpp';
 const xmpp = client({ service: 'xmpp://xmpp:5222', domain: 'xmpp' });
-// The echo of a message confirms it.
-const unconfirmed = new Set();
+// The echo of a message acknowledges it.
+const unacknowledged = new Set();
 const outbox = [];
 let isInRoom = false;
 
 function flush() {
   for (const text of isInRoom ? outbox.splice(0) : []) {
-    unconfirmed.add(text);
+    unacknowledged.add(text);
     xmpp.send(xml('message', { to: room, type: 'groupchat' }, xml('body', {}, text))).catch(console.log);
   }
 }
@@ -20,8 +20,8 @@ xmpp.on('online', ({ local }) => xmpp.send(xml('presence', { to: `${room}/${loca
 xmpp.on('disconnect', () => {
   if (isInRoom) user.unsubscribed('general');
   isInRoom = false;
-  for (const text of unconfirmed) user.unknown(text);
-  unconfirmed.clear();
+  for (const text of unacknowledged) user.unknown(text);
+  unacknowledged.clear();
 });
 xmpp.on('stanza', (stanza) => {
   if (stanza.attrs.type !== 'groupchat') return;
@@ -33,7 +33,7 @@ xmpp.on('stanza', (stanza) => {
   }
   const text = stanza.getChildText('body');
   user.delivered('general', text);
-  if (unconfirmed.delete(text)) user.accepted(text);
+  if (unacknowledged.delete(text)) user.acknowledged(text);
 });
 user.on('broadcast', ({ text }) => {
   outbox.push(text);

@@ -19,7 +19,7 @@ const insert = `INSERT INTO messages SELECT COALESCE(MAX(id), 0) + 1, ? FROM mes
   ON DUPLICATE KEY UPDATE id = messages.id`;
 let sending = Promise.resolve();
 user.on('broadcast', ({ text }) => {
-  sending = sending.then(() => query(insert, text)).then(() => user.accepted(text));
+  sending = sending.then(() => query(insert, text)).then(() => user.acknowledged(text));
 });
 
 for (let latest = 0; ; await sleep(200)) {

@@ -19,7 +19,7 @@ async function call(method, ...args) {
 const append = (text) => call('create', '/message', Buffer.from(text), zookeeper.CreateMode.PERSISTENT_SEQUENTIAL);
 let sending = Promise.resolve();
 user.on('broadcast', ({ text }) => {
-  sending = sending.then(() => append(text)).then(() => user.accepted(text));
+  sending = sending.then(() => append(text)).then(() => user.acknowledged(text));
 });
 
 for (let seen = 0; ; await sleep(300)) {

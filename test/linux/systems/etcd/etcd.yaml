@@ -1,5 +1,5 @@
 name: etcd
-summary: Three etcd servers keep every confirmed message through crashes and power losses at random times.
+summary: Three etcd servers keep every acknowledged message through crashes and power losses at random times.
 programs:
   etcd:
     count: 3

@@ -1,5 +1,5 @@
 name: java-unsynced
-summary: A Java server with a pool of threads does not sync, so a power loss takes confirmed messages.
+summary: A Java server with a pool of threads does not sync, so a power loss takes acknowledged messages.
 programs:
   server: { exec: java Server, setup: javac Server.java, env: { SYNC: "false" } }
   client: { run: ../line-client.mjs, role: client, count: 2, after: [server] }

@@ -1,5 +1,5 @@
 name: java
-summary: A Java server with a pool of threads keeps every confirmed message through crashes and power losses.
+summary: A Java server with a pool of threads keeps every acknowledged message through crashes and power losses.
 programs:
   server: { exec: java Server, setup: javac Server.java, env: { SYNC: "true" } }
   client: { run: ../line-client.mjs, role: client, count: 2, after: [server] }

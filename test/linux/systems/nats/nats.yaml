@@ -1,5 +1,5 @@
 name: nats
-summary: Three NATS servers keep every confirmed message through a crash and a power loss of one, at random times.
+summary: Three NATS servers keep every acknowledged message through a crash and a power loss of one, at random times.
 programs:
   nats: { exec: nats-server -c nats.conf --name $HOSTNAME, cwd: ../../../../scenarios/examples/linux/nats, count: 3 }
   client:

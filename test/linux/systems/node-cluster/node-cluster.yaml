@@ -1,5 +1,5 @@
 name: node-cluster
-summary: A Node server with two worker processes keeps every confirmed message through crashes and power losses.
+summary: A Node server with two worker processes keeps every acknowledged message through crashes and power losses.
 programs:
   server: { exec: node server.mjs }
   client: { run: ../line-client.mjs, role: client, count: 2, after: [server] }

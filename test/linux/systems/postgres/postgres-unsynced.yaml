@@ -1,5 +1,5 @@
 name: postgres-unsynced
-summary: With synchronous_commit=off, crashes and power losses take confirmed messages from Postgres.
+summary: With synchronous_commit=off, crashes and power losses take acknowledged messages from Postgres.
 programs:
   db:
     exec: postgres -D /data -h 0.0.0.0 -B 2MB -N 20 -c recovery_init_sync_method=syncfs -c synchronous_commit=off -c wal_writer_delay=10s

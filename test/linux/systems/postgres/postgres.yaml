@@ -1,5 +1,5 @@
 name: postgres
-summary: Postgres keeps every confirmed message through crashes and power losses.
+summary: Postgres keeps every acknowledged message through crashes and power losses.
 programs:
   db:
     exec: postgres -D /data -h 0.0.0.0 -B 2MB -N 20 -c recovery_init_sync_method=syncfs

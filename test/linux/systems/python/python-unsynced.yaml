@@ -1,5 +1,5 @@
 name: python-unsynced
-summary: A Python server with a child process does not sync, so a power loss takes confirmed messages.
+summary: A Python server with a child process does not sync, so a power loss takes acknowledged messages.
 programs:
   server: { exec: python3 server.py, env: { SYNC: "false" } }
   client: { run: ../line-client.mjs, role: client, count: 2, after: [server] }

@@ -1,5 +1,5 @@
 name: python
-summary: A Python server with a child process keeps every confirmed message through crashes and power losses.
+summary: A Python server with a child process keeps every acknowledged message through crashes and power losses.
 programs:
   server: { exec: python3 server.py, env: { SYNC: "true" } }
   client: { run: ../line-client.mjs, role: client, count: 2, after: [server] }

@@ -1,5 +1,5 @@
 name: redis-unsynced
-summary: Redis does not sync its log, so a power loss takes confirmed messages.
+summary: Redis does not sync its log, so a power loss takes acknowledged messages.
 programs:
   redis: { exec: redis-server --protected-mode no --appendonly yes --appendfsync no }
   client:

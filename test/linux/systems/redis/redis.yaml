@@ -1,5 +1,5 @@
 name: redis
-summary: Redis keeps every confirmed message through crashes and power losses, also while a child rewrites its log.
+summary: Redis keeps every acknowledged message through crashes and power losses, also while a child rewrites its log.
 programs:
   redis:
     # After a crash, Redis does not sync the log that it loads. See ../README.md.

@@ -1,5 +1,5 @@
 name: sqlite-unsynced
-summary: With synchronous=normal, a power loss takes confirmed messages from SQLite.
+summary: With synchronous=normal, a power loss takes acknowledged messages from SQLite.
 programs:
   server: { exec: python3 server.py, cwd: ../../../../scenarios/examples/linux/sqlite, env: { SYNCHRONOUS: normal } }
   client:

@@ -1,5 +1,5 @@
 name: sqlite
-summary: SQLite with synchronous=full keeps every confirmed message through crashes and power losses.
+summary: SQLite with synchronous=full keeps every acknowledged message through crashes and power losses.
 programs:
   server: { exec: python3 server.py, cwd: ../../../../scenarios/examples/linux/sqlite, env: { SYNCHRONOUS: full } }
   client:

@@ -48,11 +48,11 @@ function* histories(guarantees: Guarantees, count: number) {
 
 const start = peers.flatMap((node) => ['peer', 'joined'].map((event) => ({ event, node })));
 
-/** A peer confirms its own message when it delivers it. */
-function withConfirmations(steps: readonly Step[]) {
+/** A peer acknowledges its own message when it delivers it. */
+function withAcknowledgements(steps: readonly Step[]) {
   const isOwn = ({ node, message }: Step) => steps.find((step) => step.message === message)!.node === node;
   return steps.flatMap((step) =>
-    step.event === 'delivered' && isOwn(step) ? [step, { ...step, event: 'accepted' }] : step,
+    step.event === 'delivered' && isOwn(step) ? [step, { ...step, event: 'acknowledged' }] : step,
   );
 }
 
@@ -85,7 +85,7 @@ describe.each(combinations)('order $order, uniform $uniform', (guarantees) => {
     const seen = new Set<string>();
     for (const steps of histories(guarantees, runs(600, 120))) {
       const expected = violatedChecks(steps, guarantees);
-      expect(checksOf([[...start, ...withConfirmations(steps)]], guarantees), textOf(steps)).toEqual(expected);
+      expect(checksOf([[...start, ...withAcknowledgements(steps)]], guarantees), textOf(steps)).toEqual(expected);
       for (const check of expected) seen.add(check);
     }
     // Validity and agreement are always claimed.
@@ -102,7 +102,7 @@ describe.each(combinations)('order $order, uniform $uniform', (guarantees) => {
   it('in one log for each peer, for the orders that need no common clock', () => {
     const needsNoClock = (check: string) => check.endsWith('-order');
     for (const steps of histories(guarantees, runs(200, 30))) {
-      const files = peers.map((peer) => [...start, ...withConfirmations(steps)].filter(({ node }) => node === peer));
+      const files = peers.map((peer) => [...start, ...withAcknowledgements(steps)].filter(({ node }) => node === peer));
       const found = checksOf(files, guarantees);
       expect(found).not.toContain('real-time');
       expect(found.filter(needsNoClock), textOf(steps)).toEqual(

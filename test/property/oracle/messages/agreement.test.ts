@@ -98,7 +98,7 @@ describe.each(combinations)('$delivery, order $order, to $to, persisted $persist
       const { exempted } = verdictOf(events, guarantees).counts;
       const countOf = (wanted: string) =>
         exempted.reduce((sum, { reason, count }) => sum + (reason === wanted ? count : 0), 0);
-      const counted = { undecided: countOf('echo'), tolerated: countOf('unconfirmed') };
+      const counted = { undecided: countOf('echo'), tolerated: countOf('unacknowledged') };
       expect(counted, `seed ${seed}`).toEqual(expectedUncertain(viewOf(events, guarantees)));
     }
   });

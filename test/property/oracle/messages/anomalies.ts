@@ -49,10 +49,10 @@ export const anomalies: Readonly<Record<string, Anomaly>> = {
     plant: (events, target) => replace(events, target, target, { ...target, node: 7 }),
     kind: () => 'unexpected',
   },
-  refuse: {
+  reject: {
     plant: (events, { message }) =>
       events.map((event) =>
-        event.type === 'outcome' && event.message === message ? { ...event, outcome: 'refused' } : event,
+        event.type === 'outcome' && event.message === message ? { ...event, outcome: 'rejected' } : event,
       ),
     kind: () => 'unexpected',
   },

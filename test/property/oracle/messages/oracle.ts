@@ -28,7 +28,7 @@ export function expectedFindings(view: View): Partial<Record<FindingKind, readon
     messages.filter((each) => test(each) && !causes.flat().includes(each.id)).map(({ id }) => id);
   const unexpected = [
     ...delivered.filter((each) => !sessions.some(({ got }) => got.includes(each))).map(({ message }) => message),
-    ...ids((message) => message.isRefused && exists(view, message)),
+    ...ids((message) => message.isRejected && exists(view, message)),
   ];
   const sequences = sequencesOf(view);
   const isSeenBefore = (a: Message, b: Message, until = end.seq) =>
@@ -131,7 +131,7 @@ function closure(messages: readonly Message[], relation: Relation): Relation {
 /** The members that never get the message. */
 function missesOf(view: View, message: Message, precedes: Relation, hasAgreedOrder: boolean): readonly Miss[] {
   const { guarantees, sessions, messages } = view;
-  if (message.isRefused) return [];
+  if (message.isRejected) return [];
   if (guarantees.to === 'one') {
     const receivers = sessions.filter(({ stays }) => stays);
     return message.arrivals.length === 0 ? [{ message, receivers, skippedSeq: end.seq }] : [];
@@ -249,8 +249,8 @@ function isUnresolved(view: View, message: Message): boolean {
   const { allowsMissedMessages, sessions, messages } = view;
   const isWaiting = message.hasLivingSender && sessions.some(({ node, stays }) => stays && node === message.sender);
   if (allowsMissedMessages || !isWaiting || message.outcomes.length > 0) return false;
-  const getsConfirmations = messages.some(
-    ({ process, outcomes }) => process === message.process && outcomes.some(({ outcome }) => outcome === 'accepted'),
+  const getsAcknowledgements = messages.some(
+    ({ process, outcomes }) => process === message.process && outcomes.some(({ outcome }) => outcome === 'acknowledged'),
   );
-  return message.commit === end || (recentFaults(view, { message, receivers: [] }).length === 0 && getsConfirmations);
+  return message.commit === end || (recentFaults(view, { message, receivers: [] }).length === 0 && getsAcknowledgements);
 }

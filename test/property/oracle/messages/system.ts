@@ -114,12 +114,12 @@ export class System {
     return queue.splice(index, 1)[0];
   }
 
-  #process(refuses: boolean): void {
+  #process(rejects: boolean): void {
     const message = this.#take(this.#inbox);
     if (message === undefined) return;
-    if (!message.isAbandoned || refuses || this.#choices.once(2))
-      this.#add({ type: 'outcome', message: message.id, outcome: refuses ? 'refused' : 'accepted' });
-    if (refuses) return;
+    if (!message.isAbandoned || rejects || this.#choices.once(2))
+      this.#add({ type: 'outcome', message: message.id, outcome: rejects ? 'rejected' : 'acknowledged' });
+    if (rejects) return;
     this.#log.push(message);
     const receivers = this.#guarantees.to === 'one' ? [this.#clients[this.#log.length % 3]!] : this.#clients;
     for (const { node, isMember, isOnline, isSubscribed, queue } of receivers) {

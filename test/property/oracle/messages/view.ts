@@ -56,7 +56,7 @@ export function viewOf(events: readonly HistoryEvent[], guarantees: Guarantees) 
         got.filter(({ message }) => message === id).slice(mayEcho && node === sender ? 1 : 0),
       ),
     );
-    const proofs = [...arrivals, ...outcomes.filter(({ outcome }) => outcome === 'accepted')];
+    const proofs = [...arrivals, ...outcomes.filter(({ outcome }) => outcome === 'acknowledged')];
     return {
       id,
       sender,
@@ -71,7 +71,7 @@ export function viewOf(events: readonly HistoryEvent[], guarantees: Guarantees) 
       process: `${sender} ${next({ seq, node: sender }, 'restarted').seq}`,
       hasLivingSender: next({ seq, node: sender }, 'restarted') === end,
       commit: proofs.sort((a, b) => a.seq - b.seq)[0] ?? end,
-      isRefused: outcomes.some(({ outcome }) => outcome === 'refused'),
+      isRejected: outcomes.some(({ outcome }) => outcome === 'rejected'),
       abandonedSeq: (outcomes.find(({ outcome }) => outcome === 'unknown') ?? end).seq,
     };
   });

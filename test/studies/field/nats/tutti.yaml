@@ -1,5 +1,5 @@
 name: nats
-summary: A JetStream stream with three replicas that sync before they confirm.
+summary: A JetStream stream with three replicas that sync before they acknowledge.
 programs:
   nats:
     exec: nats-server -c nats.conf --name $HOSTNAME

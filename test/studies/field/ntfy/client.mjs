@@ -1,7 +1,7 @@
 import { on } from 'node:events';
 import { get } from 'node:http';
 import { createInterface } from 'node:readline';
-import { defineClient, Refused } from 'tutti/user';
+import { defineClient, Rejected } from 'tutti/user';
 
 const topic = 'http://ntfy:8080/general';
 // The server sends a keepalive every 45 s.
@@ -22,7 +22,7 @@ defineClient({
   async send(_connection, { text, signal }) {
     const response = await fetch(topic, { method: 'POST', body: text, signal });
     const answer = await response.text();
-    if (response.status === 400 || response.status === 413) throw new Refused(answer);
+    if (response.status === 400 || response.status === 413) throw new Rejected(answer);
     if (!response.ok) throw new Error(answer);
   },
   async *receive({ device, lines }) {

@@ -66,7 +66,7 @@ defineClient({
     await ask(xmpp, xml('presence', { to: `${room}/${device}` }, noHistory), (got) => got.getChild('subject'), signal);
     return { xmpp, live };
   },
-  // The echo of a message confirms it.
+  // The echo of a message acknowledges it.
   async send({ xmpp }, { id, text, signal }) {
     const message = xml('message', { to: room, type: 'groupchat', id }, xml('body', {}, text));
     const echo = await ask(xmpp, message, ({ attrs }) => attrs.id === id, signal);

@@ -1,5 +1,5 @@
 name: redis
-summary: A stream on a Redis primary and its replica. Both sync before a write is confirmed. There is no failover.
+summary: A stream on a Redis primary and its replica. Both sync before a write is acknowledged. There is no failover.
 programs:
   primary:
     # After a crash, Redis does not sync the log that it loads. See ../../../linux/systems/README.md.

@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createClient } from 'matrix-js-sdk';
-import { defineClient, Refused } from 'tutti/user';
+import { defineClient, Rejected } from 'tutti/user';
 
 const server = { baseUrl: 'http://monolith:8008', localTimeoutMs: 30_000 };
 const account = (name) => ({ username: name, password: 'secret123', auth: { type: 'm.login.dummy' } });
@@ -21,14 +21,14 @@ const replace = (event_id, body) => ({
   'm.relates_to': { rel_type: 'm.replace', event_id },
 });
 
-/** An unsent event blocks all later ones. So the person clicks "Retry", or "Delete" if the server refuses it. */
+/** An unsent event blocks all later ones. So the person clicks "Retry", or "Delete" if the server rejects it. */
 async function submit(room, send) {
   await send(room.client, room.roomId).catch(async (error) => {
     const unsent = room.getPendingEvents().find((event) => event.status === 'not_sent');
     if (!unsent) throw error;
     if (error.httpStatus === 403 || error.httpStatus === 413) {
       room.client.cancelPendingEvent(unsent);
-      throw new Refused(error.message);
+      throw new Rejected(error.message);
     }
     await sleep(3000);
     if (unsent.status === 'not_sent') await submit(room, (client) => client.resendEvent(unsent, room));

@@ -22,7 +22,7 @@ heal: { within: 1m }
 at-least: { failed-sync: 0 }
 disk: { fail-sync: 9.1% }
 event-order: random
-workload: { broadcasts: 0, alphabet: unicode, refused: 100% }
+workload: { broadcasts: 0, alphabet: unicode, rejected: 100% }
 
 faults:
   - { at: 2.806286s, power-loss: redis, restart: 690ms, at-least: 0 }

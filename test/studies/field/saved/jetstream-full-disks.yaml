@@ -13,7 +13,7 @@ heal: { within: 1m }
 at-least: { failed-read: 0 }
 disk: { latency: hdd, fail-read: 9.5% }
 event-order: random
-workload: { broadcasts: 0, alphabet: unicode, refused: 100% }
+workload: { broadcasts: 0, alphabet: unicode, rejected: 100% }
 
 faults:
   - { at: 4.486086s, disk-full: nats1, for: 4.7ms, at-least: 0 }

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { defineClient, Refused } from 'tutti/user';
+import { defineClient, Rejected } from 'tutti/user';
 import { alias, call } from './matrix.mjs';
 
 // A transaction id is unique within one device, so the device stays the same.
@@ -30,7 +30,7 @@ defineClient({
   async send({ token, path }, { id, text, signal }) {
     const body = { msgtype: 'm.text', body: text };
     await call('PUT', `${path}/send/m.room.message/${id}`, { token, body, signal }).catch((error) => {
-      throw error.status === 413 ? new Refused(error.message) : error;
+      throw error.status === 413 ? new Rejected(error.message) : error;
     });
   },
   async *receive({ token, path }, { after, signal }) {

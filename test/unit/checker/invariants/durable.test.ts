@@ -48,23 +48,23 @@ describeHistories('durable', Object.keys(durable.checks), [
     'a replica whose disk holds a message with other bytes',
     'c1 broadcasts a; s1 s2 write a epoch 1; s3 writes a! epoch 1; s1 applies a at 1; ended',
   ),
-  rejects('accepted-before-durable', 'accepted before any disk holds it', 'c1 broadcasts a; c1 learns a accepted', {
+  rejects('acknowledged-before-durable', 'acknowledged before any disk holds it', 'c1 broadcasts a; c1 learns a acknowledged', {
     disks: true,
   }),
   rejects(
-    'accepted-before-durable',
-    'accepted when the leader alone holds it',
-    'c1 broadcasts a; s1 writes a epoch 1; c1 learns a accepted; s2 s3 write a epoch 1',
+    'acknowledged-before-durable',
+    'acknowledged when the leader alone holds it',
+    'c1 broadcasts a; s1 writes a epoch 1; c1 learns a acknowledged; s2 s3 write a epoch 1',
   ),
   rejects(
-    'accepted-before-durable',
-    'accepted after a new leader cut it',
-    'c1 broadcasts a; s1 writes a epoch 1; s1 cuts 1; s2 writes a epoch 1; s2 cuts 1; c1 learns a accepted',
+    'acknowledged-before-durable',
+    'acknowledged after a new leader cut it',
+    'c1 broadcasts a; s1 writes a epoch 1; s1 cuts 1; s2 writes a epoch 1; s2 cuts 1; c1 learns a acknowledged',
   ),
   rejects(
-    'accepted-before-durable',
-    'accepted as a duplicate of a proposal that was dropped',
-    'c1 broadcasts a b; s1 writes a epoch 1; s2 s3 write b epoch 2; c1 learns a accepted',
+    'acknowledged-before-durable',
+    'acknowledged as a duplicate of a proposal that was dropped',
+    'c1 broadcasts a b; s1 writes a epoch 1; s2 s3 write b epoch 2; c1 learns a acknowledged',
   ),
 
   rejects(
@@ -101,7 +101,7 @@ describeHistories('durable', Object.keys(durable.checks), [
   accepts(
     'what was durable once stays so, whatever becomes of the disks',
     `c1 broadcasts a; s1 s2 s3 write a epoch 1; s1 s2 s3 apply a at 1; s2 s3 cut 1; c1 c2 c3 deliver a at 1
-       c1 learns a accepted; s2 s3 write a epoch 1`,
+       c1 learns a acknowledged; s2 s3 write a epoch 1`,
   ),
   accepts(
     'what a quorum held once is durable, though all cut it or put it under a snapshot before anyone acts',
@@ -134,13 +134,13 @@ describeHistories('durable', Object.keys(durable.checks), [
        c1 c2 c3 deliver c at 1`,
   ),
   accepts(
-    'accepted once a majority of disks holds it',
-    `c1 broadcasts a; s1 s2 write a epoch 1; c1 learns a accepted; s3 writes a epoch 1; s1 s2 s3 apply a at 1
+    'acknowledged once a majority of disks holds it',
+    `c1 broadcasts a; s1 s2 write a epoch 1; c1 learns a acknowledged; s3 writes a epoch 1; s1 s2 s3 apply a at 1
        c1 c2 c3 deliver a at 1`,
   ),
   accepts(
-    'what is refused or unknown need not be durable',
-    'c1 broadcasts a b; s1 crashes; s1 boots; c1 learns a refused; c1 learns b unknown',
+    'what is rejected or unknown need not be durable',
+    'c1 broadcasts a b; s1 crashes; s1 boots; c1 learns a rejected; c1 learns b unknown',
     { disks: true },
   ),
 ]);

@@ -46,7 +46,7 @@ describeHistories('one-log', Object.keys(oneLog.checks), [
   rejects(
     'overwritten',
     'a server forgets its newest message over a restart, and fills its place',
-    'c1 broadcasts a b c; s1 applies a b at 1; c1 learns b accepted; s1 crashes; s1 boots; s1 applies a c at 1',
+    'c1 broadcasts a b c; s1 applies a b at 1; c1 learns b acknowledged; s1 crashes; s1 boots; s1 applies a c at 1',
   ),
   rejects(
     'overwritten',
@@ -102,8 +102,8 @@ describeHistories('one-log', Object.keys(oneLog.checks), [
   ),
   rejects(
     'unapplied',
-    'accepted, and not in the room when it was deleted',
-    'c1 broadcasts a; g1 wants delete; s1 deletes behind 0; c1 learns a accepted; overdue',
+    'acknowledged, and not in the room when it was deleted',
+    'c1 broadcasts a; g1 wants delete; s1 deletes behind 0; c1 learns a acknowledged; overdue',
   ),
 
   rejects(
@@ -154,7 +154,7 @@ describeHistories('one-log', Object.keys(oneLog.checks), [
   ),
   accepts(
     'a head that counts a committed message before it is applied',
-    'c1 broadcasts a; c1 learns a accepted; c2 reads 1 from 1; c2 returns 1 from 1 items head 1 oldest 1; s1 applies a at 1; c1 c2 c3 deliver a at 1',
+    'c1 broadcasts a; c1 learns a acknowledged; c2 reads 1 from 1; c2 returns 1 from 1 items head 1 oldest 1; s1 applies a at 1; c1 c2 c3 deliver a at 1',
   ),
 
   accepts(
@@ -168,12 +168,12 @@ describeHistories('one-log', Object.keys(oneLog.checks), [
   ),
   accepts(
     'a member and a replica that are gone for good lack what the others have',
-    `c1 broadcasts a b; s1 s2 apply a b at 1; c1 learns a accepted; c1 learns b accepted; s3 applies a at 1
+    `c1 broadcasts a b; s1 s2 apply a b at 1; c1 learns a acknowledged; c1 learns b acknowledged; s3 applies a at 1
        s3 wipes; c3 delivers a at 1; c3 wipes; c1 c2 deliver a b at 1; overdue`,
   ),
   accepts(
     'a replica that heal does not cover, though it runs, lacks what the others have',
-    `c1 broadcasts a b; s1 s2 s3 apply a at 1; c1 learns a accepted; c1 learns b accepted; s3 retires
+    `c1 broadcasts a b; s1 s2 s3 apply a at 1; c1 learns a acknowledged; c1 learns b acknowledged; s3 retires
        s1 s2 apply b at 2; c1 c2 c3 deliver a b at 1; healed; overdue`,
   ),
   accepts(
@@ -212,7 +212,7 @@ describeHistories('one-log', Object.keys(oneLog.checks), [
   ),
   accepts(
     'everyone restarts and applies the same again',
-    `c1 broadcasts a b; s1 s2 apply a b at 1; c1 learns b accepted; s1 s2 crash; s1 s2 boot
+    `c1 broadcasts a b; s1 s2 apply a b at 1; c1 learns b acknowledged; s1 s2 crash; s1 s2 boot
        s1 s2 apply a b at 1; c1 c2 c3 deliver a b at 1`,
   ),
 ]);

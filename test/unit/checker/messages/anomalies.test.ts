@@ -15,7 +15,7 @@ function kindsOf(events: readonly object[]) {
 
 const sent = (messages: string) =>
   [...messages].flatMap((message) =>
-    ['broadcast', 'accepted', 'delivered'].map((event) => ({ event, node: 'c1', message })),
+    ['broadcast', 'acknowledged', 'delivered'].map((event) => ({ event, node: 'c1', message })),
   );
 
 const got = (messages: string) => [...messages].map((message) => ({ event: 'delivered', node: 'c2', message }));

@@ -7,8 +7,8 @@ import { causesOf } from '../../../support/results.ts';
 
 type Line = Readonly<Record<string, unknown>>;
 
-const accepted = (message: string): Line => ({ event: 'accepted', message });
-const send = (message: string): Line[] => [{ event: 'broadcast', node: 'a', message, body: 'v0' }, accepted(message)];
+const acknowledged = (message: string): Line => ({ event: 'acknowledged', message });
+const send = (message: string): Line[] => [{ event: 'broadcast', node: 'a', message, body: 'v0' }, acknowledged(message)];
 const edit = (body: string, outcome?: string): Line[] => [
   { event: 'edit', node: 'a', message: 'm2', change: body, body },
   ...(outcome === undefined ? [] : [{ event: outcome, message: body }]),
@@ -65,7 +65,7 @@ function findingsOf(lines: readonly (Line | Line[])[], guarantees: CheckOptions[
 describe('converges', () => {
   it('names the device, the message and both versions', () => {
     expect(
-      findingsOf([edit('v1', 'accepted'), shows('a', 'm1 m2=v1 m3'), shows('b', 'm1 m2=v1 m3'), read('m1 m2=v1 m3')]),
+      findingsOf([edit('v1', 'acknowledged'), shows('a', 'm1 m2=v1 m3'), shows('b', 'm1 m2=v1 m3'), read('m1 m2=v1 m3')]),
     ).toEqual(['edit-missed: c shows the original of m2, but new shows the edit v1']);
   });
 
@@ -86,7 +86,7 @@ describe('converges', () => {
     expect(
       findingsOf([
         edit('v1', 'unknown'),
-        edit('v2', 'accepted'),
+        edit('v2', 'acknowledged'),
         allShow('m1 m2=v2 m3'),
         allShow('m1 m2=v1 m3'),
         read('m1 m2=v1 m3'),
@@ -95,9 +95,9 @@ describe('converges', () => {
   });
 
   it('demands that an optimistic change is taken back, or stays pending', () => {
-    const optimistic = [edit('v1'), shows('a', 'm1 m2=v1 m3'), { event: 'refused', message: 'v1' }];
+    const optimistic = [edit('v1'), shows('a', 'm1 m2=v1 m3'), { event: 'rejected', message: 'v1' }];
     expect(findingsOf(optimistic)).toEqual([
-      'change-not-made: a shows the edit v1 of m2, which was refused, but b shows the original',
+      'change-not-made: a shows the edit v1 of m2, which was rejected, but b shows the original',
     ]);
     expect(findingsOf([...optimistic, shows('a', 'm1 m2 m3')])).toEqual([]);
     expect(findingsOf([...optimistic, shows('a', 'm1 m2=v1? m3')])).toEqual([]);
@@ -105,17 +105,17 @@ describe('converges', () => {
 
   it('reports a change that only a late restart brings', () => {
     const restart = (time: number) => [{ event: 'restarted', node: 'c', time }, shows('c', 'm1 m2=v1 m3', { time })];
-    const others = [edit('v1', 'accepted'), shows('a', 'm1 m2=v1 m3'), shows('b', 'm1 m2=v1 m3')];
+    const others = [edit('v1', 'acknowledged'), shows('a', 'm1 m2=v1 m3'), shows('b', 'm1 m2=v1 m3')];
     expect(findingsOf([...others, restart(1_000)])).toEqual([]);
     expect(findingsOf([...others, restart(600_000)])).toEqual([
-      'edit-missed: c shows the original of m2, but the edit v1 was confirmed to a',
+      'edit-missed: c shows the original of m2, but the edit v1 was acknowledged to a',
     ]);
   });
 
   it('tolerates a missed change under at-most-once, but only at the client that a fault has hit', () => {
     const lines = (hit: string) => [
       { event: 'fault', scope: 'client', node: hit },
-      edit('v1', 'accepted'),
+      edit('v1', 'acknowledged'),
       shows('a', 'm1 m2=v1 m3'),
       shows('b', 'm1 m2=v1 m3'),
     ];
@@ -124,17 +124,17 @@ describe('converges', () => {
   });
 
   it('lets no fault near an earlier edit exempt a later one', () => {
-    const first = [fault('client', 'c'), edit('v1', 'accepted'), allShow('m1 m2=v1 m3')];
-    const second = later([edit('v2', 'accepted'), shows('a', 'm1 m2=v2 m3'), shows('b', 'm1 m2=v2 m3')]);
+    const first = [fault('client', 'c'), edit('v1', 'acknowledged'), allShow('m1 m2=v1 m3')];
+    const second = later([edit('v2', 'acknowledged'), shows('a', 'm1 m2=v2 m3'), shows('b', 'm1 m2=v2 m3')]);
     expect(findingsOf([...first, second], { delivery: 'at-most-once' })).toEqual([
       'edit-missed: c shows the edit v1 of m2, but b shows the edit v2',
     ]);
   });
 
   it('lets only the sender keep a message as pending, and only after a change that has failed', () => {
-    const edited = [edit('v1', 'refused'), edit('v2', 'accepted'), allShow('m1 m2=v2 m3')];
+    const edited = [edit('v1', 'rejected'), edit('v2', 'acknowledged'), allShow('m1 m2=v2 m3')];
     expect(findingsOf([...edited, shows('b', 'm1 m2? m3')])).toEqual([expect.stringMatching(/^undelivered/)]);
-    expect(findingsOf([remove('accepted'), allShow('m1 m3'), shows('a', 'm1 m3 m2?')])).toContain(
+    expect(findingsOf([remove('acknowledged'), allShow('m1 m3'), shows('a', 'm1 m3 m2?')])).toContain(
       'deletion-missed: a shows the original of m2, but b shows the deletion d',
     );
   });
@@ -142,7 +142,7 @@ describe('converges', () => {
   it('expects a change from between two memberships only after the join, and only with a whole history', () => {
     const away = [
       { event: 'left', node: 'c' },
-      edit('v1', 'accepted'),
+      edit('v1', 'acknowledged'),
       ['a', 'b'].map((node) => shows(node, 'm1 m2=v1 m3')),
       later([{ event: 'joined', node: 'c' }]),
     ];
@@ -152,16 +152,16 @@ describe('converges', () => {
   });
 
   it('tolerates a change that has met only one of two copies', () => {
-    const copies = [allShow('m1 m2 m3 m2'), edit('v1', 'accepted'), allShow('m1 m2=v1 m3 m2'), read('m1 m2=v1 m3 m2')];
+    const copies = [allShow('m1 m2 m3 m2'), edit('v1', 'acknowledged'), allShow('m1 m2=v1 m3 m2'), read('m1 m2=v1 m3 m2')];
     expect(findingsOf(copies, { delivery: 'at-least-once' })).toEqual([]);
   });
 
   it('lets a server without persistence forget a change, or its message, at any time', () => {
     const weak = { persisted: false, history: 'all' } as const;
     const crash = later([fault('crash', 'server')]);
-    expect(findingsOf([edit('v1', 'accepted'), allShow('m1 m2=v1 m3'), crash, read('m1 m2 m3')], weak)).toEqual([]);
-    expect(findingsOf([crash, later([remove('accepted'), read('m1 m3')])], weak)).toEqual([]);
-    expect(findingsOf([remove('accepted'), crash, read('m1 m3')], weak)).toEqual([
+    expect(findingsOf([edit('v1', 'acknowledged'), allShow('m1 m2=v1 m3'), crash, read('m1 m2 m3')], weak)).toEqual([]);
+    expect(findingsOf([crash, later([remove('acknowledged'), read('m1 m3')])], weak)).toEqual([]);
+    expect(findingsOf([remove('acknowledged'), crash, read('m1 m3')], weak)).toEqual([
       expect.stringMatching(/^deletion-missed/),
     ]);
   });
@@ -180,7 +180,7 @@ describe('converges', () => {
 });
 
 describe('never back', () => {
-  const edited = [edit('v1', 'accepted'), allShow('m1 m2=v1 m3')];
+  const edited = [edit('v1', 'acknowledged'), allShow('m1 m2=v1 m3')];
 
   it('reports an older text, also if the list recovers', () => {
     expect(findingsOf([...edited, shows('b', 'm1 m2 m3'), shows('b', 'm1 m2=v1 m3')])).toEqual([
@@ -194,7 +194,7 @@ describe('never back', () => {
         edit('v1'),
         shows('a', 'm1 m2=v1 m3'),
         shows('a', 'm1 m2 m3'),
-        accepted('v1'),
+        acknowledged('v1'),
         allShow('m1 m2=v1 m3'),
       ]),
     ).toEqual([]);
@@ -208,31 +208,31 @@ describe('never back', () => {
 
   it('takes a deletion for the last version, even against an edit with an unknown outcome', () => {
     expect(
-      findingsOf([edit('v1', 'unknown'), remove('accepted'), allShow('m1 m3'), shows('b', 'm1 m2=v1 m3')]),
+      findingsOf([edit('v1', 'unknown'), remove('acknowledged'), allShow('m1 m3'), shows('b', 'm1 m2=v1 m3')]),
     ).toEqual(['deletion-reverted: b took m2 from the deletion d back to the edit v1']);
   });
 
   it('does not take a reload for a deletion', () => {
     const reload = [shows('b', 'm3', { fromStart: false }), shows('b', 'm1 m2 m3')];
-    expect(findingsOf([remove('accepted'), reload, allShow('m1 m3')])).toEqual([]);
+    expect(findingsOf([remove('acknowledged'), reload, allShow('m1 m3')])).toEqual([]);
   });
 
   it('does not take the moving start of a bounded history for a deletion', () => {
     const scrolls = [shows('b', 'm2 m3'), shows('b', 'm3'), shows('b', 'm2 m3')];
-    expect(findingsOf([remove('accepted'), scrolls, allShow('m1 m3')], { history: 1 })).toEqual([]);
+    expect(findingsOf([remove('acknowledged'), scrolls, allShow('m1 m3')], { history: 1 })).toEqual([]);
   });
 });
 
 describe('last write', () => {
   it('reports the loss once, and not each device', () => {
-    expect(findingsOf([remove('accepted'), read('m1 m2 m3')])).toEqual([
-      'deletion-lost: the final read of new has the original of m2, but the deletion d was confirmed to a',
+    expect(findingsOf([remove('acknowledged'), read('m1 m2 m3')])).toEqual([
+      'deletion-lost: the final read of new has the original of m2, but the deletion d was acknowledged to a',
     ]);
   });
 
   it('lets a crash take a change only if nothing is persisted', () => {
     const lines = [
-      edit('v1', 'accepted'),
+      edit('v1', 'acknowledged'),
       allShow('m1 m2=v1 m3'),
       fault('crash', 'server'),
       allShow('m1 m2 m3'),
@@ -242,14 +242,14 @@ describe('last write', () => {
     expect(findingsOf(lines)).toEqual([expect.stringMatching(/^edit-lost/)]);
   });
 
-  it('still expects a message whose deletion was refused', () => {
-    expect(findingsOf([remove('refused'), read('m1 m3')])).toEqual([expect.stringMatching(/^accepted-lost/)]);
+  it('still expects a message whose deletion was rejected', () => {
+    expect(findingsOf([remove('rejected'), read('m1 m3')])).toEqual([expect.stringMatching(/^acknowledged-lost/)]);
   });
 });
 
 describe('placeholders', () => {
   it.each(['m1 m2=deleted m3', 'm1 deleted m3'])('may stand for a deleted message: %s', (list) => {
-    expect(findingsOf([remove('accepted'), allShow(list), read(list)])).toEqual([]);
+    expect(findingsOf([remove('acknowledged'), allShow(list), read(list)])).toEqual([]);
   });
 
   it('show the deletion by their id, also at the top of a page', () => {
@@ -257,46 +257,46 @@ describe('placeholders', () => {
     expect(findingsOf([remove('unknown'), page('b', 'm2=deleted m3')])).toEqual([
       'deletion-missed: a shows the original of m2, but b shows the deletion d',
     ]);
-    expect(findingsOf([remove('accepted'), page('b', 'm2=deleted m3'), page('b', 'm2 m3'), allShow('m1 m3')])).toEqual([
+    expect(findingsOf([remove('acknowledged'), page('b', 'm2=deleted m3'), page('b', 'm2 m3'), allShow('m1 m3')])).toEqual([
       expect.stringMatching(/^deletion-reverted/),
     ]);
   });
 
   it('are no more than the deletions', () => {
-    expect(findingsOf([remove('accepted'), allShow('m1 deleted m3 other')])).toEqual([
+    expect(findingsOf([remove('acknowledged'), allShow('m1 deleted m3 other')])).toEqual([
       expect.stringMatching(/^never-broadcast/),
     ]);
   });
 
   it('are no more than the deletions in a read', () => {
-    expect(findingsOf([remove('accepted'), allShow('m1 m3'), read('m1 deleted m3 other')])).toEqual([
+    expect(findingsOf([remove('acknowledged'), allShow('m1 m3'), read('m1 deleted m3 other')])).toEqual([
       expect.stringMatching(/^never-broadcast/),
     ]);
   });
 
-  it('take a place in a bounded history, also if another message was confirmed later', () => {
+  it('take a place in a bounded history, also if another message was acknowledged later', () => {
     const crossing = [
       { event: 'broadcast', node: 'b', message: 'm4', body: 'v0' },
       ...send('m5'),
-      accepted('m4'),
+      acknowledged('m4'),
       { event: 'delete', node: 'a', message: 'm5', change: 'd' },
-      accepted('d'),
+      acknowledged('d'),
       ...send('m6'),
       ...allShow('m1 m2 m3 m4 deleted m6'),
     ];
     expect(findingsOf([crossing, read('deleted m6')], { history: 2 })).toEqual([]);
     expect(findingsOf([crossing, read('deleted m6')], { history: 3 })).toEqual([
-      expect.stringMatching(/^accepted-lost/),
+      expect.stringMatching(/^acknowledged-lost/),
     ]);
   });
 
   it('may fill a bounded list', () => {
-    const deletion = [{ event: 'delete', node: 'a', message: 'm3', change: 'd' }, accepted('d')];
+    const deletion = [{ event: 'delete', node: 'a', message: 'm3', change: 'd' }, acknowledged('d')];
     expect(findingsOf([deletion, allShow('deleted')], { history: 1 })).toEqual([]);
   });
 
   it('do not exempt an altered edit', () => {
-    expect(findingsOf([edit('v1', 'accepted'), allShow('m1 m2=v1x m3')])).toEqual([
+    expect(findingsOf([edit('v1', 'acknowledged'), allShow('m1 m2=v1x m3')])).toEqual([
       expect.stringMatching(/^bytes-changed: a shows m2 as "v1x" instead of "v1"/),
     ]);
   });
@@ -305,25 +305,25 @@ describe('placeholders', () => {
 describe('excluded', () => {
   const removing = { event: 'removing', node: 'c', change: 'k' };
 
-  it('forbids a message or an edit that is sent after the confirmation', () => {
-    expect(findingsOf([removing, accepted('k'), send('m4'), allShow('m1 m2 m3 m4')])).toEqual([
-      'excluded: c got m4, which was sent after its removal from general was confirmed',
+  it('forbids a message or an edit that is sent after the acknowledgement', () => {
+    expect(findingsOf([removing, acknowledged('k'), send('m4'), allShow('m1 m2 m3 m4')])).toEqual([
+      'excluded: c got m4, which was sent after its removal from general was acknowledged',
     ]);
-    expect(findingsOf([removing, accepted('k'), edit('v1', 'accepted'), allShow('m1 m2=v1 m3')])).toEqual([
+    expect(findingsOf([removing, acknowledged('k'), edit('v1', 'acknowledged'), allShow('m1 m2=v1 m3')])).toEqual([
       expect.stringMatching(/^excluded: c got the edit v1/),
     ]);
   });
 
   it('forbids an edit also for a client without a list', () => {
     const gets = (body: string) => ({ event: 'delivered', node: 'd', message: 'm2', body });
-    const member = [{ event: 'joined', node: 'd' }, gets('v0'), { ...removing, node: 'd' }, accepted('k')];
-    expect(findingsOf([member, edit('v1', 'accepted'), allShow('m1 m2=v1 m3'), gets('v1')])).toEqual([
+    const member = [{ event: 'joined', node: 'd' }, gets('v0'), { ...removing, node: 'd' }, acknowledged('k')];
+    expect(findingsOf([member, edit('v1', 'acknowledged'), allShow('m1 m2=v1 m3'), gets('v1')])).toEqual([
       expect.stringMatching(/^excluded: d got the edit v1/),
     ]);
   });
 
   it('applies to a member without any message once it has subscribed', () => {
-    const leak = [{ ...removing, node: 'd' }, accepted('k'), ...send('m4'), ...allShow('m1 m2 m3 m4')];
+    const leak = [{ ...removing, node: 'd' }, acknowledged('k'), ...send('m4'), ...allShow('m1 m2 m3 m4')];
     const lines = (...events: string[]) => [
       events.map((event) => ({ event, node: 'd' })),
       leak,
@@ -335,8 +335,8 @@ describe('excluded', () => {
     ]);
   });
 
-  it('neither forbids nor expects what is sent before the confirmation', () => {
-    const before = [removing, send('m4'), accepted('k'), shows('a', 'm1 m2 m3 m4'), shows('b', 'm1 m2 m3 m4')];
+  it('neither forbids nor expects what is sent before the acknowledgement', () => {
+    const before = [removing, send('m4'), acknowledged('k'), shows('a', 'm1 m2 m3 m4'), shows('b', 'm1 m2 m3 m4')];
     expect(findingsOf(before)).toEqual([]);
     expect(findingsOf([...before, shows('c', 'm1 m2 m3 m4')])).toEqual([]);
   });

@@ -17,9 +17,9 @@ const fault = (fromSeconds: number, toSeconds: number, place: object = {}): Line
   { event: 'recovered', scope: 'crash', node: 'db', ...place, time: toSeconds * 1000 },
 ];
 
-const confirmed = (seconds: number, id = 'm') => at(seconds, `a broadcast ${id}; ${id} accepted`);
+const acknowledged = (seconds: number, id = 'm') => at(seconds, `a broadcast ${id}; ${id} acknowledged`);
 const arrives = (seconds: number, id = 'm') => at(seconds, `a delivered ${id}; b delivered ${id}`);
-const works = (seconds: number, id: string) => [...confirmed(seconds, id), ...arrives(seconds + 0.1, id)];
+const works = (seconds: number, id: string) => [...acknowledged(seconds, id), ...arrives(seconds + 0.1, id)];
 const fails = (seconds: number, id = 'm') => [...at(seconds, `a broadcast ${id}`), ...at(seconds + 1, `${id} unknown`)];
 
 /** Both clients reach `db` through `api`. `metrics` talks only to `dashboard`. */
@@ -69,7 +69,7 @@ describe('a fault near a message that is lost at 100 s', () => {
     ['that ends heal.within before', fault(30, 40)],
     ['that begins heal.within later', fault(160, 161)],
   ])('exempts it: %s', (_, lines) => {
-    expect(outcome(atMostOnce, lines, confirmed(100))).toMatch(/^passed (at-most-once|not-persisted)$/);
+    expect(outcome(atMostOnce, lines, acknowledged(100))).toMatch(/^passed (at-most-once|not-persisted)$/);
   });
 
   it.each([
@@ -82,17 +82,17 @@ describe('a fault near a message that is lost at 100 s', () => {
     ['after which the path has worked', [...fault(70, 80), ...works(90, 'proof')]],
     ['that begins after the skip', [...works(101, 'later'), ...fault(102, 103)]],
   ])('does not exempt it: %s', (_, lines) => {
-    expect(outcome(atMostOnce, lines, confirmed(100))).toBe('lost');
+    expect(outcome(atMostOnce, lines, acknowledged(100))).toBe('lost');
   });
 
   it('leaves it undecided if the program has exited by itself', () => {
     const exit = fault(99, 101, { name: 'exit', node: 'api' });
-    expect(outcome(inMemory, exit, confirmed(100))).toBe('inconclusive own-exit');
-    expect(outcome(inMemory, fault(90, 91), exit, confirmed(100))).toBe('passed not-persisted');
+    expect(outcome(inMemory, exit, acknowledged(100))).toBe('inconclusive own-exit');
+    expect(outcome(inMemory, fault(90, 91), exit, acknowledged(100))).toBe('passed not-persisted');
   });
 
   it('leaves it undecided if no line has a time', () => {
-    const lines = [...start, ...fault(30, 40), ...confirmed(100)].map(({ time: _, ...line }) => line);
+    const lines = [...start, ...fault(30, 40), ...acknowledged(100)].map(({ time: _, ...line }) => line);
     expect(checkFiles([lines], { ...atMostOnce, isComplete: true }).questions[0]?.remedy).toContain(
       'give each line a `time`',
     );
@@ -106,7 +106,7 @@ describe('an exit of a server', () => {
     ['that is a command', { scope: 'server', node: 'api', name: 'command' }],
   ])('exempts no loss after a fault %s', (_, place) => {
     const exit = fault(99, 101, { name: 'exit', node: 'api' });
-    expect(outcome(inMemory, fault(90, 91, place), exit, confirmed(100))).toMatch(/ own-exit$/);
+    expect(outcome(inMemory, fault(90, 91, place), exit, acknowledged(100))).toMatch(/ own-exit$/);
   });
 });
 
@@ -115,16 +115,16 @@ describe("an operator's command", () => {
     fault(from, to, { scope: 'server', node, name: 'command' });
 
   it('exempts a tolerated loss on its path, until the path works again', () => {
-    expect(outcome(atMostOnce, command(99, 101), confirmed(100))).toBe('passed at-most-once');
-    expect(outcome({}, command(99, 101), confirmed(100))).toBe('lost');
-    expect(outcome(atMostOnce, command(99, 101, 'metrics'), confirmed(100))).toBe('lost');
-    expect(outcome(atMostOnce, command(70, 80), works(90, 'proof'), confirmed(100))).toBe('lost');
+    expect(outcome(atMostOnce, command(99, 101), acknowledged(100))).toBe('passed at-most-once');
+    expect(outcome({}, command(99, 101), acknowledged(100))).toBe('lost');
+    expect(outcome(atMostOnce, command(99, 101, 'metrics'), acknowledged(100))).toBe('lost');
+    expect(outcome(atMostOnce, command(70, 80), works(90, 'proof'), acknowledged(100))).toBe('lost');
   });
 
   it('exempts no delay, and does not end another fault', () => {
-    expect(outcome(withinASecond, command(99, 105), confirmed(100), arrives(105))).toBe('late');
+    expect(outcome(withinASecond, command(99, 105), acknowledged(100), arrives(105))).toBe('late');
     const pause = fault(91, 105, { scope: 'server' });
-    expect(outcome(withinASecond, command(90, 92), pause, confirmed(100), arrives(105))).toBe('passed delayed');
+    expect(outcome(withinASecond, command(90, 92), pause, acknowledged(100), arrives(105))).toBe('passed delayed');
   });
 });
 
@@ -158,44 +158,44 @@ describe('under a history of an hour, a step of a clock', () => {
   });
 
   it('exempts a missing delivery, unless it was skipped or overdue before', () => {
-    expect(outcome(anHour, confirmed(100), step(110, 4000))).toBe('passed clock-step');
-    expect(outcome({}, confirmed(100), step(110, 4000))).toBe('lost');
-    expect(outcome(anHour, confirmed(100), works(105, 'later'), step(110, 4000))).toBe('lost');
-    expect(outcome(anHour, confirmed(100), step(170, 4000))).toBe('lost');
+    expect(outcome(anHour, acknowledged(100), step(110, 4000))).toBe('passed clock-step');
+    expect(outcome({}, acknowledged(100), step(110, 4000))).toBe('lost');
+    expect(outcome(anHour, acknowledged(100), works(105, 'later'), step(110, 4000))).toBe('lost');
+    expect(outcome(anHour, acknowledged(100), step(170, 4000))).toBe('lost');
   });
 });
 
 describe('a message is overdue', () => {
   it('even if it comes later', () => {
-    expect(outcome({}, fault(90, 110), confirmed(100), arrives(170))).toBe('passed');
-    expect(outcome({}, fault(90, 110), confirmed(100), arrives(171))).toBe('stuck');
+    expect(outcome({}, fault(90, 110), acknowledged(100), arrives(170))).toBe('passed');
+    expect(outcome({}, fault(90, 110), acknowledged(100), arrives(171))).toBe('stuck');
   });
 
   it('even if a second fault follows', () => {
-    expect(outcome({}, confirmed(100), fault(150, 300), arrives(301))).toBe('passed');
-    expect(outcome({}, confirmed(100), fault(170, 300), arrives(301))).toBe('stuck');
+    expect(outcome({}, acknowledged(100), fault(150, 300), arrives(301))).toBe('passed');
+    expect(outcome({}, acknowledged(100), fault(170, 300), arrives(301))).toBe('stuck');
   });
 
   it('even if the client then leaves', () => {
-    const missed = [...confirmed(100), ...at(101, 'a delivered m')];
+    const missed = [...acknowledged(100), ...at(101, 'a delivered m')];
     expect(outcome({}, missed, at(150, 'b left'))).toBe('passed left');
     expect(outcome({}, missed, at(170, 'b left'))).toBe('stuck');
   });
 
   it('even if a restarted client gets it behind a duplicate', () => {
-    const missed = [...confirmed(100), ...at(101, 'a delivered m')];
+    const missed = [...acknowledged(100), ...at(101, 'a delivered m')];
     expect(outcome({}, missed, at(300, 'b restarted; b delivered first; b delivered m'))).toBe('stuck');
   });
 
   it('even at its sender, where it may be a local echo', () => {
     const deliveries = [...at(101, 'b delivered m'), ...at(300, 'a delivered m')];
-    expect(outcome({ guarantees: { order: 'none' } }, confirmed(100), deliveries)).toBe('stuck');
+    expect(outcome({ guarantees: { order: 'none' } }, acknowledged(100), deliveries)).toBe('stuck');
   });
 
   it('unless the backlog before it shrinks', () => {
-    const job = (sentSeconds: number) => [...confirmed(sentSeconds, 'job'), ...at(150, 'b delivered job')];
-    expect(outcome(queue, job(99), confirmed(100), fault(200, 201))).toContain('passed');
-    expect(outcome(queue, job(140), confirmed(100), fault(200, 201))).toBe('lost');
+    const job = (sentSeconds: number) => [...acknowledged(sentSeconds, 'job'), ...at(150, 'b delivered job')];
+    expect(outcome(queue, job(99), acknowledged(100), fault(200, 201))).toContain('passed');
+    expect(outcome(queue, job(140), acknowledged(100), fault(200, 201))).toBe('lost');
   });
 });
 
@@ -206,22 +206,22 @@ describe('a stated latency', () => {
     ['a server forgets it', inMemory, (seconds: number) => fault(seconds, 110)],
     ['a fault delays it', {}, (seconds: number) => [...fault(seconds, 110), ...arrives(111)]],
   ])('holds for a missing message until %s', (_, options, end) => {
-    expect(outcome({ ...withinASecond, ...options }, confirmed(100), end(101))).toContain('passed');
-    expect(outcome({ ...withinASecond, ...options }, confirmed(100), end(102))).toBe('late');
+    expect(outcome({ ...withinASecond, ...options }, acknowledged(100), end(101))).toContain('passed');
+    expect(outcome({ ...withinASecond, ...options }, acknowledged(100), end(102))).toBe('late');
   });
 
   it('does not hold for a tolerated loss, even if the clients leave much later', () => {
-    const lost = [...fault(99, 101), ...confirmed(100)];
+    const lost = [...fault(99, 101), ...acknowledged(100)];
     expect(outcome({ ...withinASecond, ...inMemory }, lost, at(300, 'a left; b left'))).toBe('passed not-persisted');
   });
 
   it('holds again after a fault', () => {
-    expect(outcome(withinASecond, fault(10, 11), confirmed(100), arrives(102))).toBe('late');
+    expect(outcome(withinASecond, fault(10, 11), acknowledged(100), arrives(102))).toBe('late');
   });
 });
 
 describe('a subscription that ends instead of bringing the message', () => {
-  const missed = [...confirmed(100), ...at(100.1, 'a delivered m')];
+  const missed = [...acknowledged(100), ...at(100.1, 'a delivered m')];
   it.each([
     ['inconclusive connection-ended', at(101, 'b unsubscribed')],
     ['not-delivered', at(110, 'b unsubscribed')],
@@ -240,14 +240,14 @@ it.each([
   [101, 'reconnected-client'],
   [103, 'connected-client'],
 ])('a client that subscribes again at %d s misses a message of 100 s as a %s', (seconds, viewpoint) => {
-  const skipped = [...confirmed(100), ...at(100.1, 'a delivered m'), ...works(102, 'next')];
+  const skipped = [...acknowledged(100), ...at(100.1, 'a delivered m'), ...works(102, 'next')];
   expect(check({}, skipped, at(seconds, 'b unsubscribed; b subscribed')).findings).toMatchObject([
     { key: { at: viewpoint } },
   ]);
 });
 
 it('a disconnect that the client does not report counts, whatever it has reported before', () => {
-  const skipped = [...confirmed(100), ...at(100.1, 'a delivered m'), ...works(102, 'next')];
+  const skipped = [...acknowledged(100), ...at(100.1, 'a delivered m'), ...works(102, 'next')];
   const offline = fault(99, 101, { scope: 'client', node: 'b', name: 'disconnect' });
   expect(check({}, at(10, 'b unsubscribed; b subscribed'), offline, skipped).findings).toMatchObject([
     { key: { at: 'reconnected-client' } },
@@ -256,7 +256,7 @@ it('a disconnect that the client does not report counts, whatever it has reporte
 
 describe('a complete log is no pass', () => {
   it('if a member joins again instead of getting a message', () => {
-    expect(outcome({}, confirmed(100), at(101, 'a delivered m; b joined'))).toBe('inconclusive rejoined');
+    expect(outcome({}, acknowledged(100), at(101, 'a delivered m; b joined'))).toBe('inconclusive rejoined');
   });
 
   it('if a member never subscribes', () => {
@@ -266,14 +266,14 @@ describe('a complete log is no pass', () => {
 
 it('counts a queue as recovered once a job has arrived, and its idle consumers are back', () => {
   const options = { guarantees: { to: 'one', delivery: 'at-most-once' } } as const;
-  const history = [fault(70, 80), confirmed(90, 'job'), at(91, 'b delivered job'), confirmed(100)];
+  const history = [fault(70, 80), acknowledged(90, 'job'), at(91, 'b delivered job'), acknowledged(100)];
   expect(check(options, ...history).counts.violated.lost).toBeUndefined();
   expect(check(options, ...history, at(81, 'a subscribed')).counts.violated.lost).toBe(1);
 });
 
 it('counts the backlog of other rooms as progress', () => {
   const older = at(99, 'a joined in side; b joined in side; a broadcast older in side');
-  expect(outcome({}, older, confirmed(100), arrives(150, 'older'), arrives(200))).toBe('passed');
+  expect(outcome({}, older, acknowledged(100), arrives(150, 'older'), arrives(200))).toBe('passed');
 });
 
 describe('a failed send', () => {
@@ -283,13 +283,13 @@ describe('a failed send', () => {
   });
 
   it('is not exempted by a fault long after the next message has arrived', () => {
-    expect(outcome({}, fails(100), fault(140, 141))).toBe('passed unconfirmed');
+    expect(outcome({}, fails(100), fault(140, 141))).toBe('passed unacknowledged');
     expect(outcome({}, fails(100), works(102, 'next'), fault(140, 141))).toBe('lost');
   });
 
   it('needs a fault, and a delay counts only while the sender waits', () => {
     const delay = (seconds: number) => fault(seconds, seconds, { scope: 'network', onlyDelays: true });
-    expect(outcome({}, fails(100), delay(100.5))).toBe('passed unconfirmed');
+    expect(outcome({}, fails(100), delay(100.5))).toBe('passed unacknowledged');
     expect(outcome({}, delay(99), fails(100), delay(102))).toBe('lost');
   });
 
@@ -303,14 +303,14 @@ describe('a failed send', () => {
 
 describe('a log that may lack lines', () => {
   it('is inconclusive for a room without members', () => {
-    const { verdict, questions } = check({ isComplete: false }, at(5, 'a broadcast m in attic; m accepted'));
+    const { verdict, questions } = check({ isComplete: false }, at(5, 'a broadcast m in attic; m acknowledged'));
     expect([verdict, questions[0]?.reason]).toEqual(['inconclusive', expect.stringContaining('room attic')]);
   });
 
   it.each([undefined, 'total', 'per-sender', 'none'] as const)(
     'expects at a subscriber the messages between two that it got: %s',
     (order) => {
-      const sender = ['m1', 'm2', 'm3'].flatMap((id) => confirmed(0, id));
+      const sender = ['m1', 'm2', 'm3'].flatMap((id) => acknowledged(0, id));
       const verdictOf = (got: string) =>
         checkFiles([sender, at(0, `b subscribed; ${got}`)], { guarantees: { to: 'subscribed', order } }).verdict;
       expect(verdictOf('b delivered m2; b delivered m3')).toBe('passed');
@@ -322,8 +322,8 @@ describe('a log that may lack lines', () => {
 describe('the ledger', () => {
   it('has one state for each message and receiver, and the fault behind each tolerated loss', () => {
     const cut = fault(9, 11, { scope: 'client', node: 'b', name: 'cut' });
-    const refused = at(20, 'a broadcast spam; spam refused');
-    expect(check(atMostOnce, cut, confirmed(10), refused, at(30, 'c joined')).counts.ledger).toEqual({
+    const rejected = at(20, 'a broadcast spam; spam rejected');
+    expect(check(atMostOnce, cut, acknowledged(10), rejected, at(30, 'c joined')).counts.ledger).toEqual({
       total: 9,
       delivered: 2,
       notExpected: 5,
@@ -339,12 +339,12 @@ describe('the ledger', () => {
           fault: { name: 'cut', nodes: ['b'], startUs: 9e6, endUs: 11e6 },
         },
       ],
-      undecidedConfirmed: [],
+      undecidedAcknowledged: [],
     });
   });
 
   it('lists only the first losses', () => {
-    const many = Array.from({ length: 60 }, (_, nth) => confirmed(10, `m${nth}`));
+    const many = Array.from({ length: 60 }, (_, nth) => acknowledged(10, `m${nth}`));
     const { tolerated, toleratedLosses } = check(atMostOnce, fault(9, 11), ...many).counts.ledger;
     expect([tolerated, toleratedLosses.length]).toEqual([120, 100]);
   });
@@ -363,8 +363,8 @@ describe('the longest outage', () => {
   });
 
   it('begins when the fault has ended', () => {
-    expect(outageOf(confirmed(100), arrives(140))).toBeNull();
-    expect(outageOf(fault(90, 130), confirmed(100), arrives(140))).toMatchObject({ startUs: 130e6, durationUs: 10e6 });
+    expect(outageOf(acknowledged(100), arrives(140))).toBeNull();
+    expect(outageOf(fault(90, 130), acknowledged(100), arrives(140))).toMatchObject({ startUs: 130e6, durationUs: 10e6 });
   });
 
   it('names the one receiver that gets nothing', () => {
@@ -374,10 +374,10 @@ describe('the longest outage', () => {
   });
 });
 
-it('a silent member in a file of its own leaves confirmed messages undecided', () => {
-  const sender = [...at(0, 'a joined'), ...confirmed(1), ...at(2, 'a delivered m')];
+it('a silent member in a file of its own leaves acknowledged messages undecided', () => {
+  const sender = [...at(0, 'a joined'), ...acknowledged(1), ...at(2, 'a delivered m')];
   const files = [sender, at(0, 'b joined; b delivered m'), at(0, 'c joined')];
-  expect(checkFiles(files, { isComplete: true }).counts.ledger.undecidedConfirmed).toEqual([
+  expect(checkFiles(files, { isComplete: true }).counts.ledger.undecidedAcknowledged).toEqual([
     { message: 'm', room: 'general', receiver: 'c', reason: 'no-common-clock', fault: null },
   ]);
 });
@@ -387,18 +387,18 @@ describe('under crash-stop, a server without persistence', () => {
   const stops = fault(101, 102).slice(0, 1);
 
   it('may take a message with it, but not a later one', () => {
-    expect(outcome(inMemory, crashStop, confirmed(100), stops)).toBe('passed not-persisted');
-    expect(outcome(inMemory, crashStop, stops, confirmed(200))).toBe('lost');
+    expect(outcome(inMemory, crashStop, acknowledged(100), stops)).toBe('passed not-persisted');
+    expect(outcome(inMemory, crashStop, stops, acknowledged(200))).toBe('lost');
   });
 
   it('exempts no disagreement among correct clients', () => {
-    const history = [...confirmed(100), ...at(100.5, 'b delivered m'), ...stops];
+    const history = [...acknowledged(100), ...at(100.5, 'b delivered m'), ...stops];
     expect(outcome(inMemory, history)).toBe('passed not-persisted');
     expect(outcome(inMemory, crashStop, history)).toBe('not-delivered');
   });
 
   it('violates only uniformity if the client with the message stops too', () => {
-    const history = [...crashStop, ...confirmed(100), ...at(100.5, 'b delivered m; b stopped'), ...stops];
+    const history = [...crashStop, ...acknowledged(100), ...at(100.5, 'b delivered m; b stopped'), ...stops];
     expect(check(inMemory, history).findings).toMatchObject([{ check: 'uniformity' }]);
     expect(outcome({ guarantees: { persisted: false, uniform: false } }, history)).toBe('passed not-persisted');
   });
@@ -416,7 +416,7 @@ describe('among peers', () => {
   });
 
   it('a fault of a third peer exempts a delay, but its end for good does not', () => {
-    const slow = [...peers, ...confirmed(100), ...arrives(300)];
+    const slow = [...peers, ...acknowledged(100), ...arrives(300)];
     expect(outcome({}, slow, outageOf('c', 290))).toBe('passed');
     expect(outcome({}, slow, outageOf('c').slice(0, 1), at(101, 'c stopped'))).toBe('stuck');
   });
@@ -424,16 +424,16 @@ describe('among peers', () => {
   it('only persistence is violated if each peer with the message has restarted', () => {
     const history = (node: string) => [
       ...peers,
-      ...at(100, 'a broadcast m; a delivered m; m accepted'),
+      ...at(100, 'a broadcast m; a delivered m; m acknowledged'),
       ...outageOf(node),
       ...at(101, `${node} restarted`),
     ];
-    expect(check({}, history('a')).findings).toMatchObject([{ check: 'accepted-lost' }]);
+    expect(check({}, history('a')).findings).toMatchObject([{ check: 'acknowledged-lost' }]);
     expect(outcome(inMemory, history('a'))).toBe('passed not-persisted');
     expect(outcome(inMemory, history('b'))).toBe('not-delivered');
   });
 });
 
-it('expects a message that a server has confirmed, even if its sender stops and nothing is uniform', () => {
-  expect(outcome({ guarantees: { uniform: false } }, confirmed(100), at(101, 'a delivered m; a stopped'))).toBe('lost');
+it('expects a message that a server has acknowledged, even if its sender stops and nothing is uniform', () => {
+  expect(outcome({ guarantees: { uniform: false } }, acknowledged(100), at(101, 'a delivered m; a stopped'))).toBe('lost');
 });

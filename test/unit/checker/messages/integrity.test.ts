@@ -83,41 +83,41 @@ describeHistories('integrity', covered, [
        c3 wants join j; s1 adds c3 by j behind 2; s1 applies c at 3; c3 delivers a b c at 1`,
   ),
   rejects(
-    'refused-yet-delivered',
-    'a refused message is committed all the same',
-    'c1 broadcasts a; c1 learns a refused; s1 applies a at 1',
+    'rejected-yet-delivered',
+    'a rejected message is committed all the same',
+    'c1 broadcasts a; c1 learns a rejected; s1 applies a at 1',
   ),
   rejects(
-    'refused-yet-delivered',
-    'a committed message is refused',
-    'c1 broadcasts a; s1 applies a at 1; c1 learns a refused',
+    'rejected-yet-delivered',
+    'a committed message is rejected',
+    'c1 broadcasts a; s1 applies a at 1; c1 learns a rejected',
   ),
   rejects(
-    'refused-yet-delivered',
-    'a refused message is delivered all the same',
-    'c1 broadcasts a; c1 learns a refused; c2 delivers a at 1',
+    'rejected-yet-delivered',
+    'a rejected message is delivered all the same',
+    'c1 broadcasts a; c1 learns a rejected; c2 delivers a at 1',
     { observes: [] },
   ),
   rejects(
-    'refused-yet-delivered',
-    'a delivered message is refused',
-    'c1 broadcasts a; c2 delivers a at 1; c1 learns a refused',
+    'rejected-yet-delivered',
+    'a delivered message is rejected',
+    'c1 broadcasts a; c2 delivers a at 1; c1 learns a rejected',
     { observes: [] },
   ),
   rejects(
-    'accepted-and-refused',
-    'accepted, then refused',
-    'c1 broadcasts a; c1 learns a accepted; c1 learns a refused',
+    'acknowledged-and-rejected',
+    'acknowledged, then rejected',
+    'c1 broadcasts a; c1 learns a acknowledged; c1 learns a rejected',
   ),
   rejects(
-    'accepted-and-refused',
-    'accepted, then unknown, then refused',
-    'c1 broadcasts a; c1 learns a accepted; c1 learns a unknown; c1 learns a refused',
+    'acknowledged-and-rejected',
+    'acknowledged, then unknown, then rejected',
+    'c1 broadcasts a; c1 learns a acknowledged; c1 learns a unknown; c1 learns a rejected',
   ),
   rejects(
-    'accepted-and-refused',
-    'refused, then accepted',
-    'c1 broadcasts a; c1 learns a refused; c1 learns a accepted',
+    'acknowledged-and-rejected',
+    'rejected, then acknowledged',
+    'c1 broadcasts a; c1 learns a rejected; c1 learns a acknowledged',
   ),
 
   rejects(
@@ -128,13 +128,13 @@ describeHistories('integrity', covered, [
   ),
 
   accepts(
-    'refused messages are never delivered',
-    'c1 broadcasts a b; c1 learns a refused; s1 applies b at 1; c1 c2 c3 deliver b at 1',
+    'rejected messages are never delivered',
+    'c1 broadcasts a b; c1 learns a rejected; s1 applies b at 1; c1 c2 c3 deliver b at 1',
   ),
   accepts(
-    'accepted is said twice, and a later unknown takes nothing back',
+    'acknowledged is said twice, and a later unknown takes nothing back',
     `c1 broadcasts a; s1 applies a at 1; g1 crashes; g1 boots
-       c1 learns a unknown; c1 learns a accepted; c1 learns a accepted
+       c1 learns a unknown; c1 learns a acknowledged; c1 learns a acknowledged
        c1 learns a unknown; c1 c2 c3 deliver a at 1`,
   ),
   accepts(
@@ -145,6 +145,6 @@ describeHistories('integrity', covered, [
   accepts(
     'an unknown outcome, and the message stands once after all',
     `c1 broadcasts a; s1 crashes; s1 boots; c1 learns a unknown; s1 applies a at 1; c1 c2 c3 deliver a at 1
-       c1 begins a; c1 learns a accepted`,
+       c1 begins a; c1 learns a acknowledged`,
   ),
 ]);

@@ -1,7 +1,7 @@
 import { accepts, checksOfKinds, describeHistories, rejects } from '../../../support/history-suite.ts';
 
 const almost =
-  'c1 c2 c3 c4 c5 connect to g1; c6 connects to g2; c1 broadcasts a; s1 s2 s3 apply a at 1; c1 learns a accepted; c1 c2 deliver a at 1';
+  'c1 c2 c3 c4 c5 connect to g1; c6 connects to g2; c1 broadcasts a; s1 s2 s3 apply a at 1; c1 learns a acknowledged; c1 c2 deliver a at 1';
 const connected = 'c1 c2 c3 c4 c5 connect to g1; c6 connects to g2';
 
 describeHistories('latency', checksOfKinds('late'), [
@@ -19,8 +19,8 @@ describeHistories('latency', checksOfKinds('late'), [
   ),
   rejects(
     'late',
-    'a delivery six seconds after it was accepted, and one second after it was applied',
-    `${connected}; c1 broadcasts a; c1 learns a accepted; waits 5000; s1 applies a at 1; waits 1000
+    'a delivery six seconds after it was acknowledged, and one second after it was applied',
+    `${connected}; c1 broadcasts a; c1 learns a acknowledged; waits 5000; s1 applies a at 1; waits 1000
        c1 c2 c3 deliver a at 1`,
   ),
   rejects(
@@ -69,7 +69,7 @@ describeHistories('latency', checksOfKinds('late'), [
     'late',
     'a delivery that is late to a client that talks to replicas itself',
     `c3 connects to s1; c1 c2 c4 c5 connect to g1; c6 connects to g2; c1 broadcasts a; s1 s2 s3 apply a at 1
-       c1 learns a accepted; c1 c2 deliver a at 1; waits 6000; c3 delivers a at 1`,
+       c1 learns a acknowledged; c1 c2 deliver a at 1; waits 6000; c3 delivers a at 1`,
   ),
   rejects(
     'late',
@@ -96,12 +96,12 @@ describeHistories('latency', checksOfKinds('late'), [
     'late',
     'a delivery that is late while a replica is down that does not vote',
     `${connected}; s1 s2 votes s1+s2 epoch 1; c1 broadcasts a; s1 s2 write a epoch 1; s1 applies a at 1
-       c1 learns a accepted; c1 c2 deliver a at 1; s3 crashes; waits 6000; c3 delivers a at 1; s3 boots`,
+       c1 learns a acknowledged; c1 c2 deliver a at 1; s3 crashes; waits 6000; c3 delivers a at 1; s3 boots`,
   ),
 
   accepts(
     'a client that catches up with one message every three seconds',
-    `${almost}; c1 broadcasts b; s1 s2 s3 apply b at 2; c1 learns b accepted; c1 c2 deliver b at 2; waits 3000
+    `${almost}; c1 broadcasts b; s1 s2 s3 apply b at 2; c1 learns b acknowledged; c1 c2 deliver b at 2; waits 3000
        c3 delivers a at 1; waits 3000; c3 delivers b at 2`,
   ),
   accepts('a delivery after four seconds', `${almost}; waits 4000; c3 delivers a at 1`),
@@ -152,7 +152,7 @@ describeHistories('latency', checksOfKinds('late'), [
   accepts(
     'a delivery that is late to a client that is cut off from the replicas it talks to',
     `c3 connects to s3; c1 c2 c4 c5 connect to g1; c6 connects to g2; c1 broadcasts a; s1 s2 s3 apply a at 1
-       c1 learns a accepted; c1 c2 deliver a at 1; severs c3 from s1+s2; waits 60000; mends; waits 4000
+       c1 learns a acknowledged; c1 c2 deliver a at 1; severs c3 from s1+s2; waits 60000; mends; waits 4000
        c3 delivers a at 1`,
   ),
   accepts(
@@ -175,7 +175,7 @@ describeHistories('latency', checksOfKinds('late'), [
   accepts(
     'a delivery that is late while one of two voters is down',
     `${connected}; s1 s2 votes s1+s2 epoch 1; c1 broadcasts a; s1 s2 write a epoch 1; s1 applies a at 1
-       c1 learns a accepted; c1 c2 deliver a at 1; s2 crashes; waits 60000; c3 delivers a at 1; s2 boots
+       c1 learns a acknowledged; c1 c2 deliver a at 1; s2 crashes; waits 60000; c3 delivers a at 1; s2 boots
        s2 applies a at 1`,
   ),
   accepts(
@@ -189,7 +189,7 @@ describeHistories('latency', checksOfKinds('late'), [
   ),
   accepts(
     'a late delivery in a deleted room, and none',
-    `${connected}; c1 broadcasts a; s1 s2 s3 apply a at 1; c1 learns a accepted; c1 delivers a at 1
+    `${connected}; c1 broadcasts a; s1 s2 s3 apply a at 1; c1 learns a acknowledged; c1 delivers a at 1
        g1 wants delete; s1 deletes behind 1; waits 60000; c3 delivers a at 1; c2 disconnects; c2 connects to g1`,
   ),
 ]);

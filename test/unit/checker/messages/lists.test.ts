@@ -32,9 +32,9 @@ function check(script: string, options: CheckOptions = {}) {
   return checkHistory(recording, { isComplete: true, healWithinMs: 60_000, ...options });
 }
 
-const sent = (...ids: readonly string[]) => ids.map((id) => `a broadcast ${id}; ${id} accepted`).join('; ');
+const sent = (...ids: readonly string[]) => ids.map((id) => `a broadcast ${id}; ${id} acknowledged`).join('; ');
 const four = sent('m1', 'm2', 'm3', 'm4');
-const concurrent = 'x broadcast m1; y broadcast m2; z broadcast m3; m1 accepted; m2 accepted; m3 accepted';
+const concurrent = 'x broadcast m1; y broadcast m2; z broadcast m3; m1 acknowledged; m2 acknowledged; m3 acknowledged';
 const anyOrder: CheckOptions = { guarantees: { order: 'none' } };
 const perSender: CheckOptions = { guarantees: { order: 'per-sender' } };
 const atLeastOnce: CheckOptions = { guarantees: { delivery: 'at-least-once' } };
@@ -48,7 +48,7 @@ describe('a list', () => {
     ['drops its oldest entries', `${four}; b: m1 m2 m3 m4; b: m3 m4`],
     ['is loaded again', `${four}; b: m1 m2 m3 m4; b:; b: m3 m4; b restarted; b: m4; b: m1 m2 m3 m4`],
     ['moves an echo when it settles', `b broadcast own; b: own?; ${sent('m1')}; b: own? m1; b: m1 own`],
-    ['keeps or drops a refused echo', `${sent('m1')}; b broadcast own; own refused; b: m1 own?; b: m1`],
+    ['keeps or drops a rejected echo', `${sent('m1')}; b broadcast own; own rejected; b: m1 own?; b: m1`],
     ['begins with one of concurrent messages', `${concurrent}; b: m3`],
     ['has a retry without its first copy', `${concurrent}; c joined; c: m1 m2 m3 m1; b: m3 m1`, atLeastOnce],
     ['has a redelivery of what has scrolled out', `${four}; b: m1 m2 m3 m4; b: m2 m3 m4 m1`, atLeastOnce],
@@ -71,12 +71,12 @@ describe('a list', () => {
     ['b shows m1 below m2', `${four}; b: m2 m1 m3 m4; b: ^ m2 m1 m3 m4`, atLeastOnce],
     ['b shows ghost in general, but nobody sent it', 'b: ghost?'],
     ['b shows m1 as', 'a broadcast m1=hello; b: m1=hallo'],
-    ['b got m1, which was refused', 'a broadcast m1; m1 refused; b: m1'],
+    ['b got m1, which was rejected', 'a broadcast m1; m1 rejected; b: m1'],
     ['no client ever got it; b shows [m1, m2, m4]', `${four}; b: m1 m2 m4`],
     ['no client ever got it; b shows […, m2, m3]', `${four}; b: m1 m2 m3`],
     ['no client ever got it; b shows […, m3, m4 (pending)]', `${four}; b: m1 m2 m3 m4?`],
-    ['b shows [m1, m3, late]', `c broadcast late; ${sent('m1', 'm2', 'm3')}; late accepted; b: m1 m3 late`],
-    ['m1 was confirmed to a, and no client ever got it', `${four}; b: ^ m2 m3 m4`],
+    ['b shows [m1, m3, late]', `c broadcast late; ${sent('m1', 'm2', 'm3')}; late acknowledged; b: m1 m3 late`],
+    ['m1 was acknowledged to a, and no client ever got it', `${four}; b: ^ m2 m3 m4`],
     ['b never got m2, which c got', `${concurrent}; c joined; c: m1 m2 m3; b: m1 m3`],
     ['m2 has vanished from the list of b: [m1, m3, m4]', `${four}; b: m1 m2 m3 m4; b: m1 m3 m4`],
     ['m2 has vanished', `${concurrent}; b: m1 m2 m3; b: m1 m3`, anyOrder],
@@ -85,9 +85,9 @@ describe('a list', () => {
     ['has vanished from the list of b: []', `${four}; b: m1 m2 m3 m4; b restarted`],
     ['ms for m2', `${four}; b: m1 m3 m4; wait; b: m1 m2 m3 m4`],
     ['ms for m2', `${four}; b: m1 m3 m4; wait; b: m3 m4`],
-    ['m3 was confirmed to a, but the final read of reader lacks it', `${four}; b: m1 m2 m3 m4; reader: m2 m4`],
+    ['m3 was acknowledged to a, but the final read of reader lacks it', `${four}; b: m1 m2 m3 m4; reader: m2 m4`],
     [
-      'm1 was confirmed to a, but the final read of reader lacks it',
+      'm1 was acknowledged to a, but the final read of reader lacks it',
       `${four}; b: m1 m2 m3 m4; crash; reader: ^ m2 m3 m4`,
     ],
   ])('gives the finding "%s"', (description, script, options) => {

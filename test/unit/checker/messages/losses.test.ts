@@ -72,21 +72,21 @@ describeHistories('losses', checksOfKinds('lost', 'not-delivered', 'stuck'), [
   ),
   rejects(
     'validity',
-    'a probe that is accepted and nobody delivers',
+    'a probe that is acknowledged and nobody delivers',
     `healed; c1 broadcasts probe-general-c1; s1 applies probe-general-c1 at 1
-       c1 learns probe-general-c1 accepted; overdue`,
+       c1 learns probe-general-c1 acknowledged; overdue`,
   ),
   rejects(
     'overdue',
-    'a delivery long after the confirmation',
-    'c1 broadcasts a; c1 learns a accepted; waits 200000; c1 c2 c3 deliver a at 1',
+    'a delivery long after the acknowledgement',
+    'c1 broadcasts a; c1 learns a acknowledged; waits 200000; c1 c2 c3 deliver a at 1',
     { observes: [] },
   ),
   rejects('validity', 'no outcome of what was never begun', 'c1 asks a; healed; overdue'),
   rejects(
     ['validity', 'unresolved'],
-    'accepted, and never applied',
-    'c1 broadcasts a b; c1 learns a accepted; s1 applies b at 1; c1 c2 c3 deliver b at 1; overdue',
+    'acknowledged, and never applied',
+    'c1 broadcasts a b; c1 learns a acknowledged; s1 applies b at 1; c1 c2 c3 deliver b at 1; overdue',
   ),
   rejects(
     'validity',
@@ -154,8 +154,8 @@ describeHistories('losses', checksOfKinds('lost', 'not-delivered', 'stuck'), [
   ),
   rejects(
     'stale',
-    'a read that misses what its own client was told is accepted',
-    `c1 broadcasts a; s1 applies a at 1; c1 learns a accepted; c1 reads 1 from 1
+    'a read that misses what its own client was told is acknowledged',
+    `c1 broadcasts a; s1 applies a at 1; c1 learns a acknowledged; c1 reads 1 from 1
        c1 returns 1 from 1 items head 0 oldest 1; c1 c2 c3 deliver a at 1`,
   ),
   rejects(
@@ -173,46 +173,46 @@ describeHistories('losses', checksOfKinds('lost', 'not-delivered', 'stuck'), [
   ),
   rejects(
     'stale',
-    'a read that misses a confirmed message that is applied only later',
-    `c1 broadcasts a; c1 learns a accepted; c1 reads 1 from 1; c1 returns 1 from 1 items head 0 oldest 1
+    'a read that misses an acknowledged message that is applied only later',
+    `c1 broadcasts a; c1 learns a acknowledged; c1 reads 1 from 1; c1 returns 1 from 1 items head 0 oldest 1
        s1 applies a at 1; c1 c2 c3 deliver a at 1`,
   ),
   rejects(
     'stale',
-    'a read that misses a confirmed message that nobody has got yet, without `applied`',
-    `c1 broadcasts a; c1 learns a accepted; c1 reads 1 from 1; c1 returns 1 from 1 items head 0 oldest 1
+    'a read that misses an acknowledged message that nobody has got yet, without `applied`',
+    `c1 broadcasts a; c1 learns a acknowledged; c1 reads 1 from 1; c1 returns 1 from 1 items head 0 oldest 1
        c1 c2 c3 deliver a at 1`,
     { observes: ['readStarted', 'readReturned'] },
   ),
   rejects(
-    'accepted-lost',
+    'acknowledged-lost',
     'the page of the last message is empty',
     `${settled}; c1 reads 1 from 3; c1 returns 1 from 3 items head 3 oldest 1`,
   ),
   rejects(
-    'accepted-lost',
+    'acknowledged-lost',
     'the end is missing',
     `${settled}; c1 reads 1 from 1; c1 returns 1 from 1 items a b head 2 oldest 1`,
   ),
   rejects(
-    'accepted-lost',
+    'acknowledged-lost',
     'everything is gone',
     `${settled}; c1 reads 1 from 1; c1 returns 1 from 1 items head 0 oldest 1`,
   ),
   rejects(
-    'accepted-lost',
+    'acknowledged-lost',
     'the beginning is missing',
     `${settled}; c1 reads 1 from 1; c1 returns 1 from 2 items b c head 3 oldest 2`,
   ),
   rejects(
-    'accepted-lost',
+    'acknowledged-lost',
     'less is kept than retention demands',
     `${settled}; c1 reads 1 from 1; c1 returns 1 from 3 items c head 3 oldest 3`,
     { retention: 2 },
   ),
 
   rejects(
-    'accepted-lost',
+    'acknowledged-lost',
     'a final read with as many messages as retention keeps, but without the newest',
     `${settled}; c1 reads 1 from 1; c1 returns 1 from 1 items a b head 3 oldest 1
  c1 reads 2 from 3; c1 returns 2 from 3 items head 3 oldest 1`,
@@ -274,14 +274,14 @@ describeHistories('losses', checksOfKinds('lost', 'not-delivered', 'stuck'), [
   accepts(
     'a probe that is due to nobody, and that nobody delivers',
     `healed; c4 broadcasts probe-attic-c4 in attic; s1 applies probe-attic-c4 at 1 in attic
-       c4 learns probe-attic-c4 accepted in attic`,
+       c4 learns probe-attic-c4 acknowledged in attic`,
   ),
   accepts(
     'a probe that nobody delivers, because it is beyond retention by then',
     `healed; c4 broadcasts probe-attic-c4 in attic; c5 broadcasts probe-attic-c5 in attic
        c4 wants join j in attic; s1 adds c4 by j behind 0 in attic
-       s1 applies probe-attic-c4 probe-attic-c5 at 1 in attic; c4 learns probe-attic-c4 accepted in attic
-       c5 learns probe-attic-c5 accepted in attic; c4 truncates 1..1 in attic
+       s1 applies probe-attic-c4 probe-attic-c5 at 1 in attic; c4 learns probe-attic-c4 acknowledged in attic
+       c5 learns probe-attic-c5 acknowledged in attic; c4 truncates 1..1 in attic
        c4 delivers probe-attic-c5 at 2 in attic`,
     { retention: 1 },
   ),
@@ -314,7 +314,7 @@ describeHistories('losses', checksOfKinds('lost', 'not-delivered', 'stuck'), [
   ),
   accepts(
     'a read that misses what came after it began',
-    `c1 broadcasts a; c2 reads 1 from 1; s1 applies a at 1; c1 learns a accepted; c1 c2 c3 deliver a at 1
+    `c1 broadcasts a; c2 reads 1 from 1; s1 applies a at 1; c1 learns a acknowledged; c1 c2 c3 deliver a at 1
        c2 returns 1 from 1 items head 0 oldest 1`,
   ),
   accepts(
@@ -366,8 +366,8 @@ describeHistories('losses', checksOfKinds('lost', 'not-delivered', 'stuck'), [
     `c1 reads 1 from 1; ${settled}; c1 returns 1 from 1 items head 0 oldest 1`,
   ),
   accepts(
-    'accepted in a room without members, without `applied`',
-    'c1 broadcasts a in attic; c1 learns a accepted in attic',
+    'acknowledged in a room without members, without `applied`',
+    'c1 broadcasts a in attic; c1 learns a acknowledged in attic',
     { observes: [] },
   ),
   accepts(
@@ -376,7 +376,7 @@ describeHistories('losses', checksOfKinds('lost', 'not-delivered', 'stuck'), [
   ),
   accepts(
     'nothing of a deleted room need come back',
-    `c1 broadcasts a; s1 applies a at 1; c1 learns a accepted; g1 wants delete; s1 deletes behind 1; settled
+    `c1 broadcasts a; s1 applies a at 1; c1 learns a acknowledged; g1 wants delete; s1 deletes behind 1; settled
        c1 reads 1 from 1; c1 returns 1 from 1 items head 0 oldest 1`,
   ),
 ]);

@@ -35,13 +35,13 @@ describeHistories('order', checksOfKinds('out-of-order'), [
   ),
   rejects(
     'real-time',
-    'a message before one that was confirmed before it was sent',
-    'c1 broadcasts a; c1 learns a accepted; c2 broadcasts b; s1 applies b a at 1; c3 delivers b a at 1',
+    'a message before one that was acknowledged before it was sent',
+    'c1 broadcasts a; c1 learns a acknowledged; c2 broadcasts b; s1 applies b a at 1; c3 delivers b a at 1',
   ),
   rejects(
     'real-time',
-    'a message before the second of two that were confirmed before it was sent',
-    `c1 broadcasts a; c1 learns a accepted; c2 broadcasts b; c3 broadcasts d; c3 learns d accepted
+    'a message before the second of two that were acknowledged before it was sent',
+    `c1 broadcasts a; c1 learns a acknowledged; c2 broadcasts b; c3 broadcasts d; c3 learns d acknowledged
        c2 broadcasts e; s1 applies a b e d at 1; c3 delivers a b e d at 1`,
   ),
   rejects(
@@ -73,7 +73,7 @@ describeHistories('order', checksOfKinds('out-of-order'), [
   ),
   accepts(
     'messages that were broadcast side by side stand in any order',
-    'c1 broadcasts a; c2 broadcasts b; c1 learns a accepted; s1 applies b a at 1; c1 c2 c3 deliver b a at 1',
+    'c1 broadcasts a; c2 broadcasts b; c1 learns a acknowledged; s1 applies b a at 1; c1 c2 c3 deliver b a at 1',
   ),
 ]);
 

@@ -6,9 +6,9 @@ import { withCauses } from '../../../support/results.ts';
 const room = 'general';
 const [c1, c2] = [1, 2];
 
-const confirmed = (node: number, message: string, receivers: readonly number[]): HistoryFact[] => [
+const acknowledged = (node: number, message: string, receivers: readonly number[]): HistoryFact[] => [
   { type: 'sent', node, room, message },
-  { type: 'outcome', message, outcome: 'accepted' },
+  { type: 'outcome', message, outcome: 'acknowledged' },
   ...receivers.map((receiver) => ({ type: 'delivered', node: receiver, room, message }) as const),
 ];
 
@@ -26,7 +26,7 @@ function kindsAfterOversized(...later: readonly HistoryFact[]) {
   const facts: HistoryFact[] = [
     { type: 'joined', node: c1, room },
     { type: 'joined', node: c2, room },
-    ...confirmed(c1, 'first', [c1, c2]),
+    ...acknowledged(c1, 'first', [c1, c2]),
     { type: 'sent', node: c1, room, message: 'large', oversizedBytes: 9_000 },
     ...later,
   ];
@@ -36,16 +36,16 @@ function kindsAfterOversized(...later: readonly HistoryFact[]) {
 
 it('the sender of an unanswered oversized message need not send or receive anything more', () => {
   const queued = { type: 'sent', node: c1, room, message: 'queued' } as const;
-  expect(kindsAfterOversized(queued, ...confirmed(c2, 'm', [c2]))).toEqual([]);
+  expect(kindsAfterOversized(queued, ...acknowledged(c2, 'm', [c2]))).toEqual([]);
 });
 
 it('that sender must not skip a message', () => {
-  expect(kindsAfterOversized(...confirmed(c2, 'm1', [c2]), ...confirmed(c2, 'm2', [c1, c2]))).toEqual([
+  expect(kindsAfterOversized(...acknowledged(c2, 'm1', [c2]), ...acknowledged(c2, 'm2', [c1, c2]))).toEqual([
     'not-delivered',
   ]);
 });
 
 it('other clients must still send and receive', () => {
-  expect(kindsAfterOversized(...confirmed(c2, 'm', [c1]))).toEqual(['not-delivered']);
+  expect(kindsAfterOversized(...acknowledged(c2, 'm', [c1]))).toEqual(['not-delivered']);
   expect(kindsAfterOversized({ type: 'sent', node: c2, room, message: 'm' })).toEqual(['lost']);
 });

@@ -9,7 +9,7 @@ function checkRead(history: string | number, returned: string, extra: object = {
     { event: 'joined', node: 'c1', time: 0 },
     ...faults,
     ...[...'abcde'].flatMap((message, index) =>
-      ['broadcast', 'accepted', 'delivered'].map((event, step) => ({
+      ['broadcast', 'acknowledged', 'delivered'].map((event, step) => ({
         event,
         node: 'c1',
         message,

@@ -18,7 +18,7 @@ describe('a stuck cluster', () => {
     protocol: 'rooms',
     topology: { replicas: 3, gateways: 1, clients: 2, rooms: 1 },
     network: { latency: 'zone', loss: '2%' },
-    workload: { broadcasts: 40, every: '50ms', refused: '100%' },
+    workload: { broadcasts: 40, every: '50ms', rejected: '100%' },
     heal: { within: '20s' },
   } as const;
   const wipe = { at: '300ms', wipe: 's1r3' } as const;

@@ -43,13 +43,13 @@ describe('requests', () => {
     expect(new Set(ids).size).toBe(1);
     expect(host.news().filter((line) => line.includes('outcome'))).toEqual([]);
     answer(host, client);
-    expect(host.news()).toEqual(['observe outcome general a accepted', 'send 1 changes']);
+    expect(host.news()).toEqual(['observe outcome general a acknowledged', 'send 1 changes']);
     client.receive(1, { kind: 'ack', id: ids[0] as string });
     expect(host.news()).toEqual([]);
     // What waited goes together.
     expect(requests(host).at(-1)?.changes).toHaveLength(2);
     answer(host, client);
-    expect(host.news()).toEqual(['observe outcome general b accepted', 'observe outcome general c accepted']);
+    expect(host.news()).toEqual(['observe outcome general b acknowledged', 'observe outcome general c acknowledged']);
     expect(host.timers.has('retry')).toBe(false);
   });
 

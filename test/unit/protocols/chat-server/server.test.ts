@@ -19,18 +19,18 @@ function request(id: string, ...changes: readonly Change[]): Packet {
 
 function start(
   file: Uint8Array = new Uint8Array(0),
-  confirmAfter: ServerOptions['confirmAfter'] = 'sync',
+  acknowledgeAfter: ServerOptions['acknowledgeAfter'] = 'sync',
   failing = '',
 ) {
   const host = new FakeHost<Packet>(1, new Map([[logFile, file]]));
   host.disk.failing.add(failing);
-  const server = new Server(host, { rooms: new Map([['general', [2, 3]]]), confirmAfter });
+  const server = new Server(host, { rooms: new Map([['general', [2, 3]]]), acknowledgeAfter });
   return { host, server };
 }
 
 /** A recovered server with clients 2 and 3 online and in `general`. */
-function started(file?: Uint8Array, confirmAfter?: ServerOptions['confirmAfter']) {
-  const { host, server } = start(file, confirmAfter);
+function started(file?: Uint8Array, acknowledgeAfter?: ServerOptions['acknowledgeAfter']) {
+  const { host, server } = start(file, acknowledgeAfter);
   host.runDisk();
   const recovery = host.news();
   for (const client of [2, 3]) server.receive(client, { kind: 'heartbeat', cursors: [] });
@@ -63,7 +63,7 @@ describe('the server', () => {
     expect(host.news()).toEqual(shown);
   });
 
-  it('confirms before the sync as a mutant, and only once', () => {
+  it('acknowledges before the sync as a mutant, and only once', () => {
     const { host, server } = started(undefined, 'write');
     server.receive(2, request('a'));
     host.disk.step();

@@ -73,13 +73,13 @@ describe('a client', () => {
     bytes: makeMessage(messageId, '').bytes,
   });
 
-  it('posts once and calls that accepted', () => {
+  it('posts once and calls that acknowledged', () => {
     const { host, process } = boot(3);
     process.perform?.({ kind: 'broadcast', room: 'general', message: makeMessage('c1-1', '') });
     expect(host.news()).toEqual([
       'observe broadcast general c1-1',
       'send 1 post',
-      'observe outcome general c1-1 accepted',
+      'observe outcome general c1-1 acknowledged',
     ]);
     expect([...host.timers]).toEqual([]);
   });
@@ -99,7 +99,7 @@ describe('a client', () => {
     process.perform?.({ kind: 'disconnect' });
     process.receive(1, show('c2-1'));
     process.perform?.({ kind: 'broadcast', room: 'general', message: makeMessage('c1-1', '') });
-    expect(host.news()).toEqual(['observe broadcast general c1-1', 'observe outcome general c1-1 refused offline']);
+    expect(host.news()).toEqual(['observe broadcast general c1-1', 'observe outcome general c1-1 rejected offline']);
     process.perform?.({ kind: 'connect' });
     process.receive(1, show('c2-1'));
     expect(host.news()).toEqual(['observe delivered general 0 c2-1']);

@@ -25,7 +25,7 @@ const cutOff = (node: string) => `{ at: 90ms, partition: { isolate: ${node} }, f
 /** The violated checks. `gw2` and `s1r2` take each command for one with the name `mistakenFor`, if that is given. */
 function checksOf(operations: readonly string[], faults = '', mistakenFor?: Command['name']): readonly string[] {
   const { scenario, protocol } = inlineScenario(`protocol: rooms, heal: { within: 3s },
-    topology: { shards: 2, gateways: 2, clients: 2, rooms: 1 }, workload: { broadcasts: 5, every: 10ms, refused: 50% },
+    topology: { shards: 2, gateways: 2, clients: 2, rooms: 1 }, workload: { broadcasts: 5, every: 10ms, rejected: 50% },
     operations: [${operations.join(', ')}], faults: [${faults}]`);
   const mistaken = (spec: NodeSpec): NodeSpec => ({
     ...spec,

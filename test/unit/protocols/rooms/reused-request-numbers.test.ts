@@ -14,8 +14,8 @@ it('clients that reuse request numbers notice it, and open a new session', () =>
   const clientsLoseCount = roomsWith({ ...correctRules, sessionAfter: (former) => former });
   const results = runSeeds(clientsLoseCount, scenario, 2);
   expect(verdicts(results)).toEqual(['passed']);
-  for (const { outcomes } of results) expect(outcomes.accepted + outcomes.refused).toBe(120);
+  for (const { outcomes } of results) expect(outcomes.acknowledged + outcomes.rejected).toBe(120);
 
   const nobodyLooks = roomsWith({ ...correctRules, sessionAfter: (former) => former, isSameDigest: () => true });
-  expect(violatedRules(runSeeds(nobodyLooks, scenario, 1))).toContain('persisted/accepted-before-durable');
+  expect(violatedRules(runSeeds(nobodyLooks, scenario, 1))).toContain('persisted/acknowledged-before-durable');
 });

@@ -7,7 +7,7 @@ it('counts the last outcome of each message, and no probes', () => {
   statistics.requested(1, { kind: 'broadcast', room: 'general', message: makeMessage('a', '') });
   statistics.requested(1, { kind: 'broadcast', room: 'general', message: makeMessage('b', ''), isProbe: true });
   statistics.outcome(1, 'general', 'a', 'unknown');
-  statistics.outcome(1, 'general', 'a', 'accepted');
-  statistics.outcome(1, 'general', 'b', 'refused');
-  expect([statistics.broadcasts, statistics.outcomes]).toEqual([1, { accepted: 1, refused: 0, unknown: 0 }]);
+  statistics.outcome(1, 'general', 'a', 'acknowledged');
+  statistics.outcome(1, 'general', 'b', 'rejected');
+  expect([statistics.broadcasts, statistics.outcomes]).toEqual([1, { acknowledged: 1, rejected: 0, unknown: 0 }]);
 });

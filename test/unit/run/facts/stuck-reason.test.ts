@@ -31,7 +31,7 @@ describe('a run whose quorum never returns', () => {
       outsideModel: [],
     });
     expect(reasonOf(result)).toMatch(
-      / got no message confirmed or delivered in general within 2s after heal; s1r2 and s1r3 are down since 200ms; /,
+      / got no message acknowledged or delivered in general within 2s after heal; s1r2 and s1r3 are down since 200ms; /,
     );
     // The probes and the final read each wait for `heal.within`.
     expect(result.virtualUs).toBeLessThan(5_000_000);

@@ -10,32 +10,32 @@ const unmetByOneRun = (all: readonly UnmetExpectation[]) => all.filter(({ ofPpm 
 describe('unmet expectations', () => {
   const shown = {
     requestedChanges: [],
-    confirmedChanges: { edit: 0, delete: 0, kick: 0 },
+    acknowledgedChanges: { edit: 0, delete: 0, kick: 0 },
     deliveries: 9,
     isSilent: false,
     faults: new Map(),
     sometimes: new Map(),
     nemesis: { faultCounts: [], labels: [], rulesOutsideModel: new Set<number>() },
   };
-  const told = (broadcasts: number, refused: number) =>
-    unmetExpectations(scenarioWith({ kind: 'passed' }), { ...shown, broadcasts, refused }).map(describeUnmet);
+  const told = (broadcasts: number, rejected: number) =>
+    unmetExpectations(scenarioWith({ kind: 'passed' }), { ...shown, broadcasts, rejected }).map(describeUnmet);
 
-  it('are none if few messages are refused', () => {
+  it('are none if few messages are rejected', () => {
     expect(told(400, 0)).toEqual([]);
     expect(told(400, 40)).toEqual([]);
     expect(told(0, 0)).toEqual([]);
   });
 
-  it('include a generated change without a confirmation, which another run may make up for', () => {
+  it('include a generated change without an acknowledgement, which another run may make up for', () => {
     const scenario = { ...scenarioWith({ kind: 'passed' }), isDrawn: true as const };
-    const all = unmetExpectations(scenario, { ...shown, broadcasts: 1, refused: 0, requestedChanges: ['delete'] });
-    expect(all.map(describeUnmet)).toEqual(['no delete was confirmed']);
+    const all = unmetExpectations(scenario, { ...shown, broadcasts: 1, rejected: 0, requestedChanges: ['delete'] });
+    expect(all.map(describeUnmet)).toEqual(['no delete was acknowledged']);
     expect(unmetByOneRun(all)).toEqual([]);
   });
 
-  it('include too many refused messages', () => {
-    expect(told(400, 41)).toEqual(['refused messages: 41, at most 40 allowed']);
-    expect(told(5, 1)).toEqual(['refused messages: 1, at most 0 allowed']);
+  it('include too many rejected messages', () => {
+    expect(told(400, 41)).toEqual(['rejected messages: 41, at most 40 allowed']);
+    expect(told(5, 1)).toEqual(['rejected messages: 1, at most 0 allowed']);
   });
 
   it('include random disk faults that never happened', () => {
@@ -48,7 +48,7 @@ describe('unmet expectations', () => {
         ...shown,
         faults,
         broadcasts: 0,
-        refused: 0,
+        rejected: 0,
       },
     );
     expect(lacks.map(describeUnmet)).toEqual([
@@ -61,14 +61,14 @@ describe('unmet expectations', () => {
     const passed = scenarioWith({ kind: 'passed' });
     const quorum = { ...passed, heal: { ...passed.heal, mode: 'quorum' } as const };
     const told = (...faults: (readonly [string, number])[]) =>
-      unmetExpectations(quorum, { ...shown, faults: new Map(faults), broadcasts: 0, refused: 0 }).map(describeUnmet);
+      unmetExpectations(quorum, { ...shown, faults: new Map(faults), broadcasts: 0, rejected: 0 }).map(describeUnmet);
     expect(told()).toEqual(['fault "retire" never happened']);
     expect(told(['retire', 1])).toEqual([]);
     expect(told(['wipe', 1])).toEqual([]);
   });
 
-  it('make a run inconclusive if too many messages are refused', () => {
-    const lacks = unmetExpectations(scenarioWith({ kind: 'passed' }), { ...shown, broadcasts: 400, refused: 41 });
+  it('make a run inconclusive if too many messages are rejected', () => {
+    const lacks = unmetExpectations(scenarioWith({ kind: 'passed' }), { ...shown, broadcasts: 400, rejected: 41 });
     expect(unmetByOneRun(lacks)).toEqual(lacks);
   });
 
@@ -83,7 +83,7 @@ describe('unmet expectations', () => {
       labels: ['crash', 'crash/2'],
       rulesOutsideModel: new Set<number>(),
     };
-    const lacks = unmetExpectations({ ...scenario, atLeast }, { ...shown, nemesis, broadcasts: 0, refused: 0 });
+    const lacks = unmetExpectations({ ...scenario, atLeast }, { ...shown, nemesis, broadcasts: 0, rejected: 0 });
     expect(lacks.map(({ kind, name }) => `${kind} ${name}`)).toEqual([
       'fault-rule crash/2',
       'fault-setting failed-read',
@@ -96,7 +96,7 @@ describe('unmet expectations', () => {
     const link = { ...scenario.network['client-server'], stragglePpm: 1, corruptPpm: 1 };
     const bandwidth = { bytesPerS: 1, bufferBytes: 1 };
     const network = { ...scenario.network, 'client-server': link, 'server-server': { ...link, bandwidth } };
-    const lacks = unmetExpectations({ ...scenario, network }, { ...shown, broadcasts: 1, refused: 0 });
+    const lacks = unmetExpectations({ ...scenario, network }, { ...shown, broadcasts: 1, rejected: 0 });
     expect(lacks.map(({ name }) => name)).toEqual(['straggler', 'corrupt', 'queued']);
     expect(unmetByOneRun(lacks)).toEqual(lacks);
   });
@@ -105,7 +105,7 @@ describe('unmet expectations', () => {
     const passed = scenarioWith({ kind: 'passed' });
     const scenario = { ...passed, disk: { ...passed.disk, failSyncPpm: 1, liePpm: 1 } };
     const missingInOneRun = (faults: ReadonlyMap<string, number>) =>
-      unmetByOneRun(unmetExpectations(scenario, { ...shown, faults, broadcasts: 0, refused: 0 })).map(
+      unmetByOneRun(unmetExpectations(scenario, { ...shown, faults, broadcasts: 0, rejected: 0 })).map(
         ({ name }) => name,
       );
     expect(missingInOneRun(new Map())).toEqual(['failed-sync', 'lying-sync']);
@@ -121,7 +121,7 @@ describe('unmet expectations', () => {
     const { faults } = loadScenario({ summary: 'x', protocol: 'chat-server', faults: rules }).scenario;
     const nemesis = { ...shown.nemesis, faultCounts: [0, 0, 1], labels: ['first', 'second', 'third'] };
     const scenario = { ...scenarioWith({ kind: 'passed' }), faults };
-    const lacks = unmetExpectations(scenario, { ...shown, nemesis, broadcasts: 0, refused: 0 });
+    const lacks = unmetExpectations(scenario, { ...shown, nemesis, broadcasts: 0, rejected: 0 });
     expect(lacks.map(({ name }) => name)).toEqual(['first', 'second']);
     expect(unmetByOneRun(lacks).map(({ name }) => name)).toEqual(['first']);
   });
@@ -133,7 +133,7 @@ describe('unmet expectations', () => {
     const narrow = { ...scenario, network: { ...scenario.network, 'client-server': link } };
     const told = (atLeast: typeof scenario.atLeast) => {
       const faults = new Map([['tail-drop', 1]]);
-      return unmetExpectations({ ...narrow, atLeast }, { ...shown, faults, broadcasts: 0, refused: 0 }).map(
+      return unmetExpectations({ ...narrow, atLeast }, { ...shown, faults, broadcasts: 0, rejected: 0 }).map(
         describeUnmet,
       );
     };

@@ -29,7 +29,7 @@ it.each([
   expect(virtualUs).toBeGreaterThan(10_000_000);
 });
 
-it('repeats a probe that a client with a backlog refuses', () => {
+it('repeats a probe that a client with a backlog rejects', () => {
   const { scenario, protocol } =
     inlineScenario(`protocol: rooms, topology: { clients: 1, rooms: 1 }, settings: { outbox: 1 },
     workload: { broadcasts: 1, every: 50ms }, faults: [{ at: 1ms, crash: replicas, restart: 1s }]`);

@@ -11,7 +11,7 @@ const quiet: WorkloadPlan = {
   senders: 'even',
   sizeBytes: { min: 5, max: 40 },
   reads: 0,
-  refusedPpm: 100_000,
+  rejectedPpm: 100_000,
   alphabet: 'ascii',
   membership: 0,
 };

@@ -58,9 +58,9 @@ const reports: Readonly<Record<ObservationName, readonly Action[]>> = {
     ({ observe }) => observe.broadcast('t1', 'a'),
   ],
   outcome: [
-    ({ observe }) => observe.outcome('a', 't1', 'accepted'),
-    ({ observe }) => observe.outcome('b', 't1', 'accepted'),
-    ({ observe }) => observe.outcome('a', 't2', 'accepted'),
+    ({ observe }) => observe.outcome('a', 't1', 'acknowledged'),
+    ({ observe }) => observe.outcome('b', 't1', 'acknowledged'),
+    ({ observe }) => observe.outcome('a', 't2', 'acknowledged'),
     ({ observe }) => observe.outcome('a', 't1', 'unknown'),
     ({ observe }) => observe.outcome('a', 't1', 'unknown', 'late'),
   ],

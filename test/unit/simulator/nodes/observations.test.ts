@@ -37,8 +37,8 @@ const message = 'expected a message ({ id, bytes })';
 const unfit: readonly Report[] = [
   ['client', 'broadcast', [7, 'a'], 'room 7, expected a string'],
   ['client', 'broadcast', ['general', undefined], 'messageId undefined, expected a string'],
-  ['client', 'outcome', ['general', 'a', 'maybe'], 'outcome "maybe", expected accepted, refused or unknown'],
-  ['client', 'outcome', ['general', 'a', 'refused', 7], 'reason 7, expected a string or undefined'],
+  ['client', 'outcome', ['general', 'a', 'maybe'], 'outcome "maybe", expected acknowledged, rejected or unknown'],
+  ['client', 'outcome', ['general', 'a', 'rejected', 7], 'reason 7, expected a string or undefined'],
   ['client', 'delivered', [undefined, 1, hello], 'room undefined, expected a string'],
   ['client', 'delivered', ['general', Number.NaN, hello], `position NaN, ${position}`],
   ['client', 'delivered', ['general', 0, hello], `position 0, ${position}`],
@@ -71,7 +71,7 @@ const unfit: readonly Report[] = [
 
 const strangers: readonly Report[] = [
   ['replica', 'delivered', ['general', 1, hello], 'which is for clients, and is a replica'],
-  ['gateway', 'outcome', ['general', 'a', 'accepted'], 'which is for clients, and is a gateway'],
+  ['gateway', 'outcome', ['general', 'a', 'acknowledged'], 'which is for clients, and is a gateway'],
   ['client', 'applied', ['general', 1, hello], 'which is for replicas, and is a client'],
   ['client', 'restored', ['general', 1], 'which is for replicas, and is a client'],
   ['gateway', 'becameLeader', [1, 1], 'which is for replicas, and is a gateway'],

@@ -69,7 +69,7 @@ describe('a room’s outbox', () => {
     done(4, 0);
     expect(sent()).toEqual(['submit 4: 1+3']);
     done(4, 2);
-    expect(settled()).toEqual(['t1 accepted', 't2 accepted']);
+    expect(settled()).toEqual(['t1 acknowledged', 't2 acknowledged']);
     expect(sent()).toEqual(['submit 4: 3+2']);
   });
 
@@ -99,13 +99,13 @@ describe('a room’s outbox', () => {
     expect(sent()).toEqual(['open after 4', 'submit 5: 1+1', 'inquire 5 behind 30']);
   });
 
-  it('refuses its sent requests if others were applied under their numbers, and sends the rest in a new session', () => {
+  it('rejects its sent requests if others were applied under their numbers, and sends the rest in a new session', () => {
     const { outbox, done, sent, settled } = scene();
     for (const nth of [1, 2, 3, 4]) outbox.add(message(nth), 0);
     done(4, 0);
     sent();
     done(4, 2, 99);
-    expect(settled()).toEqual([1, 2, 3].map((nth) => `t${nth} refused (another request has its number)`));
+    expect(settled()).toEqual([1, 2, 3].map((nth) => `t${nth} rejected (another request has its number)`));
     expect(sent()).toEqual(['open after 4']);
     done(5, 0);
     expect(sent()).toEqual(['submit 5: 1+1']);
@@ -119,12 +119,12 @@ describe('a room’s outbox', () => {
     expect(settled()).toEqual([]);
   });
 
-  it('refuses messages to a missing room, and keeps joins', () => {
+  it('rejects messages to a missing room, and keeps joins', () => {
     const { outbox, done, sent, settled } = scene();
     outbox.add(message(1), 0);
     outbox.add({ kind: 'join', room, request: 'q1' }, 0);
     outbox.onRoomNotFound();
-    expect(settled()).toEqual(['t1 refused (there is no such room)']);
+    expect(settled()).toEqual(['t1 rejected (there is no such room)']);
     sent();
     done(4, 0);
     outbox.onRoomNotFound();
@@ -151,10 +151,10 @@ describe('a room’s outbox', () => {
       expect(settled()).toEqual([]);
     });
 
-    it('accepts the requests that were applied, and sends the rest in a new session', () => {
+    it('acknowledges the requests that were applied, and sends the rest in a new session', () => {
       const { inquired, done, sent, settled } = forgotten();
       inquired({ through: 1 });
-      expect(settled()).toEqual(['t1 accepted']);
+      expect(settled()).toEqual(['t1 acknowledged']);
       expect(sent()).toEqual(['open after 4']);
       done(4, 3);
       expect(settled()).toEqual([]);
@@ -182,9 +182,9 @@ describe('a room’s outbox', () => {
     });
 
     it.each([
-      ['join', 'q1', 'join accepted'],
+      ['join', 'q1', 'join acknowledged'],
       ['join', undefined, 'asks again'],
-      ['leave', undefined, 'leave accepted'],
+      ['leave', undefined, 'leave acknowledged'],
       ['leave', 'q0', 'asks again'],
     ] as const)('learns of a %s from who is a member (by %s): %s', (kind, joinRequest, outcome) => {
       const { outbox, done, inquired, sent, settled } = scene();
@@ -214,7 +214,7 @@ describe('a room’s outbox', () => {
     done(4, 0);
     outbox.checkSession(4);
     done(4, 1);
-    expect(settled()).toEqual(['t1 accepted']);
+    expect(settled()).toEqual(['t1 acknowledged']);
     sent();
     outbox.renewSession();
     outbox.add(message(2), 0);

@@ -36,7 +36,7 @@ function keysOf(entries: readonly Entry[]): readonly string[] {
   return entries.flatMap(({ text }) => keyOfRow(text) ?? []);
 }
 
-export class Confirmations {
+export class Acknowledgements {
   readonly #awaited = new Map<Expectation, () => void>();
 
   /** Resolves at the first list that meets the expectation, unless it is given up before. */
