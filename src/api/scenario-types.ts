@@ -41,19 +41,19 @@ export interface ScenarioKeys {
       readonly init?: boolean;
       /** Number of processors that the program sees. Default: 2. */
       readonly cpus?: number;
-      /** Memory of each copy. More ends the run. Default: 512MB of heap with run, and otherwise 2GB. */
+      /** Memory of each instance. More ends the run. Default: 512MB of heap with run, and otherwise 2GB. */
       readonly memory?: Memory;
-      /** Events per second that each copy handles: new connections, arrivals of data, and closes. The others wait. Default: no limit. */
+      /** Events per second that each instance handles: new connections, arrivals of data, and closes. The others wait. Default: no limit. */
       readonly capacity?: number;
-      /** Number of copies, each on a node of its own. 0 leaves the program out. Default: 1, and 3 with users. */
+      /** Number of instances, each on a node of its own. 0 leaves the program out. Default: 1, and 3 with users. */
       readonly count?: number;
-      /** For a client of defineClient: number of users, spread over its copies. Default: one per copy. */
+      /** For a client of defineClient: number of users, spread over its instances. Default: one per instance. */
       readonly users?: number;
       /** With users: number of clients of each user. They log in with the name of the first. Default: 1. */
       readonly devices?: number;
-      /** With count. sticky: a client keeps its copy while that listens. round-robin: each connection gets the next. dns: the name resolves to all copies. Default: sticky. */
+      /** With count. sticky: a client keeps its instance while that listens. round-robin: each connection gets the next. dns: the name resolves to all instances. Default: sticky. */
       readonly balance?: 'sticky' | 'round-robin' | 'dns';
-      /** client: it sends or receives messages, and reports through tutti/user. Its copies are always numbered: worker1, worker2. The name client is shortened: c1, c2. Default: server. */
+      /** client: it sends or receives messages, and reports through tutti/user. Its instances are always numbered: worker1, worker2. The name client is shortened: c1, c2. Default: server. */
       readonly role?: 'server' | 'client';
       /** Working directory, relative to the folder of this scenario. Default: this folder with exec, the root of the file's package with run. With image, a path in the image. */
       readonly cwd?: string;
@@ -89,7 +89,7 @@ export interface ScenarioKeys {
       readonly mounts?: { readonly [name: string]: string };
       /** With image: folders that exist at the start, and keep the image's files also inside one of the mounts. */
       readonly volumes?: readonly string[];
-      /** Volumes that programs and their copies share, as { /path/in/machine: NAME }. Each begins with the files of the first program that has any at its path. */
+      /** Volumes that programs and their instances share, as { /path/in/machine: NAME }. Each begins with the files of the first program that has any at its path. */
       readonly shared?: {
         readonly [name: string]:
           | string
@@ -182,13 +182,13 @@ export interface ScenarioKeys {
       | {
           /** How many of them may be lost. Default: 1. */
           readonly count?: number;
-          /** Server programs, or their copies. */
+          /** Server programs, or their instances. */
           readonly of: readonly string[];
         }
       | readonly {
           /** How many of them may be lost. Default: 1. */
           readonly count?: number;
-          /** Server programs, or their copies. */
+          /** Server programs, or their instances. */
           readonly of: readonly string[];
         }[];
     /** On how many of a shard's voters stored data may be corrupted. */
@@ -202,7 +202,7 @@ export interface ScenarioKeys {
     readonly replicas?: 1 | 3 | 5 | 7;
     /** Number of gateways: nodes between clients and replicas. Default: 2. */
     readonly gateways?: number;
-    /** Number of clients. Those of a protocol are c1, c2, … Default with programs: all copies or users of the clients. Default: 12. */
+    /** Number of clients. Those of a protocol are c1, c2, … Default with programs: all instances or users of the clients. Default: 12. */
     readonly clients?: number;
     /** Rooms: a number (they are named general, random, room-3, …), a list of names, or names with { members }. Default: 3. */
     readonly rooms?:
@@ -330,7 +330,7 @@ export interface ScenarioKeys {
           /** All other links: between replicas, or between server programs. */
           readonly 'server-server'?: Fraction;
         };
-    /** Fraction of packets of which another copy arrives much later, for all links or by pair of roles. Default: 0%. */
+    /** Fraction of packets of which a duplicate arrives much later, for all links or by pair of roles. Default: 0%. */
     readonly straggle?:
       | Fraction
       | {
@@ -341,7 +341,7 @@ export interface ScenarioKeys {
           /** All other links: between replicas, or between server programs. */
           readonly 'server-server'?: Fraction;
         };
-    /** How much later such a copy arrives. Default: 10s..10m. */
+    /** How much later such a duplicate arrives. Default: 10s..10m. */
     readonly 'straggle-delay'?: DurationRange;
     /** encoded: every packet is encoded to bytes and decoded. plain: packets stay objects. Default: plain. */
     readonly wire?: 'plain' | 'encoded';
@@ -524,7 +524,7 @@ export interface ScenarioKeys {
       /** The check that fails, such as undelivered, lost or threw. */
       readonly check: string;
       /** The client that shows the violation. */
-      readonly at?: 'sender' | 'connected-client' | 'reconnected-client' | 'fresh-client' | 'one-copy';
+      readonly at?: 'sender' | 'connected-client' | 'reconnected-client' | 'fresh-client' | 'one-instance';
       /** For a message that no client got: whether it was acknowledged. */
       readonly acknowledged?: boolean;
       /** The program that fails. */
@@ -826,7 +826,7 @@ export type ScenarioFault = {
       readonly restart?: DurationRange;
     }
   | {
-      /** Each copy of a program in turn is stopped and restarts. The next follows once it is ready. */
+      /** Each instance of a program in turn is stopped and restarts. The next follows once it is ready. */
       readonly deploy: ScenarioTarget;
       /** Time from the stop signal to SIGKILL. Default: the program's stop-grace. */
       readonly grace?: DurationRange;
@@ -834,7 +834,7 @@ export type ScenarioFault = {
       readonly restart?: DurationRange;
     }
   | {
-      /** A deploy after which each copy runs the version in the program's key upgrade. Its disk stays. */
+      /** A deploy after which each instance runs the version in the program's key upgrade. Its disk stays. */
       readonly upgrade: ScenarioTarget;
       /** Time from the stop signal to SIGKILL. Default: the program's stop-grace. */
       readonly grace?: DurationRange;

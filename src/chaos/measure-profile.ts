@@ -123,7 +123,7 @@ function withTriedRooms(profile: Profile, trial: RunResult | undefined): Profile
   return { ...profile, keepsRoomsApart: hasWorked && !trial.findings.some(isAboutRooms) };
 }
 
-/** All machines are profiled. Of further users, only the first senders and members are, since copies may be neither. */
+/** All machines are profiled. Of further users, only the first senders and members are, since instances may be neither. */
 export function profiledNodesOf({
   workload,
   topology,

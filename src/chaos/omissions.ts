@@ -4,7 +4,7 @@
  */
 import type { ScenarioBuilder } from './scenario-builder.ts';
 import { shorteningsOf } from './parameters.ts';
-import { maxCopies } from './generators/subjects.ts';
+import { maxInstances } from './generators/subjects.ts';
 import type { System } from './generators/system.ts';
 import { largestTriedBytes } from './generators/traffic.ts';
 
@@ -16,7 +16,7 @@ export function omissionsOf(builder: ScenarioBuilder): readonly string[] {
     ...omittedSizes(system),
     ...omittedRooms(system),
     ...omittedSteps(system),
-    ...omittedCopies(system),
+    ...omittedInstances(system),
     ...(system.pages.length > 0 ? ['pages get fewer smoke tests, and no test waits for their timers'] : []),
     ...beyondLimits(builder),
   ];
@@ -50,10 +50,10 @@ function omittedSteps({ profile }: System): readonly string[] {
   ];
 }
 
-function omittedCopies(system: System): readonly string[] {
+function omittedInstances(system: System): readonly string[] {
   const programs = new Set([...system.servers, ...system.peers].map(({ program }) => program));
-  const large = [...programs].filter((program) => system.copiesOf(program).length > maxCopies);
-  return large.length === 0 ? [] : [`only ${maxCopies} copies of ${large.join(', ')} have tests of their own`];
+  const large = [...programs].filter((program) => system.instancesOf(program).length > maxInstances);
+  return large.length === 0 ? [] : [`only ${maxInstances} instances of ${large.join(', ')} have tests of their own`];
 }
 
 function beyondLimits(builder: ScenarioBuilder): readonly string[] {

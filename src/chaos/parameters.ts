@@ -14,7 +14,7 @@ export interface Parameters extends Omit<ScriptOptions, 'limits' | 'model' | 'pa
   readonly outageUs: number;
   /** An outage that outlasts a few retries and an election, but not the usual timeouts of requests. */
   readonly shortUs: number;
-  /** An outage of one copy, after which the others have taken over. */
+  /** An outage of one instance, after which the others have taken over. */
   readonly failoverUs: number;
   /** An outage that outlasts timeouts, heartbeats and a failover. */
   readonly longUs: number;

@@ -3,7 +3,7 @@ import { getOrCreate } from '../base/maps.ts';
 import {
   allowedClasses,
   appliesToProtocols,
-  clientCopiesOf,
+  clientInstancesOf,
   clientNumber,
   type FaultClass,
   type Scenario,
@@ -79,7 +79,7 @@ function withClients(data: ScenarioFragment, clients: number): ScenarioFragment 
   return { ...data, topology: { ...(data.topology as ScenarioFragment), clients } };
 }
 
-/** One client per copy, and all that the scenario names. */
+/** One client per instance, and all that the scenario names. */
 function fewClientsOf({ programs = [], operations, faults, network }: Scenario, data: ScenarioFragment): number {
   const lastClientIn = (value: unknown, key: string): number => {
     if (typeof value === 'number') return key === 'members' ? value : 0;
@@ -88,7 +88,7 @@ function fewClientsOf({ programs = [], operations, faults, network }: Scenario, 
   };
   // Parsed senders and members would list all users.
   const { workload, topology } = data;
-  return Math.max(clientCopiesOf(programs), lastClientIn([operations, faults, workload, topology, network], ''));
+  return Math.max(clientInstancesOf(programs), lastClientIn([operations, faults, workload, topology, network], ''));
 }
 
 function requestCountOf({ operations }: Script): number {

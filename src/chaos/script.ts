@@ -119,7 +119,7 @@ export interface Series {
 /** The differences from the default world. Tests share a run only if their worlds are equal. */
 export interface World {
   readonly rooms?: readonly string[];
-  /** The number of `users` that take part. Default: one for each copy. */
+  /** The number of `users` that take part. Default: one for each instance. */
   readonly clients?: number;
   readonly settings?: Readonly<Record<string, number>>;
 }

@@ -18,7 +18,7 @@ type Trace = readonly TraceEntry[];
 const stepsAtEachEnd = 2;
 const maxBootSteps = 6;
 
-/** Further fan-outs of a program are mostly those of its other copies. */
+/** Further fan-outs of a program are mostly those of its other instances. */
 const maxFanOuts = 2;
 
 /** An event that a fault can wait for. `kind` is the label of its step, without the count. */
@@ -109,24 +109,24 @@ function stepsOf(entries: Trace, nodes: readonly RunNode[]): readonly TracedStep
   });
 }
 
-/** The event names all copies of a program, because the leader may be another one in a later run. */
+/** The event names all instances of a program, because the leader may be another one in a later run. */
 function effectOf(entry: TraceEntry, node: RunNode, nodes: readonly RunNode[]): Effect | undefined {
-  const copiesOf = (copy: RunNode) =>
-    nodes.filter((each) => programOf(each) === programOf(copy)).map(({ name }) => name);
+  const instancesOf = (instance: RunNode) =>
+    nodes.filter((each) => programOf(each) === programOf(instance)).map(({ name }) => name);
   if (entry.what === 'disk') {
     const kind = diskEventKinds.find((each) => diskOperationOf[each] === entry.name);
     const hasFailed = entry.detail !== undefined;
-    return kind === undefined || hasFailed ? undefined : { kind, event: { [kind]: copiesOf(node) } };
+    return kind === undefined || hasFailed ? undefined : { kind, event: { [kind]: instancesOf(node) } };
   }
   const packet = packetKindOf(entry, node);
   const other = nodes.find(({ id }) => id === entry.other);
   if (packet === undefined || other === undefined) return undefined;
   const word = packet.replace(/\W+/g, '-');
   if (entry.what === 'receive') {
-    const event = { received: packet, from: copiesOf(other), to: copiesOf(node) };
+    const event = { received: packet, from: instancesOf(other), to: instancesOf(node) };
     return { kind: `received-${word}-from-${programOf(other)}`, event };
   }
-  const event = { sent: packet, from: copiesOf(node), to: copiesOf(other) };
+  const event = { sent: packet, from: instancesOf(node), to: instancesOf(other) };
   return { kind: `sent-${word}-to-${programOf(other)}`, event };
 }
 

@@ -60,7 +60,7 @@ const subjects: Readonly<Record<NonNullable<FindingKey['at']>, string>> = {
   'connected-client': 'a connected client',
   'reconnected-client': 'a client that reconnects',
   'fresh-client': 'a fresh client',
-  'one-copy': 'a reader of one copy',
+  'one-instance': 'a reader of one instance',
 };
 
 /** All values of `check` in the keys of a system with these properties of its own. */

@@ -10,7 +10,7 @@ export interface ErrorOrigin {
   readonly file?: string | undefined;
 }
 
-export const viewpoints = ['sender', 'connected-client', 'reconnected-client', 'fresh-client', 'one-copy'] as const;
+export const viewpoints = ['sender', 'connected-client', 'reconnected-client', 'fresh-client', 'one-instance'] as const;
 
 /**
  * The identity of a finding, as `known` and failure files name it: `{ check: 'undelivered', at: 'sender' }`. Only the
@@ -19,7 +19,7 @@ export const viewpoints = ['sender', 'connected-client', 'reconnected-client', '
 export interface FindingKey extends ErrorOrigin {
   /** A check of `tutti list properties -v`, or `lost`, `stuck`, `not-ready`, `crash-loop`. A protocol's own: `property/check`. */
   readonly check: string;
-  /** The client that shows the violation. `one-copy`: a fresh client that reaches only one copy of a server. */
+  /** The client that shows the violation. `one-instance`: a fresh client that reaches only one instance of a server. */
   readonly at?: (typeof viewpoints)[number] | undefined;
   /** For a message that no client got: whether the system has acknowledged it. */
   readonly acknowledged?: boolean | undefined;

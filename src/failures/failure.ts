@@ -63,7 +63,7 @@ export interface Failure {
   readonly hasPages?: true;
   /** The secrets and environment files that a replay reads. Their paths start in `folder`. */
   readonly secretFiles?: readonly string[];
-  /** The number of copies of each service of the compose file, to recognize a renamed service. */
+  /** The number of instances of each service of the compose file, to recognize a renamed service. */
   readonly services?: Readonly<Record<string, number>>;
   /** The seed, or the explicit faults, operations and random values of the run. */
   readonly schedule: Schedule;

@@ -81,7 +81,7 @@ export const failureSchema = z.strictObject({
   services: z
     .record(z.string(), countSchema)
     .optional()
-    .describe('number of copies of each service of the compose file'),
+    .describe('number of instances of each service of the compose file'),
   schedule: scheduleSchema.describe('the faults, operations and random decisions of the run'),
   violation: findingSchema,
   faults: z

@@ -69,9 +69,9 @@ export class TargetResolver {
         return this.#nodesOfRole(target.role).filter(isEligible);
       case 'one':
         return this.#draw(this.#nodesOfRole(target.role), 1, decision, isEligible);
-      case 'copy': {
-        const copies = this.#nodes.filter((node) => isCopy(node, target));
-        return this.#draw(copies, 1, decision, isEligible);
+      case 'instance': {
+        const instances = this.#nodes.filter((node) => isInstance(node, target));
+        return this.#draw(instances, 1, decision, isEligible);
       }
       case 'leader': {
         const shard = target.shard ?? this.#drawShard(decision);
@@ -111,8 +111,8 @@ export class TargetResolver {
         return false;
       case 'named':
         return target.names.includes(node.name);
-      case 'copy':
-        return isCopy(node, target);
+      case 'instance':
+        return isInstance(node, target);
       case 'all':
       case 'one':
         return isOfRole(node, target.role);
@@ -214,7 +214,7 @@ export class TargetResolver {
   }
 }
 
-function isCopy({ name, spec }: FaultTarget, target: Extract<Target, { kind: 'copy' }>): boolean {
+function isInstance({ name, spec }: FaultTarget, target: Extract<Target, { kind: 'instance' }>): boolean {
   return target.names.includes(name) || spec.program?.name === target.program;
 }
 

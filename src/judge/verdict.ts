@@ -47,7 +47,7 @@ export interface Explanation {
   readonly difference?: PathDifference | undefined;
 }
 
-/** The step at which a message leaves the path of a healthy one. It names no message and no copy, so runs can share it. */
+/** The step at which a message leaves the path of a healthy one. It names no message and no instance, so runs can share it. */
 export interface PathDifference {
   /** Such as `not-sent`, `not-read` or `not-delivered`. `src/explain/README.md` has the list. */
   readonly step: string;

@@ -1,6 +1,6 @@
 /**
  * Which servers a server depends on: those that it connects to, starts after, or reads the files of, and all that these
- * depend on. Copies of one program that talk depend on each other, because either may have opened the connection.
+ * depend on. Instances of one program that talk depend on each other, because either may have opened the connection.
  */
 import { getOrCreate } from '../base/maps.ts';
 import type { NodeId } from '../contract/index.ts';

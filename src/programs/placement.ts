@@ -1,6 +1,6 @@
 /**
- * Places the servers and clients of a run on nodes. Each copy of a program is a machine. A client program with `users`
- * has more clients than copies: the further ones run in the processes of the copies, in turn.
+ * Places the servers and clients of a run on nodes. Each instance of a program is a machine. A client program with `users`
+ * has more clients than instances: the further ones run in the processes of the instances, in turn.
  */
 import { itemAt } from '../base/lists.ts';
 import type { Guarantees, NodeId, RoomId, RoomSpec } from '../contract/index.ts';
@@ -17,7 +17,7 @@ export interface Placed<Program extends ProgramPlan> {
   readonly isFinalReader: boolean;
   /** Set for a final reader that is a new device of a user: the other devices of that user. */
   readonly devices?: readonly NodeId[];
-  /** Set for a user in the process of a copy. */
+  /** Set for a user in the process of an instance. */
   readonly runsOn?: NodeId | undefined;
   /** Set for a client. */
   readonly assignment?: ClientAssignment | undefined;
@@ -75,7 +75,7 @@ function placeClients<Program extends ProgramPlan>(
   for (const program of programs) {
     const { nodes, devices = 1 } = program;
     const shared = program.clients.length > nodes.length;
-    /** By copy, the machine of its further users. If the copy runs alone, the first of them takes its place. */
+    /** By instance, the machine of its further users. If the instance runs alone, the first of them takes its place. */
     const hosts = nodes.map((name) =>
       needMachines?.get(name) === 'alone' ? undefined : serverCount + clientNumber(name, programs),
     );

@@ -22,8 +22,8 @@ export function programReadBack(options: ReadBackOptions): ReadBack {
       options.readers.flatMap(({ id, devices }) =>
         devices === undefined ? [] : { node: id, status: itemAt(options.nodes, id - 1).status, devices },
       ),
-    copySets: () => copySetsOf(options),
-    confine: (reader, copies, free) => options.hosts.fences.confine(reader, copies, free),
+    instanceSets: () => instanceSetsOf(options),
+    confine: (reader, instances, free) => options.hosts.fences.confine(reader, instances, free),
   };
 }
 
@@ -45,16 +45,16 @@ function finalReadersOf({ nodes, readers }: ReadBackOptions): readonly FinalRead
     .map(({ id, status }) => ({ node: id, status }));
 }
 
-/** A compose file names each member of a cluster, so programs with the same code and a common port are copies too. */
-function copySetsOf({ programs, nodes, hosts }: ReadBackOptions): readonly (readonly NodeId[])[] {
-  const sets: { readonly code: string; readonly ports: readonly number[]; readonly copies: NodeId[] }[] = [];
+/** A compose file names each member of a cluster, so programs with the same code and a common port are instances too. */
+function instanceSetsOf({ programs, nodes, hosts }: ReadBackOptions): readonly (readonly NodeId[])[] {
+  const sets: { readonly code: string; readonly ports: readonly number[]; readonly instances: NodeId[] }[] = [];
   for (const program of programs.filter(({ role }) => role === 'server')) {
     const code = codeOf(program);
-    const copies = nodes.filter(({ status }) => status.name === program.name).map(({ id }) => id);
-    const ports = copies.flatMap((copy) => hosts.portsOf(copy));
+    const instances = nodes.filter(({ status }) => status.name === program.name).map(({ id }) => id);
+    const ports = instances.flatMap((instance) => hosts.portsOf(instance));
     const twin = sets.find((set) => set.code === code && set.ports.some((port) => ports.includes(port)));
-    if (twin === undefined) sets.push({ code, ports, copies });
-    else twin.copies.push(...copies);
+    if (twin === undefined) sets.push({ code, ports, instances });
+    else twin.instances.push(...instances);
   }
-  return sets.map(({ copies }) => copies).filter((copies) => copies.length > 1);
+  return sets.map(({ instances }) => instances).filter((instances) => instances.length > 1);
 }

@@ -22,14 +22,14 @@ export interface VolumeUse {
   /** Whether the volume may begin with the program's files at `path`. */
   readonly seeds: boolean;
   readonly isReadOnly: boolean;
-  /** `volumes-from` takes the volumes of the first copy. The other copies keep their own. */
-  readonly isOfFirstCopy: boolean;
+  /** `volumes-from` takes the volumes of the first instance. The other instances keep their own. */
+  readonly isOfFirstInstance: boolean;
 }
 
 export function volumeUsesOf(program: Program, programs: readonly Program[]): readonly VolumeUse[] {
   const lenders = (each: Program) => each['volumes-from'].map((entry) => entry.replace(/:ro$/, ''));
   const isLender = programs.some((other) => lenders(other).includes(program.name));
-  return allUsesOf(program, programs, []).filter(({ isOfFirstCopy }) => isLender || !isOfFirstCopy);
+  return allUsesOf(program, programs, []).filter(({ isOfFirstInstance }) => isLender || !isOfFirstInstance);
 }
 
 /** Includes the mounts that only `volumes-from` would share. Of two for one path, the later counts. */
@@ -38,7 +38,7 @@ function allUsesOf(program: Program, programs: readonly Program[], borrowers: re
   const useAt = (stated: string): VolumeUse => {
     const path = posix.resolve(stated);
     const volume = `${program.name}:${path}`;
-    return { path, volume, subpath: '', seeds: true, isReadOnly: readOnly.includes(path), isOfFirstCopy: true };
+    return { path, volume, subpath: '', seeds: true, isReadOnly: readOnly.includes(path), isOfFirstInstance: true };
   };
   const borrowed = program['volumes-from'].flatMap((entry) => {
     const lender = defined(
@@ -51,12 +51,12 @@ function allUsesOf(program: Program, programs: readonly Program[], borrowers: re
       ...use,
       seeds: false,
       isReadOnly: isReadOnly || use.isReadOnly,
-      isOfFirstCopy: false,
+      isOfFirstInstance: false,
     }));
   });
   const shared = Object.entries(program.shared).map(([path, { volume, subpath = '', nocopy }]) => {
     const folder = posix.resolve('/', subpath).slice(1);
-    return { ...useAt(path), volume, subpath: folder, seeds: folder === '' && !nocopy, isOfFirstCopy: false };
+    return { ...useAt(path), volume, subpath: folder, seeds: folder === '' && !nocopy, isOfFirstInstance: false };
   });
   const uses = [
     ...(program.unpacked?.config.volumes ?? []).map(useAt),
@@ -76,7 +76,7 @@ export class SharedVolumes<Each extends Program> {
   readonly #programs: readonly Each[];
   readonly #volumes = new Map<string, SharedVolume>();
 
-  /** `imageOf` returns the disk of a program's first copy. */
+  /** `imageOf` returns the disk of a program's first instance. */
   constructor(programs: readonly Each[], imageOf: (program: Each) => DiskImage) {
     this.#programs = programs;
     const uses = inOrderOfCreation(programs).flatMap((program) =>
@@ -97,14 +97,14 @@ export class SharedVolumes<Each extends Program> {
   sharesOf(program: Each, node: string): readonly Share[] {
     const { nodes } = program;
     return volumeUsesOf(program, this.#programs)
-      .filter(({ isOfFirstCopy }) => !isOfFirstCopy || node === nodes[0])
-      .map(({ path, volume, subpath, isReadOnly, isOfFirstCopy }) => ({
+      .filter(({ isOfFirstInstance }) => !isOfFirstInstance || node === nodes[0])
+      .map(({ path, volume, subpath, isReadOnly, isOfFirstInstance }) => ({
         path,
         volume: defined(this.#volumes.get(volume), 'a shared volume'),
         subpath,
         isReadOnly,
         node,
-        copies: isOfFirstCopy || !nodes.includes(node) ? [node] : nodes,
+        instances: isOfFirstInstance || !nodes.includes(node) ? [node] : nodes,
       }));
   }
 

@@ -1,10 +1,10 @@
-/** The programs of a scenario as a system under test: one machine for each copy (replica) of a program. */
+/** The programs of a scenario as a system under test: one machine for each instance (replica) of a program. */
 
 import { posix } from 'node:path';
 import { defined } from '../base/assert.ts';
 import { itemAt } from '../base/lists.ts';
 import type { Guarantees, NodeId, RoomId } from '../contract/index.ts';
-import { clientCopiesOf } from '../scenario/clients.ts';
+import { clientInstancesOf } from '../scenario/clients.ts';
 import { withHostName } from '../scenario/command.ts';
 import { nextVersionOf, versionsOf } from '../scenario/programs.ts';
 import { checkOnHost } from '../scenario/readiness.ts';
@@ -62,12 +62,12 @@ interface Program extends ProgramPlan {
   readonly next?: Program | undefined;
 }
 
-interface Copy extends Placed<Program> {
+interface Instance extends Placed<Program> {
   /** The result of the `setup` command or the first start. */
   readonly saved?: SetupResult | undefined;
   /** The same for the container of the next version. */
   readonly savedOfNext?: SetupResult | undefined;
-  /** Shared by all copies of a run. */
+  /** Shared by all instances of a run. */
   readonly filesRead?: Set<string>;
   readonly shares?: readonly Share[];
 }
@@ -87,11 +87,11 @@ export function programSystem(
 ): SystemUnderTest {
   const programs = programsOf(plans, scenarioFolder);
   const setups = new Map(
-    place(programs, { clients: clientCopiesOf(programs), rooms: [], to }).map((copy) => [
-      copy.name,
+    place(programs, { clients: clientInstancesOf(programs), rooms: [], to }).map((instance) => [
+      instance.name,
       {
-        saved: filesAfterSetup(copy, volumeUsesOf(copy.program, programs), startDateUs),
-        savedOfNext: filesOfNextContainer(copy, startDateUs),
+        saved: filesAfterSetup(instance, volumeUsesOf(instance.program, programs), startDateUs),
+        savedOfNext: filesOfNextContainer(instance, startDateUs),
       },
     ]),
   );
@@ -135,22 +135,22 @@ function ownFailureOf(failed: Program, scenarioFolder: string, startDateUs: numb
   });
 }
 
-/** `setups` are by the name of a copy. */
+/** `setups` are by the name of an instance. */
 function layoutOf(
   programs: readonly Program[],
   placed: readonly Placed<Program>[],
-  setups: ReadonlyMap<string, Pick<Copy, 'saved' | 'savedOfNext'>>,
+  setups: ReadonlyMap<string, Pick<Instance, 'saved' | 'savedOfNext'>>,
   rooms: readonly RoomId[],
 ): SystemLayout {
-  const copies = placed.filter(({ runsOn }) => runsOn === undefined);
+  const instances = placed.filter(({ runsOn }) => runsOn === undefined);
   const hosts = new Hosts(
     placed.map(({ name, runsOn }) => (runsOn === undefined ? name : undefined)),
     programs,
   );
-  const dependencies = dependenciesOf(copies);
+  const dependencies = dependenciesOf(instances);
   hosts.onRoute = (from, to) => dependencies.add(from, to);
   const usages = new Map(programs.map((program) => [program, new Usage()]));
-  const finalReaders = copies.filter(({ isFinalReader }) => isFinalReader).map(({ id }) => id);
+  const finalReaders = instances.filter(({ isFinalReader }) => isFinalReader).map(({ id }) => id);
   const clientSetup = clientSetupOf(programs, placed, rooms);
   const shared = { hosts, clientSetup, preemptionBudget: new PreemptionBudget(finalReaders.length > 0) };
   const setupResults = [...setups.values()].flatMap(({ saved, savedOfNext }) => [saved, savedOfNext]);
@@ -161,16 +161,16 @@ function layoutOf(
   });
   const allDiagnostics: Diagnostics[] = [];
   const machines = new Map(
-    copies.map((copy) => {
-      const { id, name, program } = copy;
+    instances.map((instance) => {
+      const { id, name, program } = instance;
       const check = readyCheckOf(program, name);
       const status = new Diagnostics(program.name, (port) => hosts.isListening(id, port), usages.get(program), check);
       allDiagnostics.push(status);
-      // A user with a machine of its own gets the disk of the first copy.
+      // A user with a machine of its own gets the disk of the first instance.
       const setup = setups.get(name) ?? setups.get(itemAt(program.nodes, 0));
       const users = new Map<NodeId, UserAdapter>();
-      const complete = { ...copy, ...setup, filesRead, shares: volumes.sharesOf(program, name) };
-      return [id, { status, users, spec: nodeOf(complete, status, copies, { ...shared, users, allDiagnostics }) }];
+      const complete = { ...instance, ...setup, filesRead, shares: volumes.sharesOf(program, name) };
+      return [id, { status, users, spec: nodeOf(complete, status, instances, { ...shared, users, allDiagnostics }) }];
     }),
   );
   const machineOf = ({ id, runsOn = id }: Placed<Program>) => defined(machines.get(runsOn), 'the machine of a node');
@@ -194,14 +194,14 @@ function layoutOf(
     clientSetup,
     sparedVolumes: () => volumes.spared(),
     watchVolumes(onContact) {
-      const ids = new Map(copies.map(({ name, id }) => [name, id]));
+      const ids = new Map(instances.map(({ name, id }) => [name, id]));
       const idOf = (name: string) => defined(ids.get(name), 'the id of a machine');
       volumes.onContact = (writer, reader) => {
         dependencies.add(idOf(reader), idOf(writer));
         onContact(idOf(writer), idOf(reader));
       };
     },
-    readBack: programReadBack({ programs, nodes, readers: copies.filter(({ isFinalReader }) => isFinalReader), hosts }),
+    readBack: programReadBack({ programs, nodes, readers: instances.filter(({ isFinalReader }) => isFinalReader), hosts }),
     dependenciesOf: (server) => dependencies.of(server),
     diagnosis: new ProgramDiagnosis(nodes, finalReaders, () => shared.preemptionBudget.systemCallCount),
   };
@@ -224,8 +224,8 @@ function clientSetupOf(
 }
 
 /** Begins with those that `after` states. */
-function dependenciesOf(copies: readonly Copy[]): Dependencies {
-  const servers = copies.filter(({ program }) => program.role === 'server');
+function dependenciesOf(instances: readonly Instance[]): Dependencies {
+  const servers = instances.filter(({ program }) => program.role === 'server');
   const dependencies = new Dependencies(new Map(servers.map(({ id, program }) => [id, program.name])));
   for (const { id, program } of servers) {
     const earlier = program.after.map(({ name }) => name);
@@ -314,7 +314,7 @@ function mountModesOf(program: Program) {
   return [...mounts.map((path) => [path, 'rw'] as const), ...readOnly.map((path) => [path, 'ro'] as const)];
 }
 
-/** The file, arguments and environment with which a copy starts. */
+/** The file, arguments and environment with which an instance starts. */
 function processSpecOf(program: Program, node: string, id: NodeId): MachineOptions['processSpec'] {
   const hostName = program.hostname ?? node;
   const { file, cwd, sourceRoot, mountPoint, binaries, moved, needsRealPath, searchPath } = program.paths;
@@ -384,7 +384,7 @@ function readyCheckOf({ ready, hostname }: Program, node: string): ReadyCheck | 
 
 /** The program runs alone, so it has only its own files at the paths of shared volumes. */
 function filesAfterSetup(
-  { id, name, program }: Copy,
+  { id, name, program }: Instance,
   uses: readonly VolumeUse[],
   startDateUs: number,
 ): SetupResult | undefined {
@@ -412,10 +412,10 @@ function filesAfterSetup(
 }
 
 /** A new container has no first start: its volumes are those of the old one. */
-function filesOfNextContainer(copy: Copy, startDateUs: number): SetupResult | undefined {
-  const { next } = copy.program;
+function filesOfNextContainer(instance: Instance, startDateUs: number): SetupResult | undefined {
+  const { next } = instance.program;
   if (next?.unpacked === undefined || next.setup === undefined) return undefined;
-  return blamingUpgrade(() => filesAfterSetup({ ...copy, program: next }, [], startDateUs));
+  return blamingUpgrade(() => filesAfterSetup({ ...instance, program: next }, [], startDateUs));
 }
 
 /** An image that declares a volume usually fills it at its first start, which can take longer than the rest of a run. */
@@ -430,7 +430,7 @@ function firstStartOf(program: Program, node: string): Setup['firstStart'] {
   };
 }
 
-function versionOf({ id, name, program, saved, filesRead, shares = [] }: Copy): Version {
+function versionOf({ id, name, program, saved, filesRead, shares = [] }: Instance): Version {
   const { processSpec, diskImage } = withUser(program, processSpecOf(program, name, id));
   // `setup` is like a step of the image's build. A first start belongs to the first container.
   const ownMounts = mountPathsOf(program);
@@ -444,18 +444,18 @@ function versionOf({ id, name, program, saved, filesRead, shares = [] }: Copy): 
 }
 
 function nodeOf(
-  copy: Copy,
+  instance: Instance,
   diagnostics: Diagnostics,
-  copies: readonly Copy[],
+  instances: readonly Instance[],
   parts: Pick<MachineOptions, 'hosts' | 'clientSetup' | 'preemptionBudget' | 'users' | 'allDiagnostics'>,
 ): ProgramNodeSpec<Packet> {
-  const { name, program, isFinalReader } = copy;
+  const { name, program, isFinalReader } = instance;
   const { role, restartUs, after, next } = program;
-  const { processSpec, diskImage, stopSignal } = versionOf(copy);
+  const { processSpec, diskImage, stopSignal } = versionOf(instance);
   const options: MachineOptions = {
     processSpec,
     diskImage,
-    nextVersion: next && versionOf({ ...copy, program: next, saved: copy.savedOfNext }),
+    nextVersion: next && versionOf({ ...instance, program: next, saved: instance.savedOfNext }),
     ...parts,
     diagnostics,
     restartUs,
@@ -469,7 +469,7 @@ function nodeOf(
     createGuest: guestOf(program, name),
   };
   const idsOf = (other: string) =>
-    copies.filter((each) => each.program.name === other && !each.isFinalReader).map(({ id }) => id);
+    instances.filter((each) => each.program.name === other && !each.isFinalReader).map(({ id }) => id);
   return {
     name,
     role,
@@ -477,7 +477,7 @@ function nodeOf(
     isReliable: program.isReliable,
     capacity: program.capacity,
     program: diagnostics,
-    after: isFinalReader ? [] : after.map(({ name, condition }) => ({ copies: idsOf(name), condition })),
+    after: isFinalReader ? [] : after.map(({ name, condition }) => ({ instances: idsOf(name), condition })),
     stop: { signal: stopSignal, signalAfterUpgrade: next?.['stop-signal'], graceUs: program['stop-grace'] },
     handles: (kind) => diagnostics.handledRequests.has(kind),
     runsCommands: program.run === undefined,

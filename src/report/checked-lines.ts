@@ -5,7 +5,7 @@
 import { exemptions } from '../checker/index.ts';
 import { changeKinds, completeGuarantees, isAtomicBroadcast } from '../contract/index.ts';
 import type { RunResult } from '../run/index.ts';
-import { allFinalReadsOf, copyCoverage, restartCoverage, sparedVolumes, undefinedChanges } from './final-reads-coverage.ts';
+import { allFinalReadsOf, instanceCoverage, restartCoverage, sparedVolumes, undefinedChanges } from './final-reads-coverage.ts';
 import { exemptedLines, guaranteesText, ledgerText, persistenceText } from './finding.ts';
 import { pluralize, shortDuration } from './format.ts';
 import { modelText } from './model-text.ts';
@@ -61,7 +61,7 @@ function finalReadsLines(runs: readonly RunResult[], isVerbose: boolean): string
     persistenceText(runs.map(({ persistence }) => persistence)) + untestedServersText(runs),
     ...sparedVolumeLines(runs),
     uncheckedCount > 0 ? `history not checked${inRuns(uncheckedCount, runs)}: ${uncheckedHistoryText}` : '',
-    copiesText(runs, isVerbose),
+    instancesText(runs, isVerbose),
     ...changeLines(runs, isVerbose),
     finalCrashText(runs, isVerbose),
     isVerbose && allFinalReads.length > 0
@@ -100,11 +100,11 @@ function inRuns(count: number, runs: readonly RunResult[]): string {
   return count === runs.length ? '' : ` in ${count} of ${runs.length} runs`;
 }
 
-function copiesText(runs: readonly RunResult[], isVerbose: boolean): string {
-  const { read, notRead } = copyCoverage(runs);
+function instancesText(runs: readonly RunResult[], isVerbose: boolean): string {
+  const { read, notRead } = instanceCoverage(runs);
   return [
-    isVerbose && read.length > 0 ? `copies read one by one: ${read.join(', ')}` : '',
-    notRead.length > 0 ? `copies not read: ${notRead.join(', ')}` : '',
+    isVerbose && read.length > 0 ? `instances read one by one: ${read.join(', ')}` : '',
+    notRead.length > 0 ? `instances not read: ${notRead.join(', ')}` : '',
   ]
     .filter(Boolean)
     .join('; ');

@@ -16,11 +16,11 @@ export function undefinedChanges(runs: readonly RunResult[]): string[] {
   );
 }
 
-/** A copy counts as not read if no run has read it. */
-export function copyCoverage(runs: readonly RunResult[]): { read: string[]; notRead: string[] } {
+/** An instance counts as not read if no run has read it. */
+export function instanceCoverage(runs: readonly RunResult[]): { read: string[]; notRead: string[] } {
   const allFinalReads = allFinalReadsOf(runs);
-  const read = uniqueTexts(allFinalReads.flatMap(({ copiesRead }) => copiesRead));
-  const missed = uniqueTexts(allFinalReads.flatMap(({ copiesNotRead }) => copiesNotRead));
+  const read = uniqueTexts(allFinalReads.flatMap(({ instancesRead }) => instancesRead));
+  const missed = uniqueTexts(allFinalReads.flatMap(({ instancesNotRead }) => instancesNotRead));
   const notRead = missed.filter((name) => !read.includes(name));
   return { read, notRead };
 }

@@ -290,8 +290,8 @@ const runSchema = z.strictObject({
         .enum(['none', 'compared', 'unanswered', 'skipped'])
         .describe('whether the `state` of devices was compared'),
       undefinedChanges: z.array(z.enum(changeKinds)).readonly().describe('the changes that no client defines'),
-      copiesRead: z.array(z.string()).readonly().describe('the copies of servers that gave a fresh client the history'),
-      copiesNotRead: z.array(z.string()).readonly(),
+      instancesRead: z.array(z.string()).readonly().describe('the instances of servers that gave a fresh client the history'),
+      instancesNotRead: z.array(z.string()).readonly(),
       hasCrashedServers: z.boolean().describe('all servers crashed at the end, for one more read'),
       restarted: z.array(z.string()).readonly().describe('persistence is tested only for these servers'),
       notRestarted: z.array(z.string()).readonly(),

@@ -98,7 +98,7 @@ export interface Stuck {
   readonly output: readonly NodeOutput[];
 }
 
-/** The longest time for which a copy of a program was at its capacity. It is sampled each second, until the final reads. */
+/** The longest time for which an instance of a program was at its capacity. It is sampled each second, until the final reads. */
 export interface Backlog {
   readonly node: string;
   /** In events per second. */
@@ -130,9 +130,9 @@ export interface FinalReads {
   readonly states: 'none' | 'compared' | 'unanswered' | 'skipped';
   /** The changes that no client defines. Empty for a work queue. */
   readonly undefinedChanges: readonly ChangeKind[];
-  /** Of the servers that clients use and that have several copies. A copy that is read must have the history. */
-  readonly copiesRead: readonly string[];
-  readonly copiesNotRead: readonly string[];
+  /** Of the servers that clients use and that have several instances. An instance that is read must have the history. */
+  readonly instancesRead: readonly string[];
+  readonly instancesNotRead: readonly string[];
   /** All servers crashed after these reads, for one more read. */
   readonly hasCrashedServers: boolean;
   /** The servers that restarted after the first acknowledgement or delivery. Persistence is tested only for these. */

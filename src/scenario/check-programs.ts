@@ -129,7 +129,7 @@ function dependencyPath(from: string, to: string, programs: Programs, seen: Set<
 
 function upgradeIssue(target: Target, programs: Programs): Issue | undefined {
   if (!('names' in target))
-    return { problem: 'upgrade takes a program or its copies', remedy: 'name a program that has the key upgrade' };
+    return { problem: 'upgrade takes a program or its instances', remedy: 'name a program that has the key upgrade' };
   const isHit = (program: ProgramPlan) => target.names.some((each) => each === program.name || hasNode(program, each));
   const name = programs.find((program) => isHit(program) && program.upgrade === undefined)?.name;
   if (name === undefined) return undefined;
@@ -144,7 +144,7 @@ function targetProblem(target: Target, programs: Programs): string | undefined {
     return unknown && `there is no program "${unknown}"${didYouMean(unknown, validTargetWords(programs))}`;
   }
   const isRole = target.kind === 'one' || target.kind === 'all';
-  if (target.kind === 'it' || target.kind === 'copy') return undefined;
+  if (target.kind === 'it' || target.kind === 'instance') return undefined;
   if (isRole && target.role !== 'replica' && target.role !== 'gateway') return undefined;
   return `programs have no ${target.kind === 'gateway-of' ? 'gateways' : (wordOf(target) ?? `${target.kind} of a shard`)}`;
 }

@@ -53,7 +53,7 @@ export function devicesOf(name: string, programs: Programs): readonly string[] {
 }
 
 /** How many clients there are without the further `users` of programs. */
-export function clientCopiesOf(programs: NonNullable<Programs>): number {
+export function clientInstancesOf(programs: NonNullable<Programs>): number {
   return programs.reduce((sum, { nodes, clients }) => sum + Math.min(nodes.length, clients.length), 0);
 }
 
@@ -67,12 +67,12 @@ export function unknownClient(name: string, clients: number, programs: Programs)
   };
 }
 
-/** The copies of all programs come before their further users, so a small `topology.clients` keeps each program. */
+/** The instances of all programs come before their further users, so a small `topology.clients` keeps each program. */
 function numberingOf(programs: NonNullable<Programs>): Numbering {
   const known = numberings.get(programs);
   if (known !== undefined) return known;
-  const copies = programs.flatMap(({ nodes, clients }) => clients.slice(0, nodes.length));
-  const names = copies.concat(...programs.map(({ nodes, clients }) => clients.slice(nodes.length)));
+  const instances = programs.flatMap(({ nodes, clients }) => clients.slice(0, nodes.length));
+  const names = instances.concat(...programs.map(({ nodes, clients }) => clients.slice(nodes.length)));
   const numbering = { names, numbers: new Map(names.map((name, index) => [name, index + 1])) };
   numberings.set(programs, numbering);
   return numbering;

@@ -215,11 +215,11 @@ export const networkSchema = mapping({
   loss: faultFraction('Fraction of packets lost'),
   duplicate: faultFraction('Fraction of packets that arrive twice'),
   reorder: faultFraction('Fraction of packets that later packets overtake'),
-  straggle: faultFraction('Fraction of packets of which another copy arrives much later'),
+  straggle: faultFraction('Fraction of packets of which a duplicate arrives much later'),
   'straggle-delay': quantityRange(duration)
     .refine(({ min }) => min > 0, 'expected more than 0s')
     .prefault('10s..10m')
-    .describe('How much later such a copy arrives.'),
+    .describe('How much later such a duplicate arrives.'),
   wire: keyword(['plain', 'encoded'] as const)
     .prefault('plain')
     .describe('encoded: every packet is encoded to bytes and decoded. plain: packets stay objects.'),

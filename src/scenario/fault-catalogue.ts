@@ -70,7 +70,7 @@ const networkFaults = entriesOf('network', [
   },
   {
     name: 'duplicate',
-    summary: 'A packet arrives twice; the copy has its own latency and is not duplicated again.',
+    summary: 'A packet arrives twice; the duplicate has its own latency and is not duplicated again.',
     keys: ['network.duplicate'],
     rate: onAnyLink(({ duplicatePpm }) => duplicatePpm),
     chaosClass: 'network',
@@ -88,7 +88,7 @@ const networkFaults = entriesOf('network', [
   },
   {
     name: 'straggler',
-    summary: 'Another copy of a packet arrives seconds or minutes later, even after heal.',
+    summary: 'A duplicate of a packet arrives seconds or minutes later, even after heal.',
     keys: ['network.straggle', 'network.straggle-delay'],
     rate: onAnyLink(({ stragglePpm }) => stragglePpm),
     chaosClass: 'network',

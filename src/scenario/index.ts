@@ -6,7 +6,7 @@ export { formatDuration, formatFraction } from '../values/units.ts';
 export { nearest } from '../values/wording.ts';
 export { allowedClasses, appliesToProtocols } from './chaos.ts';
 export type { KnownNames, ParseOptions, ProtocolNames } from './check-names.ts';
-export { clientCopiesOf, clientName, clientNumber } from './clients.ts';
+export { clientInstancesOf, clientName, clientNumber } from './clients.ts';
 export { rolePairs } from './environment.ts';
 export { formatError, type ScenarioError, type SourceLocation } from './errors.ts';
 export { type InvalidScenario, type ParsedScenario, parseScenario } from './parse.ts';

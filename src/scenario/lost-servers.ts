@@ -17,7 +17,7 @@ export interface LossLimit {
 
 const limitSchema = mapping({
   count: count(1, Number.MAX_SAFE_INTEGER).prefault(1).describe('How many of them may be lost.'),
-  of: list('servers', text()).describe('Server programs, or their copies.'),
+  of: list('servers', text()).describe('Server programs, or their instances.'),
 });
 
 type StatedLimit = z.output<typeof limitSchema>;

@@ -33,11 +33,11 @@ import { type SourceDocument, setDefault } from './source.ts';
 /** Reports show this in place of a protocol's name. */
 export const programsProtocol = 'programs';
 
-const maxCopies = 100;
+const maxInstances = 100;
 const maxUsers = 1_000_000;
 const maxDevices = 10;
 /** With `users`: enough for a sender, a receiver, and a client that a fault hits. */
-const defaultCopies = 3;
+const defaultInstances = 3;
 const minMemoryMb = 64;
 const maxCpus = 64;
 const maxCapacity = 100_000;
@@ -135,30 +135,30 @@ const programSchema = mapping({
   memory: quantity(memory)
     .refine((megabytes) => megabytes >= minMemoryMb, `a program needs at least ${minMemoryMb}MB`)
     .optional()
-    .describe('Memory of each copy. More ends the run. Default: 512MB of heap with run, and otherwise 2GB.'),
+    .describe('Memory of each instance. More ends the run. Default: 512MB of heap with run, and otherwise 2GB.'),
   capacity: count(1, maxCapacity)
     .optional()
     .describe(
-      'Events per second that each copy handles: new connections, arrivals of data, and closes. The others wait. Default: no limit.',
+      'Events per second that each instance handles: new connections, arrivals of data, and closes. The others wait. Default: no limit.',
     ),
-  count: count(0, maxCopies)
+  count: count(0, maxInstances)
     .optional()
-    .describe('Number of copies, each on a node of its own. 0 leaves the program out. Default: 1, and 3 with users.'),
+    .describe('Number of instances, each on a node of its own. 0 leaves the program out. Default: 1, and 3 with users.'),
   users: count(1, maxUsers)
     .optional()
-    .describe('For a client of defineClient: number of users, spread over its copies. Default: one per copy.'),
+    .describe('For a client of defineClient: number of users, spread over its instances. Default: one per instance.'),
   devices: count(1, maxDevices)
     .optional()
     .describe('With users: number of clients of each user. They log in with the name of the first. Default: 1.'),
   balance: keyword(['sticky', 'round-robin', 'dns'])
     .prefault('sticky')
     .describe(
-      'With count. sticky: a client keeps its copy while that listens. round-robin: each connection gets the next. dns: the name resolves to all copies.',
+      'With count. sticky: a client keeps its instance while that listens. round-robin: each connection gets the next. dns: the name resolves to all instances.',
     ),
   role: keyword(['server', 'client'])
     .prefault('server')
     .describe(
-      'client: it sends or receives messages, and reports through tutti/user. Its copies are always numbered: worker1, worker2. The name client is shortened: c1, c2.',
+      'client: it sends or receives messages, and reports through tutti/user. Its instances are always numbered: worker1, worker2. The name client is shortened: c1, c2.',
     ),
   cwd: text()
     .optional()
@@ -202,7 +202,7 @@ const programSchema = mapping({
   shared: mapOf('volumes', sharedVolume)
     .prefault({})
     .describe(
-      'Volumes that programs and their copies share, as { /path/in/machine: NAME }. Each begins with the files of the first program that has any at its path.',
+      'Volumes that programs and their instances share, as { /path/in/machine: NAME }. Each begins with the files of the first program that has any at its path.',
     ),
   'volumes-from': list('programs', text())
     .prefault([])
@@ -240,11 +240,11 @@ export interface ProgramPlan
   extends Readonly<Omit<StatedProgram, 'commands' | 'count' | 'files' | 'restart' | 'reliable'>> {
   /** Its host name. */
   readonly name: string;
-  /** The nodes of its copies: `name`, or `name1`, `name2` and so on. Clients always have a number. */
+  /** The nodes of its instances: `name`, or `name1`, `name2` and so on. Clients always have a number. */
   readonly nodes: readonly string[];
-  /** The names of its clients, one per device of each user. Those of the copies come first. Empty for a server. */
+  /** The names of its clients, one per device of each user. Those of the instances come first. Empty for a server. */
   readonly clients: readonly string[];
-  /** For a client, the names of the further copies that the final reads may start. */
+  /** For a client, the names of the further instances that the final reads may start. */
   readonly finalReaders: readonly string[];
   /** The same for a new device of each of its first users, with which the final reads compare their `state`. */
   readonly newDevices: readonly string[];
@@ -273,11 +273,11 @@ export const programsSchema: z.ZodType<readonly ProgramPlan[]> = mapOf('programs
     const readerCount = finalReaderCountOf(present.map(([, stated]) => stated));
     return present.map(([name, stated]): ProgramPlan => {
       const { restart, env, files, role, count: _, reliable, ...program } = stated;
-      const { copies, clients: clientCount } = sizesOf(stated);
+      const { instances, clients: clientCount } = sizesOf(stated);
       const isClient = role === 'client';
-      const nameOfCopy = (number: number) => `${isClient && name === 'client' ? 'c' : name}${number}`;
-      const numbered = (length: number, first = 1) => Array.from({ length }, (_, nth) => nameOfCopy(first + nth));
-      const nodes = copies === 1 && !isClient ? [name] : numbered(copies);
+      const nameOfInstance = (number: number) => `${isClient && name === 'client' ? 'c' : name}${number}`;
+      const numbered = (length: number, first = 1) => Array.from({ length }, (_, nth) => nameOfInstance(first + nth));
+      const nodes = instances === 1 && !isClient ? [name] : numbered(instances);
       const clients = isClient ? numbered(clientCount) : [];
       const finalReaders = isClient ? numbered(readerCount, clientCount + 1) : [];
       const { devices = 1 } = stated;
@@ -305,23 +305,23 @@ export const programsSchema: z.ZodType<readonly ProgramPlan[]> = mapOf('programs
     });
   });
 
-/** Equal for programs that may be copies of one server. */
+/** Equal for programs that may be instances of one server. */
 export function codeOf({ image, run, exec }: Pick<StatedProgram, 'image' | 'run' | 'exec'>): string {
   return JSON.stringify(image ?? run ?? exec?.[0] ?? '');
 }
 
-/** One for each server that may have a copy, an unrestricted one, and one for the read after the final crash. */
+/** One for each server that may have an instance, an unrestricted one, and one for the read after the final crash. */
 function finalReaderCountOf(programs: readonly StatedProgram[]): number {
   const servers = programs.filter(({ role }) => role === 'server');
-  const hasCopies = (server: StatedProgram) =>
-    sizesOf(server).copies > 1 || servers.some((other) => other !== server && codeOf(other) === codeOf(server));
-  return servers.filter(hasCopies).reduce((sum, server) => sum + sizesOf(server).copies, 2);
+  const hasInstances = (server: StatedProgram) =>
+    sizesOf(server).instances > 1 || servers.some((other) => other !== server && codeOf(other) === codeOf(server));
+  return servers.filter(hasInstances).reduce((sum, server) => sum + sizesOf(server).instances, 2);
 }
 
 function sizesOf({ count, users, devices = 1 }: Pick<StatedProgram, 'count' | 'users' | 'devices'>) {
-  if (users === undefined) return { copies: count ?? 1, clients: count ?? 1 };
+  if (users === undefined) return { instances: count ?? 1, clients: count ?? 1 };
   const clients = count === 0 ? 0 : users * devices;
-  return { copies: Math.min(count ?? defaultCopies, clients), clients };
+  return { instances: Math.min(count ?? defaultInstances, clients), clients };
 }
 
 function usersProblem({ role, users, devices = 1 }: StatedProgram): string | undefined {
@@ -390,7 +390,7 @@ function commandProblem(
 
 function nameProblem(name: string, hostNames: readonly string[], taken: ReadonlySet<string>): string | undefined {
   const shared = hostNames.find((hostName) => taken.has(hostName));
-  if (shared !== undefined) return `"${shared}" is the name of a copy of another program`;
+  if (shared !== undefined) return `"${shared}" is the name of an instance of another program`;
   if (!programPattern.test(name)) return `expected a host name of the form [a-z][a-z0-9-]*, found "${name}"`;
   return name === 'it' ? 'in faults, "it" means the node of an event, so a program needs another name' : undefined;
 }
@@ -413,7 +413,7 @@ export function completePrograms(source: SourceDocument): void {
 }
 
 /**
- * In faults, the name of a program takes precedence over a keyword such as `server`. It means one copy of the program,
+ * In faults, the name of a program takes precedence over a keyword such as `server`. It means one instance of the program,
  * a random one if there are several.
  */
 export function resolveTargets(rule: FaultRule, programs: readonly ProgramPlan[]): FaultRule {
@@ -424,7 +424,7 @@ export function resolveTargets(rule: FaultRule, programs: readonly ProgramPlan[]
 }
 
 function targetOf({ name, nodes }: ProgramPlan): Target {
-  return nodes[0] === name ? { kind: 'named', names: nodes } : { kind: 'copy', program: name, names: nodes };
+  return nodes[0] === name ? { kind: 'named', names: nodes } : { kind: 'instance', program: name, names: nodes };
 }
 
 /** How a scenario file writes the target, if that is a single word. */
@@ -446,14 +446,14 @@ export function wordOf(target: Target): string | undefined {
   }
 }
 
-/** The copies of the server with this name, or the clients of such a program. Any other name stands for itself. */
+/** The instances of the server with this name, or the clients of such a program. Any other name stands for itself. */
 export function nodesOfProgram(name: string, programs: readonly ProgramPlan[] = []): readonly string[] {
   const program = programs.find((each) => each.name === name);
   if (program === undefined) return [name];
   return program.role === 'client' ? program.clients : program.nodes;
 }
 
-/** In regions, the name of a program means all its copies. */
+/** In regions, the name of a program means all its instances. */
 export function expandProgramsInRegions(network: NetworkPlan, programs: readonly ProgramPlan[]): NetworkPlan {
   const regions = network.regions.map((region) => ({
     ...region,

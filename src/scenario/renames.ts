@@ -13,7 +13,7 @@ type Data = Readonly<Record<string, unknown>>;
 /** Both maps have only the names that differ. */
 export interface Renames {
   readonly programs: ReadonlyMap<string, string>;
-  /** Copies correspond by their number. A copy without a counterpart has no entry. */
+  /** Instances correspond by their number. An instance without a counterpart has no entry. */
   readonly nodes: ReadonlyMap<string, string>;
 }
 
@@ -55,7 +55,7 @@ const pathsOfNodes: readonly Path[] = [
   ['topology', 'rooms', '*', 'members', '*'],
 ];
 
-/** Here the name of a program means all its copies, however many it has. */
+/** Here the name of a program means all its instances, however many it has. */
 const pathsOfGroups: readonly Path[] = [
   ['workload', 'senders', '*'],
   ['network', 'regions', '*', 'nodes', '*'],

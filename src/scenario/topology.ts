@@ -107,7 +107,7 @@ const retention = scalar<number>(
   { anyOf: [{ const: 'all' }, { type: 'integer', minimum: 1 }] },
 );
 
-const countRemedy = '`count` of a program sets the number of its copies';
+const countRemedy = '`count` of a program sets the number of its instances';
 
 export const topologySchema = mapping({
   shards: onlyFor(
@@ -124,7 +124,7 @@ export const topologySchema = mapping({
   clients: count(0, maxClients)
     .prefault(12)
     .describe(
-      'Number of clients. Those of a protocol are c1, c2, … Default with programs: all copies or users of the clients.',
+      'Number of clients. Those of a protocol are c1, c2, … Default with programs: all instances or users of the clients.',
     ),
   rooms: rooms
     .prefault(3)

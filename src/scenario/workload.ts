@@ -119,7 +119,7 @@ export const workloadSchema = mapping({
   rejectedPpm: input.rejected,
 }));
 
-/** Among the senders, the name of a program means all its copies that the topology has. */
+/** Among the senders, the name of a program means all its instances that the topology has. */
 export function resolveSenders(
   workload: StatedWorkload,
   programs: readonly ProgramPlan[] | undefined,

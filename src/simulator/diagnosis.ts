@@ -53,7 +53,7 @@ export interface Diagnosis {
   ): Mistake | undefined;
   /** A client program with a step, such as `send`, that keeps failing and has never succeeded. */
   findBrokenClient(): Mistake | undefined;
-  /** The names of the programs that have a copy whose start may have failed. */
+  /** The names of the programs that have an instance whose start may have failed. */
   unstartedPrograms(): readonly string[];
   /** The failures before this event that a user should see at once. Each is returned only once. */
   takeNotices(beforeEvent: number): readonly string[];
@@ -88,7 +88,7 @@ export interface RealUsage {
   readonly programs: readonly ProgramUsage[];
 }
 
-/** What all copies of a program have cost. */
+/** What all instances of a program have cost. */
 export interface ProgramUsage {
   readonly program: string;
   /** Of its own threads. 0 on a system other than Linux, which does not report it. */

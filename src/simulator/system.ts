@@ -127,10 +127,10 @@ export interface ReadBack {
   finalReaders(): readonly FinalReader[];
   /** One for each of the first users of each client program. */
   newDevices(): readonly NewDevice[];
-  /** Each set has two or more servers that are copies of each other. */
-  copySets(): readonly (readonly NodeId[])[];
-  /** Of `copies`, the reader reaches only one: the first of `free` that it connects to. It removes that from `free`. */
-  confine(reader: NodeId, copies: readonly NodeId[], free: Set<NodeId>): Confinement;
+  /** Each set has two or more servers that are instances of each other. */
+  instanceSets(): readonly (readonly NodeId[])[];
+  /** Of `instances`, the reader reaches only one: the first of `free` that it connects to. It removes that from `free`. */
+  confine(reader: NodeId, instances: readonly NodeId[], free: Set<NodeId>): Confinement;
 }
 
 export interface FinalReader {
@@ -146,9 +146,9 @@ export interface NewDevice extends FinalReader {
 /** The connections of a confined reader so far. */
 export interface Confinement {
   /** Undefined until it has connected to one. */
-  readonly copy: NodeId | undefined;
-  /** How often the other copies have refused it. */
+  readonly instance: NodeId | undefined;
+  /** How often the other instances have refused it. */
   readonly refusalCount: number;
-  /** Some refusals came after it had connected to its own copy. */
+  /** Some refusals came after it had connected to its own instance. */
   readonly hasSoughtOthers: boolean;
 }

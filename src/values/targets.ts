@@ -12,13 +12,13 @@ import { didYouMean, quoteValue } from './wording.ts';
  * The nodes that a fault hits. One node: a name, `leader`, or a random one of a role (`replica`, `gateway`, `client`,
  * `server` (any non-client), `node`). Several: `replicas`, `gateways`, `clients`, `servers`, `nodes` (all of them),
  * `minority`, `majority` (of a shard's replicas), or a list of names. After an event: `it`, the node where the event
- * happened. `gateway-of`: the gateway that a client is connected to, or any gateway if that one cannot be hit. `copy`:
+ * happened. `gateway-of`: the gateway that a client is connected to, or any gateway if that one cannot be hit. `instance`:
  * a random one of a program's nodes.
  */
 export type Target =
   | { readonly kind: 'it' }
   | { readonly kind: 'named'; readonly names: readonly string[] }
-  | { readonly kind: 'copy'; readonly program: string; readonly names: readonly string[] }
+  | { readonly kind: 'instance'; readonly program: string; readonly names: readonly string[] }
   | { readonly kind: 'leader'; readonly shard: number | undefined }
   | { readonly kind: 'one'; readonly role: 'replica' | 'gateway' | 'client' | 'server' | 'node' }
   | { readonly kind: 'all'; readonly role: 'replica' | 'gateway' | 'client' | 'server' | 'node' }
@@ -212,7 +212,7 @@ export const cutSchema = oneOf<CutShape>([isolate, between, oneWay, bridge, ring
   .describe(`Where: ${examples}.`);
 
 export function isSingleNode({ kind }: Target): boolean {
-  return kind === 'one' || kind === 'copy' || kind === 'leader' || kind === 'it' || kind === 'gateway-of';
+  return kind === 'one' || kind === 'instance' || kind === 'leader' || kind === 'it' || kind === 'gateway-of';
 }
 
 function isGroup(target: Target): boolean {

@@ -117,7 +117,7 @@ function suite(command: object): void {
 
   describe.each([
     ['alone', 'c1', { count: 2 }],
-    ['as a copy, whose further users get another machine', 'c1', { count: 1, users: 3 }],
+    ['as an instance, whose further users get another machine', 'c1', { count: 1, users: 3 }],
     ['as a further user, who gets a machine', 'c3', { count: 1, users: 3 }],
   ])('a client that disconnects %s', (_, name, size) => {
     /** The server acknowledges 60 ms after it has stored the message. */

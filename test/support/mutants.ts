@@ -158,7 +158,7 @@ export const aims: Readonly<Record<string, Aim>> = {
       'settings={ electionUs: 60000, heartbeatUs: 10000 }',
       'workload={ broadcasts: 40, every: 2ms..10ms }',
       'heal.within=2s',
-      // A copy of an append arrives after the next appends, at the only follower, which then becomes leader.
+      // A duplicate of an append arrives after the next appends, at the only follower, which then becomes leader.
       'network={ latency: zone, straggle: 20%, straggle-delay: 1ms..10ms }',
       'faults=[{ at: 0ms, partition: { isolate: s1r3 }, for: 400ms }, { at: 400ms, crash: leader, restart: 500ms }]',
     ],

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 summary: tutti cluster serve itself, with its sockets and files, and clients that use tutti/client. No fault takes a message.
 programs:
-  # The copies are s1r1, s1r2 and s1r3.
+  # The instances are s1r1, s1r2 and s1r3.
   s1r: { run: ./rooms/server.mjs, cwd: ./rooms, count: 3 }
   gw: { run: ./rooms/server.mjs, cwd: ./rooms, count: 2 }
   client: { run: ./rooms/client.mjs, role: client, count: 2 }

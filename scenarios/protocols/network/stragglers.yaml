@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 name: stragglers
-summary: Copies of packets arrive seconds or minutes late, when their term, link or session is over; they must change nothing.
+summary: Duplicates of packets arrive seconds or minutes late, when their term, link or session is over; they must change nothing.
 protocol: rooms
 topology: { shards: 1, replicas: 3, gateways: 2, clients: 6, rooms: 2 }
 settings: { sessions: 20 }

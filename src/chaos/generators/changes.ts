@@ -64,7 +64,7 @@ export function withChanges(test: Test): Test {
 }
 
 function patternsOf(client: string, all: readonly Pattern[], system: System): readonly Pattern[] {
-  // Further users have the program of the first copy that tutti has profiled.
+  // Further users have the program of the first instance that tutti has profiled.
   const { requests = [] } = system.node(client) ?? system.clients[0] ?? {};
   return all.filter(({ earlier = [], now }) => [...earlier, ...now].every((kind) => requests.includes(kind)));
 }

@@ -25,7 +25,7 @@ export interface Test {
   /** Its column in the table. Undefined for several programs. */
   readonly program: string | undefined;
   readonly generators: readonly PlanGenerator[];
-  /** It hits a further copy of a program. */
+  /** It hits a further instance of a program. */
   readonly isRepeat: boolean;
   readonly isAtBasicStep?: boolean | undefined;
   write(context: Context): void;
@@ -91,7 +91,7 @@ export function pairsOf(firsts: readonly Injection[], seconds: readonly Injectio
   const all = named(firsts).flatMap((first, row) =>
     named(seconds).flatMap((second, column) => {
       if (!canMeet(first, second, system)) return [];
-      // One machine comes first, and further copies last. All others are in diagonal order.
+      // One machine comes first, and further instances last. All others are in diagonal order.
       const isSame = first.subject.label === second.subject.label;
       const repeats = [first, second].filter(({ subject }) => subject.isRepeat).length;
       const place = isSame ? row - firsts.length : row + column;
@@ -111,11 +111,11 @@ export function pairsOf(firsts: readonly Injection[], seconds: readonly Injectio
   }));
 }
 
-/** A condition may hold back the event that finds the leader, so pairs name each copy. */
+/** A condition may hold back the event that finds the leader, so pairs name each instance. */
 function named(injections: readonly Injection[]): readonly Injection[] {
-  const standsForCopy = ({ subject }: Injection) =>
+  const standsForInstance = ({ subject }: Injection) =>
     injections.some((other) => other.subject.isRepeat && other.subject.label === subject.nodes.join());
-  return injections.filter((injection) => injection.subject.isRepeat || !standsForCopy(injection));
+  return injections.filter((injection) => injection.subject.isRepeat || !standsForInstance(injection));
 }
 
 function canMeet(first: Injection, second: Injection, system: System): boolean {

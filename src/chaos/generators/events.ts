@@ -46,12 +46,12 @@ function connections(links: readonly Subject[], system: System): readonly Subjec
   return system.hasPrograms ? allowed.map((link) => withBytesUnderWay(link, system)) : [];
 }
 
-/** Each copy in turn is split off, so that each may lead. A restart would cure a hang. */
+/** Each instance in turn is split off, so that each may lead. A restart would cure a hang. */
 export function forceFailovers(context: Context, program: string | undefined): void {
   const { script, system, parameters } = context;
   if (program === undefined || !system.isReplicated(program) || !system.allows('network')) return;
-  for (const copy of system.copiesOf(program)) {
-    script.optional(() => splitOff(context, { target: copy, nodes: [copy] }, parameters.failoverUs));
+  for (const instance of system.instancesOf(program)) {
+    script.optional(() => splitOff(context, { target: instance, nodes: [instance] }, parameters.failoverUs));
     script.wait(parameters.failoverUs);
     script.wait(parameters.shortUs / 2);
   }
@@ -81,13 +81,13 @@ function lossLimitsOf(system: System): readonly LossLimit[] {
   const { lost } = system.scenario.model;
   if (typeof lost === 'object') return lost;
   const survives = lost === 'minority' && system.scenario.topology.replicas >= 3;
-  return survives ? [{ count: 1, nodes: system.copiesOf('replica') }] : [];
+  return survives ? [{ count: 1, nodes: system.instancesOf('replica') }] : [];
 }
 
 function upgrades(system: System): readonly Subject[] {
   const programs = system.scenario.programs?.filter(({ upgrade, isReliable }) => upgrade && !isReliable) ?? [];
   return programs.flatMap(({ name: program }) => {
-    const nodes = system.copiesOf(program);
+    const nodes = system.instancesOf(program);
     const hasClient = nodes.some((name) => system.node(name)?.isClient);
     return nodes.length === 0 ? [] : { label: program, program, nodes, target: nodes, hasClient, isRepeat: false };
   });
@@ -244,9 +244,9 @@ export const events = [
     subjects(system) {
       const nodes = system.profile.nodes.filter(({ program }) => commandsOf(program, system).length > 0);
       return nodes.flatMap(({ name, program, isClient }) => {
-        const copy = system.copiesOf(program).indexOf(name);
-        const subject = { label: name, program, nodes: [name], target: name, hasClient: isClient, isRepeat: copy > 0 };
-        return copy < 3 ? subject : [];
+        const instance = system.instancesOf(program).indexOf(name);
+        const subject = { label: name, program, nodes: [name], target: name, hasClient: isClient, isRepeat: instance > 0 };
+        return instance < 3 ? subject : [];
       });
     },
     lengthUs: noOutage,

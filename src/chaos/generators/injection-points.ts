@@ -326,7 +326,7 @@ export const injectionPoints = [
     variants(injection, system) {
       const { program = '', atWork, peer } = injection.subject;
       const hasLeader = atWork !== undefined && peer === undefined && system.isReplicated(program);
-      const synced = system.copiesOf(program);
+      const synced = system.instancesOf(program);
       const steps = [1, 2, 3, 4, 5, 6].map((nth) => ({ label: `${nth}`, trigger: { event: { synced }, nth } }));
       return hasLeader && isRepeatable(injection) ? steps : [];
     },

@@ -171,7 +171,7 @@ export const inACrowd = defineInjectionPoint({
   },
 });
 
-/** `all-clients` then means all users but the senders. One client is a user who is no copy, and so gets a machine of its own. */
+/** `all-clients` then means all users but the senders. One client is a user who is no instance, and so gets a machine of its own. */
 function inCrowd(subject: Subject, system: System): Subject {
   if (!isOfClients(subject)) return subject;
   const programs = system.crowdPrograms.filter(({ isReliable }) => !isReliable);

@@ -120,10 +120,10 @@ export function smokeTestsOf(kinds: readonly Kind[], system: System): readonly T
 
 function firstOf(tests: readonly Test[], smoke: Priority['smoke']): readonly Test[] {
   if (typeof smoke === 'number') return tests.slice(0, smoke);
-  const ofFirstCopies = tests.filter(({ isRepeat }) => !isRepeat);
-  if (smoke === 'all') return ofFirstCopies;
-  if (smoke === 'basic-steps') return ofFirstCopies.filter(({ isAtBasicStep }) => isAtBasicStep);
-  return ofFirstCopies.filter((each) => each === ofFirstCopies.find(({ program }) => program === each.program));
+  const ofFirstInstances = tests.filter(({ isRepeat }) => !isRepeat);
+  if (smoke === 'all') return ofFirstInstances;
+  if (smoke === 'basic-steps') return ofFirstInstances.filter(({ isAtBasicStep }) => isAtBasicStep);
+  return ofFirstInstances.filter((each) => each === ofFirstInstances.find(({ program }) => program === each.program));
 }
 
 /** Copies of the test that hits the most programs. Their names end with `#2`, `#3` and so on. */

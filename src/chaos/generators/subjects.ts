@@ -19,13 +19,13 @@ export interface Subject {
   readonly peer?: Nodes;
   /** False for peers that are hit as servers. */
   readonly hasClient: boolean;
-  /** A further copy of a program, or a further link between the same programs. */
+  /** A further instance of a program, or a further link between the same programs. */
   readonly isRepeat: boolean;
   /** An event that shows it at work, counted from the start of traffic, and the subject for that event. */
   readonly atWork?: { readonly trigger: Trigger; readonly subject: Subject };
 }
 
-export const maxCopies = 3;
+export const maxInstances = 3;
 
 const namesOf = (nodes: readonly ProfiledNode[]) => nodes.map(({ name }) => name);
 
@@ -38,28 +38,28 @@ function nodeSubject({ name, program, isClient, isPeer }: ProfiledNode, isRepeat
   return { label: name, program, nodes: [name], target: name, hasClient: isClient && !isPeer, isRepeat };
 }
 
-/** Whichever copy the trigger happens at. Outside traffic, the first copy stands for it. */
-function copyAtWork(copies: readonly ProfiledNode[], trigger: Trigger): Subject {
-  const first = itemAt(copies, 0);
+/** Whichever instance the trigger happens at. Outside traffic, the first instance stands for it. */
+function instanceAtWork(instances: readonly ProfiledNode[], trigger: Trigger): Subject {
+  const first = itemAt(instances, 0);
   const subject = { ...nodeSubject(first, false), label: first.program };
   return { ...subject, atWork: { trigger, subject: { ...subject, target: 'it' } } };
 }
 
 /**
- * The leader differs from run to run. It is the first copy that writes when traffic begins; later, any copy may write
+ * The leader differs from run to run. It is the first instance that writes when traffic begins; later, any instance may write
  * next. The fault then waits until messages are at each point of their path.
  */
-function leaderOf(copies: readonly string[]): Trigger {
-  return { event: { wrote: copies }, nth: 1, waitTrips: 1 };
+function leaderOf(instances: readonly string[]): Trigger {
+  return { event: { wrote: instances }, nth: 1, waitTrips: 1 };
 }
 
-/** The first copies of each server program. The leader of a replicated one is a subject too, under the program's name. */
+/** The first instances of each server program. The leader of a replicated one is a subject too, under the program's name. */
 export function servers(system: System, applies: (node: ProfiledNode) => boolean = () => true): readonly Subject[] {
-  return programsOf([...system.servers, ...system.peers].filter(applies)).flatMap((copies) => {
-    const { program, syncs } = itemAt(copies, 0);
+  return programsOf([...system.servers, ...system.peers].filter(applies)).flatMap((instances) => {
+    const { program, syncs } = itemAt(instances, 0);
     const hasLeader = syncs && system.isReplicated(program);
-    const named = copies.slice(0, maxCopies).map((node, copy) => nodeSubject(node, hasLeader || copy > 0));
-    return hasLeader ? [copyAtWork(copies, leaderOf(namesOf(copies))), ...named] : named;
+    const named = instances.slice(0, maxInstances).map((node, instance) => nodeSubject(node, hasLeader || instance > 0));
+    return hasLeader ? [instanceAtWork(instances, leaderOf(namesOf(instances))), ...named] : named;
   });
 }
 
@@ -92,7 +92,7 @@ export function mostServers({ servers, peers, failures }: System): readonly Subj
 export function backEnds(system: System): readonly Subject[] {
   const clients = system.profile.nodes.filter(({ isClient }) => isClient);
   const isFront = ({ program }: ProfiledNode) =>
-    system.copiesOf(program).some((copy) => clients.some(({ name }) => system.areLinked(name, copy)));
+    system.instancesOf(program).some((instance) => clients.some(({ name }) => system.areLinked(name, instance)));
   return group(
     'back-ends',
     system.servers.filter((node) => !isFront(node)),
@@ -103,13 +103,13 @@ export function allClients(system: System): readonly Subject[] {
   return group('all-clients', system.clients, true);
 }
 
-/** The copies of each client program, without its first sender if there is a choice. */
+/** The instances of each client program, without its first sender if there is a choice. */
 function victimsOf(system: System, applies: (node: ProfiledNode) => boolean): readonly (readonly ProfiledNode[])[] {
   const isFirstSender = ({ name, program }: ProfiledNode) =>
     system.oneSender.find(({ client }) => system.node(client)?.program === program)?.client === name;
-  return programsOf(system.clients.filter(applies)).map((copies) => {
-    const others = copies.filter((node) => !isFirstSender(node));
-    return (others.length > 0 ? others : copies).slice(0, maxCopies);
+  return programsOf(system.clients.filter(applies)).map((instances) => {
+    const others = instances.filter((node) => !isFirstSender(node));
+    return (others.length > 0 ? others : instances).slice(0, maxInstances);
   });
 }
 
@@ -138,9 +138,9 @@ export function pages(system: System): readonly Subject[] {
 export function workers(system: System): readonly Subject[] {
   const consumers = system.clients.filter(({ hasDelivered }) => system.isQueue && hasDelivered);
   const from = namesOf(system.profile.nodes.filter(({ isClient }) => !isClient));
-  return programsOf(consumers).map((copies) => {
-    const event = { received: 'data', from, to: namesOf(copies) };
-    return copyAtWork(copies, { event, nth: 1, waitTrips: 1 });
+  return programsOf(consumers).map((instances) => {
+    const event = { received: 'data', from, to: namesOf(instances) };
+    return instanceAtWork(instances, { event, nth: 1, waitTrips: 1 });
   });
 }
 
@@ -150,7 +150,7 @@ function linkEndsOf(system: System): readonly ProfiledNode[] {
 }
 
 /**
- * Both directions of each link. A client may choose another server in each run, so its link leads to all copies. Of
+ * Both directions of each link. A client may choose another server in each run, so its link leads to all instances. Of
  * the clients of a program, those of `clients` stand for all.
  */
 export function directedLinks(system: System): readonly Subject[] {
@@ -166,11 +166,11 @@ export function directedLinks(system: System): readonly Subject[] {
     const isAmongPeers = from.isPeer && to.isPeer;
     const hasClient = (from.isClient || to.isClient) && !isAmongPeers;
     const place = pairs.filter(({ programs }) => programs === pair.programs).indexOf(pair);
-    if (place >= (hasClient ? 1 : maxCopies)) return [];
+    if (place >= (hasClient ? 1 : maxInstances)) return [];
     const endOf = (node: ProfiledNode) => {
       const own = victims.find(({ program }) => program === node.program);
       if (!hasClient) return { label: node.name, nodes: [node.name] };
-      return { label: node.program, nodes: own?.nodes ?? system.copiesOf(node.program) };
+      return { label: node.program, nodes: own?.nodes ?? system.instancesOf(node.program) };
     };
     const first = endOf(from);
     const second = endOf(to);
@@ -182,11 +182,11 @@ export function directedLinks(system: System): readonly Subject[] {
   });
 }
 
-/** The link between two followers may be idle. In traffic, the subject is one between the leader and any other copy. */
+/** The link between two followers may be idle. In traffic, the subject is one between the leader and any other instance. */
 function withLeader(link: Subject, system: System): Subject {
   const program = defined(link.program, 'the program of a link');
   const subject = { ...link, target: 'it', peer: program };
-  return { ...link, atWork: { trigger: leaderOf(system.copiesOf(program)), subject } };
+  return { ...link, atWork: { trigger: leaderOf(system.instancesOf(program)), subject } };
 }
 
 export function undirectedLinks(system: System): readonly Subject[] {
@@ -211,8 +211,8 @@ export function withBytesUnderWay(link: Subject, system: System): Subject {
 }
 
 /**
- * The subject for a fault that waits for this step. Undefined if the step happens elsewhere. A step names all copies of
- * a program, so it needs no further copies as subjects.
+ * The subject for a fault that waits for this step. Undefined if the step happens elsewhere. A step names all instances of
+ * a program, so it needs no further instances as subjects.
  */
 export function atStep(subject: Subject, step: Step, system: System): Subject | undefined {
   const { target, peer, program, isRepeat } = subject;

@@ -92,7 +92,7 @@ export class System {
     return isFree && receivers.length > 0 && receivers.every(({ takesAnyRoom }) => takesAnyRoom);
   }
 
-  /** The client programs that have more users than copies. */
+  /** The client programs that have more users than instances. */
   get crowdPrograms(): readonly ProgramPlan[] {
     const { programs = [] } = this.scenario;
     return programs.filter(({ clients, nodes }) => {
@@ -154,7 +154,7 @@ export class System {
     return this.profile.nodes.find((node) => node.name === name);
   }
 
-  copiesOf(program: string): readonly string[] {
+  instancesOf(program: string): readonly string[] {
     return this.profile.nodes.filter((node) => node.program === program).map(({ name }) => name);
   }
 
@@ -162,10 +162,10 @@ export class System {
     return one !== other && this.profile.links.some((link) => link.includes(one) && link.includes(other));
   }
 
-  /** Whether the copies of a program talk to each other. */
+  /** Whether the instances of a program talk to each other. */
   isReplicated(program: string): boolean {
-    const copies = this.copiesOf(program);
-    return copies.some((one) => copies.some((other) => this.areLinked(one, other)));
+    const instances = this.instancesOf(program);
+    return instances.some((one) => instances.some((other) => this.areLinked(one, other)));
   }
 
   /** Of the profiled clients. */

@@ -6,10 +6,10 @@ import { describeDifference, firstDifference } from './difference.ts';
 import type { EventOf, Receipt } from './events.ts';
 import { type MessageCheckerOptions, type MessageName, type MessageRecord, nameOfMessage, never } from './records.ts';
 
-/** The client that shows an anomaly, and the copy of a server to which its read was confined. */
+/** The client that shows an anomaly, and the instance of a server to which its read was confined. */
 interface AnomalyObserver {
   readonly node: NodeId | undefined;
-  readonly copy?: NodeId;
+  readonly instance?: NodeId;
   readonly extent?: EventOf<'read'>['extent'];
 }
 
@@ -25,7 +25,7 @@ export class AnomalyReporter {
   /** `firstNode` got the message before. */
   reportDuplicate(message: MessageRecord, receipt: Receipt, firstNode: NodeId): void {
     if (this.#options.guarantees.delivery === 'at-least-once') {
-      message.hasCopies ||= receipt.type === 'read';
+      message.hasDuplicates ||= receipt.type === 'read';
       this.#anomalies.exempt('duplicated', message, 'at-least-once');
       return;
     }
@@ -72,16 +72,16 @@ export class AnomalyReporter {
   report(
     check: Anomaly['check'],
     message: MessageName,
-    { node, copy, extent, room, seq, takenSeq }: Pick<Anomaly, 'room' | 'seq' | 'takenSeq'> & AnomalyObserver,
+    { node, instance, extent, room, seq, takenSeq }: Pick<Anomaly, 'room' | 'seq' | 'takenSeq'> & AnomalyObserver,
     text: (message: string, node: string) => string,
     note?: string,
   ): void {
     const describe = () => ({
       description: text(nameOfMessage(message.id), node === undefined ? '' : this.#options.nameOfNode(node)),
       ...(note !== undefined && { notes: [note] }),
-      nodes: [node, copy],
+      nodes: [node, instance],
     });
-    const reader = copy === undefined ? 'fresh-client' : 'one-copy';
+    const reader = instance === undefined ? 'fresh-client' : 'one-instance';
     this.#anomalies.add({
       check,
       message,

@@ -39,7 +39,7 @@ export function isSettled(change: Change, { guarantees, faults }: Facts, seq = n
   const { target, sentSeq, acknowledgedSeq } = change;
   // A message with an unknown outcome may be stored after its change has found nothing to do.
   const followsAcknowledgement = target.acknowledgedSeq < acknowledgedSeq && !target.wasUnknown;
-  const hasMetTarget = !target.hasCopies && (followsAcknowledgement || target.committedSeq < sentSeq);
+  const hasMetTarget = !target.hasDuplicates && (followsAcknowledgement || target.committedSeq < sentSeq);
   const mayBeForgotten = !guarantees.persisted && faults.mayHaveCrashed(target.sentSeq);
   return acknowledgedSeq < seq && hasMetTarget && !mayBeForgotten;
 }
@@ -68,7 +68,7 @@ export function mayBeLast(version: Version, facts: Facts, seq = never): boolean 
   const last = lastSettledOf(isChange(version) ? version.target : version, facts, seq);
   if (version === last) return true;
   if (version.outcome === 'rejected') return false;
-  // A second copy of the message has the original text, and no change has met it.
+  // A duplicate of the message has the original text, and no change has met it.
   if (!isChange(version)) return hasNoPlace(version, facts, seq);
   return !isDeletion(last) && hasNoPlace(version, facts, seq);
 }

@@ -103,8 +103,8 @@ export type HistoryFact =
       readonly items: readonly MessageCopy[];
       /** The messages that the log has behind the position that the answer calls the newest. */
       readonly beyondHead?: readonly MessageId[] | undefined;
-      /** Set if the reader reached only one copy of the servers. `holders` names a copy that has returned a message. */
-      readonly source?: { readonly copy: NodeId; readonly holders: ReadonlyMap<MessageId, NodeId> } | undefined;
+      /** Set if the reader reached only one instance of the servers. `holders` names an instance that has returned a message. */
+      readonly source?: { readonly instance: NodeId; readonly holders: ReadonlyMap<MessageId, NodeId> } | undefined;
     };
 
 /**

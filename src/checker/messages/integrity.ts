@@ -56,7 +56,7 @@ export class IntegrityCheck {
     return hasDeletion && content !== undefined && versionWith(content, message) === undefined;
   }
 
-  /** A deletion may be optimistic, so a rejected one counts too. Under at-least-once, it may hit a second copy. */
+  /** A deletion may be optimistic, so a rejected one counts too. Under at-least-once, it may hit a duplicate. */
   #maxPlaceholdersIn({ changed }: Room): number {
     const copies = this.#options.guarantees.delivery === 'at-least-once' ? 2 : 1;
     return copies * changed.filter(({ changes }) => changes.some(({ kind }) => kind === 'delete')).length;

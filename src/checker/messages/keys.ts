@@ -15,8 +15,8 @@ export interface Sighting {
   readonly related?: MessageName | undefined;
   /** Undefined for the end of the history. */
   readonly seq: number | undefined;
-  /** Set if a final read shows it. `one-copy`: the read differs from that of another copy of the server. */
-  readonly read?: 'fresh-client' | 'one-copy' | undefined;
+  /** Set if a final read shows it. `one-instance`: the read differs from that of another instance of the server. */
+  readonly read?: 'fresh-client' | 'one-instance' | undefined;
   /** The first one shows it. */
   readonly nodes: readonly NodeId[];
 }
@@ -39,7 +39,7 @@ export class MessageKeys {
     const { check, message, read } = sighting;
     if (!(message instanceof MessageRecord)) return { check };
     if (messageChecks[check].kind === 'lost') return keyOfLoss(sighting, message);
-    if (read === 'one-copy') return { check, at: read };
+    if (read === 'one-instance') return { check, at: read };
     if (!checksOfDelivery.includes(check) || this.#facts.guarantees.to === 'one') return { check };
     return { check, at: this.#viewpointOf(sighting, message, all) };
   }
@@ -57,6 +57,6 @@ export class MessageKeys {
 
 /** `validity` and `acknowledged-lost` share a key. They differ only by a crash, and faults are no part of a key. */
 function keyOfLoss({ read }: Sighting, { firstReceiver, acknowledgedSeq }: MessageRecord): FindingKey {
-  if (firstReceiver === undefined && read !== 'one-copy') return { check: 'lost', acknowledged: acknowledgedSeq !== never };
+  if (firstReceiver === undefined && read !== 'one-instance') return { check: 'lost', acknowledged: acknowledgedSeq !== never };
   return { check: 'lost', at: read ?? 'fresh-client' };
 }

@@ -185,7 +185,7 @@ export class ListCheck {
 
   #reportTwice(list: VisibleList, message: MessageRecord, { node, room, seq }: EventOf<'listed'>): void {
     if (this.#facts.guarantees.delivery === 'at-least-once') {
-      message.hasCopies ||= !list.hasPending(message);
+      message.hasDuplicates ||= !list.hasPending(message);
       this.#anomalies.exempt('duplicated', message, 'at-least-once');
       return;
     }
@@ -196,9 +196,9 @@ export class ListCheck {
 
   #checkOrder(list: VisibleList, start: number, { node, seq }: EventOf<'listed'>): void {
     const { entries } = list;
-    const mayBeLateCopy = this.#lateCopiesOf(list);
-    const isCopy = (message: MessageRecord, index: number) => list.hasTwice(message) && list.indexOf(message) < index;
-    const isOrdered = (message: MessageRecord, index: number) => !isCopy(message, index) && !mayBeLateCopy(message);
+    const mayBeLateDuplicate = this.#lateDuplicatesOf(list);
+    const isDuplicate = (message: MessageRecord, index: number) => list.hasTwice(message) && list.indexOf(message) < index;
+    const isOrdered = (message: MessageRecord, index: number) => !isDuplicate(message, index) && !mayBeLateDuplicate(message);
     let { last, newest, logicalTime = 0 }: Partial<Entry> = entries[start - 1] ?? {};
     for (let index = start; index < entries.length; index++) {
       const entry = itemAt(entries, index);
@@ -222,12 +222,12 @@ export class ListCheck {
   }
 
   /**
-   * Tests whether the first copy of a message may be missing, so that its place says nothing. Under at-least-once:
+   * Tests whether the original of a message may be missing, so that its place says nothing. Under at-least-once:
    *
    * 1. The room has m1, m2, and a retry of m1.
    * 2. The newest page has m2, and then m1.
    */
-  #lateCopiesOf(list: VisibleList): Test {
+  #lateDuplicatesOf(list: VisibleList): Test {
     if (this.#facts.guarantees.delivery !== 'at-least-once' || list.isFromStart) return () => false;
     const placedSeqOf = (entry: Entry) => {
       const message = settledOf(entry);

@@ -121,7 +121,7 @@ export class ReadCheck {
     const items = read.items.flatMap((item) =>
       this.#integrity.isPlaceholder(item, room.name) ? [] : (this.#store.messages.get(item.message) ?? []),
     );
-    const ofRoom = this.#withoutUnexplainedCopies(items.filter((message) => message.room === room));
+    const ofRoom = this.#withoutUnexplainedDuplicates(items.filter((message) => message.room === room));
     const isOfFreshClient = read.extent === 'final' && room.receiverOf(read.node) === undefined;
     const list = isOfFreshClient ? this.#lists.find(room, read.node) : undefined;
     const isShortList = list?.isFromStart === false && ofRoom.length > 0;
@@ -129,13 +129,13 @@ export class ReadCheck {
     return new ReadGaps(room, read, ofRoom, this.#facts.guarantees, isInList);
   }
 
-  /** The copy of a retry takes a place in a bounded history. A copy that no fault explains does not count for that. */
-  #withoutUnexplainedCopies(items: readonly MessageRecord[]): readonly MessageRecord[] {
+  /** The duplicate of a retry takes a place in a bounded history. A duplicate that no fault explains does not count for that. */
+  #withoutUnexplainedDuplicates(items: readonly MessageRecord[]): readonly MessageRecord[] {
     const seen = new Set<MessageRecord>();
     return items.filter((message) => {
-      const isCopy = seen.has(message);
+      const isDuplicate = seen.has(message);
       seen.add(message);
-      return !isCopy || mayBeRetried(message, this.#facts);
+      return !isDuplicate || mayBeRetried(message, this.#facts);
     });
   }
 
@@ -183,7 +183,7 @@ export class ReadCheck {
     }
   }
 
-  /** A copy lags if it lacks only the newest messages of another copy, and differs if it has skipped one. */
+  /** An instance lags if it lacks only the newest messages of another instance, and differs if it has skipped one. */
   #reportMissingFromHistory(
     message: MessageRecord,
     read: EventOf<'read'>,
@@ -195,9 +195,9 @@ export class ReadCheck {
     const holder = read.source?.holders.get(message.id);
     if (read.source !== undefined && holder !== undefined) {
       const differs = gaps.skips(message);
-      const state = `${nameOfNode(read.source.copy)} ${differs ? 'differs' : 'lags'}`;
+      const state = `${nameOfNode(read.source.instance)} ${differs ? 'differs' : 'lags'}`;
       const text = (name: string) => `${state}: it lacks ${name}, which ${commit}, and which ${nameOfNode(holder)} has`;
-      this.#reporter.report(differs ? 'acknowledged-lost' : 'stale', message, { ...read, copy: read.source.copy }, text);
+      this.#reporter.report(differs ? 'acknowledged-lost' : 'stale', message, { ...read, instance: read.source.instance }, text);
       return;
     }
     const isAfterFinalCrash = read.seq > this.#facts.faults.finalCrashSeq;

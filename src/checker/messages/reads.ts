@@ -7,7 +7,7 @@ import { type Change, type MessageRecord, never, type Room } from './records.ts'
 
 export type Read = Extract<HistoryFact, { type: 'read' }>;
 
-/** A read of only a part of the history may return the retry of an old message without its first copy. */
+/** A read of only a part of the history may return the retry of an old message without its original. */
 export function mayHaveRetries({ extent }: Read, { delivery, history }: Guarantees): boolean {
   const isWholeHistory = extent === 'final' && history === 'all';
   return delivery === 'at-least-once' && !isWholeHistory;

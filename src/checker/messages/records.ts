@@ -100,7 +100,7 @@ export class MessageRecord {
   /** Its sender got it some time after sending, which may be a local echo or not. */
   hasLateEcho = false;
   /** A list or a read has had it twice. A change may meet only one of the copies. */
-  hasCopies = false;
+  hasDuplicates = false;
   /**
    * The order graph has an edge between two consecutive deliveries of a receiver. Ranks sort it topologically: a
    * successor has a higher rank.

@@ -115,7 +115,7 @@ export class VersionCheck {
     if (isChange(version)) commit(version, read);
     const reference = getOrCreate(this.#references, message, () => ({ node, version }));
     const mayBeNewer = message.changes.some(({ sentSeq, outcome }) => sentSeq > startedSeq || outcome === undefined);
-    if (reference.version === version || mayBeNewer || message.hasCopies) return false;
+    if (reference.version === version || mayBeNewer || message.hasDuplicates) return false;
     this.#anomalies.add(this.#divergence({ node, version }, reference.version, reference.node, seq));
     return true;
   }
@@ -186,7 +186,7 @@ export class VersionCheck {
     const { guarantees, faults } = this.#facts;
     const message = messageOf(shown);
     if (shown.outcome === 'rejected') return undefined;
-    if (message.hasCopies) return { reason: 'at-least-once' };
+    if (message.hasDuplicates) return { reason: 'at-least-once' };
     const isAhead = placeOf(shown) > placeOf(expected);
     if (guarantees.persisted || !(isAhead || isDeletion(expected))) return undefined;
     const untilSeq = isAhead ? never : expected.acknowledgedSeq;
@@ -321,10 +321,10 @@ export class VersionCheck {
     const { nameOfNode } = this.#facts;
     const { node, room, seq, source } = read;
     const message = messageOf(version);
-    const copy = source === undefined ? '' : `, from ${nameOfNode(source.copy)},`;
+    const instance = source === undefined ? '' : `, from ${nameOfNode(source.instance)},`;
     const when = followsFinalCrash ? ' after the final crash of all servers' : '';
     const shown = `${nameOfVersion(version)} of ${nameOfMessage(message.id)}${when}`;
-    const description = `the final read of ${nameOfNode(node)}${copy} has ${shown}, but ${this.#describeSettled(last)}`;
+    const description = `the final read of ${nameOfNode(node)}${instance} has ${shown}, but ${this.#describeSettled(last)}`;
     return {
       check: isDeletion(last) ? 'deletion-lost' : 'edit-lost',
       message,
@@ -332,7 +332,7 @@ export class VersionCheck {
       room,
       seq,
       takenSeq: followsFinalCrash ? never : undefined,
-      describe: () => ({ description, nodes: [node, source?.copy] }),
+      describe: () => ({ description, nodes: [node, source?.instance] }),
     };
   }
 

@@ -11,7 +11,7 @@ export interface Entry {
   /** The message, or its edit. Undefined for an altered or unknown text. */
   readonly version: MessageRecord | undefined;
   readonly isPending: boolean;
-  /** The last ordered entry so far. Pending entries and second copies have no order. */
+  /** The last ordered entry so far. Pending entries and duplicates have no order. */
   last?: MessageRecord | undefined;
   /** The ordered entry so far that was sent last. */
   newest?: MessageRecord | undefined;
@@ -97,7 +97,7 @@ export class VisibleList {
     for (const entry of [...added, ...below]) entries.push(entry);
     this.isFromStart = isFromStart;
     this.state = state;
-    // One change may scroll a message out at the top, and add a copy at the bottom.
+    // One change may scroll a message out at the top, and add a duplicate at the bottom.
     const { oldest } = this;
     const scrolledCount = above === undefined ? counts.findIndex(([message]) => message === oldest) : 0;
     for (const [nth, [message, countBefore]] of counts.entries()) {

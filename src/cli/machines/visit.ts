@@ -98,14 +98,14 @@ export function planStopPoint(
   return { ...finished, stopPoint };
 }
 
-/** A program with one copy stands for its node, and a user for its machine. */
+/** A program with one instance stands for its node, and a user for its machine. */
 function findNode({ nodes, participants }: Simulator, { flag, name }: Target): SimNode {
-  const copies = participants.filter(({ spec }) => spec.program?.name === name);
-  const node = nodes.find((each) => each?.name === name) ?? (copies.length === 1 ? copies[0] : undefined);
+  const instances = participants.filter(({ spec }) => spec.program?.name === name);
+  const node = nodes.find((each) => each?.name === name) ?? (instances.length === 1 ? instances[0] : undefined);
   if (node !== undefined) return node.runsOn;
-  if (copies.length > 1) {
-    const remedy = `name one of ${listNames(copies.map((copy) => copy.name))}`;
-    throw InputError.of(flag, `${name} has ${copies.length} copies`, remedy);
+  if (instances.length > 1) {
+    const remedy = `name one of ${listNames(instances.map((instance) => instance.name))}`;
+    throw InputError.of(flag, `${name} has ${instances.length} instances`, remedy);
   }
   const names = participants.map((each) => each.name);
   const message = `this run has no node ${JSON.stringify(name)}${didYouMean(name, names)}`;

@@ -98,7 +98,7 @@ export class HopGraph {
     return this.trace.nodes[Math.abs(node)]?.isFreshClient === true;
   }
 
-  /** The same for all copies. */
+  /** The same for all instances. */
   programOf(node: NodeId): string {
     return this.trace.nodes[Math.abs(node)]?.program ?? this.nameOf(node);
   }

@@ -81,7 +81,7 @@ function unreadTitle({ graph, path }: MessageSubject, hop: Transfer): Title {
 }
 
 /**
- * On the way in, any copy of a program will do, since senders choose their servers. On the way out, only the copy that
+ * On the way in, any instance of a program will do, since senders choose their servers. On the way out, only the instance that
  * serves the target counts.
  */
 function titleOnRoute(subject: MessageSubject, { hops: healthy }: Route): Title | undefined {

@@ -46,7 +46,7 @@ export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
     case 'duplicate':
       return `the network duplicates ${describePacket(entry.detail)} from ${node} to ${other}`;
     case 'straggler':
-      return `the network delays a copy of ${describePacket(entry.detail)} from ${node} to ${other}`;
+      return `the network delays a duplicate of ${describePacket(entry.detail)} from ${node} to ${other}`;
     case 'corrupt':
       return `${node} receives ${describePacket(entry.detail)} from ${other} with bits flipped`;
     case 'lost':

@@ -129,7 +129,7 @@ function describePacketDecision(packet: string, what: PacketDecision['what'], va
     case 'order':
       return `${packet} comes after other events of its microsecond`;
     case 'straggle':
-      return `a copy of ${packet} comes ${formatDuration(Number(value))} late`;
+      return `a duplicate of ${packet} comes ${formatDuration(Number(value))} late`;
     case 'corrupt':
     case 'copy 2 corrupt':
       return `bits of ${packet} flip on the way`;

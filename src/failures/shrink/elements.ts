@@ -26,7 +26,7 @@ export interface ScheduleElement {
   readonly name: string;
 }
 
-/** A duplicate and the decisions about that copy are one element. So are a packet's latency and its reordering. */
+/** A duplicate and the decisions about it are one element. So are a packet's latency and its reordering. */
 const packetElements: Readonly<Record<PacketDecision['what'], Pick<ScheduleElement, 'kind' | 'category'>>> = {
   loss: { kind: 'fault', category: 'loss' },
   latency: { kind: 'random', category: 'latency' },

@@ -4,7 +4,7 @@
  * of 100.
  */
 import { type PreparedScenario, prepareWith } from '../../harness/prepare.ts';
-import { clientCopiesOf } from '../../scenario/index.ts';
+import { clientInstancesOf } from '../../scenario/index.ts';
 import type { Schedule } from '../../simulator/random/index.ts';
 import { withKeys, withRooms } from './edit.ts';
 import type { FailingRun, Trials } from './trials.ts';
@@ -19,8 +19,8 @@ export function* smallerCrowds(
   trials: Trials,
 ): Generator<FailingRun, undefined> {
   const { programs, topology } = crowd.scenario;
-  const copies = programs && clientCopiesOf(programs);
-  if (copies === undefined || topology.clients <= copies) return;
+  const instances = programs && clientInstancesOf(programs);
+  if (instances === undefined || topology.clients <= instances) return;
   const runWith = (clients: number) => {
     const rooms = topology.rooms.map(({ name, members }) => ({
       name,
@@ -29,10 +29,10 @@ export function* smallerCrowds(
     const prepared = prepareWith(crowd, withKeys(withRooms(crowd.data, rooms, crowd), 'topology', { clients }));
     return prepared && trials.reproduce({ prepared, schedule });
   };
-  let passes = copies - 1;
+  let passes = instances - 1;
   let fails = topology.clients;
   while (fails - passes > Math.max(1, fails * precision) && !trials.isOver) {
-    const clients = passes < copies ? copies : Math.min(2 * passes, Math.floor((passes + fails) / 2));
+    const clients = passes < instances ? instances : Math.min(2 * passes, Math.floor((passes + fails) / 2));
     const run = runWith(clients);
     if (run === undefined) passes = clients;
     else fails = clients;

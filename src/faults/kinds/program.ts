@@ -10,7 +10,7 @@ import { defineFault, durationKey, type InjectionContext, type PlannedNode } fro
 
 const readinessPollUs = 10_000;
 
-/** The time that a deploy allows each new process until it is ready. After the heal, no further copy is stopped. */
+/** The time that a deploy allows each new process until it is ready. After the heal, no further instance is stopped. */
 const deployStartupUs = 2_000_000;
 
 const defaultGraceUs = 10_000_000;
@@ -67,14 +67,14 @@ export const programFaults = [
 
   defineFault({
     verb: 'deploy',
-    summary: 'Each copy of a program in turn is stopped and restarts. The next follows once it is ready.',
+    summary: 'Each instance of a program in turn is stopped and restarts. The next follows once it is ready.',
     scenario: 'deploy-drains',
     ...rollingDeploy,
   }),
 
   defineFault({
     verb: 'upgrade',
-    summary: "A deploy after which each copy runs the version in the program's key upgrade. Its disk stays.",
+    summary: "A deploy after which each instance runs the version in the program's key upgrade. Its disk stays.",
     scenario: 'upgrade',
     ...rollingDeploy,
   }),
@@ -118,9 +118,9 @@ function longestDeployUs({ target, grace, restart }: Deploy, nodes: readonly Pla
 function injectDeploy({ verb, target, grace, restart }: Deploy, { context, draw }: InjectionContext): boolean {
   const { counters, nodeControl } = context.simulator;
   const deploying = context.affectedBy('deploy');
-  // For other faults, the name of a program means one random copy.
-  const allCopies: Target = target.kind === 'copy' ? { kind: 'named', names: target.names } : target;
-  const nodes = draw.nodes(allCopies, (node) => hasProcess(node) && !deploying.has(node.id));
+  // For other faults, the name of a program means one random instance.
+  const allInstances: Target = target.kind === 'instance' ? { kind: 'named', names: target.names } : target;
+  const nodes = draw.nodes(allInstances, (node) => hasProcess(node) && !deploying.has(node.id));
   if (nodes.length === 0 || !context.admitsFailure(nodes.slice(0, 1))) return false;
   counters.count(verb);
   const graceUs = grace && draw.inRange('grace', grace);

@@ -33,10 +33,10 @@ export function describeBrokenPage(
   all: readonly Diagnostics[],
 ): string | undefined {
   const problem = problems.get(step);
-  const copies = all.filter(({ name }) => name === page.name);
+  const instances = all.filter(({ name }) => name === page.name);
   const cannotLogIn = page.loginCount === 0 && nowUs - bootUs >= loginPatienceUs;
   // A wrong `older` works as long as it has nothing to load, so its first failure counts.
-  const isBroken = step === 'connect' ? cannotLogIn : step === 'older' || neverWorks(step, copies);
+  const isBroken = step === 'connect' ? cannotLogIn : step === 'older' || neverWorks(step, instances);
   if (problem === undefined || !isBroken || all.some((program) => hasFailedSince(bootUs, program))) return undefined;
   const lines = error.split('\n').filter((line) => line.trim() !== '' && line !== 'Call log:');
   const quoted = lines.slice(0, maxQuotedLines).map(quotable);
@@ -46,9 +46,9 @@ export function describeBrokenPage(
 }
 
 /** A single failure proves nothing: the product may have lost that message. */
-function neverWorks(step: string, copies: readonly Diagnostics[]): boolean {
-  const failureCount = copies.reduce((sum, { stepFailures }) => sum + (stepFailures.get(step)?.count ?? 0), 0);
-  return failureCount >= 2 && !copies.some((copy) => copy.hasEverSucceededIn(step));
+function neverWorks(step: string, instances: readonly Diagnostics[]): boolean {
+  const failureCount = instances.reduce((sum, { stepFailures }) => sum + (stepFailures.get(step)?.count ?? 0), 0);
+  return failureCount >= 2 && !instances.some((instance) => instance.hasEverSucceededIn(step));
 }
 
 function hasFailedSince(sinceUs: number, { crashes, finalExit, hasSucceeded }: Diagnostics): boolean {

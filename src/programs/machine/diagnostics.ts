@@ -39,7 +39,7 @@ interface RestartedCrash extends Crash {
 
 export class Diagnostics implements ProgramStatus {
   readonly name: string;
-  /** All copies of the program share it. */
+  /** All instances of the program share it. */
   readonly usage: Usage;
   /** An upgrade may change it, because an image brings its own. */
   readyCheck: ReadyCheck | undefined;

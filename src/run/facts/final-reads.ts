@@ -11,7 +11,7 @@ export function finalReadsOf({ phases, checker, simulator, scenario, sparedVolum
   const servers = simulator.participants.filter(({ spec }) => spec.role !== 'client');
   // A one-off job, such as a migration, keeps no messages.
   const others = servers.filter(({ id, spec }) => !restarted.has(id) && !spec.program?.hasCompleted);
-  const copies = (isRead: boolean) => servers.filter(({ id }) => finalReads.copies.get(id) === isRead);
+  const instances = (isRead: boolean) => servers.filter(({ id }) => finalReads.instances.get(id) === isRead);
   const lacksRead = messages.queries.isHistoryUnchecked || finalReads.crash === 'unread';
   const isDefined = (kind: string) =>
     simulator.participants.some(({ spec }) => spec.program?.handledRequests.has(kind));
@@ -21,8 +21,8 @@ export function finalReadsOf({ phases, checker, simulator, scenario, sparedVolum
     isHistoryUnchecked: scenario.guarantees.history !== 'none' && lacksRead,
     states: finalReads.states,
     undefinedChanges: scenario.guarantees.to === 'one' ? [] : changeKinds.filter((kind) => !isDefined(kind)),
-    copiesRead: copies(true).map(({ name }) => name),
-    copiesNotRead: copies(false).map(({ name }) => name),
+    instancesRead: instances(true).map(({ name }) => name),
+    instancesNotRead: instances(false).map(({ name }) => name),
     hasCrashedServers: finalReads.crash !== 'none',
     restarted: servers.filter(({ id }) => restarted.has(id)).map(({ name }) => name),
     notRestarted: others.map(({ name }) => name),

@@ -410,7 +410,7 @@ function targetLabel(target: Target): string {
       return 'it';
     case 'one':
       return target.role;
-    case 'copy':
+    case 'instance':
       return target.program;
     case 'all':
       return `${target.role}s`;

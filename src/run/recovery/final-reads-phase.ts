@@ -1,8 +1,8 @@
 /**
  * The steps of the final reads that read the claimed history of programs:
  *
- * 1. A fresh client for each copy of the servers that clients use.
- * 2. An unrestricted fresh client, for the rooms that no copy has given.
+ * 1. A fresh client for each instance of the servers that clients use.
+ * 2. An unrestricted fresh client, for the rooms that no instance has given.
  * 3. With `final-reads.crash` and an acknowledged removal, all servers crash. The removed member must get no later probe.
  * 4. With `final-reads.crash`, all servers crash, and a further fresh client reads before any new message.
  *
@@ -18,7 +18,7 @@ import type { FinalReads } from '../result.ts';
 import type { Steps } from '../steps.ts';
 import type { Symptom } from '../stuck.ts';
 import { pollIntervalUs, type RecoveryContext } from './context.ts';
-import { CopyReaders } from './copy-readers.ts';
+import { InstanceReaders } from './instance-readers.ts';
 import type { FinalRead } from './final-read.ts';
 import { FreshClient, type Patience, type ReaderContext } from './fresh-client.ts';
 import { awaitQuietTime } from './quiet-time.ts';
@@ -47,8 +47,8 @@ export class FinalReadsPhase {
   /** The time of the first crash, in step 3 or 4. */
   firstCrashUs = Number.POSITIVE_INFINITY;
   states: FinalReads['states'] = 'none';
-  /** Each copy that had a reader, and whether it was read in any room. */
-  readonly copies = new Map<NodeId, boolean>();
+  /** Each instance that had a reader, and whether it was read in any room. */
+  readonly instances = new Map<NodeId, boolean>();
   readonly #context: FinalReadsOptions & ReaderContext;
   readonly #readRooms = new Set<RoomId>();
   #unusedReaders: FinalReader[] = [];
@@ -94,25 +94,25 @@ export class FinalReadsPhase {
     );
     if (rooms.length === 0) return false;
     const unread = () => rooms.filter((room) => !this.#readRooms.has(room));
-    yield* this.#readCopies(rooms);
+    yield* this.#readInstances(rooms);
     if (unread().length > 0) yield* this.#readUnrestricted(unread());
     const needsMembers = unread().some((room) => finalRead.hasReadingMember(room));
     return this.#readRooms.size > 0 && !needsMembers;
   }
 
-  *#readCopies(rooms: readonly RoomId[]): Steps {
-    const sets = this.#context.readBack.copySets().filter((copies) => this.#isUsedByClients(copies));
-    const groups = sets.map((copies) => {
-      const readers = copies.map(() => this.#takeReader());
-      return new CopyReaders(this.#context, copies, readers, rooms);
+  *#readInstances(rooms: readonly RoomId[]): Steps {
+    const sets = this.#context.readBack.instanceSets().filter((instances) => this.#isUsedByClients(instances));
+    const groups = sets.map((instances) => {
+      const readers = instances.map(() => this.#takeReader());
+      return new InstanceReaders(this.#context, instances, readers, rooms);
     });
-    for (const copy of sets.flat()) this.copies.set(copy, false);
+    for (const instance of sets.flat()) this.instances.set(instance, false);
     while (!groups.every(({ isDone }) => isDone)) {
       yield pollIntervalUs;
       for (const group of groups) group.poll();
     }
     for (const read of groups.flatMap((group) => rooms.flatMap((room) => group.readsOf(room)))) {
-      this.copies.set(defined(read.source, 'the source of a read').copy, true);
+      this.instances.set(defined(read.source, 'the source of a read').instance, true);
       this.#record(read);
     }
   }
@@ -227,11 +227,11 @@ export class FinalReadsPhase {
     return defined(this.#unusedReaders.shift(), 'an unused final reader');
   }
 
-  #isUsedByClients(copies: readonly NodeId[]): boolean {
+  #isUsedByClients(instances: readonly NodeId[]): boolean {
     const { simulator, checker } = this.#context;
     const { contacts } = checker.messages.faults;
     const clients = simulator.participants.filter(({ spec }) => spec.role === 'client');
-    return clients.some(({ id }) => copies.some((copy) => contacts.arePeers(id, copy)));
+    return clients.some(({ id }) => instances.some((instance) => contacts.arePeers(id, instance)));
   }
 
   /** A run that has given up does not wait again for a message that nobody got, once a later one has come. */

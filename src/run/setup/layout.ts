@@ -56,8 +56,8 @@ export interface Layout extends Required<SystemLayout> {
 const noReadBack: Layout['readBack'] = {
   finalReaders: () => [],
   newDevices: () => [],
-  copySets: () => [],
-  confine: () => ({ copy: undefined, refusalCount: 0, hasSoughtOthers: false }),
+  instanceSets: () => [],
+  confine: () => ({ instance: undefined, refusalCount: 0, hasSoughtOthers: false }),
 };
 
 const emptyLayout: Omit<Layout, 'contractViolations'> = {
@@ -129,7 +129,7 @@ export function checkMembership({ workload, operations }: Scenario, { name, hasF
 /**
  * The names that faults and regions use for machines. So `stop-reading: c500` hits one user, although a fault of a
  * machine hits all its users. Only a storm names too many users for that. A disconnect hits one user even if it
- * names a copy, because no socket of an SDK shows its user.
+ * names an instance, because no socket of an SDK shows its user.
  */
 export function namedMachinesOf({ faults, network }: Scenario): NeededMachines {
   const namesOf = (targets: readonly Target[]) => targets.flatMap((each) => (each.kind === 'named' ? each.names : []));

@@ -58,7 +58,7 @@ export function translate(file: string, input: Input): Translation {
   const services = sortedEntries(whole.services)
     .filter(([name, service]) => replicasOf(service) > 0 && counts.get(programNameOf(name)) !== 0)
     .map(([name, service]) => [name, withBuildOfImage(service, whole)] as const);
-  // The number of copies decides whether a volume is shared.
+  // The number of instances decides whether a volume is shared.
   const scaled = services.map(([name, service]) => {
     const replicas = counts.get(programNameOf(name)) ?? replicasOf(service);
     return [name, { ...service, deploy: { ...service.deploy, replicas } }] as const;

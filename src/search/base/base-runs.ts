@@ -220,11 +220,11 @@ function brokenBase(problem: string): SetupError {
   return new SetupError(`the base ${problem}. ${remedy}`, []);
 }
 
-/** A part of a test's name may be a program, or one of its copies. */
+/** A part of a test's name may be a program, or one of its instances. */
 function withRenames(test: string, renames: Base['renames']): string {
   const renamed = (part: string) => {
-    const [, program = part, copy = ''] = /^(.+?)(\d*)$/.exec(part) ?? [];
-    return renames.get(part) ?? (renames.get(program) ?? program) + copy;
+    const [, program = part, instance = ''] = /^(.+?)(\d*)$/.exec(part) ?? [];
+    return renames.get(part) ?? (renames.get(program) ?? program) + instance;
   };
   return test.split('/').map(renamed).join('/');
 }

@@ -82,12 +82,12 @@ export class NodeControl {
     else this.#startProgram(node, node.spec);
   }
 
-  /** The nodes that a program still waits for. Its first start needs all copies of a dependency, a restart only one. */
+  /** The nodes that a program still waits for. Its first start needs all instances of a dependency, a restart only one. */
   unmetDependenciesOf(id: NodeId): readonly { readonly node: SimNode; readonly condition: StartCondition }[] {
     const { spec, state, retired, incarnation } = this.#node(id);
     if (state !== 'down' || retired) return [];
-    return (spec.after ?? []).flatMap(({ copies, condition }) => {
-      const remaining = copies.map((copy) => this.#node(copy)).filter((node) => !node.retired);
+    return (spec.after ?? []).flatMap(({ instances, condition }) => {
+      const remaining = instances.map((instance) => this.#node(instance)).filter((node) => !node.retired);
       const unmet = remaining.filter((node) => !meets[condition](node));
       return incarnation === 0 || unmet.length === remaining.length ? unmet.map((node) => ({ node, condition })) : [];
     });

@@ -84,15 +84,15 @@ export interface Fate {
   delayUs: number;
   /** Whether the packet arrives once, unchanged and not deferred. If so, ignore the fields below. */
   arrivesNormally: boolean;
-  copyDelayUs: number;
+  duplicateDelayUs: number;
   stragglerDelayUs: number;
   lossReason: LossReason | undefined;
   clog: Clog | undefined;
   /** Selects the bits to flip; 0 for none. */
   flips: number;
-  copyFlips: number;
+  duplicateFlips: number;
   deferrals: number;
-  copyDeferrals: number;
+  duplicateDeferrals: number;
 }
 
 export class Network {
@@ -115,14 +115,14 @@ export class Network {
   readonly #fate: Fate = {
     delayUs: 0,
     arrivesNormally: true,
-    copyDelayUs: -1,
+    duplicateDelayUs: -1,
     stragglerDelayUs: -1,
     lossReason: undefined,
     clog: undefined,
     flips: 0,
-    copyFlips: 0,
+    duplicateFlips: 0,
     deferrals: 0,
-    copyDeferrals: 0,
+    duplicateDeferrals: 0,
   };
 
   constructor(
@@ -195,10 +195,10 @@ export class Network {
       if (this.#happens(PacketDecisionKind.duplicate, duplicatePpm)) {
         this.#counters.count('duplicate');
         fate.arrivesNormally = false;
-        fate.copyDelayUs =
-          waitsUs + this.#drawLatencyUs(link, PacketDecisionKind.copyLatency, PacketDecisionKind.copyReorder);
-        if (this.#hasRandomOrder) fate.copyDeferrals = this.#drawDeferrals(PacketDecisionKind.copyOrder);
-        if (corruptPpm > 0) fate.copyFlips = this.#drawFlips(PacketDecisionKind.copyCorrupt, corruptPpm);
+        fate.duplicateDelayUs =
+          waitsUs + this.#drawLatencyUs(link, PacketDecisionKind.duplicateLatency, PacketDecisionKind.duplicateReorder);
+        if (this.#hasRandomOrder) fate.duplicateDeferrals = this.#drawDeferrals(PacketDecisionKind.duplicateOrder);
+        if (corruptPpm > 0) fate.duplicateFlips = this.#drawFlips(PacketDecisionKind.duplicateCorrupt, corruptPpm);
       }
       if (stragglePpm > 0) fate.stragglerDelayUs = this.#drawStragglerUs(stragglePpm);
       if (corruptPpm > 0) fate.flips = this.#drawFlips(PacketDecisionKind.corrupt, corruptPpm);
@@ -304,14 +304,14 @@ function reorderDelayUs({ reorderPpm, latency }: LinkModel, word: number): numbe
 
 function resetFate(fate: Fate): void {
   fate.arrivesNormally = true;
-  fate.copyDelayUs = -1;
+  fate.duplicateDelayUs = -1;
   fate.stragglerDelayUs = -1;
   fate.lossReason = undefined;
   fate.clog = undefined;
   fate.flips = 0;
-  fate.copyFlips = 0;
+  fate.duplicateFlips = 0;
   fate.deferrals = 0;
-  fate.copyDeferrals = 0;
+  fate.duplicateDeferrals = 0;
 }
 
 /** The random behaviour of the links between two roles. */

@@ -241,11 +241,11 @@ export class Transport {
       clog,
       delayUs,
       flips,
-      copyDelayUs,
-      copyFlips,
+      duplicateDelayUs,
+      duplicateFlips,
       stragglerDelayUs,
       deferrals,
-      copyDeferrals,
+      duplicateDeferrals,
     }: Readonly<Fate>,
   ): void {
     const log = this.#log;
@@ -255,9 +255,9 @@ export class Transport {
     }
     log.tracePacket('send', from, to, packet);
     this.#transmit(from, to, withFlips(wirePacket, flips), contentHash, delayUs, deferrals, clog);
-    if (copyDelayUs >= 0) {
+    if (duplicateDelayUs >= 0) {
       log.tracePacket('duplicate', from, to, packet);
-      this.#transmit(from, to, withFlips(wirePacket, copyFlips), contentHash, copyDelayUs, copyDeferrals, clog);
+      this.#transmit(from, to, withFlips(wirePacket, duplicateFlips), contentHash, duplicateDelayUs, duplicateDeferrals, clog);
     }
     if (stragglerDelayUs >= 0) {
       log.tracePacket('straggler', from, to, packet);

@@ -24,7 +24,7 @@ interface MachineParts<Packet extends AnyPacket = AnyPacket> {
   /** How many tasks that read the network its process runs in a second. */
   readonly capacity?: number | undefined;
   /** The programs that must meet a condition before this one starts. */
-  readonly after: readonly { readonly copies: readonly NodeId[]; readonly condition: StartCondition }[];
+  readonly after: readonly { readonly instances: readonly NodeId[]; readonly condition: StartCondition }[];
   /** The program's own choices for a deploy. */
   readonly stop?: {
     readonly signal: string | undefined;

@@ -73,15 +73,15 @@ export const PacketDecisionKind = {
   latency: 1,
   duplicate: 2,
   reorder: 3,
-  copyLatency: 4,
-  copyReorder: 5,
+  duplicateLatency: 4,
+  duplicateReorder: 5,
   straggle: 6,
   corrupt: 7,
-  copyCorrupt: 8,
+  duplicateCorrupt: 8,
   greyLoss: 9,
   greyDelay: 10,
   order: 11,
-  copyOrder: 12,
+  duplicateOrder: 12,
 } as const;
 
 /** Odd constants, one per kind, so that the decisions about one packet are independent. */

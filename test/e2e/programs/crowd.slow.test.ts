@@ -23,12 +23,12 @@ function crowd(BUG: string, client: object, keys: object = {}) {
 const workload = { broadcasts: 4, every: '500ms', senders: ['c1'] } as const;
 
 describe('users', () => {
-  it('are clients in the ledger, share the copies, and repeat their digest', () => {
+  it('are clients in the ledger, share the instances, and repeat their digest', () => {
     const scenario = crowd('', { users: 30, count: 2 }, { workload });
     const run = simulate(scenario);
     expect(outcomeOf(run)).toBe('passed');
     expect(run.deliveries).toBe(30 * 4);
-    // The two copies, and the final reader.
+    // The two instances, and the final reader.
     expect(run.sometimes.get('process-started')).toBe(3);
     expect(simulate(scenario).digest).toBe(run.digest);
   });
@@ -91,7 +91,7 @@ describe('the plan', () => {
     expect((await tutti(folderOf('', { count: 3 }), ['plan'])).out).not.toContain('crowd');
   });
 
-  it('has a crowd if no copy is a sender', async () => {
+  it('has a crowd if no instance is a sender', async () => {
     const scenario = crowd('', { users: 12 }, { chaos: [], workload: { senders: ['c10'] } });
     const { out } = await tutti(temporaryFolder({ 'tutti.yaml': JSON.stringify(scenario) }), ['plan']);
     expect(out).toContain('a-crowd-is-present');

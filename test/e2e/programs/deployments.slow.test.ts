@@ -220,7 +220,7 @@ it('a signal runs its handler, or ends the process until the restart', () => {
   expect(findings).toEqual([]);
 });
 
-it('a deploy kills a copy after the grace period, and goes on when its successor listens', () => {
+it('a deploy kills an instance after the grace period, and goes on when its successor listens', () => {
   const faults = [{ at: '3s', deploy: 'a', grace: '1s', restart: '100ms' }];
   const { lines } = run({ programs: { a: { ...late, count: 2, env: { HANDLES: 'SIGTERM' } } }, faults });
   expect(lines.slice(2, 7)).toEqual([
@@ -256,7 +256,7 @@ describe('an upgrade', () => {
   it.each([
     ['a', ['2s 1', '3s 2']],
     ['a2', ['2s 2']],
-  ])('of %s reaches these copies in turn', (target, starts) => {
+  ])('of %s reaches these instances in turn', (target, starts) => {
     const faults = [{ at: '1s', upgrade: target, restart: '1s' }];
     const lines = startsIn({ programs: { a: { ...a, count: 2 } }, faults });
     expect(lines.slice(2)).toEqual(starts.map((start) => `${start} start 2 of v2 new old new`));
@@ -271,7 +271,7 @@ describe('an upgrade', () => {
 
 it.each([
   ['a has no next version', { programs: { a: late }, faults: [{ at: '1s', upgrade: 'a' }] }],
-  ['upgrade takes a program or its copies', { programs: { a: late }, faults: [{ at: '1s', upgrade: 'servers' }] }],
+  ['upgrade takes a program or its instances', { programs: { a: late }, faults: [{ at: '1s', upgrade: 'servers' }] }],
   ['there is no file v3.cjs', { programs: { a: { ...late, upgrade: { run: 'v3.cjs' } } } }],
   ['its next version cannot have exec', { programs: { a: { ...late, upgrade: { exec: 'true' } } } }],
   ['a command in ready needs exec', { programs: { a: { ...late, ready: 'true' } } }],

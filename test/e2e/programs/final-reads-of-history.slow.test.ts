@@ -1,4 +1,4 @@
-/** The final reads: from each copy of the servers, and after a crash of all servers. */
+/** The final reads: from each instance of the servers, and after a crash of all servers. */
 
 import { readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -11,7 +11,7 @@ import { causesOf, withNotes } from '../../support/results.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 function program(name: string, traits: string) {
-  return { run: resolve(`test/fixtures/programs/copies/${name}.mjs`), env: { TRAITS: traits }, restart: '200ms' };
+  return { run: resolve(`test/fixtures/programs/instances/${name}.mjs`), env: { TRAITS: traits }, restart: '200ms' };
 }
 
 function programsOf(traits: string, serverKeys: object = {}) {
@@ -27,25 +27,25 @@ function run(programs: object, keys: object = {}) {
   return simulate(join(temporaryFolder({ 'tutti.yaml': JSON.stringify(scenario) }), 'tutti.yaml'));
 }
 
-describe('a reader for each copy', () => {
+describe('a reader for each instance', () => {
   const all = ['chat1', 'chat2', 'chat3'];
   const three = { count: 3 };
 
   it.each([
     ['a load balancer', '', {}],
-    ['a DNS name of all copies', '', { balance: 'dns' }],
+    ['a DNS name of all instances', '', { balance: 'dns' }],
     ['their own name', 'by-name', {}],
     ['a list', 'from-list', {}],
     ['a list, and handle `read`', 'from-list read', {}],
-  ])('finds a copy that no member uses, if clients pick by %s', (_, traits, keys) => {
+  ])('finds an instance that no member uses, if clients pick by %s', (_, traits, keys) => {
     const { findings, finalReads } = run(programsOf(`differs ${traits}`, { ...three, ...keys }));
     expect(causesOf(findings)).toMatchObject([
       { kind: 'lost', description: expect.stringMatching(/^chat3 differs: it lacks c\d-\d, .* chat[12] has$/) },
     ]);
-    expect(finalReads?.copiesRead).toEqual(all);
+    expect(finalReads?.instancesRead).toEqual(all);
   });
 
-  it('blames the power loss that has taken a message from one copy, and no earlier fault', () => {
+  it('blames the power loss that has taken a message from one instance, and no earlier fault', () => {
     const { findings } = run(programsOf('syncs-only-position from-list', three), {
       tests: ['offline', 'power'],
       workload: undefined,
@@ -58,31 +58,31 @@ describe('a reader for each copy', () => {
     expect(causesOf(findings)).toMatchObject([{ kind: 'lost', test: 'power' }]);
   });
 
-  it('takes programs with the same code and port for copies', () => {
+  it('takes programs with the same code and port for instances', () => {
     const server = program('server', 'differs');
     const client = { ...program('client', 'from-list'), role: 'client', count: 2, after: all };
     const { findings } = run({ chat1: server, chat2: server, chat3: server, client });
     expect(findings[0]?.description).toMatch(/^chat3 differs/);
   });
 
-  it('says that a copy lags, but only after heal.within', () => {
+  it('says that an instance lags, but only after heal.within', () => {
     expect(causesOf(run(programsOf('lags from-list', three)).findings)).toMatchObject([
       { kind: 'not-delivered', description: expect.stringMatching(/^chat3 lags/) },
     ]);
     const patient = run(programsOf('lags-briefly from-list', three), { heal: { within: '1m' } });
-    expect([outcomeOf(patient), patient.finalReads?.copiesRead]).toEqual(['passed', all]);
+    expect([outcomeOf(patient), patient.finalReads?.instancesRead]).toEqual(['passed', all]);
   });
 
-  it('finds a copy that answers with an empty history', () => {
+  it('finds an instance that answers with an empty history', () => {
     expect(causesOf(run(programsOf('is-empty from-list read', three)).findings)).toMatchObject([
       { kind: 'not-delivered', description: expect.stringMatching(/^chat3 lags/) },
     ]);
   });
 
-  it('lists the copies that redirect as not read', () => {
+  it('lists the instances that redirect as not read', () => {
     const result = run(programsOf('redirects by-name', three));
     expect(outcomeOf(result)).toBe('passed');
-    expect(checkedLines([result])).toContain('copies read one by one: chat1; copies not read: chat2, chat3');
+    expect(checkedLines([result])).toContain('instances read one by one: chat1; instances not read: chat2, chat3');
   });
 
   it.each([
@@ -93,13 +93,13 @@ describe('a reader for each copy', () => {
     const result = run(programsOf(traits, three), { ...keys, 'final-reads': { crash: true } });
     expect(outcomeOf(result)).toBe('passed');
     expect(result.finalReads).toMatchObject({ isHistoryUnchecked: false, hasCrashedServers: true });
-    expect(result.finalReads?.copiesNotRead).toContain('chat3');
+    expect(result.finalReads?.instancesNotRead).toContain('chat3');
   });
 
-  it('does not wait for a copy that never returns', () => {
+  it('does not wait for an instance that never returns', () => {
     const faults = [{ at: '100ms', 'power-loss': 'chat3', restart: 'never' }];
     const result = run(programsOf('from-list', three), { faults, 'final-reads': { crash: true } });
-    expect([outcomeOf(result), result.finalReads?.copiesNotRead]).toEqual(['passed', ['chat3']]);
+    expect([outcomeOf(result), result.finalReads?.instancesNotRead]).toEqual(['passed', ['chat3']]);
   });
 });
 

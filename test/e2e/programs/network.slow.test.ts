@@ -5,7 +5,7 @@ import { inlineScenario } from '../../support/inline-scenario.ts';
 import { runAlone } from '../../support/single-program.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
-/** A chat over HTTP/2. Its copies share nothing, and its client never reconnects its stream of messages. */
+/** A chat over HTTP/2. Its instances share nothing, and its client never reconnects its stream of messages. */
 const chat = {
   'package.json': '{}',
   'server.cjs': `
@@ -37,12 +37,12 @@ it.each([
   { server: 'count: 2', clients: 1, check: undefined },
   { server: 'count: 2', clients: 2, check: 'undelivered' },
   { server: 'count: 2, balance: round-robin', clients: 1, check: 'validity' },
-])('copies that share nothing work only if all connections reach the same one: %o', (options) => {
+])('instances that share nothing work only if all connections reach the same one: %o', (options) => {
   const { verdict, findings } = runChat(options);
   expect([verdict === 'passed', findings[0]?.check]).toEqual([options.check === undefined, options.check]);
 });
 
-it('with `balance: dns`, a name resolves to the addresses of all copies', () => {
+it('with `balance: dns`, a name resolves to the addresses of all instances', () => {
   const source = `const dns = require('node:dns/promises');
     const found = dns.lookup('peer', { all: true }).then((all) => all.map(({ address }) => address));
     for (const query of [found, dns.resolve4('peer')])

@@ -45,14 +45,14 @@ describe('the base of programs', () => {
   });
 
   it('renames nodes, but no room or test of the same name', () => {
-    const script = (server: string, copy: string, client: string) => `
+    const script = (server: string, instance: string, client: string) => `
 topology: { rooms: { edge: { members: [${client}] } } }
 workload: { senders: [${client}] }
 network: { regions: { eu: { nodes: [${server}, clients] } } }
 tests: [edge]
-phases: [{ in: edge, until: { reconnected: [${copy}] } }]
+phases: [{ in: edge, until: { reconnected: [${instance}] } }]
 operations: [{ in: edge, phase: 1, at: 0s, client: ${client}, broadcast: edge }]
-faults: [{ after: { sent: data, from: ${copy} }, partition: { between: [[${copy}], ${client}] }, for: 1s }]`;
+faults: [{ after: { sent: data, from: ${instance} }, partition: { between: [[${instance}], ${client}] }, for: 1s }]`;
     const web = 'web: { run: ./server.mjs, count: 2 }';
     const change = withScenario('edge: { run: ./server.mjs }', script('edge', 'edge', 'bot2'), 'bot: { count: 2');
     const { prepared, renames } = load(withScenario(web), change);

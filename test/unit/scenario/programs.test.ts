@@ -22,7 +22,7 @@ function errorsOf(text: string): readonly string[] {
 }
 
 describe('a scenario of programs', () => {
-  it('needs no protocol, and has a node for each copy', () => {
+  it('needs no protocol, and has a node for each instance', () => {
     const { scenario } = scenarioOf(head);
     expect(scenario.protocol).toBe('programs');
     expect(scenario.topology.clients).toBe(3);
@@ -45,10 +45,10 @@ describe('a scenario of programs', () => {
   it.each([
     ['server', { kind: 'named', names: ['server'] }],
     ['servers', { kind: 'all', role: 'server' }],
-    ['shop', { kind: 'copy', program: 'shop', names: ['shop1', 'shop2'] }],
+    ['shop', { kind: 'instance', program: 'shop', names: ['shop1', 'shop2'] }],
     ['shop2', { kind: 'named', names: ['shop2'] }],
     ['client', { kind: 'one', role: 'client' }],
-    ['person', { kind: 'copy', program: 'person', names: ['person1', 'person2', 'person3'] }],
+    ['person', { kind: 'instance', program: 'person', names: ['person1', 'person2', 'person3'] }],
   ])('means by %s in a fault', (word, target) => {
     const [fault] = scenarioOf(`${head}faults: [{ at: 1s, crash: ${word} }]\n`).scenario.faults;
     expect(fault).toMatchObject({ target });
@@ -60,7 +60,7 @@ describe('a scenario of programs', () => {
     expect(scenarioOf(`${text}topology: { clients: 3 }\n`).scenario.workload.senders).toEqual([2, 3, 1]);
   });
 
-  it('numbers the copies of all programs before their further users', () => {
+  it('numbers the instances of all programs before their further users', () => {
     const text = `${head}  admin: { run: ./a.js, role: client, users: 2, devices: 3 }\nworkload: { senders: [admin] }\n`;
     const { workload, topology, programs } = scenarioOf(text).scenario;
     expect([workload.senders, topology.clients]).toEqual([[1, 2, 3, 7, 8, 9], 9]);
@@ -76,7 +76,7 @@ describe('a scenario of programs', () => {
     expect([topology.rooms[0]?.members, operations[0]?.node]).toEqual([[3, 1], 'person3']);
   });
 
-  it('has all copies of a program in its region', () => {
+  it('has all instances of a program in its region', () => {
     const { network } = scenarioOf(
       `${head}network: { regions: { eu: { nodes: [server, shop, person1] } } }\n`,
     ).scenario;
@@ -121,11 +121,11 @@ describe('of programs it is an error', () => {
     ],
     [
       '{ c2: { run: ./a.js }, client: { run: ./a.js, role: client } }',
-      '2:34: "c2" is the name of a copy of another program',
+      '2:34: "c2" is the name of an instance of another program',
     ],
     [
       '{ a: { run: ./a.js, count: 2 }, a2: { run: ./a.js }, b: { run: ./b.js, role: client } }',
-      '2:43: "a2" is the name of a copy of another program',
+      '2:43: "a2" is the name of an instance of another program',
     ],
     ['{ a: { run: ./a.js, users: 5 } }', '2:13: only a client has users; add role: client'],
     ['{ a: { run: ./a.js, role: client, devices: 2 } }', '2:13: devices needs users; add users: 2, or more'],
@@ -161,7 +161,7 @@ it.each(['failures: crash-stop', 'faulty: minority', 'faulty: 2'])("the final cr
 describe('model.lost', () => {
   const lostOf = (value: string) => scenarioOf(`${head}model:\n    lost: ${value}\n`).scenario.model.lost;
 
-  it('takes one limit or a list, and expands programs to their copies', () => {
+  it('takes one limit or a list, and expands programs to their instances', () => {
     expect(scenarioOf(head).scenario.model.lost).toBe(0);
     expect(lostOf('{ of: [shop, shop1] }')).toEqual([{ count: 1, nodes: ['shop1', 'shop2'] }]);
     expect(lostOf('[{ of: [server, shop2] }, { count: 2, of: [server, shop] }]')).toEqual([

@@ -21,7 +21,7 @@ export interface Seed {
 export interface Mounter {
   readonly node: string;
   /** The nodes of its program that mount the volume. They run the same code, so all are writers once one writes. */
-  readonly copies: readonly string[];
+  readonly instances: readonly string[];
 }
 
 interface VolumePlan {
@@ -154,7 +154,7 @@ export class SharedVolume {
   }
 
   #writersOf(region: string): readonly string[] {
-    return [...new Set([...(this.#writers.get(region)?.values() ?? [])].flatMap(({ copies }) => copies))];
+    return [...new Set([...(this.#writers.get(region)?.values() ?? [])].flatMap(({ instances }) => instances))];
   }
 
   #isOnlyWriterOf(region: string, node: string): boolean {

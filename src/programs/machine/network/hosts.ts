@@ -1,8 +1,8 @@
 /**
- * The host names and addresses in a run. A program with several copies (replicas) has a virtual address, like a Service
- * of Kubernetes: each connection to it goes to one copy that listens on the port. The load balancer knows at once which
- * copies listen, and knows nothing of partitions or pauses. With `balance: dns` the name has the addresses of all
- * copies instead, like a headless Service.
+ * The host names and addresses in a run. A program with several instances (replicas) has a virtual address, like a Service
+ * of Kubernetes: each connection to it goes to one instance that listens on the port. The load balancer knows at once which
+ * instances listen, and knows nothing of partitions or pauses. With `balance: dns` the name has the addresses of all
+ * instances instead, like a headless Service.
  */
 import { defined } from '../../../base/assert.ts';
 import type { NodeId } from '../../../contract/index.ts';
@@ -13,7 +13,7 @@ type Transport = 'tcp' | 'udp';
 
 interface Service {
   readonly name: string;
-  /** The names of its copies. */
+  /** The names of its instances. */
   readonly nodes: readonly string[];
   readonly balance: 'sticky' | 'round-robin' | 'dns';
   readonly aliases?: readonly string[];
@@ -22,9 +22,9 @@ interface Service {
 
 interface Route {
   readonly name: string;
-  readonly copies: readonly NodeId[];
+  readonly instances: readonly NodeId[];
   readonly isSticky: boolean;
-  /** For each client, the index of the copy that it last connected to. */
+  /** For each client, the index of the instance that it last connected to. */
   readonly latest: Map<NodeId, number>;
 }
 
@@ -33,7 +33,7 @@ export class Hosts {
   /** A machine opens a connection or a UDP flow to another. */
   onRoute: (from: NodeId, to: NodeId) => void = () => undefined;
   readonly #addresses = new Map<string, readonly string[]>();
-  /** In lower case. Copies may share one. */
+  /** In lower case. Instances may share one. */
   readonly #ownNames = new Map<NodeId, string>();
   readonly #routes = new Map<string, Route>();
   readonly #openPorts = { tcp: new Map<NodeId, readonly number[]>(), udp: new Map<NodeId, readonly number[]>() };
@@ -47,10 +47,10 @@ export class Hosts {
     for (const [index, name] of names.entries())
       if (name !== undefined) this.#add(name, addressOf(index + 1), [index + 1], true);
     for (const [index, { name, nodes, balance }] of services.entries()) {
-      const copies = nodes.map((node) => names.indexOf(node) + 1).filter((id) => id > 0);
-      if (copies.length === 0 || this.#addresses.has(name)) continue;
-      if (balance === 'dns') this.#addresses.set(name, copies.map(addressOf));
-      else this.#add(name, `10.96.${(index + 1) >> 8}.${(index + 1) & 255}`, copies, balance === 'sticky');
+      const instances = nodes.map((node) => names.indexOf(node) + 1).filter((id) => id > 0);
+      if (instances.length === 0 || this.#addresses.has(name)) continue;
+      if (balance === 'dns') this.#addresses.set(name, instances.map(addressOf));
+      else this.#add(name, `10.96.${(index + 1) >> 8}.${(index + 1) & 255}`, instances, balance === 'sticky');
     }
     for (const { name, nodes, aliases = [], hostname } of services) {
       for (const alias of aliases) this.#addAlias(alias, name);
@@ -60,7 +60,7 @@ export class Hosts {
     }
   }
 
-  /** The first address depends on the client's id, so clients that use only the first spread over the copies. */
+  /** The first address depends on the client's id, so clients that use only the first spread over the instances. */
   resolve(client: NodeId, name: string): readonly string[] | undefined {
     if (name === this.#ownNames.get(client)) return [addressOf(client)];
     return this.#addresses.get(name)?.map((_, nth, all) => defined(all[(client - 1 + nth) % all.length], 'an address'));
@@ -70,24 +70,24 @@ export class Hosts {
     return this.#routes.get(address)?.name;
   }
 
-  /** The machine that gets a new connection or UDP flow. A client's first copy depends only on the client's id. */
+  /** The machine that gets a new connection or UDP flow. A client's first instance depends only on the client's id. */
   route(client: NodeId, address: string, transport: Transport, port: number): NodeId | undefined {
     const route = this.#routes.get(address);
     if (route === undefined) return undefined;
-    const { copies, isSticky, latest } = route;
+    const { instances, isSticky, latest } = route;
     const previous = latest.get(client);
     const first = previous === undefined ? client - 1 : previous + (isSticky ? 0 : 1);
-    const order = copies.map((_, nth) => (first + nth) % copies.length);
-    const copyAt = (index: number) => defined(copies[index], 'a copy');
-    const open = order.filter((each) => this.isOpen(copyAt(each), transport, port));
-    const admitting = open.find((each) => this.fences.wouldAdmit(client, copyAt(each)));
-    const index = admitting ?? open[0] ?? first % copies.length;
-    if (open.length > 0) this.fences.connecting(client, copyAt(index));
+    const order = instances.map((_, nth) => (first + nth) % instances.length);
+    const instanceAt = (index: number) => defined(instances[index], 'an instance');
+    const open = order.filter((each) => this.isOpen(instanceAt(each), transport, port));
+    const admitting = open.find((each) => this.fences.wouldAdmit(client, instanceAt(each)));
+    const index = admitting ?? open[0] ?? first % instances.length;
+    if (open.length > 0) this.fences.connecting(client, instanceAt(index));
     latest.set(client, index);
-    const node = copyAt(index);
+    const node = instanceAt(index);
     this.onRoute(client, node);
     if (transport === 'udp') return node;
-    if (copies.some((copy) => this.#haveListened.has(copy))) this.#earlyTargets.delete(client);
+    if (instances.some((instance) => this.#haveListened.has(instance))) this.#earlyTargets.delete(client);
     else this.#earlyTargets.set(client, route.name);
     return node;
   }
@@ -134,8 +134,8 @@ export class Hosts {
     if (addresses.length > 0) this.#addresses.set(name, [...new Set(addresses)]);
   }
 
-  #add(name: string, address: string, copies: readonly NodeId[], isSticky: boolean): void {
+  #add(name: string, address: string, instances: readonly NodeId[], isSticky: boolean): void {
     this.#addresses.set(name, [address]);
-    this.#routes.set(address, { name, copies, isSticky, latest: new Map() });
+    this.#routes.set(address, { name, instances, isSticky, latest: new Map() });
   }
 }

@@ -19,7 +19,7 @@ export class UdpSocket {
   /** The program has chosen the port. */
   isServer = false;
   error: Failure | undefined;
-  /** The copy that each load balancer has chosen, by `address:port`. As with conntrack, it keeps its choice. */
+  /** The instance that each load balancer has chosen, by `address:port`. As with conntrack, it keeps its choice. */
   readonly flows = new Map<string, { readonly node: NodeId; readonly to: InetAddress }>();
   readonly #queue: Datagram[] = [];
   #queuedBytes = 0;

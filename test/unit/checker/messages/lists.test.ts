@@ -50,7 +50,7 @@ describe('a list', () => {
     ['moves an echo when it settles', `b broadcast own; b: own?; ${sent('m1')}; b: own? m1; b: m1 own`],
     ['keeps or drops a rejected echo', `${sent('m1')}; b broadcast own; own rejected; b: m1 own?; b: m1`],
     ['begins with one of concurrent messages', `${concurrent}; b: m3`],
-    ['has a retry without its first copy', `${concurrent}; c joined; c: m1 m2 m3 m1; b: m3 m1`, atLeastOnce],
+    ['has a retry without its original', `${concurrent}; c joined; c: m1 m2 m3 m1; b: m3 m1`, atLeastOnce],
     ['has a redelivery of what has scrolled out', `${four}; b: m1 m2 m3 m4; b: m2 m3 m4 m1`, atLeastOnce],
     ['drops a message that came early', `${four}; b: m2 m1 m3 m4; b: m1 m3 m4`, anyOrder],
     ['differs from another', `${concurrent}; c joined; c: m1 m2 m3; b: m3 m2 m1`, perSender],

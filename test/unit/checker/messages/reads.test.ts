@@ -59,7 +59,7 @@ it('suggests no shorter history if the missing message overlaps a returned one',
   expect(findings.find(({ messageId }) => messageId === 'a')).not.toHaveProperty('notes');
 });
 
-it('lets the copies of a message fill a bounded history only if a fault explains a retry', () => {
+it('lets the duplicates of a message fill a bounded history only if a fault explains a retry', () => {
   const lostWith = (faults: readonly object[]) =>
     checkRead(3, 'eee', { delivery: 'at-least-once' }, faults).findings.flatMap((each) => each.affectedMessageIds);
   expect(lostWith([])).toEqual(['c', 'd']);

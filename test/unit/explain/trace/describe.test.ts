@@ -60,7 +60,7 @@ describe('packets and link faults', () => {
     expect(told('link-restored', ends)).toBe('a link fault ends: n1, n2 to n3');
     expect(told('disk', undefined, 'sync')).toBe('n1: the disk completes a sync');
     expect(told('disk', 'io', 'sync')).toBe('n1: the disk fails a sync (io)');
-    expect(told('straggler', packet)).toBe('the network delays a copy of say (n 1) from n1 to n3');
+    expect(told('straggler', packet)).toBe('the network delays a duplicate of say (n 1) from n1 to n3');
     expect(told('corrupt', packet)).toBe('n1 receives say (n 1) from n3 with bits flipped');
     expect(told('lost', packet, 'grey-drop')).toBe('the grey link loses say (n 1) from n1 to n3');
     expect(told('lost', packet, 'tail-drop')).toBe('say (n 1) from n1 does not fit into the buffer to n3');

@@ -18,7 +18,7 @@ function machines(ofB: Partial<Share> = {}, ofA: Partial<Share> = {}) {
     onContact() {},
   });
   const machine = (node: string, path: string, keys: Partial<Share>) => {
-    const share = { volume, node, copies: [node], path, subpath: '', isReadOnly: false, ...keys };
+    const share = { volume, node, instances: [node], path, subpath: '', isReadOnly: false, ...keys };
     const files = new TestFileSystem({}, undefined, {}, [share]);
     files.context.draws = () => 0;
     return files;
@@ -89,8 +89,8 @@ describe('a shared volume', () => {
     expect(a.read('/a/second')).toBe('text');
   });
 
-  it('is spared if its writer has further copies', () => {
-    const { volume, a } = machines({}, { copies: ['a', 'b'] });
+  it('is spared if its writer has further instances', () => {
+    const { volume, a } = machines({}, { instances: ['a', 'b'] });
     put(a, '/a/new');
     a.losePower('ext4');
     expect([a.read('/a/new'), volume.sparedRegions.length]).toEqual(['text', 1]);

@@ -282,18 +282,18 @@ describe('a peer that is gone', () => {
 it.each([
   { balance: 'sticky', healthy: [1, 1, 2, 2], restarted: [2, 2] },
   { balance: 'round-robin', healthy: [1, 2, 2, 1], restarted: [1, 2] },
-] as const)('a name with copies is balanced: $balance', ({ balance, healthy, restarted }) => {
+] as const)('a name with instances is balanced: $balance', ({ balance, healthy, restarted }) => {
   const network = new TestNetwork(balance);
   const [c1, c2] = [network.boot(3), network.boot(4)];
-  const copyFor = (client: NetworkStack) => {
+  const instanceFor = (client: NetworkStack) => {
     connect(client, 'web');
     network.run();
     return client.connections().at(-1)?.peer;
   };
   for (const id of [1, 2]) listen(network.boot(id));
-  expect([c1, c1, c2, c2].map(copyFor)).toEqual(healthy);
+  expect([c1, c1, c2, c2].map(instanceFor)).toEqual(healthy);
   const rebooted = network.boot(1);
-  expect([c1, c1].map(copyFor)).toEqual([2, 2]);
+  expect([c1, c1].map(instanceFor)).toEqual([2, 2]);
   listen(rebooted);
-  expect([c1, c1].map(copyFor)).toEqual(restarted);
+  expect([c1, c1].map(instanceFor)).toEqual(restarted);
 });

@@ -74,7 +74,7 @@ it('drops datagrams while the receive buffer is full', () => {
   }
 });
 
-it('keeps a flow on one copy while that copy runs, and answers from the address of the load balancer', () => {
+it('keeps a flow on one instance while that instance runs, and answers from the address of the load balancer', () => {
   const network = new TestNetwork('round-robin');
   const stacks = [network.boot(1), network.boot(2)];
   const [first, second] = stacks.map((stack) => open(stack, 80));

@@ -23,7 +23,7 @@ function landings(count: number, link: Partial<LinkModel>, schedule?: Schedule) 
 }
 
 describe('stragglers', () => {
-  it('are copies that arrive 10 s to 10 min late, while the packet itself is on time', () => {
+  it('are duplicates that arrive 10 s to 10 min late, while the packet itself is on time', () => {
     const { at, simulator } = landings(2000, { stragglePpm: 50_000 });
     const late = at.filter((us) => us > 10);
     expect(at).toHaveLength(2000 + late.length);
