@@ -128,7 +128,7 @@ interface ReportOptions {
   /** That of the scenarios. */
   readonly folder: string;
   readonly terminal: Terminal;
-  /** A finding that is not drawn by then has only its story. The worst finding is always drawn. */
+  /** A finding that is not drawn by then has only its timeline. The worst finding is always drawn. */
   readonly deadline?: Deadline | undefined;
 }
 

@@ -99,7 +99,7 @@ button[aria-pressed=true] { box-shadow: 0 0 0 2px var(--packet); color: var(--in
   .sequence, .single :is(.states, .event) { grid-column: 1 / 3; }
   .pair .states { grid-column: auto; }
   .single .details { grid-template-columns: minmax(0, 1fr) minmax(0, 2fr); }
-  .single :is(.history, .story, .states, .event) { height: 180px; }
+  .single :is(.history, .timeline, .states, .event) { height: 180px; }
   .single .panel { align-self: start; }
   .single .network { height: clamp(230px, 100vh - 520px, 560px); }
 }

@@ -77,28 +77,28 @@ describe.skipIf(chromiumPath === undefined)('in a browser (skipped if Chromium i
     return { page, pane, selectedIn, event: () => page.textContent('.event') };
   }
 
-  it('a report opens with its findings and their commands, and leads to the story of the terminal', async () => {
+  it('a report opens with its findings and their commands, and leads to the timeline of the terminal', async () => {
     const { page, pane } = await open('failures/report.html');
     expect(await page.textContent('.overview')).toMatch(
       /failed.*✗ lost.*tutti replay .*tutti accept .*power-loss \d/s,
     );
     await page.click('.card a');
-    await pane('Story').waitFor();
-    const story = await pane('Story').locator('.label').allTextContents();
-    expect(story.length).toBeGreaterThan(3);
-    for (const line of story) expect(replayed).toContain(line);
+    await pane('Timeline').waitFor();
+    const timeline = await pane('Timeline').locator('.label').allTextContents();
+    expect(timeline.length).toBeGreaterThan(3);
+    for (const line of timeline) expect(replayed).toContain(line);
     await page.goBack();
     await page.locator('.card').first().waitFor();
   });
 
-  it.each(['.time-bar', '.story', '.sequence', '.logs'])(
+  it.each(['.time-bar', '.timeline', '.sequence', '.logs'])(
     'a click in %s selects a moment in all panes',
     async (part) => {
       const { page, selectedIn, event } = await open('run.html');
       await page.locator(part).getByText('loses power').first().click();
       expect(await event()).toContain('loses power');
       const time = await page.getByRole('slider').getAttribute('aria-valuetext');
-      for (const name of ['Story', 'Diagram', 'Logs'])
+      for (const name of ['Timeline', 'Diagram', 'Logs'])
         expect(await selectedIn(name)).toContain(`${time}chat1 loses power`);
     },
   );
@@ -106,7 +106,7 @@ describe.skipIf(chromiumPath === undefined)('in a browser (skipped if Chromium i
   it('a dot of the time bar selects its step, and the logs have the end of a fault', async () => {
     const { page, pane } = await open('run.html');
     await page.click('.track .violation');
-    expect(await page.locator('.story .exact.violation').count()).toBe(1);
+    expect(await page.locator('.timeline .exact.violation').count()).toBe(1);
     expect(await pane('Logs').textContent()).toContain('chat1 boots');
   });
 
@@ -123,7 +123,7 @@ describe.skipIf(chromiumPath === undefined)('in a browser (skipped if Chromium i
 
   it('searches and steps by keyboard', async () => {
     const { page, pane, event } = await open('run.html');
-    await pane('Story').press('End');
+    await pane('Timeline').press('End');
     expect(await page.locator('.sequence .exact.violation').count()).toBe(1);
     await page.keyboard.type('/LOSES POWER\n');
     expect(await page.textContent('.event mark')).toBe('loses power');
@@ -134,7 +134,7 @@ describe.skipIf(chromiumPath === undefined)('in a browser (skipped if Chromium i
 
   it('fits a phone, has a dark theme, and prints a picture', async () => {
     const { page, pane } = await open('failures/report.html', '#finding-1', 390);
-    await pane('Story').waitFor();
+    await pane('Timeline').waitFor();
     expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(390);
     await page.emulateMedia({ colorScheme: 'dark' });
     expect(await page.evaluate('getComputedStyle(document.body).backgroundColor')).toBe('rgb(20, 23, 28)');

@@ -51,7 +51,7 @@ export function ActionList({ runs, actions, onAction }: ListProps) {
 export function Details({ frame, seek }: Pick<Playback, 'seek'> & { readonly frame: Frame }) {
   const { diagram } = frame.scene;
   const [showsAll, setShowsAll] = useState(false);
-  const steps = useMemo(() => diagram.story.map(({ row }) => row), [diagram]);
+  const steps = useMemo(() => diagram.timeline.map(({ row }) => row), [diagram]);
   const shown = useMemo(() => indicesOf(diagram, (row) => showsAll || isNotable(row)), [diagram, showsAll]);
   const rowSelection = { ...rowSelectionOf(frame, seek), selected: previous(shown, frame.row + 1) ?? 0 };
   // The diagram has thousands of elements, and most frames of the animation leave it as it is.
@@ -59,10 +59,10 @@ export function Details({ frame, seek }: Pick<Playback, 'seek'> & { readonly fra
   if (diagram.rows.length === 0) return null;
   return (
     <>
-      <section class="pane story">
+      <section class="pane timeline">
         <h3>Timeline</h3>
         <RowList name="Timeline" indices={steps} {...rowSelection}>
-          {(_, index) => <span class="label">{diagram.story[steps.indexOf(index)]?.text}</span>}
+          {(_, index) => <span class="label">{diagram.timeline[steps.indexOf(index)]?.text}</span>}
         </RowList>
       </section>
       <NodeStates nodes={diagram.nodes} states={diagram.states} event={frame.event} />

@@ -66,7 +66,7 @@ function cursorAt({ scene }: Frame, row: number): Cursor {
 
 /** Leaves out timers, reads, disks, and packets without a message. */
 export function isNotable({ level, kind, to, messageIds }: Row): boolean {
-  if (level === 'story') return true;
+  if (level === 'timeline') return true;
   return to === undefined ? kind !== 'step' : messageIds.length > 0;
 }
 

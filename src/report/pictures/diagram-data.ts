@@ -6,7 +6,7 @@ export interface DiagramData {
   /** In the order of the trace. The index of a row is the moment that the panes of a page select. */
   readonly rows: readonly Row[];
   /** The lines of the timeline, as the terminal prints them. */
-  readonly story: readonly StoryLine[];
+  readonly timeline: readonly TimelineLine[];
   /** The rows that `replay --logs` prints, and the violation. */
   readonly log: readonly number[];
   readonly spans: readonly Span[];
@@ -17,7 +17,7 @@ export interface DiagramData {
 }
 
 /** Each level also shows the rows of the levels before it. */
-export const levels = ['story', 'traffic', 'all'] as const;
+export const levels = ['timeline', 'traffic', 'all'] as const;
 
 export type Level = (typeof levels)[number];
 
@@ -42,7 +42,7 @@ export interface Row {
   readonly messageIds: readonly string[];
 }
 
-export interface StoryLine {
+export interface TimelineLine {
   readonly row: number;
   readonly text: string;
 }

@@ -47,7 +47,7 @@ export function reportPageOf(project: string, runs: readonly PageRun[], overview
 /** The SVG serves print, and a browser without scripts. */
 export function pictureOf(diagram: DiagramData): Markup {
   const packed = gzipSync(JSON.stringify(diagram)).toString('base64');
-  return markup`<div class="static">${svgOf(diagram, 'The story')}</div><div class="viewer" data-diagram="${packed}"></div>`;
+  return markup`<div class="static">${svgOf(diagram, 'The timeline')}</div><div class="viewer" data-diagram="${packed}"></div>`;
 }
 
 /** The scenario `tutti/tutti.yaml` is called `tutti`, which says nothing. */

@@ -112,7 +112,7 @@ export function diagramOf({ trace, timeline, lastEvent, nodes, log }: RecordedRu
   for (const { index } of steps) kept.delete(index);
   const others = Array.from(kept, (index): Placed => {
     const draft = narrator.rowOf(index);
-    return { index, draft: context.includes(index) ? { ...draft, level: 'story' } : draft };
+    return { index, draft: context.includes(index) ? { ...draft, level: 'timeline' } : draft };
   });
 
   const lines = outputLines(entries, isShown, log);
@@ -124,13 +124,13 @@ export function diagramOf({ trace, timeline, lastEvent, nodes, log }: RecordedRu
   const isInLog = ({ index, draft }: Placed) =>
     ['output', 'violation'].includes(draft.kind) || logged.has(entries[index]);
   const numbered = renumber(placed, spans, columns, limits);
-  const storyEvents = timeline.map(({ event }) => event);
-  const states = statesOf(entries, columns, storyEvents, limits.payloadLength / 4);
+  const timelineEvents = timeline.map(({ event }) => event);
+  const states = statesOf(entries, columns, timelineEvents, limits.payloadLength / 4);
 
   const hiddenCount = trace.nodes.length - 1 - nodes.length;
   const firstEvent = entries[events.at(-limits.rows) ?? 0]?.event ?? 0;
   const omitted = [
-    events.length > limits.rows && `Before event ${formatCount(firstEvent)}, only the story and the faults are kept.`,
+    events.length > limits.rows && `Before event ${formatCount(firstEvent)}, only the timeline and the faults are kept.`,
     trace.firstEvent > 0 && `The traffic before event ${formatCount(trace.firstEvent)} is left out.`,
     lastEvent > trace.lastEvent && `The events after ${formatCount(trace.lastEvent)} are left out.`,
     lines.length > limits.rows && 'The start of the logs is left out; tutti replay --logs prints all.',
@@ -161,7 +161,7 @@ function renumber(placed: readonly Placed[], spans: readonly Span[], nodes: read
         payload: payloads.get(draft),
       };
     }),
-    story: placed.flatMap(({ step }, row) => (step === undefined ? [] : { row, text: step.text })),
+    timeline: placed.flatMap(({ step }, row) => (step === undefined ? [] : { row, text: step.text })),
     spans: spans.map((span) => ({
       kind: span.kind,
       nodes: [...new Set(span.nodes.map((id) => nodes.indexOf(id)))],
@@ -175,12 +175,12 @@ function renumber(placed: readonly Placed[], spans: readonly Span[], nodes: read
 function placeStep(step: TimelineStep, entries: readonly TraceEntry[], narrator: Narrator): Placed {
   const { index, event, atUs, text, mark } = step;
   if (index === undefined) {
-    const draft: Draft = { event, atUs, node: 0, kind: mark ?? 'step', level: 'story', label: text, messageIds: [] };
+    const draft: Draft = { event, atUs, node: 0, kind: mark ?? 'step', level: 'timeline', label: text, messageIds: [] };
     return { index: entries.findLastIndex((entry) => entry.event <= event) + 0.5, draft, step };
   }
   const row = narrator.rowOf(index);
   const words = row.to === undefined && { label: text, kind: mark ?? row.kind };
-  return { index, draft: { ...row, ...words, level: 'story' }, step };
+  return { index, draft: { ...row, ...words, level: 'timeline' }, step };
 }
 
 /** The entries that a picture of the timeline also needs: the write of each read, and the end of each fault. */
@@ -209,7 +209,7 @@ function outputLines(entries: readonly TraceEntry[], isShown: (entry: TraceEntry
 
 const omittedPayload = '(left out, because the page is full)';
 
-/** The story gets its payloads first, then the other traffic. A download must not push out many requests. */
+/** The timeline gets its payloads first, then the other traffic. A download must not push out many requests. */
 function payloadsOf(placed: readonly Placed[], maxLength: number): ReadonlyMap<Draft, string> {
   const payloads = new Map<Draft, string>();
   const sizeOf = ({ content }: Draft) => (content instanceof Uint8Array ? content.length : 0);

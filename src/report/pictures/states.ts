@@ -11,21 +11,21 @@ interface Transition {
   readonly after: unknown;
 }
 
-/** In the order of `nodes`. The states at `storyEvents` get their share of `maxLength` first, then the latest ones. */
+/** In the order of `nodes`. The states at `timelineEvents` get their share of `maxLength` first, then the latest ones. */
 export function statesOf(
   entries: readonly TraceEntry[],
   nodes: readonly NodeId[],
-  storyEvents: readonly number[],
+  timelineEvents: readonly number[],
   maxLength: number,
 ): readonly (readonly NodeState[])[] {
   const histories = transitionsOf(entries, nodes);
-  const ofStory = storyEvents.flatMap((shown) =>
+  const ofTimeline = timelineEvents.flatMap((shown) =>
     histories.flatMap((history) => history.findLast(({ event }) => event <= shown) ?? []),
   );
   const latestFirst = histories.flat().sort((one, other) => other.event - one.event);
   const kept = new Map<Transition | undefined, NodeState>();
   let length = 0;
-  for (const transition of new Set([...ofStory, ...latestFirst])) {
+  for (const transition of new Set([...ofTimeline, ...latestFirst])) {
     const state = stateAfter(transition);
     length += JSON.stringify(state).length;
     if (length > maxLength) break;

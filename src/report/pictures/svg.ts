@@ -1,4 +1,4 @@
-/** The story of a run as a small sequence diagram. Each row has its own lines, so distances show order and not time. */
+/** The timeline of a run as a small sequence diagram. Each row has its own lines, so distances show order and not time. */
 import { columnsOf, type DiagramData, faultAt, formatTime, type Row } from './diagram-data.ts';
 import { Markup, markup, wrapLine } from './markup.ts';
 import { type Color, colorOfKind, font, palette } from './style.ts';
@@ -15,15 +15,15 @@ const maxLineLength = Math.floor((width - gutterWidth) / letterWidth) - 1;
 const darkStyle = Object.values(palette)
   .map(
     ([light, dark]) =>
-      `.story-picture [fill="${light}"]{fill:${dark}}.story-picture [stroke="${light}"]{stroke:${dark}}`,
+      `.timeline-picture [fill="${light}"]{fill:${dark}}.timeline-picture [stroke="${light}"]{stroke:${dark}}`,
   )
   .join('');
 
 /** An outline in the colour of the background keeps a text readable over lines. */
-const style = `.story-picture text{font:${font};white-space:pre;paint-order:stroke;stroke-width:4}@media screen and (prefers-color-scheme:dark){${darkStyle}}`;
+const style = `.timeline-picture text{font:${font};white-space:pre;paint-order:stroke;stroke-width:4}@media screen and (prefers-color-scheme:dark){${darkStyle}}`;
 
 export function svgOf(diagram: DiagramData, title: string): Markup {
-  const shown = [...diagram.rows.entries()].filter(([, { level }]) => level === 'story');
+  const shown = [...diagram.rows.entries()].filter(([, { level }]) => level === 'timeline');
   const columns = columnsOf(shown.map(([, row]) => row));
   const xOf = (node: number) =>
     node < 0 ? gutterWidth : gutterWidth + ((columns.indexOf(node) + 0.5) * (width - gutterWidth)) / columns.length;
@@ -45,7 +45,7 @@ export function svgOf(diagram: DiagramData, title: string): Markup {
     );
     top = bottom;
   }
-  return markup`<svg xmlns="http://www.w3.org/2000/svg" class="story-picture" role="img" width="${width}" height="${top}" viewBox="0 0 ${width} ${top}" stroke-width="1.3">
+  return markup`<svg xmlns="http://www.w3.org/2000/svg" class="timeline-picture" role="img" width="${width}" height="${top}" viewBox="0 0 ${width} ${top}" stroke-width="1.3">
 <title>${title}</title>
 <style>${new Markup(style)}</style>
 <rect width="100%" height="100%" fill="${palette.paper[0]}"/>

@@ -134,11 +134,11 @@ describe('a message that leaves the disk', () => {
       `sync('data/log')`,
       /creates data\/log[\s\S]*syncs data\/log[\s\S]*loses power.*posix.*directory was not synced.*c1-s1/,
     ],
-  ])('shows that a power loss takes %s on %s', (_, model, code, story) => {
+  ])('shows that a power loss takes %s on %s', (_, model, code, expected) => {
     const keys = { operations, faults: [{ at: '2s', 'power-loss': 'server', 'file-system': model, restart: '10ms' }] };
     let text = '';
     for (let seed = 1; seed <= 12 && !text.includes('has lost'); seed++)
       ({ text } = failure(filesWith(code), keys, seed));
-    expect(text).toMatch(story);
+    expect(text).toMatch(expected);
   });
 });

@@ -236,7 +236,7 @@ describe('rule 2: the faults', () => {
   });
 });
 
-describe('rule 3: the commands next to the story', () => {
+describe('rule 3: the commands next to the timeline', () => {
   it('have the request that an outage leaves without a reply', () => {
     const polls = [1, 2, 3].flatMap(() => [...first.asks('take job'), ...first.answers('none')]);
     const trace = [start, polls, first.asks('take job'), uploaded('c1-1'), outage(c2)];

@@ -85,7 +85,7 @@ it('a page shows a crashed node as down, without the state of its interrupted ha
   ]);
 });
 
-it('a full page keeps the states of the story, and marks the gap', () => {
+it('a full page keeps the states of the timeline, and marks the gap', () => {
   const { entries } = recordPeers((sent) => sent);
   expect(statesOf(entries, [1], [2], 120)).toMatchObject([[{ change: 'boots' }, { kind: 'omitted' }]]);
 });

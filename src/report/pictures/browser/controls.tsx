@@ -4,7 +4,7 @@ import { type DiagramData, type Level, levels } from '../diagram-data.ts';
 import { type Filter, type RowSelection, matchesOf, next, previous } from './selection.ts';
 
 const levelNames: Readonly<Record<Level, string>> = {
-  story: 'the story',
+  timeline: 'the timeline',
   traffic: 'all traffic',
   all: 'also disks, timers and TCP',
 };
@@ -20,9 +20,9 @@ export function Filters({ diagram, filter, onFilter }: FiltersProps) {
     const ids = new Set(diagram.rows.flatMap(({ messageIds }) => messageIds));
     return Array.from(ids, (id) => <option key={id}>{id}</option>);
   }, [diagram]);
-  // The story has only a few events of a message or a node.
+  // The timeline has only a few events of a message or a node.
   const follow = (change: Partial<Filter>) =>
-    onFilter({ ...filter, ...change, level: filter.level === 'story' ? 'traffic' : filter.level });
+    onFilter({ ...filter, ...change, level: filter.level === 'timeline' ? 'traffic' : filter.level });
   return (
     <>
       <select

@@ -40,9 +40,9 @@ export function logOf({ rows, log }: DiagramData, { node }: Filter): readonly nu
 export function matchesOf(diagram: DiagramData, query: string): readonly number[] {
   if (query === '') return [];
   const pattern = patternOf(query);
-  const story = new Map(diagram.story.map(({ row, text }) => [row, text]));
+  const timeline = new Map(diagram.timeline.map(({ row, text }) => [row, text]));
   return indicesOf(diagram, ({ label, payload }, index) =>
-    [label, payload, story.get(index)].some((text = '') => pattern.test(text)),
+    [label, payload, timeline.get(index)].some((text = '') => pattern.test(text)),
   );
 }
 

@@ -1,4 +1,4 @@
-/** The virtual time of a run from left to right, with its faults and the steps of its story. */
+/** The virtual time of a run from left to right, with its faults and the steps of its timeline. */
 import { useMemo } from 'preact/hooks';
 import { type DiagramData, formatTime, type Row } from '../diagram-data.ts';
 import { indicesOf, type RowSelection, next, previous } from './selection.ts';
@@ -24,7 +24,7 @@ interface Clock {
 }
 
 export function TimeBar({ diagram, selected, select, clock }: RowSelection & { readonly clock?: Clock }) {
-  const { rows, story } = diagram;
+  const { rows, timeline } = diagram;
   const scale = useMemo(() => clock?.scale ?? timeScaleOf(diagram), [diagram, clock?.scale]);
   const { percentOf, percentAt, usAt } = scale;
   const stops = useMemo(() => indicesOf(diagram, ({ level }) => level !== 'all'), [diagram]);
@@ -37,7 +37,7 @@ export function TimeBar({ diagram, selected, select, clock }: RowSelection & { r
     if (buttons !== 1) return;
     const { left, width } = (currentTarget as HTMLElement).getBoundingClientRect();
     const distanceOf = (index: number) => Math.abs(percentOf(index) - (100 * (clientX - left)) / width);
-    const dot = story.findLast(({ row }) => (distanceOf(row) / 100) * width <= dotRadiusPx);
+    const dot = timeline.findLast(({ row }) => (distanceOf(row) / 100) * width <= dotRadiusPx);
     if (clock && !dot) return clock.seek(usAt((100 * (clientX - left)) / width));
     select(dot?.row ?? stops.reduce((best, index) => (distanceOf(index) < distanceOf(best) ? index : best), selected));
   };
@@ -82,7 +82,7 @@ export function TimeBar({ diagram, selected, select, clock }: RowSelection & { r
         {unlabeled.map((bar) => (
           <i key={bar.index} class="bar" style={extentOf(bar)} />
         ))}
-        {story.map(({ row }) => (
+        {timeline.map(({ row }) => (
           <i key={row} class={`dot ${rows[row]?.kind}`} style={place(row)} />
         ))}
         <i class="cursor" style={{ left: `${percentAt(selectedUs)}%` }} />
@@ -110,10 +110,10 @@ function withLabel(bar: Bar): Bar {
   return { ...bar, right: Math.max(bar.right, bar.left + labelWidth) };
 }
 
-/** The faults of the story get their labels first. A fault without room for one is only a mark on the track. */
+/** The faults of the timeline get their labels first. A fault without room for one is only a mark on the track. */
 function arrangeFaults(diagram: DiagramData, { percentOf }: TimeScale) {
   const ends = new Map(diagram.spans.map(({ from, to = diagram.rows.length - 1 }) => [from, to]));
-  const faults = ['story', 'traffic'].flatMap((wanted) =>
+  const faults = ['timeline', 'traffic'].flatMap((wanted) =>
     indicesOf(diagram, ({ kind, level }) => kind === 'fault' && level === wanted),
   );
   const lanes: Bar[][] = Array.from({ length: maxLanes }, () => []);

@@ -1,6 +1,6 @@
 /**
- * The scale of the time bar. A story of milliseconds may lie in a run of minutes, so time gets only half of the width.
- * The steps of the story share the other half equally.
+ * The scale of the time bar. A timeline of milliseconds may lie in a run of minutes, so time gets only half of the width.
+ * The steps of the timeline share the other half equally.
  */
 import type { DiagramData } from '../diagram-data.ts';
 
@@ -10,10 +10,10 @@ export interface TimeScale {
   usAt(percent: number): number;
 }
 
-export function timeScaleOf({ rows, story }: DiagramData): TimeScale {
+export function timeScaleOf({ rows, timeline }: DiagramData): TimeScale {
   const usOf = (row: number) => rows[row]?.atUs ?? 0;
   const endUs = Math.max(1, usOf(rows.length - 1));
-  const times = [...new Set([0, ...story.map(({ row }) => usOf(row)), endUs])];
+  const times = [...new Set([0, ...timeline.map(({ row }) => usOf(row)), endUs])];
   const percents = times.map((us, nth) => 50 * (us / endUs + nth / (times.length - 1)));
   return scaleThrough(rows, times, percents);
 }

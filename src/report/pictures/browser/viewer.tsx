@@ -13,20 +13,20 @@ import { Sequence } from './sequence.tsx';
 import { TimeBar } from './time-bar.tsx';
 
 const legend =
-  'The time bar stretches the story. ' +
+  'The time bar stretches the timeline. ' +
   'A dashed arrow is not read. A dashed node is down; a thick one is offline, cut off, paused or slow. ' +
   'Keys: Tab changes the pane, arrows step, / searches, Enter finds the next match.';
 
 export function Viewer({ diagram }: { readonly diagram: DiagramData }) {
-  const { story, nodes, omitted } = diagram;
-  const [selected, setSelected] = useState(story[0]?.row ?? 0);
+  const { timeline, nodes, omitted } = diagram;
+  const [selected, setSelected] = useState(timeline[0]?.row ?? 0);
   const [filter, setFilter] = useState<Filter>({
-    level: story.length > 1 ? 'story' : 'traffic',
+    level: timeline.length > 1 ? 'timeline' : 'traffic',
     message: '',
     node: -1,
   });
   const [query, setQuery] = useState('');
-  const steps = useMemo(() => story.map(({ row }) => row), [story]);
+  const steps = useMemo(() => timeline.map(({ row }) => row), [timeline]);
   const shown = useMemo(() => indicesOf(diagram, (row) => isInDiagram(row, filter)), [diagram, filter]);
   const logged = useMemo(() => logOf(diagram, filter), [diagram, filter]);
   const rowSelection: RowSelection = { diagram, selected, select: (index) => setSelected(index ?? selected) };
@@ -34,10 +34,10 @@ export function Viewer({ diagram }: { readonly diagram: DiagramData }) {
   return (
     <>
       <TimeBar {...rowSelection} />
-      <section class="pane story">
-        <h3>Story</h3>
-        <RowList name="Story" indices={steps} {...rowSelection}>
-          {(_, index) => <span class="label">{story[steps.indexOf(index)]?.text}</span>}
+      <section class="pane timeline">
+        <h3>Timeline</h3>
+        <RowList name="Timeline" indices={steps} {...rowSelection}>
+          {(_, index) => <span class="label">{timeline[steps.indexOf(index)]?.text}</span>}
         </RowList>
       </section>
       <section class="pane sequence">

@@ -61,19 +61,19 @@ describe('a diagram', () => {
   it('keeps the end of a long run and its faults, and says what it leaves out', () => {
     const cut = recordDiagram(options, { ...limits, rows: 50, nodes: 2 }).diagram;
     expect(cut.nodes).toHaveLength(2);
-    expect(cut.rows.filter(({ level }) => level !== 'story').length).toBeLessThan(60);
+    expect(cut.rows.filter(({ level }) => level !== 'timeline').length).toBeLessThan(60);
     expect(cut.spans.map(({ kind }) => kind)).toContain('down');
     expect(cut.omitted.join(' ')).toMatch(/^Before event \d+, only .* 2 more nodes are left out/);
     expect(diagram.omitted).toEqual([]);
   });
 });
 
-it('the story of a failure is its timeline, also beyond the limit of rows', () => {
+it('the diagram of a failure has its timeline, also beyond the limit of rows', () => {
   const failing = runOptionsOf(inlineScenario(forgetfulServer), scheduleOfSeed('1'));
   const { diagram, result } = recordDiagram(failing, { ...limits, rows: 1 });
-  const story = diagram.story.map(({ row, text }) => ({ event: diagram.rows[row]?.event, text }));
-  expect(story).not.toEqual([]);
-  expect(result.timeline).toMatchObject(story);
+  const timeline = diagram.timeline.map(({ row, text }) => ({ event: diagram.rows[row]?.event, text }));
+  expect(timeline).not.toEqual([]);
+  expect(result.timeline).toMatchObject(timeline);
   expect(diagram.rows.at(-1)?.event).toBe(result.findings[0]?.event);
 });
 
