@@ -584,7 +584,7 @@ export interface ScenarioKeys {
     readonly absence?: Duration;
     /** For chaos: largest step of a wall clock. Default: 14d. */
     readonly 'clock-step'?: Duration;
-    /** Longest processor time for one event, such as a packet or a timer. Default: 10s. */
+    /** Longest CPU time for one event, such as a packet or a timer. Default: 10s. */
     readonly handler?: Duration;
   };
   /** Rare events of the tested code that must happen, by name. Else the run is inconclusive. */

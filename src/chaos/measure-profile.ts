@@ -19,10 +19,10 @@ type Trace = readonly TraceEntry[];
 const secondUs = 1_000_000;
 const defaults = guessProfile([]);
 
-/** The start of a process costs as much processor time as this many events, in addition to its own. */
+/** The start of a process costs as much CPU time as this many events, in addition to its own. */
 const startEvents = 400;
 
-/** The processor time of an event of a protocol and of a program, and of a system call. These are rough estimates. */
+/** The CPU time of an event of a protocol and of a program, and of a system call. These are rough estimates. */
 const costsUs = { protocolEvent: 20, programEvent: 400, systemCall: 60 };
 
 const allCrash = kindAt(crashes, whenIdle);

@@ -4,7 +4,7 @@
  */
 import type { Profile, ProfiledNode } from './profile.ts';
 
-/** The processor time of one page, as measured with a small chat. Any page pays for each message of its room. */
+/** The CPU time of one page, as measured with a small chat. Any page pays for each message of its room. */
 export const pageCostsUs = { start: 3_000_000, load: 600_000, message: 80_000, kilobyte: 7_000 };
 
 export const pageLimits = {

@@ -47,10 +47,10 @@ const extremeLadderUs = [12_000 * secondUs, 4_000 * secondUs, 1_000 * secondUs];
 
 const fullSizes = { count: 3, backlog: 120 };
 
-/** Where an event takes more processor time than this, tests get fewer messages. */
+/** Where an event takes more CPU time than this, tests get fewer messages. */
 const cheapEventUs = 800;
 
-/** A system whose short message takes this much processor time gets shorter series. */
+/** A system whose short message takes this much CPU time gets shorter series. */
 const dearMessageUs = 150_000;
 
 export function usualParameters(profile: Profile, { programs, limits }: Scenario): Parameters {
@@ -121,7 +121,7 @@ export function affordableTimers(system: Timed): readonly number[] {
   return timersWithin(500, system).slice(0, maxTimers);
 }
 
-/** The processor time that the longest silence may take. The estimate is high, because it counts a client's retries. */
+/** The CPU time that the longest silence may take. The estimate is high, because it counts a client's retries. */
 const maxSilenceCostUs = 40_000_000;
 
 /** 0 without such a timer. */

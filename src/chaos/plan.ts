@@ -41,7 +41,7 @@ export interface PlanEntry {
   readonly hasCrowd: boolean;
   /** The number of its job, from 0. */
   readonly job: number;
-  /** An estimate of its processor time. */
+  /** An estimate of its CPU time. */
   readonly costUs: number;
 }
 
@@ -82,7 +82,7 @@ const groupings = {
   pages: { maxSize: 12, costsInRuns: [2, 3, 3, 4, 4, 5, 6], fillsEnds: false },
 } satisfies Record<string, Grouping>;
 
-/** The processor time of a search without a stated budget. */
+/** The CPU time of a search without a stated budget. */
 const defaultBudgetUs = 300_000_000;
 
 /** The events of an average random run of a protocol, with its own profiling run. */

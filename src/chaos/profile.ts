@@ -59,7 +59,7 @@ export interface Profile {
   readonly maxBytes: number;
   /** True once a run has shown that the service takes rooms of tutti's choice, and keeps them apart. */
   readonly keepsRoomsApart: boolean;
-  /** The processor time of one event, with its system calls. It follows from counts, and never from a clock. */
+  /** The CPU time of one event, with its system calls. It follows from counts, and never from a clock. */
   readonly eventCostUs: number;
   /** Costs in events of the simulator: of a short message, of a restart, and of a second in which nobody sends. */
   readonly events: { readonly message: number; readonly restart: number; readonly idleSecond: number };

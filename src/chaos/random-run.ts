@@ -13,7 +13,7 @@ import type { Script, ScriptTime } from './script.ts';
 import type { Test } from './generators/combine.ts';
 import { isBasic, keepTests } from './generators/order.ts';
 
-/** The processor time of a run's tests: a small share of a search. */
+/** The CPU time of a run's tests: a small share of a search. */
 const maxCostUs = 3_000_000;
 
 /** Even a dear system gets tests that cost so many restarts. */

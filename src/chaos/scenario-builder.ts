@@ -34,7 +34,7 @@ export interface NamedScript {
   readonly script: Script;
 }
 
-/** So many bytes of a message take as much processor time as one event. */
+/** So many bytes of a message take as much CPU time as one event. */
 const bytesPerEvent = 1_000;
 
 /** For each user of a crowd. */

@@ -151,7 +151,7 @@ export function withVariationCounts(
   prepared: PreparedScenario,
   { deadline, onProgress }: { readonly deadline?: Deadline | undefined; readonly onProgress?: (nth: number) => void },
 ): Failure {
-  // Without a digest, each run would last until a limit of real time.
+  // Without a digest, each run would last until a limit of wall time.
   if (hasBaseline(failure) || failure.digest === undefined) return failure;
   const all: Judgement[] = [];
   const harder: Judgement[] = [];

@@ -1,5 +1,5 @@
 /**
- * The end of some work in real time: a fixed time, or an interrupt, whichever is first. Runs, shrinking and workers
+ * The end of some work in wall time: a fixed time, or an interrupt, whichever is first. Runs, shrinking and workers
  * poll a deadline. All deadlines that derive from one share its interrupt, also across threads.
  */
 

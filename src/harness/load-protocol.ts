@@ -31,7 +31,7 @@ export interface EvaluatedProtocol {
   readonly contractViolations: readonly ContractViolation[];
 }
 
-/** Processor time that module code may take. */
+/** CPU time that module code may take. */
 const defaultTimeLimitMs = 10_000;
 
 /**

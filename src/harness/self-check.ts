@@ -1,7 +1,7 @@
 /**
  * Checks that a run is a pure function of code, scenario and seed. The run is executed again, with a fresh instance of
  * the protocol's module in each simulated process, and must have the same digest. If not, bisection finds the first
- * event that differs. A run that exceeds a limit of real time or memory is not checked, because its end varies.
+ * event that differs. A run that exceeds a limit of wall time or memory is not checked, because its end varies.
  */
 import type { Violation } from '../contract/index.ts';
 import { findFirstDifference } from '../explain/divergence.ts';
@@ -32,7 +32,7 @@ export function checkDeterminism(
   };
 }
 
-/** Undefined if a limit of real time or memory has ended the run, which a busy machine can cause. */
+/** Undefined if a limit of wall time or memory has ended the run, which a busy machine can cause. */
 function digestOf(options: RunOptions, isolateProcesses: boolean): string | undefined {
   const { end, digest } = runUnjudged(options, { isolateProcesses });
   return end === 'resources' || end === 'event-timeout' ? undefined : digest;

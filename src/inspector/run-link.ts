@@ -24,7 +24,7 @@ export class RunLink {
     this.memory = memory;
   }
 
-  /** The limit of processor time for the running batch of handlers; 0 if it has none. */
+  /** The limit of CPU time for the running batch of handlers; 0 if it has none. */
   get limitMs(): number {
     return Atomics.load(this.memory, slots.limitMs);
   }

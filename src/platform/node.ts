@@ -7,12 +7,12 @@ import { Script } from 'node:vm';
 import { constants, inflateRawSync } from 'node:zlib';
 import type * as minizlib from 'minizlib';
 import type { Abort, Platform } from './platform.ts';
-import { processorClock } from './processor-time.ts';
+import { createCpuClock } from './cpu-time.ts';
 
 const load = createRequire(import.meta.url);
 
 export const platform: Platform = {
-  cpuClock: processorClock(),
+  cpuClock: createCpuClock(),
   paths: {
     separator: sep,
     packageRoot: fileURLToPath(new URL('../..', import.meta.url)),

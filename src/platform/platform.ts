@@ -1,10 +1,10 @@
 /** All that a run of a protocol needs beyond JavaScript and `Buffer`. A Web Worker lacks the optional members. */
 import type * as zlib from 'node:zlib';
 import type * as minizlib from 'minizlib';
-import type { ProcessorClock } from './processor-time.ts';
+import type { CpuClock } from './cpu-time.ts';
 
 export interface Platform {
-  readonly cpuClock: ProcessorClock;
+  readonly cpuClock: CpuClock;
   readonly paths: SourcePaths;
   /**
    * Returns false if it has aborted the callback, which then skips its `catch` and `finally`. Without this member, the

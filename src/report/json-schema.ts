@@ -195,7 +195,7 @@ const explorationFields = {
       eventsPerS: z.number().nonnegative(),
     })
     .optional()
-    .describe('real time, which differs between executions'),
+    .describe('wall time, which differs between executions'),
 };
 
 const ledgerEntriesSchema = z
@@ -318,7 +318,7 @@ const runSchema = z.strictObject({
   digest: z.string().describe('identifies the run: 16 hex digits'),
   events: countSchema,
   virtualUs: countSchema,
-  wallMs: z.number().nonnegative().describe('real time, which differs between executions'),
+  wallMs: z.number().nonnegative().describe('wall time, which differs between executions'),
   // Messages that the workload sent.
   broadcasts: countSchema,
   deliveries: countSchema,

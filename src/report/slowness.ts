@@ -1,4 +1,4 @@
-/** Says why runs of programs are slow: a timer that makes most events, and the processor time of tutti and of each program. */
+/** Says why runs of programs are slow: a timer that makes most events, and the CPU time of tutti and of each program. */
 import type { RunUsage } from '../run/index.ts';
 import { formatCount, pluralize, shortDuration } from './format.ts';
 
@@ -11,7 +11,7 @@ const maxPrograms = 3;
 
 /** At most two lines. Of several runs, they describe the slowest, and the one with the most timer events. */
 export function slownessLines(runs: readonly RunUsage[]): string[] {
-  return [timerLine(runs), realTimeLine(runs)].filter((line) => line !== undefined);
+  return [timerLine(runs), wallTimeLine(runs)].filter((line) => line !== undefined);
 }
 
 function timerLine(runs: readonly RunUsage[]): string | undefined {
@@ -26,22 +26,22 @@ function timerLine(runs: readonly RunUsage[]): string | undefined {
   return `timers of ${program} make ${share}${timers.place === undefined ? '' : `; the busiest is set at ${timers.place}`}`;
 }
 
-function realTimeLine(runs: readonly RunUsage[]): string | undefined {
+function wallTimeLine(runs: readonly RunUsage[]): string | undefined {
   const [slowest] = runs.filter(({ usage }) => usage !== undefined).sort((one, other) => other.wallMs - one.wallMs);
   if (slowest?.usage === undefined || slowest.wallMs < slowRunMs) return undefined;
   const { simulatorMs, programs } = slowest.usage;
-  const measured = programs.filter(({ processorMs }) => processorMs > 0);
+  const measured = programs.filter(({ cpuMs }) => cpuMs > 0);
   const times = measured
-    .sort((one, other) => other.processorMs - one.processorMs)
+    .sort((one, other) => other.cpuMs - one.cpuMs)
     .slice(0, maxPrograms)
-    .map(({ program, processorMs }) => `${program} ${seconds(processorMs)}`);
+    .map(({ program, cpuMs }) => `${program} ${seconds(cpuMs)}`);
   const bootCount = programs.reduce((sum, { boots }) => sum + boots.count, 0);
   const bootMs = programs.reduce((sum, { boots }) => sum + boots.wallMs, 0);
   const duration = shortDuration(Math.round(slowest.wallMs / 1_000) * 1_000_000);
   return (
-    `${runs.length === 1 ? 'the run' : 'the slowest run'} took ${duration} of real time: ` +
+    `${runs.length === 1 ? 'the run' : 'the slowest run'} took ${duration} of wall time: ` +
     `${percent(bootMs, slowest.wallMs)} in ${pluralize(bootCount, 'boot')}; ` +
-    `processor time: ${[`tutti ${seconds(simulatorMs)}`, ...times].join(', ')}`
+    `CPU time: ${[`tutti ${seconds(simulatorMs)}`, ...times].join(', ')}`
   );
 }
 

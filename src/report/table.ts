@@ -165,7 +165,7 @@ export function extentText(table: PlanTable): string {
   return `${selection === undefined ? '' : 'a selection: '}${parts.join(', ')}${rest}`;
 }
 
-/** The processor time of the tests that have not run, at the speed of those that have. 0 after a finding. */
+/** The CPU time of the tests that have not run, at the speed of those that have. 0 after a finding. */
 function restSecondsOf({ tests, totals, runs }: PlanTable): number {
   if (totals === undefined || runs.some(({ verdict }) => verdict === 'failed')) return 0;
   const doneUs = tests.reduce((sum, { hasRun, costUs }) => sum + (hasRun ? costUs : 0), 0);

@@ -224,7 +224,7 @@ export interface RunResult extends Judgement {
   readonly unreachedCoveragePoints: readonly string[];
   readonly unmet: readonly UnmetExpectation[];
   /**
-   * Whether a violation or the real-time limit of a handler ended the run, so that unmet expectations might still have
+   * Whether a violation or the wall-time limit of a handler ended the run, so that unmet expectations might still have
    * been met.
    */
   readonly endedEarly: boolean;
@@ -364,7 +364,7 @@ export function ruleOf({ findings: [first] }: { readonly findings: readonly Viol
   return first && `${first.property}/${first.check}`;
 }
 
-/** Whether real time may decide where a run with this violation ends. Its digest does not repeat. */
+/** Whether wall time may decide where a run with this violation ends. Its digest does not repeat. */
 export function endsAtRealLimit({ key }: Violation): boolean {
   return key.check === 'limit-exceeded';
 }

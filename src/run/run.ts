@@ -293,7 +293,7 @@ function limitReached({ end, simulator, scenario: { limits } }: Execution): Reac
   const { events, nowUs } = simulator;
   if (end === 'resources') return { key: null, description: defined(simulator.exhaustedResource, 'the resource') };
   if (end === 'event-timeout') {
-    const slowEvent = `event ${events} took more than ${limits.handlerMs} ms of processor time`;
+    const slowEvent = `event ${events} took more than ${limits.handlerMs} ms of CPU time`;
     const cause = 'no handler was running: perhaps a property or a disk reader does not return';
     return { key: 'handler', description: `${slowEvent}, but ${cause}` };
   }

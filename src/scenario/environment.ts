@@ -308,7 +308,7 @@ export const limitsSchema = mapping({
   handler: quantity(duration)
     .refine((us) => us >= 1_000 && us % 1_000 === 0, 'expected whole milliseconds, at least 1ms')
     .prefault('10s')
-    .describe('Longest processor time for one event, such as a packet or a timer.'),
+    .describe('Longest CPU time for one event, such as a packet or a timer.'),
 }).transform((input) => ({
   events: input.events,
   virtualUs: input.virtual,

@@ -85,7 +85,7 @@ export interface RunRecord extends JobId {
   readonly selfCheck: SelfCheck | undefined;
 }
 
-/** A run without a result, because its worker died or it ran out of real time. */
+/** A run without a result, because its worker died or it ran out of wall time. */
 export interface RunWithoutResult extends JobId, RunIdentity {
   /** Such as `out of memory, with 512 MB of heap`. */
   readonly why: string;
@@ -102,7 +102,7 @@ export interface TestOutcome extends JobId, Judgement {
   /** How many of its messages were rejected. */
   readonly rejected: number;
   readonly slowestDeliveryUs: number;
-  /** Its share of the real time of the run that decided it. */
+  /** Its share of the wall time of the run that decided it. */
   readonly wallMs: number;
 }
 
@@ -148,7 +148,7 @@ export interface RecordedFailure extends ExplainedFailure, JobId {
   readonly original?: Pick<RecordedFailure, 'failure' | 'report' | 'planned'>;
 }
 
-/** Real time, which differs between executions. */
+/** Wall time, which differs between executions. */
 export interface Timing {
   readonly wallMs: number;
   readonly workers: number;

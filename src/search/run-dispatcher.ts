@@ -28,7 +28,7 @@ export interface DispatchOptions {
   readonly testsFaults: boolean;
   /** Whether every run keeps its trace, and every failed result gets its timeline. Regressions always do. */
   readonly buildsTimelines: boolean;
-  /** The longest real time for one run. Default: that of the system under test. */
+  /** The longest wall time for one run. Default: that of the system under test. */
   readonly timeoutMs?: number | undefined;
   readonly listener: RunListener;
 }

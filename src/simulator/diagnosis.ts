@@ -83,7 +83,7 @@ export interface JudgedExits {
 
 /** What a run of programs has cost so far. Its times are real, and differ between executions. */
 export interface RealUsage {
-  /** The processor time of the simulator's thread, which also emulates the system calls of the programs. */
+  /** The CPU time of the simulator's thread, which also emulates the system calls of the programs. */
   readonly simulatorMs: number;
   readonly programs: readonly ProgramUsage[];
 }
@@ -92,7 +92,7 @@ export interface RealUsage {
 export interface ProgramUsage {
   readonly program: string;
   /** Of its own threads. 0 on a system other than Linux, which does not report it. */
-  readonly processorMs: number;
+  readonly cpuMs: number;
   /** `wallMs` includes the system calls. */
   readonly boots: { readonly count: number; readonly wallMs: number };
   /** The events in which a timer or timeout woke it, and the `file:line:column` that has set many of these. */

@@ -368,7 +368,7 @@ export interface EventSampler {
   explainsFlood(): boolean;
 }
 
-/** Bounds of a run: events, virtual time, and processor time for one handler. */
+/** Bounds of a run: events, virtual time, and CPU time for one handler. */
 export interface Limits {
   readonly events: number;
   readonly virtualUs: number;

@@ -37,7 +37,7 @@ export interface SystemUnderTest extends Declarations {
   readonly quiescence?: Pick<Protocol, 'heartbeats' | 'heartbeatsNeedTimers'> | undefined;
   /** Contract violations while its code was loaded. A run reports them, and has no nodes. */
   readonly violationsAtLoad?: readonly ContractViolation[];
-  /** Its handlers wait for other threads, and enforce the limit of processor time on those. */
+  /** Its handlers wait for other threads, and enforce the limit of CPU time on those. */
   readonly enforcesHandlerLimit?: boolean;
   /** Set if its packets are TCP segments. The tracer writes them as a pcapng file. `names` are those of the nodes. */
   readonly captureTraffic?: (names: readonly string[], write: (block: Uint8Array) => void) => Tracer;

@@ -1,5 +1,5 @@
 /**
- * `npm run bench against [REVISION]`: the processor time of this checkout's command, as a multiple of that of a git
+ * `npm run bench against [REVISION]`: the CPU time of this checkout's command, as a multiple of that of a git
  * revision, by default `HEAD`. Both run in turn, on the scenarios of this checkout. Needs `perf`, which also counts
  * the processes of Linux programs.
  */
@@ -23,7 +23,7 @@ export function* againstRows(revision = process.argv[2] ?? 'HEAD'): Iterable<Row
   try {
     build(revision, folder);
     for (const { command, pairs } of workloads) {
-      const secondsOf = (root: string) => processorSeconds(root, command, folder);
+      const secondsOf = (root: string) => cpuSeconds(root, command, folder);
       const times = Array.from({ length: pairs }, () => ({ before: secondsOf(folder), now: secondsOf('.') }));
       const seconds = (of: 'before' | 'now') => median(times.map((pair) => pair[of])).toFixed(2);
       yield {
@@ -49,7 +49,7 @@ function build(revision: string, folder: string): void {
 }
 
 /** @throws Error if the command fails, because its time would mean nothing. */
-function processorSeconds(root: string, command: string, folder: string): number {
+function cpuSeconds(root: string, command: string, folder: string): number {
   const counts = join(folder, 'counts.csv');
   const tutti = [process.execPath, resolve(root, 'dist/cli/main.js'), ...command.split(' ')];
   const words = ['stat', '-x', ',', '-e', 'task-clock', '-o', counts, ...tutti, '--out', join(folder, 'failures')];

@@ -1,5 +1,5 @@
 /**
- * The processor time of a server's boot in tutti, as a multiple of its boot outside. Both sides run the command of
+ * The CPU time of a server's boot in tutti, as a multiple of its boot outside. Both sides run the command of
  * `test/linux/servers` with the same files and user, until the server's port accepts a connection.
  */
 import { execFileSync } from 'node:child_process';

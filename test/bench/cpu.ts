@@ -9,7 +9,7 @@ interface ThreadUsage {
 const schedulerFile = '/proc/thread-self/schedstat';
 
 /**
- * Processor time of this thread, in microseconds: what one would wait for on a machine that does
+ * CPU time of this thread, in microseconds: what one would wait for on a machine that does
  * nothing else, and steadier than the clock on a busy one. The engine's compiler and its collector
  * work beside it, on other cores, and keep nobody waiting. Where no thread can be told from the others, of all.
  */

@@ -1,5 +1,5 @@
 /**
- * A Node server with a crowd of listeners: the processor time of `tutti run`, as a multiple of that of server and
+ * A Node server with a crowd of listeners: the CPU time of `tutti run`, as a multiple of that of server and
  * listeners outside tutti. Then how time and memory for each listener grow with the crowd. Needs Linux's /proc.
  */
 import { type ChildProcessWithoutNullStreams, spawn, spawnSync } from 'node:child_process';
@@ -51,7 +51,7 @@ export async function* crowdRows(): AsyncIterable<Row> {
   }
 }
 
-/** The processor time of the child processes that have ended: cutime and cstime of proc_pid_stat(5). */
+/** The CPU time of the child processes that have ended: cutime and cstime of proc_pid_stat(5). */
 function childrenSeconds(): number {
   const fields = readFileSync('/proc/self/stat', 'utf8').split(') ').at(-1)!.split(' ');
   return (Number(fields[13]) + Number(fields[14])) / ticksPerSecond;

@@ -1,7 +1,7 @@
 /** The real resources of runs with Linux programs. */
 import { type ProgramUsage, usageChannel } from '../../src/programs/linux/tracer/usage.ts';
 
-/** `tuttiS` is the processor time of all threads of this process, and `guestS` that of all Linux programs. */
+/** `tuttiS` is the CPU time of all threads of this process, and `guestS` that of all Linux programs. */
 export function measureGuests(action: () => void) {
   const guests: ProgramUsage[] = [];
   const collect = (usage: unknown) => guests.push(usage as ProgramUsage);
@@ -12,7 +12,7 @@ export function measureGuests(action: () => void) {
   usageChannel.unsubscribe(collect);
   return {
     tuttiS: (user + system) / 1e6,
-    guestS: guests.reduce((sum, guest) => sum + guest.processorMs, 0) / 1e3,
+    guestS: guests.reduce((sum, guest) => sum + guest.cpuMs, 0) / 1e3,
     stops: guests.reduce((sum, guest) => sum + guest.stops, 0),
     memoryMb: Math.max(...guests.map((guest) => guest.memoryMb)),
   };

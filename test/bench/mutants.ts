@@ -1,5 +1,5 @@
 /**
- * `npm run bench mutants`: the processor time that a search with `chaos: everything` needs to catch each mutant. A catch
+ * `npm run bench mutants`: the CPU time that a search with `chaos: everything` needs to catch each mutant. A catch
  * counts only if the sound protocol passes in the same run. Exits with 1 if it does not.
  *
  * Options after `--`: `--starts 3` searches from so many places, `--seconds 60` limits each search,

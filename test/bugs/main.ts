@@ -1,5 +1,5 @@
 /**
- * `npm run bugs`: the processor time that `chaos: everything` needs to find each bug of the catalogue. Progress goes to
+ * `npm run bugs`: the CPU time that `chaos: everything` needs to find each bug of the catalogue. Progress goes to
  * stderr, and Markdown tables to stdout: one each for tuned, unseen and blind bugs.
  *
  * Arguments after `--`: names of bugs or groups, `tuned` or `unseen`. `--starts 3` searches from so many places,

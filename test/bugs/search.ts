@@ -15,7 +15,7 @@ import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import type { Bug } from './catalogue.ts';
 
 export interface Find {
-  /** Processor time from the loading of the scenario, without the second looks. */
+  /** CPU time from the loading of the scenario, without the second looks. */
   readonly seconds: number;
   readonly run: RunResult;
 }

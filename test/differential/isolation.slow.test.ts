@@ -63,7 +63,7 @@ it.each([
 it.each([
   ['for (;;) Date.now();', /blocks its event loop.* at \/app\/main.cjs:1:/],
   ['(function poll() { setImmediate(poll); })();', /a loop of setImmediate/],
-  [`require('vm').runInNewContext('1', {}, { timeout: 60_000 });`, /counts real time/],
+  [`require('vm').runInNewContext('1', {}, { timeout: 60_000 });`, /counts wall time/],
   [`process.env.TZ = 'Asia/Tokyo';`, /TZ=Asia\/Tokyo/],
 ])('warns about %s', (source, warning) => {
   const { result } = runAlone(temporaryFolder({ 'main.cjs': source }), 'main.cjs', { within: '600ms' });

@@ -26,7 +26,7 @@ function reportOf({ out }: CommandResult): Report {
   return reportSchema.parse(JSON.parse(out));
 }
 
-/** All but real time. */
+/** All but wall time. */
 function lasting({ out }: CommandResult): unknown {
   const { measured: _, ...report } = JSON.parse(out, (key, value) => (key === 'wallMs' ? 0 : value)) as Report;
   return report;

@@ -14,7 +14,7 @@ const misbehave = (folder: string, how: string, seed = 1, handler = '10s') =>
 
 describeLinux('a Linux guest', ['gcc'], () => {
   it.each([
-    ['spin', '100ms', 'does not become idle within 0.1 s of processor time'],
+    ['spin', '100ms', 'does not become idle within 0.1 s of CPU time'],
     ['poll', '100ms', 'does not become idle'],
     ['reopen', '100ms', 'does not become idle'],
     ['fork-and-wait', '100ms', 'does not become idle'],

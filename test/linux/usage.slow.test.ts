@@ -11,13 +11,13 @@ describeLinux('the usage of a Linux program', [], () => {
     expect(usage?.programs[0]?.timers.events).toBeGreaterThanOrEqual(20);
   });
 
-  it('has the processor time of ended child processes, and not that of the simulator', () => {
+  it('has the CPU time of ended child processes, and not that of the simulator', () => {
     const programs = {
       busy: { exec: ['sh', '-c', "sh -c 'i=0; while [ $i -lt 200000 ]; do i=$((i+1)); done'; sleep infinity"] },
       main: { exec: 'sleep infinity' },
     };
     const { usage } = runAlone(temporaryFolder({}), '', { within: '1s', scenario: { programs } }).result;
-    const [busyMs = 0, idleMs = 0] = usage?.programs.map(({ processorMs }) => processorMs) ?? [];
+    const [busyMs = 0, idleMs = 0] = usage?.programs.map(({ cpuMs }) => cpuMs) ?? [];
     expect(idleMs).toBeGreaterThan(0);
     expect(busyMs).toBeGreaterThan(3 * idleMs);
   });

@@ -128,13 +128,13 @@ async function outcomeOf(command: string, work: string, env: NodeJS.ProcessEnv):
   return `${printed}${code}`.replace(/^(?=.)/gm, indent);
 }
 
-/** Real time is the one thing that differs from one execution to the next. */
+/** Wall time is the one thing that differs from one execution to the next. */
 function withoutWallTime(text: string): string {
   return text
     .replace(/^progress: .*\n/gm, '')
     .replace(/(deliver(?:y|ies)) +[\d.,]+m?s$/gm, '$1 TIME')
     .replace(/^(\d+ scenarios?\b.*), [\d.,]+m?s$/gm, '$1, TIME')
-    .replace(/^.* took \S+ of real time: .*\n/gm, '')
+    .replace(/^.* took \S+ of wall time: .*\n/gm, '')
     .replace(/^( *speed +)\S.*$/gm, '$1TIME')
     .replace(/"(wallMs|workers|runsPerS|eventsPerS)": [\d.]+/g, '"$1": TIME');
 }

@@ -12,5 +12,5 @@ network:
 deadlines: { delivery: 10s }
 workload: { broadcasts: 10, every: 10ms..30ms }
 
-# All nodes boot in one event, which takes minutes of real time.
+# All nodes boot in one event, which takes minutes of wall time.
 limits: { events: 100000000, handler: 10m }

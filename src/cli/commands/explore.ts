@@ -84,7 +84,7 @@ export const exploreCommand = defineCommand({
   arguments: [scenariosArgument],
   options: exploreOptions,
   example: 'tutti explore tutti.yaml --for 5m',
-  details: `Under chaos, the default is the smoke tests, and as much more as about five minutes of one processor buy.
+  details: `Under chaos, the default is the smoke tests, and as much more as about five minutes of CPU time buy.
 
 Exit codes:
   0    passed

@@ -66,7 +66,7 @@ function overviewText({ entries, parts, omissions }: TestPlan, { colors }: Termi
     ...sections.flat(),
     ...(omissions.length === 0 ? [] : [...section('reduced', omissions, colors.strong), '']),
     `${pluralize(entries.length, 'test')}: ${counts.join(', ')}. To see their names: --list smoke`,
-    `The smoke tests take roughly ${smokeTime} of processor time, which the workers share. A rate limit adds to that.`,
+    `The smoke tests take roughly ${smokeTime} of CPU time, which the workers share. A rate limit adds to that.`,
   ].join('\n');
 }
 

@@ -127,8 +127,8 @@ export interface Guest {
   step(event: MachineEvent, clocks: ClockReadings): GuestState;
   /** A later `step` gets this event. May be called during a system call, and must run no code of the guest. */
   onEventQueued?(event: MachineEvent): void;
-  /** The real processor time of the guest's own threads so far, for reports only. Never throws. */
-  processorMs(): number;
+  /** The real CPU time of the guest's own threads so far, for reports only. Never throws. */
+  cpuMs(): number;
   /** SIGKILL: no more code of the guest runs. Also called after an exit. */
   kill(): void;
 }

@@ -4,7 +4,7 @@
  */
 import { bernoulli, mix32 } from '../../simulator/random/hash.ts';
 
-/** About half a second of processor time. */
+/** About half a second of CPU time. */
 const initialSteps = 12_288;
 /** A system call costs at least as much as two single steps. */
 const stepsPerCall = 1 / 4;

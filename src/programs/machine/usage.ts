@@ -1,4 +1,4 @@
-/** Measures what the processes of one program cost in a run. Only reports read this, because it includes real time. */
+/** Measures what the processes of one program cost in a run. Only reports read this, because it includes wall time. */
 import type { ProgramUsage } from '../../simulator/index.ts';
 import { realNowMs } from '../../simulator/sandbox/time-limit.ts';
 import type { Guest } from './guest.ts';
@@ -21,7 +21,7 @@ export class Usage {
 
   /** Call this before the guest is killed. */
   ended(guest: Guest): void {
-    if (this.#liveGuests.delete(guest)) this.#endedGuestsMs += guest.processorMs();
+    if (this.#liveGuests.delete(guest)) this.#endedGuestsMs += guest.cpuMs();
   }
 
   /** The time includes the system calls that the guest makes in this step. */
@@ -44,7 +44,7 @@ export class Usage {
     const [place, firings = 0] = [...this.#firingsByPlace].sort(([, one], [, other]) => other - one)[0] ?? [];
     return {
       program,
-      processorMs: [...this.#liveGuests].reduce((sum, guest) => sum + guest.processorMs(), this.#endedGuestsMs),
+      cpuMs: [...this.#liveGuests].reduce((sum, guest) => sum + guest.cpuMs(), this.#endedGuestsMs),
       boots: { count: this.#bootCount, wallMs: this.#bootMs },
       timers: { events: this.#timerEvents, place: firings >= minPlaceFraction * this.#timerEvents ? place : undefined },
     };

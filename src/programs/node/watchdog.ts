@@ -3,7 +3,7 @@
  * messages, so its CPU time comes from /proc, and its stack from a Node diagnostic report.
  */
 
-import { type ProcessorClock, processorClock } from '../../platform/processor-time.ts';
+import { type CpuClock, createCpuClock } from '../../platform/cpu-time.ts';
 import { callSite } from '../../simulator/sandbox/stack-trace.ts';
 import { handlerLimitMs } from '../../simulator/sandbox/time-limit.ts';
 import { exceedsMemory } from '../machine/memory-limit.ts';
@@ -47,7 +47,7 @@ export class Watchdog {
   readonly #threadId: number;
   readonly #memoryMb: number;
   readonly #limitMs = handlerLimitMs();
-  readonly #processor: ProcessorClock;
+  readonly #cpuClock: CpuClock;
   readonly #startMs: number;
   readonly #startBytes = process.memoryUsage.rss();
   #usedMs = 0;
@@ -60,7 +60,7 @@ export class Watchdog {
   constructor(threadId: number, linuxThreadId: number, memoryMb: number) {
     this.#memoryMb = memoryMb;
     this.#threadId = threadId;
-    this.#processor = processorClock({}, `/proc/${process.pid}/task/${linuxThreadId}/schedstat`);
+    this.#cpuClock = createCpuClock({}, `/proc/${process.pid}/task/${linuxThreadId}/schedstat`);
     this.#startMs = this.#readMs();
   }
 
@@ -70,7 +70,7 @@ export class Watchdog {
    * @throws NoAnswer once the thread has worked or waited for too long, or is gone.
    */
   check(passedMs: number): void {
-    const usedMs = (this.#readMs() - this.#startMs) / this.#processor.overcountFactor;
+    const usedMs = (this.#readMs() - this.#startMs) / this.#cpuClock.overcountFactor;
     this.#idleMs = usedMs - this.#usedMs < 1 ? this.#idleMs + passedMs : 0;
     this.#usedMs = usedMs;
     const grownBytes = process.memoryUsage.rss() - this.#startBytes;
@@ -80,7 +80,7 @@ export class Watchdog {
       this.#sampleStack(usedMs > this.#limitMs ? maxReportsAtLimit : maxReports);
     }
     if (usedMs > this.#limitMs)
-      this.#end(`does not become idle within ${this.#limitMs / 1_000} s of processor time (limits.handler)`);
+      this.#end(`does not become idle within ${this.#limitMs / 1_000} s of CPU time (limits.handler)`);
     if (grownBytes > growthFactor * this.#memoryMb * 2 ** 20) this.#end('takes more and more memory');
     if (this.#idleMs > maxBlockedMs) this.#end('waits for something that is not simulated');
   }
@@ -92,7 +92,7 @@ export class Watchdog {
   /** Reading fails once the thread is gone: Node ends a thread whose heap is full. */
   #readMs(): number {
     try {
-      return this.#processor.read();
+      return this.#cpuClock.read();
     } catch {
       return this.#end(exceedsMemory(this.#memoryMb));
     }

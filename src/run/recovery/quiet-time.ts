@@ -1,6 +1,6 @@
 /**
  * Lets programs run on after their last delivery, so that a late duplicate shows: a broker repeats a message when its
- * acknowledgement times out. Idle programs cost processor time too, so events bound the wait.
+ * acknowledgement times out. Idle programs cost CPU time too, so events bound the wait.
  */
 import type { Simulator } from '../../simulator/index.ts';
 import type { Steps } from '../steps.ts';

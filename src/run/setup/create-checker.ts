@@ -122,7 +122,7 @@ function otherUsersOf({ nodes }: Layout): ReadonlyMap<NodeId, readonly NodeId[]>
   return users;
 }
 
-/** Milliseconds of processor time for making a property. */
+/** Milliseconds of CPU time for making a property. */
 const timeLimitMs = 10_000;
 
 /**

@@ -92,7 +92,7 @@ export interface DiskReaderCheckOptions {
   readonly diskReaders: readonly (DiskReader | undefined)[];
   /** Every message that a client sent. */
   readonly messages: readonly { readonly room: RoomId; readonly messageId: MessageId }[];
-  /** Milliseconds of processor time for each reader. */
+  /** Milliseconds of CPU time for each reader. */
   readonly timeLimitMs: number;
   onContractViolation(node: NodeId, violation: ContractViolation): void;
 }

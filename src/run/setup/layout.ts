@@ -78,7 +78,7 @@ const emptyLayout: Omit<Layout, 'contractViolations'> = {
 };
 
 /**
- * If the system broke its contract, the layout has no nodes. `timeLimitMs` is the limit of processor time.
+ * If the system broke its contract, the layout has no nodes. `timeLimitMs` is the limit of CPU time.
  *
  * @throws SetupError when the system rejects the topology, or the layout is invalid.
  */

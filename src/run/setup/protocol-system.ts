@@ -15,7 +15,7 @@ export interface ProtocolModule {
 /** A run takes milliseconds, in the calling thread. */
 const cost: RunCost = { timeoutMs: undefined, keepsTrace: false, needsCodeCache: false };
 
-/** Processor time for instantiating a protocol. */
+/** CPU time for instantiating a protocol. */
 const timeLimitMs = 10_000;
 
 /** Limits `isolateProcesses`, whose cost is quadratic: each process builds the whole layout again when it boots. */

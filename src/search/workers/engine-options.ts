@@ -4,7 +4,7 @@
  */
 import { setFlagsFromString } from 'node:v8';
 
-/** Measured with the built-in Raft chat in Node 20: together they save 10 to 20% of the processor time of 100 seeds. */
+/** Measured with the built-in Raft chat in Node 20: together they save 10 to 20% of the CPU time of 100 seeds. */
 const flags = [
   // A run spreads its time over a thousand functions. With the default of 920, compiling takes a quarter of the time.
   '--max-inlined-bytecode-size-cumulative=200',

@@ -1,6 +1,6 @@
 /**
  * The supervisor's backoff for a program that fails right after each start, as in Docker and Kubernetes. Without it a
- * crash loop makes a run slow, because each start costs real time.
+ * crash loop makes a run slow, because each start costs wall time.
  */
 import type { NodeId } from '../../contract/index.ts';
 

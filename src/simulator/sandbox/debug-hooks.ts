@@ -24,7 +24,7 @@ export interface DebugHooks {
   threadStarted(thread: ProgramThread): void;
   /** Call this before the file runs. */
   fileCompiled(file: CompiledFile): void;
-  /** The code from now on may take this much processor time; 0 means any. The debugger enforces it. */
+  /** The code from now on may take this much CPU time; 0 means any. The debugger enforces it. */
   setTimeLimit(ms: number): void;
   /** Whether a thread has been paused at any time since the last call. */
   wasPaused(): boolean;

@@ -67,12 +67,12 @@ describe('a program that', () => {
     [
       'never returns',
       `setTimeout(() => {\n  while (true);\n}, 100);`,
-      /^2: server does not become idle within 1 s of processor time \(limits.handler\)$/,
+      /^2: server does not become idle within 1 s of CPU time \(limits.handler\)$/,
     ],
     [
       'awaits for ever',
       `async function spin(count = 0) {\n  for (;;) await count++;\n}\nspin();`,
-      /^[12]: server does not become idle within 1 s of processor time \(limits.handler\)$/,
+      /^[12]: server does not become idle within 1 s of CPU time \(limits.handler\)$/,
     ],
   ])('%s is reported with its line', (_what, source, expected) => {
     expect(violationsOf(source)).toEqual([expect.stringMatching(expected)]);

@@ -36,10 +36,10 @@ describe('the usage of a program', () => {
     expect(usageOf(source)[0]?.timers.place).toContain('main.cjs:4:');
   });
 
-  it('counts each boot, and the processor time of its threads', () => {
+  it('counts each boot, and the CPU time of its threads', () => {
     const faults = [{ at: '500ms', crash: 'main', restart: '100ms' }];
     const usage = usageOf('', faults);
     expect(usage).toMatchObject([{ program: 'main', boots: { count: 2 } }]);
-    if (process.platform === 'linux') expect(usage[0]?.processorMs).toBeGreaterThan(0);
+    if (process.platform === 'linux') expect(usage[0]?.cpuMs).toBeGreaterThan(0);
   });
 });

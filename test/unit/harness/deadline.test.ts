@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { Deadline } from '../../../src/harness/deadline.ts';
-import { stopRealTime } from '../../support/real-time.ts';
+import { stopWallTime } from '../../support/wall-time.ts';
 
 it('is shortened by within(), and replaced by endingIn()', () => {
-  const advance = stopRealTime();
+  const advance = stopWallTime();
   const deadline = new Deadline().within(5_000);
   const derived = [deadline, deadline.within(1_000), deadline.within(9_000), deadline.endingIn(9_000)];
   advance(1_000);

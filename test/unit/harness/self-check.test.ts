@@ -43,7 +43,7 @@ describe('a self-check', () => {
     ).toBeUndefined();
   });
 
-  it('claims nothing if only the repetition runs out of real time or memory', async () => {
+  it('claims nothing if only the repetition runs out of wall time or memory', async () => {
     const options = await optionsFor('relay');
     const first = run(options);
     const starved = vi.spyOn(Simulator.prototype, 'run').mockReturnValueOnce('resources');

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { slownessLines } from '../../../src/report/slowness.ts';
 
-function program(name: string, processorMs: number, timerEvents = 0, place?: string) {
-  return { program: name, processorMs, boots: { count: 2, wallMs: 3_000 }, timers: { events: timerEvents, place } };
+function program(name: string, cpuMs: number, timerEvents = 0, place?: string) {
+  return { program: name, cpuMs, boots: { count: 2, wallMs: 3_000 }, timers: { events: timerEvents, place } };
 }
 
 function usageOf(...programs: ReturnType<typeof program>[]) {
@@ -18,7 +18,7 @@ describe('the reasons for a slow run', () => {
     expect(slownessLines([{ wallMs: 60_000, events: 9e6, usage: undefined }])).toEqual([]);
   });
 
-  it('separate the processor time of tutti from that of each program in the slowest run', () => {
+  it('separate the CPU time of tutti from that of each program in the slowest run', () => {
     const quick = { wallMs: 6_000, events: 500, usage: usageOf(program('cache', 5_000)) };
     const slow = { wallMs: 20_000, events: 500, usage: usageOf(program('client', 4_000), program('db', 12_000)) };
     expect(slownessLines([quick, slow])).toEqual([

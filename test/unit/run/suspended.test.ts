@@ -10,7 +10,7 @@ import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { runUnguarded } from '../../../src/simulator/sandbox/guard.ts';
 import { forgetfulServer, inlineScenario } from '../../support/inline-scenario.ts';
 
-/** As a stopped process or a sleeping machine: real time passes, and no processor time. */
+/** As a stopped process or a sleeping machine: wall time passes, and no CPU time. */
 function sleep(ms: number): void {
   runUnguarded(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms));
 }

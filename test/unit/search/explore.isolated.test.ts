@@ -11,7 +11,7 @@ import { summarize } from '../../../src/search/summary.ts';
 import type { Task, TaskResult } from '../../../src/search/workers/tasks.ts';
 import { optionsWith, planOf, runExploration } from '../../support/exploration.ts';
 import { ackBeforeSync, failing, forgets, powerLoss, prepareText } from '../../support/failures.ts';
-import { stopRealTime } from '../../support/real-time.ts';
+import { stopWallTime } from '../../support/wall-time.ts';
 import { resultWith } from '../../support/results.ts';
 
 /** What is said of the runs of some tests in place of running them. */
@@ -192,13 +192,13 @@ describe('an exploration', () => {
 describe('a run that does not finish', () => {
   const output = [{ node: 'db', lines: ['PANIC: no space left'] }];
   const programs = [
-    { program: 'db', processorMs: 900, boots: { count: 1, wallMs: 9 }, timers: { events: 0, place: undefined } },
+    { program: 'db', cpuMs: 900, boots: { count: 1, wallMs: 9 }, timers: { events: 0, place: undefined } },
   ];
   const usage = { simulatorMs: 500, programs };
 
   /** Seed 2 of the first scenario ends after `wallMs`, and uses up the time of the exploration. */
   async function reportAfter(wallMs: number, given: Partial<ExplorationOptions> = {}) {
-    const advance = stopRealTime();
+    const advance = stopWallTime();
     const answer = (task: Task): TaskResult | undefined => {
       if (task.kind !== 'run') return undefined;
       if (task.seed !== '2') return passed(task.seed);
@@ -234,7 +234,7 @@ describe('a run that does not finish', () => {
     { when: 'before the heal', broadcasts: 1_000, isInterrupted: false, finished: 0, cutOff: 1 },
     { when: 'by Ctrl-C after the heal', broadcasts: 2, isInterrupted: true, finished: 0, cutOff: 0 },
   ])('has $finished results if the time ends $when', async ({ broadcasts, isInterrupted, finished, cutOff }) => {
-    const advance = stopRealTime();
+    const advance = stopWallTime();
     const deadline = new Deadline();
     // A run reports its progress at its end, which the limit puts before or after the heal.
     const onProgress = ({ isHealed }: Progress) => {
@@ -263,7 +263,7 @@ it.each([
   // The other half is for variations.
   [100_000, 120_000, 10_000],
 ])('after a search of %i ms with a limit of %s ms, shrinking gets %i ms', async (searchMs, forMs, budgetMs) => {
-  const advance = stopRealTime();
+  const advance = stopWallTime();
   let leftMs = 0;
   stand.around = (task, run) => {
     if (task.kind === 'shrink') leftMs ||= task.deadline.leftMs;
@@ -307,7 +307,7 @@ describe('regressions', () => {
 });
 
 describe('parts', () => {
-  it('merge to the results of the whole, apart from real time', async () => {
+  it('merge to the results of the whole, apart from wall time', async () => {
     const powerLoss =
       'protocol: chat-server\nfaults: [{ after: { sent: ack }, nth: 3, power-loss: it, restart: 10ms }]';
     const plan = planOf({ a: 'protocol: newsfeed\nnetwork: { loss: 60% }', b: powerLoss });
@@ -324,7 +324,7 @@ describe('parts', () => {
   });
 });
 
-/** All that is concluded, without real time. */
+/** All that is concluded, without wall time. */
 function told({ results, ...concluded }: ReturnType<typeof summarize>): unknown {
   const { errors, ended } = results;
   const text = JSON.stringify({ ...concluded, errors, ended }, (key, value: unknown) => {

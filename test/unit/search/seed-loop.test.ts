@@ -7,7 +7,7 @@ import { shrinkFailures } from '../../../src/search/shrink-failures.ts';
 import type { Pool } from '../../../src/search/workers/pool.ts';
 import type { Task, TaskResult } from '../../../src/search/workers/tasks.ts';
 import { failingAt, ranAt, recordedAt, suiteWith } from '../../support/exploration-results.ts';
-import { stopRealTime } from '../../support/real-time.ts';
+import { stopWallTime } from '../../support/wall-time.ts';
 import { violationOf } from '../../support/results.ts';
 
 /** A pool of two workers that answers when the test says so, in any order. */
@@ -208,7 +208,7 @@ describe('a seed loop', () => {
   });
 
   it('gives each failure an equal share of the time for shrinking', async () => {
-    const advance = stopRealTime();
+    const advance = stopWallTime();
     const pool = new HeldPool();
     const loop = await loopWithFailuresAt([100, 100, 100, 100], pool);
     const done = shrinkFailures(loop, pool, { shrinkRuns: 9, deadline: deadline.within(48_000), listener: {} });

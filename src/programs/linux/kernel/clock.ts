@@ -43,7 +43,7 @@ export class Clock {
     return defined(this.#words[1], 'the offset of the wall clock');
   }
 
-  /** The processor time of all processes: the sum of `spend`. */
+  /** The CPU time of all processes: the sum of `spend`. */
   get spentNs(): number {
     return this.#spentNs;
   }

@@ -1,7 +1,7 @@
 /**
  * Parks a thread that waits in user space, so that other threads run and time advances. The point must not depend on
- * real time. A loop that reads a clock is parked after a count of reads. Any other loop is parked once its state
- * provably repeats: then it is endless while the thread runs alone, and the number of its rounds leaves no trace. Real
+ * wall time. A loop that reads a clock is parked after a count of reads. Any other loop is parked once its state
+ * provably repeats: then it is endless while the thread runs alone, and the number of its rounds leaves no trace. Wall
  * time only decides when the proof is tried. A loop that reads a count of its rounds runs into the watchdog.
  */
 import { assert, defined } from '../../../base/assert.ts';
@@ -17,7 +17,7 @@ import { type Cycle, findCycle } from './cycle.ts';
 const maxSleepMs = 10;
 /** It is prime, so that the sleep falls on each read of a loop in turn. */
 const readsPerParking = 4093;
-/** A stop costs real time, so it counts as this many reads through the vDSO. */
+/** A stop costs wall time, so it counts as this many reads through the vDSO. */
 const readsPerStop = 16;
 /** After this many reads without a call, the thread waits for a time, and sampling it would only be slow. */
 const maxCalibrationReads = 2048;
@@ -46,7 +46,7 @@ export class BusyWaits {
   /** Since the last system call. */
   #parkings = 0;
   #cycles = 0;
-  /** The last loop that the thread was parked in. It only saves real time. */
+  /** The last loop that the thread was parked in. It only saves wall time. */
   #known: { readonly cycle: Cycle; misses: number } | undefined;
   /** While the thread is parked in a cycle: the index of its state, and the parkings since the cycle was found. */
   #parked: { readonly cycle: Cycle; readonly index: number; readonly count: number } | undefined;

@@ -145,7 +145,7 @@ function isUsed({ address, size }: Counter, round: readonly Step[]): boolean {
   );
 }
 
-/** More than a counter can grow in the real time before its proof. */
+/** More than a counter can grow in the wall time before its proof. */
 const skippedBits = 40;
 const maxPerRound = 256n;
 
@@ -155,7 +155,7 @@ function canSkip({ size, perRound }: Counter): boolean {
 }
 
 /**
- * The counters depend on the real time before the proof. So they get the values of a much later round, in which the
+ * The counters depend on the wall time before the proof. So they get the values of a much later round, in which the
  * first counter passes the next multiple of a large power of two.
  */
 function skipRounds(tracee: Tracee, counters: readonly Counter[]): void {

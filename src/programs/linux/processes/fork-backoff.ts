@@ -1,6 +1,6 @@
 /**
  * Delays fork(2) while a program replaces child processes that crash again and again, as Postgres does on a full disk.
- * Each round takes milliseconds of virtual time and far more real time, so a fault of minutes would take hours.
+ * Each round takes milliseconds of virtual time and far more wall time, so a fault of minutes would take hours.
  * `RestartBackoff` does the same for the main process.
  */
 import { constants } from 'node:os';

@@ -1,7 +1,7 @@
 /**
  * Preempts threads between two system calls. The tracer single-steps a thread to its nth atomic instruction, and parks
  * the thread just before or after that instruction, as a busy machine may. Few preemptions expose most races (PCT,
- * Burckhardt et al., ASPLOS 2010). Each is a decision of its own, and depends on counts of instructions, not on real time.
+ * Burckhardt et al., ASPLOS 2010). Each is a decision of its own, and depends on counts of instructions, not on wall time.
  *
  * Steps are slow and do not get far. So the tracer also sets hardware breakpoints on the atomic instructions that
  * earlier steps have passed (DataCollider, Erickson et al., OSDI 2010).

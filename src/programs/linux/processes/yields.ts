@@ -72,7 +72,7 @@ export class Yields implements Subsystem {
   }
 
   /**
-   * Between its yields, a thread spins on an instruction that pauses the processor. That wastes real time, since no
+   * Between its yields, a thread spins on an instruction that pauses the processor. That wastes wall time, since no
    * other thread runs. A runtime that times the instruction also finds it free: .NET then pauses for up to 60 ms.
    * So the tracer steps through the code after a yield, and replaces each pause with a no-op. Returns the ptrace stop
    * that ends the steps early.

@@ -41,7 +41,7 @@ export const clockCalls: CallTable = {
 
 function readClock({ kernel: { clock } }: Call, kind: ClockKind): number | bigint {
   clock.spend(clockReadNs);
-  if (kind === 'processor') return clock.spentNs;
+  if (kind === 'cpu') return clock.spentNs;
   return kind === 'wall' ? wallNs(clock) : clock.nowNs;
 }
 
@@ -75,13 +75,13 @@ function time(call: Call): Result {
 /** times(2) */
 function times(call: Call): Result {
   const ticks = (kind: ClockKind) => Math.floor(Number(readClock(call, kind)) / tickNs);
-  if (call.pointer(0) !== 0) call.memory.set(call.pointer(0), tms, { user: ticks('processor') });
+  if (call.pointer(0) !== 0) call.memory.set(call.pointer(0), tms, { user: ticks('cpu') });
   return ticks('monotonic');
 }
 
 /** getrusage(2) */
 function getrusage(call: Call): Result {
-  const own = { user: toTimeval(readClock(call, 'processor')), maxResidentKiB: residentBytes / 1024 };
+  const own = { user: toTimeval(readClock(call, 'cpu')), maxResidentKiB: residentBytes / 1024 };
   call.memory.set(call.pointer(1), rusage, call.int(0) === RUSAGE_CHILDREN ? {} : own);
   return 0;
 }
@@ -100,7 +100,7 @@ function* nanosleep(call: Call, durationAddress: number, remainderAddress: numbe
 function* clockNanosleep(call: Call): Blocking<Result> {
   const { kernel } = call;
   const kind = clockKind(call.int(0));
-  if (kind === 'processor') return -errno.EINVAL;
+  if (kind === 'cpu') return -errno.EINVAL;
   if (!(call.int(1) & TIMER_ABSTIME)) return yield* nanosleep(call, call.pointer(2), call.pointer(3));
   const end = call.memory.get(call.pointer(2), timespec);
   const queues = [kernel.get(ClockJumps).queue];

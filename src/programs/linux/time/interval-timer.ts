@@ -73,7 +73,7 @@ export class IntervalTimer {
   };
 
   #arm(dueNs: number): void {
-    if (this.#kind === 'processor') return;
+    if (this.#kind === 'cpu') return;
     this.#clock.cancel(this.#timer);
     this.#offsetNs = this.#clock.wallOffsetNs;
     this.#timer = this.#clock.setTimer(dueNs, () => this.#expire(dueNs));

@@ -11,7 +11,7 @@ import { type ClockKind, clockKind, secondNs, timevalNs, toTimeval } from './tim
 
 const ITIMER_REAL = 0;
 /** `ITIMER_REAL`, `ITIMER_VIRTUAL` and `ITIMER_PROF` */
-const itimerClocks: readonly ClockKind[] = ['monotonic', 'processor', 'processor'];
+const itimerClocks: readonly ClockKind[] = ['monotonic', 'cpu', 'cpu'];
 
 const SIGEV_SIGNAL = 0;
 const SIGEV_NONE = 1;

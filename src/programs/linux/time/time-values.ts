@@ -6,7 +6,7 @@ import { array, i64, struct, timespec, timeval, type ValueOf } from '../kernel/s
 
 type Timespec = ValueOf<typeof timespec>;
 type Timeval = ValueOf<typeof timeval>;
-export type ClockKind = 'wall' | 'monotonic' | 'processor';
+export type ClockKind = 'wall' | 'monotonic' | 'cpu';
 
 export const TIMER_ABSTIME = 1;
 export const secondNs = 1e9;
@@ -18,8 +18,8 @@ export const rusage = struct({ user: timeval, system: timeval, maxResidentKiB: i
 const clockKinds = new Map<number, ClockKind>([
   [0, 'wall'], // CLOCK_REALTIME
   [1, 'monotonic'], // CLOCK_MONOTONIC
-  [2, 'processor'], // CLOCK_PROCESS_CPUTIME_ID
-  [3, 'processor'], // CLOCK_THREAD_CPUTIME_ID
+  [2, 'cpu'], // CLOCK_PROCESS_CPUTIME_ID
+  [3, 'cpu'], // CLOCK_THREAD_CPUTIME_ID
   [4, 'monotonic'], // CLOCK_MONOTONIC_RAW
   [5, 'wall'], // CLOCK_REALTIME_COARSE
   [6, 'monotonic'], // CLOCK_MONOTONIC_COARSE
@@ -31,7 +31,7 @@ const clockKinds = new Map<number, ClockKind>([
 
 /** Negative ids come from clock_getcpuclockid(3). */
 export function clockKind(id: number): ClockKind {
-  return id < 0 ? 'processor' : (clockKinds.get(id) ?? fail('EINVAL'));
+  return id < 0 ? 'cpu' : (clockKinds.get(id) ?? fail('EINVAL'));
 }
 
 export function toTimespec(timeNs: number | bigint): Timespec {

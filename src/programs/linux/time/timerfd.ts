@@ -19,7 +19,7 @@ export const timerfdCalls: CallTable = {
 function create(call: Call): Result {
   const kind = clockKind(call.int(0));
   const flags = call.int(1);
-  if (kind === 'processor' || flags & ~(O_CLOEXEC | O_NONBLOCK)) fail('EINVAL');
+  if (kind === 'cpu' || flags & ~(O_CLOEXEC | O_NONBLOCK)) fail('EINVAL');
   return descriptorsOf(call.process).add(new TimerFile(call.kernel, kind, flags), flags);
 }
 

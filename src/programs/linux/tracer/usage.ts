@@ -1,5 +1,5 @@
 /**
- * Measures the real processor time of a program, for reports. getrusage(2) does not count the program's processes,
+ * Measures the real CPU time of a program, for reports. getrusage(2) does not count the program's processes,
  * because no real parent waits for them. `test/bench/linux.ts` also gets the stops and the memory.
  */
 import { channel } from 'node:diagnostics_channel';
@@ -12,7 +12,7 @@ import type { Watchdog } from './watchdog.ts';
 export interface ProgramUsage {
   /** The number of ptrace stops. */
   readonly stops: number;
-  readonly processorMs: number;
+  readonly cpuMs: number;
   /** The memory in use when the program ends. */
   readonly memoryMb: number;
 }
@@ -31,8 +31,8 @@ export class UsageMeter implements Subsystem {
     this.#watchdog = watchdog;
   }
 
-  get processorMs(): number {
-    return [...this.#realPids.values()].reduce((sum, realPid) => sum + processorMsOf(realPid), this.#endedMs);
+  get cpuMs(): number {
+    return [...this.#realPids.values()].reduce((sum, realPid) => sum + cpuMsOf(realPid), this.#endedMs);
   }
 
   onThreadStart({ process, tracee }: Thread): void {
@@ -42,16 +42,16 @@ export class UsageMeter implements Subsystem {
   onThreadExit({ process, tracee }: Thread): void {
     if (process.threads.size > 0) return;
     this.#realPids.delete(process);
-    this.#endedMs += processorMsOf(tracee.realPid);
+    this.#endedMs += cpuMsOf(tracee.realPid);
   }
 
   onKill(): void {
-    this.#endedMs = this.processorMs;
+    this.#endedMs = this.cpuMs;
     this.#realPids.clear();
     if (!usageChannel.hasSubscribers) return;
     const usage: ProgramUsage = {
       stops: this.#sandbox.stopCount,
-      processorMs: this.#endedMs,
+      cpuMs: this.#endedMs,
       memoryMb: this.#watchdog.memoryMb,
     };
     usageChannel.publish(usage);
@@ -61,7 +61,7 @@ export class UsageMeter implements Subsystem {
 const CPUCLOCK_SCHED = 2;
 
 /** Reads the clock of clock_getcpuclockid(3), which also counts ended threads. 0 if the process is gone. */
-function processorMsOf(realPid: number): number {
+function cpuMsOf(realPid: number): number {
   const bytes = Buffer.alloc(timespec.size);
   libc().clock_gettime((~realPid << 3) | CPUCLOCK_SCHED, bytes);
   const { seconds, nanoseconds } = timespec.decode(bytes);

@@ -4,7 +4,7 @@
  * SIGSTOP, which no program can block, and the tracer discards it.
  */
 import { readFileSync } from 'node:fs';
-import { processorClock } from '../../../platform/processor-time.ts';
+import { createCpuClock } from '../../../platform/cpu-time.ts';
 import { handlerLimitMs } from '../../../simulator/sandbox/time-limit.ts';
 import { exceedsMemory } from '../../machine/memory-limit.ts';
 import { ProgramViolation } from '../kernel/errno.ts';
@@ -22,7 +22,7 @@ const defaultMemoryMb = 2048;
 
 const CLOCK_PROCESS_CPUTIME_ID = 2;
 const sigevent = struct({ value: i64, signal: i32, rest: chars(52) });
-const tracerClock = processorClock();
+const tracerClock = createCpuClock();
 
 /** Makes the thread itself call timer_create(2). fork(2) and execve(2) both remove the timer. */
 export function startWatchdogTimer(thread: Tracee): void {
@@ -121,7 +121,7 @@ export class Watchdog {
     if (this.#busyMs <= handlerLimitMs()) return;
     throw new ProgramViolation(
       'limit-exceeded',
-      `does not become idle within ${handlerLimitMs() / 1_000} s of processor time (limits.handler). Raise the limit for a long computation. A loop that counts its rounds while it waits for another thread must sleep, yield or read a clock. Computing takes no virtual time, so a loop that times its own work may need a fixed number of rounds`,
+      `does not become idle within ${handlerLimitMs() / 1_000} s of CPU time (limits.handler). Raise the limit for a long computation. A loop that counts its rounds while it waits for another thread must sleep, yield or read a clock. Computing takes no virtual time, so a loop that times its own work may need a fixed number of rounds`,
     );
   }
 }

@@ -31,7 +31,7 @@ const { memoryUsage } = process;
 
 const turnsPerMemoryCheck = 64;
 
-/** A busy turn costs 1 µs, and 1 µs more per this many in a row. So a long busy wait takes little real time. */
+/** A busy turn costs 1 µs, and 1 µs more per this many in a row. So a long busy wait takes little wall time. */
 const turnsPerSlowdown = 10_000;
 
 /** A busy loop is legal and may still end, so these bounds only cause a warning. */

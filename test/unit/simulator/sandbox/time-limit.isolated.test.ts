@@ -103,7 +103,7 @@ describe('runWithTimeLimit', () => {
 });
 
 describe('retryOnSpuriousTimeout', () => {
-  it('begins again if a batch had real time and no processor time', () => {
+  it('begins again if a batch had wall time and no CPU time', () => {
     let runs = 0;
     const sleepsAtFirst = () => {
       runs++;

@@ -74,7 +74,7 @@ function isolateContexts(): void {
     isolateContext(internal('vm').runInContext('this', context), typeof sandbox === 'object' ? sandbox : {});
     return context;
   };
-  const warning = 'runs a script of `vm` with a `timeout`, which counts real time; leave the timeout out in tests';
+  const warning = 'runs a script of `vm` with a `timeout`, which counts wall time; leave the timeout out in tests';
   warnOnUse(contextify.ContextifyScript.prototype, ['runInContext'], warning, ([, timeoutMs]) => timeoutMs > 0);
   resetBuiltin('vm', { require: internal, binding });
 }

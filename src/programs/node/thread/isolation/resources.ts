@@ -20,7 +20,7 @@ const execPath = '/usr/local/bin/node';
 const ignore = () => undefined;
 
 /** The reported CPU time: 1% of the uptime. */
-const processorUs = (): number => Math.floor((monotonicUs() - startUs) / 100);
+const cpuUs = (): number => Math.floor((monotonicUs() - startUs) / 100);
 
 export function installResources(): void {
   const userInfo = () => ({ uid: 0, gid: 0, username: 'root', homedir: processSpec.env.HOME, shell: '/bin/sh' });
@@ -61,7 +61,7 @@ function replaceOs(): void {
   const cpuInfo = () => [
     'simulated',
     1_000,
-    Math.floor(processorUs() / 1_000),
+    Math.floor(cpuUs() / 1_000),
     0,
     0,
     Math.floor(monotonicUs() / 1_000),
@@ -98,13 +98,13 @@ function macAddress(): string {
 }
 
 function replaceUsage(): void {
-  const cpuUsage = (since?: NodeJS.CpuUsage) => ({ user: processorUs() - (since?.user ?? 0), system: 0 });
+  const cpuUsage = (since?: NodeJS.CpuUsage) => ({ user: cpuUs() - (since?.user ?? 0), system: 0 });
   const noUsage = Object.fromEntries(Object.keys(process.resourceUsage()).map((name) => [name, 0]));
   const statistics = {
     cpuUsage,
     threadCpuUsage: cpuUsage,
     memoryUsage: Object.assign(() => ({ ...memory }), { rss: () => memory.rss }),
-    resourceUsage: () => ({ ...noUsage, userCPUTime: processorUs(), maxRSS: memory.rss / 1_024 }),
+    resourceUsage: () => ({ ...noUsage, userCPUTime: cpuUs(), maxRSS: memory.rss / 1_024 }),
     availableMemory: () => freeBytes,
     constrainedMemory: () => 0,
     execPath,

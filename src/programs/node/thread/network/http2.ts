@@ -17,7 +17,7 @@ export function installHttp2(): void {
     consume(handle: object) {
       consume.call(this, handle instanceof StreamHandle ? nativeStreamOf(handle) : handle);
     },
-    // The default payload is the real time.
+    // The default payload is the wall time.
     ping(payload: Uint8Array | undefined, callback: NodeInternal) {
       const time = new Uint8Array(BigUint64Array.of(BigInt(monotonicUs())).buffer);
       return ping.call(this, payload ?? time, withVirtualDuration(callback));

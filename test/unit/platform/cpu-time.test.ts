@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
-import { processorClock } from '../../../src/platform/processor-time.ts';
+import { createCpuClock } from '../../../src/platform/cpu-time.ts';
 
 /** A clock for each way to measure. */
 const clocks = {
-  'Node measures the thread': processorClock({ threadCpuUsage: () => process.cpuUsage() }),
-  'Linux measures the thread': processorClock({}),
-  'only the process is measured': processorClock({}, '/nowhere'),
+  'Node measures the thread': createCpuClock({ threadCpuUsage: () => process.cpuUsage() }),
+  'Linux measures the thread': createCpuClock({}),
+  'only the process is measured': createCpuClock({}, '/nowhere'),
 };
 
 it.each(Object.entries(clocks))('counts milliseconds of work, and none of sleep: %s', (_, { read }) => {

@@ -4,7 +4,7 @@
  */
 import { openSync, readFileSync, readSync } from 'node:fs';
 
-export interface ProcessorClock {
+export interface CpuClock {
   /** Milliseconds of CPU time so far. */
   readonly read: () => number;
   /** A factor for time limits. More than 1 if the clock also counts other threads. */
@@ -22,7 +22,7 @@ type ThreadUsage = { readonly threadCpuUsage?: () => Usage };
 const msOf = ({ user, system }: Usage): number => (user + system) / 1_000;
 
 /** Of another thread of this process, by its id in Linux. 0 if that thread is gone, and on other systems. */
-export function threadProcessorMs(threadId: number): number {
+export function threadCpuMs(threadId: number): number {
   try {
     return Number.parseInt(readFileSync(`/proc/self/task/${threadId}/schedstat`, 'latin1'), 10) / 1_000_000;
   } catch {
@@ -31,10 +31,10 @@ export function threadProcessorMs(threadId: number): number {
 }
 
 /** `schedstat` is the file in which Linux keeps the time of the thread that opens it. */
-export function processorClock(
+export function createCpuClock(
   { threadCpuUsage }: ThreadUsage = process as ThreadUsage,
   schedstat = '/proc/thread-self/schedstat',
-): ProcessorClock {
+): CpuClock {
   if (threadCpuUsage !== undefined) return { read: () => msOf(threadCpuUsage()), overcountFactor: 1 };
   const cpuUsage = process.cpuUsage.bind(process);
   try {
