@@ -38,7 +38,7 @@ export interface PlanEntry {
   readonly stage: Stage;
   readonly hasFaults: boolean;
   /** Further `users` take part. */
-  readonly hasCrowd: boolean;
+  readonly hasVirtualUsers: boolean;
   /** The number of its job, from 0. */
   readonly job: number;
   /** An estimate of its CPU time. */
@@ -129,7 +129,7 @@ export class Plan {
         const { name, row, program = null } = test;
         const script = builder.scriptOf(test);
         const costUs = this.#usOf(builder.costOf(script) + this.#runCost / group.length);
-        const traits = { hasFaults: script.faults.length > 0, hasCrowd: script.world.clients !== undefined };
+        const traits = { hasFaults: script.faults.length > 0, hasVirtualUsers: script.world.clients !== undefined };
         return { name, row, program, stage: stageOf(test), ...traits, job, costUs };
       }),
     );

@@ -37,8 +37,8 @@ export interface NamedScript {
 /** So many bytes of a message take as much CPU time as one event. */
 const bytesPerEvent = 1_000;
 
-/** For each user of a crowd. */
-const crowdEvents = { login: 10, delivery: 3 };
+/** For each virtual user. */
+const virtualUserEvents = { login: 10, delivery: 3 };
 
 /** A protocol's deadlines allow for many unlucky elections in a row, and for retries that have backed off. */
 const deadlineRestarts = 40;
@@ -192,7 +192,7 @@ export class ScenarioBuilder {
   isWithinLimits(test: Test): boolean {
     const { virtualUs, events } = this.limits;
     const script = this.scriptOf(test);
-    // The user has asked for a crowd. If it exceeds the limit, its run says so.
+    // The user has asked for virtual users. If they exceed the limit, their run says so.
     return script.endUs <= virtualUs && (script.world.clients !== undefined || this.costOf(script) <= events);
   }
 
@@ -232,7 +232,7 @@ export class ScenarioBuilder {
     const { events } = this.system.profile;
     const users = script.world.clients ?? 0;
     const costOfMessage = (size: number) =>
-      events.message + users * crowdEvents.delivery + ((1 + users) * size) / bytesPerEvent;
+      events.message + users * virtualUserEvents.delivery + ((1 + users) * size) / bytesPerEvent;
     const costOfMessages = (operation: TimedOperation) => {
       if (operation.kind === 'broadcast') return operation.count * costOfMessage(operation.sizeBytes);
       return isAboutMessage(operation) ? costOfMessage(0) : 0;
@@ -241,7 +241,7 @@ export class ScenarioBuilder {
     const restarts = script.faults.filter(({ fault }) => restartVerbs.includes(fault.verb)).length;
     const idle = (script.endUs / 1_000_000) * events.idleSecond;
     return Math.ceil(
-      users * crowdEvents.login + messages + restarts * events.restart + idle + this.#costOfPages(script),
+      users * virtualUserEvents.login + messages + restarts * events.restart + idle + this.#costOfPages(script),
     );
   }
 

@@ -258,11 +258,11 @@ function adviceOf({ suite, runs, tests, totals, randomRuns, weakerGuarantees }: 
     isGreen &&
       hasSmokeTests &&
       hasPrograms &&
-      tests.every(({ hasCrowd }) => !hasCrowd) && {
-        text: 'Not tested: a crowd. Add `users: 1000` to a client of `defineClient`.',
+      tests.every(({ hasVirtualUsers }) => !hasVirtualUsers) && {
+        text: 'Not tested: virtual users. Add `users: 1000` to a client of `defineClient`.',
       },
     isGreen &&
-      tests.some(({ hasCrowd }) => hasCrowd) &&
+      tests.some(({ hasVirtualUsers }) => hasVirtualUsers) &&
       hasPrograms &&
       runs.every(({ backlogs }) => backlogs.length === 0) && {
         text: 'Not tested: overload. Servers are infinitely fast, so each storm ends. Give one a `capacity`.',

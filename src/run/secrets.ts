@@ -11,7 +11,7 @@ import { SetupError } from './setup/layout.ts';
 import type { TraceRecorder } from './trace.ts';
 
 const maxHeadBytes = 16_384;
-/** Each token slows the search. In a crowd, the later ones are masked only in headers and URLs. */
+/** Each token slows the search. With virtual users, the later ones are masked only in headers and URLs. */
 const maxTokens = 100;
 
 /** The values are those that the run has met when the result is first used. */

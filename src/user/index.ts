@@ -443,7 +443,7 @@ const disconnectedText = 'the client is disconnected';
 const defaultTimeoutMs = 5000;
 /**
  * The delay between connections doubles until one works: the service answers, or it lasts for the longest delay. Jitter
- * makes each wait up to twice as long, so that a crowd does not return in lockstep.
+ * makes each wait up to twice as long, so that many users do not return in lockstep.
  */
 const minDelayMs = 200;
 const maxDelayMs = 3200;

@@ -19,7 +19,7 @@ const (
 	devicePath     = "/dev/tutti"
 	defaultTimeout = 5 * time.Second
 	// The delay between connections doubles until one works: the service answers, or it lasts for the longest delay.
-	// Jitter makes each wait up to twice as long, so that a crowd does not return in lockstep.
+	// Jitter makes each wait up to twice as long, so that many users do not return in lockstep.
 	minDelay = 200 * time.Millisecond
 	maxDelay = 3200 * time.Millisecond
 )

@@ -20,7 +20,7 @@ __all__ = ["Abandoned", "Pending", "Rejected", "Shown", "run_client"]
 
 _DEVICE = "/dev/tutti"
 # The delay between connections doubles until one works: the service answers, or it lasts for the longest delay. Jitter
-# makes each wait up to twice as long, so that a crowd does not return in lockstep.
+# makes each wait up to twice as long, so that many users do not return in lockstep.
 _MIN_DELAY = 0.2
 _MAX_DELAY = 3.2
 _DEFAULT_TIMEOUT = 5.0

@@ -13,7 +13,7 @@ const parts: Readonly<Record<string, () => Promise<() => Iterable<Row> | AsyncIt
   checks: async () => (await import('./checks.ts')).checksRows,
   cluster: async () => (await import('./cluster.ts')).clusterRows,
   room: async () => (await import('./room.ts')).roomRows,
-  crowd: async () => (await import('./crowd.ts')).crowdRows,
+  'virtual-users': async () => (await import('./virtual-users.ts')).virtualUserRows,
   shrink: async () => (await import('./shrink.ts')).shrinkRows,
   real: async () => (await import('./real.ts')).realRows,
   linux: async () => (await import('./linux.ts')).linuxRows,

@@ -245,7 +245,7 @@ function suite(command: object): void {
     expect(afterRequest.map(rungOf).join()).toContain('1,2');
   });
 
-  it('runs one setup for all programs, the users of a crowd, a restarted client and the fresh clients', () => {
+  it('runs one setup for all programs, virtual users, a restarted client and the fresh clients', () => {
     const clients = {
       early: { ...clientOf(command, ''), count: 1, users: 3 },
       one: clientOf(command, 'setup'),

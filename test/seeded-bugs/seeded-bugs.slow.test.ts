@@ -34,7 +34,7 @@ const seededBugs: Readonly<Record<string, SeededBug>> = {
   'gaps-around-a-timer': { in: 'gaps-around-a-timer/5s', finds: 'lost' },
   'burst-of-large-messages': { in: 'burst-of-large-messages', finds: 'lost', needsFinalCrash: true },
   'long-silence': { in: 'long-silence', finds: 'not-delivered' },
-  'a-crowd-is-present': { in: 'a-crowd-is-present', finds: 'not-delivered', shape: 'crowd' },
+  'a-crowd-is-present': { in: 'a-crowd-is-present', finds: 'not-delivered', shape: 'virtual-users' },
   'outlives-each-timer': { in: 'outlives-each-timer', finds: 'not-delivered' },
   'huge-messages': { in: 'huge-messages', finds: 'lost' },
 
@@ -91,7 +91,7 @@ const seededBugs: Readonly<Record<string, SeededBug>> = {
   'again-and-again': { in: 'reconnects-again-and-again/client', finds: 'stuck' },
   'before-a-burst': { in: 'reconnects-before-a-burst/client', finds: 'not-delivered' },
   'with-a-backlog': { in: 'is-away-with-a-backlog/client', finds: 'not-delivered' },
-  'with-many-writers': { in: 'disk-stalls-with-many-writers', finds: 'lost', shape: 'crowd' },
+  'with-many-writers': { in: 'disk-stalls-with-many-writers', finds: 'lost', shape: 'virtual-users' },
   'in-a-reconnect': { in: 'reconnects-in-a-reconnect/client', finds: 'not-delivered' },
   'for-each-length': { in: 'is-away-for-each-length/client', finds: 'not-delivered' },
   'in-a-failover': { in: 'loses-power-in-a-failover/store', finds: 'stuck', shape: 'pairs' },
@@ -104,7 +104,7 @@ const seededBugs: Readonly<Record<string, SeededBug>> = {
   'for-very-long': { in: 'is-away-for-very-long/client', finds: 'not-delivered' },
   'with-a-thousand-messages': { in: 'is-away-with-a-thousand-messages/client', finds: 'not-delivered' },
   'with-many-megabytes': { in: 'stops-reading-with-many-megabytes/client', finds: 'not-delivered' },
-  'in-a-crowd': { in: 'reconnects-in-a-crowd/all-clients', finds: 'not-delivered', shape: 'crowd' },
+  'in-a-crowd': { in: 'reconnects-in-a-crowd/all-clients', finds: 'not-delivered', shape: 'virtual-users' },
 };
 
 /** Most mistakes occur with the first seed. A few need luck, such as the choice of a connection or of a file. */

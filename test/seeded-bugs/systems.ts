@@ -12,7 +12,7 @@ const fileOf = (name: string) => fileURLToPath(new URL(name, import.meta.url));
 /** The changes to `chat/tutti.yaml`, as for `--set`. */
 const chats = {
   plain: [],
-  crowd: ['programs.client.users=40'],
+  'virtual-users': ['programs.client.users=40'],
   pairs: [
     'programs.store.count=2',
     'programs.store.env={ STORE: store1, STANDBY: store2 }',
@@ -38,7 +38,7 @@ export type Form = keyof typeof forms;
 
 const protocolScenario = { protocol: 'mirrored-log', chaos: 'everything' } as const;
 
-export const shapes = ['plain', 'crowd', 'pairs', 'protocol', 'editable', 'page'] as const;
+export const shapes = ['plain', 'virtual-users', 'pairs', 'protocol', 'editable', 'page'] as const;
 
 export type Shape = (typeof shapes)[number];
 

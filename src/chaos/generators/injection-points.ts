@@ -9,7 +9,7 @@ import { commandsOf, giveCommand } from './commands.ts';
 import { type Context, defineInjectionPoint, once, onceIf, type Injection } from './define.ts';
 import { failoversUs, forceFailovers, reconnects } from './events.ts';
 import {
-  inACrowd,
+  withVirtualUsers,
   withABacklog,
   withAThousandMessages,
   withManyMegabytes,
@@ -468,5 +468,5 @@ export const injectionPoints = [
 
   withManyMegabytes,
 
-  inACrowd,
+  withVirtualUsers,
 ] as const;

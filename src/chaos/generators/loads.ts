@@ -1,4 +1,4 @@
-/** Injection points with a load: many messages, many bytes, many writers, or a crowd. */
+/** Injection points with a load: many messages, many bytes, many writers, or virtual users. */
 import { itemAt } from '../../base/lists.ts';
 import type { Sender } from '../script.ts';
 import { type Context, defineInjectionPoint, type InjectionPoint, onceIf, type Injection } from './define.ts';
@@ -127,8 +127,8 @@ export const withManyWriters = defineInjectionPoint({
     const { script, parameters, system } = context;
     const { count, shortUs } = parameters;
     const writers = writersOf(system);
-    const isCrowd = writers.some(({ client }) => system.node(client) === undefined);
-    if (isCrowd) script.world = { ...script.world, clients: writers.length };
+    const needsVirtualUsers = writers.some(({ client }) => system.node(client) === undefined);
+    if (needsVirtualUsers) script.world = { ...script.world, clients: writers.length };
     const series = { count: Math.ceil((20 * count) / writers.length), everyUs: 0 };
     const isCondition = injection.cause.role === 'condition';
     // An event meets their requests, and their retries meet new ones. A condition lets them queue up.
@@ -143,17 +143,17 @@ export const withManyWriters = defineInjectionPoint({
   },
 });
 
-export const inACrowd = defineInjectionPoint({
+export const withVirtualUsers = defineInjectionPoint({
   // Each message costs a delivery per user, so there are only a few.
   name: 'in-a-crowd',
   seededBug: 'the server skips the catch-up of clients that exceed its limit of reconnects',
   classes: [],
   variants(injection, system) {
     const { cause, subject } = injection;
-    // One user's event is no harder in a crowd. One user's condition may hold up all others.
+    // One user's event is no harder among virtual users. One user's condition may hold up all others.
     const isOfOneUser = isOfClients(subject) && subject.program !== undefined;
     const matters = !subject.isRepeat && !(isOfOneUser && cause.role === 'event');
-    return onceIf(system.crowdPrograms.length > 0 && isRepeatable(injection) && matters);
+    return onceIf(system.virtualUserPrograms.length > 0 && isRepeatable(injection) && matters);
   },
   write(context, injection) {
     const { script, parameters, system } = context;
@@ -162,7 +162,7 @@ export const inACrowd = defineInjectionPoint({
     script.world = { ...script.world, clients: stated.clients };
     script.send(oneSender);
     script.waitTrips(0.5);
-    begin(context, { ...injection, subject: inCrowd(injection.subject, system) });
+    begin(context, { ...injection, subject: amongVirtualUsers(injection.subject, system) });
     script.wait(outageUs / 2);
     const count = 4;
     const sizeBytes = Math.min(largeBytes, Math.ceil(maxFanOutBytes / stated.clients / count));
@@ -172,9 +172,9 @@ export const inACrowd = defineInjectionPoint({
 });
 
 /** `all-clients` then means all users but the senders. One client is a user who is no instance, and so gets a machine of its own. */
-function inCrowd(subject: Subject, system: System): Subject {
+function amongVirtualUsers(subject: Subject, system: System): Subject {
   if (!isOfClients(subject)) return subject;
-  const programs = system.crowdPrograms.filter(({ isReliable }) => !isReliable);
+  const programs = system.virtualUserPrograms.filter(({ isReliable }) => !isReliable);
   const users = programs.flatMap(({ clients }) => clients).slice(0, system.stated.clients);
   const sends = (name: string) => system.oneSender.some(({ client }) => client === name);
   if (subject.program === undefined) return { ...subject, target: users.filter((name) => !sends(name)) };

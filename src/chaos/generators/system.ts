@@ -93,7 +93,7 @@ export class System {
   }
 
   /** The client programs that have more users than instances. */
-  get crowdPrograms(): readonly ProgramPlan[] {
+  get virtualUserPrograms(): readonly ProgramPlan[] {
     const { programs = [] } = this.scenario;
     return programs.filter(({ clients, nodes }) => {
       const firstUser = clients[nodes.length];

@@ -176,7 +176,7 @@ export const traffic = [
   defineTraffic({
     name: 'a-crowd-is-present',
     seededBug: 'the server sends a message only to the first members of a room',
-    variants: ({ crowdPrograms, senders }) => onceIf(crowdPrograms.length > 0 && senders.length > 0),
+    variants: ({ virtualUserPrograms, senders }) => onceIf(virtualUserPrograms.length > 0 && senders.length > 0),
     write({ script, system }) {
       script.world = { clients: system.stated.clients };
       script.talk(system.senders);

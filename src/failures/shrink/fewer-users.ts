@@ -1,5 +1,5 @@
 /**
- * The first step for a failure with a crowd, because each later trial costs as much as the crowd is large. It doubles
+ * The first step for a failure with virtual users, because each later trial costs in proportion to their number. It doubles
  * the number of users until the run fails, and then bisects. The result often names the cause: 101 users, for a batch
  * of 100.
  */
@@ -12,13 +12,13 @@ import type { FailingRun, Trials } from './trials.ts';
 /** The bisection ends within this part of the number. */
 const precision = 1 / 200;
 
-/** Failing runs with ever fewer users. None if the scenario has no crowd, or no smaller one fails. */
-export function* smallerCrowds(
-  crowd: PreparedScenario,
+/** Failing runs with ever fewer users. None if the scenario has no virtual users, or no smaller number fails. */
+export function* runsWithFewerUsers(
+  original: PreparedScenario,
   schedule: Schedule,
   trials: Trials,
 ): Generator<FailingRun, undefined> {
-  const { programs, topology } = crowd.scenario;
+  const { programs, topology } = original.scenario;
   const instances = programs && clientInstancesOf(programs);
   if (instances === undefined || topology.clients <= instances) return;
   const runWith = (clients: number) => {
@@ -26,7 +26,7 @@ export function* smallerCrowds(
       name,
       members: members.filter((client) => client <= clients),
     }));
-    const prepared = prepareWith(crowd, withKeys(withRooms(crowd.data, rooms, crowd), 'topology', { clients }));
+    const prepared = prepareWith(original, withKeys(withRooms(original.data, rooms, original), 'topology', { clients }));
     return prepared && trials.reproduce({ prepared, schedule });
   };
   let passes = instances - 1;

@@ -25,7 +25,7 @@ import {
 } from '../failure.ts';
 import { describeElements } from './describe-elements.ts';
 import { isChoice, type ScheduleElement } from './elements.ts';
-import { smallerCrowds } from './fewer-users.ts';
+import { runsWithFewerUsers } from './fewer-users.ts';
 import { Shrinker } from './shrinker.ts';
 import { smallClusters } from './smaller-scenario.ts';
 import { type FailingRun, type TrialLimits, Trials } from './trials.ts';
@@ -76,9 +76,9 @@ function shrinkRun(given: PreparedScenario, failure: Failure, settings: ShrinkSe
   const isEndless = endsAtRealLimit(failure.violation);
   const trials = new Trials(failure, settings);
   const original = isEndless ? withShortTimeLimit(prepared) : prepared;
-  const crowds = smallerCrowds(original, failure.schedule, trials);
-  const smallerCrowd = crowds.next().value;
-  let first = smallerCrowd ?? firstRun(original, failure, trials);
+  const smallerRuns = runsWithFewerUsers(original, failure.schedule, trials);
+  const withFewerUsers = smallerRuns.next().value;
+  let first = withFewerUsers ?? firstRun(original, failure, trials);
   if (first === undefined) return undefined;
   // An edited schedule has no tests, so it cannot show a finding that a later test has repaired.
   const needsTests = first.result.tests.length > 1 && trials.reproduce(first) === undefined;
@@ -99,8 +99,8 @@ function shrinkRun(given: PreparedScenario, failure: Failure, settings: ShrinkSe
       runs: trials.runs,
       failure: () => failureOf(run),
     });
-  if (smallerCrowd !== undefined) onImprovement(smallerCrowd);
-  for (const smaller of crowds) {
+  if (withFewerUsers !== undefined) onImprovement(withFewerUsers);
+  for (const smaller of smallerRuns) {
     first = smaller;
     onImprovement(smaller);
   }

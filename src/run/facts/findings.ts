@@ -100,5 +100,5 @@ function stallOf({ reason, notes, rule, details }: StuckReason, { simulator, che
   return asConsequence(stall, breakage, breakage.property === 'contract' || breakage.kind === 'stuck');
 }
 
-/** A whole crowd may be stuck. */
+/** All virtual users may be stuck. */
 const maxStuckNodes = 100;

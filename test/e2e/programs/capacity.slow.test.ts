@@ -63,7 +63,7 @@ describe('after the crash of a server', () => {
       set: ['faults=[{ at: 500ms, crash: chat }]', 'expect=passed', ...set],
     });
 
-  it('a crowd that does not return is stuck, and the finding shows the backlog', () => {
+  it('virtual users that do not return are stuck, and the finding shows the backlog', () => {
     const run = crash('storm-never-ends', 'heal.within=12s');
     expect(run.findings[0]).toMatchObject({ kind: 'stuck', check: 'overloaded' });
     const { samples } = run.backlogs[0]!;
@@ -73,7 +73,7 @@ describe('after the crash of a server', () => {
     expect(runText(run)).toMatch(/events waiting for accounts( +\d+){5}\n +clients subscribed, of 50( +\d+){5}\n/);
   });
 
-  it('a crowd that returns too slowly misses the deadline, but is not overloaded for good', () => {
+  it('virtual users that return too slowly miss the deadline, but are not overloaded for good', () => {
     const run = crash('storm-ends', 'heal.within=4s', 'workload.broadcasts=2');
     expect(causesOf(run.findings).map(({ check }) => check)).toEqual(['overdue']);
     expect(run.counts.ledger.undecided).toBe(0);

@@ -63,7 +63,7 @@ const usualRuns = usual.all();
 
 const withUsers = (keys: object = {}) =>
   chaosWith({ programs: { ...cluster.programs, client: { ...cluster.programs.client, users: 500 } }, ...keys });
-const crowd = withUsers();
+const virtualUsers = withUsers();
 const pages = chaosWith({}, {}, ['tab']);
 
 describe('a plan', () => {
@@ -72,7 +72,7 @@ describe('a plan', () => {
     const claims = chaosWith({ model: { lost: { of: ['db'] } } }, db, ['edit', 'delete', 'kick', 'removed']);
     const byKind = new Map(claims.plan.entries.map(({ name }) => [name.replace(/\/[^+]*/g, ''), name]));
     for (const name of byKind.values()) expect(broadcastsIn(claims.scenarioOf([name])), name).not.toEqual([]);
-    const used = [claims, crowd, pages].flatMap(({ plan }) =>
+    const used = [claims, virtualUsers, pages].flatMap(({ plan }) =>
       plan.parts.flatMap((part) => part.generators.map(({ name }) => name)),
     );
     const all = Object.values(generators).flatMap((own) => own.map(({ name }) => name));
@@ -194,16 +194,16 @@ describe('a plan', () => {
     expect(own.filter(({ node }) => node === 'c2').map(({ operation }) => operation.kind)).toEqual(['leave', 'join']);
   });
 
-  it('has further users only in the tests of a crowd, and as writers', () => {
+  it('has further users only in the tests of a virtualUsers, and as writers', () => {
     const { clients } = usualRuns[0]!.topology;
-    const clientsIn = (name: string) => crowd.scenarioOf([name]).topology.clients;
+    const clientsIn = (name: string) => virtualUsers.scenarioOf([name]).topology.clients;
     const names = ['crashes/db1', 'crashes-with-many-writers/db1', 'crashes-in-a-crowd/db', 'a-crowd-is-present'];
     expect(names.map(clientsIn)).toEqual([clients, 48, 500, 500]);
-    expect(crowd.randomRuns(3).map(({ topology }) => topology.clients)).toEqual([clients, clients, clients]);
+    expect(virtualUsers.randomRuns(3).map(({ topology }) => topology.clients)).toEqual([clients, clients, clients]);
   });
 
-  it('checks in its smoke tests that a crowd returns after a storm, and after the crash of each server program', () => {
-    const smoke = crowd.plan.entries.filter(({ stage }) => stage === 'smoke').map(({ name }) => name);
+  it('checks in its smoke tests that virtual users return after a storm, and after the crash of each server program', () => {
+    const smoke = virtualUsers.plan.entries.filter(({ stage }) => stage === 'smoke').map(({ name }) => name);
     expect(smoke.filter((name) => name.includes('-in-a-crowd')).sort()).toEqual([
       'crashes-in-a-crowd/all-servers',
       'crashes-in-a-crowd/db',

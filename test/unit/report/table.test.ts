@@ -33,7 +33,7 @@ function planWith(states: States): PlanResults {
       stage: row === 'long-silence' ? 'steps' : 'smoke',
       program: node?.replace(/\d$/, '') ?? null,
       hasFaults: node !== undefined,
-      hasCrowd: row.includes('crowd'),
+      hasVirtualUsers: row.includes('crowd'),
       job: 0,
       costUs: 1,
     };
@@ -296,12 +296,12 @@ describe('the advice', () => {
     expect(/claim `(.*?)`/.exec(textOf(calm, runs))?.[1]).toBe(claim);
   });
 
-  it('says so if programs have passed without a crowd', () => {
+  it('says so if programs have passed without virtual users', () => {
     const textFor = (protocol: string) => textOf(calm, [{ protocol }]);
     expect(['programs', 'rooms'].map((protocol) => textFor(protocol).includes('users: 1000'))).toEqual([true, false]);
   });
 
-  it('says so if a crowd has passed without any capacity, which only programs can have', () => {
+  it('says so if virtual users have passed without any capacity, which only programs can have', () => {
     const textFor = (backlogs: RunResult['backlogs'], protocol = 'programs') =>
       textOf({ 'a-crowd-is-present': 'passed' }, [{ backlogs, protocol }]);
     expect(textFor([])).toContain('Not tested: overload');

@@ -77,9 +77,9 @@ it('the diagram of a failure has its timeline, also beyond the limit of rows', (
   expect(diagram.rows.at(-1)?.event).toBe(result.findings[0]?.event);
 });
 
-it('in a crowd, each arrow has both ends, and a shared process has its own column', () => {
-  const crowd = prepareScenario('scenarios/examples/node/http-chat.yaml', { set: ['programs.client.users=60'] });
-  const { rows, nodes } = recordDiagram(runOptionsOf(crowd, scheduleOfSeed('1')), limits).diagram;
+it('with virtual users, each arrow has both ends, and a shared process has its own column', () => {
+  const virtualUsers = prepareScenario('scenarios/examples/node/http-chat.yaml', { set: ['programs.client.users=60'] });
+  const { rows, nodes } = recordDiagram(runOptionsOf(virtualUsers, scheduleOfSeed('1')), limits).diagram;
   expect(rows.flatMap(({ node, to }) => (to === undefined ? [] : [node, to]))).not.toContain(-1);
   expect(nodes).toContainEqual(expect.stringContaining('the process of'));
 });

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../scenario.schema.json
-name: crowd-1k
+name: virtual-users-1k
 summary: One of two gateways crashes under 1,000 users, who reconnect and miss nothing.
 programs:
   redis: { exec: redis-server --protected-mode no --appendonly yes --appendfsync always }

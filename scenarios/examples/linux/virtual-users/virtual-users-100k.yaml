@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../scenario.schema.json
-name: crowd-100k
+name: virtual-users-100k
 summary: One of four gateways crashes under 100,000 users, who reconnect and miss nothing.
 large: true
 programs:

@@ -1,6 +1,6 @@
 /**
- * A Node server with a crowd of listeners: the CPU time of `tutti run`, as a multiple of that of server and
- * listeners outside tutti. Then how time and memory for each listener grow with the crowd. Needs Linux's /proc.
+ * A Node server with many listeners: the CPU time of `tutti run`, as a multiple of that of server and
+ * listeners outside tutti. Then how time and memory for each listener grow with their number. Needs Linux's /proc.
  */
 import { type ChildProcessWithoutNullStreams, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -10,7 +10,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import WebSocket from 'ws';
 import { median, type Row } from './table.ts';
 
-const folder = 'test/fixtures/crowd';
+const folder = 'test/fixtures/virtual-users';
 const listeners = { few: 1_000, many: 10_000 };
 const pairCount = 3;
 /** As in the scenario. */
@@ -26,7 +26,7 @@ interface Cost {
   readonly megabytes: number;
 }
 
-export async function* crowdRows(): AsyncIterable<Row> {
+export async function* virtualUserRows(): AsyncIterable<Row> {
   const pairs: { readonly outsideS: number; readonly inside: Cost }[] = [];
   while (pairs.length < pairCount) pairs.push({ outsideS: await runOutside(), inside: runInside(listeners.few) });
   const few = (key: keyof Cost) => median(pairs.map(({ inside }) => inside[key]));

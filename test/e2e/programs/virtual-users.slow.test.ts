@@ -6,9 +6,9 @@ import { tutti } from '../../support/command.ts';
 import { chatProgram, outcomeOf } from '../../support/fixture-chat.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
-const program = (name: string) => ({ run: resolve(`test/fixtures/crowd/${name}.mjs`) });
+const program = (name: string) => ({ run: resolve(`test/fixtures/virtual-users/${name}.mjs`) });
 
-function crowd(BUG: string, client: object, keys: object = {}) {
+function virtualUsers(BUG: string, client: object, keys: object = {}) {
   return {
     programs: {
       server: { ...program('server'), env: { BUG } },
@@ -24,7 +24,7 @@ const workload = { broadcasts: 4, every: '500ms', senders: ['c1'] } as const;
 
 describe('users', () => {
   it('are clients in the ledger, share the instances, and repeat their digest', () => {
-    const scenario = crowd('', { users: 30, count: 2 }, { workload });
+    const scenario = virtualUsers('', { users: 30, count: 2 }, { workload });
     const run = simulate(scenario);
     expect(outcomeOf(run)).toBe('passed');
     expect(run.deliveries).toBe(30 * 4);
@@ -34,7 +34,7 @@ describe('users', () => {
   });
 
   it('log in with one name on all their devices', () => {
-    const { sometimes } = simulate(crowd('', { users: 2, devices: 2, count: 1 }, { workload }));
+    const { sometimes } = simulate(virtualUsers('', { users: 2, devices: 2, count: 1 }, { workload }));
     expect([...sometimes.keys()].filter((name) => name.includes('logs-in'))).toEqual([
       'c2-logs-in-as-c1',
       'c4-logs-in-as-c3',
@@ -43,7 +43,7 @@ describe('users', () => {
 
   it('get a machine of their own if a fault of machines names them', () => {
     const faults = [{ at: '700ms', crash: 'c9', restart: '100ms' }];
-    const run = simulate(crowd('', { users: 10, count: 1 }, { workload, faults }));
+    const run = simulate(virtualUsers('', { users: 10, count: 1 }, { workload, faults }));
     expect(outcomeOf(run)).toBe('passed');
     // Only c9 gets the first message again.
     expect(run.deliveries).toBe(10 * 4 + 1);
@@ -59,7 +59,7 @@ describe('users', () => {
       guarantees: { delivery: 'at-most-once' },
       faults: [{ at: '900ms', for: '300ms', ...fault }],
     };
-    expect(outcomeOf(simulate(crowd('c4-misses-one', { users: 6, count: 2 }, keys)))).toBe(outcome);
+    expect(outcomeOf(simulate(virtualUsers('c4-misses-one', { users: 6, count: 2 }, keys)))).toBe(outcome);
   });
 
   it('need defineClient', () => {
@@ -71,7 +71,7 @@ describe('users', () => {
 
 describe('the plan', () => {
   const folderOf = (bug: string, client: object) =>
-    temporaryFolder({ 'tutti.yaml': JSON.stringify(crowd(bug, client, { chaos: 'everything' })) });
+    temporaryFolder({ 'tutti.yaml': JSON.stringify(virtualUsers(bug, client, { chaos: 'everything' })) });
   const tests = [
     'a-crowd-is-present',
     'reconnects-in-a-crowd/all-clients',
@@ -81,7 +81,7 @@ describe('the plan', () => {
   const run = async (folder: string, test: string) =>
     JSON.parse((await tutti(folder, ['run', '--test', test, '--json'])).out).runs[0];
 
-  it('has a crowd only with users, and a correct chat passes in it', async () => {
+  it('has virtual users only with users, and a correct chat passes with them', async () => {
     const folder = folderOf('', { users: 24 });
     const chosen = tests.flatMap((name) => ['--test', name]);
     const { out, code } = await tutti(folder, ['explore', '--verbose', '--workers', '0', ...chosen]);
@@ -91,8 +91,8 @@ describe('the plan', () => {
     expect((await tutti(folderOf('', { count: 3 }), ['plan'])).out).not.toContain('crowd');
   });
 
-  it('has a crowd if no instance is a sender', async () => {
-    const scenario = crowd('', { users: 12 }, { chaos: [], workload: { senders: ['c10'] } });
+  it('has virtual users if no instance is a sender', async () => {
+    const scenario = virtualUsers('', { users: 12 }, { chaos: [], workload: { senders: ['c10'] } });
     const { out } = await tutti(temporaryFolder({ 'tutti.yaml': JSON.stringify(scenario) }), ['plan']);
     expect(out).toContain('a-crowd-is-present');
   });
@@ -108,8 +108,8 @@ describe('the plan', () => {
   });
 });
 
-it('a finding in a crowd shows the connection of its victim, and shrinks to the fewest users', () => {
-  const run = simulate(crowd('batch-skips', { users: 40, count: 1 }, { workload: { ...workload, broadcasts: 1 } }));
+it('a finding among virtual users shows the connection of its victim, and shrinks to the fewest users', () => {
+  const run = simulate(virtualUsers('batch-skips', { users: 40, count: 1 }, { workload: { ...workload, broadcasts: 1 } }));
   expect(run.findings[0]?.description).toMatch(/^c\d+ never got c1-1/);
   expect(run.timeline.map(({ text }) => text).join('\n')).toMatch(/c1 sends c1-1 to server/);
   const saved: unknown[] = [];
