@@ -45,7 +45,7 @@ function finalReadersOf({ nodes, readers }: ReadBackOptions): readonly FinalRead
     .map(({ id, status }) => ({ node: id, status }));
 }
 
-/** A compose file names each member of a cluster, so programs with the same code and a common port are instances too. */
+/** A compose file names each member of a cluster, so programs with the same code and a common port are instances of one server too. */
 function instanceSetsOf({ programs, nodes, hosts }: ReadBackOptions): readonly (readonly NodeId[])[] {
   const sets: { readonly code: string; readonly ports: readonly number[]; readonly instances: NodeId[] }[] = [];
   for (const program of programs.filter(({ role }) => role === 'server')) {

@@ -310,12 +310,12 @@ export function codeOf({ image, run, exec }: Pick<StatedProgram, 'image' | 'run'
   return JSON.stringify(image ?? run ?? exec?.[0] ?? '');
 }
 
-/** One for each server that may have an instance, an unrestricted one, and one for the read after the final crash. */
+/** One for each server that may have several instances, an unrestricted one, and one for the read after the final crash. */
 function finalReaderCountOf(programs: readonly StatedProgram[]): number {
   const servers = programs.filter(({ role }) => role === 'server');
-  const hasInstances = (server: StatedProgram) =>
+  const hasSeveralInstances = (server: StatedProgram) =>
     sizesOf(server).instances > 1 || servers.some((other) => other !== server && codeOf(other) === codeOf(server));
-  return servers.filter(hasInstances).reduce((sum, server) => sum + sizesOf(server).instances, 2);
+  return servers.filter(hasSeveralInstances).reduce((sum, server) => sum + sizesOf(server).instances, 2);
 }
 
 function sizesOf({ count, users, devices = 1 }: Pick<StatedProgram, 'count' | 'users' | 'devices'>) {

@@ -127,7 +127,7 @@ export interface ReadBack {
   finalReaders(): readonly FinalReader[];
   /** One for each of the first users of each client program. */
   newDevices(): readonly NewDevice[];
-  /** Each set has two or more servers that are instances of each other. */
+  /** Each set has two or more instances of one server. */
   instanceSets(): readonly (readonly NodeId[])[];
   /** Of `instances`, the reader reaches only one: the first of `free` that it connects to. It removes that from `free`. */
   confine(reader: NodeId, instances: readonly NodeId[], free: Set<NodeId>): Confinement;

@@ -1,5 +1,5 @@
 /**
- * Small clusters as one runs them in CI: how much faster than wall time, with faults and checks on,
+ * Small clusters as one runs them in CI: how much faster than real time, with faults and checks on,
  * on the machine that the goals were set on; what this one reached stands beside it.
  */
 import { run } from '../../src/run/index.ts';
@@ -53,7 +53,7 @@ function clusterRow({ protocol, scenario, rules }: Cluster, perSecond: number, g
     value: median(turns.map((turn) => speedThere(turn.speed, turn.ns))),
     goal,
     better: 'more',
-    unit: '× wall time',
+    unit: '× real time',
     detail: [
       `${here.toFixed(0)} × here, where a bare loop takes ${ns} ns`,
       `${(events / (virtualUs / 1_000_000)).toFixed(0)} events per virtual second`,

@@ -1,5 +1,5 @@
 /**
- * Some goals are absolute: so many times faster than wall time, so many deliveries a second. What is
+ * Some goals are absolute: so many times faster than real time, so many deliveries a second. What is
  * reached depends on the machine, and on who else uses it. So a bare loop takes turns with what is
  * measured, and the figure is what a machine would reach on which that loop is as fast as on the one
  * that the goals were set on.

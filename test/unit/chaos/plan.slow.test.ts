@@ -194,7 +194,7 @@ describe('a plan', () => {
     expect(own.filter(({ node }) => node === 'c2').map(({ operation }) => operation.kind)).toEqual(['leave', 'join']);
   });
 
-  it('has further users only in the tests of a virtualUsers, and as writers', () => {
+  it('has further users only in the tests with virtual users, and as writers', () => {
     const { clients } = usualRuns[0]!.topology;
     const clientsIn = (name: string) => virtualUsers.scenarioOf([name]).topology.clients;
     const names = ['crashes/db1', 'crashes-with-many-writers/db1', 'crashes-in-a-crowd/db', 'a-crowd-is-present'];
