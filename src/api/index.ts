@@ -42,19 +42,19 @@ export type { CounterexampleTextOptions } from '../report/run-text.ts';
 export type { Batch } from '../run/batch.ts';
 export type { DescribedEvent, FirstDifference, NonDeterminism, SelfCheck } from '../run/non-determinism.ts';
 export type {
-  FinalReads,
   Backlog,
   BacklogSample,
   Bounds,
   ChangeCounts,
   FailureReport,
+  FinalReads,
   PacketCounts,
   Percentiles,
   RunIdentity,
   RunResult,
-  TestResult,
   Stuck,
   StuckCause,
+  TestResult,
   TimelineStep,
 } from '../run/result.ts';
 export type { ScenarioError, SourceLocation } from '../scenario/errors.ts';

@@ -65,8 +65,7 @@ expect.extend({
       // With `not`, vitest fails the test if this is true.
       pass: this.isNot ? verdict !== 'failed' : verdict === 'passed',
       message: () => {
-        const text =
-          verdict === 'failed' ? failuresText(received, { shrinkRuns, failureFolder }) : summaryOf(received);
+        const text = verdict === 'failed' ? failuresText(received, { shrinkRuns, failureFolder }) : summaryOf(received);
         return `${expectation}\n\n${text}${verdict === 'passed' ? '' : timeoutNote(received)}`;
       },
     };

@@ -6,8 +6,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Page } from 'playwright-core';
 import { Rejected, user } from '../user/index.ts';
-import type { Alarm } from './alarm.ts';
 import { Acknowledgements, type DeletedMessage, type Expectation, isGone, isSettled } from './acknowledgements.ts';
+import type { Alarm } from './alarm.ts';
 import type { PageDefinition, TypedMessage } from './definition.ts';
 import { whyUnacknowledged } from './selectors.ts';
 import type { Entry } from './sightings.ts';

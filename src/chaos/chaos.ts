@@ -5,7 +5,8 @@ import { getOrCreate } from '../base/maps.ts';
 import { buildNodeLayout, SetupError, topologyOf } from '../run/index.ts';
 import { randomFaultRates } from '../scenario/fault-catalogue.ts';
 import type { Scenario } from '../scenario/index.ts';
-import { classesOf, type GeneratedScenario, ScenarioBuilder, withSmallTopology } from './scenario-builder.ts';
+import { clients } from './generators/subjects.ts';
+import type { System } from './generators/system.ts';
 import { type ChaosInput, withDrawn } from './input.ts';
 import { isDeclaredPeer, profiledNodesOf } from './measure-profile.ts';
 import { withCommandsOfModel } from './model.ts';
@@ -15,9 +16,8 @@ import { classesOfSeed } from './protocols/classes.ts';
 import { drawProtocolRun } from './protocols/scenario.ts';
 import { drawProgramRun } from './random-run.ts';
 import { RandomStream } from './random-stream.ts';
+import { classesOf, type GeneratedScenario, ScenarioBuilder, withSmallTopology } from './scenario-builder.ts';
 import type { Sender } from './script.ts';
-import { clients } from './generators/subjects.ts';
-import type { System } from './generators/system.ts';
 import { programOf } from './steps.ts';
 
 export class Chaos {

@@ -1,9 +1,9 @@
 /** Reads what the tested code declares: its commands, its rare branches and its settings. */
 import { getOrCreate } from '../base/maps.ts';
+import type { Declared } from './generators/system.ts';
 import { type ChaosInput, isStated, withDrawn } from './input.ts';
 import { hasNamedNodes } from './protocols/scenario.ts';
 import type { ScenarioFragment } from './random-stream.ts';
-import type { Declared } from './generators/system.ts';
 
 const known = new WeakMap<ScenarioFragment, Declared>();
 

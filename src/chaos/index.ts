@@ -1,16 +1,16 @@
 /** Generates scenarios for the key `chaos`: first a plan of tests, then random runs. */
 export { Chaos } from './chaos.ts';
-export type { GeneratedScenario } from './scenario-builder.ts';
 export { measureProfile, withTrial } from './measure-profile.ts';
 export {
+  generators,
   isMeant,
   type Plan,
   type PlanEntry,
   randomStage,
-  generators,
   roomsRow,
   rowNames,
   type Stage,
   stages,
 } from './plan.ts';
 export type { Profile } from './profile.ts';
+export type { GeneratedScenario } from './scenario-builder.ts';

@@ -6,12 +6,12 @@ import type { RunResult } from '../run/index.ts';
 import { nodesOf, participantsOf, type RunDetails, type RunNode, traceOf } from '../run/index.ts';
 import { clientName, type Scenario } from '../scenario/index.ts';
 import type { TraceEntry } from '../simulator/index.ts';
-import { pageCostsUs, pageLimits } from './pages.ts';
-import { guessProfile, type Profile, type ProfiledNode, smallBytes } from './profile.ts';
 import { kindAt } from './generators/combine.ts';
 import { crashes, reconnects } from './generators/events.ts';
 import { whenIdle } from './generators/injection-points.ts';
 import { idleGapUs, similarRooms, singleMessages } from './generators/traffic.ts';
+import { pageCostsUs, pageLimits } from './pages.ts';
+import { guessProfile, type Profile, type ProfiledNode, smallBytes } from './profile.ts';
 import { bootStepsOf, hasPayload, messageStepsOf, programOf, reconnectStepsOf } from './steps.ts';
 
 type Trace = readonly TraceEntry[];

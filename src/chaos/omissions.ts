@@ -2,11 +2,12 @@
  * Names the tests that the profile or a limit has taken from a plan, so that a pass does not seem to cover them. Faults
  * that `chaos` or `model` exclude are the user's choice, and are not listed.
  */
-import type { ScenarioBuilder } from './scenario-builder.ts';
-import { shorteningsOf } from './parameters.ts';
+
 import { maxInstances } from './generators/subjects.ts';
 import type { System } from './generators/system.ts';
 import { largestTriedBytes } from './generators/traffic.ts';
+import { shorteningsOf } from './parameters.ts';
+import type { ScenarioBuilder } from './scenario-builder.ts';
 
 /** One line for each omission. */
 export function omissionsOf(builder: ScenarioBuilder): readonly string[] {

@@ -5,20 +5,20 @@
 
 import { defined } from '../base/assert.ts';
 import { itemAt, lastOf } from '../base/lists.ts';
-import type { GeneratedScenario, ScenarioBuilder } from './scenario-builder.ts';
-import { omissionsOf } from './omissions.ts';
-import { browserStartsOf } from './pages.ts';
-import type { Profile } from './profile.ts';
-import { maxRandomRunCost } from './random-run.ts';
-import type { Script } from './script.ts';
 import { changes } from './generators/changes.ts';
-import { causes, pairsRow, type Test, testsAt, injectionsOf, trafficTests } from './generators/combine.ts';
+import { causes, injectionsOf, pairsRow, type Test, testsAt, trafficTests } from './generators/combine.ts';
 import { conditions } from './generators/conditions.ts';
 import type { PlanGenerator } from './generators/define.ts';
 import { crashes, events, reconnects } from './generators/events.ts';
 import { injectionPoints, whenIdle } from './generators/injection-points.ts';
-import { smokeTestsOf, restOf } from './generators/order.ts';
+import { restOf, smokeTestsOf } from './generators/order.ts';
 import { largeMessages, similarRooms, singleMessages, traffic } from './generators/traffic.ts';
+import { omissionsOf } from './omissions.ts';
+import { browserStartsOf } from './pages.ts';
+import type { Profile } from './profile.ts';
+import { maxRandomRunCost } from './random-run.ts';
+import type { GeneratedScenario, ScenarioBuilder } from './scenario-builder.ts';
+import type { Script } from './script.ts';
 
 export const stages = ['smoke', 'steps', 'pairs'] as const;
 
@@ -196,8 +196,7 @@ export class Plan {
    * other code, with other steps.
    */
   stepsLike(name: string): readonly string[] {
-    const isAtStep = (test: Test) =>
-      this.#builder.scriptOf(test).faults.some(({ trigger }) => trigger);
+    const isAtStep = (test: Test) => this.#builder.scriptOf(test).faults.some(({ trigger }) => trigger);
     const alike = [...this.#tests.values()].filter(
       (each) => !each.name.includes('#') && withoutVariant(each.name) === withoutVariant(name),
     );
@@ -271,9 +270,7 @@ function profilingGroupsOf(builder: ScenarioBuilder): readonly Group[] {
   const groups = system.stated.size ? [[...first, ...again, ...sizes], rooms] : [[...first, ...again], sizes, rooms];
   // A crash for good would end the run, and has no restart to measure.
   const isUsable = (test: Test) =>
-    builder.isWithinModel(test) &&
-    builder.isWithinLimits(test) &&
-    builder.scriptOf(test).placeInRun !== 'last';
+    builder.isWithinModel(test) && builder.isWithinLimits(test) && builder.scriptOf(test).placeInRun !== 'last';
   return groups.map((group) => group.filter(isUsable)).filter(({ length }) => length > 0);
 }
 
@@ -283,11 +280,9 @@ function laterGroupsOf(builder: ScenarioBuilder, profiling: Group, selection: re
   const taken = new Set(namesOf(profiling));
   const smoke = smokeTestsOf(kinds, builder.system).filter(({ name }) => !taken.has(name));
   for (const { name } of smoke) taken.add(name);
-  const restartsOf = (test: Test) =>
-    builder.costOf(builder.scriptOf(test)) / builder.system.profile.events.restart;
+  const restartsOf = (test: Test) => builder.costOf(builder.scriptOf(test)) / builder.system.profile.events.restart;
   const rest = restOf(kinds, builder.system, ({ name }) => taken.has(name), restartsOf);
-  const stageOf = ({ name, row }: Test): Stage =>
-    taken.has(name) ? 'smoke' : row === pairsRow ? 'pairs' : 'steps';
+  const stageOf = ({ name, row }: Test): Stage => (taken.has(name) ? 'smoke' : row === pairsRow ? 'pairs' : 'steps');
   const isWanted = (test: Test) =>
     selection?.some((given) => isMeant({ name: test.name, stage: stageOf(test) }, given)) ?? true;
   // The tests of any run of the plan must fit one run again, so that their names repeat it.

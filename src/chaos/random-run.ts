@@ -4,14 +4,14 @@
  * ISSTA 2012).
  */
 import { itemAt } from '../base/lists.ts';
-import type { GeneratedScenario, ScenarioBuilder, NamedScript } from './scenario-builder.ts';
+import type { Test } from './generators/combine.ts';
+import { isBasic, keepTests } from './generators/order.ts';
 import { browserStartsOf } from './pages.ts';
 import { drawParameters } from './parameters.ts';
 import { metro } from './protocols/outages.ts';
 import { RandomStream, type ScenarioFragment } from './random-stream.ts';
+import type { GeneratedScenario, NamedScript, ScenarioBuilder } from './scenario-builder.ts';
 import type { Script, ScriptTime } from './script.ts';
-import type { Test } from './generators/combine.ts';
-import { isBasic, keepTests } from './generators/order.ts';
 
 /** The CPU time of a run's tests: a small share of a search. */
 const maxCostUs = 3_000_000;
@@ -58,11 +58,7 @@ export function drawProgramRun(builder: ScenarioBuilder, seed: string): Generate
 }
 
 /** The tests of a few kinds. Kinds that come early in the plan are more likely. */
-function drawSwarm(
-  random: RandomStream,
-  builder: ScenarioBuilder,
-  isFaultless: boolean,
-): readonly (readonly Test[])[] {
+function drawSwarm(random: RandomStream, builder: ScenarioBuilder, isFaultless: boolean): readonly (readonly Test[])[] {
   const maxCost = maxRandomRunCost(builder) / 2;
   const isOrdinary = (test: Test) => {
     const script = builder.scriptOf(test);

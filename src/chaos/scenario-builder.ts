@@ -9,6 +9,10 @@ import {
   type Scenario,
 } from '../scenario/index.ts';
 import { declaredOf } from './declared.ts';
+import type { Test } from './generators/combine.ts';
+import { type Kind, keepTests, kindsOf } from './generators/order.ts';
+import { System } from './generators/system.ts';
+import { singleMessages } from './generators/traffic.ts';
 import { type ChaosInput, isStated, withDrawn } from './input.ts';
 import { AllowedFailures, machinesOf, minPeersOf } from './model.ts';
 import { pageCostsUs } from './pages.ts';
@@ -17,10 +21,6 @@ import { type Profile, smallBytes } from './profile.ts';
 import { duration, type ScenarioFragment } from './random-stream.ts';
 import { crashVerbs, type Fault, isAboutMessage, Script, type TimedOperation } from './script.ts';
 import { faultData, operationData, phaseData } from './script-data.ts';
-import type { Test } from './generators/combine.ts';
-import { type Kind, keepTests, kindsOf } from './generators/order.ts';
-import { System } from './generators/system.ts';
-import { singleMessages } from './generators/traffic.ts';
 
 /** An ordinary scenario that `chaos` has made. */
 export interface GeneratedScenario {

@@ -73,7 +73,8 @@ export function checksOfKeys(properties: readonly PropertyFactory[]): readonly s
 /** A key as a phrase for people: `a client that reconnects misses a message`, `api crashes in parse of log.js`. */
 export function describeKey(key: FindingKey): string {
   const { check, at, acknowledged, program = 'a node' } = key;
-  if (acknowledged !== undefined) return `no client gets ${acknowledged ? 'an acknowledged' : 'an unacknowledged'} message`;
+  if (acknowledged !== undefined)
+    return `no client gets ${acknowledged ? 'an acknowledged' : 'an unacknowledged'} message`;
   if (check === 'stuck' && at !== undefined) return 'a read of the history does not complete';
   if (Object.hasOwn(verbsOfFailures, check)) return `${program} ${verbsOfFailures[check]}${describeOrigin(key)}`;
   const phrase = Object.hasOwn(phrasesOfMessages, check) ? phrasesOfMessages[check] : undefined;

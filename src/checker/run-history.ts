@@ -17,12 +17,12 @@ import type {
 } from '../contract/index.ts';
 import type { Cluster } from './cluster/cluster.ts';
 import type { RoomLog } from './cluster/room-log.ts';
+import { EventTimes } from './event-times.ts';
 import type { HistoryEvent, HistoryFact, MessageCopy } from './messages/events.ts';
 import type { Pending } from './messages/findings.ts';
 import { MessageChecker } from './messages/message-checker.ts';
 import type { Read, ReadGaps } from './messages/reads.ts';
 import type { MessageCheckerOptions } from './messages/records.ts';
-import { EventTimes } from './event-times.ts';
 import type { RunFacts } from './run-facts.ts';
 import { SentBytes } from './sent-bytes.ts';
 

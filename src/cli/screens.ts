@@ -9,7 +9,7 @@ import { findingTitle } from '../report/finding.ts';
 import type { Markup } from '../report/pictures/markup.ts';
 import { screensSvg } from '../report/pictures/screens.ts';
 import type { FailureReport, RunOptions } from '../run/index.ts';
-import { stopPointOfFinding, screensAt } from '../run/screens.ts';
+import { screensAt, stopPointOfFinding } from '../run/screens.ts';
 import type { ScenarioError } from '../scenario/index.ts';
 import { type FoundFailure, worstFirst } from '../search/entries.ts';
 import type { InterruptibleRuns } from './interruptible-runs.ts';

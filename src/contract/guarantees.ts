@@ -94,7 +94,10 @@ export function findContradiction(stated: StatedGuarantees): { key: keyof Guaran
   }
   if (history !== 'none' && (to === 'one' || delivery === 'at-most-once')) {
     const other = to === 'one' ? 'to: one' : 'delivery: at-most-once';
-    return { key: 'history', reason: `a history contradicts \`${other}\`, under which a fresh client need not get anything` };
+    return {
+      key: 'history',
+      reason: `a history contradicts \`${other}\`, under which a fresh client need not get anything`,
+    };
   }
   if (!persisted || !allowsMissedMessages({ delivery, to })) return undefined;
   const other = to === 'connected' ? 'to: connected' : 'delivery: at-most-once';

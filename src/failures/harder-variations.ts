@@ -78,7 +78,9 @@ function decidingRulesOf(failure: Failure, neededFaults: readonly string[], { fa
     .filter(({ rule, label }) => injectedRules.includes(label) && (rule.test ?? null) === violation.test)
     .sort((one, other) => (one.rule.phase ?? 0) - (other.rule.phase ?? 0) || startOf(one.rule) - startOf(other.rule));
   const needed = injected.filter(({ label }) => neededFaults.includes(label));
-  return (needed.length > 0 ? needed : injected).filter(({ rule }) => rule.timing.kind !== 'every').slice(-maxMovedRules);
+  return (needed.length > 0 ? needed : injected)
+    .filter(({ rule }) => rule.timing.kind !== 'every')
+    .slice(-maxMovedRules);
 }
 
 function tracedMessageOf(details: RunDetails, rule: FaultRule, failure: Failure): TracedMessage | undefined {

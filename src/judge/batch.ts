@@ -83,7 +83,8 @@ function coverageGapsOf(all: readonly BatchRun[], { unit }: BatchOptions): reado
   const unmet = groupsOf(runs, (run) => run.unmet, keyOf).flatMap(({ first, runs: lacking }) => {
     const metCount = runs.length - lacking.length;
     if (first.kind === 'at-least') return tooFewRuns(first, metCount, runs.length, unit);
-    if (first.kind === 'change') return all.some((run) => acknowledges(run, first.name)) ? [] : [questionOfUnmet(first)];
+    if (first.kind === 'change')
+      return all.some((run) => acknowledges(run, first.name)) ? [] : [questionOfUnmet(first)];
     // A run without a restart does not lack this test, but has not made it either.
     const isMet = first.kind === 'persistence' ? runs.some((run) => run.persistence === 'tested') : metCount > 0;
     return isMet ? [] : [questionOfUnmet(first)];

@@ -58,7 +58,10 @@ export function questionOfUnmet({ kind, name, found, wanted }: UnmetExpectation)
         remedy: 'let clients handle `read`, or claim `history: none` or `persisted: false` in `guarantees`',
       };
     case 'rejected':
-      return unmet(`rejected messages: ${found}, at most ${wanted} allowed`, 'to allow more, raise `workload.rejected`');
+      return unmet(
+        `rejected messages: ${found}, at most ${wanted} allowed`,
+        'to allow more, raise `workload.rejected`',
+      );
     case 'change':
       return unmet(`no ${name} was acknowledged`, seeChanges(name));
     case 'sometimes':

@@ -20,16 +20,16 @@ export {
   type RunFacts,
 } from './run.ts';
 export {
-  type SmokeFacts,
   divergence,
   incomplete,
   judgeExhaustiveSearch,
   judgeSearch,
   noResult,
   outOfTime,
-  questionsOfSmokeTests,
   questionsOfPlan,
   questionsOfSelection,
+  questionsOfSmokeTests,
+  type SmokeFacts,
   unreadAfterFinalCrash,
 } from './search.ts';
 export { judgeTest, notRun, notStarted } from './test.ts';

@@ -19,9 +19,7 @@ export function divergence(reason: string): OpenQuestion {
 }
 
 /** The questions that its tests leave open for a scenario. One without effect, or not run, fails no search. */
-export function questionsOfPlan(
-  tests: readonly (Judgement & { readonly name: string })[],
-): readonly OpenQuestion[] {
+export function questionsOfPlan(tests: readonly (Judgement & { readonly name: string })[]): readonly OpenQuestion[] {
   for (const { name, questions } of tests) {
     // The batch has the doubts of all runs. But another run would close this gap, although the system was dead here.
     const silence = questions.find(({ kind }) => kind === 'no-delivery');
@@ -49,11 +47,19 @@ export interface SmokeFacts {
 }
 
 /** The question that a search leaves open until each of its smoke tests has run. */
-export function questionsOfSmokeTests({ ran, total, beyondLimits: [first, ...others] }: SmokeFacts): readonly OpenQuestion[] {
+export function questionsOfSmokeTests({
+  ran,
+  total,
+  beyondLimits: [first, ...others],
+}: SmokeFacts): readonly OpenQuestion[] {
   if (first !== undefined) {
     const reason = `the limits leave no room for ${first}${others.length > 0 ? ` and ${others.length} more` : ''} of the smoke tests`;
     return [
-      { kind: 'no-smoke-tests', reason, remedy: 'raise `limits.virtual` or `limits.events`, or lower `limits.absence`' },
+      {
+        kind: 'no-smoke-tests',
+        reason,
+        remedy: 'raise `limits.virtual` or `limits.events`, or lower `limits.absence`',
+      },
     ];
   }
   if (ran >= total) return [];
@@ -82,7 +88,7 @@ export function judgeSearch({ batches, runsWithoutResult, isOutOfTime, isIncompl
 /** For the tests of a run that has ended in its final reads. */
 export const unreadAfterFinalCrash: OpenQuestion = {
   kind: 'no-effect',
-  reason: "the history was not read after the final crash, so memory may hide a loss",
+  reason: 'the history was not read after the final crash, so memory may hide a loss',
   remedy: 'fix the finding in the row `final crash`, or check less with `final-reads: { crash: false }`',
 };
 

@@ -12,9 +12,7 @@ export interface TestFacts {
 export function questionsOfScript({ name, waitedFor }: TestFacts): readonly OpenQuestion[] {
   if (waitedFor === null) return [];
   const reason = `no effect: it waited in vain for ${waitedFor}`;
-  return [
-    { kind: 'no-effect', test: name, reason, remedy: 'see what happened instead, with `tutti run --trace`' },
-  ];
+  return [{ kind: 'no-effect', test: name, reason, remedy: 'see what happened instead, with `tutti run --trace`' }];
 }
 
 /** `run` is the judgement of the run that decides the test, with only the findings that belong to it. */

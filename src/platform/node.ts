@@ -6,8 +6,8 @@ import { promiseHooks } from 'node:v8';
 import { Script } from 'node:vm';
 import { constants, inflateRawSync } from 'node:zlib';
 import type * as minizlib from 'minizlib';
-import type { Abort, Platform } from './platform.ts';
 import { createCpuClock } from './cpu-time.ts';
+import type { Abort, Platform } from './platform.ts';
 
 const load = createRequire(import.meta.url);
 

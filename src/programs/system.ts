@@ -201,7 +201,12 @@ function layoutOf(
         onContact(idOf(writer), idOf(reader));
       };
     },
-    readBack: programReadBack({ programs, nodes, readers: instances.filter(({ isFinalReader }) => isFinalReader), hosts }),
+    readBack: programReadBack({
+      programs,
+      nodes,
+      readers: instances.filter(({ isFinalReader }) => isFinalReader),
+      hosts,
+    }),
     dependenciesOf: (server) => dependencies.of(server),
     diagnosis: new ProgramDiagnosis(nodes, finalReaders, () => shared.preemptionBudget.systemCallCount),
   };

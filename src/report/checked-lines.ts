@@ -5,7 +5,13 @@
 import { exemptions } from '../checker/index.ts';
 import { changeKinds, completeGuarantees, isAtomicBroadcast } from '../contract/index.ts';
 import type { RunResult } from '../run/index.ts';
-import { allFinalReadsOf, instanceCoverage, restartCoverage, sparedVolumes, undefinedChanges } from './final-reads-coverage.ts';
+import {
+  allFinalReadsOf,
+  instanceCoverage,
+  restartCoverage,
+  sparedVolumes,
+  undefinedChanges,
+} from './final-reads-coverage.ts';
 import { exemptedLines, guaranteesText, ledgerText, persistenceText } from './finding.ts';
 import { pluralize, shortDuration } from './format.ts';
 import { modelText } from './model-text.ts';
@@ -56,7 +62,9 @@ function guaranteesLines(runs: readonly RunResult[]): string[] {
 function finalReadsLines(runs: readonly RunResult[], isVerbose: boolean): string[] {
   const allFinalReads = allFinalReadsOf(runs);
   // A limit ends the final reads too, and no reader is to blame.
-  const uncheckedCount = runs.filter(({ finalReads, limit }) => finalReads?.isHistoryUnchecked && limit === null).length;
+  const uncheckedCount = runs.filter(
+    ({ finalReads, limit }) => finalReads?.isHistoryUnchecked && limit === null,
+  ).length;
   return [
     persistenceText(runs.map(({ persistence }) => persistence)) + untestedServersText(runs),
     ...sparedVolumeLines(runs),

@@ -10,7 +10,7 @@ import type { Suite } from '../search/results.ts';
 import { type ExplorationSummary, isOutOfTime, questionOfUnfinished } from '../search/summary.ts';
 import { checkedText, uncheckedEntryLines } from './checked-lines.ts';
 import { commandLine, pathInFolder } from './command.ts';
-import { entryLabel, entryLines, entryTitle, existingLines, linkLines, sidesLines, occurrenceText } from './entries.ts';
+import { entryLabel, entryLines, entryTitle, existingLines, linkLines, occurrenceText, sidesLines } from './entries.ts';
 import { explanationLines, findingHeadline } from './finding.ts';
 import { colorsAt, pluralize } from './format.ts';
 import type { ErrorJson } from './json-schema.ts';
@@ -175,8 +175,7 @@ export function junitText(exploration: ExplorationSummary, errors: readonly Erro
   const ran = new Set(batches.map(({ suite }) => suite));
   for (const suite of results.suites) {
     const all = ran.has(suite) ? [] : of(suite);
-    if (all.length > 0)
-      cases.push({ name: suite.name, classname: protocolLabel(suite), wallMs: 0, problems: all });
+    if (all.length > 0) cases.push({ name: suite.name, classname: protocolLabel(suite), wallMs: 0, problems: all });
   }
   for (const { file, message } of errors) {
     const problem = { kind: 'error', title: 'inconclusive', description: message, details: [] } as const;
@@ -202,7 +201,8 @@ function junitCasesOfTests(table: PlanTable, isShard: boolean, out: string): rea
     const own = { name, classname: suite.name, wallMs, problems: [] };
     const labels = (verdict === 'failed' ? findingsToReport(test) : findings).map(findingLabel);
     const title = [...new Set(labels)].join(', ');
-    if (verdict === 'inconclusive') return { ...own, skipped: `inconclusive: ${questions.map(questionText).join('. ')}` };
+    if (verdict === 'inconclusive')
+      return { ...own, skipped: `inconclusive: ${questions.map(questionText).join('. ')}` };
     if (verdict === 'passed') return findings.length === 0 ? own : { ...own, skipped: title };
     const details = entriesOf(table, test).flatMap((found) => [
       numberedTitle(found),

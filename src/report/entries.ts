@@ -126,9 +126,7 @@ function detailLines(found: FoundFailure, known: readonly KnownEntry[], options:
   const { name, recorded } = found.file;
   const { counterexample } = recorded.failure;
   const file = pathInFolder(out, name);
-  const namesakes = known.filter(
-    ({ suite, finding }) => suite === found.suite && isSameKey(finding, found.key),
-  );
+  const namesakes = known.filter(({ suite, finding }) => suite === found.suite && isSameKey(finding, found.key));
   const remarks = [
     occurrenceText(found),
     ...namesakes.map(({ number }) => `${knownLabel(number)} accepts it only under other faults`),
@@ -171,9 +169,7 @@ function onlyAloneLines({ onlyAlone, suite, planned, seed }: FoundFailure): stri
   if (onlyAlone.length === 0) return [];
   const call = repeatCall(suite.file, { seed, planned: planned.slice(0, 1) }, { set: suite.sets });
   return [
-    ...onlyAlone.map(
-      (key) => `alone, its test also shows: ${escapeLineBreaks(describeKeyUnder(suite.to, key))}`,
-    ),
+    ...onlyAlone.map((key) => `alone, its test also shows: ${escapeLineBreaks(describeKeyUnder(suite.to, key))}`),
     `for the file: ${commandLine(call)}`,
   ];
 }
@@ -205,7 +201,6 @@ function firstNames(names: readonly string[]): string {
 function knownText(entry: KnownEntry, colors: Colors): string {
   const { tests, seeds, suite, isStale } = entry;
   if (isStale) return colors.warn(`warning: stale, it did not occur. If it is fixed, remove it from ${suite.file}`);
-  const extent =
-    tests.length + seeds.length === 0 ? 'not in this part of the search' : extentText(entry, suite);
+  const extent = tests.length + seeds.length === 0 ? 'not in this part of the search' : extentText(entry, suite);
   return `${extent}: ${entry.reason.replace(/\s+/g, ' ').trim()}`;
 }

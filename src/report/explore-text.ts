@@ -23,7 +23,7 @@ import { section, wrapItems } from './sections.ts';
 import { slownessLines } from './slowness.ts';
 import { extentText, resultTable, tableText } from './table.ts';
 import { sumCounts } from './totals.ts';
-import { verdictInWords, failedAsExpected } from './verdict.ts';
+import { failedAsExpected, verdictInWords } from './verdict.ts';
 import { findingLines } from './violation.ts';
 
 /** Longer lists of names are shortened. */

@@ -12,7 +12,8 @@ export function allFinalReadsOf(runs: readonly RunResult[]): NonNullable<RunResu
 export function undefinedChanges(runs: readonly RunResult[]): string[] {
   const allFinalReads = allFinalReadsOf(runs);
   return changeKinds.filter(
-    (kind) => allFinalReads.length > 0 && allFinalReads.every((finalReads) => finalReads.undefinedChanges.includes(kind)),
+    (kind) =>
+      allFinalReads.length > 0 && allFinalReads.every((finalReads) => finalReads.undefinedChanges.includes(kind)),
   );
 }
 

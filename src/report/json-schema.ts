@@ -48,10 +48,7 @@ const judgementFields = {
 };
 const mutantSchema = z.string().nullable();
 const scenarioFields = { scenario: z.string(), protocol: z.string(), mutant: mutantSchema };
-const plannedSchema = z
-  .array(z.string())
-  .readonly()
-  .describe('the tests of the plan in the run; empty for a seed');
+const plannedSchema = z.array(z.string()).readonly().describe('the tests of the plan in the run; empty for a seed');
 
 const acceptedFaultsSchema = z.union([z.literal('any'), faultClassesSchema]);
 const extentFields = {
@@ -290,7 +287,10 @@ const runSchema = z.strictObject({
         .enum(['none', 'compared', 'unanswered', 'skipped'])
         .describe('whether the `state` of devices was compared'),
       undefinedChanges: z.array(z.enum(changeKinds)).readonly().describe('the changes that no client defines'),
-      instancesRead: z.array(z.string()).readonly().describe('the instances of servers that gave a fresh client the history'),
+      instancesRead: z
+        .array(z.string())
+        .readonly()
+        .describe('the instances of servers that gave a fresh client the history'),
       instancesNotRead: z.array(z.string()).readonly(),
       hasCrashedServers: z.boolean().describe('all servers crashed at the end, for one more read'),
       restarted: z.array(z.string()).readonly().describe('persistence is tested only for these servers'),

@@ -100,10 +100,7 @@ export function slowestLines(runs: readonly RunResult[]): string[] {
   if (runs.every(({ deliveries }) => deliveries === 0)) return [];
   const run = worstOf(runs, ({ latencyUs }) => latencyUs.max);
   const test = run.tests.find(({ slowestDeliveryUs }) => slowestDeliveryUs === run.latencyUs.max);
-  return [
-    `slowest delivery ${shortDuration(run.latencyUs.max)} ${placeAmong(runs, run, test)}`,
-    ...outageLines(runs),
-  ];
+  return [`slowest delivery ${shortDuration(run.latencyUs.max)} ${placeAmong(runs, run, test)}`, ...outageLines(runs)];
 }
 
 /** `after a fault, c2 got nothing for 2m (crashes/db)`. Empty without faults. One run of a seed needs no place. */

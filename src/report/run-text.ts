@@ -21,12 +21,12 @@ import { type Colors, type Column, colorsAt, formatCount, formatRow, pluralize, 
 import { briefSections, crashLines, exercisedSections, faultsSection, remarkSections } from './run-sections.ts';
 import { section } from './sections.ts';
 import {
+  failedAsExpected,
   findingLabel,
   findingTexts,
   questionLines,
   verdictInWords,
   verdictStyles,
-  failedAsExpected,
 } from './verdict.ts';
 import { checkedSection, counterexampleSection, countsSection, violationLines } from './violation.ts';
 
@@ -115,7 +115,9 @@ export function batchText(batch: Batch, options: BatchTextOptions): string {
     if (hasShownFailures && only) lines.push(...countsSection(only, colors));
     lines.push(...fullSections(batch, options));
   }
-  const runInDoubt = runs.find((run) => verdict === 'inconclusive' && withoutCoverageGaps(run).verdict === 'inconclusive');
+  const runInDoubt = runs.find(
+    (run) => verdict === 'inconclusive' && withoutCoverageGaps(run).verdict === 'inconclusive',
+  );
   const divergedRun = diverged && runs.find((run) => labelOfRun(run) === labelOfRun(diverged));
   const notableRuns = [...new Set([...shownRuns, runInDoubt ?? []].flat())];
   const needsExample = full && !hasShownFailures && notableRuns.length === 0 && divergedRun === undefined;

@@ -13,9 +13,7 @@ export function section(label: string, lines: readonly string[], color: (text: s
   return lines
     .map(escapeLineBreaks)
     .map((text, index) =>
-      index === 0
-        ? `  ${color(label)}${' '.repeat(width - label.length)}${text}`
-        : `${' '.repeat(width + 2)}${text}`,
+      index === 0 ? `  ${color(label)}${' '.repeat(width - label.length)}${text}` : `${' '.repeat(width + 2)}${text}`,
     );
 }
 

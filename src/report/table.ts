@@ -201,10 +201,7 @@ function inconclusiveLines(tests: readonly TriedTest[]): string[] {
     const { reason, remedy } = itemAt(test.questions, 0);
     getOrCreate(byReason, reason, () => ({ remedy, own: [] as TriedTest[] })).own.push(test);
   }
-  const lines = Array.from(byReason, ([reason, { remedy, own }]) => [
-    `${nameTests(own)}: ${reason}`,
-    `  ${remedy}`,
-  ]);
+  const lines = Array.from(byReason, ([reason, { remedy, own }]) => [`${nameTests(own)}: ${reason}`, `  ${remedy}`]);
   const rest =
     lines.length > maxReasons ? [`and ${pluralize(lines.length - maxReasons, 'more reason')}: see --json`] : [];
   return [...lines.slice(0, maxReasons).flat(), ...rest];
@@ -250,9 +247,13 @@ function adviceOf({ suite, runs, tests, totals, randomRuns, weakerGuarantees }: 
     },
     inconclusive !== undefined && withCommand('To see an inconclusive test:', 'run', { test: inconclusive.name }),
     inconclusiveRuns[0] !== undefined &&
-      withCommand(`${pluralize(inconclusiveRuns.length, 'random run is', 'random runs are')} inconclusive. See why:`, 'run', {
-        seed: inconclusiveRuns[0].seed,
-      }),
+      withCommand(
+        `${pluralize(inconclusiveRuns.length, 'random run is', 'random runs are')} inconclusive. See why:`,
+        'run',
+        {
+          seed: inconclusiveRuns[0].seed,
+        },
+      ),
     slowness.length > 0 && { text: `Slow: ${slowness.join('; ')}.` },
     isPowerLossHarmless(runs) && { text: 'Not tested: recovery from lost writes (no power loss hit unsynced data).' },
     isGreen &&

@@ -14,12 +14,12 @@ export type { SelfCheck } from './non-determinism.ts';
 export type { LiveRun, Progress, RunOptions } from './options.ts';
 export { withStates } from './process-states.ts';
 export {
-  finalCrashName,
   type Backlog,
   type Bounds,
   endsAtRealLimit,
   type FailureReport,
   failureReportOf,
+  finalCrashName,
   firstKeyOf,
   labelOfRun,
   leadsWithStuck,
@@ -30,8 +30,8 @@ export {
   type RunResult,
   type RunUsage,
   ruleOf,
-  type TestResult,
   type Stuck,
+  type TestResult,
   type TimelineStep,
   withEachKeyFirst,
 } from './result.ts';

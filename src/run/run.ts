@@ -12,8 +12,8 @@ import type { SimNode } from '../simulator/index.ts';
 import { describeSeed } from '../simulator/random/index.ts';
 import { detailsOf, lacksSecondReceiver, type RunDetails } from './details.ts';
 import { type Execution, execute, executeOnce, isEarlyEnd } from './execution.ts';
-import { finalReadsOf } from './facts/final-reads.ts';
 import { boundsOf } from './facts/bounds.ts';
+import { finalReadsOf } from './facts/final-reads.ts';
 import { allowedExitsOf, findingsOf } from './facts/findings.ts';
 import { type RunCounts, skippedFaultWarnings, smallClusterWarnings, unmetExpectations } from './facts/unmet.ts';
 import type { ExecutionOptions, RunOptions } from './options.ts';
@@ -121,7 +121,8 @@ function resultOf(options: RunOptions, execution: Execution, allowedExits: reado
   const { failedChecks, counts, hasDelivered, ...found } = findingsOf(execution);
   const finalReads = finalReadsOf(execution);
   // A delivery after a restart does not show that the claimed history has survived.
-  const persistence = found.persistence === 'tested' && finalReads?.isHistoryUnchecked ? 'untestable' : found.persistence;
+  const persistence =
+    found.persistence === 'tested' && finalReads?.isHistoryUnchecked ? 'untestable' : found.persistence;
   const findings = [...found.findings, ...allowedExits.filter(({ key }) => isSameKey(key, options.leadingKey))];
   // A finding, or an unread history, says more than that persistence was not tested.
   const isExplained = findings.length > 0 || finalReads?.isHistoryUnchecked === true;

@@ -17,10 +17,10 @@ import {
   type WantedMessage,
 } from '../simulator/index.ts';
 import { pagesOf } from './details.ts';
-import { executeUntil, type StopPoint, stateOf } from './stop-point.ts';
 import type { LiveRun, RunOptions } from './options.ts';
 import type { RunResult } from './result.ts';
 import { type FinishedRun, runWithDetails } from './run.ts';
+import { executeUntil, type StopPoint, stateOf } from './stop-point.ts';
 
 export interface Screens {
   readonly atUs: number;

@@ -111,7 +111,9 @@ export class Tests {
   #countRejected(fromUs: number, untilUs: number): number {
     const { messages } = this.#options.checker.messages;
     const isRejected = ({ operation }: TimedOperation) =>
-      operation.kind === 'broadcast' && !operation.isProbe && messages.get(operation.message.id)?.outcome === 'rejected';
+      operation.kind === 'broadcast' &&
+      !operation.isProbe &&
+      messages.get(operation.message.id)?.outcome === 'rejected';
     return this.#operations.filter(({ atUs }) => fromUs <= atUs && atUs < untilUs).filter(isRejected).length;
   }
 

@@ -184,7 +184,7 @@ function endOfRunConflicts(
 ): readonly Conflict[] {
   const valueAt = (path: Path): unknown => source.nodeAt(path)?.toJSON();
   const conflicts: Conflict[] = [];
-  const finalCrash = { path: ['final-reads', 'crash'], what: "the final crash" };
+  const finalCrash = { path: ['final-reads', 'crash'], what: 'the final crash' };
   if (valueAt(finalCrash.path) === true) {
     const servers = programs.flatMap(({ role, isReliable, nodes }) => (role === 'server' && !isReliable ? nodes : []));
     const mayAllFail = typeof faulty === 'number' ? faulty >= servers.length : faulty === 'all';

@@ -86,7 +86,13 @@ export function parseScenario(
 
   const { protocol, mutant, settings, sometimes, ignored } = checked;
   const name = whole.data.name ?? nameFromFile(options.absolutePath ?? file);
-  const { 'at-least': atLeast, 'event-order': eventOrder, 'final-reads': finalReads, 'start-date': startDateUs, ...stated } = whole.data;
+  const {
+    'at-least': atLeast,
+    'event-order': eventOrder,
+    'final-reads': finalReads,
+    'start-date': startDateUs,
+    ...stated
+  } = whole.data;
   const { programs = [], summary = '' } = stated;
   const guarantees = completeGuarantees({ ...own?.guarantees, ...stated.guarantees });
   const model = completeModel(stated.model, own?.model, programs);

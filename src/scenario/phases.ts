@@ -28,7 +28,9 @@ export const phaseSchema = mapping({
   trips: tripsKey.describe('Round trips that add to lasts.'),
   until: oneOf([endWord, reconnected], (value) => (isMapping(value) ? reconnected : endWord))
     .optional()
-    .describe('The event that ends it: first-acknowledged, acknowledged, delivered, healed, or { reconnected: [NODE] }.'),
+    .describe(
+      'The event that ends it: first-acknowledged, acknowledged, delivered, healed, or { reconnected: [NODE] }.',
+    ),
   patience: quantity(duration)
     .optional()
     .describe(

@@ -143,7 +143,9 @@ const programSchema = mapping({
     ),
   count: count(0, maxInstances)
     .optional()
-    .describe('Number of instances, each on a node of its own. 0 leaves the program out. Default: 1, and 3 with users.'),
+    .describe(
+      'Number of instances, each on a node of its own. 0 leaves the program out. Default: 1, and 3 with users.',
+    ),
   users: count(1, maxUsers)
     .optional()
     .describe('For a client of defineClient: number of users, spread over its instances. Default: one per instance.'),

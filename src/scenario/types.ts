@@ -26,7 +26,10 @@ type Sections = Readonly<z.output<typeof fileSchema>>;
 
 /** A scenario with every default filled in. Times are in microseconds, and fractions in parts per million. */
 export interface Scenario
-  extends Omit<Sections, 'at-least' | 'event-order' | 'final-reads' | 'guarantees' | 'model' | 'start-date' | 'topology' | 'workload'> {
+  extends Omit<
+    Sections,
+    'at-least' | 'event-order' | 'final-reads' | 'guarantees' | 'model' | 'start-date' | 'topology' | 'workload'
+  > {
   readonly name: string;
   readonly summary: string;
   readonly protocol: string;

@@ -12,7 +12,7 @@ import {
 } from '../explain/groups.ts';
 import { type BaseComparison, comparisonResults } from '../judge/comparison.ts';
 import { type Finding, isUnwaived, type Judgement } from '../judge/index.ts';
-import { finalCrashName, type FailureReport, labelOfRun } from '../run/index.ts';
+import { type FailureReport, finalCrashName, labelOfRun } from '../run/index.ts';
 import type { AcceptedFaults, KnownFinding } from '../scenario/index.ts';
 import type { ExplorationResults, FilePurpose, RecordedFailure, Suite } from './results.ts';
 
@@ -71,11 +71,7 @@ export interface ExistingEntry extends Extent {
 
 type Searched = Pick<ExplorationResults, 'runs' | 'plans'>;
 
-export function extentOf(
-  { runs, plans }: Searched,
-  suite: number,
-  isOfEntry: (finding: Finding) => boolean,
-): Extent {
+export function extentOf({ runs, plans }: Searched, suite: number, isOfEntry: (finding: Finding) => boolean): Extent {
   const hasOccurred = ({ findings }: Judgement) => findings.some(isOfEntry);
   const plan = plans.find((each) => each.suite === suite);
   const others = runs.filter((ran) => ran.suite === suite && (!plan || ran.result.planned.length === 0));

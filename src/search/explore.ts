@@ -248,8 +248,7 @@ function* jobsOf(
       // Each idle worker resumes this generator, so a single `yield` is not enough.
       while (jobs.profiling !== undefined) yield jobs.profiling;
       const isOwn = isInShard(jobIndex, shard) || (jobIndex === 0 && jobs.sharesFirstJob);
-      if (jobIndex >= jobs.count || loop.log.setupErrors.has(jobs.suite))
-        open = open.filter((other) => other !== jobs);
+      if (jobIndex >= jobs.count || loop.log.setupErrors.has(jobs.suite)) open = open.filter((other) => other !== jobs);
       else if (isOwn) {
         const allowedMs = jobIndex < shard.of ? Math.max(leftMs(), firstRunMs) : leftMs();
         if (allowedMs <= 0) return;

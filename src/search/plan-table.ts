@@ -5,7 +5,7 @@ import { type Finding, type Judgement, merge, notRun, unreadAfterFinalCrash } fr
 import { finalCrashName, type RunResult } from '../run/index.ts';
 import { type FoundFailure, isNewWith, isOfVariant, type KnownEntry } from './entries.ts';
 import { withoutFigures } from './group-runs.ts';
-import type { JobId, PlanResults, TestOutcome, Suite } from './results.ts';
+import type { JobId, PlanResults, Suite, TestOutcome } from './results.ts';
 import { weakerGuarantees } from './weaker-guarantees.ts';
 
 export { roomsRow, type Stage, stages } from '../chaos/index.ts';

@@ -9,7 +9,6 @@ import { distinctKeys, idOfKey, includesKey } from '../contract/finding-key.ts';
 import type { Failure } from '../failures/failure.ts';
 import { failureFileName } from '../failures/file-names.ts';
 import {
-  type SmokeFacts,
   conclusiveRuns,
   type Finding,
   incomplete,
@@ -18,9 +17,10 @@ import {
   judgeSearch,
   noResult,
   type OpenQuestion,
-  questionsOfSmokeTests,
   questionsOfPlan,
   questionsOfSelection,
+  questionsOfSmokeTests,
+  type SmokeFacts,
   unwaivedKeys,
   withQuestions,
 } from '../judge/index.ts';
@@ -79,17 +79,16 @@ export function summarize(results: ExplorationResults, save: SaveFailure = (name
     const isAborted = suitesEndedByError.includes(index);
     const records = suite.isRegression ? conclusiveRecords(own) : own;
     // Each conclusive run of a regression has its own coverage, so their batch needs none.
-    const batch = batchOfRecords(
-      suite,
-      records,
-      suite.isRegression ? records.length > 1 : isPartial || isAborted,
-    );
+    const batch = batchOfRecords(suite, records, suite.isRegression ? records.length > 1 : isPartial || isAborted);
     if (isAborted && batch.verdict === 'passed') return [];
     const unfinished = results.runsWithoutResult.filter((run) => run.suite === index).map(questionOfUnfinished);
     const plan = results.plans.find((each) => each.suite === index);
     // A shard, and a search that has stopped early, say that they are a part.
     const requiresSmokeTests = plan !== undefined && (shard?.of ?? 1) === 1 && ended === 'done';
-    const ofPlan = [...questionsOfPlan(plan?.outcomes ?? []), ...(requiresSmokeTests ? questionsOfSmokeTests(smokeFactsOf(plan)) : [])];
+    const ofPlan = [
+      ...questionsOfPlan(plan?.outcomes ?? []),
+      ...(requiresSmokeTests ? questionsOfSmokeTests(smokeFactsOf(plan)) : []),
+    ];
     const ofSelection = requiresSmokeTests ? questionsOfSelection(selectedResultsOf(plan, batch)) : [];
     const lacksRuns = batch.verdict === 'passed' && (ended === 'interrupted' || ended === 'partial');
     const questions = [...unfinished, ...ofPlan, ...ofSelection, ...(lacksRuns ? [incomplete] : [])];

@@ -97,9 +97,7 @@ export const startupTest = 'startup';
 
 export const timingKeys = {
   ...placeKeys,
-  in: testKey.describe(
-    'One of the tests, or startup with after. Times and events then count from its start.',
-  ),
+  in: testKey.describe('One of the tests, or startup with after. Times and events then count from its start.'),
   through: phaseKey.describe('With phase: the fault lasts at least until the end of this phase.'),
   at: quantity(duration).optional().describe('Once, at this virtual time.'),
   every: quantityRange(duration)

@@ -73,9 +73,7 @@ it('one worker, two workers and three merged shards make the same runs, and deci
     return { exitCode, plans, failures, runs: runs.map(({ planned, seed, digest }) => `${planned} ${seed} ${digest}`) };
   };
   const one = lasting(await explore('--workers', '1'));
-  expect(one.plans?.[0]?.tests.map(({ verdict }) => verdict)).toEqual(
-    expect.arrayContaining(['passed', 'failed']),
-  );
+  expect(one.plans?.[0]?.tests.map(({ verdict }) => verdict)).toEqual(expect.arrayContaining(['passed', 'failed']));
   expect(lasting(await explore('--workers', '2'))).toEqual(one);
   for (const shard of ['1/3', '2/3', '3/3'])
     await explore('--workers', '0', '--shard', shard, '--reporter', 'blob', '--out', 'shards');

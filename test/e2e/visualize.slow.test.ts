@@ -79,9 +79,7 @@ describe.skipIf(chromiumPath === undefined)('in a browser (skipped if Chromium i
 
   it('a report opens with its findings and their commands, and leads to the timeline of the terminal', async () => {
     const { page, pane } = await open('failures/report.html');
-    expect(await page.textContent('.overview')).toMatch(
-      /failed.*✗ lost.*tutti replay .*tutti accept .*power-loss \d/s,
-    );
+    expect(await page.textContent('.overview')).toMatch(/failed.*✗ lost.*tutti replay .*tutti accept .*power-loss \d/s);
     await page.click('.card a');
     await pane('Timeline').waitFor();
     const timeline = await pane('Timeline').locator('.label').allTextContents();

@@ -52,7 +52,12 @@ describeLinux('a thread that waits in user space', ['gcc'], () => {
     'is named if it counts its rounds in a %s',
     (place) => {
       const { result } = wait(compiled(), `count-in-${place}`, 1, '200ms');
-      expect(result).toMatchObject({ verdict: 'inconclusive', questions: [{ kind: 'limit' }], findings: [], crashes: [] });
+      expect(result).toMatchObject({
+        verdict: 'inconclusive',
+        questions: [{ kind: 'limit' }],
+        findings: [],
+        crashes: [],
+      });
       expect(reasonOf(result)).toMatch(/^main .*"waiter".*limits\.handler.*yield/);
     },
   );

@@ -21,7 +21,12 @@ describeLinux('a Linux guest', ['gcc'], () => {
     ['fork', '10s', 'has more than 256 processes'],
   ])('is inconclusive at a limit, and is not blamed: %s', (how, limit, description) => {
     const { result } = misbehave(compile('misbehave.c'), how, 1, limit);
-    expect(result).toMatchObject({ verdict: 'inconclusive', questions: [{ kind: 'limit' }], findings: [], crashes: [] });
+    expect(result).toMatchObject({
+      verdict: 'inconclusive',
+      questions: [{ kind: 'limit' }],
+      findings: [],
+      crashes: [],
+    });
     expect(reasonOf(result)).toMatch(new RegExp(`^main .*thread \\d+.*${description}`));
   });
 

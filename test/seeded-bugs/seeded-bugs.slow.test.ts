@@ -1,11 +1,11 @@
 /** Each generator of the plan exposes its seeded bug, and the correct system passes in the same tests. */
 import { describe, expect, it } from 'vitest';
 import { getOrCreate } from '../../src/base/maps.ts';
-import { generators } from '../../src/chaos/index.ts';
 import { changes } from '../../src/chaos/generators/changes.ts';
 import { causes, kindAt } from '../../src/chaos/generators/combine.ts';
 import { injectionPoints } from '../../src/chaos/generators/injection-points.ts';
 import { traffic } from '../../src/chaos/generators/traffic.ts';
+import { generators } from '../../src/chaos/index.ts';
 import type { FindingKind } from '../../src/contract/index.ts';
 import { testsMeant } from '../../src/harness/generated.ts';
 import { describeLinux } from '../linux/compare.ts';
@@ -134,7 +134,9 @@ function exposureOf(generator: string): readonly string[] {
 /** The names of the tests that use this generator, without their subjects and variants. */
 function kindsWith(generator: string): readonly string[] {
   const kinds = causes.flatMap((cause) =>
-    injectionPoints.filter((point) => [cause.name, point.name].includes(generator)).map((point) => kindAt(cause, point)),
+    injectionPoints
+      .filter((point) => [cause.name, point.name].includes(generator))
+      .map((point) => kindAt(cause, point)),
   );
   return traffic.some(({ name }) => name === generator) ? [generator] : kinds;
 }

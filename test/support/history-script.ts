@@ -305,7 +305,8 @@ class ScriptRunner {
 
   #answerAll(): void {
     for (const { id, room, sender, outcome, orderIndex } of this.checker.messages.messages.values()) {
-      if (outcome === undefined) this.checker.outcome(sender!, room.name, id, orderIndex < 0 ? 'rejected' : 'acknowledged');
+      if (outcome === undefined)
+        this.checker.outcome(sender!, room.name, id, orderIndex < 0 ? 'rejected' : 'acknowledged');
     }
   }
 

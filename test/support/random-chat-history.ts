@@ -101,7 +101,10 @@ export interface Chat {
 export function linesOf({ clients, rooms, hasPermanentMember, steps }: Chat): readonly Line[] {
   const lines: Line[] = [];
   const names = Array.from({ length: clients }, (_, index) => `c${index + 1}`);
-  const all = Array.from({ length: rooms }, (_, index) => new Room('xyz'.charAt(index), names, hasPermanentMember, lines));
+  const all = Array.from(
+    { length: rooms },
+    (_, index) => new Room('xyz'.charAt(index), names, hasPermanentMember, lines),
+  );
   for (const step of steps) all[step % rooms]!.play(Math.floor(step / rooms));
   for (const room of all) room.finish();
   return lines;

@@ -6,10 +6,10 @@ import { conditions } from './conditions.ts';
 import {
   type Cause,
   type Context,
-  isOfTabs,
-  type InjectionPoint,
-  type PlanGenerator,
   type Injection,
+  type InjectionPoint,
+  isOfTabs,
+  type PlanGenerator,
   type Traffic,
 } from './define.ts';
 import { events } from './events.ts';

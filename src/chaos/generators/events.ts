@@ -245,7 +245,14 @@ export const events = [
       const nodes = system.profile.nodes.filter(({ program }) => commandsOf(program, system).length > 0);
       return nodes.flatMap(({ name, program, isClient }) => {
         const instance = system.instancesOf(program).indexOf(name);
-        const subject = { label: name, program, nodes: [name], target: name, hasClient: isClient, isRepeat: instance > 0 };
+        const subject = {
+          label: name,
+          program,
+          nodes: [name],
+          target: name,
+          hasClient: isClient,
+          isRepeat: instance > 0,
+        };
         return instance < 3 ? subject : [];
       });
     },

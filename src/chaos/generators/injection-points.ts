@@ -6,16 +6,8 @@ import { affordableTimers, ladderOf } from '../parameters.ts';
 import type { Step } from '../profile.ts';
 import type { Sender, TimedFault } from '../script.ts';
 import { commandsOf, giveCommand } from './commands.ts';
-import { type Context, defineInjectionPoint, once, onceIf, type Injection } from './define.ts';
+import { type Context, defineInjectionPoint, type Injection, once, onceIf } from './define.ts';
 import { failoversUs, forceFailovers, reconnects } from './events.ts';
-import {
-  withVirtualUsers,
-  withABacklog,
-  withAThousandMessages,
-  withManyMegabytes,
-  withManyWriters,
-  withMegabytes,
-} from './loads.ts';
 import {
   awaitReturn,
   begin,
@@ -28,11 +20,23 @@ import {
   reconnectPatienceUs,
   sparesSender,
 } from './injections.ts';
+import {
+  withABacklog,
+  withAThousandMessages,
+  withManyMegabytes,
+  withManyWriters,
+  withMegabytes,
+  withVirtualUsers,
+} from './loads.ts';
 import { atStep, clientSubject } from './subjects.ts';
 import type { System } from './system.ts';
 
 /** The injection comes while messages are at each point of their path. Clients also send during it, and after it. */
-function writeInTraffic(context: Context, injection: Injection, lengthUs = injection.cause.lengthUs(context.parameters)): void {
+function writeInTraffic(
+  context: Context,
+  injection: Injection,
+  lengthUs = injection.cause.lengthUs(context.parameters),
+): void {
   const { script, parameters, system } = context;
   const { count, outageUs } = parameters;
   const { atWork } = injection.subject;
@@ -254,7 +258,8 @@ export const injectionPoints = [
     name: 'before-a-burst',
     seededBug: 'the server awaits a call between the history and the subscription',
     classes: ['network'],
-    variants: (injection) => onceIf(isRepeatableEvent(injection) && !!injection.cause.stopsNodes && !!injection.subject.program),
+    variants: (injection) =>
+      onceIf(isRepeatableEvent(injection) && !!injection.cause.stopsNodes && !!injection.subject.program),
     write(context, injection) {
       const { script, parameters, system } = context;
       const { nodes } = injection.subject;
@@ -374,7 +379,9 @@ export const injectionPoints = [
     seededBug: 'the server takes a half-made data directory for a complete one',
     classes: [],
     variants: (injection, system) =>
-      isRepeatableEvent(injection) && !injection.subject.hasClient ? stepsOf(injection, system.profile.bootSteps, system) : [],
+      isRepeatableEvent(injection) && !injection.subject.hasClient
+        ? stepsOf(injection, system.profile.bootSteps, system)
+        : [],
     write(context, _, { step, aimed }) {
       const { script, parameters, system } = context;
       script.inStartup(step, () => begin(context, aimed));

@@ -1,7 +1,7 @@
 /** Injection points with a load: many messages, many bytes, many writers, or virtual users. */
 import { itemAt } from '../../base/lists.ts';
 import type { Sender } from '../script.ts';
-import { type Context, defineInjectionPoint, type InjectionPoint, onceIf, type Injection } from './define.ts';
+import { type Context, defineInjectionPoint, type Injection, type InjectionPoint, onceIf } from './define.ts';
 import {
   begin,
   blockedPatienceUs,
@@ -59,7 +59,8 @@ function defineLoad<Name extends string>(
         script.send(peers, series);
         // A fault of a server may rightly block or reject the load. An absent client may not.
         if (!isSpared) script.until('acknowledged', shortUs);
-        else script.until('acknowledged', injection.cause.classes.includes('disconnects') ? undefined : blockedPatienceUs);
+        else
+          script.until('acknowledged', injection.cause.classes.includes('disconnects') ? undefined : blockedPatienceUs);
         script.wait(outageUs);
         script.nextPhase();
       };
@@ -84,7 +85,8 @@ function briefStallUs({ parameters: { shortUs, longUs }, system }: Context): num
 }
 
 /** Other events do not depend on the amount of data. */
-const takesLoad = (injection: Injection) => isLastingCondition(injection) || (isRepeatable(injection) && !!injection.cause.stopsNodes);
+const takesLoad = (injection: Injection) =>
+  isLastingCondition(injection) || (isRepeatable(injection) && !!injection.cause.stopsNodes);
 const takesExtremeLoad = (injection: Injection) => isLastingCondition(injection) && isOfClients(injection.subject);
 
 /** The writers of one test. More make it dearer by their square, because each also receives. */

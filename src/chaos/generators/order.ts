@@ -1,6 +1,6 @@
 /** Groups the tests of a system into kinds, and orders them by the table of `priorities.ts`. */
 import { changes, hasChanges, withChanges } from './changes.ts';
-import { causes, kindAt, pairsOf, type Test, testsAt, injectionsOf, trafficTests } from './combine.ts';
+import { causes, injectionsOf, kindAt, pairsOf, type Test, testsAt, trafficTests } from './combine.ts';
 import { conditions } from './conditions.ts';
 import { type Cause, isOfTabs } from './define.ts';
 import { events } from './events.ts';
@@ -54,9 +54,7 @@ export function kindsOf(system: System): readonly Kind[] {
 
 /** Leaves out the kinds that have no test left. */
 export function keepTests(kinds: readonly Kind[], isKept: (test: Test) => boolean): readonly Kind[] {
-  return kinds
-    .map((kind) => ({ ...kind, tests: kind.tests.filter(isKept) }))
-    .filter(({ tests }) => tests.length > 0);
+  return kinds.map((kind) => ({ ...kind, tests: kind.tests.filter(isKept) })).filter(({ tests }) => tests.length > 0);
 }
 
 /** The generators of pages come first, if they apply. They are listed last, so that the others keep their places. */
@@ -156,11 +154,7 @@ interface Placed {
   readonly place: number;
 }
 
-function spread(
-  tests: readonly Test[],
-  firstPlace: number,
-  gapAfter: (test: Test) => number,
-): readonly Placed[] {
+function spread(tests: readonly Test[], firstPlace: number, gapAfter: (test: Test) => number): readonly Placed[] {
   let next = firstPlace;
   return tests.map((test) => {
     const place = next;

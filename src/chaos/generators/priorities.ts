@@ -4,7 +4,7 @@
  */
 import type { conditions } from './conditions.ts';
 import type { events } from './events.ts';
-import type { inTraffic, injectionPoints } from './injection-points.ts';
+import type { injectionPoints, inTraffic } from './injection-points.ts';
 import type { traffic } from './traffic.ts';
 
 type ConditionName = (typeof conditions)[number]['name'];

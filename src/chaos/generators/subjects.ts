@@ -58,7 +58,9 @@ export function servers(system: System, applies: (node: ProfiledNode) => boolean
   return programsOf([...system.servers, ...system.peers].filter(applies)).flatMap((instances) => {
     const { program, syncs } = itemAt(instances, 0);
     const hasLeader = syncs && system.isReplicated(program);
-    const named = instances.slice(0, maxInstances).map((node, instance) => nodeSubject(node, hasLeader || instance > 0));
+    const named = instances
+      .slice(0, maxInstances)
+      .map((node, instance) => nodeSubject(node, hasLeader || instance > 0));
     return hasLeader ? [instanceAtWork(instances, leaderOf(namesOf(instances))), ...named] : named;
   });
 }

@@ -20,7 +20,10 @@ export function dataWithScript(data: Data, { workload, phases, operations, fault
   const { broadcasts, maxGuaranteedBytes } = workload;
   return {
     ...data,
-    workload: Object.assign({}, data.workload, { broadcasts, 'guaranteed-size': maxGuaranteedBytes && formatSize(maxGuaranteedBytes) }),
+    workload: Object.assign({}, data.workload, {
+      broadcasts,
+      'guaranteed-size': maxGuaranteedBytes && formatSize(maxGuaranteedBytes),
+    }),
     phases: phases.map((phase) => ({ in: phase.test, ...phaseData({ ...phase, atUs: phase.lastsUs }) })),
     operations: listOf(data.operations).map((entry, index) => ({
       ...entry,

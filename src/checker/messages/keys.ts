@@ -57,6 +57,7 @@ export class MessageKeys {
 
 /** `validity` and `acknowledged-lost` share a key. They differ only by a crash, and faults are no part of a key. */
 function keyOfLoss({ read }: Sighting, { firstReceiver, acknowledgedSeq }: MessageRecord): FindingKey {
-  if (firstReceiver === undefined && read !== 'one-instance') return { check: 'lost', acknowledged: acknowledgedSeq !== never };
+  if (firstReceiver === undefined && read !== 'one-instance')
+    return { check: 'lost', acknowledged: acknowledgedSeq !== never };
   return { check: 'lost', at: read ?? 'fresh-client' };
 }

@@ -82,7 +82,8 @@ export class LedgerBuilder {
   /** Does not count the pair. The scenario waives the sizes that it does not state, so `oversized` is not listed. */
   listUndecided(message: MessageRecord, receiver: NodeId | undefined, exemption: Exemption): void {
     const isOpenQuestion = message.committedSeq !== never && exemption.reason !== 'oversized';
-    if (isOpenQuestion && this.listsUndecided) this.#undecidedAcknowledged.push(this.#entryOf(message, receiver, exemption));
+    if (isOpenQuestion && this.listsUndecided)
+      this.#undecidedAcknowledged.push(this.#entryOf(message, receiver, exemption));
   }
 
   /** `total` must come from a count that no rule takes part in. */

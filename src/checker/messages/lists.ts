@@ -167,7 +167,8 @@ export class ListCheck {
   /** A local echo may vanish, and so may a message that is deleted, or that a server was allexpected at forget. */
   #mustStay(message: MessageRecord, list: VisibleList, node: NodeId): boolean {
     const { guarantees, faults } = this.#facts;
-    if (message.outcome === 'rejected' || isUnacknowledged({ message }) || deletionOf(message) !== undefined) return false;
+    if (message.outcome === 'rejected' || isUnacknowledged({ message }) || deletionOf(message) !== undefined)
+      return false;
     if (list.hasPending(message) && mayStayPending(message, node)) return false;
     return guarantees.persisted || !faults.mayHaveCrashed(message.sentSeq);
   }
@@ -197,8 +198,10 @@ export class ListCheck {
   #checkOrder(list: VisibleList, start: number, { node, seq }: EventOf<'listed'>): void {
     const { entries } = list;
     const mayBeLateDuplicate = this.#lateDuplicatesOf(list);
-    const isDuplicate = (message: MessageRecord, index: number) => list.hasTwice(message) && list.indexOf(message) < index;
-    const isOrdered = (message: MessageRecord, index: number) => !isDuplicate(message, index) && !mayBeLateDuplicate(message);
+    const isDuplicate = (message: MessageRecord, index: number) =>
+      list.hasTwice(message) && list.indexOf(message) < index;
+    const isOrdered = (message: MessageRecord, index: number) =>
+      !isDuplicate(message, index) && !mayBeLateDuplicate(message);
     let { last, newest, logicalTime = 0 }: Partial<Entry> = entries[start - 1] ?? {};
     for (let index = start; index < entries.length; index++) {
       const entry = itemAt(entries, index);

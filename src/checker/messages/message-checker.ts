@@ -18,6 +18,7 @@ import { Anomalies } from './anomalies.ts';
 import { AnomalyReporter } from './anomaly-reporter.ts';
 import { isChange, type Version, versionWith } from './changes.ts';
 import { Clients } from './clients.ts';
+import { DeclaredLosses } from './declared-losses.ts';
 import type { Causes, EventOf, HistoryEvent, HistoryPosition, Receipt } from './events.ts';
 import type { Facts } from './exemptions.ts';
 import { FaultLog } from './fault-log.ts';
@@ -43,7 +44,6 @@ import { checkStates, differenceOfStates } from './states.ts';
 import { withdrawCommits } from './uniformity.ts';
 import { VersionCheck } from './versions.ts';
 import type { VisibleList } from './visible-list.ts';
-import { DeclaredLosses } from './declared-losses.ts';
 
 export class MessageChecker {
   /** All deliveries of the workload's messages. */
@@ -249,7 +249,8 @@ export class MessageChecker {
     this.#declaredLosses.addRepaired(anomalies);
     assert(ledger.findings === 0 || anomalies.hasViolation, 'each finding of the ledger is reported');
     if (isClean(ledger)) assert(!this.#hasFailedProbe, 'the ledger shows the probe that a stuck receiver lacks');
-    for (const { kind, messageId } of otherFindings) if (kind && messageId) anomalies.withdrawExemptions(kind, messageId);
+    for (const { kind, messageId } of otherFindings)
+      if (kind && messageId) anomalies.withdrawExemptions(kind, messageId);
     const messages = [...this.#store.messages.values()];
     const timeOf = (seq: number | undefined) => (seq === undefined ? this.#nowUs : (this.#options.timeOf(seq) ?? 0));
     return {

@@ -145,7 +145,8 @@ export class ReadCheck {
     if (newest === undefined || gaps.expected.size === 0) return undefined;
     if (!gaps.looksLikeRetention || !gaps.lacksOlderMessage) return undefined;
     const beginsAtCrash = this.#facts.faults.crashes.some(
-      ({ startSeq, endSeq }) => newest.sentSeq < endSeq && items.every(({ acknowledgedSeq }) => acknowledgedSeq > startSeq),
+      ({ startSeq, endSeq }) =>
+        newest.sentSeq < endSeq && items.every(({ acknowledgedSeq }) => acknowledgedSeq > startSeq),
     );
     if (beginsAtCrash) return undefined;
     return `if only the newest messages are kept, claim \`guarantees: { history: ${new Set(items).size} }\`, or their age`;
@@ -197,7 +198,12 @@ export class ReadCheck {
       const differs = gaps.skips(message);
       const state = `${nameOfNode(read.source.instance)} ${differs ? 'differs' : 'lags'}`;
       const text = (name: string) => `${state}: it lacks ${name}, which ${commit}, and which ${nameOfNode(holder)} has`;
-      this.#reporter.report(differs ? 'acknowledged-lost' : 'stale', message, { ...read, instance: read.source.instance }, text);
+      this.#reporter.report(
+        differs ? 'acknowledged-lost' : 'stale',
+        message,
+        { ...read, instance: read.source.instance },
+        text,
+      );
       return;
     }
     const isAfterFinalCrash = read.seq > this.#facts.faults.finalCrashSeq;

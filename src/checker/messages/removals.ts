@@ -45,7 +45,8 @@ export class RemovalCheck {
 
   outcome({ message: id, outcome, seq }: EventOf<'outcome'>): void {
     const removal = this.#byId.get(id);
-    if (removal !== undefined && outcome === 'acknowledged') removal.acknowledgedSeq = Math.min(removal.acknowledgedSeq, seq);
+    if (removal !== undefined && outcome === 'acknowledged')
+      removal.acknowledgedSeq = Math.min(removal.acknowledgedSeq, seq);
   }
 
   /** The receiver gets a message, or shows one of its changes. Its own may be a local echo. */

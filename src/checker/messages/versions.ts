@@ -25,7 +25,14 @@ import {
   type Version,
 } from './changes.ts';
 import type { EventOf, HistoryPosition } from './events.ts';
-import { type Exemption, exemptionByFault, exemptionOf, type Facts, isUnacknowledged, type Stage } from './exemptions.ts';
+import {
+  type Exemption,
+  exemptionByFault,
+  exemptionOf,
+  type Facts,
+  isUnacknowledged,
+  type Stage,
+} from './exemptions.ts';
 import type { ListCheck } from './lists.ts';
 import type { Accounts } from './losses.ts';
 import { commit, type MessageRecord, nameOfMessage, never, type Receiver, type Room } from './records.ts';
@@ -106,7 +113,8 @@ export class VersionCheck {
     const followsFinalCrash = seq > this.#facts.faults.finalCrashSeq;
     if (!mayBeLast(version, this.#facts, startedSeq)) {
       const last = lastSettledOf(message, this.#facts, startedSeq);
-      if (version.outcome === 'rejected') this.#anomalies.add(this.#divergence({ node, version }, last, undefined, seq));
+      if (version.outcome === 'rejected')
+        this.#anomalies.add(this.#divergence({ node, version }, last, undefined, seq));
       else this.#anomalies.add(this.#lostUpdate(version, last, read, followsFinalCrash));
       return true;
     }

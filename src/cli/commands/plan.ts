@@ -40,11 +40,7 @@ export const planCommand = defineCommand({
 });
 
 function jsonText({ entries, omissions }: TestPlan): string {
-  return JSON.stringify(
-    { toolVersion, smokeCostUs: smokeCostUsOf(entries), omissions, tests: entries },
-    undefined,
-    2,
-  );
+  return JSON.stringify({ toolVersion, smokeCostUs: smokeCostUsOf(entries), omissions, tests: entries }, undefined, 2);
 }
 
 /** The estimate follows from counts of the first run, so it is the same on each machine. */
@@ -57,7 +53,9 @@ function overviewText({ entries, parts, omissions }: TestPlan, { colors }: Termi
   const width = Math.max(...parts.flatMap(({ generators }) => generators.map(({ name }) => name.length)));
   const sections = parts.map(({ title, generators }) => [
     colors.strong(`${title.padEnd(width + 2)}  count  finds`),
-    ...generators.map(({ name, count, seededBug }) => `  ${name.padEnd(width)}  ${`${count}`.padStart(5)}  ${seededBug}`),
+    ...generators.map(
+      ({ name, count, seededBug }) => `  ${name.padEnd(width)}  ${`${count}`.padStart(5)}  ${seededBug}`,
+    ),
     '',
   ]);
   const counts = stages.map((stage) => `${stage} ${entries.filter((entry) => entry.stage === stage).length}`);

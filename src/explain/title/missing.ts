@@ -54,7 +54,9 @@ function titleAtTarget(subject: MessageSubject): Title | undefined {
   const deliveries = path.deliveries.filter(({ node, index }) => node === target && counts(index));
   const acknowledgement = acknowledgementOf(graph, path);
   // A client may read a message only after it has skipped it.
-  const horizon = path.deliveries.some(({ node }) => node === target) ? endIndex : Math.max(endIndex, graph.finalReadsIndex);
+  const horizon = path.deliveries.some(({ node }) => node === target)
+    ? endIndex
+    : Math.max(endIndex, graph.finalReadsIndex);
   const hops = path.hops.filter((hop) => graph.isAt(hop.to, target) && hop !== acknowledgement && hop.index < horizon);
   const read = hops.find(({ readIndex = horizon }) => readIndex < horizon);
   if (read === undefined) return hops.length === 0 ? undefined : unreadTitle(subject, lastOf(hops));

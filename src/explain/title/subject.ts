@@ -45,14 +45,19 @@ export function subjectOf(graph: HopGraph, finding: Violation): Subject {
  *
  * The same holds for a late acknowledgement.
  */
-function expectedIndexOf(graph: HopGraph, { kind, nodes }: Violation, { id, sentIndex, deliveries }: MessagePath): number {
+function expectedIndexOf(
+  graph: HopGraph,
+  { kind, nodes }: Violation,
+  { id, sentIndex, deliveries }: MessagePath,
+): number {
   const ofObserver = kind === 'not-delivered' ? deliveries.find(({ node }) => node === nodes[1])?.index : undefined;
   return (kind === 'lost' ? graph.outcomes.get(id) : ofObserver) ?? sentIndex;
 }
 
 /** If no client got the message, the finding names its sender or any consumer. The message may have gone to another one. */
 function receiverOf({ graph, path, target, endIndex }: MessageSubject): NodeId {
-  const isMember = (node: NodeId) => graph.isClient(node) && !graph.isAt(node, path.sender) && !graph.isFreshClient(node);
+  const isMember = (node: NodeId) =>
+    graph.isClient(node) && !graph.isAt(node, path.sender) && !graph.isFreshClient(node);
   if (!graph.isClient(target) || path.deliveries.some(({ node }) => node !== path.sender)) return target;
   const addressees = path.hops.filter(({ to, index }) => isMember(to) && index < endIndex).map(({ to }) => to);
   if (addressees.some((to) => graph.isAt(to, target))) return target;

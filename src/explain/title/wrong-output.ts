@@ -3,7 +3,7 @@ import { groupBy, itemAt, lastOf } from '../../base/lists.ts';
 import type { Message, NodeId } from '../../contract/index.ts';
 import { writesOf } from '../graph/acts.ts';
 import { type Delivery, type HopGraph, isRead, type MessagePath, type ReadHop } from '../graph/hop-graph.ts';
-import { chainTo, acknowledgementOf, endsOf, inputsOf, isObservable } from '../graph/routes.ts';
+import { acknowledgementOf, chainTo, endsOf, inputsOf, isObservable } from '../graph/routes.ts';
 import { hasText } from '../trace/mentions.ts';
 import type { Transfer } from '../trace/transfers.ts';
 import type { MessageSubject } from './subject.ts';

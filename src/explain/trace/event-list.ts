@@ -2,9 +2,9 @@
 
 import type { NodeId } from '../../contract/index.ts';
 import { runUnjudged } from '../../run/index.ts';
-import type { StopPoint } from '../../run/stop-point.ts';
 import type { RunOptions } from '../../run/options.ts';
 import type { TimelineStep } from '../../run/result.ts';
+import type { StopPoint } from '../../run/stop-point.ts';
 import type { NameOf } from '../../run/trace.ts';
 import { eventKinds, isFault, sidesOf, type TraceEntry } from '../../simulator/index.ts';
 import { describeEvent } from './describe.ts';

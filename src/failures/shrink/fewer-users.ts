@@ -26,7 +26,10 @@ export function* runsWithFewerUsers(
       name,
       members: members.filter((client) => client <= clients),
     }));
-    const prepared = prepareWith(original, withKeys(withRooms(original.data, rooms, original), 'topology', { clients }));
+    const prepared = prepareWith(
+      original,
+      withKeys(withRooms(original.data, rooms, original), 'topology', { clients }),
+    );
     return prepared && trials.reproduce({ prepared, schedule });
   };
   let passes = instances - 1;

@@ -189,7 +189,8 @@ function shrunkFailureOf(run: FailingRun, original: Failure, { verdictWithout, .
 }
 
 function failureAsFound(failure: Failure): FailureAsFound {
-  const { found, scenario, schedule, violation, otherKeys, injectedRules, cluster, keepGoing, events, digest } = failure;
+  const { found, scenario, schedule, violation, otherKeys, injectedRules, cluster, keepGoing, events, digest } =
+    failure;
   if (found !== undefined) return found;
   return {
     scenario,

@@ -72,7 +72,12 @@ function shorterGaps(run: FailingRun, maxGapUs: number): Change[] {
     const fromUs = run.timesUs.get(faultName(fault)) ?? 0;
     return { fault, when, rule, key: length?.key, fromUs, untilUs: fromUs + (length?.us ?? 0) };
   });
-  const busyTimesUs = [0, healAtUs, ...operations.map(({ atUs }) => atUs), ...spans.flatMap((s) => [s.fromUs, s.untilUs])];
+  const busyTimesUs = [
+    0,
+    healAtUs,
+    ...operations.map(({ atUs }) => atUs),
+    ...spans.flatMap((s) => [s.fromUs, s.untilUs]),
+  ];
   const cuts = busyTimesUs
     .sort((a, b) => a - b)
     .map((untilUs, nth) => ({ untilUs, us: untilUs - (busyTimesUs[nth - 1] ?? 0) - maxGapUs }))

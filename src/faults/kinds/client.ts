@@ -59,7 +59,10 @@ export const clientFaults = [
       // The name of a program means all its clients.
       const isMeant = ({ spec }: FaultTarget) => target.kind !== 'instance' || spec.program?.name === target.program;
       const clients = draw
-        .users(target.kind === 'instance' ? allClients : target, (node) => isMeant(node) && canDisconnect(node, context))
+        .users(
+          target.kind === 'instance' ? allClients : target,
+          (node) => isMeant(node) && canDisconnect(node, context),
+        )
         .filter(({ name }) => draw.value(`joins ${name}`, 0, (word) => (bernoulli(word, fractionPpm) ? 1 : 0)) === 1);
       if (clients.length === 0) return false;
       context.simulator.counters.count('storm');

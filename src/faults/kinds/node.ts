@@ -135,7 +135,11 @@ function longestOutageUs({ restart }: Outage): number {
   return restart === 'never' ? 0 : restart.max;
 }
 
-function restartOrRetire(nodes: readonly FaultTarget[], { target, restart }: Outage, { context, draw }: InjectionContext) {
+function restartOrRetire(
+  nodes: readonly FaultTarget[],
+  { target, restart }: Outage,
+  { context, draw }: InjectionContext,
+) {
   for (const node of nodes) {
     const { nodeControl } = context.simulator;
     const { id, incarnation } = node;

@@ -514,7 +514,8 @@ class Client implements Process<Packet> {
 
   #onReply({ view, session, number }: PacketOf<'Reply'>): void {
     if (session !== this.#session || number !== this.#outstanding?.number) return;
-    for (const { room, message } of this.#outstanding.posts) this.#host.observe.outcome(room, message.id, 'acknowledged');
+    for (const { room, message } of this.#outstanding.posts)
+      this.#host.observe.outcome(room, message.id, 'acknowledged');
     this.#view = view;
     this.#outstanding = undefined;
     this.#host.clearTimer('retransmit');

@@ -4,7 +4,7 @@ import type { Counterexample } from '../../failures/failure.ts';
 import { type FailureReport, nameOfRun, type RunResult } from '../../run/index.ts';
 import type { FoundFailure } from '../../search/entries.ts';
 import { commandLine } from '../command.ts';
-import { entryLabel, entryTitle, linkLines, sidesLines, occurrenceText } from '../entries.ts';
+import { entryLabel, entryTitle, linkLines, occurrenceText, sidesLines } from '../entries.ts';
 import { explanationLines, findingTitle } from '../finding.ts';
 import { runTitle } from '../run-text.ts';
 import { counterexampleSection, detailLines, neededLines, timelineLines } from '../violation.ts';

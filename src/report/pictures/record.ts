@@ -130,7 +130,8 @@ export function diagramOf({ trace, timeline, lastEvent, nodes, log }: RecordedRu
   const hiddenCount = trace.nodes.length - 1 - nodes.length;
   const firstEvent = entries[events.at(-limits.rows) ?? 0]?.event ?? 0;
   const omitted = [
-    events.length > limits.rows && `Before event ${formatCount(firstEvent)}, only the timeline and the faults are kept.`,
+    events.length > limits.rows &&
+      `Before event ${formatCount(firstEvent)}, only the timeline and the faults are kept.`,
     trace.firstEvent > 0 && `The traffic before event ${formatCount(trace.firstEvent)} is left out.`,
     lastEvent > trace.lastEvent && `The events after ${formatCount(trace.lastEvent)} are left out.`,
     lines.length > limits.rows && 'The start of the logs is left out; tutti replay --logs prints all.',

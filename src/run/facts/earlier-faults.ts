@@ -8,7 +8,11 @@ import type { Execution } from '../execution.ts';
 
 type Timestamp = Pick<Violation, 'event' | 'atUs'>;
 
-export function earlierFaultsOf({ simulator, phases, scenario }: Execution): (timestamp: Timestamp) => readonly FaultClass[] {
+export function earlierFaultsOf({
+  simulator,
+  phases,
+  scenario,
+}: Execution): (timestamp: Timestamp) => readonly FaultClass[] {
   const counted = Array.from(simulator.counters.firstEvents, ([name, event]) => [classOfFault(name), event] as const);
   // No counter has the operations that are faults.
   const firstOperationsUs = new Map<FaultClass | undefined, number>();

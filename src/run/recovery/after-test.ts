@@ -95,7 +95,8 @@ function rulesOf(options: RecoveryOptions, { startEvent, createProbes }: EndedTe
         ? stall.faultFreeUs >= briefDrainUs && hasCostItsShare()
         : stall.faultFreeUs >= patience.us + briefDrainUs && stall.events >= patience.events,
     givesUp: () => !isPatient(options),
-    isPending: () => stalledMessages.doubtfulProbesUs === undefined && checker.history.pendingMessages().messageIds.size > 0,
+    isPending: () =>
+      stalledMessages.doubtfulProbesUs === undefined && checker.history.pendingMessages().messageIds.size > 0,
     hasFailed: () => areLossesCertain(options) && (stall.us >= diagnosisWaitUs || hasCostItsShare()),
   };
 }

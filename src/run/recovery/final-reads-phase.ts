@@ -18,9 +18,9 @@ import type { FinalReads } from '../result.ts';
 import type { Steps } from '../steps.ts';
 import type { Symptom } from '../stuck.ts';
 import { pollIntervalUs, type RecoveryContext } from './context.ts';
-import { InstanceReaders } from './instance-readers.ts';
 import type { FinalRead } from './final-read.ts';
 import { FreshClient, type Patience, type ReaderContext } from './fresh-client.ts';
+import { InstanceReaders } from './instance-readers.ts';
 import { awaitQuietTime } from './quiet-time.ts';
 import { compareStates } from './states.ts';
 

@@ -136,7 +136,9 @@ export class Phase {
         return this.traffic.hasAcknowledgement || this.traffic.isIdle ? undefined : 'an acknowledged message';
       case 'acknowledged':
       case 'delivered':
-        return acknowledgedCount < messageCount ? `acknowledgement ${acknowledgedCount + 1} of ${messageCount}` : undefined;
+        return acknowledgedCount < messageCount
+          ? `acknowledgement ${acknowledgedCount + 1} of ${messageCount}`
+          : undefined;
       default: {
         const faultUs = Math.max(0, ...this.#faults.map(({ injectedUs }) => injectedUs));
         const [node] = [...watch.connectedUs].find(([, atUs]) => atUs < faultUs) ?? [];

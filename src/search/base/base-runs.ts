@@ -134,9 +134,7 @@ export class BaseRuns {
 
   #stepsLike(test: string | null): readonly (readonly [string, Variations])[] {
     const { base, ran, scenariosAlone, onProgress, onControlRun } = this.#options;
-    const isTriggered = ran.prepared.scenario.faults.some(
-      (rule) => rule.test === test && rule.timing.kind === 'after',
-    );
+    const isTriggered = ran.prepared.scenario.faults.some((rule) => rule.test === test && rule.timing.kind === 'after');
     if (test === null || !isTriggered || scenariosAlone === undefined) return [];
     onControlRun();
     const plan = getOrCreate(plansOfBases, base, () => planOf(base.prepared, { onProgress }));

@@ -9,7 +9,7 @@ import { assert } from '../../base/assert.ts';
 import type { Deadline } from '../../harness/deadline.ts';
 import { availableHeapMb } from './memory.ts';
 import type { TaskWrapper } from './seed-tasks.ts';
-import { openTaskRunner, type Task, type TaskResult, type TaskStatus, type SuiteSource } from './tasks.ts';
+import { openTaskRunner, type SuiteSource, type Task, type TaskResult, type TaskStatus } from './tasks.ts';
 
 export interface PoolOptions {
   /** Number of threads. 0 runs tasks in the main thread. */

@@ -129,8 +129,7 @@ export function runSeedTask(task: SeedTask, loaded: LoadedSuite, hooks: TaskHook
   // The end of the task. `timeoutMs` limits each of its runs.
   let end = task.deadline;
   let mayFinish = task.finishesIfHealed;
-  const suite =
-    task.generated === undefined ? loaded : { ...loaded, prepared: scenarioOfRun(loaded.prepared, task) };
+  const suite = task.generated === undefined ? loaded : { ...loaded, prepared: scenarioOfRun(loaded.prepared, task) };
   let reached: Reached = { virtualUs: 0, events: 0, usage: undefined, output: [] };
   const onProgress = (progress: Progress) => {
     hooks.onProgress(progress);

@@ -6,7 +6,7 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { Deadline } from '../../harness/deadline.ts';
 import { ignoreSandboxRejections } from '../../harness/rejections.ts';
-import { openTaskRunner, type Task, type SuiteSource } from './tasks.ts';
+import { openTaskRunner, type SuiteSource, type Task } from './tasks.ts';
 
 const port = parentPort;
 if (port === null) throw new Error('worker.ts is for worker threads');

@@ -257,7 +257,15 @@ export class Transport {
     this.#transmit(from, to, withFlips(wirePacket, flips), contentHash, delayUs, deferrals, clog);
     if (duplicateDelayUs >= 0) {
       log.tracePacket('duplicate', from, to, packet);
-      this.#transmit(from, to, withFlips(wirePacket, duplicateFlips), contentHash, duplicateDelayUs, duplicateDeferrals, clog);
+      this.#transmit(
+        from,
+        to,
+        withFlips(wirePacket, duplicateFlips),
+        contentHash,
+        duplicateDelayUs,
+        duplicateDeferrals,
+        clog,
+      );
     }
     if (stragglerDelayUs >= 0) {
       log.tracePacket('straggler', from, to, packet);

@@ -39,7 +39,7 @@ it('a script goes on without a removed fault, and so shows that the bug needs no
   expect(verdictsUnder(['disconnects'], 'drops-large-messages', keys)).toEqual(['failed']);
 });
 
-it("a bug of the final crash stays known after a disk error, and that error does not waive it", () => {
+it('a bug of the final crash stays known after a disk error, and that error does not waive it', () => {
   const faults = [{ at: '0s', 'disk-stall': 'server', for: '10ms' }];
   const keys = { operations: [send('1s')], faults, 'final-reads': { crash: true } };
   expect(verdictsUnder(['crashes', 'disk-errors'], 'stores-upper-case', keys)).toEqual(['passed', 'failed']);

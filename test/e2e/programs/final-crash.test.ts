@@ -35,12 +35,12 @@ it('a removal must last through a restart', () => {
   expect(findingsOf(run('restart-forgets-removals', [message, kick]))).toEqual(['final-crash: unexpected crashes']);
 });
 
-it("the loss of a stored message belongs to the final crash", () => {
+it('the loss of a stored message belongs to the final crash', () => {
   const faults = [{ in: 'a', at: '0s', disconnect: 'c2', for: '100ms' }];
   expect(findingsOf(run('skips-first-line', [message], faults))).toEqual(['final-crash: lost crashes']);
 });
 
-it("the final crash has its own row in the table", async () => {
+it('the final crash has its own row in the table', async () => {
   const folder = folderOf('skips-first-line', { chaos: [], workload: { size: '40B' }, 'final-reads': { crash: true } });
   const quick = ['--workers', '0', '--no-shrink', '--self-check', '0'];
   const { out } = await tutti(folder, ['explore', '--seeds', '1', ...quick]);

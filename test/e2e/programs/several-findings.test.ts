@@ -117,14 +117,14 @@ describe('a later test', () => {
   });
 });
 
-it("the final crash is a possible cause of the findings after it", () => {
+it('the final crash is a possible cause of the findings after it', () => {
   const keys = { tests: [], operations: [], workload: { broadcasts: 2 }, 'final-reads': { crash: true } };
   const classesWith = (faults: readonly object[]) => runChat('stores-upper-case', faults, keys).findings[0]?.faults;
   expect(classesWith([])).toEqual(['crashes']);
   expect(classesWith([{ at: '0s', disconnect: 'c2', for: '1s' }])).toEqual(['disconnects', 'crashes']);
 });
 
-it("the final crash is no class of a finding that the read before it shows", () => {
+it('the final crash is no class of a finding that the read before it shows', () => {
   const keys = { tests: [], operations: [], workload: { broadcasts: 3 }, 'final-reads': { crash: true } };
   expect(findingsOf(runChat('starts-history-at-second', [], keys))).toEqual(['null: lost']);
 });

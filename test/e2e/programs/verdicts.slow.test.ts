@@ -309,5 +309,8 @@ it('a run stops waiting for a message that was skipped, but not for one that may
 });
 
 it('a pass warns of a host name that no program has', () => {
-  expect(runChat('optional-cache')).toMatchObject({ verdict: 'passed', warnings: [expect.stringContaining('"cache"')] });
+  expect(runChat('optional-cache')).toMatchObject({
+    verdict: 'passed',
+    warnings: [expect.stringContaining('"cache"')],
+  });
 });

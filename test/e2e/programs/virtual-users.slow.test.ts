@@ -109,7 +109,9 @@ describe('the plan', () => {
 });
 
 it('a finding among virtual users shows the connection of its victim, and shrinks to the fewest users', () => {
-  const run = simulate(virtualUsers('batch-skips', { users: 40, count: 1 }, { workload: { ...workload, broadcasts: 1 } }));
+  const run = simulate(
+    virtualUsers('batch-skips', { users: 40, count: 1 }, { workload: { ...workload, broadcasts: 1 } }),
+  );
   expect(run.findings[0]?.description).toMatch(/^c\d+ never got c1-1/);
   expect(run.timeline.map(({ text }) => text).join('\n')).toMatch(/c1 sends c1-1 to server/);
   const saved: unknown[] = [];

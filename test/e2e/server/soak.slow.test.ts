@@ -29,7 +29,8 @@ describe('a real cluster under kills, pauses and partitions', { timeout: forMs +
     const history = read(folder, 'history.jsonl');
     const acknowledged = matches(history, /"acknowledged","message":"(.+?)"/g);
     expect(acknowledged).not.toEqual([]);
-    for (const node of ['newcomer', 's1r.']) expect(shownTo(node, history)).toEqual(expect.arrayContaining(acknowledged));
+    for (const node of ['newcomer', 's1r.'])
+      expect(shownTo(node, history)).toEqual(expect.arrayContaining(acknowledged));
   });
 
   it('fails with a mutant, and leaves no process', async () => {

@@ -91,7 +91,9 @@ describe('toPass()', () => {
     const run = simulate(twoPeople, { set: ['workload.broadcasts=0'] });
     expect(run.verdict).toBe('inconclusive');
     expect(complaintOf(() => expect(run).toPass())).toMatch(/^expected to pass, but the verdict is inconclusive\n/);
-    expect(complaintOf(() => expect(run).not.toPass())).toMatch(/^expected not to pass, but the verdict is inconclusive\n/);
+    expect(complaintOf(() => expect(run).not.toPass())).toMatch(
+      /^expected not to pass, but the verdict is inconclusive\n/,
+    );
     expect(run).toPass({ allowCoverageGaps: true });
     expect(complaintOf(() => expect(run).not.toPass({ allowCoverageGaps: true }))).toMatch(
       /^expected not to pass, but/,

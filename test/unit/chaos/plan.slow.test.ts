@@ -1,9 +1,9 @@
 import { describe, expect, expectTypeOf, it } from 'vitest';
 import { prepareScenario } from '../../../src/api/inputs.ts';
-import { isMeant, generators } from '../../../src/chaos/index.ts';
 import { conditions } from '../../../src/chaos/generators/conditions.ts';
 import { events } from '../../../src/chaos/generators/events.ts';
 import { type Priority, priorities } from '../../../src/chaos/generators/priorities.ts';
+import { generators, isMeant } from '../../../src/chaos/index.ts';
 import { chaosOf, planOf, withGenerated } from '../../../src/harness/generated.ts';
 import { classOfFault } from '../../../src/scenario/fault-catalogue.ts';
 import { type Scenario, targetsOf } from '../../../src/scenario/index.ts';
@@ -372,7 +372,8 @@ describe('a plan with pages', () => {
     expect(pages.plan.entries.some(({ name }) => isMeant({ name, stage: 'pairs' }, 'tab-is-hidden+reloads'))).toBe(
       false,
     );
-    for (const { name } of smokeTestsOf(pages.plan)) expect(broadcastsIn(pages.scenarioOf([name])), name).not.toEqual([]);
+    for (const { name } of smokeTestsOf(pages.plan))
+      expect(broadcastsIn(pages.scenarioOf([name])), name).not.toEqual([]);
   });
 
   it('has short series, except for a backlog', () => {

@@ -65,8 +65,14 @@ it('the timeout is for each run, and a control run that exceeds it leaves the fi
     const slow = { ...prepared, system: { ...prepared.system, instantiate } };
     return runSeedTask({ kind: 'run', ...task }, { prepared: slow }, { onProgress() {} });
   };
-  expect(replyIfRunsTake(2, 2)).toMatchObject({ result: { verdict: 'passed', findings: [{ waiver: { by: 'known' } }] } });
-  const doubtful = { verdict: 'inconclusive', findings: [{ key: known[0]!.finding }], questions: [{ kind: 'no-result' }] };
+  expect(replyIfRunsTake(2, 2)).toMatchObject({
+    result: { verdict: 'passed', findings: [{ waiver: { by: 'known' } }] },
+  });
+  const doubtful = {
+    verdict: 'inconclusive',
+    findings: [{ key: known[0]!.finding }],
+    questions: [{ kind: 'no-result' }],
+  };
   expect(replyIfRunsTake(2, 4)).toMatchObject({ result: doubtful });
   searchMs = 2_500;
   expect(replyIfRunsTake(2, 2).kind).toBe('timed-out');

@@ -49,7 +49,9 @@ describe('a batch', () => {
 
   it('needs an acknowledgement for each kind of change that any run has tried', () => {
     const tried = unmet('change', 'delete', 1, 1);
-    const acknowledged = (edit: number, deletions: number) => ({ acknowledgedChanges: { edit, delete: deletions, kick: 0 } });
+    const acknowledged = (edit: number, deletions: number) => ({
+      acknowledgedChanges: { edit, delete: deletions, kick: 0 },
+    });
     expect(judge(passed, [{}, tried, acknowledged(1, 0)])).toEqual(['inconclusive', 'no delete was acknowledged']);
     expect(judge(passed, [{}, tried, acknowledged(0, 1)])).toEqual(['passed']);
   });
@@ -72,7 +74,10 @@ describe('a batch', () => {
     ['an unread history', { finalReads: { isHistoryUnchecked: true } as RunResult['finalReads'] }],
   ])('is inconclusive for %s in one run, even if it is partial', (_, doubt) => {
     for (const isPartial of [false, true])
-      expect(judge(passed, [{}, doubt], { isPartial })).toEqual(['inconclusive', expect.stringContaining('1 of 2 seeds (2)')]);
+      expect(judge(passed, [{}, doubt], { isPartial })).toEqual([
+        'inconclusive',
+        expect.stringContaining('1 of 2 seeds (2)'),
+      ]);
   });
 });
 
@@ -86,7 +91,10 @@ describe('a gap in coverage', () => {
 
   it('stays open if each run rejects too many messages', () => {
     const rejecting = (allowed: number) => unmet('rejected', 'rejected', allowed, 1_000_000, 30);
-    expect(judge(passed, [rejecting(20), rejecting(19)])).toEqual(['inconclusive', 'rejected messages: 30, at most 20 allowed']);
+    expect(judge(passed, [rejecting(20), rejecting(19)])).toEqual([
+      'inconclusive',
+      'rejected messages: 30, at most 20 allowed',
+    ]);
     expect(judge(passed, [rejecting(20), {}])).toEqual(['passed']);
   });
 

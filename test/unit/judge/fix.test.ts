@@ -115,8 +115,7 @@ describe('another finding in variations', () => {
 
 it('a run proves nothing if the script of the recorded finding has timed out', () => {
   const tests = [{ name: 'backlog', waitedFor: 'acknowledgement 3 of 150', hasRecovered: true }];
-  const verdictIn = (test: string) =>
-    judgeRecordedRun({ ...resultWith({}), tests }, { ...recording, test }).verdict;
+  const verdictIn = (test: string) => judgeRecordedRun({ ...resultWith({}), tests }, { ...recording, test }).verdict;
   expect(verdictIn('backlog')).toBe('inconclusive');
   expect(verdictIn('other')).toBe('passed');
 });

@@ -313,7 +313,9 @@ describe('the advice', () => {
     const faults = new Map([['power-loss', 1]]);
     expect(textOf(calm, [{ faults }])).toContain('unsynced');
     expect(textOf(calm, [{ faults: new Map([...faults, ['lost-sector', 2]]) }])).not.toContain('unsynced');
-    expect(textOf(calm, [{ faults }, { faults, ...withChecks('lost', 'acknowledged-lost') }])).not.toContain('unsynced');
+    expect(textOf(calm, [{ faults }, { faults, ...withChecks('lost', 'acknowledged-lost') }])).not.toContain(
+      'unsynced',
+    );
   });
 });
 

@@ -7,11 +7,7 @@ const reachable = ['b', 'a', 'c'];
 
 describe('coverage', () => {
   it('counts seeds over all scenarios of a protocol, in its order', () => {
-    const suites = [
-      suiteWith({ reachable }),
-      suiteWith({ reachable }),
-      suiteWith({ reachable, mutant: 'm' }),
-    ];
+    const suites = [suiteWith({ reachable }), suiteWith({ reachable }), suiteWith({ reachable, mutant: 'm' })];
     const runs = [ranAt(0, saw('a')), ranAt(1, saw('a', 'b')), ranAt(0, saw('a'), 1), ranAt(0, saw('c'), 2)];
     const { protocols } = coverageOf({ suites, runs });
     expect(protocols.map(({ mutant, reached, never }) => [mutant, [...reached], never])).toEqual([
@@ -28,10 +24,7 @@ describe('coverage', () => {
   });
 
   it('has a list for each scenario of its own unreached places', () => {
-    const suites = [
-      suiteWith({ reachable, sometimes: ['a', 'b'] }),
-      suiteWith({ reachable, sometimes: ['a'] }),
-    ];
+    const suites = [suiteWith({ reachable, sometimes: ['a', 'b'] }), suiteWith({ reachable, sometimes: ['a'] })];
     const runs = [ranAt(0, saw('b')), ranAt(0, saw('a', 'c'), 1)];
     expect(coverageOf({ suites, runs }).scenarios).toEqual([{ suite: 0, never: ['a'] }]);
   });

@@ -11,8 +11,8 @@ import { summarize } from '../../../src/search/summary.ts';
 import type { Task, TaskResult } from '../../../src/search/workers/tasks.ts';
 import { optionsWith, planOf, runExploration } from '../../support/exploration.ts';
 import { ackBeforeSync, failing, forgets, powerLoss, prepareText } from '../../support/failures.ts';
-import { stopWallTime } from '../../support/wall-time.ts';
 import { resultWith } from '../../support/results.ts';
+import { stopWallTime } from '../../support/wall-time.ts';
 
 /** What is said of the runs of some tests in place of running them. */
 const stand = vi.hoisted(
@@ -58,8 +58,7 @@ describe('an exploration', () => {
   it('runs every scenario with every seed, and reports in this order', async () => {
     const heard: string[] = [];
     const listener = {
-      onRun: ({ suite, jobIndex }: { suite: number; jobIndex: number }) =>
-        heard.push(`${suite}:${jobIndex + 1}`),
+      onRun: ({ suite, jobIndex }: { suite: number; jobIndex: number }) => heard.push(`${suite}:${jobIndex + 1}`),
     };
     const results = await runExploration(planOf({ a: 'protocol: newsfeed', b: 'protocol: newsfeed' }), {
       seeds: 2,

@@ -91,7 +91,7 @@ it('no test gets a tick if the system dies in the final reads', async () => {
   expect(await decide('ab', { ab })).toEqual({ runs: ['ab'], states: { a: 'failed: stuck', b: 'failed: stuck' } });
 });
 
-it("a death at the final crash is no finding of a test, and leaves each inconclusive", async () => {
+it('a death at the final crash is no finding of a test, and leaves each inconclusive', async () => {
   const ab = { ...deadIn('ab', 'final-crash'), tests: testsOf(['a', 'b']) };
   expect((await decide('ab', { ab })).states).toEqual({ a: 'inconclusive: no-effect', b: 'inconclusive: no-effect' });
 });

@@ -7,8 +7,8 @@ import { shrinkFailures } from '../../../src/search/shrink-failures.ts';
 import type { Pool } from '../../../src/search/workers/pool.ts';
 import type { Task, TaskResult } from '../../../src/search/workers/tasks.ts';
 import { failingAt, ranAt, recordedAt, suiteWith } from '../../support/exploration-results.ts';
-import { stopWallTime } from '../../support/wall-time.ts';
 import { violationOf } from '../../support/results.ts';
+import { stopWallTime } from '../../support/wall-time.ts';
 
 /** A pool of two workers that answers when the test says so, in any order. */
 class HeldPool implements Pool {

@@ -1,7 +1,7 @@
 /** The filters and the search of a viewer. */
 import { useLayoutEffect, useMemo, useRef } from 'preact/hooks';
 import { type DiagramData, type Level, levels } from '../diagram-data.ts';
-import { type Filter, type RowSelection, matchesOf, next, previous } from './selection.ts';
+import { type Filter, matchesOf, next, previous, type RowSelection } from './selection.ts';
 
 const levelNames: Readonly<Record<Level, string>> = {
   timeline: 'the timeline',

@@ -1,7 +1,7 @@
 /** The selected event, with its whole payload. */
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { formatTime, type Row } from '../diagram-data.ts';
-import { type RowSelection, patternOf } from './selection.ts';
+import { patternOf, type RowSelection } from './selection.ts';
 
 export function EventDetails({
   diagram: { rows, nodes },

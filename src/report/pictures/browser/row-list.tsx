@@ -2,7 +2,7 @@
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { formatTime, type Row } from '../diagram-data.ts';
-import { type RowSelection, next, previous } from './selection.ts';
+import { next, previous, type RowSelection } from './selection.ts';
 
 interface RowListProps extends RowSelection {
   readonly name: string;

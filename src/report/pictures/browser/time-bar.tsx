@@ -1,7 +1,7 @@
 /** The virtual time of a run from left to right, with its faults and the steps of its timeline. */
 import { useMemo } from 'preact/hooks';
 import { type DiagramData, formatTime, type Row } from '../diagram-data.ts';
-import { indicesOf, type RowSelection, next, previous } from './selection.ts';
+import { indicesOf, next, previous, type RowSelection } from './selection.ts';
 import { type TimeScale, timeScaleOf } from './time-scale.ts';
 
 /** Positions are percent of the width. */

@@ -250,7 +250,10 @@ function isUnresolved(view: View, message: Message): boolean {
   const isWaiting = message.hasLivingSender && sessions.some(({ node, stays }) => stays && node === message.sender);
   if (allowsMissedMessages || !isWaiting || message.outcomes.length > 0) return false;
   const getsAcknowledgements = messages.some(
-    ({ process, outcomes }) => process === message.process && outcomes.some(({ outcome }) => outcome === 'acknowledged'),
+    ({ process, outcomes }) =>
+      process === message.process && outcomes.some(({ outcome }) => outcome === 'acknowledged'),
   );
-  return message.commit === end || (recentFaults(view, { message, receivers: [] }).length === 0 && getsAcknowledgements);
+  return (
+    message.commit === end || (recentFaults(view, { message, receivers: [] }).length === 0 && getsAcknowledgements)
+  );
 }

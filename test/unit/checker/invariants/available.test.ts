@@ -5,7 +5,11 @@ const connected = 'c1 c2 c3 c4 c5 connect to g1; c6 connects to g2';
 const delivered = 'c1 broadcasts a; s1 s2 s3 apply a at 1; c1 c2 c3 deliver a at 1';
 
 describeHistories('available', Object.keys(available.checks), [
-  rejects('answered-late', 'an outcome that comes after six seconds', `${delivered}; waits 6000; c1 learns a acknowledged`),
+  rejects(
+    'answered-late',
+    'an outcome that comes after six seconds',
+    `${delivered}; waits 6000; c1 learns a acknowledged`,
+  ),
   rejects(
     'answered-late',
     'an outcome after six seconds in which only a later request is answered',

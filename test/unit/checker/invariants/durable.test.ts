@@ -48,9 +48,14 @@ describeHistories('durable', Object.keys(durable.checks), [
     'a replica whose disk holds a message with other bytes',
     'c1 broadcasts a; s1 s2 write a epoch 1; s3 writes a! epoch 1; s1 applies a at 1; ended',
   ),
-  rejects('acknowledged-before-durable', 'acknowledged before any disk holds it', 'c1 broadcasts a; c1 learns a acknowledged', {
-    disks: true,
-  }),
+  rejects(
+    'acknowledged-before-durable',
+    'acknowledged before any disk holds it',
+    'c1 broadcasts a; c1 learns a acknowledged',
+    {
+      disks: true,
+    },
+  ),
   rejects(
     'acknowledged-before-durable',
     'acknowledged when the leader alone holds it',

@@ -8,7 +8,10 @@ import { causesOf } from '../../../support/results.ts';
 type Line = Readonly<Record<string, unknown>>;
 
 const acknowledged = (message: string): Line => ({ event: 'acknowledged', message });
-const send = (message: string): Line[] => [{ event: 'broadcast', node: 'a', message, body: 'v0' }, acknowledged(message)];
+const send = (message: string): Line[] => [
+  { event: 'broadcast', node: 'a', message, body: 'v0' },
+  acknowledged(message),
+];
 const edit = (body: string, outcome?: string): Line[] => [
   { event: 'edit', node: 'a', message: 'm2', change: body, body },
   ...(outcome === undefined ? [] : [{ event: outcome, message: body }]),
@@ -65,7 +68,12 @@ function findingsOf(lines: readonly (Line | Line[])[], guarantees: CheckOptions[
 describe('converges', () => {
   it('names the device, the message and both versions', () => {
     expect(
-      findingsOf([edit('v1', 'acknowledged'), shows('a', 'm1 m2=v1 m3'), shows('b', 'm1 m2=v1 m3'), read('m1 m2=v1 m3')]),
+      findingsOf([
+        edit('v1', 'acknowledged'),
+        shows('a', 'm1 m2=v1 m3'),
+        shows('b', 'm1 m2=v1 m3'),
+        read('m1 m2=v1 m3'),
+      ]),
     ).toEqual(['edit-missed: c shows the original of m2, but new shows the edit v1']);
   });
 
@@ -152,7 +160,12 @@ describe('converges', () => {
   });
 
   it('tolerates a change that has met only one of two copies', () => {
-    const copies = [allShow('m1 m2 m3 m2'), edit('v1', 'acknowledged'), allShow('m1 m2=v1 m3 m2'), read('m1 m2=v1 m3 m2')];
+    const copies = [
+      allShow('m1 m2 m3 m2'),
+      edit('v1', 'acknowledged'),
+      allShow('m1 m2=v1 m3 m2'),
+      read('m1 m2=v1 m3 m2'),
+    ];
     expect(findingsOf(copies, { delivery: 'at-least-once' })).toEqual([]);
   });
 
@@ -257,9 +270,9 @@ describe('placeholders', () => {
     expect(findingsOf([remove('unknown'), page('b', 'm2=deleted m3')])).toEqual([
       'deletion-missed: a shows the original of m2, but b shows the deletion d',
     ]);
-    expect(findingsOf([remove('acknowledged'), page('b', 'm2=deleted m3'), page('b', 'm2 m3'), allShow('m1 m3')])).toEqual([
-      expect.stringMatching(/^deletion-reverted/),
-    ]);
+    expect(
+      findingsOf([remove('acknowledged'), page('b', 'm2=deleted m3'), page('b', 'm2 m3'), allShow('m1 m3')]),
+    ).toEqual([expect.stringMatching(/^deletion-reverted/)]);
   });
 
   it('are no more than the deletions', () => {

@@ -364,7 +364,10 @@ describe('the longest outage', () => {
 
   it('begins when the fault has ended', () => {
     expect(outageOf(acknowledged(100), arrives(140))).toBeNull();
-    expect(outageOf(fault(90, 130), acknowledged(100), arrives(140))).toMatchObject({ startUs: 130e6, durationUs: 10e6 });
+    expect(outageOf(fault(90, 130), acknowledged(100), arrives(140))).toMatchObject({
+      startUs: 130e6,
+      durationUs: 10e6,
+    });
   });
 
   it('names the one receiver that gets nothing', () => {
@@ -435,5 +438,7 @@ describe('among peers', () => {
 });
 
 it('expects a message that a server has acknowledged, even if its sender stops and nothing is uniform', () => {
-  expect(outcome({ guarantees: { uniform: false } }, acknowledged(100), at(101, 'a delivered m; a stopped'))).toBe('lost');
+  expect(outcome({ guarantees: { uniform: false } }, acknowledged(100), at(101, 'a delivered m; a stopped'))).toBe(
+    'lost',
+  );
 });

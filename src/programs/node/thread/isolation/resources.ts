@@ -58,15 +58,7 @@ function clearNewBuffers(): void {
 
 function replaceOs(): void {
   let priority = 0;
-  const cpuInfo = () => [
-    'simulated',
-    1_000,
-    Math.floor(cpuUs() / 1_000),
-    0,
-    0,
-    Math.floor(monotonicUs() / 1_000),
-    0,
-  ];
+  const cpuInfo = () => ['simulated', 1_000, Math.floor(cpuUs() / 1_000), 0, 0, Math.floor(monotonicUs() / 1_000), 0];
   replace(binding('os'), {
     getHostname: () => processSpec.hostName,
     getOSInformation: () => ['Linux', '#1 SMP', '6.1.0', 'x86_64'],

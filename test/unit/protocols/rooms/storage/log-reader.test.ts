@@ -41,7 +41,12 @@ describe('a log’s segments', () => {
 
   it('remember how far a missing segment reached', () => {
     const [first, , third] = segmentsOf(['1:1..3'], ['1:4..5'], ['1:6..6']);
-    expect(readingOf([first, undefined, third])).toEqual({ terms: '111', damagedThrough: '6/1', end: 'contract', aside: 1 });
+    expect(readingOf([first, undefined, third])).toEqual({
+      terms: '111',
+      damagedThrough: '6/1',
+      end: 'contract',
+      aside: 1,
+    });
   });
 
   it('report an unknown end if nothing shows how far they reached', () => {
